@@ -48,6 +48,27 @@ type Copy struct {
 	Problem string `json:"problem,omitempty"` // why it makes no progress
 
 	RestartDue []string `json:"restart_due,omitempty"` // changed settings that need a restart
+
+	Findings   []CopyFinding `json:"findings,omitempty"`
+	Unarchived int           `json:"unarchived,omitempty"`        // complete WAL files that the node has yet to archive
+	DiskUsed   int           `json:"disk_used_percent,omitempty"` // of its fullest file system
+	Slots      []Slot        `json:"slots,omitempty"`             // without the cluster's own
+}
+
+// CopyFinding is a fault that the inspection of a copy has found.
+type CopyFinding struct {
+	Kind string `json:"kind"`
+	Text string `json:"text"`
+	Hint string `json:"hint,omitempty"`
+}
+
+// Slot is a replication slot on one copy.
+type Slot struct {
+	Name    string `json:"name"`
+	Logical bool   `json:"logical,omitempty"`
+	Follows bool   `json:"follows,omitempty"` // it is meant to exist on every copy
+	Usable  bool   `json:"usable,omitempty"`  // its consumer could continue on this copy
+	Offset  uint64 `json:"offset,omitempty"`  // the oldest WAL that it needs
 }
 
 // CopyState is what a copy is doing.

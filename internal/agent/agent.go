@@ -67,6 +67,7 @@ type Options struct {
 	// Health, GatewayLost, Members, Secrets, Configured, Granted, DialTarget and Disks are passed on to the built-in agents; they may be nil.
 	Health      func(id string) plugin.Health
 	GatewayLost func(id string) bool
+	Reports     func() []event.Replica
 	Members     func() []plugin.Member
 	Secrets     func(purpose string) [][32]byte
 	Configured  func(id string) bool

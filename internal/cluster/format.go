@@ -1,6 +1,9 @@
 package cluster
 
-import "slices"
+import (
+	"slices"
+	"strings"
+)
 
 // The format that introduced each feature. A feature has no effect until its format is in use.
 // docs/internals/PROTOCOL.md describes the behaviour before that.
@@ -64,6 +67,7 @@ const (
 	FormatValidate        = 17 // resources have a validate command
 	FormatQuietRetries    = 17 // only the first failed starts of a stateless instance have events
 	FormatVRRPChecksum    = 17 // the parameter vrrp_checksum
+	FormatDatabaseCare    = 17 // nodes report the faults of their copies; the options in newPostgresParams
 	FormatGuestDisks      = 17 // a guest starts from the images that it used last
 )
 
@@ -80,6 +84,8 @@ func (c *Command) Needs() (format int, refusal string) {
 		return FormatCheckVerify, "some node runs an older version of ha, whose checks have no option verify: upgrade it first"
 	case c.Config != nil && c.Config.Config.usesVRRPChecksum():
 		return FormatVRRPChecksum, "some node runs an older version of ha, which does not know vrrp_checksum: upgrade it first"
+	case c.Config != nil && c.Config.Config.usesNewPostgresParams():
+		return FormatDatabaseCare, "some node runs an older version of ha, whose postgres block has none of " + strings.Join(newPostgresParams, ", ") + ": upgrade it first"
 	case c.Forget != nil && c.Forget.Repaired:
 		return FormatDeviceTrust, "some node runs an older version of ha: upgrade it first, or confirm the repair by renaming the device"
 	case c.Tiebreaker != nil, c.Config != nil && c.Config.Config.Tiebreaker != nil:
@@ -155,6 +161,16 @@ func (c *Config) usesVRRPChecksum() bool {
 		})
 	}
 	return slices.ContainsFunc(c.Resources, sets) || slices.ContainsFunc(c.Templates, sets)
+}
+
+var newPostgresParams = []string{"client_ca", "disk_timeout", "environment", "ident", "max_lag", "slots", "wal_directory"}
+
+func (c *Config) usesNewPostgresParams() (uses bool) {
+	c.EachPath(func(path []*Resource) {
+		r := path[len(path)-1]
+		uses = uses || c.replicates(r) && slices.ContainsFunc(newPostgresParams, func(name string) bool { return c.Param(r, name) != "" })
+	})
+	return uses
 }
 
 const (

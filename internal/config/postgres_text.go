@@ -18,7 +18,7 @@ import (
 var postgresPlacement = []string{"address", "read_address", "nodes", "never_primary"}
 
 // postgresLists has the separator of each attribute that is a list.
-var postgresLists = map[string]string{"nodes": " ", "never_primary": " ", "clients": " ", "hba": "\n"}
+var postgresLists = map[string]string{"nodes": " ", "never_primary": " ", "clients": " ", "slots": " ", "hba": "\n"}
 
 // postgresSettings is the attribute that is a map. Its parameter has a line "name = value" for each entry.
 const postgresSettings = "settings"

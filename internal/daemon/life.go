@@ -151,6 +151,7 @@ func (l *life) run(ctx context.Context, restarted bool) (_ *event.Exit, err erro
 		Secrets:    func(purpose string) [][32]byte { return d.credentials.ring().Derive(purpose) },
 		Configured: func(id string) bool { state, _ := d.State(); return state.Config.FindResource(id) != nil },
 		Granted:    d.granted,
+		Reports:    d.replicaReports,
 		DialTarget: l.relay.Dial,
 		Disks:      diskRecords{l},
 		Members:    d.members, Checks: l.checks, Health: l.health, GatewayLost: l.gatewayLost,

@@ -86,6 +86,27 @@ type Report struct {
 	Full bool `json:"full,omitempty"`
 	// RestartDue names the changed settings that take effect at a restart. Only status uses it.
 	RestartDue []string `json:"restart_due,omitempty"`
+
+	// No safety rule reads the rest.
+	Findings []Finding `json:"findings,omitempty"`
+	// Unarchived counts the complete WAL files that this node has yet to archive.
+	Unarchived int `json:"unarchived,omitempty"`
+	// DiskUsed is the percentage in use of the copy's fullest file system.
+	DiskUsed int `json:"disk_used,omitempty"`
+	// Slots are the replication slots of other programs.
+	Slots []Slot `json:"slots,omitempty"`
+}
+
+// Slot is where a server keeps the position of an outside consumer of its WAL.
+type Slot struct {
+	Name    string `json:"name"`
+	Logical bool   `json:"logical,omitempty"`
+	// Follows is true if the slot is meant to exist on every copy.
+	Follows bool `json:"follows,omitempty"`
+	// Usable is true if its consumer could continue here, on a replica after the promotion.
+	Usable bool `json:"usable,omitempty"`
+	// Offset is the oldest WAL that it needs.
+	Offset uint64 `json:"offset,omitempty"`
 }
 
 // Stream is a replica's connection, as the primary sees it.

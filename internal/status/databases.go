@@ -120,6 +120,13 @@ var jobStates = map[replication.OrderKind]client.CopyState{
 func (d *database) copyOn(node string) client.Copy {
 	member, reported := d.record.Member(node), d.reports[node]
 	c, report := client.Copy{Node: node, Problem: cmp.Or(reported.Report.Problem, reported.Problem), RestartDue: reported.Report.RestartDue}, reported.Report
+	c.Unarchived, c.DiskUsed = report.Unarchived, report.DiskUsed
+	for _, f := range report.Findings {
+		c.Findings = append(c.Findings, client.CopyFinding{Kind: string(f.Kind), Text: f.Text, Hint: f.Hint})
+	}
+	for _, slot := range report.Slots {
+		c.Slots = append(c.Slots, client.Slot(slot))
+	}
 	switch presence, stream := d.context.Presence[node], d.streamOf(member); {
 	case !d.Current() || presence == replication.Lost && d.Member(node).State != "online": // else it is in maintenance
 		return client.Copy{Node: node, State: client.CopyUnknown}

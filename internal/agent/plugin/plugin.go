@@ -82,6 +82,9 @@ type Host struct {
 	GatewayLost func(id string) bool
 	// Members returns the nodes that run resources, this one included. It is nil outside a daemon.
 	Members func() []Member
+	// Reports returns the newest report on each copy of the replicated resources, and none without
+	// quorum. It is nil outside a daemon.
+	Reports func() []event.Replica
 	// Secrets returns what all nodes derive for a purpose from each cluster key in use, that of the
 	// active key first. A rotation of the keys changes them. It is nil outside a daemon.
 	Secrets func(purpose string) [][32]byte

@@ -134,7 +134,9 @@ func (a *Agent) Inspect(ctx context.Context, op event.Operation) (replication.Re
 	if err != nil {
 		return replication.Report{}, err
 	}
-	return db.inspect(ctx), nil
+	report := db.inspect(ctx)
+	report.Findings = append(report.Findings, db.findings.all()...)
+	return report, nil
 }
 
 // Execute carries out an order.

@@ -4,11 +4,13 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"maps"
 	"net"
 	"net/netip"
 	"os"
 	"os/user"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -39,6 +41,7 @@ type fixture struct {
 
 	mu      sync.Mutex
 	secrets [][32]byte
+	reports map[string]event.Replica // the last one that the test has asked each node for
 }
 
 type node struct {
@@ -99,7 +102,7 @@ func newFixture(t *testing.T) *fixture {
 
 func newHosts(t *testing.T) *fixture {
 	bin, root := programs(t), sharedTempDir(t)
-	f := &fixture{T: t, secrets: [][32]byte{{1}}}
+	f := &fixture{T: t, secrets: [][32]byte{{1}}, reports: map[string]event.Replica{}}
 	boot, err := spawn.BootID()
 	f.must(err)
 	f.reserved, err = net.Listen("tcp", "127.0.0.1:0")
@@ -119,6 +122,11 @@ func newHosts(t *testing.T) *fixture {
 		self.host = plugin.Host{Node: name, Run: dir + "/run", Boot: boot, Log: slog.New(slog.NewTextHandler(t.Output(), nil)),
 			Members: func() []plugin.Member { return members },
 			Notices: func(notice event.ResourceNotice) { self.notices <- notice },
+			Reports: func() []event.Replica {
+				f.mu.Lock()
+				defer f.mu.Unlock()
+				return slices.Collect(maps.Values(f.reports))
+			},
 			Secrets: func(string) [][32]byte {
 				f.mu.Lock()
 				defer f.mu.Unlock()
@@ -221,6 +229,9 @@ func (n *node) report() replication.Report {
 	n.f.Helper()
 	report, err := n.agent.Inspect(n.f.Context(), n.op("start"))
 	n.f.must(err)
+	n.f.mu.Lock()
+	defer n.f.mu.Unlock()
+	n.f.reports[n.name] = event.Replica{Node: n.name, Resource: resource, Report: report}
 	return report
 }
 

@@ -63,6 +63,8 @@ type instance struct {
 	issued   [][32]byte              // the secrets behind the certificates on file
 	accepted *builtin.PostgresParams // the newest that passed the check; a job's may be older
 
+	findings findings
+
 	launching sync.Mutex // held from the end of one server until the next one is running
 
 	mu      sync.Mutex // guards the rest, and changes of the state

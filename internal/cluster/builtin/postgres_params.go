@@ -7,6 +7,7 @@ import (
 	"path"
 	"strconv"
 	"strings"
+	"time"
 
 	"linuxha/internal/settings"
 )
@@ -34,6 +35,9 @@ type PostgresParams struct {
 	User           string
 
 	DiscardUnlogged bool
+
+	MaxLag, DiskTimeout time.Duration
+	Slots               []string
 }
 
 // ParsePostgres reads the parameters of ha:postgres. It returns an error for each bad one, by name.
@@ -62,11 +66,19 @@ func ParsePostgres(values map[string]string) (PostgresParams, map[string]error) 
 		}
 		return path.Clean(dir)
 	}
+	duration := func(name string, least time.Duration) time.Duration {
+		d, err := time.ParseDuration(text(name))
+		if err != nil || d < least || d > 24*time.Hour {
+			bad[name] = fmt.Errorf("%q is not a duration from %s to 24h, such as \"30s\"", text(name), least)
+		}
+		return d
+	}
 	p := PostgresParams{
 		Nodes: strings.Fields(text("nodes")), NeverPrimary: strings.Fields(text("never_primary")),
 		Synchronous: number("synchronous", 1, 15), SynchronousMin: number("synchronous_min", 0, 15),
 		MaxWALKept: text("max_wal_kept"), Adopt: text("adopt"), Port: number("port", 1, 65535),
 		Bin: directory("bin"), Data: directory("data"), User: text("user"),
+		MaxLag: duration("max_lag", 2*time.Second), DiskTimeout: duration("disk_timeout", 5*time.Second),
 	}
 	if text("version") != "" {
 		p.Version = number("version", OldestPostgres, NewestPostgres)
@@ -84,6 +96,7 @@ func ParsePostgres(values map[string]string) (PostgresParams, map[string]error) 
 	if !isName(strings.ToLower(p.User), "_-") || p.User == "root" {
 		bad["user"] = fmt.Errorf("%q cannot run PostgreSQL: name an unprivileged user", p.User)
 	}
+	p.Slots, bad["slots"] = parseSlots(text("slots"))
 	p.Clients, bad["clients"] = parseClients(text("clients"))
 	p.HBA, bad["hba"] = parseHBA(text("hba"))
 	p.Settings, bad["settings"] = parsePostgresSettings(text("settings"))
@@ -129,4 +142,23 @@ func parseClients(text string) (networks []netip.Prefix, err error) {
 		networks = append(networks, network.Masked())
 	}
 	return networks, nil
+}
+
+// mostSlots leaves room for the cluster's own slots within the default of max_replication_slots.
+const mostSlots = 16
+
+func parseSlots(text string) ([]string, error) {
+	names := strings.Fields(text)
+	for _, name := range names {
+		if !isName(name, "_") || len(name) > 63 {
+			return nil, fmt.Errorf("%q is not a slot name: use up to 63 lower-case letters, digits and underscores", name)
+		}
+		if strings.HasPrefix(name, "ha_") || strings.HasPrefix(name, "pg_") {
+			return nil, fmt.Errorf("%q is reserved: choose a name that begins with neither ha_ nor pg_", name)
+		}
+	}
+	if len(names) > mostSlots {
+		return nil, fmt.Errorf("%d slots are more than the limit of %d", len(names), mostSlots)
+	}
+	return names, nil
 }
