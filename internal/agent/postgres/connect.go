@@ -103,3 +103,12 @@ func (db database) connectTo(ctx context.Context, node string) (*session.Session
 	}
 	return session.Open(ctx, session.WALSender(source))
 }
+
+// connectIn opens a superuser's session in one database. The caller closes it.
+func (in *instance) connectIn(ctx context.Context, database string) (*session.Session, error) {
+	login, err := in.login()
+	if err != nil {
+		return nil, err
+	}
+	return session.Open(ctx, login+" "+conf.ConnectionString(map[string]string{"dbname": database}))
+}
