@@ -3,9 +3,11 @@ package postgres
 import (
 	"context"
 	"fmt"
+	"sync"
 	"syscall"
 	"time"
 
+	"linuxha/internal/agent/postgres/conf"
 	"linuxha/internal/agent/postgres/datadir"
 	"linuxha/internal/agent/postgres/session"
 	"linuxha/internal/cluster"
@@ -13,7 +15,8 @@ import (
 
 // How long a primary may wait for others when it shuts down.
 const (
-	replicaGrace  = 200 * time.Millisecond // a replica that is silent can fetch the rest later
+	senderGrace   = 200 * time.Millisecond // other programs and laggards can fetch the rest later
+	replicaGrace  = 3 * time.Second        // unless its successor gets the shutdown checkpoint, it needs a rewind
 	archiverGrace = 10 * time.Second
 )
 
@@ -48,19 +51,13 @@ func (in *instance) demote(ctx context.Context) error {
 		if replica, err = s.Holds(early, "select pg_is_in_recovery()"); err != nil || replica {
 			return err
 		}
-		start, err := s.Row(early, "select pg_current_wal_flush_lsn()")
-		if err == nil {
-			err = s.Exec(early, "checkpoint")
-		}
-		if err != nil {
+		if err := s.Exec(early, "checkpoint"); err != nil {
 			return err
 		}
-		rows, err := s.Rows(early, "select pid from pg_stat_replication where coalesce(flush_lsn, '0/0') < "+session.Literal(start[0]))
+		laggards, err := findLaggards(early, s)
 		in.mu.Lock()
 		defer in.mu.Unlock()
-		for _, row := range rows {
-			in.seen.laggards = append(in.seen.laggards, int(row.Number(0)))
-		}
+		in.seen.laggards = laggards
 		return err
 	})
 	if replica && !in.state().Promoted {
@@ -126,22 +123,21 @@ func (in *instance) endServer(ctx context.Context) error {
 }
 
 // shutDownFast asks for a fast shutdown, and returns when the server has ended or should be made to.
-// The shutdown checkpoint waits for every WAL sender, so those of replicas that lag are ended.
+// The shutdown checkpoint waits for every WAL sender, so all but those of healthy replicas are ended.
 func shutDownFast(ctx context.Context, dir datadir.Dir, pid int, laggards []int) {
 	began := time.Now()
 	before := dir.ShutDown() // then the server has only just started
 	if syscall.Kill(pid, syscall.SIGINT) != nil {
 		return
 	}
+	unwanted := sync.OnceValue(func() []int { return append(dir.SendersExcept(conf.ReplicationRole), laggards...) })
 	var checkpointed time.Time
 	await(ctx, func() (bool, error) {
 		if checkpointed.IsZero() && !before && dir.ShutDown() {
 			checkpointed = time.Now()
 		}
-		for _, sender := range laggards {
-			if time.Since(began) > replicaGrace && dir.Runs(sender) {
-				syscall.Kill(sender, syscall.SIGTERM) // one with a full socket needs it twice
-			}
+		if time.Since(began) > senderGrace {
+			endSenders(dir, unwanted())
 		}
 		waited := time.Since(checkpointed)
 		return !dir.Runs(pid) || !checkpointed.IsZero() && (waited > archiverGrace || waited > replicaGrace && !dir.Archiving()), nil
