@@ -91,6 +91,8 @@ type Report struct {
 	Findings []Finding `json:"findings,omitempty"`
 	// Unarchived counts the complete WAL files that this node has yet to archive.
 	Unarchived int `json:"unarchived,omitempty"`
+	// Archive is nil unless the database is archived.
+	Archive *Archive `json:"archive,omitempty"`
 	// DiskUsed is the percentage in use of the copy's fullest file system.
 	DiskUsed int `json:"disk_used,omitempty"`
 	// Slots are the replication slots of other programs.

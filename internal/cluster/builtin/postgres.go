@@ -34,6 +34,7 @@ var Postgres = declare(Description{
 			{Name: "bin", Type: "string", Short: "Directory of the server's programs; default /usr/lib/postgresql/VERSION/bin or /usr/pgsql-VERSION/bin"},
 			{Name: "data", Type: "string", Short: "Data directory; default /var/lib/postgresql/VERSION/ha-NAME, or Debian's main if that is adopted",
 				Long: "The agent keeps its own files beside it, in a directory of the same name with the suffix .ha."},
+			{Name: "wal_directory", Type: "string", Reloadable: true, Short: "Directory for the WAL of copies that are created or rebuilt; default pg_wal in the data directory"},
 			{Name: "user", Type: "string", Default: "postgres", Short: "System user that runs the server, and the name of the database's superuser"},
 		},
 		Actions: []cluster.AdvisedAction{

@@ -33,6 +33,7 @@ type PostgresParams struct {
 	Version        int // 0: not specified
 	Bin, Data      string
 	User           string
+	WALDirectory   string
 
 	DiscardUnlogged bool
 
@@ -80,6 +81,7 @@ func ParsePostgres(values map[string]string) (PostgresParams, map[string]error) 
 		Bin: directory("bin"), Data: directory("data"), User: text("user"),
 		MaxLag: duration("max_lag", 2*time.Second), DiskTimeout: duration("disk_timeout", 5*time.Second),
 	}
+	p.WALDirectory = directory("wal_directory")
 	if text("version") != "" {
 		p.Version = number("version", OldestPostgres, NewestPostgres)
 	}
