@@ -14,10 +14,18 @@ import (
 // begin while the epoch is open. Afterwards any copy that is ready will do.
 const SealTime = 3 * time.Second
 
+// FetchTime replaces SealTime for a fit copy while only unfit ones are ready.
+const FetchTime = 30 * time.Second
+
 // SealTimeLeft returns what remains of SealTime. Nothing does if the clocks are too far apart to tell.
-func (d Database) SealTimeLeft(now time.Time) time.Duration {
-	if since := now.Sub(d.Closed); since.Abs() < SealTime {
-		return SealTime - since
+func (d Database) SealTimeLeft(now time.Time) time.Duration { return d.timeLeft(SealTime, now) }
+
+// FetchTimeLeft returns what remains of FetchTime.
+func (d Database) FetchTimeLeft(now time.Time) time.Duration { return d.timeLeft(FetchTime, now) }
+
+func (d Database) timeLeft(limit time.Duration, now time.Time) time.Duration {
+	if since := now.Sub(d.Closed); since.Abs() < limit {
+		return limit - since
 	}
 	return 0
 }
@@ -29,8 +37,12 @@ func (s *State) Candidates(id string, now time.Time) (nodes []string) {
 	if d.Record.IsOpen() || d.SealTimeLeft(now) > 0 {
 		least = replication.Expected
 	}
+	fit := func(node string) bool { return s.OwnCopyFault(s.Member(node), id) == "" }
+	ready := d.Record.Verdict(ctx).Ready
+	awaitsFit := len(ready) > 0 && !slices.ContainsFunc(ready, fit) && d.FetchTimeLeft(now) > 0
 	for i := range s.Members {
-		if name := s.Members[i].Name; d.Record.Fitness(name, ctx) >= least {
+		name := s.Members[i].Name
+		if rank := d.Record.Fitness(name, ctx); rank >= least || awaitsFit && rank >= replication.Expected && fit(name) {
 			nodes = append(nodes, name)
 		}
 	}

@@ -23,8 +23,8 @@ func (t *Table) Faults(v *cluster.Service, node string) (f Fitness) {
 				f = append(f, fault(Check, id, "%s fails its health check: %s", id, x.Reason))
 			}
 		}
-		if t.s.Agreed().IsReplicated(id) && !t.s.HasData(node, id) {
-			e := fault(Copy, id, "its copy of %s is not in sync", id)
+		if why := t.copyFault(m, id); why != "" {
+			e := fault(Copy, id, "its copy of %s %s", id, why)
 			e.Advisory = true // the rules of replication decide where the primary is
 			f = append(f, e)
 		}
@@ -44,6 +44,20 @@ func (t *Table) Faults(v *cluster.Service, node string) (f Fitness) {
 
 func fault(source Source, id, format string, args ...any) Evidence {
 	return Evidence{Source: source, Resource: id, Verdict: Unfit, Text: fmt.Sprintf(format, args...)}
+}
+
+// copyFault returns what is wrong with m's copy of a primitive, if that is replicated.
+func (t *Table) copyFault(m *cluster.Member, id string) string {
+	if !t.s.Agreed().IsReplicated(id) {
+		return ""
+	}
+	if why := t.s.OwnCopyFault(m, id); why != "" {
+		return "could not serve: " + why
+	}
+	if !t.s.HasData(m.Name, id) {
+		return "is not in sync"
+	}
+	return ""
 }
 
 // startFaults returns why a primitive would not start on m.

@@ -37,11 +37,25 @@ func (r *recovery) loseDatabases() {
 			}
 		} else if len(left) > 0 && len(left) <= context.SynchronousMin {
 			why = "commits would wait, because fewer replicas are left than synchronous_min"
+		} else if !slices.Contains(r.survivors, primary) {
+			why = r.m.onlyUnfitCopies(id, left)
 		}
 		if f := r.fates[v]; why != "" && f != nil && f.waits == "" {
 			f.waits = why
 		}
 	}
+}
+
+// onlyUnfitCopies names a fault if none of the copies on some nodes could serve.
+func (m *Model) onlyUnfitCopies(id string, nodes []string) (why string) {
+	for _, node := range nodes {
+		fault := m.State.OwnCopyFault(m.State.Member(node), id)
+		if fault == "" {
+			return ""
+		}
+		why = node + " is unfit: " + fault
+	}
+	return why
 }
 
 // joinDatabases gives a database and the address of its primary the same outage, because clients

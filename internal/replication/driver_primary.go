@@ -55,17 +55,17 @@ func (r Record) candidates(ctx Context) []Member {
 
 // wantedSet returns the set of the replicas that keep up. If those are too few for commits to go on,
 // dropping the others would gain nothing, so they stay. One with a full disk would make a poor primary,
-// so it is a member only if it is needed.
+// and one that is slow to seal would delay a failover, so these are members only if they are needed.
 func (d *Driver) wantedSet(r Record, ctx Context, now time.Duration) Set {
-	var working, roomy, kept []Member
+	var working, sound, kept []Member
 	for _, m := range r.candidates(ctx) {
 		seen, member := d.replicas.seen[m], slices.Contains(r.Set().Members, m)
 		works := ctx.up(m.Node) && (seen.caughtUp || member && now-seen.advanced < patience)
 		if works {
 			working = append(working, m)
 		}
-		if works && !seen.full {
-			roomy = append(roomy, m)
+		if works && !seen.impaired {
+			sound = append(sound, m)
 		}
 		if works || member {
 			kept = append(kept, m)
@@ -74,8 +74,8 @@ func (d *Driver) wantedSet(r Record, ctx Context, now time.Duration) Set {
 	if len(working) < ctx.SynchronousMin {
 		return Set{K: ctx.SynchronousMin, Members: kept}
 	}
-	if len(roomy) >= max(ctx.Synchronous, ctx.SynchronousMin) {
-		return ctx.set(roomy)
+	if len(sound) >= max(ctx.Synchronous, ctx.SynchronousMin) {
+		return ctx.set(sound)
 	}
 	return ctx.set(working)
 }
@@ -90,7 +90,7 @@ type replicaProgress struct {
 	flushed  uint64
 	advanced time.Duration // when it last confirmed something, or had nothing to confirm
 	caughtUp bool          // it has all that the primary had one report earlier
-	full     bool
+	impaired bool          // it is full, or slow to seal
 }
 
 func (p *progress) update(r Record, rep Report, now time.Duration) {
@@ -102,7 +102,7 @@ func (p *progress) update(r Record, rep Report, now time.Duration) {
 	for node := range r.Copies {
 		m := r.Member(node)
 		last, known := p.seen[m]
-		next := replicaProgress{flushed: last.flushed, advanced: last.advanced, full: last.full}
+		next := replicaProgress{flushed: last.flushed, advanced: last.advanced, impaired: last.impaired}
 		if !known {
 			next.advanced = now
 		}
@@ -114,7 +114,7 @@ func (p *progress) update(r Record, rep Report, now time.Duration) {
 				next.advanced = now
 				next.caughtUp = s.Flushed >= goal
 			}
-			next.flushed, next.full = max(next.flushed, s.Flushed), s.Full
+			next.flushed, next.impaired = max(next.flushed, s.Flushed), s.Full || s.SlowToSeal
 		}
 		seen[m] = next
 	}

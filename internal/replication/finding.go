@@ -16,6 +16,8 @@ type FindingKind string
 const (
 	CannotServe      FindingKind = "cannot-serve"      // the host lacks a locale, library, tablespace or the like
 	CollationDiffers FindingKind = "collation-differs" // the host sorts text differently than the indexes
+	NeedsReindex     FindingKind = "needs-reindex"     // it has been the primary in spite of that
+	PortBlocked      FindingKind = "port-blocked"      // the host cannot connect to another copy's server
 	ReplayStuck      FindingKind = "replay-stuck"      // the replica has WAL that it does not replay
 	Lags             FindingKind = "lags"              // the replica is further behind than its limit
 	RefusesAgent     FindingKind = "refuses-agent"     // the server is alive, but cannot be inspected
@@ -33,4 +35,23 @@ func (rep Report) Found(kinds ...FindingKind) *Finding {
 		return &rep.Findings[i]
 	}
 	return nil
+}
+
+// Faults returns why the copy could not serve as the primary.
+func (rep Report) Faults() (texts []string) {
+	if rep.Full {
+		texts = append(texts, "a disk is full or nearly so")
+	}
+	for _, f := range rep.Findings {
+		switch f.Kind {
+		case CannotServe, CollationDiffers, ReplayStuck, RefusesAgent, DiskHangs:
+			texts = append(texts, f.Text)
+		}
+	}
+	return texts
+}
+
+// SlowToSeal reports whether a failover that needs this replica's answer would have to wait for it.
+func (rep Report) SlowToSeal() bool {
+	return rep.Found(ReplayStuck, Lags, RefusesAgent, DiskHangs) != nil
 }

@@ -13,7 +13,8 @@ const (
 	Label OrderKind = "label"
 	// Seal makes the server a replica without a source, until Report.Sealed holds, and remembers
 	// Epoch, which may be 0. It starts a server that is down, restarts a primary as a replica without
-	// acknowledging its waiting commits (rule 10), and ends queries that block replay.
+	// acknowledging its waiting commits (rule 10), resumes replay, ends queries that block it, and
+	// restarts a replica whose replay is stuck.
 	Seal OrderKind = "seal"
 	// Fetch makes a sealed replica receive WAL from the sealed replica on Source, under a name that
 	// belongs to no set. The driver orders Seal again once Position is reached.

@@ -36,6 +36,9 @@ const (
 // (rule 1). Only Follow, Fetch and Promote change that, and none of them outlasts the server process.
 type Report struct {
 	Data Data `json:"data"`
+	// Vanished is true if the data is Empty, and the agent's own files beside it are missing too, as
+	// they are when a file system is not mounted.
+	Vanished bool `json:"vanished,omitempty"`
 	// System identifies the database; all its copies share it. It is set when Data is Present.
 	System string `json:"system,omitempty"`
 	// Copy is the label that Label, Create, Rewind or Rebuild wrote, or 0. It is kept inside the data
@@ -89,6 +92,9 @@ type Report struct {
 
 	// No safety rule reads the rest.
 	Findings []Finding `json:"findings,omitempty"`
+	// Changed names the parts of a primary's data that have new demands on a host, with a digest of
+	// these. Replicas inspect them first.
+	Changed map[string]string `json:"changed,omitempty"`
 	// Unarchived counts the complete WAL files that this node has yet to archive.
 	Unarchived int `json:"unarchived,omitempty"`
 	// Archive is nil unless the database is archived.
@@ -118,6 +124,8 @@ type Stream struct {
 	// Flushed and Replayed are the offsets that the replica has confirmed. Only status uses Replayed.
 	Flushed  uint64 `json:"flushed"`
 	Replayed uint64 `json:"replayed,omitempty"`
+	// SlowToSeal is the replica's Report.SlowToSeal.
+	SlowToSeal bool `json:"slow_to_seal,omitempty"`
 	// Full is the replica's Report.Full.
 	Full bool `json:"full,omitempty"`
 }

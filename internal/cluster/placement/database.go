@@ -2,6 +2,7 @@ package placement
 
 import (
 	"slices"
+	"strconv"
 	"time"
 
 	"linuxha/internal/cluster"
@@ -11,9 +12,9 @@ import (
 
 // The promotion scores that stand for a copy's fitness.
 const (
-	incumbentScore  = "1000"
-	candidateScore  = "100"
-	lastResortScore = "10"
+	incumbentScore  = 1000
+	candidateScore  = 100
+	lastResortScore = 10
 	excludedScore   = "-" + cluster.Infinity
 )
 
@@ -23,14 +24,23 @@ func setPromotionScores(s *cluster.State, st *cluster.Status, now time.Time) {
 	st.Replicated = s.Agreed().Replicated()
 	for _, id := range st.Replicated {
 		candidates, table := s.Candidates(id, now), fitness.In(s)
+		faulty := func(node string) bool { return s.OwnCopyFault(s.Member(node), id) != "" }
+		lead := 0 // over a copy that could not serve, whatever the preference for its node
+		if slices.ContainsFunc(candidates, faulty) {
+			lead = healthScore
+		}
 		for i := range st.Nodes {
 			n, score := &st.Nodes[i], excludedScore
-			if s.IsPrimary(id, n.Name) {
-				score = incumbentScore
-			} else if slices.Contains(candidates, n.Name) {
-				if score = candidateScore; table.Faults(s.Agreed().ServiceOf(id), n.Name).Unfit() {
-					score = lastResortScore
-				}
+			switch {
+			case s.IsPrimary(id, n.Name): // the others may be about to find the same fault
+				score = strconv.Itoa(lead + incumbentScore)
+			case !slices.Contains(candidates, n.Name):
+			case faulty(n.Name):
+				score = strconv.Itoa(lastResortScore)
+			case table.Faults(s.Agreed().ServiceOf(id), n.Name).Unfit():
+				score = strconv.Itoa(lead + lastResortScore)
+			default:
+				score = strconv.Itoa(lead + candidateScore)
 			}
 			n.SetPromotionScore(id, score)
 		}
@@ -57,5 +67,6 @@ func placeReadAddress(s *cluster.State, c *cluster.Config, ip string) {
 			continue
 		}
 		prefer(s, c, ip, "in-sync", healthScore, func(m *cluster.Member) bool { return s.HasData(m.Name, id) })
+		prefer(s, c, ip, "current", runningScore, func(m *cluster.Member) bool { return m.CopyLag(id) == "" && s.OwnCopyFault(m, id) == "" })
 	}
 }

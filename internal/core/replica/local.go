@@ -29,11 +29,12 @@ type local struct {
 	context replication.Context
 	steered bool // the copy gets orders, and not just inspections
 
-	active bool          // the instance was steady at the last Tick
-	news   bool          // something has changed since the last call began
-	due    time.Duration // of the next inspection
-	retry  time.Duration // the pause after the last call, if that has failed
-	failed string        // the error of the last order, while the driver repeats that
+	active bool               // the instance was steady at the last Tick
+	news   bool               // something has changed since the last call began
+	due    time.Duration      // of the next inspection
+	retry  time.Duration      // the pause after the last call, if that has failed
+	failed string             // the error of the last order, while the driver repeats that
+	traced *replication.Order // the last order in the trace, while the driver repeats that
 	call   *call
 	held   *held
 	shown  *event.Replica
@@ -43,6 +44,7 @@ type local struct {
 
 	proposed   replication.Change
 	proposedAt time.Duration
+	nextFaults time.Duration // no faults are reported before
 	nextHalt   time.Duration // no halt is reported before
 }
 
@@ -118,7 +120,7 @@ func (l *local) next(now time.Duration, c *call) *replication.Order {
 		step = l.driver.Next(l.record, l.context, answer.Report, now)
 		answer.Report.Stalled = answer.Report.Stalled || l.driver.Starved(l.record, l.context.Policy, now)
 		if step.Order == nil {
-			l.failed = ""
+			l.failed, l.traced = "", nil
 		}
 	}
 	switch {
@@ -133,6 +135,7 @@ func (l *local) next(now time.Duration, c *call) *replication.Order {
 	l.show(&event.Replica{Node: l.self.Node, Resource: l.id, Report: answer.Report, Problem: cmp.Or(step.Problem, answer.Error, l.failed)})
 	if l.steered && answer.Error == "" {
 		l.reportHalt(now, answer.Report)
+		l.reportFaults(now, answer.Report) // before an answer, which makes the copy a candidate
 	}
 	if step.Change != nil {
 		l.propose(now, *step.Change)
@@ -140,7 +143,8 @@ func (l *local) next(now time.Duration, c *call) *replication.Order {
 	if step.Order == nil || reflect.DeepEqual(step.Order, c.Order) {
 		return nil // An order that has not had its effect is repeated after the next inspection.
 	}
-	if step.Order.Kind != replication.Retain && l.failed == "" {
+	if step.Order.Kind != replication.Retain && l.failed == "" && !reflect.DeepEqual(step.Order, l.traced) {
+		l.traced = step.Order
 		l.trace("%s", describe(step.Order))
 	}
 	return step.Order

@@ -1,6 +1,7 @@
 package transition
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -35,7 +36,7 @@ func (e *Engine) opensEpoch(s *step) bool {
 	}
 	w.grants.unsure = w.grants.unsure || s.before == 0
 	if !d.Record.IsOpen() {
-		w.grants.again(e.now.Mono + d.SealTimeLeft(e.now.Wall))
+		w.grants.again(e.now.Mono + cmp.Or(d.SealTimeLeft(e.now.Wall), d.FetchTimeLeft(e.now.Wall)))
 	}
 	return false
 }
