@@ -21,6 +21,8 @@ type Database struct {
 	Connection string `json:"connection,omitempty"` // a libpq connection string for clients, without a user
 	// AddressDown names the virtual IP in Connection if that does not work although the primary does.
 	AddressDown string `json:"address_down,omitempty"`
+	// Writable means that clients can commit through Connection: the state is serving, and the address works.
+	Writable bool `json:"writable"`
 }
 
 // DatabaseState is whether a database takes commits. Only DatabaseServing does.

@@ -22,6 +22,7 @@ const (
 	Lags             FindingKind = "lags"              // the replica is further behind than its limit
 	RefusesAgent     FindingKind = "refuses-agent"     // the server is alive, but cannot be inspected
 	DiskHangs        FindingKind = "disk-hangs"        // a test write does not complete
+	NoConnections    FindingKind = "no-connections"    // only superusers can still connect
 	DiskFills        FindingKind = "disk-fills"
 	ArchiveFails     FindingKind = "archive-fails"
 	ArchiveGap       FindingKind = "archive-gap"  // the archive lacks WAL that this copy cannot supply

@@ -95,6 +95,10 @@ type Report struct {
 	// Changed names the parts of a primary's data that have new demands on a host, with a digest of
 	// these. Replicas inspect them first.
 	Changed map[string]string `json:"changed,omitempty"`
+	// DiskWorks is true while test writes complete. An agent of version 0.5 makes none.
+	DiskWorks bool `json:"disk_works,omitempty"`
+	// Unresponsive is true if a new session has had no answer for some seconds.
+	Unresponsive bool `json:"unresponsive,omitempty"`
 	// Unarchived counts the complete WAL files that this node has yet to archive.
 	Unarchived int `json:"unarchived,omitempty"`
 	// Archive is nil unless the database is archived.
@@ -126,6 +130,8 @@ type Stream struct {
 	Replayed uint64 `json:"replayed,omitempty"`
 	// SlowToSeal is the replica's Report.SlowToSeal.
 	SlowToSeal bool `json:"slow_to_seal,omitempty"`
+	// Stalled is true if the replica is behind, and has confirmed nothing for some seconds. Only status uses it.
+	Stalled bool `json:"stalled,omitempty"`
 	// Full is the replica's Report.Full.
 	Full bool `json:"full,omitempty"`
 }

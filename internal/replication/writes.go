@@ -34,8 +34,13 @@ func (w Writes) Lasts() bool { return w > WritesPause }
 // the primary's, and may be empty. alive is false for a node that is known to be gone, which the
 // primary notices late.
 func (r Record) Writes(p Policy, rep Report, alive func(node string) bool) (Writes, string) {
+	if rep.Role == Starting && rep.Found(RefusesAgent) != nil {
+		rep.Role = "" // it responds, but its streams are unknown
+	}
 	switch {
-	case rep.Role == Starting:
+	case rep.Found(DiskHangs) != nil:
+		return WritesWait, "a disk of the primary on " + r.Primary.Node + " completes no writes"
+	case rep.Role == Starting || rep.Unresponsive:
 		return WritesWait, "the server on " + r.Primary.Node + " does not respond"
 	case rep.Role == Primary && rep.Full:
 		return WritesLackRoom, "the primary's disk on " + r.Primary.Node + " is full or nearly so"

@@ -52,12 +52,13 @@ func (d *database) describe() client.Database {
 			x.Confirmations = min(x.Confirmations, set.K)
 		}
 		confirmed := x.State == client.DatabaseServing || x.State == client.DatabaseWaiting && d.Primitive.Writes.Fails()
-		x.Protected = confirmed && d.record.Forecast(x.Primary, d.context).Safe()
+		x.Protected = confirmed && !d.unsealable() && d.record.Forecast(x.Primary, d.context).Safe()
 	}
 	var address *Primitive
 	if x.Connection, address = d.connection(); x.State == client.DatabaseServing && address != nil && !address.Up() {
 		x.AddressDown = address.ID
 	}
+	x.Writable = x.State == client.DatabaseServing && x.AddressDown == ""
 	for _, node := range d.context.Nodes {
 		x.Copies = append(x.Copies, d.copyOn(node))
 	}
@@ -95,6 +96,13 @@ func (d *database) state() (state client.DatabaseState, why string, needs []stri
 	return client.DatabasePromoting, verdict.String(), verdict.Needed
 }
 
+// unsealable reports whether a failover would wait for a replica that refuses the agent.
+func (d *database) unsealable() bool {
+	return slices.ContainsFunc(d.record.Set().Members, func(m replication.Member) bool {
+		return d.reports[m.Node].Report.Found(replication.RefusesAgent) != nil
+	})
+}
+
 // willAnswer reports whether a node is about to say where its copy ends, which may change the verdict.
 func (d *database) willAnswer(node string) bool {
 	if _, answered := d.record.Answers[node]; answered || d.reports[node].Problem != "" {
@@ -107,7 +115,7 @@ func (d *database) willAnswer(node string) bool {
 func (d *database) streamOf(m replication.Member) *replication.Stream {
 	streams := d.reports[d.record.Primary.Node].Report.Streams
 	i := slices.IndexFunc(streams, func(s replication.Stream) bool { return s.Name == m.Name(d.record.Epoch) })
-	if i < 0 || !d.record.IsOpen() || !RunsOn(d.Primitive.Resource, m.Node, "") {
+	if i < 0 || streams[i].Stalled || !d.record.IsOpen() || !RunsOn(d.Primitive.Resource, m.Node, "") {
 		return nil
 	}
 	return &streams[i]

@@ -79,7 +79,7 @@ func ParsePostgres(values map[string]string) (PostgresParams, map[string]error) 
 		Synchronous: number("synchronous", 1, 15), SynchronousMin: number("synchronous_min", 0, 15),
 		MaxWALKept: text("max_wal_kept"), Adopt: text("adopt"), Port: number("port", 1, 65535),
 		Bin: directory("bin"), Data: directory("data"), User: text("user"),
-		MaxLag: duration("max_lag", 2*time.Second), DiskTimeout: duration("disk_timeout", 5*time.Second),
+		MaxLag: duration("max_lag", 2*time.Second), DiskTimeout: duration("disk_timeout", 10*time.Second),
 	}
 	p.WALDirectory = directory("wal_directory")
 	if text("version") != "" {
