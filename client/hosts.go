@@ -20,6 +20,7 @@ type HostQuestion struct {
 
 	Tiebreaker *TiebreakerStore `json:"tiebreaker,omitempty"` // a store that the node is to test
 	SBD        bool             `json:"sbd,omitempty"`        // asks whether sbd runs there
+	Reload     string           `json:"reload,omitempty"`     // a database resource whose server is to read its files again
 }
 
 // HostView is what only a node's own daemon knows.
@@ -36,6 +37,7 @@ type HostView struct {
 	Unit       *UnitFacts        `json:"unit,omitempty"`
 	Tiebreaker *TiebreakerTest   `json:"tiebreaker,omitempty"`
 	SBDRuns    *bool             `json:"sbd_runs,omitempty"`
+	Reloaded   *Reloaded         `json:"reloaded,omitempty"`
 	Files      map[string]string `json:"files,omitempty"` // of a report, by name
 	Error      *Refusal          `json:"error,omitempty"` // why it does not answer
 
@@ -82,6 +84,12 @@ type AgentResult struct {
 	Outcome  string        `json:"outcome"`
 	Output   string        `json:"output"`
 	Took     time.Duration `json:"took"`
+}
+
+// Reloaded is the outcome of a reload of one database server.
+type Reloaded struct {
+	Running    bool     `json:"running"`                // false: the node has no server to reload
+	NotInForce []string `json:"not_in_force,omitempty"` // what the server has not taken
 }
 
 // Journal is the end of the journal of a resource's systemd unit on one node.

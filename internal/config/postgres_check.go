@@ -26,6 +26,7 @@ func CheckDatabases(cfg *cluster.Config, running *cluster.State) (out []Problem)
 			next = running.WithConfig(*cfg)
 		}
 		out = append(out, checkServerOptions(at, cfg, r)...)
+		out = append(out, checkAccess(at, cfg, r)...)
 		policy := next.ReplicationContext(r.ID).Policy
 		out = append(out, checkPolicy(at, policy)...)
 		for _, param := range []string{cluster.NodesParam, cluster.NeverPrimaryParam, cluster.AdoptParam} {
@@ -54,6 +55,17 @@ func CheckDatabases(cfg *cluster.Config, running *cluster.State) (out []Problem)
 		case !slices.Contains(policy.Nodes, policy.Adopt):
 			out = append(out, Problem{At: at, Member: ParamMember(cluster.AdoptParam), Text: policy.Adopt + " keeps no copy, so its data cannot be adopted", Hint: "check nodes; a witness keeps no copy"})
 		}
+	}
+	return out
+}
+
+func checkAccess(at string, cfg *cluster.Config, r *cluster.Resource) (out []Problem) {
+	params, bad := builtin.ParsePostgres(map[string]string{"hba": cfg.Param(r, "hba"), "ident": cfg.Param(r, "ident"), "client_ca": cfg.Param(r, "client_ca")})
+	if len(bad) > 0 { // CheckAgents reports those
+		return nil
+	}
+	for _, reason := range params.UselessHBA() {
+		out = append(out, Problem{At: at, Member: ParamMember("hba"), Text: reason, Hint: "add it, or change that line"})
 	}
 	return out
 }

@@ -23,6 +23,10 @@ func TestOptionsThatADatabaseRefuses(t *testing.T) {
 		meta("notify = true"):          "no notifications",
 		server(""):                     "promotable clone",
 		server("op \"monitor\" {\ninterval = \"5s\"\non_fail = \"block\"\n}"): "on_fail = block is not possible for the monitor",
+
+		`postgres "db" { hba = ["local all all peer map=ops"] }`:                                                         "ident does not define",
+		`postgres "db" { hba = ["hostssl all all all cert"] }`:                                                           "client_ca is not set",
+		"postgres \"db\" {\nhba = [\"hostssl all all all cert map=ops\"]\nident = [\"ops a b\"]\nclient_ca = \"/ca\"\n}": "",
 	} {
 		cfg, err := Parse(Source{Name: "db.hcl", Text: []byte(text)})
 		if err != nil {

@@ -15,6 +15,9 @@ const fullPostgres = `postgres "db" {
   never_primary = ["gamma"]
   clients       = ["10.0.0.0/24", "fd00::/64"]
   hba           = ["host app app 10.1.0.0/16 scram-sha-256", "host all all 10.2.0.1/32 reject"]
+  ident         = ["ops alice app"]
+  client_ca     = "/etc/ssl/clients.crt"
+  environment   = { AWS_REGION = "a = b" }
   settings = {
     max_connections    = 200
     "auto_explain.x_y" = "a = 'b' $${c}"

@@ -18,10 +18,10 @@ import (
 var postgresPlacement = []string{"address", "read_address", "nodes", "never_primary"}
 
 // postgresLists has the separator of each attribute that is a list.
-var postgresLists = map[string]string{"nodes": " ", "never_primary": " ", "clients": " ", "slots": " ", "hba": "\n"}
+var postgresLists = map[string]string{"nodes": " ", "never_primary": " ", "clients": " ", "slots": " ", "hba": "\n", "ident": "\n"}
 
-// postgresSettings is the attribute that is a map. Its parameter has a line "name = value" for each entry.
-const postgresSettings = "settings"
+// postgresMaps has an example for each attribute that is a map. Its parameter has a line "name = value" for each entry.
+var postgresMaps = map[string]string{"settings": `work_mem = "16MB"`, "environment": `TZ = "UTC"`}
 
 func postgresAttributes() []string {
 	names := slices.Clone(postgresPlacement)
@@ -55,11 +55,11 @@ func (c *body) postgresValue(attr string) string {
 		return ""
 	}
 	at := c.content.Attributes[attr].Range
-	if attr == postgresSettings {
+	if example, isMap := postgresMaps[attr]; isMap {
 		var lines []string
 		for _, e := range c.entries(attr) {
 			if e.file != "" || strings.ContainsAny(e.name, " =\n") || strings.Contains(e.value, "\n") {
-				c.errorf(e.rng, `write for example work_mem = "16MB"`, "%s: settings: %q needs a plain name and a value on one line", c.at, e.name)
+				c.errorf(e.rng, "write for example "+example, "%s: %s: %q needs a plain name and a value on one line", c.at, attr, e.name)
 			}
 			lines = append(lines, e.name+" = "+e.value)
 		}
@@ -145,7 +145,7 @@ func (b *postgresBlock) object() Object {
 	for _, attr := range postgresAttributes() {
 		switch value := values[attr]; {
 		case value == "":
-		case attr == postgresSettings:
+		case postgresMaps[attr] != "":
 			var pairs []cluster.NVPair
 			for line := range strings.SplitSeq(value, "\n") {
 				name, value, _ := strings.Cut(line, " = ")

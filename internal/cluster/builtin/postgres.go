@@ -17,6 +17,9 @@ var Postgres = declare(Description{
 		Parameters: []cluster.AgentParameter{
 			{Name: "clients", Type: "string", Reloadable: true, Short: "Networks whose clients may connect with a password (SCRAM), separated by spaces"},
 			{Name: "hba", Type: "string", Reloadable: true, Short: "Additional pg_hba.conf lines, which take precedence over clients"},
+			{Name: "ident", Type: "string", Reloadable: true, Short: "pg_ident.conf lines, for the option map= in hba"},
+			{Name: "client_ca", Type: "string", Reloadable: true, Short: "File on every node with the CAs of client certificates, in PEM format"},
+			{Name: "environment", Type: "string", Reloadable: true, Short: "Environment variables of the server, one \"NAME = value\" per line; a change needs a restart"},
 			{Name: "settings", Type: "string", Reloadable: true, Short: "Server settings, one \"name = value\" per line",
 				Long: "A change is reloaded. If the server needs a restart for it, the status reports that. Settings that failover depends on are refused."},
 			{Name: "nodes", Type: "string", Reloadable: true, Short: "Nodes that keep a copy, separated by spaces; default all but witnesses"},
@@ -31,7 +34,7 @@ var Postgres = declare(Description{
 			{Name: "discard_unlogged", Type: "boolean", Default: "false", Reloadable: true, Short: "Adopt a database that has unlogged tables, although the adoption and every later restart empty them"},
 			{Name: "port", Type: "integer", Default: "5432", Short: "TCP port"},
 			{Name: "version", Type: "integer", Short: "Major version; default that of the data, or the only one installed"},
-			{Name: "bin", Type: "string", Short: "Directory of the server's programs; default /usr/lib/postgresql/VERSION/bin or /usr/pgsql-VERSION/bin"},
+			{Name: "bin", Type: "string", Short: "Directory of the server's programs; default /usr/lib/postgresql/VERSION/bin, /usr/pgsql-VERSION/bin or /usr/bin"},
 			{Name: "data", Type: "string", Short: "Data directory; default /var/lib/postgresql/VERSION/ha-NAME, or Debian's main if that is adopted",
 				Long: "The agent keeps its own files beside it, in a directory of the same name with the suffix .ha."},
 			{Name: "wal_directory", Type: "string", Reloadable: true, Short: "Directory for the WAL of copies that are created or rebuilt; default pg_wal in the data directory"},

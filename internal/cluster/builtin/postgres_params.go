@@ -35,6 +35,10 @@ type PostgresParams struct {
 	User           string
 	WALDirectory   string
 
+	Ident       []string
+	ClientCA    string
+	Environment []string // NAME=value, sorted
+
 	DiscardUnlogged bool
 
 	MaxLag, DiskTimeout time.Duration
@@ -101,6 +105,11 @@ func ParsePostgres(values map[string]string) (PostgresParams, map[string]error) 
 	p.Slots, bad["slots"] = parseSlots(text("slots"))
 	p.Clients, bad["clients"] = parseClients(text("clients"))
 	p.HBA, bad["hba"] = parseHBA(text("hba"))
+	p.Ident, bad["ident"] = parseIdent(text("ident"))
+	p.Environment, bad["environment"] = parsePostgresEnvironment(text("environment"))
+	if p.ClientCA = text("client_ca"); p.ClientCA != "" && (!path.IsAbs(p.ClientCA) || strings.ContainsFunc(p.ClientCA, isControl)) {
+		bad["client_ca"] = fmt.Errorf("%.40q is not the absolute path of a file", p.ClientCA)
+	}
 	p.Settings, bad["settings"] = parsePostgresSettings(text("settings"))
 	maps.DeleteFunc(bad, func(_ string, err error) bool { return err == nil })
 	return p, bad

@@ -42,9 +42,9 @@ var postgresOwned = map[string]ownedSetting{
 	"listen_addresses":              {reason: "the virtual IPs and the replicas need every address; restrict access with the options clients and hba"},
 	"local_preload_libraries":       {reason: "use session_preload_libraries"},
 	"config_file":                   {reason: "the cluster writes that file"},
-	"ident_file":                    {reason: "the cluster writes that file"},
+	"ident_file":                    {reason: "use the option ident"},
 	"external_pid_file":             {reason: "the cluster supervises the server"},
-	"ssl_ca_file":                   {reason: forCertificates},
+	"ssl_ca_file":                   {reason: "use the option client_ca"},
 	"primary_conninfo":              {reason: forReplication},
 	"recovery_target_action":        {reason: forReplication},
 	"wal_retrieve_retry_interval":   {reason: forReplication},
@@ -107,6 +107,8 @@ var PostgresLimits = []string{"max_connections", "max_locks_per_transaction", "m
 // PostgresMinimums are enough for four replicas that are all being rebuilt.
 var PostgresMinimums = map[string]int{"max_wal_senders": 16, "max_replication_slots": 16}
 
+var postgresIncludes = []string{"include", "include_dir", "include_if_exists"}
+
 // isBrief reports whether a timeout is on, and shorter than the 5 s that a busy replica may need to answer.
 func isBrief(timeout string) bool {
 	timeout = strings.Replace(strings.ReplaceAll(timeout, " ", ""), "min", "m", 1)
@@ -122,7 +124,7 @@ func CheckPostgresSetting(name, value string) error {
 	if s, owned := postgresOwned[name]; owned && (name != "listen_addresses" || value != "*") { // the cluster's own value
 		return fmt.Errorf("%s cannot be set: %s", name, s.reason)
 	}
-	if slices.Contains([]string{"include", "include_dir", "include_if_exists"}, name) {
+	if slices.Contains(postgresIncludes, name) {
 		return fmt.Errorf("%s cannot be set: it is not a setting", name)
 	}
 	if choices, ok := postgresChoices[name]; ok && !slices.Contains(choices, value) {
