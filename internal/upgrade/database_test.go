@@ -16,6 +16,8 @@ import (
 const databaseFormat = 16
 
 const (
+	vrrpAddress = "10.77.1.101"
+
 	psql = `psql -qAt 'host=10.77.1.100 user=app password=secret connect_timeout=2 tcp_user_timeout=2000 keepalives_idle=1 keepalives_interval=1'`
 	// writer notes each row whose commit was acknowledged.
 	writer = `i=0; while sleep 0.2; do i=$((i+1)); ` + psql + ` -c "insert into rows values ($i)" && echo $i >>/tmp/acknowledged; done`
@@ -37,7 +39,7 @@ func twoNodes(t *testing.T, old string) {
 	labtest.Serve(t, s.lab, lab.Client, "sh", "-c", writer)
 	s.serves()
 	before, outages := s.running(), s.outages("host1")
-	if strings.Count(before, "postgres") < 2 || !strings.Contains(before, "10.77.1.101") {
+	if strings.Count(before, "postgres") < 2 {
 		t.Fatalf("not all services run:\n%s", before)
 	}
 
@@ -54,7 +56,7 @@ func twoNodes(t *testing.T, old string) {
 	}
 	s.sh("host1", "ha upgrade wait", "every node runs")
 	if after := s.running(); after != before {
-		t.Errorf("before the upgrade:\n%s\nafter it:\n%s", before, after)
+		t.Errorf("before the upgrade: %q\nafter it: %q", before, after)
 	}
 
 	for _, node := range s.lab.Nodes() {
@@ -93,7 +95,7 @@ func (s site) formTwoNodes() {
 func (s site) serves() {
 	s.Helper()
 	const count = "wc -l </tmp/acknowledged"
-	s.until(lab.Client, fmt.Sprintf("[ $(%s) -gt $((%s + 1)) ] && curl -fsS -m 2 --noproxy '*' http://10.77.1.101", count, s.sh(lab.Client, count)))
+	s.until(lab.Client, fmt.Sprintf("[ $(%s) -gt $((%s + 1)) ] && curl -fsS -m 2 --noproxy '*' http://%s", count, s.sh(lab.Client, count), vrrpAddress))
 }
 
 // outages returns the parts of 'ha availability --json' that the passing of time does not change.

@@ -119,12 +119,14 @@ func (s site) newClient(r release) {
 	s.sh("host1", "./ha node maintenance host2; ./ha node ready host2; ./ha resource cleanup; ./ha apply --yes shown.hcl; ha config show | cmp - shown.hcl")
 }
 
-// running tells each start of a service from any other, and each boot of a host.
+// running tells each start of a service from any other, and each boot of a host. It omits the VRRP
+// address, which a restarting daemon hands over.
 func (s site) running() (all string) {
 	for _, node := range s.lab.Nodes() {
-		all += s.sh(node, `hostname; cat /proc/sys/kernel/random/boot_id; pgrep -af 'sleep infinit[y]|agent-we[b]|bin/postgre[s] ' || true
+		all += s.sh(node, `hostname; cat /proc/sys/kernel/random/boot_id; pgrep -af 'sleep infinit[y]|agent-we[b]' || true
+			find /var/lib/postgresql -name postmaster.pid -exec head -n 3 {} + 2>/dev/null || true
 			find /run/script.state /run/resource-agents -name '*.state' -printf '%p %i\n' 2>/dev/null || true
-			ip -4 -o address show link1 | grep -o 'inet [^ ]*'`) + "\n"
+			ip -4 -o address show link1 | grep -o 'inet [^ ]*' | grep -vF `+vrrpAddress) + "\n"
 	}
 	return all
 }
