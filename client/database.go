@@ -83,6 +83,8 @@ const (
 	CopySealed     CopyState = "sealed"     // a replica without a source
 	CopyStarting   CopyState = "starting"   // its server is starting, recovering or not responding
 	CopyCreating   CopyState = "creating"
+	CopyRestoring  CopyState = "restoring"  // an adopted backup is being recovered
+	CopySuperseded CopyState = "superseded" // its data is from before the last adoption, and waits for a rebuild
 	CopyRewinding  CopyState = "rewinding"
 	CopyRebuilding CopyState = "rebuilding"
 	CopyEmpty      CopyState = "empty"    // the node has no data yet

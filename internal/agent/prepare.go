@@ -43,6 +43,9 @@ func (r *Runner) Prepare(ctx context.Context, use cluster.AgentUse) []cluster.Ag
 	if err != nil {
 		return []cluster.AgentProblem{{Resource: use.Resource, Text: err.Error()}}
 	}
+	if use.Adopt {
+		op.Action = plugin.PrepareAdoption
+	}
 	problems := agent.Prepare(ctx, op)
 	for i := range problems {
 		problems[i].Resource = use.Resource

@@ -107,6 +107,10 @@ func (s *server) env(ctx context.Context) ops.Env {
 			}
 			return down, nil
 		},
+		Ask: func(node string, use cluster.AgentUse) ([]cluster.AgentProblem, error) {
+			answer := s.CheckAgents(ctx, map[string][]cluster.AgentUse{node: {use}})[node]
+			return answer.Problems, answer.Err
+		},
 		Resolve: s.resolver(ctx, state),
 		Former:  func(revision uint64) (*config.Document, error) { return s.readFormer(fmt.Sprint(revision), 0) },
 	}

@@ -1,9 +1,9 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"fmt"
-	"io"
 	"slices"
 	"time"
 
@@ -13,8 +13,8 @@ import (
 )
 
 func newPostgres() *cobra.Command {
-	cmd := &cobra.Command{Use: "postgres", Short: "Open a session on a PostgreSQL database, rebuild a replica, force a promotion, or forget a removed database"}
-	cmd.AddCommand(newPsql(), newRebuild(), newPromote(), newForgetDatabase())
+	cmd := &cobra.Command{Use: "postgres", Short: "Operate a PostgreSQL database: sessions, switchover, reload, rebuild and restore"}
+	cmd.AddCommand(newPsql(), newSwitchover(), newAdopt(), newRebuild(), newPromote(), newForgetDatabase())
 	return cmd
 }
 
@@ -55,7 +55,7 @@ interrupted; 'ha status' shows its progress.`,
 		if err != nil {
 			return err
 		}
-		return awaitCopy(f, order, a, *wait, client.CopyStreaming)
+		return awaitCopy(f, order, a, *wait, client.CopyStreaming, nil)
 	}
 	return cmd
 }
@@ -65,7 +65,7 @@ func newPromote() *cobra.Command {
 		Use:   "promote DATABASE NODE --accept-loss",
 		Short: "Promote a replica that may lack acknowledged commits",
 		Long: "Promote a replica although a node that may have newer commits is missing. It first shows what would be lost. Prefer to bring\n" +
-			"that node back: the cluster then continues by itself, without loss. For a switchover, use 'ha resource move'.",
+			"that node back: the cluster then continues by itself, without loss. For a switchover, use 'ha postgres switchover'.",
 		Example: `  ha postgres promote db beta --dry-run       what would be lost
   ha postgres promote db beta --accept-loss`,
 		Args: cobra.ExactArgs(2), ValidArgsFunction: completeMove,
@@ -77,7 +77,7 @@ func newPromote() *cobra.Command {
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		order := client.Order{Do: "promote-with-loss", Resource: args[0], Node: args[1]}
 		if *f.dryRun { // the plan would not show the promotion while the copy has WAL to fetch
-			return f.showAs(order, func(out io.Writer, v *client.Consequences) { fmt.Fprintln(out, v.Result.Loss) })
+			return f.showAs(order, printLoss)
 		}
 		if !*accept {
 			return usage("this command can lose commits, and needs --accept-loss; for a switchover, run 'ha resource move %s %s'", args[0], args[1])
@@ -86,7 +86,7 @@ func newPromote() *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return awaitCopy(f, order, a, *wait, client.CopyPrimary)
+		return awaitCopy(f, order, a, *wait, client.CopyPrimary, nil)
 	}
 	return cmd
 }
@@ -112,12 +112,14 @@ func giveConfirmed(cmd *cobra.Command, order client.Order, yes bool, question st
 // progressInterval is the time between two lines about the same job.
 const progressInterval = 5 * time.Second
 
-// awaitCopy prints the progress of the copy on the order's node until it is in the wanted state.
-func awaitCopy(f orderFlags, order client.Order, a *client.Answer, limit time.Duration, wanted client.CopyState) error {
+// awaitCopy prints the progress of the copy on the order's node until it is in the wanted state, or
+// failure returns an error. That may be nil.
+func awaitCopy(f orderFlags, order client.Order, a *client.Answer, limit time.Duration, wanted client.CopyState, failure func(*client.Database, client.Copy) error) error {
 	out := f.cmd.OutOrStdout()
 	var shown client.Copy
 	var shownAt time.Time
 	if limit > 0 {
+		var failed error
 		err := waitStatus(f.cmd.Context(), limit, func(s *client.Status) bool {
 			d := s.Database(order.Resource)
 			if d == nil || s.Index < a.Index {
@@ -128,6 +130,11 @@ func awaitCopy(f orderFlags, order client.Order, a *client.Answer, limit time.Du
 				return true
 			}
 			c := d.Copies[i]
+			if failure != nil {
+				if failed = failure(d, c); failed != nil {
+					return true
+				}
+			}
 			if c.State != shown.State || c.Problem != shown.Problem || c.Done != shown.Done && time.Since(shownAt) >= progressInterval {
 				if shown, shownAt = c, time.Now(); !*f.asJSON {
 					fmt.Fprintf(out, "%s on %s: %s\n", d.ID, c.Node, copyText(&c))
@@ -137,7 +144,7 @@ func awaitCopy(f orderFlags, order client.Order, a *client.Answer, limit time.Du
 			return c.State == wanted
 		})
 		if err == nil && shown.State != wanted {
-			err = errRemoved
+			err = cmp.Or(failed, errRemoved)
 		}
 		if err != nil {
 			return fmt.Errorf("wait for %s on %s: %w", order.Resource, order.Node, err)

@@ -79,7 +79,9 @@ a replica that confirms commits.`,
 		}
 		moved := func(r *client.Resource) bool {
 			to := where(r)
-			return allRunning(r) && !inTransit(r) && len(to) > 0 && (slices.Contains(to, order.Node) || order.Node == "" && !slices.Contains(to, from[0]))
+			// A switchover does not depend on the other replicas.
+			serves := allRunning(r) || r.State == "partial" && len(primitivesOf(r)) == 1 && len(r.PromotedOn()) == 1
+			return serves && !inTransit(r) && len(to) > 0 && (slices.Contains(to, order.Node) || order.Node == "" && !slices.Contains(to, from[0]))
 		}
 		var last *client.Status
 		var now *client.Resource

@@ -19,6 +19,8 @@ type AgentUse struct {
 	Try    bool    `json:"try,omitempty"`
 	// New: the running configuration does not have the resource, so no node has probed it.
 	New bool `json:"new,omitempty"`
+	// Adopt asks whether the node's data could replace the resource's database.
+	Adopt bool `json:"adopt,omitempty"`
 	// Resolve asks only for the digest of a container's tag. It is set on all uses of a question, or on none.
 	Resolve bool `json:"resolve,omitempty"`
 	// Validate asks only that the node runs the resource's configured validate command, and commits

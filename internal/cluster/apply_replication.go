@@ -49,6 +49,11 @@ func (a *applier) replicationChange(c *ReplicationChange) *Rejection {
 	if m := a.s.Member(c.Change.Node); !c.Change.ByAdministrator() && (m == nil || m.Incarnation != c.From) {
 		return reject(RefusedConflict, "%s: the change does not come from the newest incarnation of %s", c.Resource, c.Change.Node)
 	}
+	if c.Change.Kind == replication.ChangeAdopt {
+		if r := a.s.UnlessStopped(c.Resource); r != nil {
+			return r
+		}
+	}
 	next, err := d.Record.Apply(c.Change, a.s.ReplicationContext(c.Resource))
 	switch {
 	case errors.Is(err, replication.ErrOutdated):
@@ -69,6 +74,11 @@ func (s *State) RefusesToForget(id string) *Rejection {
 	case s.databaseIndex(id) < 0:
 		return reject(RefusedNotFound, "the cluster has no record of %s", id)
 	}
+	return s.UnlessStopped(id)
+}
+
+// UnlessStopped refuses what is safe only while no server of a replicated resource can be running.
+func (s *State) UnlessStopped(id string) *Rejection {
 	for _, g := range s.GrantsOf(id) {
 		return reject(RefusedConflict, "%s may still be running on %s: wait until it has stopped", id, g.Holders[0].Node)
 	}
@@ -100,6 +110,8 @@ func (a *applier) changeEvent(c *ReplicationChange, next replication.Record) {
 		}
 	case replication.ChangeAccept:
 		e.Severity, e.Text = "warning", fmt.Sprintf("%s lets %s be promoted on %s although newer commits may exist elsewhere", c.By, c.Resource, node)
+	case replication.ChangeAdopt:
+		e.Severity, e.Text = "warning", fmt.Sprintf("%s replaces the database of %s with the data on %s", c.By, c.Resource, node)
 	case replication.ChangePropose:
 		if set.K <= len(set.Members) {
 			return

@@ -3,6 +3,8 @@ package cluster
 import (
 	"slices"
 	"strings"
+
+	"linuxha/internal/replication"
 )
 
 // The format that introduced each feature. A feature has no effect until its format is in use.
@@ -68,6 +70,7 @@ const (
 	FormatQuietRetries    = 17 // only the first failed starts of a stateless instance have events
 	FormatVRRPChecksum    = 17 // the parameter vrrp_checksum
 	FormatDatabaseCare    = 17 // nodes report the faults of their copies; the options in newPostgresParams
+	FormatAdoption        = 17 // a restored or upgraded copy can replace a database
 	FormatGuestDisks      = 17 // a guest starts from the images that it used last
 )
 
@@ -92,6 +95,8 @@ func (c *Command) Needs() (format int, refusal string) {
 		return FormatTiebreaker, "some node runs an older version of ha, which has no tie-breaker: upgrade it first"
 	case c.Config != nil && len(c.Config.Config.Containers()) > 0:
 		return FormatGuests, "some node runs an older version of ha, which has no ha:container: upgrade it first"
+	case c.Replication != nil && c.Replication.Change.Kind == replication.ChangeAdopt:
+		return FormatAdoption, upgradeFirst
 	case c.GuestDisks != nil:
 		return FormatGuestDisks, upgradeFirst
 	case c.History != nil && c.History.Declined:

@@ -49,7 +49,7 @@ func CheckDatabases(cfg *cluster.Config, running *cluster.State) (out []Problem)
 			}
 		}
 		switch {
-		case running.Replicated(r.ID).System != "":
+		case running.Replicated(r.ID).Epoch != 0:
 		case policy.Adopt == "":
 			out = append(out, Problem{At: at, Remark: true, Text: "a new, empty database is created if no node has data for it", Hint: "to use existing data, set adopt"})
 		case !slices.Contains(policy.Nodes, policy.Adopt):

@@ -40,7 +40,7 @@ func findBlockedDatabases(f *facts) (out []problem) {
 			hints = append(hints, fmt.Sprintf("to continue without waiting, which %s: ha postgres promote %s %s --accept-loss", status.LossText(loss), d.ID, node))
 		}
 		if hints == nil && record.Verdict(context).Reason == replication.CopiesLost {
-			hints = append(hints, "restore the data of a replica; a new or restored database needs a block with another name")
+			hints = append(hints, "restore a backup, and run: ha postgres adopt "+d.ID+" NODE")
 		}
 		p.hint = strings.Join(hints, "; ")
 		out = append(out, p)
@@ -141,8 +141,12 @@ func findUnfitCopies(f *facts) (out []problem) {
 			if !f.active() || idle && c.Problem == "" {
 				continue
 			}
+			hint := ""
+			if c.State == client.CopySuperseded {
+				hint = fmt.Sprintf("once you no longer need it, run: ha postgres rebuild %s %s", d.ID, c.Node)
+			}
 			out = append(out, problem{
-				object: d.ID + "@" + c.Node, resource: d.Resource,
+				object: d.ID + "@" + c.Node, resource: d.Resource, hint: hint,
 				text: fmt.Sprintf("%s on %s: %s", d.ID, c.Node, cmp.Or(c.Problem, "the replica does not stream yet ("+string(c.State)+")")),
 			})
 		}

@@ -27,6 +27,8 @@ type Env struct {
 	Former func(revision uint64) (*config.Document, error)
 	// Resolve looks up the tags of images. It is nil in a client.
 	Resolve Resolver
+	// Ask has a node check the use of an agent. It is nil in a client.
+	Ask func(node string, use cluster.AgentUse) ([]cluster.AgentProblem, error)
 	// InClient is set where the client carries out what the cluster is too old for.
 	InClient bool
 }

@@ -36,6 +36,7 @@ var examples = []struct {
 	{client.Order{Do: "forget-disks", Resource: "web"}, "anna deletes the record of the disks of web"},
 	{client.Order{Do: "rebuild", Resource: "pg", Node: "b"}, "anna rebuilds the replica of pg-server on b"},
 	{client.Order{Do: "promote-with-loss", Resource: "pg", Node: "b"}, "anna lets pg-server be promoted on b"},
+	{client.Order{Do: "adopt-database", Resource: "pg", Node: "b"}, "by anna: pg is to be started with the data on b"},
 	{client.Order{Do: "forget-database", Resource: "pg"}, "anna deletes the record of pg-server"},
 	{client.Order{Do: "standby", Node: "a", IfSafe: true}, "by anna: a in standby"},
 	{client.Order{Do: "online", Node: "a"}, "by anna: a out of standby"},
@@ -74,6 +75,15 @@ func TestEveryOperation(t *testing.T) {
 			case "promote-with-loss":
 				w = withDatabase(t)
 				w.losePrimary()
+			case "adopt-database":
+				w = withDatabase(t)
+				w.refused(x.Order, client.RefusedConflict, "may still be running on a")
+				w.losePrimary()
+				w.s.Member("b").History = nil
+				w.refused(client.Order{Do: x.Do, Resource: "pg", Node: "a"}, client.RefusedConflict, "must be online")
+				w.problems = []cluster.AgentProblem{{Text: "there is no database"}}
+				w.refused(x.Order, client.RefusedConflict, "on b, there is no database")
+				w.problems = nil
 			case "forget-database":
 				w.s.Databases = withDatabase(t).s.Databases
 			case "device-repaired":

@@ -36,6 +36,7 @@ ticket "t" {
 
 // world is a cluster of a and b with the real scheduler. web runs on a, and db is promoted there.
 type world struct {
+	problems []cluster.AgentProblem // what a node answers
 	*testing.T
 	s    *cluster.State
 	now  time.Time
@@ -115,7 +116,7 @@ func (w *world) env() (Env, error) {
 	if w.inClient {
 		unable = nil
 	}
-	return Env{State: w.s, Now: w.now, Caller: Caller{Name: "user anna", Role: w.role}, InClient: w.inClient, Unable: unable, Schedule: func(s *cluster.State) (*cluster.Plan, error) {
+	return Env{State: w.s, Now: w.now, Caller: Caller{Name: "user anna", Role: w.role}, InClient: w.inClient, Unable: unable, Ask: w.ask, Schedule: func(s *cluster.State) (*cluster.Plan, error) {
 		status := placement.Status(s, w.now)
 		status.Quorate = true
 		return scheduler.Schedule(placement.Config(s), status, w.now, scheduler.Options{Reasons: true})
@@ -146,3 +147,5 @@ func (w *world) refused(o client.Order, kind cluster.RefusalKind, text string) {
 		w.Errorf("%+v: %#v, want it refused as %s with %q", o, err, kind, text)
 	}
 }
+
+func (w *world) ask(string, cluster.AgentUse) ([]cluster.AgentProblem, error) { return w.problems, nil }

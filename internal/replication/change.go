@@ -6,8 +6,8 @@ import (
 	"slices"
 )
 
-// ChangeKind names a change to a record. Drivers propose all but the last two, which are an
-// administrator's; see [Record.RequestRebuild] and [Record.AcceptLoss].
+// ChangeKind names a change to a record. Drivers propose all but the last three, which are an
+// administrator's; see [Record.RequestRebuild], [Record.AcceptLoss] and [Record.Adopt].
 type ChangeKind string
 
 const (
@@ -22,6 +22,7 @@ const (
 	ChangeSettle  ChangeKind = "settle"  // the newest set is in force, and is the only one from now on
 	ChangeRebuild ChangeKind = "rebuild" // the node's copy is to be made from scratch
 	ChangeAccept  ChangeKind = "accept"  // the node is to be promoted despite a possible loss
+	ChangeAdopt   ChangeKind = "adopt"   // the node's data is to replace the database
 )
 
 // Change is a compare-and-set on a record: it applies only while the epoch, whether that is open, and
@@ -46,7 +47,9 @@ type Change struct {
 var ErrOutdated = errors.New("the database's replication state has changed in the meantime")
 
 // ByAdministrator reports whether a user may request the change. The others must come from Node.
-func (c Change) ByAdministrator() bool { return c.Kind == ChangeRebuild || c.Kind == ChangeAccept }
+func (c Change) ByAdministrator() bool {
+	return c.Kind == ChangeRebuild || c.Kind == ChangeAccept || c.Kind == ChangeAdopt
+}
 
 // change begins a change that is based on this record.
 func (r Record) change(kind ChangeKind, node string) Change {
@@ -87,6 +90,8 @@ func (r *Record) apply(c Change, ctx Context) error {
 		return r.answer(c, ctx)
 	case ChangeAccept:
 		return r.accept(c, ctx)
+	case ChangeAdopt:
+		return r.adopt(c.Node, ctx)
 	case ChangeServe:
 		return r.serve(c)
 	case ChangePropose:

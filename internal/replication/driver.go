@@ -53,6 +53,8 @@ func (d *Driver) Next(r Record, ctx Context, rep Report, now time.Duration) Step
 		return d.founding(r, ctx, rep)
 	case r.IsOpen() && r.Primary.Node == d.Node:
 		return d.lead(r, ctx, rep, now)
+	case r.Supersedes(rep):
+		return d.awaitRebuild(r, rep)
 	case rep.Data == Unusable || rep.Data == Present && rep.System != r.System:
 		step := d.answerWithoutCopy(r, Unusable)
 		step.Problem = "the data directory does not hold this database and is left untouched; move its content away to have a replica built"

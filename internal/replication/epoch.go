@@ -31,7 +31,7 @@ func (r Record) Open(node string, ctx Context) (Record, error) {
 	chosen := r.Answers[node]
 	next := Record{
 		System: r.System, Epoch: r.Epoch + 1, Phase: Granted, Primary: r.Member(node), Floor: chosen.Position,
-		Copies: r.Copies, Serial: r.Serial + 1, LastTimeline: r.LastTimeline + 1,
+		Copies: r.Copies, Serial: r.Serial + 1, LastTimeline: r.LastTimeline + 1, Superseded: r.Superseded,
 	}
 	if r.Doubted && r.Accepted != "" {
 		// A copy that was not heard may have used the next numbers, or may skip some too (rule 7).

@@ -8,8 +8,8 @@ import (
 
 // founder returns the node that creates or adopts the database, or "" if none may.
 func (r Record) founder(p Policy) string {
-	if p.Adopt != "" {
-		return p.Adopt
+	if node := r.adoptee(p); node != "" {
+		return node
 	}
 	if p.promotable(r.Primary.Node) {
 		return r.Primary.Node // it may have begun
@@ -30,8 +30,8 @@ func (r Record) foundingVerdict(ctx Context) Verdict {
 	if founder == "" {
 		return Verdict{Reason: NoCandidate}
 	}
-	nodes := ctx.Nodes
-	if ctx.Adopt != "" {
+	nodes, adopting := ctx.Nodes, r.adoptee(ctx.Policy) != ""
+	if adopting {
 		nodes = []string{founder}
 	}
 	var silent, unsuitable []string
@@ -40,12 +40,12 @@ func (r Record) foundingVerdict(ctx Context) Verdict {
 		switch {
 		case !answered:
 			silent = append(silent, node)
-		case ctx.Adopt != "" && answer.Data != Present, ctx.Adopt == "" && !answer.Data.vacant():
+		case adopting && answer.Data != Present, !adopting && !answer.Data.vacant():
 			unsuitable = append(unsuitable, node)
 		}
 	}
 	switch {
-	case len(unsuitable) > 0 && ctx.Adopt != "":
+	case len(unsuitable) > 0 && adopting:
 		return Verdict{Reason: NothingToAdopt, Needed: unsuitable}
 	case len(unsuitable) > 0:
 		return Verdict{Reason: UnexpectedData, Needed: unsuitable}
@@ -81,10 +81,10 @@ func (r *Record) found(c Change) error {
 		return err
 	}
 	*r = Record{
-		System: c.System, Epoch: 1, Primary: r.Primary, History: c.History.recent(), Floor: c.Position,
+		System: c.System, Epoch: r.Epoch + 1, Primary: r.Primary, History: c.History.recent(), Floor: c.Position,
 		Sets:   []Set{{Serial: r.Serial + 1}},
 		Copies: map[string]Copy{c.Node: {ID: c.Copy, Flushed: c.Position}},
-		Serial: r.Serial + 1, LastTimeline: c.Position.Timeline,
+		Serial: r.Serial + 1, LastTimeline: max(r.LastTimeline, c.Position.Timeline), Superseded: r.Superseded,
 	}
 	return nil
 }
@@ -109,7 +109,7 @@ func (d *Driver) founding(r Record, ctx Context, rep Report) Step {
 		return Step{Again: idleInterval}
 	case !claimed:
 		return propose(r.change(ChangeClaim, d.Node))
-	case ctx.Adopt != "":
+	case r.adoptee(ctx.Policy) != "":
 		return order(r, Order{Kind: Label, Copy: id})
 	}
 	return order(r, Order{Kind: Create, Copy: id})

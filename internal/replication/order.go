@@ -11,6 +11,9 @@ const (
 	Create OrderKind = "create"
 	// Label syncs Copy as the label of Present data, and changes nothing else.
 	Label OrderKind = "label"
+	// Restore is the job that the Label of an adoption becomes if the data is a backup that has yet to
+	// be recovered. No driver orders it.
+	Restore OrderKind = "restore"
 	// Seal makes the server a replica without a source, until Report.Sealed holds, and remembers
 	// Epoch, which may be 0. It starts a server that is down, restarts a primary as a replica without
 	// acknowledging its waiting commits (rule 10), resumes replay, ends queries that block it, and
@@ -38,7 +41,8 @@ const (
 	// the data stays Partial and a Rebuild follows.
 	Rewind OrderKind = "rewind"
 	// Rebuild replaces the data with a copy of the primary on Source, under the terms of Rewind. The
-	// directory is Empty, Partial, or holds a copy of System; the agent refuses anything else.
+	// directory is Empty, Partial, holds a copy of System, or has the label Replaces; the agent
+	// refuses anything else.
 	Rebuild OrderKind = "rebuild"
 	// Retain makes the server keep WAL for exactly the nodes in Keep, and for each may release what
 	// lies before its offset. At 0 nothing is known, and nothing is released.
@@ -54,6 +58,7 @@ type Order struct {
 	// Epoch is what Report.Epoch repeats. With Promote and Require it is the epoch for Set.Names.
 	Epoch    uint64            `json:"epoch,omitempty"`
 	Copy     CopyID            `json:"copy,omitempty"`
+	Replaces CopyID            `json:"replaces,omitempty"`
 	Source   string            `json:"source,omitempty"` // a node's name
 	Name     string            `json:"name,omitempty"`
 	Timeline uint32            `json:"timeline,omitempty"`

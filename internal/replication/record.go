@@ -10,7 +10,7 @@ import (
 type Record struct {
 	// System identifies the database. It is empty until the database is created or adopted.
 	System string `json:"system,omitempty"`
-	// Epoch counts the primaries. Epoch 1 is the creation or adoption, and is never open.
+	// Epoch counts the primaries. The epoch of a creation or adoption is never open.
 	Epoch uint64 `json:"epoch,omitempty"`
 	Phase Phase  `json:"phase,omitempty"`
 	// Primary is the epoch's primary, also after the epoch has closed. Before the first epoch it is
@@ -34,6 +34,11 @@ type Record struct {
 	Doubted bool `json:"doubted,omitempty"`
 	// Accepted is the node that an administrator has chosen despite a possible loss.
 	Accepted string `json:"accepted,omitempty"`
+
+	// Adopting is the node whose data an administrator has chosen as the database, until it has become that.
+	Adopting string `json:"adopting,omitempty"`
+	// Superseded is above the ID of every copy from before that choice (rule 11).
+	Superseded CopyID `json:"superseded,omitempty"`
 
 	// Serial is the last number that was given to a copy or a set.
 	Serial uint64 `json:"serial,omitempty"`

@@ -123,6 +123,7 @@ func (d *database) streamOf(m replication.Member) *replication.Stream {
 
 var jobStates = map[replication.OrderKind]client.CopyState{
 	replication.Create: client.CopyCreating, replication.Rewind: client.CopyRewinding, replication.Rebuild: client.CopyRebuilding,
+	replication.Restore: client.CopyRestoring,
 }
 
 func (d *database) copyOn(node string) client.Copy {
@@ -158,6 +159,8 @@ func (d *database) copyOn(node string) client.Copy {
 		c.State = client.CopyUnknown
 	case report.Data == replication.Empty || report.Data == replication.Partial:
 		c.State = client.CopyEmpty
+	case d.record.Supersedes(report):
+		c.State, c.Problem = client.CopySuperseded, cmp.Or(reported.Problem, c.Problem)
 	case report.Data == replication.Unusable || d.record.System != "" && report.System != d.record.System:
 		c.State = client.CopyUnusable
 	case report.Full:

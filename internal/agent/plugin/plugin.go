@@ -124,3 +124,6 @@ var ErrDaemonStops = errors.New("the daemon stops")
 // ProbeGrace is how long a restarted daemon trusts that a service is as its predecessor left it.
 // Its Health is Absent until it is probed.
 const ProbeGrace = 10 * time.Second
+
+// PrepareAdoption is the action of a Prepare for cluster.AgentUse.Adopt.
+const PrepareAdoption = "prepare-adoption"

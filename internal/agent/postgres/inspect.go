@@ -59,11 +59,12 @@ func (db database) examine() datadir.Content {
 	if p.PID != 0 && !manages(db.Dir, p) && db.state().Tool.PID == 0 && db.Dir.Runs(p.PID) {
 		return unusable(fmt.Sprint(db.checkNoServer()))
 	}
-	if c.Data == replication.Present && c.Version != db.Version {
-		return unusable(fmt.Sprintf("%s was written by PostgreSQL %d, but the configured version is %d", db.Dir.Path, c.Version, db.Version))
-	}
 	if c.Label.Node != db.agent.host.Node {
 		c.Label = datadir.Label{}
+	}
+	if c.Data == replication.Present && c.Version != db.Version { // by its label, it can be rebuilt after a major upgrade
+		return datadir.Content{Data: replication.Unusable, Label: c.Label,
+			Problem: fmt.Sprintf("%s was written by PostgreSQL %d, but the configured version is %d", db.Dir.Path, c.Version, db.Version)}
 	}
 	return c
 }

@@ -44,11 +44,14 @@ func (db database) execute(ctx context.Context, order replication.Order) error {
 	case replication.Rebuild:
 		return db.begin(order, database.rebuild)
 	case replication.Label:
-		if err := db.checkUnlogged(content); err != nil && order.System == "" { // the plan may not have reached this node
-			return err
+		if order.System == "" {
+			return db.adopt(content, order)
 		}
 		return db.label(order.Copy)
 	case replication.Seal:
+		if err := db.checkNotRestored(); err != nil {
+			return err
+		}
 		return db.seal(ctx, order.Epoch, time.Now().Add(orderPatience))
 	case replication.Fetch:
 		return db.follow(ctx, order.Epoch, order.Source, copyName)
@@ -71,6 +74,8 @@ func (db database) execute(ctx context.Context, order replication.Order) error {
 func admits(c datadir.Content, order replication.Order) error {
 	vacant := c.Data == replication.Empty || c.Data == replication.Partial
 	switch {
+	case order.Replaces != 0 && order.Replaces == c.Label.Copy:
+		return nil
 	case c.Data == replication.Unusable:
 		return errors.New(c.Problem)
 	case vacant && (order.Kind == replication.Create || order.Kind == replication.Rebuild):

@@ -12,6 +12,7 @@ import (
 	"syscall"
 
 	"linuxha/internal/agent/plugin"
+	"linuxha/internal/agent/postgres/datadir"
 	"linuxha/internal/agent/postgres/layout"
 	"linuxha/internal/agent/spawn"
 	"linuxha/internal/cluster"
@@ -21,6 +22,7 @@ import (
 
 // Prepare reports what would keep this node from holding a copy of the database.
 func (a *Agent) Prepare(ctx context.Context, op event.Operation) []cluster.AgentProblem {
+	replaces := op.Action == plugin.PrepareAdoption
 	op.Action = "prepare"
 	db, err := a.instance(op.Name).database(ctx, op)
 	if errors.As(err, new(layout.NotInstalled)) {
@@ -38,6 +40,9 @@ func (a *Agent) Prepare(ctx context.Context, op event.Operation) []cluster.Agent
 	}
 	if rivals := db.rivals(); rivals != nil {
 		return refuse(rivals...)
+	}
+	if replaces {
+		return db.checkReplacement(ctx)
 	}
 	return db.checkData(ctx)
 }
@@ -107,7 +112,7 @@ func (db database) checkData(ctx context.Context) []cluster.AgentProblem {
 	case st.Running && c.System != st.Dir.Examine().System, st.Running && st.Dir.Path != path:
 		return refuse(cluster.AgentProblem{Text: cmp.Or(c.Problem, fmt.Sprintf("the database runs in %s, and would not be found in %s", st.Dir.Path, path)),
 			Hint: "to move it, stop the database, move the directory on every node, and then change data; a new major version needs pg_upgrade"})
-	case c.Data == replication.Unusable && started: // the status shows it; other changes must stay possible
+	case c.Data == replication.Unusable && (started || c.Label.Copy != 0): // the status shows it; other changes must stay possible
 		return remark(c.Problem, "")
 	case c.Data == replication.Unusable:
 		return refuse(cluster.AgentProblem{Text: c.Problem})
@@ -117,20 +122,30 @@ func (db database) checkData(ctx context.Context) []cluster.AgentProblem {
 		return refuse(cluster.AgentProblem{Text: "there is no database to adopt in " + path, Hint: "set data to its directory, or adopt to the node that has it"})
 	case c.Data != replication.Present:
 		return nil
+	case db.config.Adopt != node && db.agent.host.Configured != nil && db.agent.host.Configured(db.name):
+		return remark(path+" holds a database that the cluster did not create", fmt.Sprintf("to make it the database, run 'ha postgres adopt %s %s' after this change", db.config.Name, node))
 	case db.config.Adopt == "":
 		return refuse(cluster.AgentProblem{Text: path + " holds a database that the cluster did not create",
 			Hint: fmt.Sprintf("to use it, set adopt = %q; otherwise move it away, or set data to another directory", node)})
 	case db.config.Adopt != node:
 		return remark(path+" is kept if it is a replica of the adopted database, and rewound if it is ahead of that; any other database there is left untouched, and this node then gets no replica", "")
 	}
+	if problems := db.checkAdoptable(ctx, c); problems != nil {
+		return problems
+	}
+	return remark("the database in "+path+" is adopted with its postgresql.conf, but without its pg_hba.conf and its TLS certificate",
+		"copy the rules that clients need into hba, and set ssl_cert_file and ssl_key_file in settings to keep the certificate")
+}
+
+// checkAdoptable reports why a complete database cannot become the cluster's.
+func (db database) checkAdoptable(ctx context.Context, c datadir.Content) []cluster.AgentProblem {
 	if control, err := db.control(ctx); err != nil {
 		return refuse(cluster.AgentProblem{Text: err.Error()})
 	} else if control["wal_level setting"] == "minimal" {
-		return refuse(cluster.AgentProblem{Text: "the database in " + path + " has wal_level = minimal", Hint: "set wal_level = replica, then start and stop it once"})
+		return refuse(cluster.AgentProblem{Text: "the database in " + db.Dir.Path + " has wal_level = minimal", Hint: "set wal_level = replica, then start and stop it once"})
 	}
 	if err := db.checkUnlogged(c); err != nil {
 		return refuse(cluster.AgentProblem{Text: err.Error(), Hint: unloggedHint})
 	}
-	return remark("the database in "+path+" is adopted with its postgresql.conf, but without its pg_hba.conf and its TLS certificate",
-		"copy the rules that clients need into hba, and set ssl_cert_file and ssl_key_file in settings to keep the certificate")
+	return nil
 }

@@ -4,20 +4,21 @@ import (
 	"testing"
 
 	"linuxha/internal/testbed/lab"
+	"linuxha/internal/testbed/lab/labtest"
 	"linuxha/internal/testbed/tier"
 )
 
 // It follows the steps in docs/operate/postgresql.md.
 func TestBuiltinPostgresPointInTimeRecovery(t *testing.T) {
 	tier.Release(t)
-	const archive, restored = lab.SharedDisk + "/archive", "/var/lib/postgresql/15/restored"
+	const archive, backup, data = lab.SharedDisk + "/archive", "/var/lib/postgresql/backup", "/var/lib/postgresql/15/ha-db"
 	d := newDatabase(t, twoHosts, `settings = {
 		archive_mode    = "on"
 		archive_command = "test ! -e `+archive+`/%f && cp %p `+archive+`/%f"
 	}`)
 	d.types("host1", "chmod a+x "+lab.SharedDisk+"; install -d -o postgres "+archive)
 	d.settle()
-	d.types("host1", "cd /; runuser -u postgres -- pg_basebackup -D "+restored+" --checkpoint=fast")
+	d.types("host1", "cd /; runuser -u postgres -- pg_basebackup -D "+backup+" --checkpoint=fast")
 	awaitArchive := func() {
 		segment, err := d.query(writeAddress, "select pg_walfile_name(pg_switch_wal() - 1)")
 		d.must(err)
@@ -34,23 +35,23 @@ func TestBuiltinPostgresPointInTimeRecovery(t *testing.T) {
 	d.must(err)
 	awaitArchive()
 
-	d.must(d.lab.Apply(t.Context(), d.lab.BaseConfig("normal")))
-	for _, node := range d.copies {
-		d.await("the server has ended on "+node, func() error { return d.run(node, "! pidof postgres") })
+	d.refused("host1", "ha postgres adopt db host1 --yes", "may still be running")
+	d.types("host1", "ha resource stop db; ha wait; rm -r "+data)
+	d.refused("host1", "ha postgres adopt db host1 --yes", "no complete database")
+	restore := func(target string) {
+		d.types("host1", `ha resource stop db; ha wait; rm -rf `+data+`; cp -a `+backup+` `+data+`; cd `+data+`
+			runuser -u postgres -- touch recovery.signal
+			echo "restore_command = 'cp `+archive+`/%f %p'" >>postgresql.auto.conf
+			echo "recovery_target_time = '`+target+`'" >>postgresql.auto.conf`)
 	}
-	d.types("host1", `runuser -u postgres -- bash -ec "cd `+restored+`; PATH=`+postgresBin+`:\$PATH
-		rm -f standby.signal; touch recovery.signal
-		pg_ctl start -D . -l /tmp/recovery.log -o \"-c hot_standby=off -c listen_addresses= \
-			-c restore_command='cp `+archive+`/%f %p' \
-			-c recovery_target_time='`+target+`' -c recovery_target_action=promote\"
-		until pg_isready; do test -e postmaster.pid; sleep 1; done
-		pg_ctl stop -D ." || { cat /tmp/recovery.log; false; }`)
-	d.must(d.lab.Apply(t.Context(), d.lab.BaseConfig("normal")+`postgres "db2" {
-		address = "`+writeAddress+`/24"
-		clients = ["10.77.1.0/24"]
-		adopt   = "host1"
-		data    = "`+restored+`"
-	}`))
+	restore("2999-01-01")
+	d.types("host1", "ha resource start db --wait 0")
+	d.awaitStatus("host1", "holds a restored backup")
+	d.types("host1", "ha resource stop db; ha wait")
+	d.refused("host1", "ha postgres adopt db host1 --yes", "recovery ended before")
+	restore(target)
+	d.sees("ha postgres adopt db host1 --yes", "ha postgres rebuild db host2")
+	t.Log(d.types("host1", "ha status; ha postgres rebuild db host2 --yes 2>&1"))
 	d.settle()
 	stored, err := d.query(writeAddress, "select n from numbers")
 	d.must(err)
@@ -59,6 +60,39 @@ func TestBuiltinPostgresPointInTimeRecovery(t *testing.T) {
 	}
 	if got, err := d.query(writeAddress, "select to_regclass('mistake') is null"); got != "t" {
 		t.Errorf("the recovery went past its target: %v", err)
+	}
+}
+
+func TestBuiltinPostgresWithPgBackRest(t *testing.T) {
+	tier.Release(t)
+	Need(t, "pgbackrest")
+	d := databaseOn(t, twoHosts)
+	d.types("host1", "chmod a+x "+lab.SharedDisk)
+	Follow(t, d.lab, "postgresql.md")
+	Follow(t, d.lab, "pgbackrest.md")
+	d.use()
+	d.survive(primaryCrashes)
+	if got, err := d.query(writeAddress, "select sum(id) from orders"); got != "3" {
+		t.Errorf("the restored rows add up to %q: %v", got, err)
+	}
+}
+
+// It follows the steps in docs/operate/postgresql.md, but keeps the directory's name.
+func TestBuiltinPostgresMajorUpgrade(t *testing.T) {
+	tier.Release(t)
+	const newer, data = "/opt/ha-lab-postgres/bin", `data = "/var/lib/postgresql/db"`
+	labtest.NeedPrograms(t, newer+"/pg_upgrade")
+	d := newDatabase(t, twoHosts, data)
+	primary := d.settle()
+	d.awaitWrites()
+	d.types(primary, `ha resource stop db; ha wait; cd /var/lib/postgresql; mv db old
+		runuser -u postgres -- `+newer+`/initdb -D db --data-checksums --encoding=UTF8 --locale=C.UTF-8
+		runuser -u postgres -- `+newer+`/pg_upgrade --link -b `+postgresBin+` -d old -D db`)
+	d.configure(data + "\nbin = \"" + newer + "\"")
+	t.Log(d.types(primary, "exec 2>&1; ha postgres adopt db "+primary+" --yes; ha status; ha postgres rebuild db --yes "+d.replicaOf(primary)))
+	d.survive(primaryKilled)
+	if got, err := d.query(writeAddress, "select current_setting('server_version_num')::int / 10000"); got != "18" {
+		t.Errorf("the version is %q: %v", got, err)
 	}
 }
 

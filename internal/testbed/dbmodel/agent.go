@@ -38,7 +38,8 @@ func (s *Server) Execute(o replication.Order) error {
 	if s.job != nil {
 		return errors.New("a job is running")
 	}
-	if s.data == replication.Present && (o.System != "" && o.System != s.system || o.Kind == replication.Create) {
+	replaced := o.Replaces != 0 && o.Replaces == s.label
+	if s.data == replication.Present && !replaced && (o.System != "" && o.System != s.system || o.Kind == replication.Create) {
 		s.db.fail("%s was ordered to %s data that is not the cluster's", s.node, o.Kind)
 		return s.db.breach
 	}

@@ -51,7 +51,7 @@ func (db *Database) Check(r replication.Record) error {
 	if db.breach != nil {
 		return db.breach
 	}
-	if r.Doubted {
+	if r.Doubted || r.Adopting != "" {
 		return nil // the record makes no claim until the next epoch opens
 	}
 	for _, commit := range db.lastCommits() {

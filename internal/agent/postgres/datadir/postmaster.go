@@ -107,7 +107,7 @@ func (d Dir) PrepareStart() error {
 	})
 }
 
-// EndStandby makes the next server a primary. The data must be marked.
+// EndStandby makes the next server a primary. The data must be marked, or not be the cluster's yet.
 func (d Dir) EndStandby() error {
 	return d.asOwner(func() error { return remove(d.file("standby.signal")) })
 }

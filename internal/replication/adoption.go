@@ -1,0 +1,52 @@
+package replication
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+)
+
+// serialGap is more than the number of copies and sets that a log is expected to lack.
+const serialGap = 1 << 16
+
+// Adopt returns the change that makes a node's data the database, in place of all copies so far (rule 11).
+func (r Record) Adopt(node string) Change { return r.change(ChangeAdopt, node) }
+
+// adopt begins the record again. Only its counters continue, so that nothing of the former database
+// can pass for a part of the new one.
+func (r *Record) adopt(node string, ctx Context) error {
+	if !ctx.promotable(node) {
+		return fmt.Errorf("the configuration does not allow %s to be the primary", node)
+	}
+	if r.IsOpen() {
+		return errors.New("the database has a primary")
+	}
+	if r.Doubted {
+		r.Serial, r.LastTimeline = r.Serial+serialGap, r.LastTimeline+timelineGap
+	}
+	*r = Record{Epoch: r.Epoch + 1, Serial: r.Serial + 1, LastTimeline: r.LastTimeline, Adopting: node, Superseded: CopyID(r.Serial + 1)}
+	return nil
+}
+
+// adoptee returns the node whose data is to become the database, or "" if that is to be created.
+func (r Record) adoptee(p Policy) string { return cmp.Or(r.Adopting, p.Adopt) }
+
+// Supersedes reports whether a node has a database from before the last Adopt. It may hold what the
+// administrator has undone, or the only copy of later commits.
+func (r Record) Supersedes(rep Report) bool {
+	return r.System != "" && rep.Copy < r.Superseded && (rep.Copy != 0 || rep.System == r.System)
+}
+
+// awaitRebuild returns the step of a superseded copy, which starts no server and takes no part.
+func (d *Driver) awaitRebuild(r Record, rep Report) Step {
+	if r.IsOpen() && r.Copies[d.Node].Rebuild {
+		step := d.overwrite(r, Rebuild)
+		if step.Order != nil {
+			step.Order.Replaces = rep.Copy
+		}
+		return step
+	}
+	step := d.answerWithoutCopy(r, Unusable)
+	step.Problem = "its data is from before the last adoption, and is left untouched"
+	return step
+}
