@@ -45,7 +45,7 @@ func TestBuiltinPostgresPointInTimeRecovery(t *testing.T) {
 			echo "recovery_target_time = '`+target+`'" >>postgresql.auto.conf`)
 	}
 	restore("2999-01-01")
-	d.types("host1", "ha resource start db --wait 0")
+	d.types("host1", "ha resource start db")
 	d.awaitStatus("host1", "holds a restored backup")
 	d.types("host1", "ha resource stop db; ha wait")
 	d.refused("host1", "ha postgres adopt db host1 --yes", "recovery ended before")
