@@ -16,6 +16,7 @@ import (
 	"linuxha/internal/health"
 	"linuxha/internal/ops"
 	"linuxha/internal/readiness"
+	"linuxha/internal/replication"
 	"linuxha/internal/tiebreaker"
 )
 
@@ -84,7 +85,7 @@ func (s *server) give(ctx context.Context, o client.Order) (*client.Answer, erro
 
 // env is what the caller's order is worked out against now.
 func (s *server) env(ctx context.Context) ops.Env {
-	state, _ := s.State()
+	state, local := s.State()
 	caller := callerIn(ctx)
 	return ops.Env{
 		State: state, Now: time.Now(), Caller: caller.forOps(),
@@ -110,6 +111,14 @@ func (s *server) env(ctx context.Context) ops.Env {
 		Ask: func(node string, use cluster.AgentUse) ([]cluster.AgentProblem, error) {
 			answer := s.CheckAgents(ctx, map[string][]cluster.AgentUse{node: {use}})[node]
 			return answer.Problems, answer.Err
+		},
+		Slots: func(id, node string) []replication.Slot {
+			for _, r := range local.Replicas {
+				if r.Resource == id && r.Node == node {
+					return r.Report.Slots
+				}
+			}
+			return nil
 		},
 		Resolve: s.resolver(ctx, state),
 		Former:  func(revision uint64) (*config.Document, error) { return s.readFormer(fmt.Sprint(revision), 0) },

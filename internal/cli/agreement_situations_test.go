@@ -9,6 +9,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/health"
+	"linuxha/internal/replication"
 )
 
 func ban(resource, node string) string {
@@ -88,6 +89,10 @@ var situations = []situation{
 	{name: "a database is well", cause: func(w *world) { w.database("", "beta", "gamma") }, grade: healthy, site: "ok here", primary: true},
 	{name: "a replica does not stream", cause: func(w *world) { w.database("", "beta") },
 		grade: warning, problems: "replica-unfit", alerts: "replica-unfit", site: "ok here", primary: true},
+	{name: "a slot holds back vacuum", cause: func(w *world) {
+		w.database("", "beta", "gamma")
+		w.local.Replicas[0].Report.Findings = []replication.Finding{{Kind: replication.SlotFault, Text: "slot feed holds back vacuum", Hint: "drop it"}}
+	}, grade: warning, problems: "slot-fault", alerts: "slot-fault", site: "ok here", primary: true},
 	{name: "a primary commits alone", cause: func(w *world) { w.database("") },
 		grade: critical, problems: "replica-unfit unreplicated", alerts: "replica-unfit unreplicated", site: "ok here", primary: true, unready: true},
 	{name: "commits wait", cause: func(w *world) {

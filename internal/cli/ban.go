@@ -44,6 +44,7 @@ ready instance, requires --force.`,
 		if err != nil {
 			return err
 		}
+		warnOfSlots(cmd, a.Result)
 		h := cluster.Hold{Kind: cluster.HoldBan, Resource: a.Result.Resource, Node: a.Result.Node}
 		until, err := deadlineOf(ctx, h, *lasts)
 		if err != nil {

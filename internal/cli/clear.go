@@ -38,6 +38,7 @@ func newClear() *cobra.Command {
 		if err != nil {
 			return err
 		}
+		warnOfSlots(cmd, a.Result)
 		constraints, node := append([]string{}, a.Result.Constraints...), ""
 		if m := a.Result.Move; m != nil {
 			node = cmp.Or(m.Node, "another node than "+m.Away)

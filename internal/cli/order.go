@@ -84,10 +84,18 @@ func printConsequences(out io.Writer, st style, v *client.Consequences) {
 	if v.Result.Problem != "" {
 		problems = append(problems, v.Result.Problem)
 	}
+	problems = append(problems, v.Result.SlotWarnings...)
 	for _, r := range v.Risks {
 		problems = append(problems, r.Text)
 	}
 	printTroubles(out, st, problems)
+}
+
+// warnOfSlots names the replication slots that an order leaves behind.
+func warnOfSlots(cmd *cobra.Command, r client.Result) {
+	for _, text := range r.SlotWarnings {
+		fmt.Fprintln(cmd.ErrOrStderr(), "warning:", text)
+	}
 }
 
 // warnOf reports an order that was accepted and has no effect.

@@ -62,6 +62,7 @@ a replica that confirms commits.`,
 		if err != nil {
 			return err
 		}
+		warnOfSlots(cmd, a.Result)
 		where, from := placeToMove(r), a.Result.From
 		already := slices.Contains(where(r), order.Node) && !inTransit(r)
 		out, st := cmd.OutOrStdout(), styleOf(cmd.OutOrStdout())

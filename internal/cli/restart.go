@@ -66,6 +66,7 @@ one, is restarted with its whole group. Another member stops on all nodes at onc
 			if err != nil {
 				return err
 			}
+			warnOfSlots(cmd, a.Result)
 			warnOf(cmd, a.Result)
 			if whole := a.Result.Resource; whole != "" && whole != r.ID {
 				fmt.Fprintf(cmd.ErrOrStderr(), "%s restarts with all of %s, one node at a time\n", r.ID, whole)

@@ -63,6 +63,7 @@ func newStandby() *cobra.Command {
 		if a.Result.Problem != "" && *wait > 0 { // it would wait in vain
 			return fmt.Errorf("the standby is set, but %s", a.Result.Problem)
 		}
+		warnOfSlots(cmd, a.Result)
 		warnOf(cmd, a.Result)
 		h := cluster.Hold{Kind: cluster.HoldStandby, Node: node}
 		until, err := deadlineOf(ctx, h, *lasts)

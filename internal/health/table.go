@@ -3,6 +3,8 @@ package health
 import (
 	"slices"
 	"time"
+
+	"linuxha/internal/replication"
 )
 
 // The codes that other code refers to. All others appear only in the table.
@@ -75,6 +77,8 @@ var table = []kind{
 		meaning: "A database has a primary that acknowledges no commits: it does not respond, too few replicas confirm them, its disk is full, or it is read-only. A warning in the first 3 s of a switchover or failover.", action: "Fix the cause that it names. If replicas are missing, bring one back or lower `synchronous_min`."},
 	{code: "unreplicated", severity: critical, delay: failover, find: findUnreplicated,
 		meaning: "A primary commits without a replica, so it cannot fail over. A warning if the other nodes are in standby or maintenance.", action: "Bring a replica back."},
+	{code: "slot-fault", severity: warning, delay: failover, find: findInCopies(replication.SlotFault),
+		meaning: "A [replication slot](../operate/postgresql-slots.md) holds back vacuum or WAL, is invalidated, was left behind or erased, or is not usable on a replica yet.", action: "Let its consumer catch up, or run the command in the hint."},
 	{code: "replica-unfit", severity: warning, delay: failover, find: findUnfitCopies,
 		meaning: "A replica does not stream from the primary, or a node cannot manage its copy.", action: "Wait for a rewind or rebuild. Otherwise fix the cause that it names, or run `ha postgres rebuild`."},
 	{code: "restart-due", severity: warning, flags: minor, find: findDueRestarts,

@@ -11,6 +11,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
+	"linuxha/internal/replication"
 )
 
 // Env is what an order is worked out against.
@@ -29,6 +30,8 @@ type Env struct {
 	Resolve Resolver
 	// Ask has a node check the use of an agent. It is nil in a client.
 	Ask func(node string, use cluster.AgentUse) ([]cluster.AgentProblem, error)
+	// Slots returns the replication slots of a database on a node. It is nil in a client.
+	Slots func(id, node string) []replication.Slot
 	// InClient is set where the client carries out what the cluster is too old for.
 	InClient bool
 }
@@ -94,6 +97,7 @@ func Prepare(env Env, o client.Order) (*Change, error) {
 	if err != nil {
 		return nil, err
 	}
+	c.warnOfSlots()
 	c.Result.Resource, c.Result.Node = c.order.Resource, c.order.Node
 	if change := c.configChange(); change != nil && op.note != nil {
 		change.Note = op.note(&c.order)

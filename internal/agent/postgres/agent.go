@@ -135,6 +135,7 @@ func (a *Agent) Inspect(ctx context.Context, op event.Operation) (replication.Re
 		return replication.Report{}, err
 	}
 	report := db.inspect(ctx)
+	db.inspectSlots(&report)
 	report.Findings = append(report.Findings, db.findings.all()...)
 	return report, nil
 }

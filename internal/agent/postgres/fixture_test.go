@@ -141,8 +141,9 @@ func newHosts(t *testing.T) *fixture {
 }
 
 // newCluster returns a primary a, whose commits b or c confirms.
-func newCluster(t *testing.T) *fixture {
-	f := newFixture(t)
+func newCluster(t *testing.T) *fixture { return newFixture(t).found() }
+
+func (f *fixture) found() *fixture {
 	f.a.job(replication.Order{Kind: replication.Create})
 	f.system = f.a.seal().System
 	f.a.promote(2, 0)

@@ -65,6 +65,8 @@ type instance struct {
 
 	findings findings
 
+	slotKeeper slotKeeper
+
 	launching sync.Mutex // held from the end of one server until the next one is running
 
 	mu      sync.Mutex // guards the rest, and changes of the state

@@ -54,6 +54,7 @@ func (db database) begin(order replication.Order, work func(database, context.Co
 		defer close(j.done)
 		defer cancel()
 		began, failure := time.Now(), jobFailure{}
+		db.noteErased(db.Dir.Slots())
 		err := work(db, ctx, order)
 		if err == nil {
 			err = db.label(order.Copy)

@@ -47,7 +47,14 @@ func (db database) excessive(ctx context.Context, s *session.Session) (names []s
 func (db database) lowerLimits(ctx context.Context) (mute bool, err error) {
 	var names []string
 	err = db.ask(ctx, func(s *session.Session) (err error) {
-		names, err = db.excessive(ctx, s)
+		if names, err = db.excessive(ctx, s); names == nil {
+			return err
+		}
+		needed, err := db.needsHotStandby(ctx, s)
+		if needed {
+			db.log.Warn("a replica with logical slots cannot lower its limits, and keeps the present ones", "settings", strings.Join(names, ", "))
+			names = nil
+		}
 		return err
 	})
 	if err != nil || names == nil {

@@ -88,7 +88,10 @@ func (db database) trigger(ctx context.Context, order replication.Order) error {
 	} else {
 		ordered.Enforced, ordered.K, ordered.Standbys = order.Set.Serial, order.Set.K, standbys(order)
 		err = db.ask(ctx, func(s *session.Session) error {
-			if err := db.apply(ctx, s, conf.Replication{Standbys: standbys(order)}); err != nil {
+			if err := db.apply(ctx, s, db.primaryRole(ctx, s, order)); err != nil {
+				return err
+			}
+			if err := db.endSlotWorker(ctx, s); err != nil {
 				return err
 			}
 			return s.Exec(ctx, "select pg_promote(false)")

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"linuxha/internal/agent/postgres/conf"
 	"linuxha/internal/agent/postgres/session"
 	"linuxha/internal/replication"
 )
@@ -25,7 +24,7 @@ func (db database) require(ctx context.Context, s *session.Session, order replic
 	if err := db.update(func(s *state) { s.Promoted, s.role = true, role{Epoch: order.Epoch, K: min(k, before)} }); err != nil {
 		return err
 	}
-	if err := db.apply(ctx, s, conf.Replication{Standbys: standbys(order)}); err != nil {
+	if err := db.apply(ctx, s, db.primaryRole(ctx, s, order)); err != nil {
 		return err
 	}
 	if k > 0 && before == 0 {

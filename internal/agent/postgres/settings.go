@@ -66,6 +66,7 @@ func (db database) writeSettings(ctx context.Context, params builtin.PostgresPar
 }
 
 func (db database) writeReplication(r conf.Replication) error {
+	defer db.lockReplication()()
 	return db.write(conf.ReplicationFile, r.Render())
 }
 

@@ -53,7 +53,7 @@ func (s Server) Guard(auto string) (rest string, removed []string) {
 	return without(auto, func(name, value string) bool {
 		_, configured := s.Settings[name]
 		return configured || builtin.CheckPostgresSetting(name, value) != nil || slices.Contains(builtin.PostgresLimits, name) ||
-			name == "ssl_cert_file" || name == "ssl_key_file"
+			name == "ssl_cert_file" || name == "ssl_key_file" || defeatsSlotSync(name, value)
 	})
 }
 

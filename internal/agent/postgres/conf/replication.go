@@ -15,6 +15,7 @@ type Replication struct {
 	Source   string // primary_conninfo
 	Standbys string // synchronous_standby_names
 	KeepWAL  bool
+	Slots    SlotSync
 }
 
 // Sealed receives nothing, and could acknowledge no commit even if it were promoted by hand. It
@@ -32,12 +33,14 @@ func (r Replication) Render() string {
 	retry := "1min"
 	if r.Source != "" {
 		retry = "100ms"
+	} else if !r.KeepWAL {
+		retry = "5s" // the default; on a primary, it is when a subscription reconnects
 	}
 	settings := map[string]string{"primary_conninfo": r.Source, "synchronous_standby_names": r.Standbys, "wal_retrieve_retry_interval": retry}
 	if r.KeepWAL {
 		settings["wal_keep_size"] = "1TB"
 	}
-	return header + Assignments(settings)
+	return r.Slots.In(header + Assignments(settings))
 }
 
 // Standbys returns the synchronous_standby_names by which k of the names confirm a commit. With
@@ -50,6 +53,13 @@ func Standbys(k int, names []string) string {
 		names = []string{"ha_nobody"}
 	}
 	return fmt.Sprintf("ANY %d (%s)", k, strings.Join(names, ", "))
+}
+
+// ParseStandbys is the inverse of Standbys.
+func ParseStandbys(setting string) (k int, names []string) {
+	count, list, _ := strings.Cut(strings.TrimPrefix(setting, "ANY "), " ")
+	k, _ = strconv.Atoi(count)
+	return k, strings.FieldsFunc(list, func(r rune) bool { return strings.ContainsRune("(, )", r) })
 }
 
 // Source returns the connection string by which ReplicationRole reaches another node's server.

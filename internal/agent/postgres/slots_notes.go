@@ -1,0 +1,53 @@
+package postgres
+
+import (
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"linuxha/internal/agent/postgres/slots"
+	"linuxha/internal/replication"
+	"linuxha/internal/settings"
+)
+
+// slotNote is a file with names of slots. It is beside the data, so it outlasts a rewind or rebuild.
+type slotNote string
+
+const (
+	keptNote   slotNote = "kept-slots" // the option slots, as it was last in force
+	erasedNote slotNote = "erased-slots"
+)
+
+func (db database) notePath(note slotNote) string { return filepath.Join(db.Dir.Aside(), string(note)) }
+
+func (db database) readNote(note slotNote) []string {
+	text, _ := db.Dir.Read(db.notePath(note)) // most copies have none
+	return strings.Fields(string(text))
+}
+
+func (db database) writeNote(note slotNote, names []string) error {
+	if names = slices.Compact(slices.Sorted(slices.Values(names))); slices.Equal(names, db.readNote(note)) {
+		return nil
+	}
+	return db.Dir.WriteSynced(db.notePath(note), []byte(strings.Join(names, "\n")+"\n"))
+}
+
+// noteErased records slots that are about to be erased. A full disk must not hold up the repair of a copy.
+func (db database) noteErased(names []string) {
+	if names = slices.DeleteFunc(names, slots.Reserved); len(names) == 0 {
+		return
+	}
+	if err := db.writeNote(erasedNote, append(db.readNote(erasedNote), names...)); err != nil {
+		db.log.Warn("cannot record the replication slots that this copy loses", "slots", strings.Join(names, ", "), "error", err)
+	}
+}
+
+// lostSlots reports the erased slots, and forgets those that the primary has.
+func (db database) lostSlots(server slots.Server) []replication.Finding {
+	erased := db.readNote(erasedNote)
+	if slices.ContainsFunc(erased, server.OnPrimary) {
+		erased = slices.DeleteFunc(erased, server.OnPrimary)
+		db.writeNote(erasedNote, erased) // the next round tries again
+	}
+	return server.Losses(erased, settings.Quote(db.notePath(erasedNote)))
+}

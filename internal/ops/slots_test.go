@@ -1,0 +1,31 @@
+package ops
+
+import (
+	"strings"
+	"testing"
+
+	"linuxha/client"
+	"linuxha/internal/replication"
+)
+
+func TestSwitchoverNamesTheSlotsThatItLeaves(t *testing.T) {
+	env, _ := withDatabase(t, "b").env()
+	env.Slots = func(_, node string) []replication.Slot {
+		return []replication.Slot{{Name: "ready", Follows: true, Usable: true}, {Name: "new", Follows: true, Usable: node == "a"}, {Name: "plain", Usable: node == "a"}}
+	}
+	warnings := func(o client.Order) []string {
+		c, err := Prepare(env, o)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return c.Result.SlotWarnings
+	}
+	for _, o := range []client.Order{{Do: "move", Resource: "pg"}, {Do: "restart", Resource: "pg"}, {Do: "standby", Node: "a"}, {Do: "ban", Resource: "pg", Node: "a"}} {
+		if got := warnings(o); len(got) != 2 || !strings.Contains(got[0], "new of pg is not usable on b") || !strings.Contains(got[1], "plain of pg stays on a") {
+			t.Errorf("%s: %q", o.Do, got)
+		}
+	}
+	if got := warnings(client.Order{Do: "standby", Node: "b"}); got != nil {
+		t.Errorf("a replica's standby: %q", got)
+	}
+}
