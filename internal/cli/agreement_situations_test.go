@@ -103,6 +103,10 @@ var situations = []situation{
 		w.database("synchronous_min = 1", "beta", "gamma")
 		w.local.Replicas[0].Report.Stalled = true
 	}, grade: outage, problems: "commits-wait", alerts: "commits-wait", site: "ok here", primary: true, unready: true},
+	{name: "a server rejects its access rules", cause: func(w *world) {
+		w.database("", "beta", "gamma")
+		w.local.Replicas[1].Report.Findings = []replication.Finding{{Kind: replication.NotInForce, Text: "the server rejects a line of hba", Hint: "correct it"}}
+	}, grade: warning, problems: "not-in-force", alerts: "not-in-force", site: "ok here", primary: true},
 	{name: "a database needs a restart", cause: func(w *world) {
 		w.database("", "beta", "gamma")
 		w.local.Replicas[1].Report.RestartDue = []string{"shared_buffers"}

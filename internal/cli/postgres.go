@@ -14,7 +14,7 @@ import (
 
 func newPostgres() *cobra.Command {
 	cmd := &cobra.Command{Use: "postgres", Short: "Operate a PostgreSQL database: sessions, switchover, reload, rebuild and restore"}
-	cmd.AddCommand(newPsql(), newSwitchover(), newAdopt(), newRebuild(), newPromote(), newForgetDatabase())
+	cmd.AddCommand(newPsql(), newSwitchover(), newReloadDatabase(), newAdopt(), newRebuild(), newPromote(), newForgetDatabase())
 	return cmd
 }
 

@@ -103,6 +103,8 @@ func (d *Daemon) answerHost(ctx context.Context, q client.HostQuestion) *client.
 		v.Unit, err = d.answerUnit(ctx, q.By, q.Unit)
 	case q.Tiebreaker != nil:
 		v.Tiebreaker = d.testStore(ctx, q.Tiebreaker)
+	case q.Reload != "":
+		v.Reloaded, err = d.reloadDatabase(ctx, q.By, q.Reload)
 	case q.SBD:
 		v.SBDRuns = new(bool)
 		*v.SBDRuns, err = disk.SBDRuns()

@@ -23,6 +23,8 @@ func findInCopies(kinds ...replication.FindingKind) func(*facts) []problem {
 	}
 }
 
+func findNotInForce(f *facts) []problem { return findInCopies(replication.NotInForce)(f) }
+
 func copyProblem(d client.Database, c client.Copy, kinds ...replication.FindingKind) (p problem, found bool) {
 	var texts, hints []string
 	for _, x := range c.Findings {

@@ -82,7 +82,9 @@ var table = []kind{
 	{code: "replica-unfit", severity: warning, delay: failover, find: findUnfitCopies,
 		meaning: "A replica does not stream from the primary, or a node cannot manage its copy.", action: "Wait for a rewind or rebuild. Otherwise fix the cause that it names, or run `ha postgres rebuild`."},
 	{code: "restart-due", severity: warning, flags: minor, find: findDueRestarts,
-		meaning: "A changed setting of a database takes effect only after a restart.", action: "Run `ha resource restart`."},
+		meaning: "A changed setting or environment of a database, or an update of PostgreSQL, takes effect only after a restart.", action: "Run `ha resource restart`."},
+	{code: "not-in-force", severity: warning, delay: failover, find: findNotInForce,
+		meaning: "A database server does not use a configured rule, setting or certificate, or files outside the cluster's configuration conflict with it.", action: "Fix the cause that it names. `ha postgres reload` loads changed files, and shows the server's reasons."},
 
 	// Services.
 	{code: ServiceDown, severity: outage, delay: failover, flags: quietWarning, find: findServicesDown,

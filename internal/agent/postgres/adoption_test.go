@@ -35,7 +35,7 @@ func TestAdoptionNeedsConsentForUnloggedTables(t *testing.T) {
 	wantRefused := func(want bool) {
 		t.Helper()
 		got := a.agent.Prepare(t.Context(), a.op("prepare"))
-		if len(got) != 1 || got[0].Unsafe != want || strings.Contains(got[0].Hint, "discard_unlogged") != want {
+		if len(got) == 0 || got[0].Unsafe != want || strings.Contains(got[0].Hint, "discard_unlogged") != want {
 			t.Fatalf("got %+v, want a refusal: %t", got, want)
 		}
 	}

@@ -134,6 +134,7 @@ func (a *Agent) Inspect(ctx context.Context, op event.Operation) (replication.Re
 	if err != nil {
 		return replication.Report{}, err
 	}
+	db.audited.note(db)
 	report := db.inspect(ctx)
 	db.inspectSlots(&report)
 	report.Findings = append(report.Findings, db.findings.all()...)

@@ -50,7 +50,7 @@ func (db database) checkSettings(ctx context.Context) error {
 // memory. By then it has compared the settings with each other, and loaded the libraries and the
 // certificate.
 func (db database) checkStart(ctx context.Context) error {
-	if err := db.checkSettings(ctx); err != nil || len(db.config.Settings) == 0 {
+	if err := db.checkSettings(ctx); err != nil || len(db.config.Settings)+len(db.config.Environment) == 0 {
 		return err
 	}
 	settings := maps.Clone(db.config.Settings)
@@ -65,7 +65,7 @@ func (db database) checkStart(ctx context.Context) error {
 			return err
 		}
 		start := []string{"-C", "shared_memory_size", "-D", dir}
-		output, err := db.output(ctx, "postgres", start...)
+		output, err := db.asServer(ctx, start...)
 		if err != nil {
 			return errors.Join(ctx.Err(), fmt.Errorf("PostgreSQL %d would not start with these settings: %s", db.Version, lastError(output)))
 		}
@@ -80,14 +80,26 @@ func (db database) checkSessionLibraries(ctx context.Context, start []string) er
 	loaded := db.config.Settings["shared_preload_libraries"]
 	for library := range strings.FieldsFuncSeq(db.config.Settings["session_preload_libraries"], func(r rune) bool { return r == ',' }) {
 		libraries := strings.TrimPrefix(loaded+","+library, ",")
-		output, err := db.output(ctx, "postgres", append(start, "--lc_messages=C", "--shared_preload_libraries="+libraries)...)
+		output, err := db.asServer(ctx, append(start, "--lc_messages=C", "--shared_preload_libraries="+libraries)...)
 		if why := lastError(output); err == nil {
 			loaded = libraries
-		} else if containsAny(why, "could not access file", "could not load library", "incompatible library") {
+		} else if lacksLibrary(why) {
 			return fmt.Errorf("PostgreSQL %d would admit no session with these settings: %s", db.Version, why)
 		}
 	}
 	return nil
+}
+
+func lacksLibrary(why string) bool {
+	return containsAny(why, "could not access file", "could not load library", "incompatible library")
+}
+
+// asServer runs the server's program with the server's environment.
+func (db database) asServer(ctx context.Context, args ...string) (string, error) {
+	cmd := db.command(ctx, "postgres", args...)
+	cmd.Env = db.serverEnvironment()
+	output, err := cmd.CombinedOutput()
+	return string(output), err
 }
 
 // bootstrap makes a control file in a scratch directory. It runs the first step of initdb, which fails

@@ -58,6 +58,9 @@ func (db database) rebuild(ctx context.Context, order replication.Order) error {
 		return err
 	}
 	defer primary.Close()
+	if err := db.checkAdoptedLibraries(ctx, primary); err != nil {
+		return err
+	}
 	rows, err := primary.Rows(ctx, "select path from pg_tablespace, pg_tablespace_location(oid) path where path like '/%'")
 	if err != nil {
 		return err

@@ -33,7 +33,7 @@ func (db database) inspectSettings(ctx context.Context, s *session.Session, repo
 		if err != nil {
 			return err
 		}
-		due := slices.Compact(slices.Sorted(slices.Values(append(strings.Fields(row[0]), excessive...))))
+		due := slices.Compact(slices.Sorted(slices.Values(slices.Concat(strings.Fields(row[0]), excessive, db.outdated()))))
 		seen.settingsRead, seen.restartDue, seen.problem, seen.readOnly = time.Now(), due, row[1], row.Bool(2)
 	}
 	db.mu.Lock()

@@ -36,6 +36,8 @@ type state struct {
 	Promoted bool   `json:"promoted,omitempty"` // that server may have been promoted
 	Trial    trial  `json:"trial,omitzero"`     // a copy of the instance's, which outlasts a stop
 	role
+
+	Environment string `json:"environment,omitempty"` // the digest of the server's configured variables
 }
 
 // role is what the orders have made of the current server.
@@ -64,6 +66,7 @@ type instance struct {
 	accepted *builtin.PostgresParams // the newest that passed the check; a job's may be older
 
 	findings findings
+	audited  audited
 
 	slotKeeper slotKeeper
 

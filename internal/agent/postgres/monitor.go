@@ -101,5 +101,6 @@ func (in *instance) maintain(ctx context.Context, op event.Operation, s *session
 	if err == nil && primary {
 		err = errors.Join(db.ensureDatabase(ctx, s), db.ensureRoles(ctx, s), db.completeArchive(ctx, s))
 	}
-	return errors.Join(err, db.Dir.NoteTablespaces(), db.Dir.ForbidAlterSystem())
+	_, unaudited := db.audit(ctx, s)
+	return errors.Join(err, unaudited, db.Dir.NoteTablespaces(), db.Dir.ForbidAlterSystem())
 }

@@ -98,18 +98,6 @@ func (db database) label(id replication.CopyID) error {
 	return db.Dir.SetLabel(datadir.Label{Node: db.agent.host.Node, Copy: id})
 }
 
-// takeOver claims the directory, and imports the configuration that Debian keeps elsewhere.
-func (db database) takeOver() error {
-	for _, debian := range db.agent.layout.Debian() {
-		if debian.Data == db.Dir.Path {
-			if err := db.Dir.Import(debian.Config, conf.Portable); err != nil {
-				return fmt.Errorf("import the configuration from %s: %w", debian.Config, err)
-			}
-		}
-	}
-	return db.Dir.Claim(db.config.Name)
-}
-
 // follow makes a replica receive WAL from another node's server.
 func (db database) follow(ctx context.Context, epoch uint64, node, name string) error {
 	source, err := db.source(node, db.streamName(name))
@@ -178,8 +166,6 @@ func (db database) apply(ctx context.Context, s *session.Session, r conf.Replica
 
 // fileErrors is an expression for the first error in the configuration files, other than a setting
 // that needs a restart.
-const fileErrors = `coalesce(
-	(select concat(sourcefile, ':', sourceline, ': ', error) from pg_file_settings
+const fileErrors = `(select concat(sourcefile, ':', sourceline, ': ', error) from pg_file_settings
 		where error is not null and error not like '%without restarting%'
-			and coalesce(lower(name), '') not in (select name from pg_settings where context = 'postmaster') limit 1),
-	(select concat('pg_hba.conf:', line_number, ': ', error) from pg_hba_file_rules where error is not null limit 1))`
+			and coalesce(lower(name), '') not in (select name from pg_settings where context = 'postmaster') limit 1)`

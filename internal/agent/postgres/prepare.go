@@ -26,7 +26,7 @@ func (a *Agent) Prepare(ctx context.Context, op event.Operation) []cluster.Agent
 	op.Action = "prepare"
 	db, err := a.instance(op.Name).database(ctx, op)
 	if errors.As(err, new(layout.NotInstalled)) {
-		return []cluster.AgentProblem{{Text: err.Error(), Unsafe: true, Hint: "install it (apt install postgresql), set bin, or leave this node out of nodes"}}
+		return []cluster.AgentProblem{{Text: err.Error(), Unsafe: true, Hint: "install it (apt install postgresql, or dnf install postgresql-server), set bin, or leave this node out of nodes"}}
 	} else if err != nil {
 		return refuse(plugin.Invalid(err)...)
 	}
@@ -37,6 +37,9 @@ func (a *Agent) Prepare(ctx context.Context, op event.Operation) []cluster.Agent
 	}
 	if err := db.checkStart(ctx); err != nil {
 		return refuse(cluster.AgentProblem{Parameter: "settings", Text: err.Error()})
+	}
+	if problems := db.checkAccess(ctx); problems != nil {
+		return problems
 	}
 	if rivals := db.rivals(); rivals != nil {
 		return refuse(rivals...)
@@ -64,13 +67,13 @@ func (db database) rivals() (problems []cluster.AgentProblem) {
 		postmaster, name := dir.Postmaster(), other.Version+" "+other.Name
 		running := postmaster.PID != 0 && !manages(dir, postmaster)
 		switch {
-		case other.Data == db.Dir.Path && (other.Auto || running):
+		case other.Data == db.Dir.Path && (other.Start == "auto" || running):
 			problems = append(problems, cluster.AgentProblem{
 				Text: fmt.Sprintf("Debian's PostgreSQL cluster %s/%s is running or starts at boot, but only ha may start a server in %s", other.Version, other.Name, other.Data),
-				Hint: fmt.Sprintf("if it holds the database or a replica, run 'pg_ctlcluster %s stop' and write \"manual\" into %s; otherwise delete it with 'pg_dropcluster --stop %[1]s'",
+				Hint: fmt.Sprintf("if it holds the database or a replica, run 'pg_ctlcluster %s stop' and write \"disabled\" into %s; otherwise delete it with 'pg_dropcluster --stop %[1]s'",
 					name, filepath.Join(other.Config, "start.conf")),
 			})
-		case other.Data != db.Dir.Path && (other.Auto && other.Port == port || running && postmaster.Port == port):
+		case other.Data != db.Dir.Path && (other.Start == "auto" && other.Port == port || running && postmaster.Port == port):
 			problems = append(problems, cluster.AgentProblem{
 				Text: fmt.Sprintf("Debian's PostgreSQL cluster %s/%s has port %d, now or at the next boot", other.Version, other.Name, port),
 				Hint: fmt.Sprintf("to use its data, set adopt = %q; to keep it beside the new database, set another port; to delete it, run 'pg_dropcluster --stop %s'", db.agent.host.Node, name),
@@ -83,11 +86,24 @@ func (db database) rivals() (problems []cluster.AgentProblem) {
 				Hint: fmt.Sprintf("run 'systemctl disable --now %s'", unit)})
 		}
 	}
+	if p := db.redHatRival(); p != nil && db.Dir.ClaimedBy() != db.config.Name { // from then on, the audit reports it
+		problems = append(problems, *p)
+	}
 	// The instance's own server has the port, or is about to. A test could take it away.
 	if _, started := db.agent.states.Get(db.name); problems == nil && !started && db.Dir.Postmaster().PID == 0 && db.portInUse() {
 		problems = append(problems, cluster.AgentProblem{Text: fmt.Sprintf("another program is listening on port %d", port), Hint: "stop it, or set another port"})
 	}
 	return problems
+}
+
+// redHatRival returns a problem if Red Hat's unit could take the data or the port at the next boot.
+func (db database) redHatRival() *cluster.AgentProblem {
+	data, enabled := db.agent.layout.RedHat()
+	if !enabled || data != db.Dir.Path && db.config.Adopt == "" && db.config.Port != 5432 {
+		return nil
+	}
+	return &cluster.AgentProblem{Text: "the unit postgresql.service is enabled, and would start a server in " + data + " outside the cluster",
+		Hint: "run 'systemctl disable --now postgresql.service'"}
 }
 
 func (db database) portInUse() bool {
@@ -128,13 +144,12 @@ func (db database) checkData(ctx context.Context) []cluster.AgentProblem {
 		return refuse(cluster.AgentProblem{Text: path + " holds a database that the cluster did not create",
 			Hint: fmt.Sprintf("to use it, set adopt = %q; otherwise move it away, or set data to another directory", node)})
 	case db.config.Adopt != node:
-		return remark(path+" is kept if it is a replica of the adopted database, and rewound if it is ahead of that; any other database there is left untouched, and this node then gets no replica", "")
+		return remark(path+" is kept if it is a replica of the adopted database, with its own postgresql.conf, and rewound if it is ahead of that; any other database there is left untouched, and this node then gets no replica", "")
 	}
 	if problems := db.checkAdoptable(ctx, c); problems != nil {
 		return problems
 	}
-	return remark("the database in "+path+" is adopted with its postgresql.conf, but without its pg_hba.conf and its TLS certificate",
-		"copy the rules that clients need into hba, and set ssl_cert_file and ssl_key_file in settings to keep the certificate")
+	return db.previewAdoption(ctx)
 }
 
 // checkAdoptable reports why a complete database cannot become the cluster's.

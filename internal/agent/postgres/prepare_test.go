@@ -73,6 +73,19 @@ func TestPrepare(t *testing.T) {
 			n.params["adopt"] = "b"
 			n.put("etc/systemd/system/multi-user.target.wants/patroni.service", "")
 		}, "systemctl disable --now patroni.service", false},
+		{"Red Hat's unit", func(n *node) {
+			n.put("etc/systemd/system/multi-user.target.wants/postgresql.service", "Environment=PGDATA="+n.params["data"])
+		}, "disable --now postgresql.service", false},
+		{"Debian's unit of that name", func(n *node) {
+			n.params["adopt"] = "b"
+			n.put("usr/bin/pg_ctlcluster", "")
+			n.put("etc/systemd/system/multi-user.target.wants/postgresql.service", "ExecStart=/bin/true")
+		}, "", false},
+		{"access rules", func(n *node) { n.params["hba"], n.params["ident"] = "hostssl all all all cert map=m", `m /^(.*)@x$ \1` }, "", false},
+		{"an outdated hba option", func(n *node) { n.params["hba"] = "host all app all reject\nhostssl all x all md5 clientcert=1" }, "entry 2: invalid value for clientcert", false},
+		{"a missing list of users", func(n *node) { n.params["hba"] = "host all @absent all md5" }, "absent", false},
+		{"a bad ident pattern", func(n *node) { n.params["ident"] = "m /( app" }, "regular expression", false},
+		{"no client CA", func(n *node) { n.put("ca.crt", "text"); n.params["client_ca"] = n.dir + "/ca.crt" }, "no certificate of a root CA", false},
 		{"a program on the port", func(n *node) {
 			listener, err := net.Listen("tcp", "127.0.0.11:"+n.params["port"])
 			n.f.must(err)

@@ -49,10 +49,10 @@ func (db database) spawn(ctx context.Context, replica conf.Replication) error {
 	if err := db.checkNoServer(); err != nil {
 		return err
 	}
-	if err := errors.Join(db.takeOver(), db.update(func(s *state) { s.Dir = db.Dir })); err != nil {
+	params, fallback := db.startable()
+	if err := errors.Join(db.takeOver(), db.update(func(s *state) { s.Dir, s.Environment = db.Dir, digestOf(params.Environment) })); err != nil {
 		return err
 	}
-	params, fallback := db.startable()
 	if params.Settings["unix_socket_directories"] == "" {
 		if err := db.Dir.MakeDirectory(conf.SocketDirectory, 0o755); err != nil {
 			return err
@@ -67,6 +67,9 @@ func (db database) spawn(ctx context.Context, replica conf.Replication) error {
 	op := db.process("start", settings.Quote(append([]string{db.Program("postgres")}, db.config.Arguments()...)...))
 	if db.account.Credential != nil {
 		op.Params = append(op.Params, cluster.NVPair{Name: "user", Value: db.config.User})
+	}
+	if params.Environment != nil {
+		op.Params = append(op.Params, cluster.NVPair{Name: "environment", Value: settings.Quote(params.Environment...)})
 	}
 	result := db.agent.servers.Run(ctx, op)
 	db.beginTrial(params, fallback)
@@ -105,7 +108,7 @@ func manages(dir datadir.Dir, p datadir.Postmaster) bool {
 // checkNoServer fails if any server runs in the data directory.
 func (db database) checkNoServer() error {
 	if p := db.Dir.Postmaster(); p.PID != 0 {
-		return fmt.Errorf("a server that the cluster did not start is running in %s (process %d); stop it", db.Dir.Path, p.PID)
+		return fmt.Errorf("a server that the cluster did not start is running in %s (%s); stop it", db.Dir.Path, p.Describe())
 	}
 	return nil
 }

@@ -57,12 +57,18 @@ func (db database) writeSettings(ctx context.Context, params builtin.PostgresPar
 		return err
 	}
 	own, _ := db.Dir.Read(filepath.Join(db.Dir.Path, conf.ServerFile)) // a server does without it too
-	db.config.Own = string(own)
+	db.config.Own, db.config.PostgresParams = string(own), params
+	db.config.Sockets = db.usableSockets()
 	db.files.Lock()
 	defer db.files.Unlock()
-	db.config.PostgresParams, db.config.Limits, db.issued = params, c.limits(), nil
-	return errors.Join(db.write(conf.ServerFile, db.config.Render()),
-		db.write(conf.HBAFile, db.config.HBA()), db.write(conf.IdentFile, db.config.Ident(db.agent.user)))
+	db.config.Limits, db.issued = c.limits(), nil
+	// The server may reload at any moment, and each file relies on the one before.
+	for _, file := range [][2]string{{conf.IdentFile, db.config.Ident(db.agent.user)}, {conf.HBAFile, db.config.HBA()}, {conf.ServerFile, db.config.Render()}} {
+		if err := db.write(file[0], file[1]); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (db database) writeReplication(r conf.Replication) error {
@@ -75,6 +81,14 @@ func (db database) writeReplication(r conf.Replication) error {
 func (db database) accept(ctx context.Context) error {
 	rejected, err := "", db.checkSettings(ctx)
 	params := db.config.PostgresParams
+	// A server starts without any map if one line is bad, and would then not admit the agent.
+	if db.checkRules(ctx, conf.IdentFile, params.Ident) != nil {
+		rejected, params.Ident = "ident is not in force: the server rejects a line", nil
+	}
+	// A server that keeps the rules of version 0.5 would admit the cluster's roles by their common name.
+	if params.ClientCA != "" && db.checkRules(ctx, conf.HBAFile, params.HBA) != nil {
+		rejected, params.ClientCA = "client_ca is not in force: the server rejects a line of hba", ""
+	}
 	db.files.Lock()
 	if err != nil {
 		rejected = "the changed configuration is not in force: " + err.Error()
@@ -120,6 +134,9 @@ func (db database) reconfigure(ctx context.Context) error {
 func (db database) upkeep() (changed bool, err error) {
 	db.files.Lock()
 	defer db.files.Unlock()
+	if db.accepted != nil {
+		db.config.PostgresParams = *db.accepted
+	}
 	var secrets [][32]byte
 	if derive := db.agent.host.Secrets; derive != nil {
 		secrets = derive("postgres " + db.config.Name)
@@ -130,10 +147,7 @@ func (db database) upkeep() (changed bool, err error) {
 		}
 		db.issued, changed = secrets, true
 	}
-	if db.accepted != nil {
-		db.config.PostgresParams = *db.accepted
-	}
-	file := filepath.Join(db.Dir.Path, "postgresql.auto.conf")
+	file := filepath.Join(db.Dir.Path, conf.AutoFile)
 	auto, _ := db.Dir.Read(file) // a server does without it too
 	rest, removed := db.config.Guard(string(auto))
 	if len(removed) == 0 {
@@ -160,6 +174,12 @@ func (db database) issue(secrets [][32]byte) error {
 	client, err := authority.Client(conf.ReplicationRole)
 	if err != nil {
 		return err
+	}
+	if db.config.ClientCA != "" {
+		cas, _ := db.clientCAs() // the server runs without them, and the audit reports that
+		if err := db.write(conf.ClientRootsFile, string(authority.Roots)+clientCAHeading+string(cas)); err != nil {
+			return err
+		}
 	}
 	return errors.Join(db.write(conf.RootsFile, string(authority.Roots)), db.write(conf.ServerKeyFile, string(server)),
 		db.write(conf.ClientKeyFile, string(client)), db.writeAdminLogin(authority))

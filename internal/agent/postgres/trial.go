@@ -22,14 +22,15 @@ const provenFile = "proven.json"
 
 // startup is the part of the parameters that can keep a server from starting.
 type startup struct {
-	Settings map[string]string `json:"settings"`
-	HBA      []string          `json:"hba"`
+	Settings    map[string]string `json:"settings"`
+	HBA         []string          `json:"hba"`
+	Environment []string          `json:"environment,omitempty"`
 }
 
-func startupOf(p builtin.PostgresParams) startup { return startup{p.Settings, p.HBA} }
+func startupOf(p builtin.PostgresParams) startup { return startup{p.Settings, p.HBA, p.Environment} }
 
 func (s startup) equal(other startup) bool {
-	return maps.Equal(s.Settings, other.Settings) && slices.Equal(s.HBA, other.HBA)
+	return maps.Equal(s.Settings, other.Settings) && slices.Equal(s.HBA, other.HBA) && slices.Equal(s.Environment, other.Environment)
 }
 
 // trial is what an instance remembers of its settings and its servers' starts.
@@ -73,7 +74,7 @@ func (db database) startable() (params builtin.PostgresParams, fallback bool) {
 	if failed := db.trial.Failed; !known || failed == nil || !failed.equal(startupOf(params)) || failed.equal(proven) {
 		return params, false
 	}
-	params.Settings, params.HBA = proven.Settings, proven.HBA
+	params.Settings, params.HBA, params.Environment = proven.Settings, proven.HBA, proven.Environment
 	return params, true
 }
 

@@ -3,6 +3,8 @@ package conf
 import (
 	"fmt"
 	"strings"
+
+	"linuxha/internal/agent/postgres/certs"
 )
 
 // The database roles of the cluster. They log in with certificates only.
@@ -11,12 +13,18 @@ const (
 	AdminRole       = "ha_admin"
 )
 
+// CertifiedRoles are those that only the cluster's CA may certify.
+var CertifiedRoles = []string{ReplicationRole, AdminRole}
+
+// byCertificate compares the whole subject, on which certs.Restrict relies.
+const byCertificate = "cert clientname=DN map=ha_subjects"
+
 // HBA returns HBAFile. In it the first match wins.
 func (s Server) HBA() string {
 	lines := []string{
 		fmt.Sprintf("local all %q peer map=ha", s.User),
-		"hostssl replication,postgres " + ReplicationRole + " all cert",
-		"hostssl all " + AdminRole + " all cert",
+		"hostssl replication,postgres " + ReplicationRole + " all " + byCertificate,
+		"hostssl all " + AdminRole + " all " + byCertificate,
 		"host replication,all " + ReplicationRole + "," + AdminRole + " all reject",
 		"local replication,all " + ReplicationRole + "," + AdminRole + " reject",
 	}
@@ -30,5 +38,13 @@ func (s Server) HBA() string {
 
 // Ident returns IdentFile, which lets the daemon's user log in as the superuser.
 func (s Server) Ident(daemonUser string) string {
-	return header + fmt.Sprintf("ha %q %[1]q\nha %q %[1]q\n", s.User, daemonUser)
+	return header + fmt.Sprintf("ha %q %[1]q\nha %q %[1]q\n", s.User, daemonUser) + s.otherMaps()
+}
+
+func (s Server) otherMaps() string {
+	var lines []string
+	for _, role := range CertifiedRoles {
+		lines = append(lines, fmt.Sprintf("ha_subjects %q %s", certs.Subject(role), role))
+	}
+	return strings.Join(append(lines, s.PostgresParams.Ident...), "\n") + "\n"
 }

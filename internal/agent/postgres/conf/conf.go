@@ -20,9 +20,13 @@ const (
 	HBAFile         = "pg_hba.conf"
 	IdentFile       = "pg_ident.conf"
 	RootsFile       = "ca.crt"
+	ClientRootsFile = "clients.crt" // RootsFile and client_ca; replicas must not trust the latter
 	ServerKeyFile   = "server.pem"
 	ClientKeyFile   = "replication.pem"
 )
+
+// AutoFile, in the data directory, has the settings of ALTER SYSTEM.
+const AutoFile = "postgresql.auto.conf"
 
 // SocketDirectory is where Debian's and Red Hat's clients look for the server.
 const SocketDirectory = "/run/postgresql"
@@ -37,6 +41,7 @@ type Server struct {
 	Dir     string         // the directory of the files
 	Listen  string         // listen_addresses
 	Own     string         // the text of the data directory's ServerFile
+	Sockets []string       // adopted directories beside SocketDirectory
 	Limits  map[string]int // builtin.PostgresLimits, as the WAL demands them
 	// Lowering ignores Limits where lower ones are configured. Only a server that takes no queries
 	// before its promotion can start that way.
@@ -51,7 +56,7 @@ func (s Server) Render() string {
 		"wal_receiver_timeout": "20s", "wal_sender_timeout": "20s",
 	}
 	chosen := map[string]string{
-		"cluster_name": s.Name, "unix_socket_directories": SocketDirectory,
+		"cluster_name":        s.Name,
 		"password_encryption": "scram-sha-256", "synchronous_commit": "on",
 		"ssl_cert_file": file(ServerKeyFile), "ssl_key_file": file(ServerKeyFile),
 	}
@@ -60,6 +65,7 @@ func (s Server) Render() string {
 			chosen[name] = value
 		}
 	}
+	maps.Copy(chosen, s.kept())
 	maps.Copy(chosen, s.Settings)
 	for _, name := range builtin.PostgresLimits {
 		chosen[name] = strconv.Itoa(max(s.Limit(name), s.Limits[name]))
@@ -72,8 +78,15 @@ func (s Server) Render() string {
 		"listen_addresses": s.Listen, "port": strconv.Itoa(s.Port), "data_directory": s.DataDir, "max_slot_wal_keep_size": s.MaxWALKept,
 		"hba_file": file(HBAFile), "ident_file": file(IdentFile), "ssl_ca_file": file(RootsFile),
 	})
-	return header + Assignments(defaults) + "include_if_exists " + quote(filepath.Join(s.DataDir, ServerFile)) + "\n" +
+	if s.ClientCA != "" {
+		owned["ssl_ca_file"] = file(ClientRootsFile)
+	}
+	return header + Assignments(defaults) + s.includeOwn() +
 		Assignments(chosen) + Assignments(owned) + "include " + quote(file(ReplicationFile)) + "\n"
+}
+
+func (s Server) includeOwn() string {
+	return "include_if_exists " + quote(filepath.Join(s.DataDir, ServerFile)) + "\n"
 }
 
 // Limit returns the configured value of one of builtin.PostgresLimits, or else its minimum.

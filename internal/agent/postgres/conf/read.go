@@ -7,7 +7,7 @@ import (
 	"linuxha/internal/cluster/builtin"
 )
 
-// parse returns the setting on a line of a configuration file. It does not resolve escapes.
+// parse returns the setting on a line of a configuration file. It resolves only the escapes of a quote and a backslash.
 func parse(line string) (name, value string) {
 	line = strings.TrimSpace(line)
 	end := strings.IndexAny(line, " \t=")
@@ -16,11 +16,24 @@ func parse(line string) (name, value string) {
 	}
 	name, value = strings.ToLower(line[:end]), strings.TrimLeft(line[end:], " \t=")
 	if quoted, ok := strings.CutPrefix(value, "'"); ok {
-		value, _, _ = strings.Cut(quoted, "'")
-		return name, value
+		return name, unquote(quoted)
 	}
 	value, _, _ = strings.Cut(value, "#")
 	return name, strings.TrimSpace(value)
+}
+
+// unquote returns the text before the closing quote.
+func unquote(text string) string {
+	var b strings.Builder
+	for ; text != ""; text = text[1:] {
+		if pair := text[:min(2, len(text))]; pair == `''` || pair == `\'` || pair == `\\` {
+			text = text[1:]
+		} else if text[0] == '\'' {
+			break
+		}
+		b.WriteByte(text[0])
+	}
+	return b.String()
 }
 
 // Value returns what a configuration file assigns to a setting, or "".
@@ -57,8 +70,41 @@ func (s Server) Guard(auto string) (rest string, removed []string) {
 	})
 }
 
-// Portable removes the settings that the agent owns from a configuration file, so that it fits any host.
-func Portable(text string) string {
-	rest, _ := without(text, func(name, _ string) bool { return builtin.PostgresOwns(name) })
-	return rest
+// Values returns all that a configuration file assigns.
+func Values(text string) map[string]string {
+	values := map[string]string{}
+	for line := range strings.Lines(text) {
+		if name, value := parse(line); name != "" {
+			values[name] = value
+		}
+	}
+	return values
+}
+
+// Configures reports whether the parameters have the setting or variable on a line.
+func (s Server) Configures(line string) bool {
+	name, value := parse(line)
+	configured, ok := s.Settings[name]
+	return ok && normal(configured) == normal(value) ||
+		slices.ContainsFunc(s.Environment, func(v string) bool { return strings.EqualFold(v, name+"="+value) })
+}
+
+// Covers reports whether pg_hba.conf or pg_ident.conf has a rule, possibly for further databases or users.
+func Covers(file, rule string) bool {
+	wanted := builtin.HBAFields(rule)
+	for line := range strings.SplitSeq(file, "\n") {
+		has := builtin.HBAFields(line)
+		if len(has) > 3 && len(has) == len(wanted) {
+			if slices.Contains(strings.Split(has[1], ","), wanted[1]) {
+				has[1] = wanted[1]
+			}
+			if has[2] == "all" {
+				has[2] = wanted[2]
+			}
+		}
+		if slices.Equal(has, wanted) {
+			return true
+		}
+	}
+	return false
 }

@@ -85,18 +85,6 @@ func TestAStaleLockFileShowsNoServer(t *testing.T) {
 	}
 }
 
-func TestImport(t *testing.T) {
-	d, from := Dir{Path: t.TempDir(), UID: os.Geteuid(), GID: os.Getegid()}, t.TempDir()
-	files := fstest.MapFS{"postgresql.conf": {Data: []byte("a")}, "extra/b.conf": {Data: []byte("b")}, "start.conf": {}, "conf.d": {Mode: fs.ModeDir}}
-	if err := errors.Join(os.CopyFS(from, files), d.Import(from, strings.ToUpper)); err != nil {
-		t.Fatal(err)
-	}
-	entries, _ := os.ReadDir(d.Path)
-	if text, _ := d.Read(d.file("extra/b.conf")); string(text) != "B" || fmt.Sprint(entries) != "[d conf.d/ d extra/ - postgresql.conf]" {
-		t.Errorf("the data directory has %v, and the included file %q", entries, text)
-	}
-}
-
 func TestUnarchived(t *testing.T) {
 	for _, tt := range []struct {
 		history replication.History

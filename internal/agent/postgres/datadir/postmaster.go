@@ -55,6 +55,21 @@ func (p Postmaster) Arguments() []string {
 	return strings.Split(string(line), "\x00")
 }
 
+// Describe names the process, and its systemd unit if it has one.
+func (p Postmaster) Describe() string {
+	groups, _ := os.ReadFile(fmt.Sprintf("/proc/%d/cgroup", p.PID))
+	if unit := filepath.Base(strings.TrimSpace(string(groups))); strings.HasSuffix(unit, ".service") {
+		return fmt.Sprintf("process %d of %s", p.PID, unit)
+	}
+	return fmt.Sprintf("process %d", p.PID)
+}
+
+// Outdated reports whether the program has been replaced since the process started.
+func (p Postmaster) Outdated() bool {
+	program, _ := os.Readlink(fmt.Sprintf("/proc/%d/exe", p.PID))
+	return strings.HasSuffix(program, " (deleted)")
+}
+
 // StartupActivity returns a text that changes whenever the process that replays the WAL has run. It is
 // empty unless that process is asleep.
 func (d Dir) StartupActivity() string {

@@ -57,7 +57,7 @@ func (h Host) Find(ctx context.Context, name string, p builtin.PostgresParams, o
 		place.Version = place.Dir.Examine().Version
 	}
 	if p.Bin == "" {
-		if place.Version, place.Bin, err = h.programs(place.Version); err != nil {
+		if place.Version, place.Bin, err = h.anyPrograms(ctx, place.Version, owner); err != nil {
 			return place, err
 		}
 	}
@@ -112,7 +112,19 @@ func (e NotInstalled) Error() string {
 // Installed reports whether the host has any supported version in the usual places.
 func (h Host) Installed() bool {
 	_, _, err := h.programs(0)
-	return err != NotInstalled{}
+	return err != NotInstalled{} || exists(filepath.Join(h.Root, "usr/bin/postgres"))
+}
+
+// anyPrograms falls back on Red Hat's own package, whose path has no version.
+func (h Host) anyPrograms(ctx context.Context, wanted int, owner datadir.Dir) (int, string, error) {
+	version, bin, err := h.programs(wanted)
+	if err == (NotInstalled{wanted}) {
+		bin := filepath.Join(h.Root, "usr/bin")
+		if version, err := versionOf(ctx, filepath.Join(bin, "postgres"), owner); err == nil && (wanted == 0 || wanted == version) {
+			return version, bin, nil
+		}
+	}
+	return version, bin, err
 }
 
 // programs returns the directory of a version's programs. Version 0 is the only one installed.

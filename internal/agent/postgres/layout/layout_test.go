@@ -28,13 +28,19 @@ func TestFind(t *testing.T) {
 		{"one is chosen", []string{bin15, bin17}, builtin.PostgresParams{Version: 17}, "/usr/pgsql-17/bin /var/lib/postgresql/17/ha-db"},
 		{"one was installed later", []string{bin15, bin17, "var/lib/postgresql/15/ha-db/x"}, builtin.PostgresParams{}, "/usr/lib/postgresql/15/bin /var/lib/postgresql/15/ha-db"},
 		{"the data's version was removed", []string{bin17, "var/lib/postgresql/15/ha-db/x"}, builtin.PostgresParams{}, "15 is not installed"},
+		{"Red Hat's package", []string{"usr/bin/postgres"}, builtin.PostgresParams{}, "/usr/bin /var/lib/postgresql/16/ha-db"},
+		{"Red Hat's has another version", []string{"usr/bin/postgres"}, builtin.PostgresParams{Version: 17}, "17 is not installed"},
 		{"none", nil, builtin.PostgresParams{}, "not installed"},
 	} {
 		h := Host{Root: t.TempDir()}
 		for _, file := range tt.files {
 			path := filepath.Join(h.Root, file)
 			os.MkdirAll(filepath.Dir(path), 0o755)
-			if err := os.WriteFile(path, []byte("db"), 0o755); err != nil {
+			text := "db"
+			if filepath.Base(file) == "postgres" {
+				text = "#!/bin/sh\necho 'postgres (PostgreSQL) 16.4'\n"
+			}
+			if err := os.WriteFile(path, []byte(text), 0o755); err != nil {
 				t.Fatal(err)
 			}
 		}

@@ -16,7 +16,8 @@ type Debian struct {
 	Config        string // the directory of its configuration
 	Data          string
 	Port          int
-	Auto          bool // it starts at boot
+	Start         string // auto (at boot), manual or disabled
+	PIDFile       string
 }
 
 // Debian returns the servers that are configured in /etc/postgresql.
@@ -28,13 +29,14 @@ func (h Host) Debian() (servers []Debian) {
 			continue
 		}
 		dir := filepath.Dir(file)
-		s := Debian{Version: filepath.Base(filepath.Dir(dir)), Name: filepath.Base(dir), Config: dir, Auto: true}
+		s := Debian{Version: filepath.Base(filepath.Dir(dir)), Name: filepath.Base(dir), Config: dir, Start: "auto"}
 		s.Data = filepath.Clean(cmp.Or(conf.Value(string(text), "data_directory"), h.data(s.Version, s.Name)))
 		s.Port, _ = strconv.Atoi(cmp.Or(conf.Value(string(text), "port"), "5432"))
+		s.PIDFile = conf.Value(string(text), "external_pid_file")
 		start, _ := os.ReadFile(filepath.Join(dir, "start.conf"))
 		for line := range strings.Lines(string(start)) {
 			if mode, _, _ := strings.Cut(line, "#"); strings.TrimSpace(mode) != "" {
-				s.Auto = strings.TrimSpace(mode) == "auto"
+				s.Start = strings.TrimSpace(mode)
 			}
 		}
 		servers = append(servers, s)
@@ -51,4 +53,29 @@ func (h Host) Units() (units []string) {
 		}
 	}
 	return units
+}
+
+// RedHat reports whether postgresql.service starts a server at boot, and where. Debian's unit of that name
+// starts none, and has no PGDATA.
+func (h Host) RedHat() (data string, enabled bool) {
+	const unit = "postgresql.service"
+	links, _ := filepath.Glob(filepath.Join(h.Root, "etc/systemd/system/*.wants", unit))
+	if links == nil {
+		return "", false
+	}
+	own := filepath.Join(h.Root, "etc/systemd/system", unit)
+	dropIns, _ := filepath.Glob(own + ".d/*.conf")
+	for _, file := range append([]string{links[0], own}, dropIns...) {
+		text, _ := os.ReadFile(file)
+		for line := range strings.Lines(string(text)) {
+			if _, value, ok := strings.Cut(line, "PGDATA="); ok && strings.HasPrefix(line, "Environment") {
+				value, _, _ = strings.Cut(strings.TrimSpace(value), " ")
+				data = filepath.Clean(strings.Trim(value, `"'`))
+			}
+		}
+	}
+	if data == "" && !exists(filepath.Join(h.Root, "usr/bin/pg_ctlcluster")) {
+		data = filepath.Join(h.Root, "var/lib/pgsql/data")
+	}
+	return data, data != ""
 }

@@ -1,0 +1,200 @@
+package postgres
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"linuxha/internal/agent/postgres/conf"
+	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/builtin"
+)
+
+// former is the configuration with which a server ran before its adoption.
+type former struct {
+	dir        string // where it is
+	flat, auto string // postgresql.conf with its includes, and postgresql.auto.conf
+}
+
+func (db database) readFormer() (f former, err error) {
+	f.dir = db.Dir.Path
+	if debian, ok := db.debian(); ok && db.Dir.Unadopted() {
+		f.dir = debian.Config
+	}
+	auto, _ := db.Dir.Read(filepath.Join(db.Dir.Path, conf.AutoFile)) // a server does without either file
+	f.auto = string(auto)
+	file := filepath.Join(f.dir, conf.ServerFile)
+	if _, err := db.Dir.Read(file); errors.Is(err, fs.ErrNotExist) {
+		return f, nil
+	}
+	if f.flat, err = conf.Flatten(db.Dir, file); err != nil {
+		return f, fmt.Errorf("read the configuration in %s: %w", f.dir, err)
+	}
+	return f, nil
+}
+
+// accessFile returns the path of the former pg_hba.conf or pg_ident.conf.
+func (f former) accessFile(setting, name string) string {
+	return cmp.Or(conf.Value(f.flat+f.auto, setting), filepath.Join(f.dir, name))
+}
+
+// takeOver claims the directory. The configuration of adopted data becomes one file there, so that every copy has all of it.
+func (db database) takeOver() error {
+	if db.Dir.Unadopted() {
+		f, err := db.readFormer()
+		if err != nil {
+			return err
+		}
+		for setting, name := range map[string]string{"hba_file": conf.HBAFile, "ident_file": conf.IdentFile} {
+			// A backup needs them to start without the cluster.
+			if text, err := db.Dir.Read(f.accessFile(setting, name)); err == nil && f.dir != db.Dir.Path {
+				if err := db.Dir.Import(name, string(text)); err != nil {
+					return err
+				}
+			}
+		}
+		if err := db.Dir.Import(conf.ServerFile, conf.Adopt(f.flat, f.auto)); err != nil {
+			return err
+		}
+	}
+	return db.Dir.Claim(db.config.Name)
+}
+
+// adoptedSockets returns the adopted socket directories other than the cluster's.
+func (db database) adoptedSockets() (dirs []string) {
+	if db.config.Settings["unix_socket_directories"] != "" {
+		return nil
+	}
+	for dir := range strings.SplitSeq(db.config.Adopted("unix_socket_directories"), ",") {
+		dir = filepath.Clean(strings.Trim(dir, ` "`))
+		if filepath.IsAbs(dir) && strings.TrimPrefix(dir, "/var") != conf.SocketDirectory {
+			dirs = append(dirs, dir)
+		}
+	}
+	return dirs
+}
+
+// usableSockets leaves out those that would keep the server from starting on this node.
+func (db database) usableSockets() []string {
+	usual, _ := os.Stat(conf.SocketDirectory)
+	return slices.DeleteFunc(db.adoptedSockets(), func(dir string) bool {
+		info, _ := os.Stat(dir)
+		return os.SameFile(info, usual) || db.Dir.Provide(dir) != nil
+	})
+}
+
+// remarks collects the lines of a plan.
+type remarks []cluster.AgentProblem
+
+func (r *remarks) add(hint, format string, args ...any) {
+	*r = append(*r, cluster.AgentProblem{Text: fmt.Sprintf(format, args...), Hint: hint, Remark: true})
+}
+
+// previewAdoption lists what the adoption of the data changes.
+func (db database) previewAdoption(ctx context.Context) []cluster.AgentProblem {
+	c, err := db.control(ctx)
+	if err != nil {
+		return refuse(cluster.AgentProblem{Text: err.Error()})
+	}
+	f, err := db.readFormer()
+	if err != nil {
+		return refuse(cluster.AgentProblem{Text: err.Error(), Hint: "correct it, so that the user " + db.config.User + " can read every included file"})
+	}
+	var r remarks
+	r.add("from then on, change settings in the postgres block", "the database in %s is adopted with the settings in %s", db.Dir.Path, f.dir)
+	db.previewSettings(&r, f, c)
+	db.previewFiles(&r, f)
+	if db.config.Data == "" && filepath.Base(db.Dir.Path) != "ha-"+db.config.Name {
+		r.add(fmt.Sprintf("for the same path on all nodes, set data = %q", db.Dir.Path), "new replicas keep their data in %s", filepath.Join(filepath.Dir(db.Dir.Path), "ha-"+db.config.Name))
+	}
+	if target, err := os.Readlink(filepath.Join(db.Dir.Path, "pg_wal")); err == nil && db.config.WALDirectory == "" {
+		if !filepath.IsAbs(target) {
+			target = filepath.Join(db.Dir.Path, target)
+		}
+		r.add(fmt.Sprintf("for the same layout on all nodes, set wal_directory = %q", target), "pg_wal is a link, but new replicas keep their WAL in the data directory")
+	}
+	return r
+}
+
+var preloadSettings = []string{"shared_preload_libraries", "session_preload_libraries"}
+
+func (db database) previewSettings(r *remarks, f former, c control) {
+	if db.config.Own, db.config.Limits = f.flat, c.limits(); db.Dir.Unadopted() {
+		db.config.Own = conf.Adopt(f.flat, f.auto)
+	}
+	db.config.Sockets = db.adoptedSockets()
+	shown := func(value string) string {
+		if cluster.MayBeSecret(cluster.NVPair{Value: strings.ReplaceAll(value, ", ", ",")}) {
+			return cluster.HiddenValue
+		}
+		return cmp.Or(value, "the default")
+	}
+	before := conf.Values(f.flat + f.auto)
+	var defaults []string
+	for _, d := range db.config.Differences(f.flat, f.auto) {
+		_, configured := db.config.Settings[d.Name]
+		hint := "to keep it, set it in settings"
+		if err := builtin.CheckPostgresSetting(d.Name, d.Before); err != nil {
+			hint = err.Error()
+		} else if configured {
+			hint = ""
+		}
+		switch {
+		case slices.Contains([]string{"data_directory", "hba_file", "ident_file", "external_pid_file", "ssl_key_file"}, d.Name): // covered by other remarks
+		case d.Name == "ssl_cert_file" && !configured:
+			r.add("for clients that verify it, set ssl_cert_file and ssl_key_file in settings", "the server gets a TLS certificate from the cluster")
+		case d.Name == "ssl_ca_file" && (d.Before == "" || d.Before == db.config.ClientCA):
+		case d.Name == "synchronous_standby_names":
+			r.add(hint, "the adoption replaces %s", d.Name)
+		case before[d.Name] == "":
+			defaults = append(defaults, d.Name+" = "+shown(d.After))
+		default:
+			r.add(hint, "the adoption changes %s from %s to %s", d.Name, shown(d.Before), shown(d.After))
+		}
+	}
+	r.add("", "the adoption makes replication synchronous, and replaces defaults: %s", cmp.Or(strings.Join(defaults, ", "), "none"))
+	for _, name := range preloadSettings {
+		if _, configured := db.config.Settings[name]; before[name] != "" && !configured {
+			r.add(fmt.Sprintf("to have the plan check every node, set %s = %q in settings", name, before[name]), "every node needs the libraries %s", before[name])
+		}
+	}
+}
+
+// previewFiles names rules by their line, since they may contain passwords.
+func (db database) previewFiles(r *remarks, f former) {
+	lost := func(path, kept, hint string) {
+		var numbers []string
+		for _, rule := range db.readRules(path) {
+			if !conf.Covers(kept, rule.Text) {
+				numbers = append(numbers, fmt.Sprint(rule.Line))
+			}
+		}
+		if numbers != nil {
+			r.add(hint, "%s is no longer used, and the block lacks its rules on these lines: %s", path, strings.Join(numbers, ", "))
+		}
+	}
+	lost(f.accessFile("hba_file", conf.HBAFile), db.config.HBA(), "copy those that clients need into hba")
+	lost(f.accessFile("ident_file", conf.IdentFile), strings.Join(db.config.PostgresParams.Ident, "\n"), "copy those that clients need into ident")
+	debian, ok := db.debian()
+	if !ok {
+		return
+	}
+	for _, rule := range db.readRules(filepath.Join(debian.Config, "environment")) {
+		name, _, _ := strings.Cut(strings.ReplaceAll(rule.Text, " ", "="), "=")
+		if !slices.ContainsFunc(db.config.Environment, func(v string) bool { return strings.HasPrefix(v, name+"=") }) {
+			r.add("to keep it, set it in environment", "the server no longer gets the variable %s from %s", name, rule.File)
+		}
+	}
+	if text, _ := db.Dir.Read(filepath.Join(debian.Config, "pg_ctl.conf")); conf.Value(string(text), "pg_ctl_options") != "" {
+		r.add("move the server's options into settings", "%s/pg_ctl.conf is no longer used", debian.Config)
+	}
+	if debian.Start != "disabled" {
+		r.add("", "%s/start.conf is set to disabled, so that pg_ctlcluster cannot start or promote a server", debian.Config)
+	}
+}

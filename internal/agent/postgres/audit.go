@@ -1,0 +1,194 @@
+package postgres
+
+import (
+	"bytes"
+	"context"
+	"encoding/pem"
+	"errors"
+	"fmt"
+	"net"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+
+	"linuxha/internal/agent/postgres/conf"
+	"linuxha/internal/agent/postgres/session"
+	"linuxha/internal/cluster/builtin"
+	"linuxha/internal/replication"
+)
+
+// A server that cannot use a reloaded file only logs that. So each monitor compares what is configured with
+// what is in force.
+
+// audited is what the audit remembers.
+type audited struct {
+	writing sync.Mutex // a monitor and a reload may overlap
+
+	mu          sync.Mutex
+	db          *database // with the configured parameters
+	certificate string    // that the server was last seen to present, with the time of its reload
+}
+
+func (a *audited) note(db database) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.db = &db
+}
+
+func (a *audited) database() (db database, known bool) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.db == nil {
+		return db, false
+	}
+	return *a.db, true
+}
+
+func notInForce(hint, format string, args ...any) replication.Finding {
+	return replication.Finding{Kind: replication.NotInForce, Text: fmt.Sprintf(format, args...), Hint: hint}
+}
+
+// audit reports what is not in force, and updates the files that other programs read.
+func (db database) audit(ctx context.Context, s *session.Session) ([]replication.Finding, error) {
+	own, unreadable := db.Dir.Read(filepath.Join(db.Dir.Path, conf.ServerFile))
+	db.config.Own = string(own)
+	access, err1 := db.auditAccess(ctx, s)
+	certificate, err2 := db.auditCertificate(ctx, s)
+	adopted, err3 := db.auditAdopted(ctx, s)
+	err := errors.Join(err1, err2, err3)
+	if err != nil {
+		return nil, err
+	}
+	found := slices.Concat(access, certificate, adopted)
+	if debian, ok := db.debian(); ok {
+		if found = append(found, db.debianEdits(debian)...); db.showRunning(debian) != nil {
+			found = append(found, notInForce(fmt.Sprintf("write \"disabled\" into %s/start.conf, and let %s write %s", debian.Config, db.config.User, debian.PIDFile),
+				"Debian's tools could restart or delete the server"))
+		}
+	}
+	if p := db.redHatRival(); p != nil {
+		found = append(found, notInForce(p.Hint, "%s", p.Text))
+	}
+	if db.findings.set("settings", found...); unreadable == nil {
+		err = db.noteLimits(ctx, s)
+	}
+	return found, err
+}
+
+// auditAccess does not repeat the server's errors, which may quote a password.
+func (db database) auditAccess(ctx context.Context, s *session.Session) (found []replication.Finding, err error) {
+	reload := "run 'ha postgres reload " + db.config.Name + "'"
+	p := db.config.PostgresParams
+	if len(p.HBA)+len(p.Ident) > 0 {
+		// Some bad lines have no error text, but none has its fields.
+		rows, err := s.Rows(ctx, `select 'hba' from pg_hba_file_rules where error is not null or type is null
+			union select 'ident' from pg_ident_file_mappings where error is not null or map_name is null order by 1`)
+		if err != nil {
+			return nil, err
+		}
+		for _, row := range rows {
+			found = append(found, notInForce("correct it; for the reason, "+reload, "the server rejects a line of %s, and keeps its earlier rules", row[0]))
+		}
+	}
+	for _, reason := range p.UselessHBA() {
+		found = append(found, notInForce("add it, or change that line", "%s", reason))
+	}
+	if cas, err := db.clientCAs(); err != nil {
+		found = append(found, notInForce("repair the file, and "+reload, "client_ca is unusable: %v", err))
+	} else if trusted, _ := db.Dir.Read(filepath.Join(db.Dir.Aside(), conf.ClientRootsFile)); cas != nil && !bytes.HasSuffix(trusted, append([]byte(clientCAHeading), cas...)) {
+		found = append(found, notInForce(reload, "%s has changed since the last reload", p.ClientCA))
+	}
+	return found, nil
+}
+
+// clientCAHeading ends the cluster's part of conf.ClientRootsFile.
+const clientCAHeading = "# client_ca\n"
+
+// auditCertificate compares an administrator's certificate with the one that clients get.
+func (db database) auditCertificate(ctx context.Context, s *session.Session) ([]replication.Finding, error) {
+	file := db.config.Settings["ssl_cert_file"]
+	if file == "" {
+		return nil, nil
+	} else if !filepath.IsAbs(file) {
+		file = filepath.Join(db.Dir.Path, file)
+	}
+	// The server reads it, since it may need one of its user's groups for that.
+	row, err := s.Row(ctx, "select encode(pg_read_binary_file("+session.Literal(file)+"), 'escape'), pg_conf_load_time()")
+	if session.Refused(err) {
+		return []replication.Finding{notInForce("restore it, or the next start fails", "the server cannot read %s", file)}, nil
+	} else if err != nil {
+		return nil, err
+	}
+	block, rest := pem.Decode([]byte(row[0]))
+	for block != nil && block.Type != "CERTIFICATE" {
+		block, rest = pem.Decode(rest)
+	}
+	if block != nil {
+		a, current := &db.audited, row[1]+string(block.Bytes)
+		a.mu.Lock()
+		verified := a.certificate == current
+		a.mu.Unlock()
+		if verified {
+			return nil, nil
+		}
+		presented, err := session.Certificate(ctx, net.JoinHostPort(strings.Replace(db.config.Listen, "*", "127.0.0.1", 1), strconv.Itoa(db.config.Port)))
+		if err != nil {
+			return []replication.Finding{notInForce("see the server's log", "the certificate cannot be verified, because a local TLS connection fails")}, nil
+		}
+		if bytes.Equal(presented, block.Bytes) {
+			a.mu.Lock()
+			defer a.mu.Unlock()
+			a.certificate = current
+			return nil, nil
+		}
+	}
+	return []replication.Finding{notInForce("run 'ha postgres reload "+db.config.Name+"'", "the server does not use the certificate that is now in %s", file)}, nil
+}
+
+// auditAdopted finds what this node lacks of an adopted configuration, and what version 0.5 left of one.
+func (db database) auditAdopted(ctx context.Context, s *session.Session) (found []replication.Finding, err error) {
+	row, err := s.Row(ctx, "select current_setting('archive_mode'), current_setting('unix_socket_directories')")
+	if err != nil {
+		return nil, err
+	}
+	if row[0] == "always" && db.config.Settings["archive_mode"] == "" {
+		found = append(found, notInForce(`set archive_mode = "on" in settings`, "the adopted archive_mode = always lets replicas write to the archive"))
+	}
+	for _, dir := range db.adoptedSockets() {
+		if !strings.Contains(row[1], dir) {
+			found = append(found, notInForce("create it for the user "+db.config.User+" and restart the database, or set unix_socket_directories in settings", "the server has no socket in the adopted directory %s", dir))
+		}
+	}
+	commit := ""
+	conf.Walk(db.Dir, filepath.Join(db.Dir.Path, conf.ServerFile), func(path string, _ int, line string) { // the inspection reports its errors
+		for name, value := range conf.Values(line) {
+			if _, configured := db.config.Settings[name]; configured || builtin.PostgresOwns(name) {
+				continue
+			}
+			if name == "synchronous_commit" {
+				commit = value
+			} else if !strings.HasPrefix(path, db.Dir.Path+"/") {
+				found = append(found, notInForce("move its settings into the postgres block", "%s applies only to this node", path))
+			}
+		}
+	})
+	if commit == "remote_apply" && db.config.Adopted("synchronous_commit") == "" {
+		found = append(found, notInForce(`set it in settings, to "remote_apply" or "on"`, "the adopted synchronous_commit = remote_apply is not in force"))
+	}
+	return slices.Compact(found), nil
+}
+
+// noteLimits puts the server's limits into the data directory, because a backup cannot recover with lower ones.
+func (db database) noteLimits(ctx context.Context, s *session.Session) error {
+	values, err := s.Row(ctx, "select current_setting('"+strings.Join(builtin.PostgresLimits, "'), current_setting('")+"')")
+	if err != nil {
+		return err
+	}
+	if text := conf.WithLimits(db.config.Own, values); text != db.config.Own && db.currentJob() == nil && db.audited.writing.TryLock() {
+		defer db.audited.writing.Unlock()
+		return db.Dir.WriteSynced(filepath.Join(db.Dir.Path, conf.ServerFile), []byte(text))
+	}
+	return nil
+}

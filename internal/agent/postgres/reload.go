@@ -1,0 +1,69 @@
+package postgres
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"linuxha/internal/agent/postgres/conf"
+	"linuxha/internal/agent/postgres/session"
+	"linuxha/internal/cluster"
+)
+
+// Reload has a resource's server read its files again, and returns what it has not taken. Those texts
+// may quote secrets.
+func (a *Agent) Reload(ctx context.Context, resource string) (running bool, faults []string, err error) {
+	for _, name := range a.states.Names() {
+		if in := a.instance(name); cluster.ConfiguredID(name) == resource && in.state().Running {
+			db, known := in.audited.database()
+			if !known {
+				return true, nil, errors.New("the server has not been inspected yet; try again")
+			}
+			faults, err = db.reloadAndVerify(ctx)
+			return true, faults, err
+		}
+	}
+	return false, nil, nil
+}
+
+func (db database) reloadAndVerify(ctx context.Context) (faults []string, err error) {
+	if _, err := db.clientCAs(); err != nil { // the server keeps those that it has
+		return nil, fmt.Errorf("not reloaded, because client_ca is unusable: %w", err)
+	}
+	db.files.Lock()
+	db.issued = nil
+	db.files.Unlock()
+	if _, err := db.upkeep(); err != nil {
+		return nil, err
+	}
+	s, err := db.connect(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer s.Close()
+	before, err := s.Row(ctx, "select extract(epoch from pg_conf_load_time()), "+fileErrors)
+	if err != nil {
+		return nil, err
+	}
+	if db.reload(); before[1] != "" {
+		faults = append(faults, before[1])
+	} else if err := await(ctx, func() (bool, error) {
+		return s.Holds(ctx, "select extract(epoch from pg_conf_load_time()) <> "+session.Literal(before[0]))
+	}); err != nil {
+		return nil, fmt.Errorf("wait for the reload: %w", err)
+	}
+	found, err := db.audit(ctx, s)
+	for _, f := range found {
+		faults = append(faults, f.Text)
+	}
+	// The server has only logged its reasons. The checks of a plan find them again.
+	p := db.config.PostgresParams
+	for _, reason := range []error{db.checkRules(ctx, conf.HBAFile, p.HBA), db.checkRules(ctx, conf.IdentFile, p.Ident), db.checkStart(ctx)} {
+		if reason != nil {
+			faults = append(faults, reason.Error())
+		}
+	}
+	db.changed()
+	return slices.Compact(faults), err
+}
