@@ -88,14 +88,17 @@ func (a *Agent) Run(ctx context.Context, op event.Operation) event.Result {
 	in := a.instance(op.Name)
 	switch op.Action {
 	case "stop":
-		return resultOf(ctx, in.stop(ctx))
+		return resultOf(ctx, in.endInTime(ctx, in.stop))
 	case "demote":
-		return resultOf(ctx, in.demote(ctx))
+		return resultOf(ctx, in.endInTime(ctx, in.demote))
 	case "monitor":
 		return in.monitor(ctx, op)
 	case "start", "promote", "reload", "reload-agent", "validate-all":
 	default:
 		return event.Result{Code: cluster.CodeUnimplemented, Reason: fmt.Sprintf("%s has no action %s", op.Agent, op.Action)}
+	}
+	if err := in.awaitChanges(ctx); err != nil {
+		return resultOf(ctx, err)
 	}
 	db, err := in.database(ctx, op)
 	if errors.As(err, new(invalid)) {
@@ -130,6 +133,10 @@ func resultOf(ctx context.Context, err error) event.Result {
 
 // Inspect reports on this node's copy.
 func (a *Agent) Inspect(ctx context.Context, op event.Operation) (replication.Report, error) {
+	return a.instance(op.Name).reportInTime(ctx, func(ctx context.Context) (replication.Report, error) { return a.inspect(ctx, op) })
+}
+
+func (a *Agent) inspect(ctx context.Context, op event.Operation) (replication.Report, error) {
 	db, err := a.instance(op.Name).database(ctx, op)
 	if err != nil {
 		return replication.Report{}, err
@@ -143,6 +150,10 @@ func (a *Agent) Inspect(ctx context.Context, op event.Operation) (replication.Re
 
 // Execute carries out an order.
 func (a *Agent) Execute(ctx context.Context, op event.Operation, order replication.Order) error {
+	return a.instance(op.Name).changeInTime(ctx, func(ctx context.Context) error { return a.execute(ctx, op, order) })
+}
+
+func (a *Agent) execute(ctx context.Context, op event.Operation, order replication.Order) error {
 	db, err := a.instance(op.Name).database(ctx, op)
 	if err != nil {
 		return err
@@ -184,6 +195,7 @@ func (a *Agent) Close() {
 	for _, in := range instances {
 		in.cancelJob()
 		in.disconnect()
+		in.vitals.disks.Release()
 	}
 	a.servers.Close()
 }

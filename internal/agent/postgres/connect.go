@@ -2,54 +2,53 @@ package postgres
 
 import (
 	"context"
-	"errors"
-	"strconv"
+	"time"
 
-	"linuxha/internal/agent/postgres/conf"
 	"linuxha/internal/agent/postgres/session"
 )
 
 // usualDatabase is the one that the agent, pg_rewind and psql connect to.
 const usualDatabase = "postgres"
 
-var errNotReady = errors.New("the server does not accept connections")
+// refusalPause keeps the attempts of inspections from flooding the log of a server that refuses them.
+const refusalPause = time.Second
 
-// login returns the connection string of this node's server.
-func (in *instance) login() (string, error) {
-	s := in.state()
-	postmaster := s.Dir.Postmaster()
-	if !postmaster.Ready {
-		return "", errNotReady
-	}
-	return conf.ConnectionString(map[string]string{
-		"host": postmaster.Socket, "port": strconv.Itoa(postmaster.Port), "user": s.User, "dbname": usualDatabase,
-		"application_name": "ha", "sslmode": "disable",
-	}), nil
-}
-
-// open connects to this node's server, also if the usual database has been dropped.
+// open connects to this node's server, in any database that takes connections.
 func (in *instance) open(ctx context.Context, walSender bool) (*session.Session, error) {
-	login, err := in.login()
-	if err != nil {
-		return nil, err
-	}
-	if walSender {
-		login = session.WALSender(login)
-	}
-	s, err := session.Open(ctx, login)
-	if session.NoDatabase(err) {
-		return session.Open(ctx, login+" dbname=template1")
+	s, err := in.logIn(ctx, usualDatabase, walSender)
+	for _, database := range []string{"template1", in.access().spare} {
+		if database == "" || !session.Refused(err) || session.Full(err) || session.Unauthorized(err) {
+			break
+		}
+		if s, other := in.logIn(ctx, database, walSender); other == nil {
+			return s, nil
+		}
 	}
 	return s, err
 }
 
 // connect opens a session, also if clients have used up max_connections.
 func (in *instance) connect(ctx context.Context) (*session.Session, error) {
+	if last := in.access(); last.refusal != nil && time.Since(last.refusedAt) < refusalPause {
+		return nil, last.refusal
+	}
 	s, err := in.open(ctx, false)
 	if session.Full(err) {
-		return in.open(ctx, true)
+		if sender, other := in.open(ctx, true); other == nil {
+			s, err = sender, nil
+		}
 	}
+	in.noteAccess(func(a *access) {
+		if a.refusal = nil; session.Refused(err) && !session.Interrupted(err) {
+			a.refusal, a.refusedAt = err, time.Now()
+		}
+	})
 	return s, err
+}
+
+// connectIn opens a superuser's session in one database. The caller closes it.
+func (in *instance) connectIn(ctx context.Context, database string) (*session.Session, error) {
+	return in.logIn(ctx, database, false)
 }
 
 // ask calls f with a session, which stays open for the next call.
@@ -58,7 +57,7 @@ func (in *instance) ask(ctx context.Context, f func(*session.Session) error) (er
 	s := in.idle
 	in.idle = nil
 	in.mu.Unlock()
-	if s != nil && s.Exec(ctx, ";") != nil { // it may have been terminated
+	if s != nil && s.CheckSuperuser(ctx) != nil { // it may also have been terminated
 		s.Close()
 		s = nil
 	}
@@ -67,7 +66,11 @@ func (in *instance) ask(ctx context.Context, f func(*session.Session) error) (er
 			return err
 		}
 	}
-	err = f(s)
+	// The statistics views hide rows from other roles without an error, so f may have verified nothing.
+	if err = f(s); err == nil && s.CheckSuperuser(ctx) == session.ErrNoSuperuser {
+		err = session.ErrNoSuperuser
+		in.update(func(s *state) { s.Enforced, s.EnforcedAt, s.K = 0, 0, 0 })
+	}
 	in.mu.Lock()
 	if in.idle == nil && s.Usable() && s.Database == usualDatabase { // a session in a template blocks CREATE DATABASE
 		in.idle, s = s, nil
@@ -102,13 +105,4 @@ func (db database) connectTo(ctx context.Context, node string) (*session.Session
 		return nil, err
 	}
 	return session.Open(ctx, session.WALSender(source))
-}
-
-// connectIn opens a superuser's session in one database. The caller closes it.
-func (in *instance) connectIn(ctx context.Context, database string) (*session.Session, error) {
-	login, err := in.login()
-	if err != nil {
-		return nil, err
-	}
-	return session.Open(ctx, login+" "+conf.ConnectionString(map[string]string{"dbname": database}))
 }

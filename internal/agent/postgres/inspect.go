@@ -21,6 +21,9 @@ const (
 
 // observations are what inspections remember of the current server.
 type observations struct {
+	access
+	symptoms
+
 	flushed  uint64 // a primary's last position
 	timeline uint32 // that a replica has reached
 	startup  startupSample
@@ -114,7 +117,7 @@ func (db database) inspect(ctx context.Context) replication.Report {
 	})
 	if err != nil || db.state().Launches != st.Launches {
 		report.Role = replication.Starting
-		if session.Refused(err) {
+		if session.Refused(err) && db.access().refusal == nil {
 			report.Problem = cmp.Or(report.Problem, "the server cannot be inspected: "+err.Error())
 		}
 		return report

@@ -70,6 +70,8 @@ type instance struct {
 
 	slotKeeper slotKeeper
 
+	vitals vitals
+
 	launching sync.Mutex // held from the end of one server until the next one is running
 
 	mu      sync.Mutex // guards the rest, and changes of the state

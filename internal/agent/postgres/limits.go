@@ -73,6 +73,6 @@ func (db database) lowerLimits(ctx context.Context) (mute bool, err error) {
 	if db.alive(ctx) {
 		return true, db.expect()
 	}
-	db.log.Warn("the server does not start with lower limits, and keeps the present ones", "settings", strings.Join(names, ", "), "error", lastError(db.probe(ctx).Output))
+	db.log.Warn("the server does not start with lower limits, and keeps the present ones", "settings", strings.Join(names, ", "), "error", whyEnded(db.probe(ctx)))
 	return false, db.seal(ctx, 0, never)
 }

@@ -35,9 +35,12 @@ func (in *instance) check(ctx context.Context, op event.Operation, st state) eve
 	}
 	result := in.probe(ctx)
 	if result.Code == cluster.CodeOK {
-		primary, err := in.serves(ctx, op)
+		if reason := in.reasonToFail(op, st); reason != "" {
+			return event.Result{Code: cluster.CodeFailedPromoted, Reason: reason}
+		}
+		primary, err := in.servesInTime(ctx, op)
 		in.mu.Lock()
-		in.seen.hung = err != nil && time.Since(began) > op.Timeout/2
+		in.seen.hung = err != nil && err != errAbandoned && time.Since(began) > op.Timeout/2
 		in.mu.Unlock()
 		switch {
 		case err == errYields:
@@ -46,7 +49,7 @@ func (in *instance) check(ctx context.Context, op event.Operation, st state) eve
 			return event.Result{Code: cluster.CodePromoted}
 		case err == nil:
 			return event.Result{}
-		case session.Excluded(err):
+		case err == errAbandoned || session.Refused(err):
 			return running
 		}
 		result = resultOf(ctx, err)
@@ -57,7 +60,7 @@ func (in *instance) check(ctx context.Context, op event.Operation, st state) eve
 		}
 	}
 	if result.Output != "" {
-		result.Output = lastError(result.Output)
+		result.Output = whyEnded(result)
 	}
 	if in.full() {
 		result.Reason = fullDisk(st.Dir.Path) + "; " + result.Reason
@@ -70,9 +73,35 @@ func (in *instance) check(ctx context.Context, op event.Operation, st state) eve
 
 var errYields = errors.New("the primary's disk is full, and a replica has room")
 
+// servesInTime returns errAbandoned if a disk hangs, so that the monitor's timeout does not decide.
+func (in *instance) servesInTime(ctx context.Context, op event.Operation) (primary bool, err error) {
+	if in.diskHangs() {
+		return false, errAbandoned
+	}
+	return abandonable(ctx, &in.vitals.monitors, func(waited time.Duration) bool {
+		return in.diskHangs() || op.Timeout > 0 && waited > op.Timeout*3/4 && in.testDisks().Waiting > op.Timeout/4
+	}, func(ctx context.Context) (bool, error) { return in.serves(ctx, op) })
+}
+
+func (in *instance) noteConnecting(since time.Time) {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	in.seen.connecting = since
+}
+
 // serves reports whether the server is a primary. Only a new session shows that the postmaster works.
 func (in *instance) serves(ctx context.Context, op event.Operation) (primary bool, err error) {
+	upkeep, cancel := part(ctx, 2) // it may wait for a user's lock, which is no failure
+	defer cancel()
+	in.noteConnecting(time.Now())
 	s, err := in.connect(ctx)
+	in.noteConnecting(time.Time{})
+	if session.Refused(err) && op.Interval != 0 { // the session that is still open may be able to repair it
+		in.ask(upkeep, func(s *session.Session) error {
+			primary, err := s.Holds(upkeep, "select not pg_is_in_recovery()")
+			return errors.Join(err, in.maintain(upkeep, op, s, primary))
+		})
+	}
 	if err != nil {
 		return false, err
 	}
@@ -83,7 +112,7 @@ func (in *instance) serves(ctx context.Context, op event.Operation) (primary boo
 	if primary && in.yields(ctx, s) {
 		return true, errYields
 	}
-	if err := in.maintain(ctx, op, s, primary); err != nil {
+	if err := in.maintain(upkeep, op, s, primary); err != nil {
 		in.log.Warn("cannot maintain the database's configuration", "error", err)
 	}
 	return primary, nil
@@ -102,5 +131,5 @@ func (in *instance) maintain(ctx context.Context, op event.Operation, s *session
 		err = errors.Join(db.ensureDatabase(ctx, s), db.ensureRoles(ctx, s), db.completeArchive(ctx, s))
 	}
 	_, unaudited := db.audit(ctx, s)
-	return errors.Join(err, unaudited, db.Dir.NoteTablespaces(), db.Dir.ForbidAlterSystem())
+	return errors.Join(err, unaudited, in.noteSpare(ctx, s), in.countConnections(ctx, s), db.Dir.NoteTablespaces(), db.Dir.ForbidAlterSystem())
 }

@@ -9,8 +9,7 @@ func containsAny(text string, phrases ...string) bool {
 	return slices.ContainsFunc(phrases, func(phrase string) bool { return strings.Contains(text, phrase) })
 }
 
-// lastError returns why a server has ended. The rest of its log may contain data, and is not for
-// every user who can see the status.
+// lastError returns why a program that serves no sessions has failed.
 func lastError(log string) (reason string) {
 	reason = "see its log"
 	for line := range strings.Lines(log) {

@@ -86,7 +86,7 @@ func TestUsedUpConnectionsAreNoFailure(t *testing.T) {
 	for _, n := range []*node{f.a, f.b} {
 		in := n.agent.instance(resource)
 		in.disconnect()
-		login, err := in.login()
+		login, err := in.loginBy(asOwner, usualDatabase)
 		f.must(err)
 		f.until("the server is full", func() bool {
 			s, err := session.Open(t.Context(), login)
@@ -96,7 +96,7 @@ func TestUsedUpConnectionsAreNoFailure(t *testing.T) {
 			return session.Full(err)
 		})
 	}
-	f.a.run("monitor", cluster.CodePromoted)
+	f.a.monitorUntil(cluster.CodePromoted, replication.NoConnections, true)
 	f.b.run("monitor", cluster.CodeOK)
 	f.a.require(0)
 	f.a.require(1, f.b)
@@ -128,9 +128,9 @@ func TestDroppingTheUsualDatabaseIsNoFailure(t *testing.T) {
 	tier.CI(t)
 	f := newCluster(t)
 	a, b := f.a, f.b
-	login, err := a.agent.instance(resource).login()
+	login, err := a.agent.instance(resource).loginBy(asOwner, "template1")
 	f.must(err)
-	s, err := session.Open(t.Context(), login+" dbname=template1")
+	s, err := session.Open(t.Context(), login)
 	f.must(err)
 	defer s.Close()
 	f.must(s.Exec(t.Context(), "drop database postgres with (force)"))

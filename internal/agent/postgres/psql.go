@@ -26,20 +26,24 @@ func adminFile(run, resource, suffix string) string {
 	return filepath.Join(run, adminDirectory, url.PathEscape(resource)+suffix)
 }
 
+func readAdminLogin(run, resource string) (login adminLogin, err error) {
+	text, err := os.ReadFile(adminFile(run, resource, ".json"))
+	if err == nil {
+		err = json.Unmarshal(text, &login)
+	}
+	return login, err
+}
+
 // Psql returns the path of psql, and the variables with which it logs in to a resource's server on
 // host as the superuser. run is the daemon's run directory.
 func Psql(run, resource, host string) (path string, env []string, err error) {
-	text, err := os.ReadFile(adminFile(run, resource, ".json"))
+	login, err := readAdminLogin(run, resource)
 	switch {
 	case errors.Is(err, fs.ErrPermission):
 		return "", nil, errors.New("only root can log in with the cluster's certificate")
 	case errors.Is(err, fs.ErrNotExist):
 		return "", nil, errors.New("this node has not run the database since it booted; use a node that has")
 	case err != nil:
-		return "", nil, err
-	}
-	var login adminLogin
-	if err := json.Unmarshal(text, &login); err != nil {
 		return "", nil, fmt.Errorf("read the database's login: %w", err)
 	}
 	for path := login.Psql; path != "/"; path = filepath.Dir(path) {

@@ -84,7 +84,7 @@ func (db database) awaitReady(ctx context.Context, until time.Time) error {
 		case !db.alive(ctx): // the cluster counts the failure, and restarts the instance
 			result := db.probe(ctx)
 			db.agent.ended(event.ResourceNotice{Name: db.name, Reason: result.Reason})
-			return false, fmt.Errorf("the server has ended: %s: %s", result.Reason, lastError(result.Output))
+			return false, fmt.Errorf("the server has ended: %s: %s", result.Reason, whyEnded(result))
 		case !time.Now().Before(until):
 			return false, errLater
 		}

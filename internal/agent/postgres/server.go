@@ -75,7 +75,7 @@ func (db database) spawn(ctx context.Context, replica conf.Replication) error {
 	db.beginTrial(params, fallback)
 	if result.Code != cluster.CodeOK {
 		db.judgeTrial(result)
-		return fmt.Errorf("start the server: %s: %s", result.Reason, lastError(result.Output))
+		return fmt.Errorf("start the server: %s: %s", result.Reason, whyEnded(result))
 	}
 	return nil
 }

@@ -217,7 +217,7 @@ func TestTheUsersNameStaysText(t *testing.T) {
 	tier.CI(t)
 	f := newCluster(t)
 	const name = `it's 100%s`
-	f.a.sql(`drop role ha_admin; create role "` + name + `"`)
+	f.a.sql(`create role "` + name + `" superuser`)
 	db, err := f.a.agent.instance(resource).database(t.Context(), f.a.op("start"))
 	f.must(err)
 	db.config.User = name

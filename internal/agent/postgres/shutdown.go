@@ -31,7 +31,8 @@ func (in *instance) stop(ctx context.Context) error {
 	if err := in.endServer(ctx); err != nil {
 		return err
 	}
-	if s.Dir.Path != "" && s.Dir.Postmaster().PID == 0 {
+	defer in.releaseDisks(ctx)
+	if s.Dir.Path != "" && !in.diskHangs() && s.Dir.Postmaster().PID == 0 {
 		s.Dir.AllowAlterSystem()
 	}
 	return in.agent.states.Remove(in.name)

@@ -118,7 +118,7 @@ func (in *instance) judgeTrial(end event.Result) {
 	if fallback { // the settings are not the cause
 		pending = nil
 	}
-	in.changeTrial(func(t *trial) { *t = trial{Rejected: t.Rejected, Failed: pending, Reason: lastError(end.Output)} })
+	in.changeTrial(func(t *trial) { *t = trial{Rejected: t.Rejected, Failed: pending, Reason: whyEnded(end)} })
 }
 
 // gaveUp reports whether the postmaster has exited with an error that settings can cause. The output

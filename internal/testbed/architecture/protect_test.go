@@ -14,11 +14,12 @@ import (
 func TestTheDaemonStartsProgramsUnprotected(t *testing.T) {
 	direct := regexp.MustCompile(`\b(exec\.Command(Context)?|os\.StartProcess)\(`)
 	exempt := []string{
-		"agent/spawn/spawn.go",           // calls protect.Release
-		"daemon/restart.go",              // checks the successor, which must also work on a busy host
-		"daemon/service.go",              // runs in the command line
-		"driver/register/disk/worker.go", // a failover waits for it
-		"driver/nettest/nettest.go",      // only tests import it
+		"agent/spawn/spawn.go",              // calls protect.Release
+		"agent/postgres/disktest/worker.go", // a busy CPU must not look like a hung disk
+		"daemon/restart.go",                 // checks the successor, which must also work on a busy host
+		"daemon/service.go",                 // runs in the command line
+		"driver/register/disk/worker.go",    // a failover waits for it
+		"driver/nettest/nettest.go",         // only tests import it
 	}
 	internal := os.DirFS(filepath.Join(moduleRoot(t), "internal"))
 	for _, dir := range []string{"agent", "alert", "api", "daemon", "driver", "metrics"} {

@@ -15,6 +15,9 @@ const alterSystemFile = "postgresql.auto.conf.tmp"
 func (d Dir) ForbidAlterSystem() error { return d.asOwner(d.forbidAlterSystem) }
 
 func (d Dir) forbidAlterSystem() error {
+	if info, err := os.Lstat(d.file(alterSystemFile)); err == nil && info.IsDir() {
+		return nil // even a change that fails would wait for a hung disk
+	}
 	syscall.Unlink(d.file(alterSystemFile)) // a crash may have left the file
 	err := os.Mkdir(d.file(alterSystemFile), 0o700)
 	if errors.Is(err, os.ErrExist) || noRoom(err) { // a full disk must not keep the server down

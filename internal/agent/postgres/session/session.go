@@ -28,7 +28,8 @@ type Row []string
 var runtime = map[string]string{
 	"search_path": "pg_catalog", "synchronous_commit": "local", "standard_conforming_strings": "on",
 	"default_transaction_read_only": "off", "default_transaction_isolation": "read committed",
-	"statement_timeout": "0", "idle_session_timeout": "0",
+	"statement_timeout": "0", "idle_session_timeout": "0", "idle_in_transaction_session_timeout": "0", "lock_timeout": "0",
+	"role": "none", "exit_on_error": "off",
 }
 
 // Open connects by a connection string.
@@ -44,7 +45,37 @@ func Open(ctx context.Context, connection string) (*Session, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Session{config.Database, conn}, nil
+	s := &Session{config.Database, conn}
+	var version int
+	if fmt.Sscanf(conn.ParameterStatus("server_version"), "%d", &version); version >= 17 { // older ones refuse the name
+		if err := s.Exec(ctx, "set transaction_timeout = 0"); err != nil {
+			s.Close()
+			return nil, err
+		}
+	}
+	return s, nil
+}
+
+// ErrNoSuperuser counts as a refusal.
+var ErrNoSuperuser = errors.New("its role is not a superuser")
+
+// OpenSuperuser is Open for a role that must be a superuser.
+func OpenSuperuser(ctx context.Context, connection string) (*Session, error) {
+	s, err := Open(ctx, connection)
+	if err == nil && s.conn.ParameterStatus("is_superuser") != "on" {
+		s.Close()
+		return nil, ErrNoSuperuser
+	}
+	return s, err
+}
+
+// CheckSuperuser fails unless the role is still a superuser. The setting is_superuser misses ALTER ROLE.
+func (s *Session) CheckSuperuser(ctx context.Context) error {
+	is, err := s.Holds(ctx, "select has_table_privilege('pg_catalog.pg_authid', 'truncate')")
+	if err == nil && !is {
+		return ErrNoSuperuser
+	}
+	return err
 }
 
 // WALSender makes a connection string that of a WAL sender. Such a session runs replication commands
@@ -134,14 +165,30 @@ const (
 	unknownDatabase    = "3D000"
 	wrongState         = "55000"
 	terminated         = "57P01"
+	crashed            = "57P02"
+	cannotConnectNow   = "57P03"
+	unauthorized       = "28000"
 	databaseDropped    = "57P04"
 	undefinedFile      = "58P01"
 )
 
-// Refused reports whether the server itself has sent the error, and so is responding.
+// Refused reports whether a server that keeps running has sent the error.
 func Refused(err error) bool {
 	_, ok := errors.AsType[*pgconn.PgError](err)
-	return ok
+	return ok && !hasCode(err, crashed, cannotConnectNow) || errors.Is(err, ErrNoSuperuser)
+}
+
+// Reason returns the server's message in an error, without the details of the connection.
+func Reason(err error) string {
+	if refusal, ok := errors.AsType[*pgconn.PgError](err); ok {
+		return refusal.Message
+	}
+	return err.Error()
+}
+
+// Unauthorized reports whether the role is missing, may not log in, or is not a superuser.
+func Unauthorized(err error) bool {
+	return hasCode(err, unauthorized) || errors.Is(err, ErrNoSuperuser)
 }
 
 // Full reports whether the server has refused a connection because it has too many.
@@ -150,10 +197,8 @@ func Full(err error) bool { return hasCode(err, tooManyConnections) }
 // NoDatabase reports whether the database of a connection is missing or takes no connections.
 func NoDatabase(err error) bool { return hasCode(err, unknownDatabase, wrongState) }
 
-// Excluded reports whether a working server has refused or ended this one session.
-func Excluded(err error) bool {
-	return Full(err) || NoDatabase(err) || hasCode(err, terminated, databaseDropped)
-}
+// Interrupted reports whether a working server has ended this one session.
+func Interrupted(err error) bool { return hasCode(err, terminated, databaseDropped) }
 
 func hasCode(err error, codes ...string) bool {
 	refusal, ok := errors.AsType[*pgconn.PgError](err)
