@@ -99,6 +99,18 @@ var situations = []situation{
 		w.database("synchronous_min = 1", "beta", "gamma")
 		w.local.Replicas[0].Report.Streams = nil
 	}, grade: outage, problems: "commits-wait replica-unfit", alerts: "commits-wait replica-unfit", site: "ok here", primary: true, unready: true},
+	{name: "a primary's disk hangs", cause: func(w *world) {
+		w.database("", "beta", "gamma")
+		w.local.Replicas[0].Report.Findings = []replication.Finding{{Kind: replication.DiskHangs, Text: "a test write hangs"}}
+	}, grade: outage, problems: "commits-wait database-disk-hangs", alerts: "commits-wait database-disk-hangs", site: "ok here", primary: true, unready: true},
+	{name: "a primary refuses the agent", cause: func(w *world) {
+		w.database("", "beta", "gamma")
+		w.local.Replicas[0].Report = replication.Report{Role: replication.Starting, Findings: []replication.Finding{{Kind: replication.RefusesAgent, Text: "it refuses the agent"}}}
+	}, grade: critical, problems: "agent-refused", alerts: "agent-refused", site: "ok here", primary: true, unready: true},
+	{name: "a primary has no connections left", cause: func(w *world) {
+		w.database("", "beta", "gamma")
+		w.local.Replicas[0].Report.Findings = []replication.Finding{{Kind: replication.NoConnections, Text: "all connections are in use"}}
+	}, grade: warning, problems: "connections-used-up", alerts: "connections-used-up", site: "ok here", primary: true},
 	{name: "commits wait for a replica that is connected", cause: func(w *world) {
 		w.database("synchronous_min = 1", "beta", "gamma")
 		w.local.Replicas[0].Report.Stalled = true

@@ -137,7 +137,7 @@ func findUnfitCopies(f *facts) (out []problem) {
 		for _, c := range d.Copies {
 			idle := d.State != client.DatabaseServing && d.State != client.DatabaseWaiting ||
 				slices.Contains([]client.CopyState{client.CopyPrimary, client.CopyStreaming, client.CopyStopped, client.CopyOffline}, c.State) ||
-				c.State == client.CopyUnknown && (f.Member(c.Node).State != "online" || f.Member(c.Node).Maintenance)
+				c.State == client.CopyUnknown && (uninspected(d) || f.Member(c.Node).State != "online" || f.Member(c.Node).Maintenance)
 			if !f.active() || idle && c.Problem == "" {
 				continue
 			}
@@ -152,6 +152,14 @@ func findUnfitCopies(f *facts) (out []problem) {
 		}
 	}
 	return out
+}
+
+// uninspected reports whether the primary's streams may be unknown, for a cause that is a problem of its own.
+func uninspected(d client.Database) bool {
+	return d.State == client.DatabaseWaiting || slices.ContainsFunc(d.Copies, func(c client.Copy) bool {
+		_, refuses := copyProblem(d, c, replication.RefusesAgent)
+		return refuses && c.Node == d.Primary
+	})
 }
 
 func findDueRestarts(f *facts) (out []problem) {

@@ -165,6 +165,8 @@ func (d *database) copyOn(node string) client.Copy {
 		c.State = client.CopyUnusable
 	case report.Full:
 		c.State = client.CopyFull
+	case report.Found(replication.RefusesAgent) != nil, report.Source != "" && d.reports[report.Source].Report.Role == replication.Starting:
+		c.State = client.CopyUnknown // only an inspection of the primary shows whether it streams
 	case report.Source != "":
 		c.State = client.CopyConnecting
 	case report.Sealed:

@@ -7,7 +7,7 @@ import (
 	"linuxha/internal/agent/postgres/certs"
 )
 
-// The database roles of the cluster. They log in with certificates only.
+// The database roles of the cluster. They have no passwords.
 const (
 	ReplicationRole = "ha_replication"
 	AdminRole       = "ha_admin"
@@ -23,6 +23,7 @@ const byCertificate = "cert clientname=DN map=ha_subjects"
 func (s Server) HBA() string {
 	lines := []string{
 		fmt.Sprintf("local all %q peer map=ha", s.User),
+		"local all " + AdminRole + " peer map=ha",
 		"hostssl replication,postgres " + ReplicationRole + " all " + byCertificate,
 		"hostssl all " + AdminRole + " all " + byCertificate,
 		"host replication,all " + ReplicationRole + "," + AdminRole + " all reject",
@@ -36,9 +37,9 @@ func (s Server) HBA() string {
 	return header + strings.Join(lines, "\n") + "\n"
 }
 
-// Ident returns IdentFile, which lets the daemon's user log in as the superuser.
+// Ident returns IdentFile, which lets the daemon's user log in as the superusers.
 func (s Server) Ident(daemonUser string) string {
-	return header + fmt.Sprintf("ha %q %[1]q\nha %q %[1]q\n", s.User, daemonUser) + s.otherMaps()
+	return header + fmt.Sprintf("ha %q %[1]q\nha %q %[1]q\nha %[2]q %s\n", s.User, daemonUser, AdminRole) + s.otherMaps()
 }
 
 func (s Server) otherMaps() string {
