@@ -1,7 +1,9 @@
 package api
 
 import (
+	"math"
 	"net/http"
+	"strconv"
 	"strings"
 
 	"linuxha/client"
@@ -37,19 +39,36 @@ func (s *server) leads(w http.ResponseWriter, _ *http.Request) {
 func (s *server) here(w http.ResponseWriter, r *http.Request) {
 	id, role := r.PathValue("resource"), r.FormValue("role")
 	view := s.View()
-	found := view.Resource(id)
+	found, limited := view.Resource(id), r.Form.Has("lag")
+	lag, isSize := parseSize(r.FormValue("lag"))
 	switch {
 	case role != "" && role != "promoted" && role != "unpromoted":
 		refuse(w, refusal(cluster.RefusedInvalid, "role is promoted or unpromoted, not %.40q", role))
 	case found == nil:
 		refuse(w, refusal(cluster.RefusedNotFound, "there is no resource %.80q", id))
+	case limited && !isSize:
+		refuse(w, refusal(cluster.RefusedInvalid, "lag is a number of bytes, or a size such as 512kB, 1MB or 2GB, not %.40q", r.FormValue("lag")))
+	case limited && view.Database(id) == nil:
+		refuse(w, refusal(cluster.RefusedInvalid, "lag applies only to the database of a postgres block, which %s is not", id))
 	default:
 		here := strings.TrimSpace(role + " here")
 		runs, why := status.RunsOn(found, view.Node, role), view.Unserved(id, view.Node, role)
+		if limited && why == "" {
+			why = view.LagsBeyond(view.Database(id), view.Node, lag)
+		}
 		no := id + " does not run " + here
 		if runs {
 			no = id + " runs " + here + ", but " + why
 		}
 		answerHealth(w, runs && why == "", id+" runs "+here, no)
 	}
+}
+
+// parseSize reads a size in PostgreSQL's units, which are powers of 1024.
+func parseSize(text string) (bytes uint64, ok bool) {
+	text = strings.ToUpper(text)
+	digits := strings.TrimRight(text, "KMGTB")
+	shift, known := map[string]int{"": 0, "B": 0, "KB": 10, "MB": 20, "GB": 30, "TB": 40}[text[len(digits):]]
+	n, err := strconv.ParseUint(digits, 10, 64)
+	return n << shift, known && err == nil && n <= math.MaxUint64>>shift
 }

@@ -95,7 +95,7 @@ func routes() []route {
 			summary: "Whether this node is the leader"},
 		{pattern: "GET /v1/resources/{resource}/here", role: cluster.Viewer, class: trivial, open: "health", serve: (*server).here, out: client.Health{}, local: true,
 			summary: "Whether a resource runs on this node",
-			query:   []parameter{{"role", "promoted or unpromoted: only in this role"}}},
+			query:   []parameter{{"role", "promoted or unpromoted: only in this role"}, {"lag", "a size such as 1MB: only if the database's copy is no further behind"}}},
 		{pattern: "GET /v1/openapi.json", role: cluster.Viewer, serve: (*server).openAPI, early: true,
 			summary: "This API as an OpenAPI document"},
 		{pattern: "GET /v1/whoami", role: cluster.Viewer, class: trivial, serve: (*server).whoami, out: client.Caller{}, early: true,

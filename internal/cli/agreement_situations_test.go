@@ -93,6 +93,18 @@ var situations = []situation{
 		w.database("", "beta", "gamma")
 		w.local.Replicas[0].Report.Findings = []replication.Finding{{Kind: replication.SlotFault, Text: "slot feed holds back vacuum", Hint: "drop it"}}
 	}, grade: warning, problems: "slot-fault", alerts: "slot-fault", site: "ok here", primary: true},
+	{name: "a replica lacks a locale", cause: copyFinds(1, replication.CannotServe),
+		grade: warning, problems: "cannot-serve", alerts: "cannot-serve", unready: true, site: "ok here", primary: true},
+	{name: "the primary lacks a library", cause: copyFinds(0, replication.CannotServe),
+		grade: critical, problems: "cannot-serve", alerts: "cannot-serve", unready: true, site: "ok here", primary: true},
+	{name: "replay is stuck", cause: copyFinds(1, replication.ReplayStuck, replication.Lags),
+		grade: warning, problems: "cannot-serve", alerts: "cannot-serve", unready: true, site: "ok here", primary: true},
+	{name: "a replica lags", cause: copyFinds(1, replication.Lags),
+		grade: warning, problems: "replica-lags", alerts: "replica-lags", site: "ok here", primary: true},
+	{name: "a former primary sorted differently", cause: copyFinds(1, replication.NeedsReindex),
+		grade: critical, problems: "reindex-due", alerts: "reindex-due", site: "ok here", primary: true},
+	{name: "a database's port is blocked", cause: copyFinds(1, replication.PortBlocked),
+		grade: warning, problems: "replication-blocked", alerts: "replication-blocked", unready: true, site: "ok here", primary: true},
 	{name: "a primary commits alone", cause: func(w *world) { w.database("") },
 		grade: critical, problems: "replica-unfit unreplicated", alerts: "replica-unfit unreplicated", site: "ok here", primary: true, unready: true},
 	{name: "commits wait", cause: func(w *world) {

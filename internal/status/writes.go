@@ -30,6 +30,10 @@ func (v *View) Unserved(id, node, role string) string {
 		return "its server accepts no connections"
 	case role == "promoted" && v.Primitive(d.Resource).Writes.Lasts():
 		return "it takes no commits"
+	case role == "unpromoted" && v.reportOf(d, node).Found(replication.Lags) != nil:
+		return "it is further behind than max_lag"
+	case role == "unpromoted" && v.State.OwnCopyFault(v.State.Member(node), d.Resource) != "":
+		return "its copy is unfit"
 	}
 	return ""
 }

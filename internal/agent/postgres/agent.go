@@ -144,6 +144,7 @@ func (a *Agent) inspect(ctx context.Context, op event.Operation) (replication.Re
 	db.audited.note(db)
 	report := db.inspect(ctx)
 	db.inspectSlots(&report)
+	db.assess(&report)
 	report.Findings = append(report.Findings, db.findings.all()...)
 	return report, nil
 }

@@ -85,6 +85,8 @@ func (db database) inspect(ctx context.Context) replication.Report {
 	}
 	problem = cmp.Or(c.Problem, problem)
 	report := replication.Report{Data: c.Data, System: c.System, Copy: c.Label.Copy, Role: replication.Down, Problem: problem}
+	report.Vanished = c.Data == replication.Empty && db.Dir.ClaimedBy() == ""
+	db.recallFaults(c)
 	if report.Full = db.full(); report.Full {
 		// It comes first, as the likely cause of any other problem.
 		report.Problem = strings.TrimSuffix(fullDisk(db.Dir.Path)+"; "+problem, "; ")
@@ -193,6 +195,7 @@ func (db database) inspectReplica(ctx context.Context, s *session.Session, order
 		return err
 	}
 	report.Sealed = ordered.Sealed && !r.receiver && r.source == "" && report.Position.Offset == ordered.SealedAt
+	db.watchReplay(ordered, r)
 	if ordered.Source != "" {
 		report.Stranded = db.stranded(ordered, r, report.Position)
 	}

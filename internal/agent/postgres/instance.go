@@ -35,6 +35,7 @@ type state struct {
 	Running  bool   `json:"running,omitempty"`  // a server was launched, and its end would be a failure
 	Promoted bool   `json:"promoted,omitempty"` // that server may have been promoted
 	Trial    trial  `json:"trial,omitzero"`     // a copy of the instance's, which outlasts a stop
+	Lags     bool   `json:"lags,omitempty"`     // the replica is beyond max_lag
 	role
 
 	Environment string `json:"environment,omitempty"` // the digest of the server's configured variables
@@ -70,7 +71,10 @@ type instance struct {
 
 	slotKeeper slotKeeper
 
-	vitals vitals
+	vitals   vitals
+	surveyor surveyor
+	replay   replayWatch
+	ports    ports
 
 	launching sync.Mutex // held from the end of one server until the next one is running
 

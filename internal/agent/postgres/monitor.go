@@ -55,7 +55,7 @@ func (in *instance) check(ctx context.Context, op event.Operation, st state) eve
 		result = resultOf(ctx, err)
 		if probe := in.probe(ctx); probe.Code != cluster.CodeOK {
 			result = probe
-		} else if !st.Promoted && (err == errNotReady || !st.Dir.Postmaster().Ready) { // recovery has no timeout
+		} else if !st.Promoted && err != errDisplaced && (err == errNotReady || !st.Dir.Postmaster().Ready) { // recovery has no timeout
 			return running
 		}
 	}
@@ -91,6 +91,9 @@ func (in *instance) noteConnecting(since time.Time) {
 
 // serves reports whether the server is a primary. Only a new session shows that the postmaster works.
 func (in *instance) serves(ctx context.Context, op event.Operation) (primary bool, err error) {
+	if in.displaced() {
+		return false, errDisplaced
+	}
 	upkeep, cancel := part(ctx, 2) // it may wait for a user's lock, which is no failure
 	defer cancel()
 	in.noteConnecting(time.Now())

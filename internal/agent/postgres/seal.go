@@ -27,6 +27,7 @@ func (db database) seal(ctx context.Context, epoch uint64, until time.Time) erro
 		if sealed, err := db.trySeal(ctx, until); err != nil {
 			return err
 		} else if sealed {
+			db.replay.sealed()
 			return db.update(func(s *state) { s.Epoch, s.Sealed = epoch, true })
 		}
 	}
@@ -140,6 +141,9 @@ func (db database) drain(ctx context.Context, s *session.Session, until time.Tim
 			return false, err
 		case r.idle() && r.received <= r.replayed:
 			return true, nil
+		case db.replay.sealIsStuck(r, time.Now()):
+			restart = true
+			return true, db.endStuckReplica(ctx)
 		case r.idle():
 			// The rest is an incomplete record, or WAL that the process has not looked at since the
 			// receiver ended. It is the former if the process finds nothing when it is woken.

@@ -141,7 +141,7 @@ func (db database) upkeep() (changed bool, err error) {
 	if derive := db.agent.host.Secrets; derive != nil {
 		secrets = derive("postgres " + db.config.Name)
 	}
-	if db.issued == nil || !slices.Equal(secrets, db.issued) || !db.hasAdminLogin() {
+	if db.issued == nil || !slices.Equal(secrets, db.issued) || !db.hasAdminLogin() || !db.Dir.Exists(filepath.Join(db.Dir.Aside(), conf.RootsFile)) {
 		if err := db.issue(secrets); err != nil {
 			return false, fmt.Errorf("issue the database's certificates: %w", err)
 		}

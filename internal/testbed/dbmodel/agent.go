@@ -11,7 +11,7 @@ import (
 
 // Inspect returns what an agent would report.
 func (s *Server) Inspect() replication.Report {
-	rep := replication.Report{Data: s.data, System: s.system, Copy: s.label, Role: replication.Down}
+	rep := replication.Report{Data: s.data, System: s.system, Copy: s.label, Role: replication.Down, Vanished: s.vanished, Findings: s.Findings}
 	switch {
 	case s.job != nil:
 		rep.Job = &replication.Job{Kind: s.job.Kind}
@@ -22,7 +22,7 @@ func (s *Server) Inspect() replication.Report {
 		rep.Role, rep.Position, rep.History = replication.Primary, s.wal.position(), s.wal.history
 		rep.Enforced, rep.EnforcedAt = s.enforced.serial, s.enforcedAt
 		for _, name := range slices.Sorted(maps.Keys(s.streams)) {
-			rep.Streams = append(rep.Streams, replication.Stream{Name: name, Flushed: s.streams[name], Replayed: s.streams[name]})
+			rep.Streams = append(rep.Streams, replication.Stream{Name: name, Flushed: s.streams[name], Replayed: s.streams[name], SlowToSeal: s.db.isStuck(name)})
 		}
 	default:
 		replayed := s.wal.upTo(max(s.replayed, 1))
@@ -31,6 +31,16 @@ func (s *Server) Inspect() replication.Report {
 		rep.Sealed = s.source == link{} && s.receiver == link{} && s.replayed == s.wal.end
 	}
 	return rep
+}
+
+// isStuck reports whether the replica that streams under a name has stopped its replay.
+func (db *Database) isStuck(name string) bool {
+	for _, s := range db.servers {
+		if s.process != nil && s.stuck && s.receiver.name == name {
+			return true
+		}
+	}
+	return false
 }
 
 // Execute carries out an order. Most take effect only as the server advances.

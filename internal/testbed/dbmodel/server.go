@@ -12,6 +12,9 @@ type Server struct {
 	// Disk may be saved and assigned again while nothing runs, as a snapshot is restored.
 	Disk
 
+	// Findings are the faults of the host, which only its reports show.
+	Findings []replication.Finding
+
 	db   *Database
 	node string
 	job  *replication.Order
@@ -20,16 +23,18 @@ type Server struct {
 
 // Disk is what survives a power cut.
 type Disk struct {
-	data   replication.Data
-	system string
-	label  replication.CopyID
-	wal    wal
-	oldest uint64 // it can supply only the records after this one
+	data     replication.Data
+	system   string
+	label    replication.CopyID
+	wal      wal
+	vanished bool
+	oldest   uint64 // it can supply only the records after this one
 }
 
 // process is what ends with the server.
 type process struct {
 	recovering bool
+	stuck      bool // it replays nothing
 	replayed   uint64
 	epoch      uint64
 	source     link // as ordered
@@ -83,6 +88,16 @@ func (s *Server) Wipe() {
 	s.Disk = Disk{data: replication.Empty}
 }
 
+// Unmount takes the disk away, and returns it.
+func (s *Server) Unmount() (disk Disk) {
+	s.Stop()
+	disk, s.Disk = s.Disk, Disk{data: replication.Empty, vanished: true}
+	return disk
+}
+
+// StopReplay makes a running replica replay nothing until its restart. It still confirms commits.
+func (s *Server) StopReplay() { s.stuck = true }
+
 // Install puts an unlabelled database of some length into the directory.
 func (s *Server) Install(system string, length uint64) {
 	s.Stop()
@@ -127,7 +142,7 @@ func (s *Server) Advance(activity int) {
 		s.receive(^uint64(0))
 	case activity == 3:
 		s.confirm()
-	case activity == 4:
+	case activity == 4 && !s.stuck:
 		s.replayed = s.wal.end
 	}
 }

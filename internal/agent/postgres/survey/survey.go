@@ -1,0 +1,198 @@
+// Package survey finds out whether a host could serve every database of its copy. A replica streams
+// and replays without the locales, libraries and tablespaces that clients need.
+//
+// Each database needs a session of its own, so a step visits only a few of them.
+package survey
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"maps"
+	"slices"
+	"time"
+
+	"linuxha/internal/agent/postgres/session"
+)
+
+// How long a database rests between two visits, at least.
+const (
+	faultRest   = 4 * time.Second
+	activeRest  = 6 * time.Second // it was written to, or stands for all databases with its locale
+	routineRest = time.Minute
+)
+
+const (
+	mostRepaired = 20          // visits in a step, while each finds its fault gone
+	mostChanged  = 8           // databases in a report
+	changedFor   = time.Minute // how long the replicas are told of a change
+)
+
+// Server is the running server of a copy.
+type Server struct {
+	// Ask lends a session in any database, and Connect opens one in a particular database.
+	Ask     func(context.Context, func(*session.Session) error) error
+	Connect func(ctx context.Context, database string) (*session.Session, error)
+	// Exists is false if the server cannot read a file. A path may be relative to the data directory.
+	Exists  func(path string) bool
+	Primary bool
+	// Changed is the primary's [Survey.Changed].
+	Changed map[string]string
+}
+
+// Survey is what is known about one copy. It is not safe for concurrent use.
+type Survey struct {
+	System string `json:"system"`
+	// Tablespaces are the locations that lack the copy's directory. The caller sets them.
+	Tablespaces []string             `json:"-"`
+	Databases   map[uint64]*database `json:"databases,omitempty"` // by OID
+
+	listed bool
+}
+
+type database struct {
+	Name       string     `json:"name"`
+	Lacks      []string   `json:"lacks,omitempty"`     // what keeps it from being served, apart from libraries
+	Libraries  []string   `json:"libraries,omitempty"` // that are missing
+	Mismatches []mismatch `json:"mismatches,omitempty"`
+	Damage     *damage    `json:"damage,omitempty"`
+
+	oid      uint64
+	needs    needs
+	inserted string // a count of rows, which includes those of the catalog
+	isNew    bool   // it has appeared during the survey, and is yet to be visited
+	active   bool
+	visited  time.Time
+	changed  time.Time // when a visit last found other needs
+}
+
+func (d *database) faulty() bool {
+	return len(d.Lacks)+len(d.Libraries)+len(d.Mismatches) > 0 || d.Damage != nil
+}
+
+// Step visits the most urgent database, and the one that has waited longest. A fault stays until a
+// visit has shown it to be gone.
+func (v *Survey) Step(ctx context.Context, server Server, now time.Time) {
+	if server.Ask(ctx, func(s *session.Session) error { return v.list(ctx, s) }) != nil {
+		return
+	}
+	rested := func(d *database, rest time.Duration) bool { return now.Sub(d.visited) >= rest }
+	changed := func(d *database) bool {
+		digest, told := server.Changed[d.key()]
+		return (d.isNew || told && digest != d.needs.digest) && rested(d, faultRest)
+	}
+	suspect := func(d *database) bool { return d.faulty() && rested(d, faultRest) || d.active && rested(d, activeRest) }
+	for range mostRepaired {
+		d := cmp.Or(v.oldest(changed), v.oldest(suspect))
+		if d == nil {
+			break
+		}
+		was := d.faulty()
+		if d.visit(ctx, server, now); !was || d.faulty() {
+			break
+		}
+	}
+	if d := v.oldest(func(d *database) bool { return rested(d, routineRest) }); d != nil {
+		d.visit(ctx, server, now)
+	}
+	v.findLibraries(server.Exists)
+	for _, d := range v.Databases {
+		if server.Primary && len(d.Mismatches) > 0 && d.needs.digest != "" {
+			d.Damage = &damage{d.Mismatches, d.needs.indexes}
+		}
+	}
+}
+
+// list brings Databases up to date.
+func (v *Survey) list(ctx context.Context, s *session.Session) error {
+	rows, err := s.Rows(ctx, `select oid, datname, pg_stat_get_db_tuples_inserted(oid),
+		case when not array[datcollate, datctype] <@ '{C, POSIX, C.UTF-8}' or datcollversion <> '' then concat_ws(' ', datcollate, datctype, datcollversion) end
+		from pg_database where datallowconn and datconnlimit <> -2 order by oid desc`)
+	if err != nil {
+		return err
+	}
+	databases, locales := make(map[uint64]*database, len(rows)), map[string]bool{"": true} // which every host has
+	for _, row := range rows {
+		d := v.Databases[row.Number(0)]
+		if d == nil {
+			d = &database{isNew: v.listed, inserted: row[2]}
+		}
+		d.active = d.active || d.inserted != row[2] || !locales[row[3]]
+		d.oid, d.Name, d.inserted = row.Number(0), row[1], row[2]
+		databases[d.oid], locales[row[3]] = d, true
+	}
+	v.Databases, v.listed = databases, true
+	return nil
+}
+
+// oldest returns the due database that has waited longest, the newest among equals; or nil.
+func (v *Survey) oldest(due func(*database) bool) (first *database) {
+	for _, d := range v.Databases {
+		if due(d) && (first == nil || cmp.Or(d.visited.Compare(first.visited), cmp.Compare(first.oid, d.oid)) < 0) {
+			first = d
+		}
+	}
+	return first
+}
+
+// findLibraries looks for the files that the last visits have named, which needs no session. Loading
+// them would be a better test, but a faulty one would crash the server.
+func (v *Survey) findLibraries(exists func(string) bool) {
+	found := map[string]bool{}
+	once := func(path string) bool {
+		if _, known := found[path]; !known {
+			found[path] = exists(path)
+		}
+		return found[path]
+	}
+	for _, d := range v.Databases {
+		if d.needs.digest == "" {
+			continue
+		}
+		d.Libraries = nil
+		for _, l := range d.needs.libraries {
+			if !slices.ContainsFunc(l.paths, once) {
+				d.Libraries = append(d.Libraries, l.name)
+			}
+		}
+	}
+}
+
+// Changed returns a digest of the needs of each database in which these have changed lately. Only a
+// primary's statistics show where to look for a new extension.
+func (v *Survey) Changed(now time.Time) (digests map[string]string) {
+	for _, d := range v.newestFirst() {
+		if now.Sub(d.changed) < changedFor && len(digests) < mostChanged {
+			if digests == nil {
+				digests = map[string]string{}
+			}
+			digests[d.key()] = d.needs.digest
+		}
+	}
+	return digests
+}
+
+// Save returns the faults of the databases for Resume, or nil if there are none.
+func (v *Survey) Save() []byte {
+	faulty := maps.Clone(v.Databases)
+	if maps.DeleteFunc(faulty, func(_ uint64, d *database) bool { return !d.faulty() }); len(faulty) == 0 {
+		return nil
+	}
+	text, _ := json.Marshal(Survey{System: v.System, Databases: faulty}) // plain data never fails
+	return text
+}
+
+// Resume begins a survey with saved faults, unless these are damaged or another system's.
+func Resume(system string, saved []byte) (v Survey) {
+	if json.Unmarshal(saved, &v) != nil || v.System != system || slices.Contains(v.newestFirst(), nil) {
+		return Survey{System: system}
+	}
+	return v
+}
+
+func (v *Survey) newestFirst() (all []*database) {
+	for _, oid := range slices.Backward(slices.Sorted(maps.Keys(v.Databases))) {
+		all = append(all, v.Databases[oid])
+	}
+	return all
+}

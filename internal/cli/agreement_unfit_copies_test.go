@@ -1,0 +1,43 @@
+package cli
+
+import (
+	"testing"
+
+	"linuxha/internal/api"
+	"linuxha/internal/replication"
+)
+
+// copyFinds adds a database, and findings to one of its copies.
+func copyFinds(index int, kinds ...replication.FindingKind) func(*world) {
+	return func(w *world) {
+		w.database("", "beta", "gamma")
+		for _, kind := range kinds {
+			report := &w.local.Replicas[index].Report
+			report.Findings = append(report.Findings, replication.Finding{Kind: kind, Text: "something is wrong"})
+		}
+	}
+}
+
+func TestLagGovernsTheHealthPath(t *testing.T) {
+	for _, c := range []struct {
+		path  string
+		found []replication.FindingKind
+		want  int
+	}{
+		{"orders/here?role=unpromoted", nil, 200},
+		{"orders/here?role=unpromoted", []replication.FindingKind{replication.Lags}, 503},
+		{"orders/here?role=unpromoted&lag=2kB", nil, 200},
+		{"orders/here?role=unpromoted&lag=2047", nil, 503},
+		{"orders/here?lag=10s", nil, 400},
+		{"orders/here?lag=", nil, 400},
+		{"orders/here?lag=99999999TB", nil, 400},
+		{"orders-address/here?lag=1MB", nil, 400},
+	} {
+		w := newWorld(t, "alpha", "beta", "gamma")
+		copyFinds(1, c.found...)(w)
+		w.local.Node = "beta"
+		if answer := serveWorld(t, api.NewHandler(w)).request("GET", "/v1/resources/"+c.path, ""); answer.Code != c.want {
+			t.Errorf("%s with %v answers %d: %s", c.path, c.found, answer.Code, answer.Body)
+		}
+	}
+}

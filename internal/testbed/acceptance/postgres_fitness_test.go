@@ -1,0 +1,51 @@
+package acceptance
+
+import (
+	"testing"
+
+	"linuxha/internal/testbed/tier"
+)
+
+func TestBuiltinPostgresAvoidsUnfitReplicas(t *testing.T) {
+	tier.Release(t)
+	const library = "/usr/lib/postgresql/15/lib/citext.so"
+	d := newDatabase(t, threeHosts, "read_address = \"10.77.1.101/24\"\nmax_lag = \"4s\"")
+	primary := d.settle()
+	bad := d.replicaOf(primary)
+	good := d.replicaOf(bad)
+	if d.run(good, "ha is db-read-address running --on "+good) == nil {
+		bad, good = good, bad
+	}
+	d.awaitStatus(primary, "db-read-address .*"+bad)
+
+	d.types(bad, `su postgres -c 'cd /; psql -c "select pg_wal_replay_pause()"'`)
+	d.awaitStatus(primary, "^! db on "+bad+": .*paused")
+	d.awaitStatus(primary, "db-read-address .*"+good)
+	d.types(bad, `su postgres -c 'cd /; psql -c "select pg_wal_replay_resume()"'`)
+	d.settle()
+
+	d.types(bad, "nft 'add table inet wall; add chain inet wall in { type filter hook input priority 0; }; add rule inet wall in iif != lo tcp dport 5432 drop'")
+	d.awaitStatus(primary, "^! .*cannot connect to port 5432 on "+bad)
+	d.types(bad, "nft delete table inet wall")
+	d.settle()
+
+	d.types(bad, "mount -t tmpfs -o mode=755,uid=$(id -u postgres) late /var/lib/postgresql")
+	d.awaitStatus(primary, "^! db on "+bad+": .*vanished")
+	d.types(bad, "ha postgres rebuild db "+bad+" --yes")
+	d.awaitStatus(primary, "^  "+bad+" +streaming +yes")
+	d.types(bad, "ha resource cleanup db")
+
+	d.types(bad, "mv "+library+" /root")
+	d.must(d.onPrimary(primary, "create extension citext"))
+	d.awaitStatus(primary, "^! db on "+bad+": .*citext")
+	d.refused(primary, "ha ready", "citext")
+	d.refused(primary, "ha resource move db "+bad, "citext", "--force")
+	d.must(d.killPostmaster(primary))
+	d.awaitStatus(good, "^  "+good+" +primary")
+	d.awaitStatus(good, "^  "+bad+" +streaming +yes")
+	d.types(good, "ha resource move db "+bad+" --force")
+	d.awaitStatus(good, "^  "+bad+" +primary")
+	d.types(bad, "mv /root/citext.so "+library)
+	d.settle()
+	d.checkCopies()
+}
