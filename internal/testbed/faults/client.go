@@ -44,25 +44,25 @@ func dialer(namespace *os.File, address string) Dial {
 	}
 }
 
-// clientNamespace opens the network namespace of the lab's client. A process there writes to a
-// socket, and the kernel adds the PID by which this process knows the writer.
-func clientNamespace(ctx context.Context, l *lab.Lab) (*os.File, error) {
+// openOn opens a path below /proc/PID of a process on a host. That process writes to a socket, and
+// the kernel adds the PID by which this process knows the writer.
+func openOn(ctx context.Context, l *lab.Lab, host, path string) (*os.File, error) {
 	pair, err := unix.Socketpair(unix.AF_UNIX, unix.SOCK_STREAM|unix.SOCK_CLOEXEC, 0)
 	if err != nil {
 		return nil, err
 	}
 	defer unix.Close(pair[0])
-	far := os.NewFile(uintptr(pair[1]), "client")
+	far := os.NewFile(uintptr(pair[1]), host)
 	if err := unix.SetsockoptInt(pair[0], unix.SOL_SOCKET, unix.SO_PASSCRED, 1); err != nil {
 		return nil, errors.Join(err, far.Close())
 	}
 	go func() {
 		defer far.Close() // ends the read below if the command fails
-		_ = l.Run(ctx, lab.Command{Host: lab.Client, Args: []string{"sh", "-c", "echo; read end"}, Stdin: far, Stdout: far})
+		_ = l.Run(ctx, lab.Command{Host: host, Args: []string{"sh", "-c", "echo; read end"}, Stdin: far, Stdout: far})
 	}()
 	control := make([]byte, unix.CmsgSpace(unix.SizeofUcred))
 	if n, _, _, _, err := unix.Recvmsg(pair[0], make([]byte, 1), control, 0); n != 1 {
-		return nil, errors.Join(errors.New("the lab's client runs no command"), err)
+		return nil, errors.Join(fmt.Errorf("%s runs no command", host), err)
 	}
 	messages, err := unix.ParseSocketControlMessage(control)
 	if err != nil {
@@ -72,5 +72,5 @@ func clientNamespace(ctx context.Context, l *lab.Lab) (*os.File, error) {
 	if err != nil {
 		return nil, err
 	}
-	return os.Open(fmt.Sprintf("/proc/%d/ns/net", writer.Pid))
+	return os.Open(fmt.Sprintf("/proc/%d/%s", writer.Pid, path))
 }

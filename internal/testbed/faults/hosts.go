@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -15,7 +16,6 @@ import (
 )
 
 const (
-	reference        = "host3"
 	virtualIP        = "10.77.1.100"
 	referenceAddress = "10.77.1.101" // a second address, so that faults of the virtual IP apply to it too
 	// The client is its own router: hosts reach its address only by their default route.
@@ -25,15 +25,16 @@ const (
 	commandTimeout = 2 * time.Minute
 )
 
-var (
-	nodes    = []string{"host1", "host2"}
-	allHosts = append(slices.Clone(nodes), reference)
-)
+const network = `
+$CLUSTERED || ip address add $ADDRESS/24 dev link1
+ip route add default via $ROUTER
+`
 
+// A fenced host stays off, so that its return cannot pass for a failover.
 const fenceDevice = `
-{ ha config show; echo 'fence_device "power" {
+{ ha config show | sed '/^cluster /a fencing_action = "off"'; echo 'fence_device "power" {
   agent = "fence_lab"
-  hosts = ["host1", "host2"]
+  hosts = ["%s"]
 }'; } >/root/cluster.hcl
 ha apply --yes /root/cluster.hcl
 ha wait`
@@ -41,48 +42,78 @@ ha wait`
 // booting admits one lab at a time: a boot takes the CPU that running trials need.
 var booting sync.Mutex
 
-// hosts are the two nodes, the reference host and the client.
+// hosts are the nodes, the reference host and the client.
 type hosts struct {
-	t   *testing.T
-	lab *lab.Lab
+	t         *testing.T
+	lab       *lab.Lab
+	service   Service
+	nodes     []string
+	reference string
 }
 
-// boot returns hosts that run the service without a cluster.
+// boot returns hosts that have the service, and no cluster.
 func boot(t *testing.T, s Service) hosts {
 	if err := lab.CheckSystemd(); err != nil {
 		t.Skip(err)
 	}
 	booting.Lock()
 	defer booting.Unlock()
-	// A fenced host stays off, so that its return cannot pass for a failover.
-	h := hosts{t, labtest.Up(t, lab.Spec{Nodes: len(allHosts), Links: 1, Systemd: true, BootTime: lab.MaxBootTime})}
+	l := labtest.Up(t, lab.Spec{Nodes: s.Nodes + 1, Links: 1, Systemd: true})
+	h := hosts{t, l, s, l.Nodes()[:s.Nodes], l.Nodes()[s.Nodes]}
 	h.run("ip address add "+clientAddress+"/32 dev lo", lab.Client)
-	h.run("ip address add $ADDRESS/24 dev link1", reference)
-	// Other labs that boot on the same disk would cause warnings of slow syncs.
-	h.run("mount -t tmpfs -o size=64m,mode=700 state /var/lib/ha", allHosts...)
-	h.run("ip route add default via $ROUTER\n"+s.Install(t, h.lab), allHosts...)
+	h.run(network+s.Install(t, l), l.Nodes()...)
 	return h
 }
 
+// running returns those of the hosts that have power.
+func (h hosts) running(among []string) []string {
+	return slices.DeleteFunc(slices.Clone(among), func(host string) bool {
+		status, err := h.lab.HostStatus(host)
+		h.must(err)
+		return status.State != "on"
+	})
+}
+
+// powerOn boots those of the hosts that are off.
+func (h hosts) powerOn(among []string) {
+	running := h.running(among)
+	for _, host := range among {
+		if !slices.Contains(running, host) {
+			h.must(h.lab.Start(host))
+			h.run(network, host)
+		}
+	}
+}
+
+func (h hosts) must(err error) {
+	h.t.Helper()
+	if err != nil {
+		h.t.Fatal(err)
+	}
+}
+
 // form runs the commands of the README.
-func (h hosts) form(s Service, takeover Takeover) {
-	printed := labtest.Shell(h.t, h.lab, nodes[0], "ha init --name faults --link "+lab.Address(1, 1).String())
-	h.run(regexp.MustCompile(`ha join .*`).FindString(printed), nodes[1])
+func (h hosts) form(takeover Takeover) {
+	invite := "ha init --name faults --link " + lab.Address(1, 1).String()
+	for _, node := range h.nodes[1:] {
+		h.run(regexp.MustCompile(`ha join .*`).FindString(labtest.Shell(h.t, h.lab, h.nodes[0], invite)), node)
+		invite = "ha token"
+	}
 	h.t.Cleanup(func() {
 		if h.t.Failed() {
 			h.t.Log(h.describe())
 		}
 	})
 	if takeover == Fence {
-		h.run(fenceDevice, nodes[0])
+		h.run(fmt.Sprintf(fenceDevice, strings.Join(h.nodes, `", "`)), h.nodes[0])
 	}
-	h.run(fmt.Sprintf("TAKEOVER=%s\n%s", takeover, s.Protect), nodes[0])
+	h.run(fmt.Sprintf("TAKEOVER=%s\n%s", takeover, h.service.Protect), h.nodes[0])
 }
 
 // configuredTimeout returns the longest timeout of the configured health checks, at least the default.
 func (h hosts) configuredTimeout() time.Duration {
 	longest := time.Second
-	config := labtest.Output(h.t, h.lab, nodes[0], "ha", "config", "show")
+	config := labtest.Output(h.t, h.lab, h.nodes[0], "ha", "config", "show")
 	for _, match := range regexp.MustCompile(`\bcheck {[^}]*\btimeout *= "(.*?)"`).FindAllStringSubmatch(config, -1) {
 		timeout, err := time.ParseDuration(match[1])
 		if err != nil {
@@ -96,15 +127,19 @@ func (h hosts) configuredTimeout() time.Duration {
 // run runs a script on several hosts at once, as a playbook would.
 func (h hosts) run(script string, on ...string) {
 	h.t.Helper()
+	if script == "" {
+		return
+	}
 	failures := make([]error, len(on))
 	var running sync.WaitGroup
 	for i, host := range on {
 		address := virtualIP
-		if host == reference {
+		if host == h.reference {
 			address = referenceAddress
 		}
+		preamble := fmt.Sprintf("ADDRESS=%s ROUTER=%s CLUSTERED=%t\n%s\n", address, router, host != h.reference, h.service.Functions)
 		running.Go(func() {
-			if text, err := h.output(host, "sh", "-ec", fmt.Sprintf("ADDRESS=%s ROUTER=%s\n%s", address, router, script)); err != nil {
+			if text, err := h.output(host, "sh", "-ec", preamble+script); err != nil {
 				failures[i] = fmt.Errorf("%w\n%s", err, text)
 			}
 		})
@@ -125,21 +160,21 @@ func (h hosts) output(host string, args ...string) (string, error) {
 // at returns the nodes of a place. It asks their kernels, and not the cluster.
 func (h hosts) at(place Place) []string {
 	if place == All {
-		return slices.Clone(nodes)
+		return slices.Clone(h.nodes)
 	}
-	found := slices.DeleteFunc(slices.Clone(nodes), func(node string) bool {
+	found := slices.DeleteFunc(slices.Clone(h.nodes), func(node string) bool {
 		holds := labtest.Output(h.t, h.lab, node, "ip", "address", "show", "to", virtualIP) != ""
 		return holds != (place == Serving)
 	})
-	if len(found) != 1 {
+	if len(found) == 0 || place == Serving && len(found) > 1 {
 		h.t.Fatalf("'ha ready' is green, but the %s nodes are %q", place, found)
 	}
-	return found
+	return found[:1]
 }
 
 // describe returns the view of the first node that runs.
 func (h hosts) describe() string {
-	for _, node := range nodes {
+	for _, node := range h.nodes {
 		if text, err := h.output(node, "sh", "-c", `for c in status ready 'events --last 30'; do echo "$0# ha $c"; ha $c 2>&1; done; true`, node); err == nil {
 			return text
 		}

@@ -15,6 +15,7 @@ const (
 	HonestCheck Rule = "rule 2, an outage is reported"
 	HonestReady Rule = "rule 3, ready means that a failover works"
 	Recovers    Rule = "rule 4, recovery needs no command"
+	KeepsData   Rule = "rule 5, acknowledged writes are kept and can be restored"
 )
 
 const (

@@ -7,12 +7,14 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"linuxha/internal/testbed/lab"
+	"linuxha/internal/testbed/lab/labtest"
 )
 
 const (
-	requestInterval = 250 * time.Millisecond
-	requestTimeout  = 3 * time.Second
-	pollInterval    = 2 * time.Second
+	requestTimeout = 3 * time.Second
+	pollInterval   = 2 * time.Second
 )
 
 // observer fills a record. The client runs in the background; only the test's goroutine polls the
@@ -22,36 +24,45 @@ type observer struct {
 	record
 	origin time.Time
 
+	toCluster, toReference Dial
+	stopClient             func()
+	acknowledged           Writes // by the cluster, since the client began
+
 	mu     sync.Mutex
 	rounds []*round // not yet in the record
 }
 
 // round is one request of each kind.
 type round struct {
+	serial  int
 	sent    time.Time
 	samples map[string]*sample
 	pending sync.WaitGroup
 }
 
 // observe starts the client. It sends on a fixed schedule, however long the answers take.
-func observe(h hosts, s Service) *observer {
-	ctx := h.t.Context()
-	namespace, err := clientNamespace(ctx, h.lab)
-	if err != nil {
-		h.t.Fatal(err)
+func observe(h hosts, checkTimeout time.Duration) *observer {
+	ctx, s := h.t.Context(), h.service
+	namespace, err := openOn(ctx, h.lab, lab.Client, "ns/net")
+	h.must(err)
+	sending, stop := context.WithCancel(ctx)
+	o := &observer{
+		hosts: h, origin: time.Now(), record: record{checkTimeout: checkTimeout, requests: map[string]series{}},
+		toCluster: dialer(namespace, virtualIP), toReference: dialer(namespace, referenceAddress), acknowledged: Writes{},
 	}
-	o := &observer{hosts: h, origin: time.Now(), record: record{checkTimeout: h.configuredTimeout(), requests: map[string]series{}}}
-	toCluster, toReference := dialer(namespace, virtualIP), dialer(namespace, referenceAddress)
 	var client sync.WaitGroup
+	o.stopClient = func() { stop(); client.Wait() }
 	client.Go(func() {
-		for tick := time.Tick(requestInterval); ctx.Err() == nil; <-tick {
+		serial := 0
+		for tick := time.Tick(s.Interval); sending.Err() == nil; <-tick {
+			serial++
 			o.mu.Lock()
-			r := &round{sent: time.Now(), samples: map[string]*sample{}}
+			r := &round{serial: serial, sent: time.Now(), samples: map[string]*sample{}}
 			for name, request := range s.Requests {
 				x := &sample{}
 				r.samples[name] = x
-				r.pending.Go(func() { x.cluster = send(ctx, request, toCluster) })
-				r.pending.Go(func() { x.reference = send(ctx, request, toReference) })
+				r.pending.Go(func() { x.cluster = send(ctx, request, o.toCluster, r.serial) })
+				r.pending.Go(func() { x.reference = send(ctx, request, o.toReference, r.serial) })
 			}
 			o.rounds = append(o.rounds, r)
 			o.mu.Unlock()
@@ -66,10 +77,10 @@ func observe(h hosts, s Service) *observer {
 	return o
 }
 
-func send(ctx context.Context, request Request, dial Dial) error {
+func send(ctx context.Context, request Request, dial Dial, serial int) error {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	err := request(ctx, dial)
+	err := request(ctx, dial, serial)
 	if op, ok := errors.AsType[*net.OpError](err); ok {
 		return op.Err // without port numbers, equal failures are one line of the timeline
 	}
@@ -89,6 +100,9 @@ func (o *observer) collect() {
 		for name, x := range r.samples {
 			x.at = r.sent.Sub(o.origin)
 			o.requests[name] = append(o.requests[name], *x)
+			if served(*x) {
+				o.acknowledged[name] = append(o.acknowledged[name], r.serial)
+			}
 		}
 	}
 }
@@ -100,9 +114,9 @@ func (o *observer) reset() {
 
 // ask runs a subcommand of ha on each node, and returns on how many it was green.
 func (o *observer) ask(command string, reports *[]report) (green int) {
-	for _, node := range nodes {
+	for _, node := range o.nodes {
 		at := o.now()
-		text, err := o.output(node, "ha", command)
+		text, err := o.output(node, strings.Fields("ha "+command)...)
 		text, _, _ = strings.Cut(text, "|") // performance data
 		*reports = append(*reports, report{at, o.now(), node, err == nil, strings.TrimSpace(text)})
 		if err == nil {
@@ -116,7 +130,7 @@ func (o *observer) ask(command string, reports *[]report) (green int) {
 func (o *observer) watch(deadline time.Duration, done func() bool) bool {
 	for tick := time.Tick(pollInterval); ; <-tick {
 		last := o.now() > deadline
-		o.ask("check", &o.checks)
+		o.ask(labtest.Check, &o.checks)
 		o.collect()
 		if ok := done(); ok || last {
 			return ok
@@ -129,5 +143,5 @@ func (o *observer) watch(deadline time.Duration, done func() bool) bool {
 func (o *observer) healthy(period time.Duration) bool {
 	from := o.end - period
 	return from >= o.undone && o.always(from, o.end, served) && o.always(from, o.end, referenceServed) &&
-		allGreen(o.checks, o.undone, o.end) && o.ask("ready", &o.readies) == len(nodes)
+		allGreen(o.checks, o.undone, o.end) && o.ask("ready", &o.readies) == len(o.nodes)
 }

@@ -1,5 +1,5 @@
-// Package faults runs tables of ordinary faults on lab hosts. Each fault strikes a two-node cluster
-// and an unclustered reference host, a client uses both, and one judge applies the same four rules
+// Package faults runs tables of ordinary faults on lab hosts. Each fault strikes a cluster
+// and an unclustered reference host, a client uses both, and one judge applies the same rules
 // to every row. The package knows no service: the tests supply one, with its client and its table.
 package faults
 

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"log"
 	"net"
 	"net/http"
 	"os"
@@ -28,6 +27,8 @@ const (
 
 // installSite sets up two virtual hosts with HTTPS: an application behind a proxy, and static files.
 const installSite = `
+# Other labs that boot on the same disk would cause warnings of slow syncs.
+mount -t tmpfs -o size=64m,mode=700 state /var/lib/ha
 echo 'hosts: files' >/etc/nsswitch.conf
 echo '127.0.0.1 backend' >>/etc/hosts
 mkdir -p /etc/ssl/certs /etc/nginx/tls /srv/volume /srv/site /srv/sessions
@@ -75,13 +76,6 @@ systemctl start backend nginx
 curl --noproxy '*' -fsS --retry 20 --retry-delay 1 --retry-connrefused http://127.0.0.1:9000/
 `
 
-func TestMain(m *testing.M) {
-	if filepath.Base(os.Args[0]) == "backend" {
-		log.Fatal(http.ListenAndServe(os.Args[1], http.HandlerFunc(backend)))
-	}
-	os.Exit(labtest.Run(m))
-}
-
 // backend is the application. It needs its page, and room for a session file.
 func backend(w http.ResponseWriter, r *http.Request) {
 	if _, err := os.Stat("/run/slow"); err == nil {
@@ -111,6 +105,7 @@ func site(t *testing.T) faults.Service {
 	files, roots := certificates(t), x509.NewCertPool()
 	roots.AppendCertsFromPEM([]byte(files["ca.pem"]))
 	return faults.Service{
+		Nodes: 2, Interval: 250 * time.Millisecond,
 		Install: func(t *testing.T, l *lab.Lab) string {
 			for name, text := range files {
 				must(t, os.WriteFile(filepath.Join(l.SharedDir(), name), []byte(text), 0o600))
@@ -128,7 +123,7 @@ func site(t *testing.T) faults.Service {
 // get requests a page on a new connection, and verifies the certificate and the content.
 func get(roots *x509.CertPool, url, want string) faults.Request {
 	config := &tls.Config{RootCAs: roots, CurvePreferences: []tls.CurveID{tls.X25519}}
-	return func(ctx context.Context, dial faults.Dial) error {
+	return func(ctx context.Context, dial faults.Dial, _ int) error {
 		conn, err := dial(ctx, 443)
 		if err != nil {
 			return err

@@ -11,25 +11,35 @@ import (
 )
 
 // Service is what a table's faults strike. Its scripts, and those of the rows, run under 'sh -e'
-// with $ADDRESS, at which the client uses the service, and $ROUTER, the default gateway.
+// with $ADDRESS, at which the client uses the service, $ROUTER, the default gateway, and $CLUSTERED,
+// which is false on the reference host.
 type Service struct {
-	// Install returns the script that starts the service on a host. It may share files first.
+	Nodes int
+	// Functions precedes every script.
+	Functions string
+	// Install returns the script that sets up the service on a host. It may share files first.
 	Install func(*testing.T, *lab.Lab) string
+	// Start runs on the reference host, after a row has prepared it.
+	Start string
 	// Protect hands the service to the cluster. It runs on one node, with $TAKEOVER.
 	Protect string
 	// Requests must all succeed for the client to count as served.
 	Requests map[string]Request
+	Interval time.Duration // between two requests of a kind
+	// Audit examines the data at the end of a trial. It is nil for a service that stores nothing.
+	Audit func(Survivors) Audit
 }
 
-// Request uses the service once.
-type Request func(context.Context, Dial) error
+// Request uses the service once. If the service stores data, success means that it has
+// acknowledged a write of the serial number.
+type Request func(ctx context.Context, dial Dial, serial int) error
 
 // Place selects the nodes that get a fault.
 type Place string
 
 const (
 	Serving Place = "serving"
-	Spare   Place = "spare"
+	Spare   Place = "spare" // the first, if there are several
 	All     Place = "all"
 )
 
@@ -50,7 +60,16 @@ type Row struct {
 
 	Prepare string // runs on all hosts, before the cluster is formed
 	Do      string
+	Then    string // follows Do on one node, with the names $SERVING and $SPARE
 	Undo    string // what repairs an unclustered host; empty if the fault ends by itself
+	// PowerCut: the serving node and the reference host then lose power, until the undo.
+	PowerCut bool
+	// Freezes is the mount point that Do freezes. If the host is fenced for it, the undo boots it.
+	Freezes string
+	// Timeout is that of the check which detects the fault, if the configuration does not show it.
+	Timeout time.Duration
+	// FailsOver: the cluster must serve again while the fault lasts, unlike the reference host.
+	FailsOver bool
 	// Harmless: an unclustered host serves despite the fault. This only tests the row itself.
 	Harmless bool
 	// Limit lists the rules that the product is known to break. The row fails if it keeps them.
@@ -66,8 +85,8 @@ func Run(t *testing.T, s Service, row Row, place Place, takeover Takeover) {
 	broken := map[Rule]string{}
 	trial := func(name string, undo bool) (ready bool) {
 		t.Run(name, func(t *testing.T) {
-			o := start(t, s, takeover, row.Prepare)
-			struck := append(o.at(place), reference)
+			o := start(t, s, takeover, row)
+			struck := append(o.at(place), o.reference)
 			t.Logf("the fault strikes %v", struck)
 			ready = o.strike(row, struck)
 			o.collect()
@@ -75,6 +94,14 @@ func Run(t *testing.T, s Service, row Row, place Place, takeover Takeover) {
 				o.failOver()
 			}
 			verdict := judge(o.record)
+			if s.Audit != nil {
+				if !undo {
+					o.run(row.Undo, o.running(struck)...) // a restore needs the archive to work again
+				}
+				if evidence := o.audit().lostData(o.acknowledged); evidence != "" {
+					verdict[KeepsData] = evidence
+				}
+			}
 			maps.Copy(broken, verdict)
 			for _, rule := range slices.Sorted(maps.Keys(verdict)) {
 				if slices.Contains(row.Limit, rule) {
@@ -97,11 +124,12 @@ func Run(t *testing.T, s Service, row Row, place Place, takeover Takeover) {
 }
 
 // start returns a new cluster that is green: otherwise rules 2 and 3 would hold trivially.
-func start(t *testing.T, s Service, takeover Takeover, prepare string) *observer {
+func start(t *testing.T, s Service, takeover Takeover, row Row) *observer {
 	h := boot(t, s)
-	h.run(prepare, allHosts...)
-	h.form(s, takeover)
-	o := observe(h, s)
+	h.run(row.Prepare, h.lab.Nodes()...)
+	h.run(s.Start, h.reference)
+	h.form(takeover)
+	o := observe(h, max(row.Timeout, h.configuredTimeout()))
 	if !o.watch(greenWithin, func() bool { return o.healthy(baseline) }) {
 		t.Fatal("the cluster is not healthy before the fault")
 	}
@@ -111,8 +139,23 @@ func start(t *testing.T, s Service, takeover Takeover, prepare string) *observer
 
 // strike keeps the fault until the status must show it. It reports whether any node is then ready.
 func (o *observer) strike(row Row, on []string) (ready bool) {
+	serving, spare := o.at(Serving)[0], o.at(Spare)[0]
+	if row.Freezes != "" {
+		for _, host := range on {
+			o.thawAtPowerCut(host, row.Freezes)
+		}
+	}
 	o.run(row.Do, on...)
-	o.watch(o.now()+o.lag()+steady, func() bool { return false })
+	o.run("SERVING="+serving+" SPARE="+spare+"\n"+row.Then, spare)
+	if row.PowerCut {
+		o.must(o.lab.Crash(o.reference))
+		o.must(o.lab.Crash(serving))
+	}
+	begun := o.now()
+	o.watch(begun+o.lag()+steady, func() bool { return false })
+	if limit := o.lag() + servedWithin; row.FailsOver && !o.watch(begun+limit, func() bool { return o.always(o.end-steady, o.end, served) }) {
+		o.t.Errorf("no other node served the client within %v", limit)
+	}
 	ready = o.ask("ready", &o.readies) > 0
 	o.collect()
 	o.held = o.end
@@ -124,6 +167,9 @@ func (o *observer) strike(row Row, on []string) (ready bool) {
 
 // undo repairs the fault, and reports whether the cluster has become ready again.
 func (o *observer) undo(row Row, on []string) (ready bool) {
+	if row.PowerCut || row.Freezes != "" {
+		o.powerOn(on)
+	}
 	o.run(row.Undo, on...)
 	o.undone = o.now()
 	ready = o.watch(o.undone+greenWithin, func() bool {
@@ -142,9 +188,7 @@ func (o *observer) failOver() {
 	node := o.at(Serving)[0]
 	// The crash cuts the requests under way, which are no part of the recovery before it.
 	o.crashed = o.end
-	if err := o.lab.Crash(node); err != nil {
-		o.t.Fatal(err)
-	}
+	o.must(o.lab.Crash(node))
 	off := o.now()
 	o.watch(o.crashed+servedWithin+steady, func() bool { return o.servedAgain(off, o.end) })
 }
@@ -153,14 +197,14 @@ func (o *observer) failOver() {
 // any event and any outage fails the test.
 func Soak(t *testing.T, s Service, takeover Takeover, duration time.Duration, routine ...string) {
 	const pause = 10 * time.Second
-	o := start(t, s, takeover, "")
-	o.run("ha events --last 1 >/run/last-event", nodes[0])
+	o := start(t, s, takeover, Row{})
+	o.run("ha events --last 1 >/run/last-event", o.nodes[0])
 	for i := 0; o.now() < duration; i++ {
-		o.run(routine[i%len(routine)], allHosts...)
+		o.run(routine[i%len(routine)], o.lab.Nodes()...)
 		if o.watch(o.now()+pause, func() bool { return !allGreen(o.checks, 0, o.end) }) {
 			t.Fatal("'ha check' reports a problem")
 		}
-		if o.ask("ready", &o.readies) < len(nodes) {
+		if o.ask("ready", &o.readies) < len(o.nodes) {
 			t.Fatal("'ha ready' is not green")
 		}
 	}
@@ -172,5 +216,5 @@ func Soak(t *testing.T, s Service, takeover Takeover, duration time.Duration, ro
 			}
 		}
 	}
-	o.run("ha events --last 1 | diff /run/last-event -", nodes[0])
+	o.run("ha events --last 1 | diff /run/last-event -", o.nodes[0])
 }
