@@ -12,7 +12,7 @@ import (
 // Writes holds serial numbers for each kind of request.
 type Writes map[string][]int
 
-// Survivors are the hosts at the end of a trial. The node that has crashed is lost with its disk.
+// Survivors are the hosts after a fault. A node that has crashed is lost with its disk.
 type Survivors struct {
 	T                      *testing.T
 	Lab                    *lab.Lab
@@ -32,10 +32,15 @@ type Audit struct {
 	Reported bool // the status has a problem about the archive
 }
 
-func (o *observer) audit() Audit {
-	o.stopClient()
+// audit records what has been lost of the writes so far, unless a loss is known already.
+func (o *observer) audit() {
+	if o.service.Audit == nil || o.lost != "" {
+		return
+	}
 	o.collect()
-	return o.service.Audit(Survivors{o.t, o.lab, o.running(o.nodes), o.reference, o.toCluster, o.toReference, o.run})
+	found := o.service.Audit(Survivors{o.t, o.lab, o.running(o.nodes), o.reference, o.toCluster, o.toReference, o.run})
+	o.lost = found.lostData(o.acknowledged)
+	o.collect()
 }
 
 // lostData returns the evidence against KeepsData, if there is any.

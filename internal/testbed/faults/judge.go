@@ -38,6 +38,7 @@ func judge(r record) map[Rule]string {
 		HonestCheck: r.unreportedOutage(),
 		HonestReady: r.failedFailover(),
 		Recovers:    r.failedRecovery(),
+		KeepsData:   r.lost,
 	} {
 		if evidence != "" {
 			broken[rule] = evidence

@@ -25,7 +25,6 @@ type observer struct {
 	origin time.Time
 
 	toCluster, toReference Dial
-	stopClient             func()
 	acknowledged           Writes // by the cluster, since the client began
 
 	mu     sync.Mutex
@@ -45,16 +44,14 @@ func observe(h hosts, checkTimeout time.Duration) *observer {
 	ctx, s := h.t.Context(), h.service
 	namespace, err := openOn(ctx, h.lab, lab.Client, "ns/net")
 	h.must(err)
-	sending, stop := context.WithCancel(ctx)
 	o := &observer{
 		hosts: h, origin: time.Now(), record: record{checkTimeout: checkTimeout, requests: map[string]series{}},
 		toCluster: dialer(namespace, virtualIP), toReference: dialer(namespace, referenceAddress), acknowledged: Writes{},
 	}
 	var client sync.WaitGroup
-	o.stopClient = func() { stop(); client.Wait() }
 	client.Go(func() {
 		serial := 0
-		for tick := time.Tick(s.Interval); sending.Err() == nil; <-tick {
+		for tick := time.Tick(s.Interval); ctx.Err() == nil; <-tick {
 			serial++
 			o.mu.Lock()
 			r := &round{serial: serial, sent: time.Now(), samples: map[string]*sample{}}

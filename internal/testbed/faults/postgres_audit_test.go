@@ -20,6 +20,7 @@ const archivedWithin = 75 * time.Second
 
 const restoreBackup = `
 unit stop
+[ ! -e $DATA/postmaster.pid ] || runuser -u postgres -- pg_ctl stop -D $DATA -m immediate # an earlier restore
 find $DATA /srv/tablespace -mindepth 1 -delete
 tar -xf /srv/shared/backup/base.tar -C $DATA
 tar -xf /srv/shared/backup/[0-9]*.tar -C /srv/tablespace

@@ -34,7 +34,7 @@ func query(ctx context.Context, dial faults.Dial, user, database, sql string) (c
 	config.DialFunc = func(ctx context.Context, _, _ string) (net.Conn, error) { return dial(ctx, config.Port) }
 	conn, err := pgconn.ConnectConfig(ctx, config)
 	if refusal, ok := errors.AsType[*pgconn.PgError](err); ok {
-		return nil, refusal
+		return nil, refusal // the rest of the text would crowd it out of the timeline
 	} else if err != nil {
 		return nil, err
 	}

@@ -28,7 +28,7 @@ unit() { $CLUSTERED || systemctl $1 postgresql@15-main; }
 
 // preparePostgres gives a host all that the databases need, and no data.
 const preparePostgres = `
-rm -rf /etc/postgresql/* /var/lib/postgresql/*/*  /srv/tablespace
+rm -rf /etc/postgresql/* /var/lib/postgresql/*/* /srv/tablespace
 cp -rT /usr/lib/locale/C.utf8 /usr/lib/locale/xx_XX.utf8
 install -d -o postgres -g postgres -m 700 /srv/tablespace /srv/wal
 install -d -o postgres -g postgres /run/postgresql
@@ -38,9 +38,10 @@ install -d -o postgres -g postgres /run/postgresql
 const createDatabases = `
 pg_createcluster 15 main --start-conf manual --locale C.UTF-8 -o listen_addresses='*' -o ssl=off \
   -o shared_buffers=8MB -o wal_level=logical -o wal_recycle=off -- --wal-segsize 1 --data-checksums --no-sync
-echo 'host all all 10.77.0.0/16 scram-sha-256' >>$ETC/pg_hba.conf
+printf 'local all all peer\nhost all all all md5\n' >$ETC/pg_hba.conf
 pg_ctlcluster --skip-systemctl-redirect 15 main start
 runuser -u postgres -- psql -Xq -v ON_ERROR_STOP=1 <<'END'
+set password_encryption = md5; -- SCRAM would starve the one process that is the client of all trials
 create user dba superuser password 'secret';
 create user app password 'secret' in role pg_read_all_data, pg_write_all_data;
 create database shop template template0 locale 'xx_XX.utf8' strategy file_copy;
@@ -82,8 +83,7 @@ const adoptPostgres = `
 cat >>/root/cluster.hcl <<END
 postgres "db" {
   address = "$ADDRESS/24"
-  clients = ["10.77.0.0/16"]
-  hba     = ["host replication dba 10.77.0.0/16 scram-sha-256"]
+  hba     = ["host all app,dba all md5", "host replication dba all md5"]
   adopt   = "host1"
   data    = "$DATA"
 }

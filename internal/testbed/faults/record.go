@@ -17,6 +17,7 @@ type record struct {
 	requests     map[string]series
 	checks       []report // of 'ha check'
 	readies      []report // of 'ha ready'
+	lost         string   // what an audit of the data has found
 
 	held    time.Duration // until then the fault was left alone
 	undone  time.Duration // when the undo had completed; 0: there was none

@@ -26,7 +26,7 @@ type Service struct {
 	// Requests must all succeed for the client to count as served.
 	Requests map[string]Request
 	Interval time.Duration // between two requests of a kind
-	// Audit examines the data at the end of a trial. It is nil for a service that stores nothing.
+	// Audit examines the data after a fault. It is nil for a service that stores nothing.
 	Audit func(Survivors) Audit
 }
 
@@ -88,20 +88,20 @@ func Run(t *testing.T, s Service, row Row, place Place, takeover Takeover) {
 			o := start(t, s, takeover, row)
 			struck := append(o.at(place), o.reference)
 			t.Logf("the fault strikes %v", struck)
+			first := o.at(Serving)[0]
 			ready = o.strike(row, struck)
 			o.collect()
 			if undo && o.undo(row, struck) || !undo && ready {
+				if undo && o.at(Serving)[0] != first {
+					o.audit() // a failover back to the first node could repair the archive
+				}
 				o.failOver()
 			}
-			verdict := judge(o.record)
-			if s.Audit != nil {
-				if !undo {
-					o.run(row.Undo, o.running(struck)...) // a restore needs the archive to work again
-				}
-				if evidence := o.audit().lostData(o.acknowledged); evidence != "" {
-					verdict[KeepsData] = evidence
-				}
+			if !undo && s.Audit != nil {
+				o.run(row.Undo, o.running(struck)...) // a restore needs the archive to work again
 			}
+			o.audit()
+			verdict := judge(o.record)
 			maps.Copy(broken, verdict)
 			for _, rule := range slices.Sorted(maps.Keys(verdict)) {
 				if slices.Contains(row.Limit, rule) {
