@@ -44,7 +44,7 @@ race:
 
 # Every test, in parts of at most 40 minutes. 'make release-check-PART' runs one.
 SEED_PARTS := 1 2 3 4 5
-PARTS := unit $(shell scripts/release-part) conformance $(SEED_PARTS:%=seeds-%)
+PARTS := unit $(shell scripts/release-part) postgres-18 conformance $(SEED_PARTS:%=seeds-%)
 release-check: $(PARTS:%=release-check-%)
 
 release-parts:
@@ -55,6 +55,13 @@ release-deps: # installs once, because the parts can run side by side (-j)
 
 release-check-unit: release-deps
 	HA_TIER=release scripts/test unit race
+
+# The other parts use Debian's version.
+release-check-postgres-18: export HA_POSTGRES_BIN = /opt/ha-lab-postgres/bin
+release-check-postgres-18: release-deps
+	$$HA_POSTGRES_BIN/postgres --version
+	HA_TIER=release PACKAGES=./internal/agent/postgres/... scripts/test unit marked
+	HA_TIER=release TESTS='quick ./internal/testbed/acceptance TestBuiltinPostgres' scripts/test marked
 
 release-check-conformance: release-deps build
 	$(MAKE) -o build conformance

@@ -87,6 +87,7 @@ func TestBuiltinPostgres(t *testing.T) {
 	tier.Quick(t)
 	t.Parallel()
 	d := databaseOn(t, twoHosts)
+	d.selectVersion()
 	Follow(t, d.lab, "postgresql.md")
 	d.use()
 	for _, m := range []mishap{switchover, primaryCrashes} {

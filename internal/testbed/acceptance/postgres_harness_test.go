@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -46,6 +47,21 @@ func databaseOn(t *testing.T, spec lab.Spec) *database {
 	t.Logf("%s=%d", seedVariable, seed)
 	t.Cleanup(d.explain)
 	return d
+}
+
+// selectVersion makes the server in HA_POSTGRES_BIN, if that is set, the only one on the nodes.
+func (d *database) selectVersion() {
+	bin := os.Getenv("HA_POSTGRES_BIN")
+	if bin == "" {
+		return
+	}
+	for _, node := range d.copies {
+		_, err := shell(d.t.Context(), d.lab, node, `version=$("$1/postgres" --version | grep -oP '[)] \K\d+')
+			find /usr/lib/postgresql/*/bin/postgres ! -samefile "$1/postgres" -delete
+			mkdir /usr/pgsql-$version
+			ln -s "$1" /usr/pgsql-$version/bin`, bin)
+		d.must(err)
+	}
 }
 
 // newDatabase creates a database with further lines in its block, and has a client write to it.
