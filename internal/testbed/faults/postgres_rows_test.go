@@ -118,8 +118,10 @@ var databaseFaults = []faults.Row{
 		Name: "disk-full", On: serving, FailsOver: true,
 		Report:  "https://github.com/patroni/patroni/issues/1732",
 		Prepare: smallDisk,
-		Do:      fill("/var/lib/postgresql") + "\nsql 'create table bulk as select generate_series(1, 100000)' || true; segments || true",
-		Undo:    "rm /var/lib/postgresql/filler; unit restart",
+		Do: fill("/var/lib/postgresql") + `
+			systemd-run --quiet --unit filler sh -c 'while sleep 0.5; do cat /dev/zero >>/var/lib/postgresql/filler; done'
+			for round in $(seq 10); do segments || break; done # uses up the preallocated ones`,
+		Undo: "systemctl stop filler; rm /var/lib/postgresql/filler; unit restart",
 	},
 	{
 		Name: "volume-mounted-late", On: spare, Harmless: true,

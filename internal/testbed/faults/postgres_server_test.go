@@ -37,7 +37,8 @@ install -d -o postgres -g postgres /run/postgresql
 // createDatabases makes the image of a Debian server, with segments of 1 MB to keep trials cheap.
 const createDatabases = `
 pg_createcluster 15 main --start-conf manual --locale C.UTF-8 -o listen_addresses='*' -o ssl=off \
-  -o shared_buffers=8MB -o wal_level=logical -o wal_recycle=off -- --wal-segsize 1 --data-checksums --no-sync
+  -o shared_buffers=8MB -o wal_level=logical -o wal_keep_size=128MB -o wal_recycle=off \
+  -- --wal-segsize 1 --data-checksums --no-sync
 printf 'local all all peer\nhost all all all md5\n' >$ETC/pg_hba.conf
 pg_ctlcluster --skip-systemctl-redirect 15 main start
 runuser -u postgres -- psql -Xq -v ON_ERROR_STOP=1 <<'END'
