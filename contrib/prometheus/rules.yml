@@ -55,7 +55,7 @@ groups:
         labels: {severity: critical}
         annotations: {summary: "The fence device {{ $labels.device }} does not work"}
       - alert: HATrouble
-        expr: max by (job, code, object) (ha_warning{level="error", code!~"no-quorum|node-lost|node-off|last-node|not-running|fence-device.*|clocks-apart"})
+        expr: max by (job, code, object) (ha_warning{level="error", code!~"no-quorum|node-lost|node-off|last-node|not-running|fence-device.*|archive-.*|clocks-apart"})
         for: 5m
         labels: {severity: critical}
         annotations: {summary: "ha status shows the error {{ $labels.code }} {{ $labels.object }}"}
@@ -106,6 +106,26 @@ groups:
         for: 1d
         labels: {severity: warning}
         annotations: {summary: "The ban {{ $labels.constraint }} is more than a day old"}
+      - alert: HAArchiveFails
+        expr: max by (job, code, object) (ha_problem{code=~"archive-fails|archive-gap"} and on (job, instance) ha_quorate == 1)
+        for: 2m
+        labels: {severity: critical}
+        annotations: {summary: "The WAL archive of {{ $labels.object }} is incomplete: {{ $labels.code }}"}
+      - alert: HAArchiveBehind
+        expr: max by (job, database, node) (ha_database_copy_unarchived_files) > 32
+        for: 15m
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.node }} has {{ $value }} WAL files of {{ $labels.database }} to archive"}
+      - alert: HADatabaseDiskFills
+        expr: max by (job, database, node) (ha_database_copy_disk_used_ratio) >= 0.85
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "A disk of {{ $labels.database }} on {{ $labels.node }} is {{ $value | humanizePercentage }} full"}
+      - alert: HAReplicaLags
+        expr: max by (job, database, node) (ha_database_copy_lag_bytes) > 256 * 2^20
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "The replica of {{ $labels.database }} on {{ $labels.node }} is {{ $value | humanize1024 }}B behind"}
       - alert: HAAlertsFail
         expr: max by (job, object) (ha_warning{code="alert-fails"} and on (job, instance) ha_quorate == 1)
         for: 5m

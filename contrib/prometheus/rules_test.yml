@@ -83,3 +83,21 @@ tests:
           - {labels: '{alertname="HAServiceDownWithoutQuorum",job="c"}', value: 1}
           - {labels: '{alertname="HACheckFails",job="c"}', value: 1}
           - {labels: '{alertname="HABackendOut",job="c"}', value: 1}
+  - name: a database with a failing archive, a filling disk and a replica that lags
+    interval: 1m
+    input_series:
+      - {series: 'ha_quorate{job="c",instance="a"}', values: 1+0x20}
+      - {series: 'ha_problem{job="c",instance="a",code="archive-fails",object="db@a",severity="error"}', values: 1+0x20}
+      - {series: 'ha_database_copy_unarchived_files{job="c",instance="a",database="db",node="a"}', values: 40+1x20}
+      - {series: 'ha_database_copy_disk_used_ratio{job="c",instance="a",database="db",node="a"}', values: 0.9+0x20}
+      - {series: 'ha_database_copy_disk_used_ratio{job="c",instance="a",database="db",node="b"}', values: 0.5+0x20}
+      - {series: 'ha_database_copy_lag_bytes{job="c",instance="a",database="db",node="b"}', values: 1e9+0x20}
+      - {series: 'ha_database_copy_lag_bytes{job="c",instance="a",database="db",node="c"}', values: 1e6+0x20}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 18m
+        exp_samples:
+          - {labels: '{alertname="HAArchiveFails"}', value: 1}
+          - {labels: '{alertname="HAArchiveBehind"}', value: 1}
+          - {labels: '{alertname="HADatabaseDiskFills"}', value: 1}
+          - {labels: '{alertname="HAReplicaLags"}', value: 1}

@@ -9,7 +9,13 @@ import (
 	"linuxha/internal/agent/systemd"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
+	"linuxha/internal/core/event"
 )
+
+// logReader is a built-in agent that keeps its own logs.
+type logReader interface {
+	ReadLog(event.Operation, logtail.Request) (logtail.Part, error)
+}
 
 // ReadLog reads this node's log of a resource. use.Resource is the name that operations use.
 func (r *Runner) ReadLog(ctx context.Context, use cluster.AgentUse, q logtail.Request) (logtail.Part, error) {
@@ -26,6 +32,9 @@ func (r *Runner) ReadLog(ctx context.Context, use cluster.AgentUse, q logtail.Re
 	op, err := operationOf(use, "stop")
 	if err != nil {
 		return logtail.Part{}, err
+	}
+	if own, ok := r.builtins[use.Agent].(logReader); ok {
+		return own.ReadLog(op, q)
 	}
 	return r.builtins[builtin.Process.Agent].(*process.Agent).ReadLog(op, q)
 }

@@ -131,6 +131,18 @@ var situations = []situation{
 		w.database("", "beta", "gamma")
 		w.local.Replicas[1].Report.Findings = []replication.Finding{{Kind: replication.NotInForce, Text: "the server rejects a line of hba", Hint: "correct it"}}
 	}, grade: warning, problems: "not-in-force", alerts: "not-in-force", site: "ok here", primary: true},
+	{name: "a database's archive fails", cause: func(w *world) {
+		w.database("", "beta", "gamma")
+		w.local.Replicas[0].Report.Findings = []replication.Finding{{Kind: replication.ArchiveFails, Text: "a fault", Hint: "fix it"}}
+	}, grade: critical, problems: "archive-fails", alerts: "archive-fails", site: "ok here", primary: true},
+	{name: "a database's archive has a gap", cause: func(w *world) {
+		w.database("", "beta", "gamma")
+		w.local.Replicas[0].Report.Findings = []replication.Finding{{Kind: replication.ArchiveGap, Text: "a fault", Hint: "fix it"}}
+	}, grade: critical, problems: "archive-gap", alerts: "archive-gap", site: "ok here", primary: true},
+	{name: "a database's disk fills", cause: func(w *world) {
+		w.database("", "beta", "gamma")
+		w.local.Replicas[0].Report.Findings = []replication.Finding{{Kind: replication.DiskFills, Text: "a fault", Hint: "fix it"}}
+	}, grade: warning, problems: "database-disk-fills", alerts: "database-disk-fills", site: "ok here", primary: true},
 	{name: "a database needs a restart", cause: func(w *world) {
 		w.database("", "beta", "gamma")
 		w.local.Replicas[1].Report.RestartDue = []string{"shared_buffers"}

@@ -12,6 +12,8 @@ func (s *scrape) databases() {
 		confirms      = s.gauge("ha_database_copy_confirms", "Whether a replica's confirmation of a commit counts.", "database", "node")
 		lag           = s.gauge("ha_database_copy_lag_bytes", "The WAL that a replica has yet to replay; absent unless it is streaming.", "database", "node")
 		progress      = s.gauge("ha_database_copy_progress_ratio", "How far a rewind or rebuild has come; absent if that is unknown.", "database", "node")
+		unarchived    = s.gauge("ha_database_copy_unarchived_files", "The complete WAL files that a node has yet to archive.", "database", "node")
+		diskUsed      = s.gauge("ha_database_copy_disk_used_ratio", "How full the fullest file system of a copy is; absent if that is unknown.", "database", "node")
 	)
 	for _, d := range s.status.Databases {
 		writable(truth(d.State == client.DatabaseServing), d.ID)
@@ -23,6 +25,12 @@ func (s *scrape) databases() {
 			confirms(truth(c.Confirms), d.ID, c.Node)
 			if c.State == client.CopyStreaming {
 				lag(float64(c.Lag), d.ID, c.Node)
+			}
+			if c.State != client.CopyUnknown {
+				unarchived(float64(c.Unarchived), d.ID, c.Node)
+			}
+			if c.DiskUsed > 0 {
+				diskUsed(float64(c.DiskUsed)/100, d.ID, c.Node)
 			}
 			if c.Total > 0 {
 				progress(min(1, float64(c.Done)/float64(c.Total)), d.ID, c.Node)

@@ -145,6 +145,7 @@ func (a *Agent) inspect(ctx context.Context, op event.Operation) (replication.Re
 	report := db.inspect(ctx)
 	db.inspectSlots(&report)
 	db.assess(&report)
+	db.doChores(&report)
 	report.Findings = append(report.Findings, db.findings.all()...)
 	return report, nil
 }
@@ -187,14 +188,15 @@ func (a *Agent) Repair() (int, error) {
 	return states + servers, errors.Join(err, also)
 }
 
-// Close ends the jobs, which the next daemon begins again. The servers keep running.
+// Close ends the jobs, which the next daemon begins again. Servers and base backups keep running.
 func (a *Agent) Close() {
 	a.mu.Lock()
 	instances := a.instances
 	a.instances = map[string]*instance{}
 	a.mu.Unlock()
 	for _, in := range instances {
-		in.cancelJob()
+		in.detachJob()
+		in.endChores()
 		in.disconnect()
 		in.vitals.disks.Release()
 	}
@@ -214,7 +216,7 @@ func (a *Agent) instance(name string) *instance {
 	defer a.mu.Unlock()
 	if a.instances[name] == nil {
 		s, _ := a.states.Get(name)
-		a.instances[name] = &instance{agent: a, name: name, log: a.host.Log.With("resource", name), trial: s.Trial}
+		a.instances[name] = &instance{agent: a, name: name, log: a.host.Log.With("resource", name), logReader: make(chan struct{}, 1), trial: s.Trial}
 	}
 	return a.instances[name]
 }

@@ -20,6 +20,7 @@ func TestTheArchiveHasNoGapInItsTimelines(t *testing.T) {
 	a.configure("archive_mode = on", fmt.Sprintf("archive_command = test ! -e %s/%%f && cp %%p %[1]s", archive))
 	archived := func(segment string) {
 		f.until(segment+" is archived", func() bool {
+			a.report()
 			a.run("monitor", cluster.CodePromoted)
 			_, err := os.Stat(filepath.Join(archive, segment))
 			return err == nil

@@ -1,39 +1,87 @@
 package postgres
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"math"
+	"slices"
+	"strconv"
 	"time"
 
 	"linuxha/internal/agent/postgres/datadir"
+	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/replication"
 )
 
-// clear stops the server, and marks and empties the data directory (rule 8).
-func (db database) clear(ctx context.Context, tablespaces []string) (walDirectory string, err error) {
+// stage stops the server, and prepares the directories for a new copy.
+func (db database) stage(ctx context.Context, next datadir.Outside) error {
 	if err := errors.Join(db.shutDown(ctx), db.Dir.Claim(db.config.Name)); err != nil {
-		return "", err
+		return err
 	}
 	if err := db.checkNoServer(); err != nil {
-		return "", err
+		return err
 	}
 	if db.portInUse() { // a node that joins was not checked by a plan
-		return "", fmt.Errorf("another program is listening on port %d; if it is Debian's empty cluster, run 'pg_dropcluster --stop %d main'", db.config.Port, db.Version)
+		return fmt.Errorf("another program is listening on port %d; if it is Debian's empty cluster, run 'pg_dropcluster --stop %d main'", db.config.Port, db.Version)
 	}
-	return db.Dir.Wipe(db.Version, tablespaces)
+	return db.Dir.PrepareStaging(db.Version, next)
+}
+
+// wipe marks the data directory and removes the old copy (rule 8), apart from WAL that is not archived.
+func (db database) wipe(ctx context.Context, next datadir.Outside) error {
+	if err := db.checkNoServer(); err != nil {
+		return err
+	}
+	if err := db.keeper().Rescue(ctx, math.MaxUint64, math.MaxUint64); err != nil {
+		return err
+	}
+	return db.Dir.Wipe(db.Version, next)
+}
+
+// stagingOptions tell initdb and pg_basebackup where to write.
+func (db database) stagingOptions(next datadir.Outside) []string {
+	args := []string{"-D", db.Dir.Staging()}
+	if next.WAL != "" {
+		args = append(args, "--waldir="+db.Dir.WALStaging(next.WAL))
+	}
+	for _, location := range next.Tablespaces {
+		args = append(args, datadir.TablespaceMapping(location))
+	}
+	return args
+}
+
+// checkWALDirectory reports a wal_directory that a new copy could not use, or the present one does not.
+func (db database) checkWALDirectory() []cluster.AgentProblem {
+	wal := db.Dir.WALDirectory(db.config.WALDirectory)
+	if wal == db.Dir.WALDirectory("") {
+		return nil
+	}
+	if err := db.Dir.CheckWALDirectory(wal); err != nil {
+		return refuse(cluster.AgentProblem{Parameter: "wal_directory", Text: err.Error()})
+	}
+	if db.Dir.Examine().Data != replication.Present {
+		return nil
+	}
+	return []cluster.AgentProblem{{Remark: true, Text: "the existing copy keeps its WAL where it is, and not in " + wal,
+		Hint: fmt.Sprintf("to move it, run 'ha postgres rebuild %s %s' while that is a replica", db.config.Name, db.agent.host.Node)}}
 }
 
 // create is the job Create.
 func (db database) create(ctx context.Context, _ replication.Order) error {
-	if _, err := db.clear(ctx, nil); err != nil {
+	next := datadir.Outside{WAL: db.Dir.WALDirectory(db.config.WALDirectory)}
+	if err := db.stage(ctx, next); err != nil {
+		return err
+	}
+	if err := db.wipe(ctx, next); err != nil {
 		return err
 	}
 	// The locale exists on every host, and its order does not depend on the version of the C library.
-	args := []string{"-D", db.Dir.Staging(), "--data-checksums", "--encoding=UTF8", "--locale=C.UTF-8", "--no-instructions",
+	args := []string{"--data-checksums", "--encoding=UTF8", "--locale=C.UTF-8", "--no-instructions",
 		"--username=" + db.config.User, "--auth-local=peer", "--auth-host=scram-sha-256"}
-	if err := db.run(ctx, "initdb", args...); err != nil {
+	if err := db.run(ctx, "initdb", append(db.stagingOptions(next), args...)...); err != nil {
 		return err
 	}
 	// A replica cannot start with limits below those in pg_control. A start as a primary stores them.
@@ -61,32 +109,81 @@ func (db database) rebuild(ctx context.Context, order replication.Order) error {
 	if err := db.checkAdoptedLibraries(ctx, primary); err != nil {
 		return err
 	}
+	// A complete copy is not repeated because its server did not start, or the job was interrupted.
+	id := fmt.Sprintln(order.System, order.Timeline, order.Copy, db.config.WALDirectory)
+	if copied, _ := db.Dir.Copied(); copied != id {
+		if err := db.replace(ctx, primary, id); err != nil {
+			return err
+		}
+	}
+	err = db.recover(ctx, primary)
+	if _, untouched := db.Dir.Copied(); err != nil && (untouched || ctx.Err() != nil) {
+		return err
+	}
+	return errors.Join(err, db.Dir.NoteCopied(""))
+}
+
+// replace puts a base backup in the place of the data.
+func (db database) replace(ctx context.Context, primary origin, id string) error {
 	rows, err := primary.Rows(ctx, "select path from pg_tablespace, pg_tablespace_location(oid) path where path like '/%'")
 	if err != nil {
 		return err
 	}
-	var tablespaces []string
+	next := datadir.Outside{WAL: db.Dir.WALDirectory(db.config.WALDirectory)}
 	for _, row := range rows {
-		tablespaces = append(tablespaces, row[0])
+		next.Tablespaces = append(next.Tablespaces, row[0])
 	}
-	walDirectory, err := db.clear(ctx, tablespaces)
-	if err != nil {
+	if db.state().Task == id {
+		err = db.resume(ctx, "pg_basebackup")
+	} else if err = db.stage(ctx, next); err != nil {
 		return err
+	} else {
+		err = db.backUp(ctx, primary, next, id)
 	}
-	args := []string{"-D", db.Dir.Staging(), "--dbname=" + primary.role.Source, "--wal-method=stream", "--checkpoint=fast", "--progress", "--no-password", "--no-manifest"}
-	for _, location := range tablespaces {
-		args = append(args, datadir.TablespaceMapping(location))
+	if ctx.Err() != nil { // a stop does not wait for files to be removed
+		return context.Cause(ctx)
+	} else if err != nil {
+		db.cramped.Store(db.Dir.Room() < leastRoom)
+		return errors.Join(cmp.Or(db.damage(ctx, primary), err), db.Dir.DropStaging(next))
 	}
-	if walDirectory != "" {
-		args = append(args, "--waldir="+walDirectory)
-	}
-	if err := db.run(ctx, "pg_basebackup", args...); err != nil {
+	db.cramped.Store(false)
+	if err := db.wipe(ctx, next); err != nil {
 		return err
 	}
 	if err := db.Dir.Unstage(); err != nil {
 		return err
 	}
-	return db.recover(ctx, primary)
+	return db.Dir.NoteCopied(id)
+}
+
+// backUp stages a base backup. The old copy may be the only intact one, so it stays if there is room for
+// both, and otherwise until the primary has shown that it can read its own.
+func (db database) backUp(ctx context.Context, primary origin, next datadir.Outside, id string) error {
+	args := []string{"--dbname=" + primary.role.Source, "--checkpoint=fast", "--progress", "--no-password", "--no-manifest"}
+	if primary.value(ctx, "show ignore_checksum_failure") == "on" {
+		args = append(args, "--no-verify-checksums")
+	}
+	keep := db.Dir.Examine().Data == replication.Present
+	if keep && !db.hasRoomFor(ctx, primary) {
+		// Without its WAL the backup would wait for the archive. It does not matter if that is gone by then.
+		err := db.run(ctx, "pg_basebackup", append(args, "--target=blackhole", "--wal-method=fetch")...)
+		if err != nil && (ctx.Err() != nil || db.damage(ctx, primary) != nil || primary.value(ctx, "select 1") == "") {
+			return err
+		}
+		keep = false
+	}
+	if !keep {
+		if err := db.wipe(ctx, next); err != nil {
+			return err
+		}
+	}
+	return db.runTask(ctx, id, "pg_basebackup", slices.Concat(args, db.stagingOptions(next), []string{"--wal-method=stream", "--no-clean"})...)
+}
+
+// hasRoomFor estimates whether a second copy fits. If that is wrong, the next attempt knows.
+func (db database) hasRoomFor(ctx context.Context, primary origin) bool {
+	size, _ := strconv.ParseUint(primary.value(ctx, "select sum(pg_database_size(oid)) from pg_database where has_database_privilege(oid, 'connect')"), 10, 64)
+	return !db.cramped.Load() && db.Dir.DataRoom() > size+size/8+2*leastRoom
 }
 
 // recover streams from the primary until the new copy is consistent, and seals it.

@@ -112,7 +112,7 @@ func TestSlotsKeepWALUpToTheLimit(t *testing.T) {
 	b.follow(a)
 }
 
-func TestInterruptedRebuildLeavesNoCopy(t *testing.T) {
+func TestInterruptedRebuildLeavesTheOldCopy(t *testing.T) {
 	tier.CI(t)
 	f := newCluster(t)
 	a, b := f.a, f.b
@@ -124,7 +124,7 @@ func TestInterruptedRebuildLeavesNoCopy(t *testing.T) {
 	b.run("stop", cluster.CodeOK)
 	thaw()
 	b.run("start", cluster.CodeOK)
-	if r := b.report(); r.Data == replication.Present || r.Copy != 0 || b.try(replication.Order{Kind: replication.Seal}) == nil {
+	if r := b.report(); r.Data != replication.Present || r.Copy != 2 {
 		t.Fatalf("after an interrupted rebuild: %+v", r)
 	}
 

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"linuxha/internal/agent/postgres/session"
+	"linuxha/internal/replication"
 )
 
 // A primary whose disk is full yields to a member of its set that has room. A replica shows its primary
@@ -38,6 +39,18 @@ func (in *instance) full() bool {
 	defer in.mu.Unlock()
 	in.disk.full = room < leastRoom || in.disk.full && room < 2*leastRoom
 	return in.disk.full
+}
+
+// measureDisks is the chore that warns of a disk long before it is full.
+func (db database) measureDisks() {
+	const filling, relieved = 90, 88 // percent
+	path, used := db.Dir.Fullest()
+	if db.chores.diskUsed.Store(int32(used)); used >= filling {
+		db.findings.set("space", replication.Finding{Kind: replication.DiskFills, Text: "the disk of " + path + " is nearly full",
+			Hint: "free some space; a failing archive, an unused slot or an absent replica keeps WAL"})
+	} else if used < relieved {
+		db.findings.set("space")
+	}
 }
 
 func fullDisk(data string) string { return "a disk of " + data + " is full or nearly so" }

@@ -10,6 +10,7 @@ import (
 	"os"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"linuxha/internal/agent/plugin"
@@ -29,7 +30,8 @@ type state struct {
 	Boot string      `json:"boot"`
 	Dir  datadir.Dir `json:"dir"`
 	User string      `json:"user"`
-	Tool spawn.ID    `json:"tool,omitzero"` // the program that a job is running
+	Tool spawn.ID    `json:"tool,omitzero"`  // the program that a job is running
+	Task string      `json:"task,omitempty"` // what that is doing, if the next daemon can resume it
 
 	Launches uint64 `json:"launches,omitempty"` // counts the servers
 	Running  bool   `json:"running,omitempty"`  // a server was launched, and its end would be a failure
@@ -70,6 +72,10 @@ type instance struct {
 	audited  audited
 
 	slotKeeper slotKeeper
+	chores     chores
+
+	logReader chan struct{} // one at a time, so that they do not pile up on a hung disk
+	cramped   atomic.Bool   // the last base backup has filled the disk
 
 	vitals   vitals
 	surveyor surveyor

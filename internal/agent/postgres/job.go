@@ -2,6 +2,7 @@ package postgres
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -22,7 +23,7 @@ const firstJobPause, longestJobPause = time.Second, 5 * time.Minute
 // job is an order that runs in the background, without a timeout.
 type job struct {
 	kind   replication.OrderKind
-	cancel context.CancelFunc
+	cancel context.CancelCauseFunc
 	done   chan struct{}
 }
 
@@ -44,15 +45,17 @@ func (db database) begin(order replication.Order, work func(database, context.Co
 		}
 		pause = min(2*last.pause, longestJobPause)
 	}
-	ctx, cancel := context.WithCancel(context.Background())
+	ctx, cancel := context.WithCancelCause(context.Background())
 	j := &job{kind: order.Kind, cancel: cancel, done: make(chan struct{})}
 	db.job = j
-	os.Remove(db.toolOutput())
+	if db.state().Task == "" {
+		os.Remove(db.toolOutput())
+	}
 	db.log.Info("database job begins", "job", order.Kind, "source", order.Source, "data", db.Dir.Path)
 	go func() {
 		defer db.changed()
 		defer close(j.done)
-		defer cancel()
+		defer cancel(nil)
 		began, failure := time.Now(), jobFailure{}
 		db.noteErased(db.Dir.Slots())
 		err := work(db, ctx, order)
@@ -61,6 +64,8 @@ func (db database) begin(order replication.Order, work func(database, context.Co
 		}
 		if err == nil {
 			db.log.Info("database job ended", "job", order.Kind, "took", time.Since(began))
+		} else if context.Cause(ctx) == errDetached && db.state().Task != "" {
+			db.log.Info("database job is left to the next daemon", "job", order.Kind)
 		} else {
 			db.log.Warn("database job failed", "job", order.Kind, "error", err)
 			failure = jobFailure{fmt.Sprintf("%s failed: %v", order.Kind, err), time.Now(), pause, order}
@@ -86,10 +91,20 @@ func (in *instance) currentJob() *job {
 	return in.job
 }
 
+var errDetached = errors.New("the daemon is ending")
+
+// detachJob is cancelJob, but leaves the program of a task running.
+func (in *instance) detachJob() {
+	if j := in.currentJob(); j != nil {
+		j.cancel(errDetached)
+		<-j.done
+	}
+}
+
 // cancelJob returns when no job is running.
 func (in *instance) cancelJob() {
 	if j := in.currentJob(); j != nil {
-		j.cancel()
+		j.cancel(nil)
 		<-j.done
 	}
 	in.forgetFailure()
@@ -136,6 +151,11 @@ func (db database) environment() []string {
 // run runs a program that writes to the data directory. It is on file, so that a daemon which was
 // killed leaves no writer behind that the next one does not know of.
 func (db database) run(ctx context.Context, program string, args ...string) error {
+	return db.runTask(ctx, "", program, args...)
+}
+
+// runTask is run for a program that outlasts the daemon, if the task has a name.
+func (db database) runTask(ctx context.Context, task, program string, args ...string) error {
 	output, err := os.OpenFile(db.toolOutput(), os.O_WRONLY|os.O_CREATE|os.O_TRUNC|os.O_APPEND, 0o600)
 	if err != nil {
 		return err
@@ -143,19 +163,41 @@ func (db database) run(ctx context.Context, program string, args ...string) erro
 	defer output.Close()
 	command := spawn.Command{Args: append([]string{db.Program(program)}, args...), Env: db.environment(), Dir: "/", Output: output, Credential: db.account.Credential}
 	p, err := spawn.Start(command, db.agent.host.Boot, func(id spawn.ID) error {
-		return db.update(func(s *state) { s.Tool = id })
+		return db.update(func(s *state) { s.Tool, s.Task = id, task })
 	})
 	if err != nil {
 		return err
 	}
+	return db.awaitTool(ctx, program, p)
+}
+
+// resume waits for the program that an earlier daemon has left. If its exit status is lost, it has failed.
+func (db database) resume(ctx context.Context, program string) error {
+	tool := db.state().Tool
+	p, err := spawn.Find(tool, db.agent.host.Boot)
+	if p == nil {
+		return errors.Join(err, db.toolOutcome(program, tool.Collect()), db.endTool())
+	}
+	return db.awaitTool(ctx, program, p)
+}
+
+func (db database) awaitTool(ctx context.Context, program string, p *spawn.Process) error {
 	select {
 	case <-p.Done():
 	case <-ctx.Done():
+		if context.Cause(ctx) == errDetached && db.state().Task != "" {
+			p.Forget()
+			return errDetached
+		}
 	}
 	if err := db.endTool(); err != nil {
 		return err
 	}
-	if exit := p.Exit(); !exit.Known || exit.Code != 0 {
+	return db.toolOutcome(program, p.Exit())
+}
+
+func (db database) toolOutcome(program string, exit spawn.Exit) error {
+	if !exit.Known || exit.Code != 0 {
 		return fmt.Errorf("%s %v: %s", program, exit, lastLines(db.toolSaid()))
 	}
 	return nil
@@ -170,7 +212,7 @@ func (in *instance) endTool() error {
 	if err := tool.Kill(); err != nil {
 		return err
 	}
-	return in.update(func(s *state) { s.Tool = spawn.ID{} })
+	return in.update(func(s *state) { s.Tool, s.Task = spawn.ID{}, "" })
 }
 
 // command prepares a program that changes nothing.

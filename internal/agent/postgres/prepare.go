@@ -47,7 +47,7 @@ func (a *Agent) Prepare(ctx context.Context, op event.Operation) []cluster.Agent
 	if replaces {
 		return db.checkReplacement(ctx)
 	}
-	return db.checkData(ctx)
+	return append(db.checkData(ctx), db.checkWALDirectory()...)
 }
 
 // refuse makes problems count even if the other nodes have none: creation waits for every node.

@@ -81,12 +81,30 @@ func (db database) setAside(ctx context.Context, history replication.History) (l
 		return false, err
 	}
 	fork := forkOf(own, history, end.Offset)
+	if err := db.rescue(ctx, c, fork); err != nil {
+		return false, err
+	}
 	saved, err := db.Dir.SaveWAL(fork, end.Offset, c.number("Bytes per WAL segment"))
 	if err != nil {
 		return false, fmt.Errorf("save the WAL that has diverged: %w", err)
 	}
 	db.log.Info("saved the WAL that the rewind cuts off", "from", datadir.LSN(fork), "to", datadir.LSN(end.Offset), "directory", saved)
 	return c.number("Latest checkpoint's TimeLineID") != uint64(end.Timeline), nil
+}
+
+// rescue sets aside the WAL before the fork that is not archived. pg_rewind reads back to the last
+// checkpoint before the fork, so all WAL stays in place unless room is short. If it then lacks some,
+// the replica is rebuilt.
+func (db database) rescue(ctx context.Context, c control, fork uint64) error {
+	var needed uint64
+	if db.Dir.Room() < 2*leastRoom+db.Dir.WALBytes() {
+		needed = min(fork, datadir.ParseLSN(c["Latest checkpoint's REDO location"]))
+		needed -= min(needed, leastRoom)
+	}
+	if err := db.keeper().Rescue(ctx, fork, needed); err != nil {
+		return err
+	}
+	return db.Dir.DropWAL(needed, c.number("Bytes per WAL segment"))
 }
 
 // forkOf returns the offset at which two histories part, or end if that is earlier.

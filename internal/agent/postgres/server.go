@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"linuxha/internal/agent/postgres/archive"
 	"linuxha/internal/agent/postgres/conf"
 	"linuxha/internal/agent/postgres/datadir"
 	"linuxha/internal/cluster"
@@ -53,6 +54,7 @@ func (db database) spawn(ctx context.Context, replica conf.Replication) error {
 	if err := errors.Join(db.takeOver(), db.update(func(s *state) { s.Dir, s.Environment = db.Dir, digestOf(params.Environment) })); err != nil {
 		return err
 	}
+	archive.Hold(db.Dir)
 	if params.Settings["unix_socket_directories"] == "" {
 		if err := db.Dir.MakeDirectory(conf.SocketDirectory, 0o755); err != nil {
 			return err

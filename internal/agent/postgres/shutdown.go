@@ -22,6 +22,7 @@ const (
 
 // stop returns when no process of the instance is left.
 func (in *instance) stop(ctx context.Context) error {
+	defer in.endChores()
 	in.cancelJob()
 	s := in.state()
 	if s.Running && s.Dir.Postmaster().Ready { // the cause may have been removed for this restart

@@ -44,6 +44,9 @@ func (a *Agent) logOf(resource, configured string) logtail.File {
 	return logtail.File{Path: path, Rotated: path + oldSuffix}
 }
 
+// Log returns the log of a resource that has none configured.
+func (a *Agent) Log(resource string) logtail.File { return a.logOf(resource, "") }
+
 // ReadLog reads the output of a resource, whether it runs or not.
 func (a *Agent) ReadLog(op event.Operation, q logtail.Request) (logtail.Part, error) {
 	if last, known := a.runs.Load(op.Name); known && q.After == "" && time.Since(last.(run).began) < q.Within {

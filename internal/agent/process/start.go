@@ -165,12 +165,17 @@ func findProgram(name, directory string) (string, error) {
 }
 
 func (c *config) env(resource string) []string {
+	return append(Environment(resource, c.account), c.environment...)
+}
+
+// Environment returns the variables that a resource's program gets without any being configured.
+func Environment(resource string, account spawn.Account) []string {
 	env := []string{"PATH=" + searchPath, spawn.ResourceVariable + "=" + resource}
-	env = append(env, c.account.Environment...)
+	env = append(env, account.Environment...)
 	for _, name := range []string{"LANG", "TZ"} {
 		if value, ok := os.LookupEnv(name); ok {
 			env = append(env, name+"="+value)
 		}
 	}
-	return append(env, c.environment...)
+	return env
 }

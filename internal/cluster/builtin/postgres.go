@@ -8,7 +8,7 @@ import (
 
 // Postgres describes ha:postgres.
 var Postgres = declare(Description{
-	Capabilities: Capabilities{IgnoresState: true, ReportsFailure: true, ProvidesNothing: true, Takes: 100 * time.Millisecond},
+	Capabilities: Capabilities{IgnoresState: true, ReportsFailure: true, ProvidesNothing: true, Logs: true, Takes: 100 * time.Millisecond},
 	AgentMetadata: cluster.AgentMetadata{
 		Agent:   cluster.PostgresAgent,
 		Version: "1.1",

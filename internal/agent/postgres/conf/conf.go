@@ -17,6 +17,7 @@ import (
 const (
 	ServerFile      = "postgresql.conf"
 	ReplicationFile = "replication.conf"
+	ArchiveFile     = "archive.conf"
 	HBAFile         = "pg_hba.conf"
 	IdentFile       = "pg_ident.conf"
 	RootsFile       = "ca.crt"
@@ -27,6 +28,9 @@ const (
 
 // AutoFile, in the data directory, has the settings of ALTER SYSTEM.
 const AutoFile = "postgresql.auto.conf"
+
+// LogDirectory, beside those files, has the logs. In the data directory, a rewind would replace them.
+const LogDirectory = "log"
 
 // SocketDirectory is where Debian's and Red Hat's clients look for the server.
 const SocketDirectory = "/run/postgresql"
@@ -53,7 +57,7 @@ func (s Server) Render() string {
 	file := func(name string) string { return filepath.Join(s.Dir, name) }
 	defaults := map[string]string{
 		"max_replication_slots": "32", "wal_keep_size": "128MB",
-		"wal_receiver_timeout": "20s", "wal_sender_timeout": "20s",
+		"wal_receiver_timeout": "20s", "wal_sender_timeout": "20s", "log_directory": file(LogDirectory),
 	}
 	chosen := map[string]string{
 		"cluster_name":        s.Name,
@@ -82,7 +86,7 @@ func (s Server) Render() string {
 		owned["ssl_ca_file"] = file(ClientRootsFile)
 	}
 	return header + Assignments(defaults) + s.includeOwn() +
-		Assignments(chosen) + Assignments(owned) + "include " + quote(file(ReplicationFile)) + "\n"
+		Assignments(chosen) + Assignments(owned) + "include_if_exists " + quote(file(ArchiveFile)) + "\ninclude " + quote(file(ReplicationFile)) + "\n"
 }
 
 func (s Server) includeOwn() string {

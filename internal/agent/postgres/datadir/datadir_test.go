@@ -95,7 +95,7 @@ func TestUnarchived(t *testing.T) {
 		{replication.History{{Timeline: 1}, {Timeline: 3, Start: 100}, {Timeline: 6, Start: 200}}, []uint32{4, 5}},
 		{replication.History{{Timeline: 1}, {Timeline: 2, Start: 100}, {Timeline: 4, Start: 200}, {Timeline: 5, Start: 299}}, []uint32{3, 4}},
 	} {
-		if got := unarchived(tt.history, 100); !slices.Equal(got, tt.want) {
+		if got := unarchived(tt.history, 0, 100); !slices.Equal(got, tt.want) {
 			t.Errorf("%v: got %v, want %v", tt.history, got, tt.want)
 		}
 	}
@@ -112,7 +112,7 @@ func TestWipeKeepsLeftoverTablespaces(t *testing.T) {
 	must(os.CopyFS(location, fstest.MapFS{"PG_15_1/table": {}, "PG_14_1/table": {}, "lost+found": {Mode: fs.ModeDir}}),
 		os.CopyFS(d.Path, fstest.MapFS{"PG_VERSION": {Data: []byte("15")}, "pg_tblspc": {Mode: fs.ModeDir}}),
 		os.Symlink(location, d.file("pg_tblspc", "16999")), d.Claim("db"), d.NoteTablespaces(), os.RemoveAll(d.Path))
-	_, err := d.Wipe(15, []string{location})
+	err := d.Wipe(15, Outside{Tablespaces: []string{location}})
 	must(err)
 	if left, _ := filepath.Glob(location + "/PG_*/table"); len(left) != 2 || !strings.Contains(left[1], "PG_15_1.old-") {
 		t.Errorf("the location has %v", left)
@@ -120,7 +120,7 @@ func TestWipeKeepsLeftoverTablespaces(t *testing.T) {
 
 	// Another database has taken the name.
 	must(os.RemoveAll(d.Path), os.CopyFS(location, fstest.MapFS{"PG_15_1/table": {}}))
-	if _, err = d.Wipe(15, []string{location}); err == nil || !strings.Contains(err.Error(), "not this database's") {
+	if err = d.Wipe(15, Outside{Tablespaces: []string{location}}); err == nil || !strings.Contains(err.Error(), "not this database's") {
 		t.Errorf("got %v", err)
 	}
 	_, err = os.Stat(location + "/PG_15_1/table")

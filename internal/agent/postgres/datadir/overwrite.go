@@ -1,69 +1,116 @@
 package datadir
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
+
+	"golang.org/x/sys/unix"
 )
 
-const (
-	stagingDirectory = "ha_staging"
-	outsideFile      = "ha_outside.json" // beside the mark
-)
+const outsideFile = "ha_outside.json" // beside the mark
 
-// outside lists the directories of a copy that lie outside its data directory. While the copy is being
+// Outside lists the directories of a copy that lie outside its data directory. While the copy is being
 // replaced, no links lead there.
-type outside struct {
+type Outside struct {
 	WAL         string   `json:"wal,omitempty"`
 	Tablespaces []string `json:"tablespaces,omitempty"`
 }
 
-// Wipe marks the directory and removes its database, which has the given major version. If pg_wal was
-// a link, it returns the target. The locations are those of the next copy's tablespaces. It removes
-// nothing if that copy would then be refused, because a directory that it needs holds other files.
-func (d Dir) Wipe(version int, locations []string) (walDirectory string, err error) {
+// Wipe marks the directory and removes its database, which has the given major version. It spares the
+// next copy, if that is staged. It removes nothing if a directory that this needs holds other files.
+func (d Dir) Wipe(version int, next Outside) error {
 	if err := d.MakeDirectory(d.Path, 0o700); err != nil {
-		return "", err
+		return err
 	}
-	var own outside
-	err = d.asOwner(func() error {
-		own = d.outside()
-		if err := d.retireLeftovers(version, locations, own.Tablespaces); err != nil {
-			return err
-		}
-		doomed, err := own.files(version, locations)
+	return d.asOwner(func() error {
+		doomed, err := d.replaced(version, next)
 		if err != nil {
 			return err
 		}
-		own.Tablespaces = slices.Compact(slices.Sorted(slices.Values(append(own.Tablespaces, locations...))))
-		note, _ := json.Marshal(own)
-		if err := d.mark(); err != nil {
+		own := d.outside()
+		own.Tablespaces = slices.Compact(slices.Sorted(slices.Values(append(own.Tablespaces, next.Tablespaces...))))
+		if err := errors.Join(d.mark(), remove(d.file(copiedFile))); err != nil {
 			return err
 		}
 		entries, err := os.ReadDir(d.Path)
 		for _, entry := range entries {
-			if entry.Name() != markFile && entry.Name() != outsideFile {
-				doomed = append(doomed, d.file(entry.Name()))
+			if name := entry.Name(); name != markFile && name != outsideFile && name != stagingDirectory {
+				doomed = append(doomed, d.file(name))
 			}
 		}
-		if own.WAL != "" || len(own.Tablespaces) > 0 { // a full disk has no room for it
-			err = errors.Join(err, replace(d.file(outsideFile), note, true))
-		}
+		err = errors.Join(err, d.noteOutside(own))
 		for _, path := range doomed {
 			if err == nil {
 				err = os.RemoveAll(path)
 			}
 		}
+		if own.WAL = next.WAL; err == nil {
+			err = d.noteOutside(own)
+		}
 		return errors.Join(err, os.Chmod(d.Path, 0o700))
 	})
-	return own.WAL, err
 }
 
-func (d Dir) outside() (own outside) {
+func (d Dir) noteOutside(own Outside) error {
+	if own.WAL == "" && len(own.Tablespaces) == 0 { // a full disk has no room for it
+		return nil
+	}
+	note, _ := json.Marshal(own)
+	return replace(d.file(outsideFile), note, true)
+}
+
+// WALDirectory returns the directory for the next copy's WAL: the configured one, or else the present
+// copy's. It is "" for the usual place.
+func (d Dir) WALDirectory(configured string) (wal string) {
+	d.asOwner(func() error {
+		if wal = d.outside().WAL; configured != "" {
+			resolved, _ := filepath.EvalSymlinks(configured)
+			wal = cmp.Or(resolved, configured)
+		}
+		return nil
+	})
+	return wal
+}
+
+// CheckWALDirectory fails unless a result of WALDirectory is empty or the copy's own.
+func (d Dir) CheckWALDirectory(wal string) error {
+	data, _ := filepath.EvalSymlinks(d.Path)
+	for _, other := range []string{d.Path, d.Aside(), cmp.Or(data, d.Path)} {
+		if wal != "" && (strings.HasPrefix(wal+"/", other+"/") || strings.HasPrefix(other, wal+"/")) {
+			return fmt.Errorf("the WAL directory %s overlaps %s; choose another one", wal, other)
+		}
+	}
+	return d.asOwner(func() error {
+		entries, err := os.ReadDir(wal)
+		linked := wal == d.outside().WAL
+		for _, entry := range entries {
+			if name := entry.Name(); !(linked && isWALFile(name)) && filepath.Join(wal, name) != d.WALStaging(wal) {
+				return occupied(wal, name)
+			}
+		}
+		if err == nil {
+			err = unix.Faccessat2(unix.AT_FDCWD, wal, unix.W_OK, unix.AT_EACCESS)
+		}
+		if err == nil || errors.Is(err, fs.ErrNotExist) || err == unix.ENOSYS {
+			return nil
+		}
+		return fmt.Errorf("the WAL directory %s must be a directory that the server's user can write to: %w", wal, err)
+	})
+}
+
+func occupied(dir, name string) error {
+	return fmt.Errorf("a new copy needs %s, but that contains %q, which is not this database's; move it away", dir, name)
+}
+
+func (d Dir) outside() (own Outside) {
 	if note, err := readFile(d.file(outsideFile)); err == nil && d.marked() {
 		json.Unmarshal(note, &own) // without it, the files there count as somebody else's
 	}
@@ -96,48 +143,23 @@ func (d Dir) Foreign(version int) (path string) {
 	return path
 }
 
-// files returns the copy's files in these directories. It fails if the WAL's directory holds others
-// too, or a needed one holds another database of this version.
-func (own outside) files(version int, needed []string) (files []string, err error) {
-	for _, dir := range slices.Concat([]string{own.WAL}, own.Tablespaces, needed) {
+// replaced returns the present copy's files outside the data directory. It fails if those of something
+// else are in the next copy's way.
+func (d Dir) replaced(version int, next Outside) (files []string, err error) {
+	own := d.outside()
+	if err := errors.Join(d.CheckWALDirectory(next.WAL), d.retireLeftovers(version, next.Tablespaces, own.Tablespaces)); err != nil {
+		return nil, err
+	}
+	for _, dir := range slices.Concat([]string{own.WAL}, own.Tablespaces, next.Tablespaces) {
 		entries, _ := os.ReadDir(dir)
 		for _, entry := range entries {
 			switch name := entry.Name(); {
-			case dir == own.WAL && isWALFile(name),
-				slices.Contains(own.Tablespaces, dir) && (isVersionDirectory(name, version) || name == stagingDirectory):
+			case dir == own.WAL && isWALFile(name), slices.Contains(own.Tablespaces, dir) && isVersionDirectory(name, version):
 				files = append(files, filepath.Join(dir, name))
-			case dir == own.WAL || slices.Contains(needed, dir) && (isVersionDirectory(name, version) || name == stagingDirectory):
-				return nil, fmt.Errorf("a new copy needs %s, but that contains %q, which is not this database's; move it away", dir, name)
+			case slices.Contains(next.Tablespaces, dir) && isVersionDirectory(name, version):
+				return nil, occupied(dir, name)
 			}
 		}
 	}
 	return files, nil
-}
-
-// Staging is where a new database is written. PostgreSQL's programs need a directory without the mark.
-func (d Dir) Staging() string { return d.file(stagingDirectory) }
-
-// Unstage moves the new database into the data directory, which stays marked.
-func (d Dir) Unstage() error {
-	return d.asOwner(func() error {
-		if err := unstageTablespaces(filepath.Join(d.Staging(), "pg_tblspc")); err != nil {
-			return err
-		}
-		if err := moveUp(d.Staging()); err != nil {
-			return err
-		}
-		return remove(d.file(outsideFile))
-	})
-}
-
-// moveUp durably replaces a directory by its entries.
-func moveUp(dir string) error {
-	entries, err := os.ReadDir(dir)
-	for _, entry := range entries {
-		err = errors.Join(err, os.Rename(filepath.Join(dir, entry.Name()), filepath.Join(filepath.Dir(dir), entry.Name())))
-	}
-	if err != nil {
-		return err
-	}
-	return remove(dir)
 }

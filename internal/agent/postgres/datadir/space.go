@@ -14,19 +14,47 @@ import (
 // tablespaces. One without free inodes has none.
 func (d Dir) Room() uint64 {
 	room := uint64(math.MaxUint64)
+	d.eachFileSystem(func(_ string, space unix.Statfs_t) {
+		if room = min(room, uint64(space.Bavail)*uint64(space.Bsize)); space.Files > 0 && space.Ffree == 0 {
+			room = 0
+		}
+	})
+	return room
+}
+
+// DataRoom is Room without a separate file system for the WAL, which is often much smaller than the data.
+func (d Dir) DataRoom() uint64 {
+	room := uint64(math.MaxUint64)
+	d.eachFileSystem(func(path string, space unix.Statfs_t) {
+		if path != d.file("pg_wal") {
+			room = min(room, uint64(space.Bavail)*uint64(space.Bsize))
+		}
+	})
+	return room
+}
+
+// Fullest returns the directory of the copy whose file system has the highest percentage of its blocks
+// or inodes in use, as df counts them.
+func (d Dir) Fullest() (fullest string, percent int) {
+	share := func(used, free uint64) int { return int(100 * used / max(1, used+free)) }
+	d.eachFileSystem(func(path string, s unix.Statfs_t) {
+		if used := max(share(s.Blocks-s.Bfree, s.Bavail), share(s.Files-min(s.Files, s.Ffree), s.Ffree)); used > percent {
+			fullest, percent = path, used
+		}
+	})
+	return fullest, percent
+}
+
+func (d Dir) eachFileSystem(f func(path string, space unix.Statfs_t)) {
 	d.asOwner(func() error {
-		for _, path := range append(d.tablespaces(), d.Path, d.file("pg_wal")) {
+		for _, path := range append([]string{d.Path, d.file("pg_wal")}, d.tablespaces()...) {
 			var space unix.Statfs_t
-			if unix.Statfs(path, &space) != nil || space.Blocks == 0 {
-				continue
-			}
-			if room = min(room, uint64(space.Bavail)*uint64(space.Bsize)); space.Files > 0 && space.Ffree == 0 {
-				room = 0
+			if unix.Statfs(path, &space) == nil && space.Blocks != 0 {
+				f(path, space)
 			}
 		}
 		return nil
 	})
-	return room
 }
 
 func noRoom(err error) bool { return errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT) }

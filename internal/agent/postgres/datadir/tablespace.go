@@ -96,11 +96,8 @@ func unstageTablespaces(links string) error {
 		return err
 	}
 	for _, entry := range entries {
-		link := filepath.Join(links, entry.Name())
-		if staged, _ := os.Readlink(link); filepath.Base(staged) == stagingDirectory {
-			if err := errors.Join(moveUp(staged), os.Remove(link), os.Symlink(filepath.Dir(staged), link)); err != nil {
-				return err
-			}
+		if err := unstageLink(filepath.Join(links, entry.Name())); err != nil {
+			return err
 		}
 	}
 	return sync(links)

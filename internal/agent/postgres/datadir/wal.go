@@ -15,6 +15,8 @@ import (
 const (
 	rewoundDirectory = "rewound" // aside
 	rewindsKept      = 5
+
+	segmentNameLength = 24
 )
 
 // WALPage is the size of a page of WAL.
@@ -66,7 +68,7 @@ func (d Dir) SaveWAL(from, to, segmentSize uint64) (saved string, err error) {
 		}
 		entries, err := os.ReadDir(d.file("pg_wal"))
 		for _, entry := range entries {
-			start, ok := segmentStart(entry.Name(), segmentSize)
+			start, ok := SegmentStart(entry.Name(), segmentSize)
 			if err == nil && (ok && start <= to && start+segmentSize > from || strings.HasSuffix(entry.Name(), ".history")) {
 				err = copyFile(d.file("pg_wal", entry.Name()), filepath.Join(saved, entry.Name()))
 			}
@@ -83,9 +85,9 @@ func (d Dir) SaveWAL(from, to, segmentSize uint64) (saved string, err error) {
 	})
 }
 
-// segmentStart returns the first offset in the WAL segment of that name.
-func segmentStart(name string, size uint64) (uint64, bool) {
-	if len(name) != 24 {
+// SegmentStart returns the first offset in the WAL segment of that name.
+func SegmentStart(name string, size uint64) (uint64, bool) {
+	if len(name) != segmentNameLength {
 		return 0, false
 	}
 	number, err := strconv.ParseUint(name[8:], 16, 64)

@@ -1,0 +1,91 @@
+package postgres
+
+import (
+	"context"
+	"fmt"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"linuxha/internal/agent/postgres/archive"
+	"linuxha/internal/agent/postgres/datadir"
+	"linuxha/internal/agent/postgres/serverlog"
+	"linuxha/internal/replication"
+)
+
+// choreInterval is a little less than the time between two inspections of an idle copy.
+const choreInterval = 800 * time.Millisecond
+
+// chores is the work that inspections start and nothing waits for, since a disk or a command may hang.
+type chores struct {
+	diskUsed atomic.Int32
+	saver    serverlog.Saver
+
+	mu                 sync.Mutex
+	ctx                context.Context // it ends when the instance stops
+	cancel             context.CancelFunc
+	archive, disk, log chore
+	keeper             *archive.Keeper
+	dir                datadir.Dir // the keeper's
+}
+
+type chore struct {
+	running bool
+	began   time.Time
+	outcome string
+}
+
+// doChores starts the chores that are due, and adds their last results to a report.
+func (db database) doChores(report *replication.Report) {
+	c, seen := &db.chores, *report
+	db.beginChore(&c.archive, "keep the WAL archive complete", func(ctx context.Context) error { return db.keepArchive(ctx, seen) })
+	db.beginChore(&c.disk, "measure the disks", func(context.Context) error { db.measureDisks(); return nil })
+	db.beginChore(&c.log, "save the server's log", func(context.Context) error { return db.saveLog(db.Dir) })
+	status := db.keeper().Status()
+	report.Archive, report.Unarchived, report.DiskUsed = status.Archive, status.Unarchived, int(c.diskUsed.Load())
+	report.Findings = append(report.Findings, status.Findings...)
+}
+
+func (in *instance) beginChore(one *chore, purpose string, work func(context.Context) error) {
+	c := &in.chores
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if _, started := in.agent.states.Get(in.name); !started || one.running || time.Since(one.began) < choreInterval {
+		return
+	}
+	if c.ctx == nil {
+		c.ctx, c.cancel = context.WithCancel(context.Background())
+	}
+	one.running, one.began = true, time.Now()
+	go func(ctx context.Context) {
+		err := work(ctx)
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		if err != nil && ctx.Err() == nil && err.Error() != one.outcome {
+			in.log.Warn("cannot "+purpose, "error", err)
+		}
+		one.running, one.outcome = false, fmt.Sprint(err)
+	}(c.ctx)
+}
+
+// endChores does not wait for them.
+func (in *instance) endChores() {
+	c := &in.chores
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.ctx != nil {
+		c.cancel()
+		c.ctx = nil
+		go in.saveLog(c.dir) // the server's last lines
+	}
+}
+
+func (db database) keeper() *archive.Keeper {
+	c := &db.chores
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.keeper == nil || c.dir != db.Dir {
+		c.keeper, c.dir = archive.New(db.Dir, db.log), db.Dir
+	}
+	return c.keeper
+}
