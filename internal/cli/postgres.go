@@ -135,6 +135,9 @@ func awaitCopy(f orderFlags, order client.Order, a *client.Answer, limit time.Du
 					return true
 				}
 			}
+			if c.State == client.CopyUnknown && c.Problem == "" { // between two reports
+				return false
+			}
 			if c.State != shown.State || c.Problem != shown.Problem || c.Done != shown.Done && time.Since(shownAt) >= progressInterval {
 				if shown, shownAt = c, time.Now(); !*f.asJSON {
 					fmt.Fprintf(out, "%s on %s: %s\n", d.ID, c.Node, copyText(&c))

@@ -90,7 +90,7 @@ func TestBuiltinPostgresMajorUpgrade(t *testing.T) {
 		runuser -u postgres -- `+newer+`/pg_upgrade --link -b `+postgresBin+` -d old -D db`)
 	d.configure(data + "\nbin = \"" + newer + "\"")
 	t.Log(d.types(primary, "exec 2>&1; ha postgres adopt db "+primary+" --yes; ha status; ha postgres rebuild db --yes "+d.replicaOf(primary)))
-	d.survive(primaryKilled)
+	d.survive(primaryCrashes)
 	if got, err := d.query(writeAddress, "select current_setting('server_version_num')::int / 10000"); got != "18" {
 		t.Errorf("the version is %q: %v", got, err)
 	}
