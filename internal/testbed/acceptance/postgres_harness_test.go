@@ -136,7 +136,7 @@ func (d *database) agreesOnHealth() (primary string, err error) {
 	if db.State != client.DatabaseServing || !db.Protected || len(working) != len(d.copies)-1 {
 		return "", fmt.Errorf("the status is %+v", db)
 	}
-	got, err := d.query(writeAddress, "select count(*) from pg_stat_replication where state = 'streaming'")
+	got, err := d.query(writeAddress, "select count(*) from pg_stat_replication where state = 'streaming' and usename <> 'app'") // not a subscriber
 	if err == nil && got != strconv.Itoa(len(working)) {
 		return "", fmt.Errorf("the status shows %d replicas, and the primary %s", len(working), got)
 	}

@@ -51,9 +51,9 @@ const nobody = "ha_nobody"
 
 var streamName = regexp.MustCompile(`^(ha_e\d+_c\d+|` + nobody + `)$`)
 
-// Reserved reports whether a slot is the cluster's or the server's own.
+// Reserved reports whether a slot is the cluster's, or the temporary one of a base backup.
 func Reserved(name string) bool {
-	return strings.HasPrefix(name, "ha_") || strings.HasPrefix(name, "pg_")
+	return strings.HasPrefix(name, "ha_") || strings.HasPrefix(name, "pg_basebackup_")
 }
 
 // Awaited returns the stream slots that must have a change before a failover slot's consumer gets it,
@@ -97,7 +97,7 @@ func (s Server) failsOver(x Slot) bool { return x.Failover && (s.Primary || x.Sy
 func isFailover(x replication.Slot) bool { return x.Logical && x.Follows }
 
 func (s Server) usable(x Slot) bool {
-	if original, _ := s.atSource(x.Name); s.kept(x) && original.Offset != 0 && x.Restart/s.SegmentSize > original.Offset/s.SegmentSize {
+	if original, _ := s.atSource(x.Name); s.kept(x) && original.Offset != 0 && (x.Restart == 0 || x.Restart/s.SegmentSize > original.Offset/s.SegmentSize) {
 		return false
 	}
 	return !x.Invalid && !x.Temporary && (s.Primary || s.kept(x) || s.failsOver(x))

@@ -47,6 +47,8 @@ func TestSteps(t *testing.T) {
 		"a plain slot of that name":   {replica(feedThere, Slot{Name: "feed", Logical: true}), ""},
 		"a kept slot is behind":       {keeping(Slot{Restart: 10}), "advance 70"},
 		"a kept slot has an xmin":     {keeping(Slot{Restart: 10, HasXmin: true}), "drop reserve"},
+		"a kept slot is new":          {Server{Primary: true, Kept: []string{"vault"}}, "create"},
+		"a kept slot is first used":   {keeping(Slot{}), "drop reserve"},
 		"a kept name is logical":      {keeping(Slot{Logical: true, HasXmin: true}), ""},
 	} {
 		var got []string

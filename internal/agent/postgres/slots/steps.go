@@ -75,16 +75,21 @@ func (s Server) streamSteps(name string) (steps []Step) {
 	return nil
 }
 
+// keptSteps creates a kept slot, and copies the primary's position. It has none before its first use.
 func (s Server) keptSteps(name string) []Step {
 	x, exists := Find(s.Slots, name)
 	original, _ := s.atSource(name)
+	create := Step{Action: Reserve, Slot: name}
+	if original.Offset == 0 {
+		create.Action = Create
+	}
 	switch {
 	case !exists:
-		return []Step{{Action: Reserve, Slot: name}}
+		return []Step{create}
 	case s.Primary || x.Active || x.Logical || !original.Usable:
 		return nil
-	case x.Invalid || x.Restart == 0 || x.HasXmin: // a former primary would pass its consumer's last xmin on for ever
-		return []Step{{Action: Drop, Slot: name}, {Action: Reserve, Slot: name}}
+	case x.Invalid || (x.Restart == 0) != (original.Offset == 0) || x.HasXmin: // a former primary would keep reporting its consumer's last xmin
+		return []Step{{Action: Drop, Slot: name}, create}
 	case original.Offset > x.Restart:
 		return []Step{{Advance, name, original.Offset}}
 	}
