@@ -80,7 +80,7 @@ func newPromote() *cobra.Command {
 			return f.showAs(order, printLoss)
 		}
 		if !*accept {
-			return usage("this command can lose commits, and needs --accept-loss; for a switchover, run 'ha resource move %s %s'", args[0], args[1])
+			return usage("this command can lose commits, and needs --accept-loss; for a switchover, run 'ha postgres switchover %s %s'", args[0], args[1])
 		}
 		a, err := giveConfirmed(cmd, order, *yes, fmt.Sprintf("promote %s on %s?", args[0], args[1]))
 		if err != nil {

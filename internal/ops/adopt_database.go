@@ -47,9 +47,11 @@ func hasDataToAdopt(c *Change) error {
 		return refuse("%s does not respond: %v", node, err)
 	}
 	for _, p := range problems {
+		text := strings.TrimSuffix(p.Text+"; "+p.Hint, "; ")
 		if !p.Remark {
-			return refuse("on %s, %s", node, strings.TrimSuffix(p.Text+"; "+p.Hint, "; "))
+			return refuse("on %s, %s", node, text)
 		}
+		c.Result.Loss += "\n  " + text
 	}
 	return nil
 }

@@ -31,10 +31,19 @@ func (r *Record) adopt(node string, ctx Context) error {
 // adoptee returns the node whose data is to become the database, or "" if that is to be created.
 func (r Record) adoptee(p Policy) string { return cmp.Or(r.Adopting, p.Adopt) }
 
-// Supersedes reports whether a node has a database from before the last Adopt. It may hold what the
+// unheardSinceAdoption is the copy of each other node after an Adopt, until that gets a new one.
+var unheardSinceAdoption = Copy{Guarded: true}
+
+// Supersedes reports whether a node's database is from before the last Adopt. It may hold what the
 // administrator has undone, or the only copy of later commits.
-func (r Record) Supersedes(rep Report) bool {
-	return r.System != "" && rep.Copy < r.Superseded && (rep.Copy != 0 || rep.System == r.System)
+func (r Record) Supersedes(node string, rep Report) bool {
+	switch {
+	case r.System == "" || rep.Copy >= r.Superseded:
+		return false
+	case rep.Vanished: // it is in the former version's directory, or not mounted
+		return r.Copies[node] == unheardSinceAdoption
+	}
+	return rep.Copy != 0 || rep.System == r.System
 }
 
 // awaitRebuild returns the step of a superseded copy, which starts no server and takes no part.

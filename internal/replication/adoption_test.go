@@ -41,9 +41,13 @@ func TestAnAdoptedBackupSupersedesTheOtherCopies(t *testing.T) {
 		t.Fatalf("the history is %v; want a timeline above %d that begins at %s", now, used, backup.Position())
 	}
 	for _, node := range []string{"a", "c", "d"} {
-		if former[node] = s.Server(node).Inspect(); !s.Record.Supersedes(former[node]) || s.Problem(node) == "" {
+		if former[node] = s.Server(node).Inspect(); !s.Record.Supersedes(node, former[node]) || s.Problem(node) == "" {
 			t.Fatalf("%s was touched: %+v", node, former[node])
 		}
+	}
+
+	if !s.Record.Supersedes("d", replication.Report{Data: replication.Empty, Vanished: true}) {
+		t.Error("a node without its mount would be rebuilt unasked")
 	}
 
 	s.fence("b")

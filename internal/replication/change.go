@@ -76,7 +76,7 @@ func (r *Record) apply(c Change, ctx Context) error {
 	case ChangeClaim:
 		return r.claim(c, ctx)
 	case ChangeFound:
-		return r.found(c)
+		return r.found(c, ctx)
 	case ChangeRenew:
 		known := r.Copies[c.Node]
 		return r.renew(c.Node, Copy{Rebuild: known.Rebuild, Guarded: known.Guarded && c.Data == Present})

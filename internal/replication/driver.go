@@ -53,7 +53,7 @@ func (d *Driver) Next(r Record, ctx Context, rep Report, now time.Duration) Step
 		return d.founding(r, ctx, rep)
 	case r.IsOpen() && r.Primary.Node == d.Node:
 		return d.lead(r, ctx, rep, now)
-	case r.Supersedes(rep):
+	case r.Supersedes(d.Node, rep):
 		return d.awaitRebuild(r, rep)
 	case rep.Data == Unusable || rep.Data == Present && rep.System != r.System:
 		step := d.answerWithoutCopy(r, Unusable)

@@ -90,7 +90,7 @@ func (r Record) Close() Record {
 // Doubt returns the record for a log that may have lost entries. Any copy may have been a primary
 // since, so all must answer before the next promotion (rule 9).
 func (r Record) Doubt() Record {
-	if r.System == "" {
+	if r.System == "" && r.Adopting == "" {
 		return r
 	}
 	r = r.Close()

@@ -70,7 +70,7 @@ func (r *Record) claim(c Change, ctx Context) error {
 }
 
 // found records the database as if its founder had been the only copy of a closed epoch.
-func (r *Record) found(c Change) error {
+func (r *Record) found(c Change, ctx Context) error {
 	if r.System != "" || r.Primary.Node != c.Node {
 		return ErrOutdated
 	}
@@ -84,7 +84,12 @@ func (r *Record) found(c Change) error {
 		System: c.System, Epoch: r.Epoch + 1, Primary: r.Primary, History: c.History.recent(), Floor: c.Position,
 		Sets:   []Set{{Serial: r.Serial + 1}},
 		Copies: map[string]Copy{c.Node: {ID: c.Copy, Flushed: c.Position}},
-		Serial: r.Serial + 1, LastTimeline: max(r.LastTimeline, c.Position.Timeline), Superseded: r.Superseded,
+		Serial: r.Serial + 1, LastTimeline: max(r.LastTimeline, c.Position.Timeline), Superseded: r.Superseded, Doubted: r.Doubted,
+	}
+	for _, node := range ctx.Nodes {
+		if r.Superseded != 0 && node != c.Node {
+			r.Copies[node] = unheardSinceAdoption
+		}
 	}
 	return nil
 }
@@ -110,7 +115,7 @@ func (d *Driver) founding(r Record, ctx Context, rep Report) Step {
 	case !claimed:
 		return propose(r.change(ChangeClaim, d.Node))
 	case r.adoptee(ctx.Policy) != "":
-		return order(r, Order{Kind: Label, Copy: id})
+		return order(r, Order{Kind: Label, Copy: id, Timeline: r.LastTimeline})
 	}
 	return order(r, Order{Kind: Create, Copy: id})
 }

@@ -12,7 +12,7 @@ const (
 	// Label syncs Copy as the label of Present data, and changes nothing else.
 	Label OrderKind = "label"
 	// Restore is the job that the Label of an adoption becomes if the data is a backup that has yet to
-	// be recovered. No driver orders it.
+	// be recovered. It ends on a timeline above Timeline (rule 7). No driver orders it.
 	Restore OrderKind = "restore"
 	// Seal makes the server a replica without a source, until Report.Sealed holds, and remembers
 	// Epoch, which may be 0. It starts a server that is down, restarts a primary as a replica without

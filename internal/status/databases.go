@@ -157,10 +157,10 @@ func (d *database) copyOn(node string) client.Copy {
 		c.Confirms = d.record.Confirms(node)
 	case report.Data == "":
 		c.State = client.CopyUnknown
+	case d.record.Supersedes(node, report):
+		c.State, c.Problem = client.CopySuperseded, cmp.Or(reported.Problem, c.Problem)
 	case report.Data == replication.Empty || report.Data == replication.Partial:
 		c.State = client.CopyEmpty
-	case d.record.Supersedes(report):
-		c.State, c.Problem = client.CopySuperseded, cmp.Or(reported.Problem, c.Problem)
 	case report.Data == replication.Unusable || d.record.System != "" && report.System != d.record.System:
 		c.State = client.CopyUnusable
 	case report.Full:

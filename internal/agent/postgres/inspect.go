@@ -80,8 +80,10 @@ func (db database) inspect(ctx context.Context) replication.Report {
 		return replication.Report{Data: replication.Partial, Role: replication.Down, Job: db.progress(job), Problem: problem}
 	}
 	c, st := db.examine(), db.state()
-	if err := db.checkUnlogged(c); err != nil && db.Dir.ClaimedBy() != db.config.Name {
-		problem = err.Error() + "; " + unloggedHint
+	if db.config.Adopt == db.agent.host.Node && db.Dir.ClaimedBy() != db.config.Name {
+		if err := db.checkUnlogged(c); err != nil {
+			problem = err.Error() + "; " + unloggedHint
+		}
 	}
 	problem = cmp.Or(c.Problem, problem)
 	report := replication.Report{Data: c.Data, System: c.System, Copy: c.Label.Copy, Role: replication.Down, Problem: problem}

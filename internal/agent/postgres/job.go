@@ -145,7 +145,7 @@ func (in *instance) toolSaid() string {
 
 // environment is that of PostgreSQL's programs. They print in English.
 func (db database) environment() []string {
-	return append([]string{"PATH=/usr/bin:/bin", "LC_MESSAGES=C", spawn.RunVariable + "=" + filepath.Clean(db.agent.host.Run)}, db.account.Environment...)
+	return append([]string{"PATH=/usr/local/bin:/usr/bin:/bin", "LC_MESSAGES=C", spawn.RunVariable + "=" + filepath.Clean(db.agent.host.Run)}, db.account.Environment...)
 }
 
 // run runs a program that writes to the data directory. It is on file, so that a daemon which was
@@ -162,6 +162,9 @@ func (db database) runTask(ctx context.Context, task, program string, args ...st
 	}
 	defer output.Close()
 	command := spawn.Command{Args: append([]string{db.Program(program)}, args...), Env: db.environment(), Dir: "/", Output: output, Credential: db.account.Credential}
+	if program == "postgres" {
+		command.Env = db.serverEnvironment()
+	}
 	p, err := spawn.Start(command, db.agent.host.Boot, func(id spawn.ID) error {
 		return db.update(func(s *state) { s.Tool, s.Task = id, task })
 	})

@@ -18,7 +18,7 @@ func (db database) adopt(content datadir.Content, order replication.Order) error
 	if err := db.checkUnlogged(content); err != nil { // the plan may not have reached this node
 		return err
 	}
-	if !db.Dir.AwaitsRecovery() && !db.Dir.IsBackup() {
+	if !db.needsRestore() {
 		return db.label(order.Copy)
 	}
 	order.Kind = replication.Restore
@@ -27,20 +27,19 @@ func (db database) adopt(content datadir.Content, order replication.Order) error
 
 // restore is the job Restore. Its server has the recovery settings that the backup tool has left in
 // the data directory, and ends as soon as it has reached their target.
-func (db database) restore(ctx context.Context, _ replication.Order) error {
-	if err := errors.Join(db.takeOver(), db.checkNoServer()); err != nil {
+func (db database) restore(ctx context.Context, order replication.Order) error {
+	arguments, err := db.prepareRestore(ctx, order.Timeline)
+	if err != nil {
 		return err
 	}
-	if err := errors.Join(db.Dir.EndStandby(), db.write(conf.RestoreFile, db.config.RenderRestore()), db.write(conf.HBAFile, "local all all reject\n")); err != nil {
-		return err
-	}
+	defer db.Dir.EndRecovery() // what it leaves is harmless
 	watching, cancel := context.WithCancel(ctx)
 	defer cancel()
 	go await(watching, func() (bool, error) {
 		p := db.Dir.Postmaster()
 		return p.Ready && syscall.Kill(p.PID, syscall.SIGINT) == nil, nil
 	})
-	err := db.run(ctx, "postgres", db.config.RestoreArguments()...)
+	err = db.run(ctx, "postgres", arguments...)
 	if err == nil && !db.Dir.ShutDown() {
 		err = errors.New("the server was stopped")
 	}
@@ -48,6 +47,26 @@ func (db database) restore(ctx context.Context, _ replication.Order) error {
 		return fmt.Errorf("%s (see %s)", cmp.Or(reason, err.Error()), db.toolOutput())
 	}
 	return err
+}
+
+// prepareRestore writes that server's files, and returns its arguments.
+func (db database) prepareRestore(ctx context.Context, usedTimeline uint32) ([]string, error) {
+	if err := errors.Join(db.Dir.Claim(db.config.Name), db.checkNoServer()); err != nil {
+		return nil, err
+	}
+	f, err := db.readFormer()
+	if err != nil {
+		return nil, err
+	}
+	c, err := db.control(ctx)
+	if err != nil {
+		return nil, err
+	}
+	db.config.Own, db.config.Limits = f.flat, c.limits()
+	// A backup that needs no archive gets a new timeline too: the archive continues its old one differently.
+	command := cmp.Or(conf.Value(f.flat+f.auto, "restore_command"), "false")
+	return db.config.RestoreArguments(datadir.SkipUsedTimelines + command),
+		errors.Join(db.write(conf.RestoreFile, db.config.RenderRestore()), db.write(conf.HBAFile, "local all all reject\n"), db.Dir.BeginRecovery(usedTimeline))
 }
 
 // checkNotRestored keeps a restored backup from starting as a replica, which would discard its
@@ -68,5 +87,29 @@ func (db database) checkReplacement(ctx context.Context) []cluster.AgentProblem 
 	} else if c.Data != replication.Present {
 		return refuse(cluster.AgentProblem{Text: cmp.Or(c.Problem, "there is no complete database in "+db.Dir.Path), Hint: "restore it there, or set the options version and data"})
 	}
-	return db.checkAdoptable(ctx, c)
+	r := remarks(append(db.checkAdoptable(ctx, c), db.checkWALDirectory()...))
+	r.add("", "%s holds %s", db.Dir.Path, db.describeData(ctx))
+	if db.Dir.Unadopted() {
+		return append(r, db.previewAdoption(ctx)...)
+	}
+	return r
 }
+
+// describeData lets the administrator notice a wrong node, or a missing recovery target.
+func (db database) describeData(ctx context.Context) string {
+	c, _ := db.control(ctx) // checkAdoptable reports that
+	if !db.needsRestore() {
+		return "no backup, but a database whose last checkpoint was on " + c["Time of latest checkpoint"]
+	}
+	f, _ := db.readFormer() // the job reports that
+	settings, target := conf.Values(f.flat+f.auto), "the end of the archive"
+	for _, suffix := range []string{"", "_lsn", "_name", "_time", "_xid"} {
+		target = cmp.Or(settings["recovery_target"+suffix], target)
+	}
+	if settings["restore_command"] == "" {
+		target = "its own end, since it has no restore_command"
+	}
+	return fmt.Sprintf("a backup of %s, without replication slots; it is recovered to %s", c["Time of latest checkpoint"], target)
+}
+
+func (db database) needsRestore() bool { return db.Dir.AwaitsRecovery() || db.Dir.IsBackup() }

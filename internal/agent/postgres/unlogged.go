@@ -12,7 +12,7 @@ const unloggedHint = "to keep their rows, run ALTER TABLE ... SET LOGGED first; 
 // checkUnlogged fails if the adoption of the data would empty unlogged tables without consent. Every
 // server starts as a replica (rule 1), and PostgreSQL resets them in any recovery.
 func (db database) checkUnlogged(c datadir.Content) error {
-	if db.config.Adopt != db.agent.host.Node || db.config.DiscardUnlogged || c.Data != replication.Present || c.Label.Copy != 0 {
+	if db.config.DiscardUnlogged || c.Data != replication.Present || c.Label.Copy != 0 || db.needsRestore() {
 		return nil
 	}
 	file, err := db.Dir.Unlogged()

@@ -122,7 +122,7 @@ func (d Dir) PrepareStart() error {
 	})
 }
 
-// EndStandby makes the next server a primary. The data must be marked, or not be the cluster's yet.
+// EndStandby makes the next server a primary. The data must be marked.
 func (d Dir) EndStandby() error {
 	return d.asOwner(func() error { return remove(d.file("standby.signal")) })
 }
