@@ -111,6 +111,10 @@ func TestOutputsAgreeOnWrites(t *testing.T) {
 		{"the disk is full", "", func(r *replication.Report) { r.Full = true }, false, false, true},
 		{"it is read-only", "", func(r *replication.Report) { r.NoWrites = "it is read-only" }, false, false, true},
 		{"the server does not respond", "", func(r *replication.Report) { r.Role = replication.Starting }, false, false, false},
+		{"it refuses the agent", "", func(r *replication.Report) {
+			r.Role, r.Streams, r.Findings = replication.Starting, nil, []replication.Finding{{Kind: replication.RefusesAgent}}
+		}, true, true, true},
+		{"a new session gets no answer", "", func(r *replication.Report) { r.Unresponsive = true }, false, false, false},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			w := newWorld(t, "alpha", "beta")
@@ -142,10 +146,14 @@ func TestOutputsAgreeOnWrites(t *testing.T) {
 func TestADatabaseWithoutItsAddressSaysSo(t *testing.T) {
 	w := newWorld(t, "alpha", "beta")
 	w.database("", "beta")
+	before := w.View().Database("orders")
 	w.change(func(s *cluster.State) {
 		m := s.Member("alpha")
 		m.History = slices.DeleteFunc(slices.Clone(m.History), func(h cluster.ResourceHistory) bool { return h.ID == "orders-address" })
 	})
+	if after := w.View().Database("orders"); !before.Writable || after.Writable {
+		t.Errorf("writable is %t with the address, and %t without it", before.Writable, after.Writable)
+	}
 	w.shows("database orders: the primary runs, but its virtual IP orders-address is down", "connect, once orders-address is up:")
 	if v, _ := judgeState(&w.View().Status, "orders", "promoted", ""); v.Answer != answerYes || !strings.HasSuffix(v.Text, "orders-address is down") {
 		t.Errorf("'ha is': %+v", v)

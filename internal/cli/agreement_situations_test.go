@@ -117,6 +117,7 @@ var situations = []situation{
 	}, grade: outage, problems: "commits-wait database-disk-hangs", alerts: "commits-wait database-disk-hangs", site: "ok here", primary: true, unready: true},
 	{name: "a primary refuses the agent", cause: func(w *world) {
 		w.database("", "beta", "gamma")
+		w.local.Replicas[1].Report.Source, w.local.Replicas[2].Report.Source = "alpha", "alpha"
 		w.local.Replicas[0].Report = replication.Report{Role: replication.Starting, Findings: []replication.Finding{{Kind: replication.RefusesAgent, Text: "it refuses the agent"}}}
 	}, grade: critical, problems: "agent-refused", alerts: "agent-refused", site: "ok here", primary: true, unready: true},
 	{name: "a primary has no connections left", cause: func(w *world) {

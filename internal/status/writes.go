@@ -22,8 +22,7 @@ func (v *View) Unserved(id, node, role string) string {
 		return v.unservedAddress(id)
 	}
 	closed := func(r event.Replica) bool {
-		return r.Node == node && cluster.ConfiguredID(r.Resource) == d.Resource && r.Report.Data != "" &&
-			r.Report.Role != replication.Primary && r.Report.Role != replication.Replica
+		return r.Node == node && cluster.ConfiguredID(r.Resource) == d.Resource && acceptsNone(r.Report)
 	}
 	switch {
 	case slices.ContainsFunc(v.Local.Replicas, closed): // as during a rebuild
@@ -36,6 +35,17 @@ func (v *View) Unserved(id, node, role string) string {
 		return "its copy is unfit"
 	}
 	return ""
+}
+
+// acceptsNone reports whether a copy is known to take no connections. One that refuses the agent may take its clients.
+func acceptsNone(r replication.Report) bool {
+	switch r.Role {
+	case replication.Primary, replication.Replica:
+		return r.Unresponsive
+	case replication.Starting:
+		return r.Found(replication.RefusesAgent) == nil
+	}
+	return r.Data != ""
 }
 
 // Primitive returns the primitive called id, or nil.
