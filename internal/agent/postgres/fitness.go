@@ -2,6 +2,7 @@ package postgres
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -34,6 +35,7 @@ type surveyor struct {
 	epoch   uint64
 	next    time.Time
 	changed map[string]string
+	copies  map[string]replication.CopyID // of the peers, whose reports lack that while a disk hangs
 }
 
 // recallFaults begins the survey of a database with what an earlier daemon has found.
@@ -70,7 +72,7 @@ func (db database) assess(report *replication.Report) {
 	defer v.mu.Unlock()
 	if report.Role == replication.Primary {
 		db.forgetReplay()
-		report.Changed, report.Streams = v.changed, markSlowStreams(report.Streams, peers)
+		report.Changed, report.Streams = v.changed, v.markSlowStreams(report.Streams, peers)
 	}
 	switch epoch := db.state().Epoch; {
 	case epoch != v.epoch: // a failover has the CPU to itself
@@ -84,10 +86,13 @@ func (db database) assess(report *replication.Report) {
 	}
 }
 
-func markSlowStreams(streams []replication.Stream, peers map[string]replication.Report) []replication.Stream {
+func (v *surveyor) markSlowStreams(streams []replication.Stream, peers map[string]replication.Report) []replication.Stream {
 	streams = slices.Clone(streams)
-	for _, peer := range peers {
-		if i := streamOf(peer, streams); i >= 0 {
+	known := v.copies
+	v.copies = map[string]replication.CopyID{}
+	for node, peer := range peers {
+		v.copies[node] = cmp.Or(peer.Copy, known[node])
+		if i := streamOf(v.copies[node], streams); i >= 0 {
 			streams[i].SlowToSeal = peer.SlowToSeal()
 		}
 	}
@@ -95,8 +100,8 @@ func markSlowStreams(streams []replication.Stream, peers map[string]replication.
 }
 
 // streamOf returns the index of a replica's stream, or -1. A server that cannot be asked reports no epoch.
-func streamOf(replica replication.Report, streams []replication.Stream) int {
-	return slices.IndexFunc(streams, func(s replication.Stream) bool { return strings.HasSuffix(s.Name, fmt.Sprintf("_c%d", replica.Copy)) })
+func streamOf(id replication.CopyID, streams []replication.Stream) int {
+	return slices.IndexFunc(streams, func(s replication.Stream) bool { return strings.HasSuffix(s.Name, fmt.Sprintf("_c%d", id)) })
 }
 
 func (db database) surveyStep(role replication.Role, changed map[string]string, now time.Time) {

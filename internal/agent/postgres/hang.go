@@ -60,7 +60,7 @@ func (in *instance) reportInTime(ctx context.Context, inspect func(context.Conte
 		}, inspect)
 	}
 	if err == errAbandoned {
-		report, err = replication.Report{Role: replication.Starting}, nil
+		report, err = replication.Report{Role: replication.Starting, Findings: in.findings.all()}, nil
 	}
 	in.reportVitals(&report)
 	return report, err

@@ -42,7 +42,7 @@ func (db database) probePorts(own replication.Report, peers map[string]replicati
 		if peer.Role != replication.Primary && peer.Role != replication.Replica {
 			continue
 		}
-		if time.Since(p.open) > portInterval || peer.Role == replication.Primary && own.Job == nil && streamOf(own, peer.Streams) < 0 {
+		if time.Since(p.open) > portInterval || peer.Role == replication.Primary && own.Job == nil && streamOf(own.Copy, peer.Streams) < 0 {
 			if p = (port{failures: p.failures + 1}); db.reaches(node) {
 				p = port{open: time.Now()}
 			}

@@ -13,7 +13,7 @@ func TestBuiltinPostgresAvoidsUnfitReplicas(t *testing.T) {
 	primary := d.settle()
 	bad := d.replicaOf(primary)
 	good := d.replicaOf(bad)
-	if d.run(good, "ha is db-read-address running --on "+good) == nil {
+	if d.run(good, "ha is db-read-address started --on "+good) == nil {
 		bad, good = good, bad
 	}
 	d.awaitStatus(primary, "db-read-address .*"+bad)
