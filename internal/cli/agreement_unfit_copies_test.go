@@ -35,7 +35,8 @@ func TestLagGovernsTheHealthPath(t *testing.T) {
 	} {
 		w := newWorld(t, "alpha", "beta", "gamma")
 		copyFinds(1, c.found...)(w)
-		w.local.Node = "beta"
+		w.peer("beta").Node = "alpha"
+		w.local.Node, w.local.Incarnation = "beta", life("beta")
 		if answer := serveWorld(t, api.NewHandler(w)).request("GET", "/v1/resources/"+c.path, ""); answer.Code != c.want {
 			t.Errorf("%s with %v answers %d: %s", c.path, c.found, answer.Code, answer.Body)
 		}
