@@ -38,9 +38,11 @@ type chore struct {
 // doChores starts the chores that are due, and adds their last results to a report.
 func (db database) doChores(report *replication.Report) {
 	c, seen := &db.chores, *report
-	db.beginChore(&c.archive, "keep the WAL archive complete", func(ctx context.Context) error { return db.keepArchive(ctx, seen) })
-	db.beginChore(&c.disk, "measure the disks", func(context.Context) error { db.measureDisks(); return nil })
-	db.beginChore(&c.log, "save the server's log", func(context.Context) error { return db.saveLog(db.Dir) })
+	if !db.diskHangs() { // a blocked write would keep the daemon from reloading
+		db.beginChore(&c.archive, "keep the WAL archive complete", func(ctx context.Context) error { return db.keepArchive(ctx, seen) })
+		db.beginChore(&c.disk, "measure the disks", func(context.Context) error { db.measureDisks(); return nil })
+		db.beginChore(&c.log, "save the server's log", func(context.Context) error { return db.saveLog(db.Dir) })
+	}
 	status := db.keeper().Status()
 	report.Archive, report.Unarchived, report.DiskUsed = status.Archive, status.Unarchived, int(c.diskUsed.Load())
 	report.Findings = append(report.Findings, status.Findings...)

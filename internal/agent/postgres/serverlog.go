@@ -2,6 +2,7 @@ package postgres
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"linuxha/internal/agent/logtail"
@@ -12,6 +13,9 @@ import (
 
 // saveLog is the chore that copies the server's new output to the disk.
 func (in *instance) saveLog(dir datadir.Dir) error {
+	if in.diskHangs() {
+		return errors.New("the disk hangs")
+	}
 	if dir.Path == "" || dir.ClaimedBy() == "" {
 		return nil
 	}

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"linuxha/internal/replication"
 )
 
 const (
@@ -85,6 +87,10 @@ func (k *Keeper) outgoing(names ...string) string {
 	return filepath.Join(k.aside("outgoing"), filepath.Join(names...))
 }
 
+// outgoingLink leads there from the data directory, outside which pgBackRest's asynchronous mode reads
+// nothing. Backups and pg_rewind leave out its parent's content.
+const outgoingLink = "pg_stat_tmp/ha_wal"
+
 // prepareOutgoing creates the directories, and empties the outgoing one unless it is in use.
 func (k *Keeper) prepareOutgoing() error {
 	return k.dir.AsOwner(func() error {
@@ -119,8 +125,14 @@ func (k *Keeper) prepare(f file) (func(context.Context) error, error) {
 		return nil, errors.New("the server has recycled it")
 	}
 	k.dir.Write(k.outgoing("archive_status", f.name+".ready"), nil) // most commands do without it
+	argument, link := path, filepath.Join(k.dir.Path, outgoingLink)
+	k.remove(link)
+	if c.Report.Data == replication.Present && k.dir.AsOwner(func() error { return os.Symlink(filepath.Dir(path), link) }) == nil {
+		argument = filepath.Join(outgoingLink, f.name)
+	}
 	return func(ctx context.Context) error {
-		err := run(ctx, c, expand(command, path, f.name))
+		defer k.remove(link)
+		err := run(ctx, c, expand(command, argument, f.name))
 		if err != nil && k.inArchive(command, path, f.name) {
 			return nil
 		}
