@@ -78,7 +78,6 @@ func (in *instance) endChores() {
 	if c.ctx != nil {
 		c.cancel()
 		c.ctx = nil
-		go in.saveLog(c.dir) // the server's last lines
 	}
 }
 

@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strconv"
+	"syscall"
 	"time"
 
 	"linuxha/internal/agent/postgres/datadir"
@@ -26,6 +26,15 @@ func (db database) stage(ctx context.Context, next datadir.Outside) error {
 	}
 	if db.portInUse() { // a node that joins was not checked by a plan
 		return fmt.Errorf("another program is listening on port %d; if it is Debian's empty cluster, run 'pg_dropcluster --stop %d main'", db.config.Port, db.Version)
+	}
+	// Root creates only the configured path. The server's user controls any that is read from the disk.
+	if wal := db.config.WALDirectory; wal != "" {
+		if err := db.Dir.CheckWALDirectory(next.WAL); err != nil {
+			return err
+		}
+		if err := db.Dir.MakeDirectory(wal, 0o700); err != nil {
+			return err
+		}
 	}
 	return db.Dir.PrepareStaging(db.Version, next)
 }
@@ -134,7 +143,9 @@ func (db database) replace(ctx context.Context, primary origin, id string) error
 		next.Tablespaces = append(next.Tablespaces, row[0])
 	}
 	if db.state().Task == id {
-		err = db.resume(ctx, "pg_basebackup")
+		if err = db.resume(ctx, "pg_basebackup"); db.state().Task == "" && db.Dir.Staged() {
+			err = nil // only its parent is sure to get its exit status
+		}
 	} else if err = db.stage(ctx, next); err != nil {
 		return err
 	} else {
@@ -146,8 +157,8 @@ func (db database) replace(ctx context.Context, primary origin, id string) error
 		db.cramped.Store(db.Dir.Room() < leastRoom)
 		return errors.Join(cmp.Or(db.damage(ctx, primary), err), db.Dir.DropStaging(next))
 	}
-	db.cramped.Store(false)
-	if err := db.wipe(ctx, next); err != nil {
+	err = db.wipe(ctx, next)
+	if db.cramped.Store(errors.Is(err, syscall.ENOSPC)); err != nil {
 		return err
 	}
 	if err := db.Dir.Unstage(); err != nil {
@@ -159,15 +170,13 @@ func (db database) replace(ctx context.Context, primary origin, id string) error
 // backUp stages a base backup. The old copy may be the only intact one, so it stays if there is room for
 // both, and otherwise until the primary has shown that it can read its own.
 func (db database) backUp(ctx context.Context, primary origin, next datadir.Outside, id string) error {
-	args := []string{"--dbname=" + primary.role.Source, "--checkpoint=fast", "--progress", "--no-password", "--no-manifest"}
+	args := []string{"--dbname=" + primary.role.Source, "--checkpoint=fast", "--progress", "--no-password", "--manifest-checksums=none"}
 	if primary.value(ctx, "show ignore_checksum_failure") == "on" {
 		args = append(args, "--no-verify-checksums")
 	}
 	keep := db.Dir.Examine().Data == replication.Present
 	if keep && !db.hasRoomFor(ctx, primary) {
-		// Without its WAL the backup would wait for the archive. It does not matter if that is gone by then.
-		err := db.run(ctx, "pg_basebackup", append(args, "--target=blackhole", "--wal-method=fetch")...)
-		if err != nil && (ctx.Err() != nil || db.damage(ctx, primary) != nil || primary.value(ctx, "select 1") == "") {
+		if err := db.rehearse(ctx, primary, args); err != nil {
 			return err
 		}
 		keep = false
@@ -182,8 +191,21 @@ func (db database) backUp(ctx context.Context, primary origin, next datadir.Outs
 
 // hasRoomFor estimates whether a second copy fits. If that is wrong, the next attempt knows.
 func (db database) hasRoomFor(ctx context.Context, primary origin) bool {
-	size, _ := strconv.ParseUint(primary.value(ctx, "select sum(pg_database_size(oid)) from pg_database where has_database_privilege(oid, 'connect')"), 10, 64)
-	return !db.cramped.Load() && db.Dir.DataRoom() > size+size/8+2*leastRoom
+	size, err := primary.Row(ctx, "select sum(pg_database_size(oid)) from pg_database where has_database_privilege(oid, 'connect')")
+	return err == nil && !db.cramped.Load() && db.Dir.DataRoom() > size.Number(0)/8*9+2*leastRoom
+}
+
+// rehearse has the primary make a base backup and discard it. Without its WAL, which the slot keeps,
+// the backup would wait for the archive.
+func (db database) rehearse(ctx context.Context, primary origin, args []string) error {
+	const slot = "'ha_rehearsal_' || pg_backend_pid()"
+	if err := primary.Exec(ctx, "select pg_create_physical_replication_slot("+slot+", true, true)"); err != nil {
+		return err
+	}
+	if err := db.run(ctx, "pg_basebackup", append(args, "--target=blackhole", "--wal-method=fetch")...); err != nil {
+		return fmt.Errorf("there is no room for two copies, and the old one stays because a test of the primary's has failed: %w", err)
+	}
+	return primary.Exec(ctx, "select pg_drop_replication_slot("+slot+")")
 }
 
 // recover streams from the primary until the new copy is consistent, and seals it.

@@ -174,7 +174,7 @@ func (db database) runTask(ctx context.Context, task, program string, args ...st
 	return db.awaitTool(ctx, program, p)
 }
 
-// resume waits for the program that an earlier daemon has left. If its exit status is lost, it has failed.
+// resume waits for the program that an earlier daemon has left.
 func (db database) resume(ctx context.Context, program string) error {
 	tool := db.state().Tool
 	p, err := spawn.Find(tool, db.agent.host.Boot)

@@ -46,6 +46,16 @@ func TestRebuildFromADamagedPrimaryKeepsTheOldCopy(t *testing.T) {
 		b.seal()
 		b.wantRows("1")
 	}
+	page[4000]--
+	f.must(os.WriteFile(a.dir+"/data/"+name, page, 0))
+	f.must(os.WriteFile(a.dir+"/data/unreadable", nil, 0))
+	b.agent.instance(resource).cramped.Store(true)
+	if r := b.failJob(rebuildFromA, "unreadable"); r.Data != replication.Present {
+		t.Fatalf("with a file that the primary cannot read: %+v", r)
+	}
+	f.must(os.Remove(a.dir + "/data/unreadable"))
+	page[4000]++
+	f.must(os.WriteFile(a.dir+"/data/"+name, page, 0))
 	a.configure("ignore_checksum_failure = on")
 	f.until("the setting is in force", func() bool { return a.sql("show ignore_checksum_failure") == "on" })
 	b.agent.instance(resource).cramped.Store(true)

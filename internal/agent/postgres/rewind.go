@@ -81,7 +81,7 @@ func (db database) setAside(ctx context.Context, history replication.History) (l
 		return false, err
 	}
 	fork := forkOf(own, history, end.Offset)
-	if err := db.rescue(ctx, c, fork); err != nil {
+	if err := db.rescue(ctx, c, fork, end.Offset); err != nil {
 		return false, err
 	}
 	saved, err := db.Dir.SaveWAL(fork, end.Offset, c.number("Bytes per WAL segment"))
@@ -95,9 +95,15 @@ func (db database) setAside(ctx context.Context, history replication.History) (l
 // rescue sets aside the WAL before the fork that is not archived. pg_rewind reads back to the last
 // checkpoint before the fork, so all WAL stays in place unless room is short. If it then lacks some,
 // the replica is rebuilt.
-func (db database) rescue(ctx context.Context, c control, fork uint64) error {
+func (db database) rescue(ctx context.Context, c control, fork, end uint64) error {
 	var needed uint64
-	if db.Dir.Room() < 2*leastRoom+db.Dir.WALBytes() {
+	copied := fork // from here on, the WAL is copied aside
+	if a := db.keeper().Status().Archive; a != nil && len(a.Done) > 0 {
+		copied = min(fork, a.Done[0].To)
+	} else if db.Dir.Archiving() {
+		copied = 0
+	}
+	if db.Dir.Room() < 2*leastRoom+min(end-copied, db.Dir.WALBytes()) {
 		needed = min(fork, datadir.ParseLSN(c["Latest checkpoint's REDO location"]))
 		needed -= min(needed, leastRoom)
 	}

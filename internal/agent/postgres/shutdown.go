@@ -23,6 +23,7 @@ const (
 // stop returns when no process of the instance is left.
 func (in *instance) stop(ctx context.Context) error {
 	defer in.endChores()
+	defer func(dir datadir.Dir) { go in.saveLog(dir) }(in.state().Dir) // the server's last lines
 	in.cancelJob()
 	s := in.state()
 	if s.Running && s.Dir.Postmaster().Ready { // the cause may have been removed for this restart

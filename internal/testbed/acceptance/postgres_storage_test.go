@@ -124,7 +124,10 @@ func TestBuiltinPostgresCopiesTablespaces(t *testing.T) {
 	d := newDatabase(t, twoHosts, "")
 	d.addTablespace()
 	d.survive(mishap{name: "the daemon is killed during a copy", repair: powerOn,
-		inject: duringCopy(func(d *database, replica string) error { return d.run(replica, killDaemon) })})
+		inject: duringCopy(func(d *database, replica string) error {
+			defer d.run(replica, "kill -CONT $(pidof pg_basebackup)") // the next daemon waits for it
+			return d.run(replica, killDaemon)
+		})})
 	d.survive(mishap{name: "only the data directory is emptied", inject: func(d *database, _, replica string) error {
 		return d.offline(replica, "rm -r "+dataDirectory)
 	}})

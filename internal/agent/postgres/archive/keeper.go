@@ -68,7 +68,7 @@ type Keeper struct {
 	refused   map[uint64]error // the last failure to supply each
 	supplying bool
 	// Since when each of these has been the same.
-	timeline, silent, oldest, supplied since
+	timeline, silent, oldest, supplied, failing since
 
 	mu        sync.Mutex
 	status    Status
@@ -110,14 +110,21 @@ func (k *Keeper) locked(ctx context.Context, f func() error) error {
 		}
 		k.stored, _ = json.Marshal(k.ledger)
 	}
-	err := f()
-	if text, _ := json.Marshal(k.ledger); !bytes.Equal(text, k.stored) {
-		// Only the second way works on a full disk. If neither does, the next round tries again.
-		if path := k.aside(ledgerFile); k.dir.WriteSynced(path, text) == nil || k.dir.Write(path, text) == nil {
-			k.stored = text
+	defer k.store() // or the next round does
+	return f()
+}
+
+// store writes the ledger. That must succeed before a status file is changed: with an outdated Own, the
+// change would count as the archiver's work.
+func (k *Keeper) store() error {
+	text, _ := json.Marshal(k.ledger)
+	if path := k.aside(ledgerFile); !bytes.Equal(text, k.stored) && k.dir.WriteSynced(path, text) != nil {
+		if err := k.dir.Write(path, text); err != nil { // that works on a full disk
+			return err
 		}
 	}
-	return err
+	k.stored = text
+	return nil
 }
 
 // Status returns the outcome of the last round.
@@ -163,6 +170,12 @@ func (k *Keeper) Round(ctx context.Context, c Copy) error {
 		if k.open() {
 			status = k.judge(files)
 			k.beginSupply(ctx)
+		}
+		if err == nil {
+			k.failing.set("")
+		} else if k.failing.set("retain"); k.failing.exceeds(patience) {
+			status.Findings = append(status.Findings, replication.Finding{Kind: replication.ArchiveFails,
+				Text: "cannot secure the WAL that is not archived: " + err.Error(), Hint: "fix that cause; a failover could leave a gap"})
 		}
 		k.mu.Lock()
 		defer k.mu.Unlock()
@@ -219,8 +232,8 @@ func (k *Keeper) learn(files listing) {
 	if len(k.Done) == 0 && k.isPrimary() { // the archive begins here
 		k.Done = k.spansOf(files, func(f file) bool { return f.ready || f.aside }).gaps(max(k.inherited(), k.Size))
 	}
-	// A primary of an earlier release has no ledger, so its archiver is trusted.
-	if k.isPrimary() || primary.Archive != nil || primary.History.Timeline() != k.History.Timeline() {
+	// A primary of an earlier release has no ledger, so its archiver is trusted. It reports no disks either.
+	if k.isPrimary() || primary.DiskUsed != 0 || primary.Archive != nil || primary.History.Timeline() != k.History.Timeline() {
 		k.silent.set("")
 	} else if k.silent.set(k.name(k.inherited())); k.silent.exceeds(patience) {
 		k.Done = k.Done.with(replication.Span{From: k.inherited(), To: k.floor(primary.Position.Offset)})
@@ -241,7 +254,7 @@ func (k *Keeper) learn(files listing) {
 func (k *Keeper) credit(files listing) {
 	var reached uint64
 	for _, f := range files.segments {
-		if timelineOf(f.name) == k.Own && f.ready {
+		if timelineOf(f.name) == k.Own && (f.ready || f.aside) {
 			reached = f.start
 			break
 		} else if timelineOf(f.name) == k.Own && f.done {
@@ -310,6 +323,9 @@ func (k *Keeper) Rescue(ctx context.Context, before, needed uint64) error {
 		files, err := k.list(true)
 		k.credit(files)
 		k.Own, k.held = 0, nil
+		if k.open() {
+			err = errors.Join(err, k.store())
+		}
 		for _, f := range files.segments {
 			ours := f.name == k.name(f.start)
 			if err == nil && !f.aside && f.start+k.Size <= before && (ours && (f.ready || f.done) && !k.Done.has(f.start) || !ours && f.ready) {

@@ -61,6 +61,8 @@ type ledger struct {
 	// archiver's. A replica marks every file as done.
 	Own     uint32 `json:"own"`
 	Command string `json:"command"` // for when no server runs
+	// Former has the histories that were left with archived WAL, to which a restore may return.
+	Former []ledger `json:"former,omitempty"`
 }
 
 func (l ledger) open() bool { return len(l.History) > 0 && l.Size > 0 }
@@ -108,9 +110,19 @@ func (l ledger) shared(history replication.History) (end uint64) {
 
 // follow makes a primary's history the ledger's, unless that primary has been replaced.
 func (l *ledger) follow(history replication.History) {
-	if history.Timeline() > l.History.Timeline() {
-		l.Done, l.History = l.Done.before(l.shared(history)), history
+	const remembered = 8
+	if history.Timeline() <= l.History.Timeline() {
+		return
 	}
+	kept := l.Done.before(l.shared(history))
+	if !slices.Equal(kept, l.Done) {
+		l.Former = append(l.Former[max(0, len(l.Former)-remembered+1):], ledger{History: l.History, Done: l.Done})
+	}
+	for _, former := range l.Former {
+		former.Size = l.Size
+		kept = kept.with(former.Done.before(former.shared(history))...)
+	}
+	l.Done, l.History = kept, history
 }
 
 // reported returns the part of another node's spans that lies on the ledger's history.

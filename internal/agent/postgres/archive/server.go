@@ -84,6 +84,12 @@ func (k *Keeper) retain(ctx context.Context, files listing) error {
 		_, err := k.copy.Ask.row(ctx, "select "+function)
 		return err
 	}
+	if err := k.store(); err != nil {
+		return err
+	}
+	if len(k.spansOf(files, func(f file) bool { return f.ready && !f.aside && !k.Done.has(f.start) })) == 0 && k.open() {
+		k.release() // also if the rest fails
+	}
 	switch {
 	case s.hasSlot && (s.kept == 0 || !s.archives):
 		return call("pg_drop_replication_slot('" + slot + "')")

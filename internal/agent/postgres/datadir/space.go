@@ -36,7 +36,7 @@ func (d Dir) DataRoom() uint64 {
 // Fullest returns the directory of the copy whose file system has the highest percentage of its blocks
 // or inodes in use, as df counts them.
 func (d Dir) Fullest() (fullest string, percent int) {
-	share := func(used, free uint64) int { return int(100 * used / max(1, used+free)) }
+	share := func(used, free uint64) int { return int(math.Ceil(100 * float64(used) / float64(max(1, used+free)))) }
 	d.eachFileSystem(func(path string, s unix.Statfs_t) {
 		if used := max(share(s.Blocks-s.Bfree, s.Bavail), share(s.Files-min(s.Files, s.Ffree), s.Ffree)); used > percent {
 			fullest, percent = path, used

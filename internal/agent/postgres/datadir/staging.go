@@ -14,6 +14,7 @@ import (
 
 const (
 	stagingDirectory = "ha_staging"
+	manifestFile     = "backup_manifest"
 	// copiedFile names the origin of a complete copy that is not consistent yet.
 	copiedFile = "ha_copied"
 )
@@ -28,11 +29,6 @@ func (d Dir) WALStaging(wal string) string {
 
 // PrepareStaging makes the directories ready for a new copy, and leaves the present one as it is.
 func (d Dir) PrepareStaging(version int, next Outside) error {
-	if next.WAL != "" {
-		if err := d.MakeDirectory(next.WAL, 0o700); err != nil {
-			return err
-		}
-	}
 	err := d.asOwner(func() error {
 		_, err := d.replaced(version, next)
 		return err
@@ -59,12 +55,18 @@ func (d Dir) DropStaging(next Outside) error {
 	})
 }
 
+// Staged reports whether pg_basebackup has taken its last step.
+func (d Dir) Staged() bool {
+	return d.asOwner(func() error { _, err := os.Stat(filepath.Join(d.Staging(), manifestFile)); return err }) == nil
+}
+
 // Unstage moves the new database into the wiped data directory, which stays marked.
 func (d Dir) Unstage() error {
 	return d.asOwner(func() error {
 		staged := func(name string) string { return filepath.Join(d.Staging(), name) }
 		// The source may have had an unfinished copy of its own.
-		if err := errors.Join(os.RemoveAll(staged(stagingDirectory)), unstageLink(staged("pg_wal")), unstageTablespaces(staged("pg_tblspc"))); err != nil {
+		if err := errors.Join(os.RemoveAll(staged(stagingDirectory)), remove(staged(manifestFile)),
+			unstageLink(staged("pg_wal")), unstageTablespaces(staged("pg_tblspc"))); err != nil {
 			return err
 		}
 		if err := moveUp(d.Staging()); err != nil {
