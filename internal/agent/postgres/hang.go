@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"linuxha/internal/agent/postgres/datadir"
 	"linuxha/internal/replication"
 )
 
@@ -121,10 +122,15 @@ func (in *instance) stopDeadline() time.Time {
 	return v.stopBy
 }
 
-// releaseDisks ends a stop. It waits for a test write, whose open file would fail an unmount.
-func (in *instance) releaseDisks(ctx context.Context) {
-	await(ctx, func() (bool, error) {
-		waiting := in.vitals.disks.Status().Waiting
-		return waiting == 0 || waiting > hangsAfter, nil
-	})
+// releaseDisks ends a stop. It saves the server's last lines, and gives the writes in the background
+// a moment to end, because an open file would fail an unmount.
+func (in *instance) releaseDisks(ctx context.Context, dir datadir.Dir) {
+	if in.endChores(); in.diskHangs() {
+		return
+	}
+	saved := make(chan error, 1)
+	go func() { saved <- in.saveLog(dir) }()
+	ctx, cancel := context.WithTimeout(ctx, abandonAfter)
+	defer cancel()
+	await(ctx, func() (bool, error) { return len(saved) > 0 && in.vitals.disks.Status().Waiting == 0, nil })
 }

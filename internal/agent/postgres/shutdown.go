@@ -22,8 +22,7 @@ const (
 
 // stop returns when no process of the instance is left.
 func (in *instance) stop(ctx context.Context) error {
-	defer in.endChores()
-	defer func(dir datadir.Dir) { go in.saveLog(dir) }(in.state().Dir) // the server's last lines
+	defer in.releaseDisks(ctx, in.state().Dir)
 	in.cancelJob()
 	s := in.state()
 	if s.Running && s.Dir.Postmaster().Ready { // the cause may have been removed for this restart
@@ -33,7 +32,6 @@ func (in *instance) stop(ctx context.Context) error {
 	if err := in.endServer(ctx); err != nil {
 		return err
 	}
-	defer in.releaseDisks(ctx)
 	if s.Dir.Path != "" && !in.diskHangs() && s.Dir.Postmaster().PID == 0 {
 		s.Dir.AllowAlterSystem()
 	}
