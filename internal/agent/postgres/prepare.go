@@ -22,6 +22,14 @@ import (
 
 // Prepare reports what would keep this node from holding a copy of the database.
 func (a *Agent) Prepare(ctx context.Context, op event.Operation) []cluster.AgentProblem {
+	problems := a.prepare(ctx, op)
+	if ctx.Err() != nil { // a program that was killed has neither found nor excluded a fault
+		return refuse(cluster.AgentProblem{Text: "the checks of the database timed out", Hint: "check the node's load and disks, and try again"})
+	}
+	return problems
+}
+
+func (a *Agent) prepare(ctx context.Context, op event.Operation) []cluster.AgentProblem {
 	replaces := op.Action == plugin.PrepareAdoption
 	op.Action = "prepare"
 	db, err := a.instance(op.Name).database(ctx, op)
