@@ -191,12 +191,12 @@ func TestSurveyOfManyDatabases(t *testing.T) {
 		a.execIn("postgres", fmt.Sprintf("create database d%d strategy file_copy", i))
 	}
 	before := a.cpuTime()
-	steps(100) // all are new, so each step makes two visits
+	steps(100) // the worst case: all are urgent, and a first login builds caches
 	share := 100 * float64(a.cpuTime()-before) / float64(100*surveyInterval)
 	if t.Logf("the survey takes %.2f %% of a core", share); share >= 2 {
 		t.Fail()
 	}
-	steps(20)
+	steps(80)
 	a.execIn("d3", "create extension citext schema public", "update pg_proc set probin = 'absent' where proname = 'citext_eq'")
 	f.until("no session is left", func() bool { return a.sql("select count(*) from pg_stat_activity where datname <> 'postgres'") == "0" })
 	if steps(12); !a.hasFinding(replication.CannotServe, "absent") {

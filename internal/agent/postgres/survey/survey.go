@@ -24,6 +24,7 @@ const (
 
 const (
 	mostRepaired = 20          // visits in a step, while each finds its fault gone
+	routineEvery = 4           // steps, while urgent databases fill them all
 	mostChanged  = 8           // databases in a report
 	changedFor   = time.Minute // how long the replicas are told of a change
 )
@@ -48,6 +49,7 @@ type Survey struct {
 	Databases   map[uint64]*database `json:"databases,omitempty"` // by OID
 
 	listed bool
+	steps  int
 }
 
 type database struct {
@@ -70,7 +72,7 @@ func (d *database) faulty() bool {
 	return len(d.Lacks)+len(d.Libraries)+len(d.Mismatches) > 0 || d.Damage != nil
 }
 
-// Step visits the most urgent database, and the one that has waited longest. A fault stays until a
+// Step visits the most urgent database, or the one that has waited longest. A fault stays until a
 // visit has shown it to be gone.
 func (v *Survey) Step(ctx context.Context, server Server, now time.Time) {
 	if server.Ask(ctx, func(s *session.Session) error { return v.list(ctx, s) }) != nil {
@@ -82,17 +84,20 @@ func (v *Survey) Step(ctx context.Context, server Server, now time.Time) {
 		return (d.isNew || told && digest != d.needs.digest) && rested(d, faultRest)
 	}
 	suspect := func(d *database) bool { return d.faulty() && rested(d, faultRest) || d.active && rested(d, activeRest) }
+	v.steps++
+	routine := true
 	for range mostRepaired {
 		d := cmp.Or(v.oldest(changed), v.oldest(suspect))
 		if d == nil {
 			break
 		}
+		routine = v.steps%routineEvery == 0
 		was := d.faulty()
 		if d.visit(ctx, server, now); !was || d.faulty() {
 			break
 		}
 	}
-	if d := v.oldest(func(d *database) bool { return rested(d, routineRest) }); d != nil {
+	if d := v.oldest(func(d *database) bool { return rested(d, routineRest) }); d != nil && routine {
 		d.visit(ctx, server, now)
 	}
 	v.findLibraries(server.Exists)
