@@ -119,6 +119,8 @@ func TestStuckReplayIsReportedAndSealed(t *testing.T) {
 	a, b, c := f.a, f.b, f.c
 	a.require(2, b, c)
 	b.params["max_lag"], c.params["max_lag"] = "2s", "2s"
+	f.must(f.outcome(a.insert(100))) // the startup process has started the receiver
+	b.catchUp(a)
 	defer b.freeze("startup")()
 	f.must(f.outcome(a.insert(1)))
 	f.until("it is reported", func() bool {
