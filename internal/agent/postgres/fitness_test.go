@@ -198,7 +198,7 @@ func TestSurveyOfManyDatabases(t *testing.T) {
 	if t.Logf("the survey takes %.2f %% of a core", share); share >= 2 {
 		t.Fail()
 	}
-	steps(80)
+	steps(130)
 	a.execIn("d3", "create extension citext schema public", "update pg_proc set probin = 'absent' where proname = 'citext_eq'")
 	f.until("no session is left", func() bool { return a.sql("select count(*) from pg_stat_activity where datname <> 'postgres'") == "0" })
 	if steps(12); !a.hasFinding(replication.CannotServe, "absent") {

@@ -1,7 +1,7 @@
 // Package survey finds out whether a host could serve every database of its copy. A replica streams
 // and replays without the locales, libraries and tablespaces that clients need.
 //
-// Each database needs a session of its own, so a step visits only a few of them.
+// Each database needs a session of its own, so a step usually visits only one.
 package survey
 
 import (
@@ -84,21 +84,20 @@ func (v *Survey) Step(ctx context.Context, server Server, now time.Time) {
 		return (d.isNew || told && digest != d.needs.digest) && rested(d, faultRest)
 	}
 	suspect := func(d *database) bool { return d.faulty() && rested(d, faultRest) || d.active && rested(d, activeRest) }
+	routine := func(d *database) bool { return rested(d, routineRest) }
 	v.steps++
-	routine := true
-	for range mostRepaired {
+	for i := range mostRepaired {
 		d := cmp.Or(v.oldest(changed), v.oldest(suspect))
+		if d == nil || i == 0 && v.steps%routineEvery == 0 {
+			d = cmp.Or(v.oldest(routine), d)
+		}
 		if d == nil {
 			break
 		}
-		routine = v.steps%routineEvery == 0
 		was := d.faulty()
 		if d.visit(ctx, server, now); !was || d.faulty() {
 			break
 		}
-	}
-	if d := v.oldest(func(d *database) bool { return rested(d, routineRest) }); d != nil && routine {
-		d.visit(ctx, server, now)
 	}
 	v.findLibraries(server.Exists)
 	for _, d := range v.Databases {
