@@ -61,7 +61,7 @@ release-check-postgres-18: export HA_POSTGRES_BIN = /opt/ha-lab-postgres/bin
 release-check-postgres-18: release-deps
 	$$HA_POSTGRES_BIN/postgres --version
 	HA_TIER=release PACKAGES=./internal/agent/postgres/... scripts/test unit marked
-	HA_TIER=release TESTS='quick ./internal/testbed/acceptance TestBuiltinPostgres' scripts/test marked
+	HA_TIER=release TESTS="$$(scripts/test-list | grep -E ' TestBuiltinPostgres(FailoverSlots)?$$')" scripts/test marked
 
 release-check-conformance: release-deps build
 	$(MAKE) -o build conformance

@@ -16,13 +16,11 @@ import (
 )
 
 // Dial connects from the client to a TCP port of the service's address.
-type Dial func(ctx context.Context, port uint16) (net.Conn, error)
+type Dial func(port uint16) (net.Conn, error)
 
 // dialer opens sockets in the client's network namespace. lab.Dial would start a process for each.
 func dialer(namespace *os.File, address string) Dial {
-	// The timeout precedes the first retransmission, which would hide a second of each outage.
-	d := net.Dialer{Timeout: 900 * time.Millisecond, LocalAddr: &net.TCPAddr{IP: net.ParseIP(clientAddress)}}
-	return func(ctx context.Context, port uint16) (conn net.Conn, err error) {
+	return func(port uint16) (conn net.Conn, err error) {
 		done := make(chan struct{})
 		go func() {
 			defer close(done)
@@ -33,7 +31,7 @@ func dialer(namespace *os.File, address string) Dial {
 			}
 			defer home.Close()
 			if err = unix.Setns(int(namespace.Fd()), unix.CLONE_NEWNET); err == nil {
-				conn, err = d.DialContext(ctx, "tcp4", netip.AddrPortFrom(netip.MustParseAddr(address), port).String())
+				conn, err = connect(address, port)
 			}
 			if unix.Setns(int(home.Fd()), unix.CLONE_NEWNET) == nil { // otherwise the thread must end
 				runtime.UnlockOSThread()
@@ -41,6 +39,36 @@ func dialer(namespace *os.File, address string) Dial {
 		}()
 		<-done
 		return conn, err
+	}
+}
+
+// connect leaves its timeout to the kernel. A net.Dialer's also expires while this process waits
+// for a CPU, which would look like an outage.
+func connect(address string, port uint16) (net.Conn, error) {
+	fd, err := unix.Socket(unix.AF_INET, unix.SOCK_STREAM|unix.SOCK_CLOEXEC, 0)
+	if err != nil {
+		return nil, err
+	}
+	socket := os.NewFile(uintptr(fd), address)
+	defer socket.Close()
+	// The timeout precedes the first retransmission, which would hide a second of each outage.
+	timeout := unix.NsecToTimeval(int64(900 * time.Millisecond))
+	if err := errors.Join(
+		unix.SetsockoptTimeval(fd, unix.SOL_SOCKET, unix.SO_SNDTIMEO, &timeout),
+		unix.Bind(fd, &unix.SockaddrInet4{Addr: netip.MustParseAddr(clientAddress).As4()}),
+	); err != nil {
+		return nil, err
+	}
+	for {
+		switch err := unix.Connect(fd, &unix.SockaddrInet4{Addr: netip.MustParseAddr(address).As4(), Port: int(port)}); err {
+		case nil:
+			return net.FileConn(socket)
+		case unix.EINTR:
+		case unix.EINPROGRESS, unix.EALREADY:
+			return nil, os.ErrDeadlineExceeded
+		default:
+			return nil, err
+		}
 	}
 }
 

@@ -162,7 +162,7 @@ func (h hosts) at(place Place) []string {
 	if place == All {
 		return slices.Clone(h.nodes)
 	}
-	found := slices.DeleteFunc(slices.Clone(h.nodes), func(node string) bool {
+	found := slices.DeleteFunc(h.running(h.nodes), func(node string) bool {
 		holds := labtest.Output(h.t, h.lab, node, "ip", "address", "show", "to", virtualIP) != ""
 		return holds != (place == Serving)
 	})

@@ -31,7 +31,7 @@ func query(ctx context.Context, dial faults.Dial, user, database, sql string) (c
 	if err != nil {
 		return nil, err
 	}
-	config.DialFunc = func(ctx context.Context, _, _ string) (net.Conn, error) { return dial(ctx, config.Port) }
+	config.DialFunc = func(context.Context, string, string) (net.Conn, error) { return dial(config.Port) }
 	conn, err := pgconn.ConnectConfig(ctx, config)
 	if refusal, ok := errors.AsType[*pgconn.PgError](err); ok {
 		return nil, refusal // the rest of the text would crowd it out of the timeline

@@ -48,6 +48,11 @@ const resume = "kill -CONT $(cat /run/suspended) || true"
 // onNodes is for what has no counterpart on an unclustered server.
 func onNodes(script string) string { return "$CLUSTERED || exit 0\n" + script }
 
+func whileStopped(script string) string {
+	return "if $CLUSTERED; then ha node standby $(hostname); else unit stop; fi\n" + script +
+		"\nif $CLUSTERED; then ha node online $(hostname); else unit start || true; fi"
+}
+
 // databaseFaults is the table. A statement runs once, on the serving node, and replicates from there.
 var databaseFaults = []faults.Row{
 	// Roles and sessions
@@ -125,15 +130,19 @@ var databaseFaults = []faults.Row{
 	},
 	{
 		Name: "volume-mounted-late", On: spare, Harmless: true,
-		Do: `until cp -aT /var/lib/postgresql /srv/volume; do :; done # files come and go
-			mount --bind /srv/volume /var/lib/postgresql`,
-		Undo: "umount --lazy /var/lib/postgresql",
+		Do: onNodes(`until cp -aT /var/lib/postgresql /srv/volume; do :; done # files come and go
+			mount --bind /srv/volume /var/lib/postgresql`),
 	},
 	{
+		Name: "volume-missing", On: spare,
+		Do:   whileStopped("mount -t tmpfs -o uid=postgres,mode=755 empty /var/lib/postgresql"),
+		Undo: "umount /var/lib/postgresql; unit start",
+	},
+	{
+		// A new disk looks like a missing volume, so the procedure includes the rebuild.
 		Name: "disk-replaced", On: spare, Harmless: true,
-		Do: onNodes(`ha node standby $(hostname)
-			rm -r $DATA $DATA.ha /srv/tablespace/*
-			ha node online $(hostname)`),
+		Do:   onNodes(whileStopped("rm -r $DATA $DATA.ha /srv/tablespace/*")),
+		Then: "ha postgres rebuild db $SPARE --yes",
 	},
 
 	// Network

@@ -124,7 +124,7 @@ func site(t *testing.T) faults.Service {
 func get(roots *x509.CertPool, url, want string) faults.Request {
 	config := &tls.Config{RootCAs: roots, CurvePreferences: []tls.CurveID{tls.X25519}}
 	return func(ctx context.Context, dial faults.Dial, _ int) error {
-		conn, err := dial(ctx, 443)
+		conn, err := dial(443)
 		if err != nil {
 			return err
 		}
