@@ -98,6 +98,7 @@ func Run(t *testing.T, s Service, row Row, place Place, takeover Takeover) {
 				o.failOver()
 			}
 			if !undo && s.Audit != nil {
+				o.powerOn([]string{o.reference})
 				o.run(row.Undo, o.running(struck)...) // a restore needs the archive to work again
 			}
 			o.audit()
