@@ -43,7 +43,7 @@ type remoteFiles struct {
 }
 
 func (r remoteFiles) Read(path string) ([]byte, error) {
-	row, err := r.primary.Row(r.ctx, "select encode(pg_read_binary_file("+session.Literal(path)+"), 'hex')")
+	row, err := r.primary.Row(r.ctx, fmt.Sprintf("select encode(pg_read_binary_file(%s, 0, %d, false), 'hex')", session.Literal(path), conf.MostBytes))
 	if err != nil {
 		return nil, errors.Join(fs.ErrNotExist, err)
 	}

@@ -129,8 +129,9 @@ func (db database) previewSettings(r *remarks, f former, c control) {
 		db.config.Own = conf.Adopt(f.flat, f.auto)
 	}
 	db.config.Sockets = db.adoptedSockets()
-	shown := func(value string) string {
-		if cluster.MayBeSecret(cluster.NVPair{Value: strings.ReplaceAll(value, ", ", ",")}) {
+	shown := func(name, value string) string {
+		_, extension, _ := strings.Cut(name, ".") // the server's own names, such as password_encryption, mislead
+		if cluster.MayBeSecret(cluster.NVPair{Name: extension, Value: strings.ReplaceAll(value, ", ", ",")}) {
 			return cluster.HiddenValue
 		}
 		return cmp.Or(value, "the default")
@@ -153,9 +154,9 @@ func (db database) previewSettings(r *remarks, f former, c control) {
 		case d.Name == "synchronous_standby_names":
 			r.add(hint, "the adoption replaces %s", d.Name)
 		case before[d.Name] == "":
-			defaults = append(defaults, d.Name+" = "+shown(d.After))
+			defaults = append(defaults, d.Name+" = "+shown(d.Name, d.After))
 		default:
-			r.add(hint, "the adoption changes %s from %s to %s", d.Name, shown(d.Before), shown(d.After))
+			r.add(hint, "the adoption changes %s from %s to %s", d.Name, shown(d.Name, d.Before), shown(d.Name, d.After))
 		}
 	}
 	r.add("", "the adoption makes replication synchronous, and replaces defaults: %s", cmp.Or(strings.Join(defaults, ", "), "none"))
@@ -170,9 +171,13 @@ func (db database) previewSettings(r *remarks, f former, c control) {
 func (db database) previewFiles(r *remarks, f former) {
 	lost := func(path, kept, hint string) {
 		var numbers []string
-		for _, rule := range db.readRules(path) {
+		rules, err := conf.ReadRules(db.Dir, path)
+		if err != nil && db.Dir.Exists(path) {
+			r.add(hint, "%s is no longer used, and not all of its rules can be read: %v", path, err)
+		}
+		for _, rule := range rules {
 			if !conf.Covers(kept, rule.Text) {
-				numbers = append(numbers, fmt.Sprint(rule.Line))
+				numbers = append(numbers, strings.TrimPrefix(fmt.Sprint(rule.File, ":", rule.Line), path+":"))
 			}
 		}
 		if numbers != nil {
@@ -185,8 +190,9 @@ func (db database) previewFiles(r *remarks, f former) {
 	if !ok {
 		return
 	}
-	for _, rule := range db.readRules(filepath.Join(debian.Config, "environment")) {
-		name, _, _ := strings.Cut(strings.ReplaceAll(rule.Text, " ", "="), "=")
+	variables, _ := conf.ReadAssignments(db.Dir, filepath.Join(debian.Config, "environment")) // it is optional
+	for _, rule := range variables {
+		name, _, _ := strings.Cut(rule.Text, "=")
 		if !slices.ContainsFunc(db.config.Environment, func(v string) bool { return strings.HasPrefix(v, name+"=") }) {
 			r.add("to keep it, set it in environment", "the server no longer gets the variable %s from %s", name, rule.File)
 		}

@@ -3,7 +3,7 @@ package postgres
 import (
 	"bytes"
 	"context"
-	"encoding/pem"
+	"encoding/hex"
 	"errors"
 	"fmt"
 	"net"
@@ -13,6 +13,7 @@ import (
 	"strings"
 	"sync"
 
+	"linuxha/internal/agent/postgres/certs"
 	"linuxha/internal/agent/postgres/conf"
 	"linuxha/internal/agent/postgres/session"
 	"linuxha/internal/cluster/builtin"
@@ -61,7 +62,7 @@ func (db database) audit(ctx context.Context, s *session.Session) ([]replication
 	if err != nil {
 		return nil, err
 	}
-	found := slices.Concat(access, certificate, adopted)
+	found := slices.Concat(db.auditClientCAs(), access, certificate, adopted)
 	if debian, ok := db.debian(); ok {
 		if found = append(found, db.debianEdits(debian)...); db.showRunning(debian) != nil {
 			found = append(found, notInForce(fmt.Sprintf("write \"disabled\" into %s/start.conf, and let %s write %s", debian.Config, db.config.User, debian.PIDFile),
@@ -79,7 +80,6 @@ func (db database) audit(ctx context.Context, s *session.Session) ([]replication
 
 // auditAccess does not repeat the server's errors, which may quote a password.
 func (db database) auditAccess(ctx context.Context, s *session.Session) (found []replication.Finding, err error) {
-	reload := "run 'ha postgres reload " + db.config.Name + "'"
 	p := db.config.PostgresParams
 	if len(p.HBA)+len(p.Ident) > 0 {
 		// Some bad lines have no error text, but none has its fields.
@@ -89,22 +89,14 @@ func (db database) auditAccess(ctx context.Context, s *session.Session) (found [
 			return nil, err
 		}
 		for _, row := range rows {
-			found = append(found, notInForce("correct it; for the reason, "+reload, "the server rejects a line of %s, and keeps its earlier rules", row[0]))
+			found = append(found, notInForce("correct it; for the reason, "+db.reloadHint(), "the server rejects a line of %s, and keeps its earlier rules", row[0]))
 		}
 	}
 	for _, reason := range p.UselessHBA() {
 		found = append(found, notInForce("add it, or change that line", "%s", reason))
 	}
-	if cas, err := db.clientCAs(); err != nil {
-		found = append(found, notInForce("repair the file, and "+reload, "client_ca is unusable: %v", err))
-	} else if trusted, _ := db.Dir.Read(filepath.Join(db.Dir.Aside(), conf.ClientRootsFile)); cas != nil && !bytes.HasSuffix(trusted, append([]byte(clientCAHeading), cas...)) {
-		found = append(found, notInForce(reload, "%s has changed since the last reload", p.ClientCA))
-	}
 	return found, nil
 }
-
-// clientCAHeading ends the cluster's part of conf.ClientRootsFile.
-const clientCAHeading = "# client_ca\n"
 
 // auditCertificate compares an administrator's certificate with the one that clients get.
 func (db database) auditCertificate(ctx context.Context, s *session.Session) ([]replication.Finding, error) {
@@ -115,18 +107,15 @@ func (db database) auditCertificate(ctx context.Context, s *session.Session) ([]
 		file = filepath.Join(db.Dir.Path, file)
 	}
 	// The server reads it, since it may need one of its user's groups for that.
-	row, err := s.Row(ctx, "select encode(pg_read_binary_file("+session.Literal(file)+"), 'escape'), pg_conf_load_time()")
+	row, err := s.Row(ctx, "select encode(pg_read_binary_file("+session.Literal(file)+", 0, 1 << 20), 'hex'), pg_conf_load_time()")
 	if session.Refused(err) {
 		return []replication.Finding{notInForce("restore it, or the next start fails", "the server cannot read %s", file)}, nil
 	} else if err != nil {
 		return nil, err
 	}
-	block, rest := pem.Decode([]byte(row[0]))
-	for block != nil && block.Type != "CERTIFICATE" {
-		block, rest = pem.Decode(rest)
-	}
-	if block != nil {
-		a, current := &db.audited, row[1]+string(block.Bytes)
+	text, _ := hex.DecodeString(row[0])
+	if chain, err := certs.Decode(text); err == nil && chain != nil {
+		a, current := &db.audited, row[1]+string(chain[0])
 		a.mu.Lock()
 		verified := a.certificate == current
 		a.mu.Unlock()
@@ -137,14 +126,14 @@ func (db database) auditCertificate(ctx context.Context, s *session.Session) ([]
 		if err != nil {
 			return []replication.Finding{notInForce("see the server's log", "the certificate cannot be verified, because a local TLS connection fails")}, nil
 		}
-		if bytes.Equal(presented, block.Bytes) {
+		if bytes.Equal(presented, chain[0]) {
 			a.mu.Lock()
 			defer a.mu.Unlock()
 			a.certificate = current
 			return nil, nil
 		}
 	}
-	return []replication.Finding{notInForce("run 'ha postgres reload "+db.config.Name+"'", "the server does not use the certificate that is now in %s", file)}, nil
+	return []replication.Finding{notInForce(db.reloadHint(), "the server does not use the certificate that is now in %s", file)}, nil
 }
 
 // auditAdopted finds what this node lacks of an adopted configuration, and what version 0.5 left of one.

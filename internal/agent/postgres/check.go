@@ -1,12 +1,13 @@
 package postgres
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"maps"
-	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -14,19 +15,6 @@ import (
 
 	"linuxha/internal/agent/postgres/conf"
 )
-
-// scratch calls f with a temporary data directory that has only a configuration file.
-func (db database) scratch(settings map[string]string, f func(dir string) error) error {
-	dir, err := os.MkdirTemp("", "ha-postgres-")
-	if err != nil {
-		return err
-	}
-	defer os.RemoveAll(dir)
-	if err := errors.Join(os.Chown(dir, db.Dir.UID, db.Dir.GID), db.Dir.Write(filepath.Join(dir, conf.ServerFile), []byte(conf.Assignments(settings)))); err != nil {
-		return err
-	}
-	return f(dir)
-}
 
 // checkSettings has the server's program read the configured settings. A single bad one would make a
 // running server ignore every reload, and so every order.
@@ -53,9 +41,14 @@ func (db database) checkStart(ctx context.Context) error {
 	if err := db.checkSettings(ctx); err != nil || len(db.config.Settings)+len(db.config.Environment) == 0 {
 		return err
 	}
-	settings := maps.Clone(db.config.Settings)
-	if filepath.IsAbs(settings["ssl_cert_file"]) && filepath.IsAbs(settings["ssl_key_file"]) { // others are in the real directory
-		settings["ssl"] = "on"
+	settings := scratchTLS()
+	maps.Copy(settings, db.config.Settings)
+	// Relative paths lead into the data directory, which this node may not have yet.
+	if !filepath.IsAbs(settings["ssl_cert_file"]) || !filepath.IsAbs(settings["ssl_key_file"]) {
+		maps.Copy(settings, scratchTLS())
+	}
+	if !filepath.IsAbs(settings["ssl_dh_params_file"]) {
+		delete(settings, "ssl_dh_params_file")
 	}
 	return db.scratch(nil, func(dir string) error {
 		if !db.bootstrap(ctx, dir) {
@@ -94,24 +87,29 @@ func lacksLibrary(why string) bool {
 	return containsAny(why, "could not access file", "could not load library", "incompatible library")
 }
 
-// asServer runs the server's program with the server's environment.
-func (db database) asServer(ctx context.Context, args ...string) (string, error) {
-	cmd := db.command(ctx, "postgres", args...)
-	cmd.Env = db.serverEnvironment()
-	output, err := cmd.CombinedOutput()
-	return string(output), err
-}
-
-// bootstrap makes a control file in a scratch directory. It runs the first step of initdb, which fails
-// after that for want of the other directories; the whole would take seconds.
-func (db database) bootstrap(ctx context.Context, dir string) bool {
-	err := db.Dir.Write(filepath.Join(dir, "PG_VERSION"), fmt.Appendln(nil, db.Version))
-	for _, name := range []string{"global", "pg_wal", "pg_notify"} {
-		err = errors.Join(err, db.Dir.MakeDirectory(filepath.Join(dir, name), 0o700))
+// checkLibrarySettings refuses a new setting that a preloaded library would ignore with a warning.
+func (db database) checkLibrarySettings(ctx context.Context) error {
+	current, _ := db.audited.database()
+	f, _ := db.readFormer() // there may be no data yet
+	all := conf.Values(f.flat + f.auto + conf.Assignments(db.config.Settings))
+	settings := maps.Clone(db.config.Settings)
+	maps.DeleteFunc(settings, func(name, value string) bool {
+		return !strings.Contains(name, ".") || value == current.config.Settings[name]
+	})
+	names := slices.Sorted(maps.Keys(settings))
+	if names == nil || all["shared_preload_libraries"] == "" {
+		return nil
 	}
-	db.output(ctx, "postgres", "--boot", "-F", "-X", "1048576", "-D", dir, "-c", "shared_buffers=1MB")
-	control, _ := db.Dir.Read(filepath.Join(dir, "global", "pg_control"))
-	return err == nil && len(control) > 0
+	settings["shared_preload_libraries"], settings["dynamic_library_path"] = all["shared_preload_libraries"], cmp.Or(all["dynamic_library_path"], "$libdir")
+	settings["unix_socket_directories"] = "" // so it ends before it would start the libraries' workers
+	for line := range strings.Lines(db.dryStart(ctx, settings, nil)) {
+		_, warning, _ := strings.Cut(strings.TrimSpace(line), "WARNING:  ")
+		// These are the SQLSTATEs of a bad value and of a bad name.
+		if containsAny(line, "|22023|", "|42602|") && slices.ContainsFunc(names, func(name string) bool { return strings.Contains(warning, `"`+name+`"`) }) {
+			return fmt.Errorf("PostgreSQL %d rejects a setting: %s", db.Version, strings.TrimSuffix(warning, ", removing it"))
+		}
+	}
+	return nil
 }
 
 // checkMemory compares the megabytes on a line of the output with what the host has.

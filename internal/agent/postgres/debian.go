@@ -10,13 +10,12 @@ import (
 
 	"linuxha/internal/agent/postgres/conf"
 	"linuxha/internal/agent/postgres/layout"
-	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/replication"
 )
 
 // debian returns the entry that Debian's tools have for the data directory.
 func (db database) debian() (layout.Debian, bool) {
-	for _, d := range db.agent.layout.Debian() {
+	for _, d := range db.agent.layout.Debian(db.Dir) {
 		if d.Data == db.Dir.Path {
 			return d, true
 		}
@@ -39,23 +38,22 @@ func (db database) showRunning(d layout.Debian) (err error) {
 	return errors.Join(err, db.Dir.Publish(d.PIDFile, fmt.Sprintln(pid)))
 }
 
-// rule is a line of a configuration file, without its comment and with single spaces.
-type rule struct {
-	File string `json:"file"`
-	Line int    `json:"-"`
-	Text string `json:"text"`
+// debianEntries returns as much of Debian's files as is readable.
+func (db database) debianEntries(d layout.Debian) []conf.Entry {
+	settings, _ := conf.ReadAssignments(db.Dir, filepath.Join(d.Config, conf.ServerFile))
+	variables, _ := conf.ReadAssignments(db.Dir, filepath.Join(d.Config, "environment"))
+	rules, _ := conf.ReadRules(db.Dir, filepath.Join(d.Config, conf.HBAFile))
+	users, _ := conf.ReadRules(db.Dir, filepath.Join(d.Config, conf.IdentFile))
+	return slices.Concat(settings, rules, users, variables)
 }
 
-func (r rule) same(other rule) bool { return r.File == other.File && r.Text == other.Text }
-
-// readRules returns as much of a file and its includes as is readable.
-func (db database) readRules(path string) (rules []rule) {
-	conf.Walk(db.Dir, path, func(path string, number int, line string) {
-		if fields := builtin.HBAFields(line); fields != nil {
-			rules = append(rules, rule{path, number, strings.Join(fields, " ")})
-		}
-	})
-	return rules
+// entriesExcept returns the entries that the others lack, on any line.
+func entriesExcept(entries, others []conf.Entry) []conf.Entry {
+	known := map[[2]string]bool{}
+	for _, e := range others {
+		known[[2]string{e.File, e.Text}] = true
+	}
+	return slices.DeleteFunc(slices.Clone(entries), func(e conf.Entry) bool { return known[[2]string{e.File, e.Text}] })
 }
 
 // debianFile, aside, has the rules that Debian's files had when the agent first saw them.
@@ -63,10 +61,8 @@ const debianFile = "debian.json"
 
 // debianEdits finds the changes that were made to Debian's files in vain.
 func (db database) debianEdits(d layout.Debian) (found []replication.Finding) {
-	var now, first []rule
-	for _, name := range []string{conf.ServerFile, conf.HBAFile, conf.IdentFile, "environment"} {
-		now = append(now, db.readRules(filepath.Join(d.Config, name))...)
-	}
+	var first []conf.Entry
+	now := db.debianEntries(d)
 	file := filepath.Join(db.Dir.Aside(), debianFile)
 	if text, _ := db.Dir.Read(file); json.Unmarshal(text, &first) != nil {
 		text, _ = json.Marshal(now)
@@ -74,13 +70,13 @@ func (db database) debianEdits(d layout.Debian) (found []replication.Finding) {
 		return nil
 	}
 	access := strings.Join(slices.Concat(db.config.PostgresParams.HBA, db.config.PostgresParams.Ident), "\n")
-	for _, r := range now {
-		if !slices.ContainsFunc(first, r.same) && !conf.Covers(access, r.Text) && !db.config.Configures(r.Text) {
+	for _, r := range entriesExcept(now, first) {
+		if !conf.Covers(db.config.HBA()+access, r.Text) && !db.config.Configures(r.Text) {
 			found = append(found, notInForce("move the line into the postgres block", "the edit of %s:%d has no effect", r.File, r.Line))
 		}
 	}
-	for _, r := range first {
-		if !slices.ContainsFunc(now, r.same) && conf.Covers(access, r.Text) {
+	for _, r := range entriesExcept(first, now) {
+		if conf.Covers(access, r.Text) {
 			found = append(found, notInForce("remove it from the postgres block too, or put it back", "a rule that was removed from %s still applies", r.File))
 		}
 	}

@@ -124,10 +124,33 @@ func TestClientCertificates(t *testing.T) {
 		t.Error("the replaced CA is still trusted")
 	}
 	a.put("ca.crt", "")
-	if _, _, err := a.agent.Reload(t.Context(), resource); err == nil {
-		t.Error("an empty file is reloaded")
+	admits := func(fault string) {
+		t.Helper()
+		a.wantReload(fault)
+		f.must(login("app", f.certify(next, named("alice"), false)))
 	}
-	f.must(login("app", f.certify(next, named("alice"), false)))
+	admits("client_ca is unusable")
+
+	// A change that this host rejects leaves all of the earlier rules, also for the next daemon and server.
+	a.params["hba"], a.params["ident"] = "hostssl all @"+a.dir+"/users all reject", ""
+	delete(a.params, "client_ca")
+	a.configure()
+	a.agent.Close()
+	a.open()
+	a.run("demote", cluster.CodeOK)
+	a.seal()
+	admits("users")
+	a.put("users", "app")
+	a.wantReload("")
+	if login("app", f.certify(next, named("alice"), false)) == nil || a.report().Problem != "" {
+		t.Errorf("after the repair, the change is not in force: %q", a.report().Problem)
+	}
+
+	a.params["client_ca"] = a.dir + "/absent"
+	a.configure()
+	if a.wantReload("absent"); a.report().Found(replication.CannotServe) == nil {
+		t.Error("a server without any CA counts as fit")
+	}
 }
 
 func TestWhatIsNotInForceIsReported(t *testing.T) {
@@ -140,6 +163,9 @@ func TestWhatIsNotInForceIsReported(t *testing.T) {
 		a.promote(uint32(f.epoch)+2, 0)
 	}
 	a.params["hba"] = "hostssl all x all md5 clientcert=1" // as version 0.5 has stored it
+	a.agent.Close()
+	f.must(os.Remove(a.dir + "/data.ha/" + acceptedFile))
+	a.open()
 	a.configure()
 	a.wantNotInForce("rejects a line of hba")
 	a.wantReload("invalid value for clientcert")

@@ -64,9 +64,9 @@ type instance struct {
 	name  string
 	log   *slog.Logger
 
-	files    sync.Mutex              // guards the configuration files, and the next two fields
-	issued   [][32]byte              // the secrets behind the certificates on file
-	accepted *builtin.PostgresParams // the newest that passed the check; a job's may be older
+	files    sync.Mutex // guards the configuration files, and the next field
+	issued   [][32]byte // the secrets behind the certificates on file
+	accepted acceptance
 
 	findings findings
 	audited  audited

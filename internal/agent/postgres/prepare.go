@@ -43,7 +43,7 @@ func (a *Agent) prepare(ctx context.Context, op event.Operation) []cluster.Agent
 			return refuse(cluster.AgentProblem{Text: err.Error(), Hint: "install PostgreSQL's server and client programs"})
 		}
 	}
-	if err := db.checkStart(ctx); err != nil {
+	if err := cmp.Or(db.checkStart(ctx), db.checkLibrarySettings(ctx)); err != nil {
 		return refuse(cluster.AgentProblem{Parameter: "settings", Text: err.Error()})
 	}
 	if problems := db.checkAccess(ctx); problems != nil {
@@ -69,7 +69,7 @@ func refuse(problems ...cluster.AgentProblem) []cluster.AgentProblem {
 // rivals finds the servers that have, or at the next boot would take, the port or the data.
 func (db database) rivals() (problems []cluster.AgentProblem) {
 	port := db.config.Port
-	for _, other := range db.agent.layout.Debian() {
+	for _, other := range db.agent.layout.Debian(db.Dir) {
 		dir := db.Dir
 		dir.Path = other.Data
 		postmaster, name := dir.Postmaster(), other.Version+" "+other.Name

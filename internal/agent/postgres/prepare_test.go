@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"testing"
 
 	"linuxha/internal/cluster"
@@ -32,6 +33,11 @@ func TestPrepare(t *testing.T) {
 	debian := func(n *node, data, start string) {
 		n.put("etc/postgresql/15/main/postgresql.conf", fmt.Sprintf("data_directory = '%s/%s' # here\nport = %s\n", n.dir, data, n.params["port"]))
 		n.put("etc/postgresql/15/main/start.conf", "# auto or manual\n"+start+"\n")
+	}
+	library := func(setting string) func(*node) {
+		return func(n *node) {
+			n.params["settings"] += "shared_preload_libraries = auto_explain\nauto_explain." + setting
+		}
 	}
 	for _, tt := range []struct {
 		name    string
@@ -66,6 +72,21 @@ func TestPrepare(t *testing.T) {
 			n.put("server.pem", "text")
 			n.params["settings"] += fmt.Sprintf("ssl_cert_file = %s/server.pem\nssl_key_file = %[1]s/server.pem", n.dir)
 		}, "could not load server certificate", false},
+		{"no cipher", func(n *node) { n.params["settings"] += "ssl_ciphers = none" }, "cipher", false},
+		{"a library's setting", library("log_analyze = on"), "", false},
+		{"a library's bad value", library("log_analyze = often"), "Boolean", false},
+		{"a library's unknown setting", library("log_analyse = on"), "log_analyse", false},
+		{"Debian's start.conf was appended to", func(n *node) { debian(n, "data", "auto\ndisabled") }, "start.conf", false},
+		{"Debian's start.conf is a pipe", func(n *node) {
+			n.put("etc/postgresql/15/main/postgresql.conf", "port = "+n.params["port"])
+			n.f.must(syscall.Mkfifo(n.dir+"/etc/postgresql/15/main/start.conf", 0o644))
+		}, "at the next boot", false},
+		{"Debian reaches the data by an include and a link", func(n *node) {
+			n.put("etc/postgresql/15/main/postgresql.conf", "include_dir 'conf.d'")
+			n.put("etc/postgresql/15/main/conf.d/a.conf", "data_directory = '"+n.dir+"/link'")
+			n.foreign("data")
+			n.f.must(os.Symlink("data", n.dir+"/link"))
+		}, "start.conf", false},
 		{"Debian's cluster on the port", func(n *node) { debian(n, "main", "auto") }, "pg_dropcluster --stop 15 main", false},
 		{"Debian's cluster is not started", func(n *node) { debian(n, "main", "manual") }, "", false},
 		{"Debian starts the adopted data", func(n *node) { debian(n, "data", "auto") }, "start.conf", false},

@@ -27,9 +27,13 @@ func (a *Agent) Reload(ctx context.Context, resource string) (running bool, faul
 	return false, nil, nil
 }
 
+func (db database) reloadHint() string { return "run 'ha postgres reload " + db.config.Name + "'" }
+
 func (db database) reloadAndVerify(ctx context.Context) (faults []string, err error) {
-	if _, err := db.clientCAs(); err != nil { // the server keeps those that it has
-		return nil, fmt.Errorf("not reloaded, because client_ca is unusable: %w", err)
+	if db.state().Trial.Rejected != "" && db.acceptAgain(ctx) == nil {
+		if err := db.enact(ctx); err != nil {
+			return nil, err
+		}
 	}
 	db.files.Lock()
 	db.issued = nil
@@ -63,6 +67,9 @@ func (db database) reloadAndVerify(ctx context.Context) (faults []string, err er
 		if reason != nil {
 			faults = append(faults, reason.Error())
 		}
+	}
+	if problem := db.state().Trial.problem(); faults == nil && problem != "" {
+		faults = append(faults, problem)
 	}
 	db.changed()
 	return slices.Compact(faults), err

@@ -40,16 +40,6 @@ func (db database) write(name, content string) error {
 	return db.Dir.Write(filepath.Join(db.Dir.Aside(), name), []byte(content))
 }
 
-// newest returns the newest parameters that have been accepted.
-func (db database) newest() builtin.PostgresParams {
-	db.files.Lock()
-	defer db.files.Unlock()
-	if db.accepted != nil {
-		return *db.accepted
-	}
-	return db.config.PostgresParams
-}
-
 // writeSettings writes the files that follow from the parameters.
 func (db database) writeSettings(ctx context.Context, params builtin.PostgresParams) error {
 	c, err := db.control(ctx)
@@ -62,6 +52,7 @@ func (db database) writeSettings(ctx context.Context, params builtin.PostgresPar
 	db.files.Lock()
 	defer db.files.Unlock()
 	db.config.Limits, db.issued = c.limits(), nil
+	defer db.saveChoice()
 	// The server may reload at any moment, and each file relies on the one before.
 	for _, file := range [][2]string{{conf.IdentFile, db.config.Ident(db.agent.user)}, {conf.HBAFile, db.config.HBA()}, {conf.ServerFile, db.config.Render()}} {
 		if err := db.write(file[0], file[1]); err != nil {
@@ -76,46 +67,17 @@ func (db database) writeReplication(r conf.Replication) error {
 	return db.write(conf.ReplicationFile, r.Render())
 }
 
-// accept makes the parameters those of the next configuration files. Settings that the server cannot
-// read are replaced by earlier ones; it fails only if there are none.
-func (db database) accept(ctx context.Context) error {
-	rejected, err := "", db.checkSettings(ctx)
-	params := db.config.PostgresParams
-	// A server starts without any map if one line is bad, and would then not admit the agent.
-	if db.checkRules(ctx, conf.IdentFile, params.Ident) != nil {
-		rejected, params.Ident = "ident is not in force: the server rejects a line", nil
-	}
-	// A server that keeps the rules of version 0.5 would admit the cluster's roles by their common name.
-	if params.ClientCA != "" && db.checkRules(ctx, conf.HBAFile, params.HBA) != nil {
-		rejected, params.ClientCA = "client_ca is not in force: the server rejects a line of hba", ""
-	}
-	db.files.Lock()
-	if err != nil {
-		rejected = "the changed configuration is not in force: " + err.Error()
-		if db.accepted != nil {
-			params.Settings, err = db.accepted.Settings, nil
-		} else if proven, known := db.proven(); known {
-			params.Settings, err = proven.Settings, nil
-		}
-	}
-	if err == nil {
-		db.accepted = &params
-	}
-	db.files.Unlock()
-	db.changeTrial(func(t *trial) {
-		if t.Rejected = rejected; t.Failed != nil && !t.Failed.equal(startupOf(params)) {
-			t.Failed = nil
-		}
-	})
-	return err
-}
-
 // reconfigure puts changed parameters in force. Rejected settings are reported, and are no reason to
 // restart a working server.
 func (db database) reconfigure(ctx context.Context) error {
 	if db.accept(ctx) != nil {
 		return nil
 	}
+	return db.enact(ctx)
+}
+
+// enact has a running server load the accepted parameters.
+func (db database) enact(ctx context.Context) error {
 	db.launching.Lock() // a job may have written the files, and be about to start the server
 	defer db.launching.Unlock()
 	if !db.state().Running {
@@ -134,9 +96,7 @@ func (db database) reconfigure(ctx context.Context) error {
 func (db database) upkeep() (changed bool, err error) {
 	db.files.Lock()
 	defer db.files.Unlock()
-	if db.accepted != nil {
-		db.config.PostgresParams = *db.accepted
-	}
+	db.config.PostgresParams = db.newest()
 	var secrets [][32]byte
 	if derive := db.agent.host.Secrets; derive != nil {
 		secrets = derive("postgres " + db.config.Name)
@@ -175,12 +135,6 @@ func (db database) issue(secrets [][32]byte) error {
 	if err != nil {
 		return err
 	}
-	if db.config.ClientCA != "" {
-		cas, _ := db.clientCAs() // the server runs without them, and the audit reports that
-		if err := db.write(conf.ClientRootsFile, string(authority.Roots)+clientCAHeading+string(cas)); err != nil {
-			return err
-		}
-	}
-	return errors.Join(db.write(conf.RootsFile, string(authority.Roots)), db.write(conf.ServerKeyFile, string(server)),
+	return errors.Join(db.writeClientRoots(authority.Roots), db.write(conf.RootsFile, string(authority.Roots)), db.write(conf.ServerKeyFile, string(server)),
 		db.write(conf.ClientKeyFile, string(client)), db.writeAdminLogin(authority))
 }

@@ -32,18 +32,18 @@ func parseAccessLines(text string, check func(fields []string) error) (lines []s
 
 // HBAFields splits a line. A list continues after a comma, and quotes protect any character.
 func HBAFields(line string) (fields []string) {
-	quoted, within := false, false
+	quoted, within, comma := false, false, false
 	for _, r := range line {
 		switch {
 		case r == '#' && !quoted:
 			return fields
 		case (r == ' ' || r == '\t') && !quoted:
-			within = within && strings.HasSuffix(fields[len(fields)-1], ",")
+			within = comma
 			continue
 		case !within:
 			fields, within = append(fields, ""), true
 		}
-		if r == '"' {
+		if comma = r == ',' && !quoted; r == '"' {
 			quoted = !quoted
 		} else {
 			fields[len(fields)-1] += string(r)

@@ -111,6 +111,10 @@ func ParsePostgres(values map[string]string) (PostgresParams, map[string]error) 
 		bad["client_ca"] = fmt.Errorf("%.40q is not the absolute path of a file", p.ClientCA)
 	}
 	p.Settings, bad["settings"] = parsePostgresSettings(text("settings"))
+	needed := PostgresMinimums["max_replication_slots"] + len(p.Slots)
+	if limit, err := strconv.Atoi(p.Settings["max_replication_slots"]); err == nil && limit < needed {
+		bad["slots"] = fmt.Errorf("they would leave too few for the replicas: raise max_replication_slots to %d", needed)
+	}
 	maps.DeleteFunc(bad, func(_ string, err error) bool { return err == nil })
 	return p, bad
 }

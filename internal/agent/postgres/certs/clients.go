@@ -1,6 +1,7 @@
 package certs
 
 import (
+	"bytes"
 	"crypto/x509"
 	"crypto/x509/pkix"
 	"encoding/asn1"
@@ -19,21 +20,40 @@ import (
 // Subject is the distinguished name in a role's certificate, as clientname=DN compares it.
 func Subject(role string) string { return "CN=" + role }
 
+// Decode returns the certificates of a PEM file. It fails rather than skip one, whose clients would be locked out.
+func Decode(file []byte) (certificates [][]byte, err error) {
+	var text []byte
+	for line := range bytes.Lines(file) { // joined files have a byte-order mark each
+		if line = bytes.Trim(line, "\ufeff \t\r\n"); !bytes.HasPrefix(line, []byte("#")) {
+			text = append(append(text, line...), '\n')
+		}
+	}
+	for block, rest := pem.Decode(text); block != nil; block, rest = pem.Decode(rest) {
+		if block.Type == "CERTIFICATE" {
+			certificates = append(certificates, block.Bytes)
+		}
+	}
+	if bytes.Count(text, []byte("CERTIFICATE-----")) != 2*len(certificates) {
+		return nil, errors.New("a certificate is damaged, or is not between lines with only BEGIN CERTIFICATE and END CERTIFICATE")
+	}
+	return certificates, nil
+}
+
 // Restrict returns an administrator's CAs in a form that cannot certify the Subject of any of the roles.
 func Restrict(bundle []byte, roles ...string) (restricted []byte, err error) {
+	all, err := Decode(bundle)
+	if err != nil {
+		return nil, err
+	}
 	roots := 0
-	for block, rest := pem.Decode(bundle); block != nil; block, rest = pem.Decode(rest) {
-		if block.Type != "CERTIFICATE" {
-			continue
-		}
-		c, err := x509.ParseCertificate(block.Bytes)
+	for _, der := range all {
+		c, err := x509.ParseCertificate(der)
 		if err != nil {
 			return nil, err
 		}
 		if !c.IsCA || slices.Contains(roles, c.Subject.CommonName) {
 			return nil, fmt.Errorf("the certificate of %q cannot serve as a CA", c.Subject)
 		}
-		der := c.Raw
 		if canonical(c.Subject) == canonical(c.Issuer) {
 			if der, err = exclude(c, roles); err != nil {
 				return nil, fmt.Errorf("the certificate of %q: %w", c.Subject, err)

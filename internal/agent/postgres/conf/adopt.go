@@ -2,77 +2,12 @@ package conf
 
 import (
 	"cmp"
-	"errors"
-	"fmt"
-	"io/fs"
 	"maps"
-	"path/filepath"
 	"slices"
 	"strings"
 
 	"linuxha/internal/cluster/builtin"
 )
-
-// Files gives access to configuration files.
-type Files interface {
-	Read(path string) ([]byte, error)
-	Names(directory string) ([]string, error) // of its files, sorted
-}
-
-// Walk visits the lines of a configuration file and of those that it includes, in the server's order.
-func Walk(files Files, path string, visit func(path string, number int, line string)) error {
-	return walk(files, path, false, 0, visit)
-}
-
-func walk(files Files, path string, optional bool, depth int, visit func(string, int, string)) error {
-	const deepest = 10 // as in the server
-	if depth > deepest {
-		return fmt.Errorf("%s: the includes are nested too deeply", path)
-	}
-	text, err := files.Read(path)
-	if optional && (errors.Is(err, fs.ErrNotExist) || errors.Is(err, fs.ErrPermission)) {
-		return nil
-	} else if err != nil {
-		return err
-	}
-	for i, line := range strings.Split(strings.TrimSuffix(string(text), "\n"), "\n") {
-		name, target := parse(line)
-		if name != "include" && name != "include_if_exists" && name != "include_dir" {
-			visit(path, i+1, line)
-			continue
-		}
-		if !filepath.IsAbs(target) {
-			target = filepath.Join(filepath.Dir(path), target)
-		}
-		entries := []string{""}
-		if name == "include_dir" {
-			if entries, err = files.Names(target); err != nil {
-				return err
-			}
-			entries = slices.DeleteFunc(entries, func(e string) bool { return e[0] == '.' || !strings.HasSuffix(e, ".conf") })
-		}
-		for _, entry := range entries {
-			if err := walk(files, filepath.Join(target, entry), name == "include_if_exists", depth+1, visit); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
-}
-
-// Flatten returns a configuration file with the text of its includes in their place.
-func Flatten(files Files, path string) (string, error) {
-	var b strings.Builder
-	last := path
-	err := Walk(files, path, func(path string, _ int, line string) {
-		if path != last {
-			fmt.Fprintf(&b, "# From %q:\n", path)
-		}
-		b.WriteString(line + "\n")
-		last = path
-	})
-	return b.String(), err
-}
 
 // adoptedMark tells Adopt's files from those of version 0.5, whose databases keep the settings that they have.
 const adoptedMark = "# Adopted by ha, with its includes. Keep this line, and change settings in the cluster's configuration.\n"

@@ -7,14 +7,19 @@ import (
 	"linuxha/internal/cluster/builtin"
 )
 
-// parse returns the setting on a line of a configuration file. It resolves only the escapes of a quote and a backslash.
+// parse returns the setting on a line of a configuration file, with its name in lower case.
 func parse(line string) (name, value string) {
+	name, value = split(line)
+	return strings.ToLower(name), value
+}
+
+func split(line string) (name, value string) {
 	line = strings.TrimSpace(line)
-	end := strings.IndexAny(line, " \t=")
+	end := strings.IndexAny(line, " \t='")
 	if end < 0 || line[0] == '#' {
 		return "", ""
 	}
-	name, value = strings.ToLower(line[:end]), strings.TrimLeft(line[end:], " \t=")
+	name, value = line[:end], strings.TrimLeft(line[end:], " \t=")
 	if quoted, ok := strings.CutPrefix(value, "'"); ok {
 		return name, unquote(quoted)
 	}
@@ -25,15 +30,32 @@ func parse(line string) (name, value string) {
 // unquote returns the text before the closing quote.
 func unquote(text string) string {
 	var b strings.Builder
-	for ; text != ""; text = text[1:] {
-		if pair := text[:min(2, len(text))]; pair == `''` || pair == `\'` || pair == `\\` {
-			text = text[1:]
-		} else if text[0] == '\'' {
+	for text != "" {
+		c, size := text[0], 1
+		if strings.HasPrefix(text, "''") {
+			size = 2
+		} else if c == '\'' {
 			break
+		} else if c == '\\' && len(text) > 1 {
+			c, size = unescape(text)
 		}
-		b.WriteByte(text[0])
+		b.WriteByte(c)
+		text = text[size:]
 	}
 	return b.String()
+}
+
+// unescape reads the backslash sequence at the start of a text.
+func unescape(text string) (c byte, size int) {
+	for size = 1; size < min(4, len(text)) && '0' <= text[size] && text[size] <= '7'; size++ {
+		c = c<<3 | (text[size] - '0')
+	}
+	if size > 1 {
+		return c, size
+	} else if i := strings.IndexByte("bfnrt", text[1]); i >= 0 {
+		return "\b\f\n\r\t"[i], 2
+	}
+	return text[1], 2
 }
 
 // Value returns what a configuration file assigns to a setting, or "".
@@ -65,7 +87,7 @@ func without(text string, unwanted func(name, value string) bool) (rest string, 
 func (s Server) Guard(auto string) (rest string, removed []string) {
 	return without(auto, func(name, value string) bool {
 		_, configured := s.Settings[name]
-		return configured || builtin.CheckPostgresSetting(name, value) != nil || slices.Contains(builtin.PostgresLimits, name) ||
+		return configured || builtin.CheckPostgresSetting(name, strings.ToLower(value)) != nil || slices.Contains(builtin.PostgresLimits, name) ||
 			name == "ssl_cert_file" || name == "ssl_key_file" || defeatsSlotSync(name, value)
 	})
 }

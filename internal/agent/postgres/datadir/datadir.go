@@ -64,7 +64,7 @@ func (d Dir) MakeDirectory(path string, mode fs.FileMode) error {
 
 // Read returns the content of a file that the owner can read.
 func (d Dir) Read(path string) (content []byte, err error) {
-	err = d.asOwner(func() error {
+	err = d.asMember(func() error {
 		content, err = readFile(path)
 		return err
 	})

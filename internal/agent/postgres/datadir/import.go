@@ -26,7 +26,7 @@ func (d Dir) Import(name, text string) error {
 
 // Names returns the sorted names of the files in a directory that the owner can read.
 func (d Dir) Names(directory string) (names []string, err error) {
-	err = d.asOwner(func() error {
+	err = d.asMember(func() error {
 		entries, err := os.ReadDir(directory)
 		for _, entry := range entries {
 			if !entry.IsDir() {

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"linuxha/internal/agent/postgres/conf"
+	"linuxha/internal/agent/postgres/datadir"
 )
 
 // Debian is a server that Debian's postgresql-common manages, and calls a cluster.
@@ -20,28 +21,40 @@ type Debian struct {
 	PIDFile       string
 }
 
-// Debian returns the servers that are configured in /etc/postgresql.
-func (h Host) Debian() (servers []Debian) {
+// Debian returns the servers that are configured in /etc/postgresql, which is not root's. It reads as the
+// owner of a data directory, and gives that directory's path to a server that reaches it by another.
+func (h Host) Debian(own datadir.Dir) (servers []Debian) {
 	files, _ := filepath.Glob(filepath.Join(h.Root, "etc/postgresql/*/*", conf.ServerFile))
 	for _, file := range files {
-		text, err := os.ReadFile(file)
-		if err != nil {
+		text, err := conf.Flatten(own, file)
+		if err != nil && text == "" {
 			continue
 		}
+		values := conf.Values(text)
 		dir := filepath.Dir(file)
 		s := Debian{Version: filepath.Base(filepath.Dir(dir)), Name: filepath.Base(dir), Config: dir, Start: "auto"}
-		s.Data = filepath.Clean(cmp.Or(conf.Value(string(text), "data_directory"), h.data(s.Version, s.Name)))
-		s.Port, _ = strconv.Atoi(cmp.Or(conf.Value(string(text), "port"), "5432"))
-		s.PIDFile = conf.Value(string(text), "external_pid_file")
-		start, _ := os.ReadFile(filepath.Join(dir, "start.conf"))
+		s.Data = filepath.Clean(cmp.Or(values["data_directory"], h.data(s.Version, s.Name)))
+		if s.Data != own.Path && sameFile(s.Data, own.Path) {
+			s.Data = own.Path
+		}
+		s.Port, _ = strconv.Atoi(cmp.Or(values["port"], "5432"))
+		s.PIDFile = values["external_pid_file"]
+		start, _ := own.Read(filepath.Join(dir, "start.conf"))
 		for line := range strings.Lines(string(start)) {
 			if mode, _, _ := strings.Cut(line, "#"); strings.TrimSpace(mode) != "" {
-				s.Start = strings.TrimSpace(mode)
+				s.Start = strings.Fields(mode)[0]
+				break // as pg_ctlcluster does
 			}
 		}
 		servers = append(servers, s)
 	}
 	return servers
+}
+
+func sameFile(a, b string) bool {
+	first, _ := os.Stat(a)
+	second, _ := os.Stat(b)
+	return os.SameFile(first, second)
 }
 
 // Units returns the enabled systemd units that may start a server, other than Debian's own.
