@@ -188,7 +188,7 @@ func (a *Agent) Repair() (int, error) {
 	return states + servers, errors.Join(err, also)
 }
 
-// Close ends the jobs, which the next daemon begins again. Servers and base backups keep running.
+// Close ends the jobs, which the next daemon begins again. Servers, base backups and rewinds keep running.
 func (a *Agent) Close() {
 	a.mu.Lock()
 	instances := a.instances

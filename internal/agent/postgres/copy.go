@@ -115,6 +115,9 @@ func (db database) rebuild(ctx context.Context, order replication.Order) error {
 		return err
 	}
 	defer primary.Close()
+	if found, err := db.resumeRewind(ctx, primary, order); found {
+		return err
+	}
 	if err := db.checkAdoptedLibraries(ctx, primary); err != nil {
 		return err
 	}
@@ -222,7 +225,7 @@ func (db database) recover(ctx context.Context, primary origin) error {
 			return err
 		}
 		asking, cancel := context.WithTimeout(ctx, originPatience)
-		lost, err := primary.Holds(asking, "select count(*) > 0 from pg_replication_slots where slot_name = 'ha_rewind_' || pg_backend_pid() and wal_status = 'lost'")
+		lost, err := primary.lostWAL(asking)
 		if cancel(); err != nil || lost {
 			return errors.Join(fmt.Errorf("%s can no longer supply the WAL that makes the copy consistent", primary.node), err)
 		}

@@ -18,6 +18,14 @@ type origin struct {
 	*session.Session
 	node string
 	role conf.Replication // of the new copy, until it is consistent
+
+	unreserved string // the first WAL segment that the copy may need, if the slot is younger than that
+}
+
+// lostWAL reports whether the primary has removed WAL that a rewound copy may need.
+func (o origin) lostWAL(ctx context.Context) (bool, error) {
+	return o.Holds(ctx, "select count(*) > 0 or (pg_stat_file("+session.Literal("pg_wal/"+o.unreserved)+`, true)).size is null
+		from pg_replication_slots where slot_name = 'ha_rewind_' || pg_backend_pid() and wal_status = 'lost'`)
 }
 
 // openOrigin connects to an order's source, and fails unless that is the expected primary.
@@ -42,7 +50,7 @@ func (db database) openOrigin(ctx context.Context, order replication.Order) (ori
 		s.Close()
 		return origin{}, err
 	}
-	return origin{s, order.Source, conf.Following(source)}, nil
+	return origin{Session: s, node: order.Source, role: conf.Following(source)}, nil
 }
 
 func (db database) checkOrigin(ctx context.Context, s *session.Session, order replication.Order) error {

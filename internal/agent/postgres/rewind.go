@@ -49,13 +49,7 @@ func (db database) rewind(ctx context.Context, order replication.Order) error {
 			return err
 		}
 	}
-	if err := db.run(ctx, "pg_rewind", "-D", db.Dir.Path, "--source-server="+primary.role.Source, "--progress", "--no-ensure-shutdown"); err != nil {
-		return errors.Join(err, db.Dir.Mark())
-	}
-	if db.Dir.Examine().Data != replication.Partial {
-		return errors.Join(errors.New("pg_rewind has removed the mark of incomplete data"), db.Dir.Mark())
-	}
-	return db.recover(ctx, primary)
+	return db.runRewind(ctx, primary, order)
 }
 
 // setAside shuts the replica down cleanly, and saves the WAL that is not part of a history. It
