@@ -140,6 +140,9 @@ func shutDownFast(ctx context.Context, dir datadir.Dir, pid int, laggards []int)
 		if time.Since(began) > senderGrace {
 			endSenders(dir, unwanted())
 		}
+		if !checkpointed.IsZero() && dir.Archiving() { // its retries take seconds, and the copies keep that WAL
+			dir.SignalFailedArchiver(syscall.SIGTERM)
+		}
 		waited := time.Since(checkpointed)
 		return !dir.Runs(pid) || !checkpointed.IsZero() && (waited > archiverGrace || waited > replicaGrace && !dir.Archiving()), nil
 	})

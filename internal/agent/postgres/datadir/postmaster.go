@@ -70,24 +70,36 @@ func (p Postmaster) Outdated() bool {
 	return strings.HasSuffix(program, " (deleted)")
 }
 
+// titled returns a process of the server whose title contains a text, or 0.
+func (d Dir) titled(text string) int {
+	titles, _ := filepath.Glob("/proc/[0-9]*/cmdline")
+	for _, path := range titles {
+		if pid, _ := strconv.Atoi(filepath.Base(filepath.Dir(path))); d.Runs(pid) {
+			if title, _ := os.ReadFile(path); strings.Contains(string(title), text) {
+				return pid
+			}
+		}
+	}
+	return 0
+}
+
 // StartupActivity returns a text that changes whenever the process that replays the WAL has run. It is
 // empty unless that process is asleep.
 func (d Dir) StartupActivity() string {
-	titles, _ := filepath.Glob("/proc/[0-9]*/cmdline")
-	for _, path := range titles {
-		pid, _ := strconv.Atoi(filepath.Base(filepath.Dir(path)))
-		if !d.Runs(pid) {
-			continue
-		}
-		if title, _ := os.ReadFile(path); !strings.Contains(string(title), ": startup") {
-			continue
-		}
-		status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
-		if _, switches, _ := strings.Cut(string(status), "voluntary_ctxt_switches"); strings.Contains(string(status), "State:\tS") {
-			return fmt.Sprint(pid, switches)
-		}
+	pid := d.titled(": startup")
+	status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
+	if _, switches, _ := strings.Cut(string(status), "voluntary_ctxt_switches"); strings.Contains(string(status), "State:\tS") {
+		return fmt.Sprint(pid, switches)
 	}
 	return ""
+}
+
+// SignalFailedArchiver signals the archiver if it is pausing after a failure. SIGHUP has it try again.
+// After SIGTERM it begins no further attempt.
+func (d Dir) SignalFailedArchiver(signal syscall.Signal) {
+	if pid := d.titled(": archiver failed on "); pid != 0 {
+		syscall.Kill(pid, signal) // it may have just ended
+	}
 }
 
 // RequestPromotion does what 'pg_ctl promote' does, if a postmaster is running.
