@@ -5,6 +5,8 @@ type Archive struct {
 	System string `json:"system"`
 	// Timeline is the one along whose history the spans lie.
 	Timeline uint32 `json:"timeline"`
+	// History is that history, on a primary. Report.History does not reach the other nodes.
+	History History `json:"history,omitempty"`
 	// Done is the WAL that needs no archiving any more.
 	Done []Span `json:"done,omitempty"`
 	// Held is the WAL of earlier timelines that this node could archive.

@@ -16,7 +16,7 @@ import (
 func (db database) keepArchive(ctx context.Context, report replication.Report) error {
 	return db.keeper().Round(ctx, archive.Copy{
 		Node: db.agent.host.Node, Report: report, Peers: db.peers(), Command: db.config.Settings["archive_command"],
-		Shell: db.shell, Log: db.agent.servers.Log(db.name).Path, Ask: db.ask, Reload: db.reload,
+		Shell: db.shell, Log: db.agent.servers.Log(db.name).Path, Ask: db.ask, AskSource: db.askNode(report.Source), Reload: db.reload,
 	})
 }
 
@@ -28,17 +28,14 @@ func (db database) shell(ctx context.Context, line string) *exec.Cmd {
 	return cmd
 }
 
-// completeArchive has the primary archive the history files that no other server may have archived.
-func (db database) completeArchive(ctx context.Context, s *session.Session) error {
-	row, err := s.Row(ctx, `select current_setting('archive_mode') = 'on', last_failed_wal, pg_size_bytes(current_setting('wal_segment_size'))
-		from pg_stat_archiver`)
-	keeper := db.keeper()
-	if err != nil || !row.Bool(0) || keeper.Status().Archive == nil {
-		return err
+// askNode returns a way to query another node's server.
+func (db database) askNode(node string) archive.Asker {
+	return func(ctx context.Context, f func(*session.Session) error) error {
+		s, err := db.connectTo(ctx, node)
+		if err != nil {
+			return err
+		}
+		defer s.Close()
+		return f(s)
 	}
-	archived, changed, err := db.Dir.OfferHistory(keeper.Histories(), row[1], row.Number(2))
-	if keeper.NoteHistories(archived); changed {
-		db.reload() // that wakes the archiver
-	}
-	return err
 }

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
 	"linuxha/internal/replication"
 	"linuxha/internal/testbed/tier"
 )
@@ -170,6 +171,34 @@ func TestArchiveIsSuppliedByTheSuccessor(t *testing.T) {
 	f.await("only the torn file is left", func() bool { return f.b.report().Unarchived == 1 })
 	f.finds(f.b, replication.ArchiveFails, torn)
 	f.must(os.Remove(f.dir + "/wal/" + torn))
+	f.whole(f.b)
+	f.restores(copyBack)
+}
+
+func TestArchiveBacklogOfAPrimaryWithoutALedger(t *testing.T) {
+	tier.Release(t)
+	dir, hosts := sharedTempDir(t), newFixture(t)
+	reports := hosts.b.host.Reports
+	hosts.b.host.Reports = func() []event.Replica {
+		all := reports()
+		for i := range all {
+			all[i].Report.Archive = nil
+		}
+		return all
+	}
+	hosts.b.agent.Close()
+	hosts.b.open()
+	f := archiving(dir, hosts, refusingCommand+"; test $? = 0") // no duplicate is recognised
+	f.write(f.a, 2)
+	goal := f.a.report().Position.Offset &^ (16<<20 - 1)
+	f.await("the replica knows what is archived", func() bool {
+		a := f.b.report().Archive
+		return a != nil && len(a.Done) == 1 && a.Done[0].To == goal
+	})
+	f.must(os.WriteFile(f.dir+"/down", nil, 0o644))
+	f.finds(f.a, replication.ArchiveFails, f.write(f.a, 1))
+	f.failOver()
+	f.must(os.Remove(f.dir + "/down"))
 	f.whole(f.b)
 	f.restores(copyBack)
 }

@@ -232,7 +232,9 @@ func (n *node) report() replication.Report {
 	n.f.must(err)
 	n.f.mu.Lock()
 	defer n.f.mu.Unlock()
-	n.f.reports[n.name] = event.Replica{Node: n.name, Resource: resource, Report: report}
+	shared := report
+	shared.History = nil // as in a cluster
+	n.f.reports[n.name] = event.Replica{Node: n.name, Resource: resource, Report: shared}
 	return report
 }
 

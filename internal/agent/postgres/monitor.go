@@ -131,7 +131,7 @@ func (in *instance) maintain(ctx context.Context, op event.Operation, s *session
 		db.reload()
 	}
 	if err == nil && primary {
-		err = errors.Join(db.ensureDatabase(ctx, s), db.ensureRoles(ctx, s), db.completeArchive(ctx, s))
+		err = errors.Join(db.ensureDatabase(ctx, s), db.ensureRoles(ctx, s))
 	}
 	_, unaudited := db.audit(ctx, s)
 	return errors.Join(err, unaudited, in.noteSpare(ctx, s), in.countConnections(ctx, s), db.Dir.NoteTablespaces(), db.Dir.ForbidAlterSystem())

@@ -57,7 +57,7 @@ func auditPostgres(s faults.Survivors) (a faults.Audit) {
 	status, err := s.Lab.StatusOn(ctx, s.Nodes[0])
 	must(s.T, err)
 	for _, problem := range status.Problems {
-		a.Reported = a.Reported || strings.Contains(problem.Code, "archiv")
+		a.Reported = a.Reported || problem.Code == "archive-gap"
 	}
 	return a
 }

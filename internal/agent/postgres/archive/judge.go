@@ -47,8 +47,11 @@ func (k *Keeper) judge(files listing) (s Status) {
 			find(replication.ArchiveFails, "archiving makes no progress at "+k.oldest.value, repair)
 		}
 	}
-	s.Archive = &replication.Archive{System: k.System, Timeline: k.History.Timeline(), Histories: k.ledger.Histories,
+	s.Archive = &replication.Archive{System: k.System, Timeline: k.History.Timeline(), Histories: k.Histories,
 		Done: k.Done[:min(len(k.Done), mostSpans)], Held: held[:min(len(held), mostSpans)]}
+	if k.isPrimary() {
+		s.Archive.History = k.History[max(0, len(k.History)-mostSpans):]
+	}
 	return s
 }
 

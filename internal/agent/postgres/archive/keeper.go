@@ -45,6 +45,8 @@ type Copy struct {
 	// Ask queries the server, and Reload has it read its configuration, which also wakes its archiver.
 	Ask    Asker
 	Reload func()
+	// AskSource queries the server that a replica follows.
+	AskSource Asker
 }
 
 // Status is the outcome of a round.
@@ -54,7 +56,7 @@ type Status struct {
 	Findings   []replication.Finding
 }
 
-// Keeper does one copy's part. Its methods may take long, apart from Status and the two on histories.
+// Keeper does one copy's part. Its methods may take long, apart from Status.
 type Keeper struct {
 	dir datadir.Dir
 	log *slog.Logger
@@ -68,11 +70,12 @@ type Keeper struct {
 	refused   map[uint64]error // the last failure to supply each
 	supplying bool
 	// Since when each of these has been the same.
-	timeline, silent, oldest, supplied, failing since
+	timeline, oldest, supplied, failing since
+	// When the source was last asked, and the archiver woken.
+	asked, woken time.Time
 
-	mu        sync.Mutex
-	status    Status
-	histories uint32
+	mu     sync.Mutex
+	status Status
 }
 
 // since measures how long a value stays the same. The empty one has no age.
@@ -134,20 +137,6 @@ func (k *Keeper) Status() Status {
 	return k.status
 }
 
-// Histories returns the timeline up to which the history files are archived, or 0 if that is unknown.
-func (k *Keeper) Histories() uint32 {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	return k.histories
-}
-
-// NoteHistories records that the history files up to a timeline are archived.
-func (k *Keeper) NoteHistories(timeline uint32) {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	k.histories = max(k.histories, timeline)
-}
-
 // Round brings the ledger up to date, keeps what is not archived, and begins to supply it until ctx ends.
 func (k *Keeper) Round(ctx context.Context, c Copy) error {
 	return k.locked(ctx, func() (err error) {
@@ -155,17 +144,17 @@ func (k *Keeper) Round(ctx context.Context, c Copy) error {
 		k.configure()
 		var files listing
 		if k.Size != 0 {
-			if files, err = k.list(c.Report.Data == replication.Present); err != nil {
+			if files, err = k.list(k.intact()); err != nil {
 				return err
 			}
-			k.learn(files)
+			k.learn(ctx, files)
 		}
 		var status Status
 		if k.held = nil; k.open() {
 			k.takeStock(files)
 		}
 		if k.server != nil {
-			err = k.retain(ctx, files)
+			err = errors.Join(k.retain(ctx, files), k.driveArchiver(files))
 		}
 		if k.open() {
 			status = k.judge(files)
@@ -184,14 +173,20 @@ func (k *Keeper) Round(ctx context.Context, c Copy) error {
 	})
 }
 
+// intact reports whether pg_wal is that of a complete copy. A job reports partial data from its start,
+// but a rebuild leaves the old copy alone until it has the new one.
+func (k *Keeper) intact() bool {
+	if job := k.copy.Report.Job; job != nil && (job.Kind == replication.Rebuild || job.Kind == replication.Rewind) {
+		return k.dir.Examine().System == k.System
+	}
+	return k.copy.Report.Data == replication.Present
+}
+
 // configure takes the settings from the server. It drops a ledger that no longer applies.
 func (k *Keeper) configure() {
 	s, system := k.server, k.copy.Report.System
 	if s != nil && !s.archives || system != "" && system != k.System {
 		k.ledger = ledger{}
-		k.mu.Lock()
-		k.histories = 0
-		k.mu.Unlock()
 	}
 	if s != nil && s.archives {
 		k.System, k.Size, k.Command = system, s.segmentSize, s.command
@@ -208,62 +203,6 @@ func (k *Keeper) peers() map[string]replication.Report {
 }
 
 func (k *Keeper) isPrimary() bool { return k.copy.Report.Role == replication.Primary }
-
-// learn adds what the other nodes and the server's archiver have done.
-func (k *Keeper) learn(files listing) {
-	var primary replication.Report
-	for _, r := range append(slices.Collect(maps.Values(k.copy.Peers)), k.copy.Report) {
-		if r.Role == replication.Primary && r.System == k.System && r.History.Timeline() > primary.History.Timeline() {
-			primary = r
-		}
-	}
-	if k.open() || k.isPrimary() || primary.Archive != nil {
-		k.follow(primary.History)
-	}
-	if !k.open() {
-		return
-	}
-	for _, r := range k.peers() {
-		k.Done = k.Done.with(k.reported(r.Archive, r.Archive.Done)...)
-		k.NoteHistories(r.Archive.Histories)
-	}
-	k.NoteHistories(k.ledger.Histories)
-	k.ledger.Histories = k.Histories()
-	if len(k.Done) == 0 && k.isPrimary() { // the archive begins here
-		k.Done = k.spansOf(files, func(f file) bool { return f.ready || f.aside }).gaps(max(k.inherited(), k.Size))
-	}
-	// A primary of an earlier release has no ledger, so its archiver is trusted. It reports no disks either.
-	if k.isPrimary() || primary.DiskUsed != 0 || primary.Archive != nil || primary.History.Timeline() != k.History.Timeline() {
-		k.silent.set("")
-	} else if k.silent.set(k.name(k.inherited())); k.silent.exceeds(patience) {
-		k.Done = k.Done.with(replication.Span{From: k.inherited(), To: k.floor(primary.Position.Offset)})
-	}
-	k.credit(files)
-	if k.server != nil {
-		if k.Own = 0; k.isPrimary() {
-			k.Own = k.copy.Report.Position.Timeline
-		}
-		if start, ok := datadir.SegmentStart(k.server.archived, k.Size); ok && k.name(start) == k.server.archived {
-			k.Done = k.Done.with(k.segment(start))
-		}
-	}
-	k.timeline.set(k.name(k.inherited()))
-}
-
-// credit adds the work of this node's archiver, which goes through its timeline in order.
-func (k *Keeper) credit(files listing) {
-	var reached uint64
-	for _, f := range files.segments {
-		if timelineOf(f.name) == k.Own && (f.ready || f.aside) {
-			reached = f.start
-			break
-		} else if timelineOf(f.name) == k.Own && f.done {
-			reached = f.start + k.Size
-		}
-	}
-	own := k.extent(k.Own)
-	k.Done = k.Done.with(replication.Span{From: own.From, To: min(own.To, reached)})
-}
 
 // spansOf returns the segments of the ledger's history among the files that match.
 func (k *Keeper) spansOf(files listing, match func(file) bool) spans {
@@ -287,7 +226,7 @@ func (k *Keeper) takeStock(files listing) {
 		case f.name != k.name(f.start):
 		case k.Done.has(f.start) && f.aside:
 			k.remove(k.path(f)) // or in the next round
-		case !k.Done.has(f.start) && complete && f.start < k.inherited():
+		case k.lacks(f.start) && complete && f.start < k.inherited():
 			k.held[f.start] = f
 		}
 	}
@@ -328,7 +267,7 @@ func (k *Keeper) Rescue(ctx context.Context, before, needed uint64) error {
 		}
 		for _, f := range files.segments {
 			ours := f.name == k.name(f.start)
-			if err == nil && !f.aside && f.start+k.Size <= before && (ours && (f.ready || f.done) && !k.Done.has(f.start) || !ours && f.ready) {
+			if err == nil && !f.aside && f.start+k.Size <= before && (ours && (f.ready || f.done) && k.lacks(f.start) || !ours && f.ready) {
 				err = errors.Join(k.setAside(f, f.start+k.Size > needed), ctx.Err())
 			}
 		}

@@ -57,6 +57,9 @@ type ledger struct {
 	History   replication.History `json:"history"` // of the newest primary; empty if nothing is known
 	Done      spans               `json:"done"`
 	Histories uint32              `json:"histories"`
+	// Since is where a replica began to watch a primary that shares no ledger. It is 0 once a primary
+	// has settled where the archive begins.
+	Since uint64 `json:"since,omitempty"`
 	// Own is the timeline of this node's last time as the primary, while the status files are still its
 	// archiver's. A replica marks every file as done.
 	Own     uint32 `json:"own"`
@@ -66,6 +69,9 @@ type ledger struct {
 }
 
 func (l ledger) open() bool { return len(l.History) > 0 && l.Size > 0 }
+
+// lacks reports whether a segment is still to be archived.
+func (l ledger) lacks(start uint64) bool { return start >= l.Since && !l.Done.has(start) }
 
 func (l ledger) floor(offset uint64) uint64 { return offset - offset%l.Size }
 
@@ -86,6 +92,11 @@ func (l ledger) extent(timeline uint32) (x replication.Span) {
 
 // inherited returns the end of the WAL that the primary's own archiver does not cover.
 func (l ledger) inherited() uint64 { return l.extent(l.History.Timeline()).From }
+
+// unarchived returns the first segment that the primary's own archiver has not done.
+func (l ledger) unarchived() uint64 {
+	return l.Done.with(replication.Span{To: l.inherited()}).gaps(math.MaxUint64)[0].From
+}
 
 // name returns the file from which a recovery reads an offset.
 func (l ledger) name(offset uint64) string {

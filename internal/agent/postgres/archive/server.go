@@ -3,9 +3,9 @@ package archive
 import (
 	"context"
 	"fmt"
-	"math"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"time"
 
 	"linuxha/internal/agent/postgres/conf"
@@ -93,14 +93,16 @@ func (k *Keeper) retain(ctx context.Context, files listing) error {
 	switch {
 	case s.hasSlot && (s.kept == 0 || !s.archives):
 		return call("pg_drop_replication_slot('" + slot + "')")
-	case !k.open():
+	case !s.archives:
 		return k.release()
+	case !k.open():
+		return nil
 	case !s.hasSlot:
 		if err := k.prepareOutgoing(); err != nil { // while there is room
 			return err
 		}
 		return call("pg_create_physical_replication_slot('" + slot + "', true)")
-	case !k.isPrimary() && k.copy.Peers[k.copy.Report.Source].Role != replication.Primary:
+	case !k.isPrimary() && !k.followsPrimaryOn(k.History):
 		return nil // the ledger may still have the previous primary's history
 	}
 	// The slot stays clear of the limit at which it would be lost, and takes no more than it leaves free.
@@ -109,7 +111,7 @@ func (k *Keeper) retain(ctx context.Context, files listing) error {
 	if err := k.evacuate(ctx, k.floor(bound)); err != nil {
 		return err
 	}
-	first := k.Done.with(replication.Span{To: k.inherited()}).gaps(math.MaxUint64)[0].From
+	first := k.unarchived()
 	for start, f := range k.held {
 		if !f.aside {
 			first = min(first, start)
@@ -126,6 +128,28 @@ func (k *Keeper) retain(ctx context.Context, files listing) error {
 		}
 	}
 	return k.release()
+}
+
+// wakeInterval shortens the minute for which an archiver pauses after failures.
+const wakeInterval = 15 * time.Second
+
+// driveArchiver has a primary's archiver try again, and gives it the history files that no other
+// server may have archived.
+func (k *Keeper) driveArchiver(files listing) (err error) {
+	if !k.isPrimary() || !k.open() {
+		return nil
+	}
+	if k.server.failed != "" && len(files.ready) > 0 && time.Since(k.woken) > wakeInterval {
+		k.woken = time.Now()
+		k.dir.SignalFailedArchiver(syscall.SIGHUP)
+	}
+	if k.Histories < k.History.Timeline() {
+		var changed bool
+		if k.Histories, changed, err = k.dir.OfferHistory(k.Histories, k.server.failed, k.Size); changed {
+			k.copy.Reload()
+		}
+	}
+	return err
 }
 
 // evacuate sets aside the segments before an offset that this node has to supply.
