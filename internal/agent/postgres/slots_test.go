@@ -152,9 +152,7 @@ func TestKeptSlotFollowsThePrimary(t *testing.T) {
 
 func TestSubscriberMissesNoRow(t *testing.T) {
 	tier.Release(t)
-	if _, err := os.Stat(filepath.Join(programs(t), "pg_createsubscriber")); err != nil {
-		t.Skip("needs PostgreSQL 17 or later")
-	}
+	needSlotSync(t)
 	f, outside := newLogicalCluster(t), newFixture(t)
 	a, b, c, subscriber := f.a, f.b, f.c, outside.a
 	subscriber.job(replication.Order{Kind: replication.Create})
@@ -233,4 +231,36 @@ func TestSubscriberMissesNoRow(t *testing.T) {
 			from pg_replication_slots where slot_name ~ '^(feed|ha_e)'`, "0off")
 	}
 	write(b)
+}
+
+func TestSlotsDoNotHoldUpAPromotion(t *testing.T) {
+	tier.Release(t)
+	needSlotSync(t)
+	f := newLogicalCluster(t)
+	a, b := f.a, f.b
+	a.sql("select pg_create_logical_replication_slot('feed', 'test_decoding', failover => true)")
+	a.consume("pg_recvlogical", "-d", "postgres", "--slot=feed", "--start", "--file=-", "--status-interval=1", "--fsync-interval=1")
+	f.awaitUsable("feed", b, f.c)
+	// The replicas' workers get no answer, as from a host without power.
+	for text := range strings.FieldsSeq(a.sql("select string_agg(pid::text, ' ') from pg_stat_activity where usename = 'ha_replication'")) {
+		pid, err := strconv.Atoi(text)
+		f.must(err)
+		syscall.Kill(pid, syscall.SIGSTOP) // it may have just ended
+		defer syscall.Kill(pid, syscall.SIGCONT)
+	}
+	b.configure("max_locks_per_transaction = 32")
+	b.awaitValue("select wait_event from pg_stat_activity where backend_type = 'slotsync worker'", "LibpqwalreceiverReceive")
+	b.seal()
+	postmaster := b.postmaster()
+	b.promote(3, 0)
+	if b.postmaster() != postmaster {
+		t.Error("the server was restarted for lower limits, which it refuses with a logical slot")
+	}
+	f.awaitUsable("feed", b)
+}
+
+func needSlotSync(t *testing.T) {
+	if _, err := os.Stat(filepath.Join(programs(t), "pg_createsubscriber")); err != nil {
+		t.Skip("needs PostgreSQL 17 or later")
+	}
 }
