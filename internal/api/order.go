@@ -16,7 +16,6 @@ import (
 	"linuxha/internal/health"
 	"linuxha/internal/ops"
 	"linuxha/internal/readiness"
-	"linuxha/internal/replication"
 	"linuxha/internal/tiebreaker"
 )
 
@@ -88,7 +87,7 @@ func (s *server) env(ctx context.Context) ops.Env {
 	state, local := s.State()
 	caller := callerIn(ctx)
 	return ops.Env{
-		State: state, Now: time.Now(), Caller: caller.forOps(),
+		State: state, Now: time.Now(), Caller: caller.forOps(), Replicas: local.Replicas,
 		Schedule: func(next *cluster.State) (*cluster.Plan, error) {
 			if caller.Role != cluster.Admin {
 				s.planning.Lock()
@@ -111,14 +110,6 @@ func (s *server) env(ctx context.Context) ops.Env {
 		Ask: func(node string, use cluster.AgentUse) ([]cluster.AgentProblem, error) {
 			answer := s.CheckAgents(ctx, map[string][]cluster.AgentUse{node: {use}})[node]
 			return answer.Problems, answer.Err
-		},
-		Slots: func(id, node string) []replication.Slot {
-			for _, r := range local.Replicas {
-				if r.Resource == id && r.Node == node {
-					return r.Report.Slots
-				}
-			}
-			return nil
 		},
 		Resolve: s.resolver(ctx, state),
 		Former:  func(revision uint64) (*config.Document, error) { return s.readFormer(fmt.Sprint(revision), 0) },

@@ -11,7 +11,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
-	"linuxha/internal/replication"
+	"linuxha/internal/core/event"
 )
 
 // Env is what an order is worked out against.
@@ -30,8 +30,8 @@ type Env struct {
 	Resolve Resolver
 	// Ask has a node check the use of an agent. It is nil in a client.
 	Ask func(node string, use cluster.AgentUse) ([]cluster.AgentProblem, error)
-	// Slots returns the replication slots of a database on a node. It is nil in a client.
-	Slots func(id, node string) []replication.Slot
+	// Replicas has the reports on the copies of databases. It is nil in a client.
+	Replicas []event.Replica
 	// InClient is set where the client carries out what the cluster is too old for.
 	InClient bool
 }

@@ -11,25 +11,34 @@ import (
 
 // warnOfSlots names the replication slots whose consumers could not continue after the order.
 func (c *Change) warnOfSlots() {
-	if c.env.Slots == nil || len(c.Request.Commands) == 0 {
+	if len(c.Request.Commands) == 0 {
 		return
 	}
 	for _, id := range c.env.State.Agreed().Replicated() {
 		primary := c.env.State.Replicated(id).Primary.Node
-		slots := c.env.Slots(id, primary)
+		slots := c.env.slots(id, primary)
 		if len(slots) == 0 {
 			continue
 		}
 		successors := c.successors(id, primary)
 		for _, slot := range slots {
 			i := slices.IndexFunc(successors, func(node string) bool {
-				return !slices.ContainsFunc(c.env.Slots(id, node), func(x replication.Slot) bool { return x.Name == slot.Name && x.Usable })
+				return !slices.ContainsFunc(c.env.slots(id, node), func(x replication.Slot) bool { return x.Name == slot.Name && x.Usable })
 			})
 			if i >= 0 && slot.Usable {
 				c.Result.SlotWarnings = append(c.Result.SlotWarnings, slotWarning(builtin.PostgresName(id), slot, primary, successors[i]))
 			}
 		}
 	}
+}
+
+func (e Env) slots(id, node string) []replication.Slot {
+	for _, r := range e.Replicas {
+		if r.Resource == id && r.Node == node {
+			return r.Report.Slots
+		}
+	}
+	return nil
 }
 
 // successors returns the nodes to which the order may move a database's primary.

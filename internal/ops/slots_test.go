@@ -5,13 +5,15 @@ import (
 	"testing"
 
 	"linuxha/client"
+	"linuxha/internal/core/event"
 	"linuxha/internal/replication"
 )
 
 func TestSwitchoverNamesTheSlotsThatItLeaves(t *testing.T) {
 	env, _ := withDatabase(t, "b").env()
-	env.Slots = func(_, node string) []replication.Slot {
-		return []replication.Slot{{Name: "ready", Follows: true, Usable: true}, {Name: "new", Follows: true, Usable: node == "a"}, {Name: "plain", Usable: node == "a"}}
+	for _, node := range []string{"a", "b"} {
+		slots := []replication.Slot{{Name: "ready", Follows: true, Usable: true}, {Name: "new", Follows: true, Usable: node == "a"}, {Name: "plain", Usable: node == "a"}}
+		env.Replicas = append(env.Replicas, event.Replica{Node: node, Resource: env.State.Agreed().Replicated()[0], Report: replication.Report{Slots: slots}})
 	}
 	warnings := func(o client.Order) []string {
 		c, err := Prepare(env, o)
