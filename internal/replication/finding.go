@@ -27,6 +27,7 @@ const (
 	ArchiveFails     FindingKind = "archive-fails"
 	ArchiveGap       FindingKind = "archive-gap"  // the archive lacks WAL that this copy cannot supply
 	SlotFault        FindingKind = "slot-fault"   // a slot holds back vacuum or WAL, or is invalid
+	SlotUnready      FindingKind = "slot-unready" // a replica lacks a current copy of a slot that follows the primary
 	NotInForce       FindingKind = "not-in-force" // the server does not use an accepted setting or rule
 )
 

@@ -16,15 +16,12 @@ import (
 	"linuxha/internal/settings"
 )
 
-// slotInterval is the shortest time between two rounds.
-const slotInterval = 700 * time.Millisecond
-
-// slotKeeper maintains the slots of other programs. Its rounds run in the background, since they write
-// to disk and may ask the primary.
+// slotKeeper maintains the slots of other programs. Its rounds are a chore, since they write to disk
+// and may ask the primary.
 type slotKeeper struct {
-	round    sync.Mutex // held by a round; guards the next three fields
-	ended    time.Time
+	round    chore  // only a round uses the next three fields
 	snapshot uint64 // see slots.Server.NeedsSnapshot
+	watch    slots.Watch
 	failed   bool
 
 	mu       sync.Mutex
@@ -43,24 +40,36 @@ func (db database) inspectSlots(report *replication.Report) {
 	report.Slots = k.slots
 	db.findings.set("slots", k.findings...)
 	k.mu.Unlock()
-	if report.Enforced == 0 && report.Source == "" || !k.round.TryLock() {
+	if report.Enforced == 0 && report.Source == "" || db.diskHangs() {
+		db.findings.set("slot rounds")
 		return
 	}
-	go func(streams []replication.Stream) {
-		defer k.round.Unlock()
-		if time.Since(k.ended) < slotInterval {
-			return
-		}
-		ctx, cancel := context.WithTimeout(context.Background(), inspectPatience)
-		defer cancel()
-		// The inspection reports a server that cannot be asked.
-		db.ask(ctx, func(s *session.Session) error { return db.keepSlots(ctx, s, streams) })
-		k.ended = time.Now()
-	}(report.Streams)
+	flushed := map[string]uint64{}
+	for _, stream := range report.Streams {
+		flushed[stream.Name] = stream.Flushed
+	}
+	db.beginChore(&k.round, "maintain the replication slots", func(ctx context.Context) error { return db.slotRound(ctx, flushed) })
 }
 
-// keepSlots is one round.
-func (db database) keepSlots(ctx context.Context, s *session.Session, streams []replication.Stream) error {
+// slotRound returns and reports a failure only if it is repeated. One may be a race with a consumer or an order.
+func (db database) slotRound(ctx context.Context, flushed map[string]uint64) (err error) {
+	ctx, cancel := context.WithTimeout(ctx, inspectPatience)
+	defer cancel()
+	db.ask(ctx, func(s *session.Session) error { // the inspection reports a server that cannot be asked
+		err = db.keepSlots(ctx, s, flushed)
+		return err
+	})
+	repeated := db.slotKeeper.failed && err != nil
+	if db.slotKeeper.failed = err != nil; !repeated {
+		db.findings.set("slot rounds")
+		return nil
+	}
+	db.findings.set("slot rounds", replication.Finding{Kind: replication.SlotFault, Text: "the slots cannot be maintained: " + lastLines(err.Error()),
+		Hint: "if all slots are in use, drop one or raise max_replication_slots"})
+	return err
+}
+
+func (db database) keepSlots(ctx context.Context, s *session.Session, flushed map[string]uint64) error {
 	// An order clears the role, writes the file, and then sets the role. So while the file stays as it
 	// is read here, a role that is read afterwards belongs to it.
 	file, err := db.Dir.Read(db.replicationFile())
@@ -68,7 +77,7 @@ func (db database) keepSlots(ctx context.Context, s *session.Session, streams []
 	if err != nil || st.Enforced == 0 && (st.Name == "" || st.Name == copyName) {
 		return err
 	}
-	server, err := db.surveySlots(ctx, s, st.role, streams)
+	server, err := db.surveySlots(ctx, s, st.role, flushed)
 	if err != nil {
 		return err
 	}
@@ -82,17 +91,15 @@ func (db database) keepSlots(ctx context.Context, s *session.Session, streams []
 			return err
 		}
 	}
-	failure = errors.Join(failure, db.synchroniseSlots(ctx, s, server, st.role, string(file)))
-	found := append(server.Faults(db.psqlCommand(server.Primary)), db.lostSlots(server)...)
-	if failure != nil && k.failed { // one failure may be a race with a consumer
-		found = append(found, replication.Finding{Kind: replication.SlotFault, Text: "the slots cannot be maintained: " + lastLines(failure.Error()),
-			Hint: "if all slots are in use, drop one or raise max_replication_slots"})
+	failure = errors.Join(failure, db.synchroniseSlots(ctx, s, server, st.role, string(file)), db.noteLacked(server))
+	if server.Primary || server.Source != nil { // otherwise these stay, to guide the failover
+		db.findings.set("slot copies", server.Unready(k.watch.Stuck(server, time.Now()))...)
 	}
-	k.failed = failure != nil
+	found := append(db.lostSlots(server), server.Faults(db.psqlCommand(server.Primary))...)
 	if k.publish(st.Launches, server.Report(), found) {
 		db.changed()
 	}
-	return nil
+	return failure
 }
 
 // publish reports whether more than the slots' positions has changed.
@@ -104,13 +111,10 @@ func (k *slotKeeper) publish(launch uint64, reported []replication.Slot, found [
 	return changed
 }
 
-func (db database) surveySlots(ctx context.Context, s *session.Session, ordered role, streams []replication.Stream) (server slots.Server, err error) {
+func (db database) surveySlots(ctx context.Context, s *session.Session, ordered role, flushed map[string]uint64) (server slots.Server, err error) {
 	server = slots.Server{Kept: slices.Compact(slices.Sorted(slices.Values(db.config.Slots))), Primary: ordered.Enforced != 0}
 	if peers := db.peers(); server.Primary {
-		server.Awaited, server.Streams = slots.Awaited(conf.ParseStandbys(ordered.Standbys)), map[string]uint64{}
-		for _, stream := range streams {
-			server.Streams[stream.Name] = stream.Flushed
-		}
+		server.Awaited, server.Streams = slots.Awaited(conf.ParseStandbys(ordered.Standbys)), flushed
 		for _, peer := range peers {
 			server.Elsewhere = append(server.Elsewhere, peer.Slots...)
 		}

@@ -14,7 +14,8 @@ import (
 type slotNote string
 
 const (
-	keptNote   slotNote = "kept-slots" // the option slots, as it was last in force
+	keptNote   slotNote = "kept-slots"   // the option slots, as it was last in force
+	lackedNote slotNote = "lacked-slots" // what a promotion of this replica would lose
 	erasedNote slotNote = "erased-slots"
 )
 
@@ -40,6 +41,19 @@ func (db database) noteErased(names []string) {
 	if err := db.writeNote(erasedNote, append(db.readNote(erasedNote), names...)); err != nil {
 		db.log.Warn("cannot record the replication slots that this copy loses", "slots", strings.Join(names, ", "), "error", err)
 	}
+}
+
+// noteLacked records the slots that a replica lacks, and counts them as erased once it is the primary.
+// The only other node that knows of them may never return.
+func (db database) noteLacked(server slots.Server) error {
+	if server.Primary {
+		if err := db.writeNote(erasedNote, append(db.readNote(erasedNote), db.readNote(lackedNote)...)); err != nil {
+			return err
+		}
+	} else if server.Source == nil {
+		return nil
+	}
+	return db.writeNote(lackedNote, server.Pending())
 }
 
 // lostSlots reports the erased slots, and forgets those that the primary has.

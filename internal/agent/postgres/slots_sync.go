@@ -125,7 +125,7 @@ func (db database) replicaSync(ctx context.Context, s *session.Session, server s
 		return conf.HoldSlots, err
 	}
 	if on {
-		if server.Pending() != nil || server.HasOrphans() {
+		if server.Pending() != nil || server.Outdated() != nil {
 			db.signal(int(row.Number(1))) // it sleeps for up to 30 s
 		}
 		return conf.CopySlots(ordered.Name), nil
@@ -138,11 +138,6 @@ func (db database) replicaSync(ctx context.Context, s *session.Session, server s
 	originals, err := db.readSlots(ctx, primary)
 	if own, _ := slots.Find(originals, ordered.Name); own.Restart == 0 || own.Active || own.Invalid {
 		return conf.HoldSlots, err
-	}
-	for _, x := range server.Slots {
-		if _, exists := slots.Find(originals, x.Name); x.Synced && !exists { // the server will drop it
-			db.noteErased([]string{x.Name})
-		}
 	}
 	return conf.CopySlots(ordered.Name), db.endSlotWorker(ctx, s)
 }

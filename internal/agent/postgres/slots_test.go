@@ -47,7 +47,7 @@ func (f *fixture) awaitUsable(slot string, nodes ...*node) {
 	for _, n := range nodes {
 		f.inspectUntil(slot+" is usable on "+n.name, func() bool {
 			r := n.report()
-			return r.Found(replication.SlotFault) == nil && slices.ContainsFunc(r.Slots, func(x replication.Slot) bool { return x.Name == slot && x.Usable })
+			return r.Found(replication.SlotFault, replication.SlotUnready) == nil && slices.ContainsFunc(r.Slots, func(x replication.Slot) bool { return x.Name == slot && x.Usable })
 		})
 	}
 }
@@ -111,7 +111,7 @@ func TestSwitchoverBesideACDCClient(t *testing.T) {
 	a.id = 4
 	a.job(replication.Order{Kind: replication.Rebuild, Source: "b", Timeline: 3})
 	a.follow(b)
-	a.cure("slot spare was erased")
+	a.cure("slot spare was lost")
 }
 
 func TestKeptSlotFollowsThePrimary(t *testing.T) {
@@ -256,6 +256,33 @@ func TestSlotsDoNotHoldUpAPromotion(t *testing.T) {
 	if b.postmaster() != postmaster {
 		t.Error("the server was restarted for lower limits, which it refuses with a logical slot")
 	}
+	f.awaitUsable("feed", b)
+}
+
+func TestStuckAndLostSlotsAreReported(t *testing.T) {
+	tier.Release(t)
+	needSlotSync(t)
+	f := newLogicalCluster(t)
+	a, b, c := f.a, f.b, f.c
+	a.sql("select pg_create_logical_replication_slot('feed', 'test_decoding', failover => true)")
+	a.consume("pg_recvlogical", "-d", "postgres", "--slot=feed", "--start", "--file=-", "--status-interval=1", "--fsync-interval=1")
+	f.awaitUsable("feed", b, c)
+	thaw := b.freeze("slotsync worker")
+	defer thaw()
+	a.sql("select pg_create_logical_replication_slot('late', 'test_decoding', failover => true)")
+	a.sql("checkpoint")
+	reports := func(n *node, text string) bool { return strings.Contains(fmt.Sprint(n.report().Findings), text) }
+	f.inspectUntil("b reports its copy", func() bool { return reports(b, "feed is no longer synchronised") })
+	if reports(c, "slot feed") {
+		t.Errorf("c reports %v", c.report().Findings)
+	}
+	a.crash(cluster.CodeFailedPromoted)
+	thaw()
+	if b.seal(); !reports(b, "late is not usable") {
+		t.Error("the sealed replica has forgotten what it lacks")
+	}
+	b.succeed(3, c)
+	b.cure("slot late was lost")
 	f.awaitUsable("feed", b)
 }
 

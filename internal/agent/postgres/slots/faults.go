@@ -41,29 +41,7 @@ func (s Server) Faults(psql string) (found []replication.Finding) {
 			add(x.Name, "is unused and holds back more than 1 GiB of WAL", release)
 		}
 	}
-	for _, name := range s.Pending() {
-		add(name, "is not usable on this replica yet, so its consumer could not continue after a failover",
-			"keep the consumer running: a copy becomes usable when the slot advances on the primary")
-	}
 	return found
-}
-
-// Pending returns the primary's slots that should be usable on this replica, and are not.
-func (s Server) Pending() (names []string) {
-	if s.Source == nil || !s.Promotable {
-		return nil
-	}
-	for _, original := range s.Source.Slots {
-		if x, exists := Find(s.Slots, original.Name); original.Follows && original.Usable && (!exists || !s.usable(x)) {
-			names = append(names, original.Name)
-		}
-	}
-	return names
-}
-
-// HasOrphans reports whether a replica has a synchronised copy of a slot that the primary has dropped.
-func (s Server) HasOrphans() bool {
-	return s.Source != nil && slices.ContainsFunc(s.Slots, func(x Slot) bool { return x.Synced && !s.OnPrimary(x.Name) })
 }
 
 // OnPrimary reports whether the primary is known to have a slot.
@@ -78,7 +56,7 @@ func (s Server) Losses(erased []string, file string) (found []replication.Findin
 	for _, name := range erased {
 		if _, here := Find(s.Slots, name); !here && !s.OnPrimary(name) && (s.Primary || s.Source != nil) {
 			found = append(found, replication.Finding{Kind: replication.SlotFault,
-				Text: "slot " + name + " was erased when this copy rejoined, and the primary does not have it",
+				Text: "slot " + name + " was lost in a promotion, rewind or rebuild of this copy, and the primary does not have it",
 				Hint: "create the slot on the primary and initialise its consumer again, or dismiss this on that node: rm " + file})
 		}
 	}

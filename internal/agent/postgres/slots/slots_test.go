@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"linuxha/internal/replication"
 )
@@ -79,8 +80,33 @@ func TestFaults(t *testing.T) {
 		{keeping(Slot{Restart: 79}), ""},
 		{keeping(Slot{Restart: 80}), "not usable"},
 	} {
-		if got := c.Faults("psql"); (got == nil) != (c.want == "") || !strings.Contains(fmt.Sprint(got), c.want) {
+		if got := append(c.Faults("psql"), c.Unready(nil)...); (got == nil) != (c.want == "") || !strings.Contains(fmt.Sprint(got), c.want) {
 			t.Errorf("%+v: got %v, want %q", c.Slots, got, c.want)
+		}
+	}
+}
+
+func TestStuckCopies(t *testing.T) {
+	advanced := feedThere
+	advanced.Offset = 70
+	for name, c := range map[string]struct {
+		original replication.Slot
+		progress uint64
+		stuck    bool
+	}{
+		"idle":              {feedThere, 0, false},
+		"behind and moving": {advanced, 1, false},
+		"behind":            {advanced, 0, true},
+		"dropped":           {replication.Slot{}, 0, true},
+	} {
+		var w Watch
+		s, now := replica(c.original, Slot{Name: "feed", Logical: true, Failover: true, Synced: true}), time.Now()
+		if w.Stuck(s, now) != nil {
+			t.Errorf("%s: it is stuck at once", name)
+		}
+		s.Slots[0].Confirmed += c.progress
+		if got := s.Unready(w.Stuck(s, now.Add(2*stuckAfter))); (got != nil) != c.stuck {
+			t.Errorf("%s: got %v", name, got)
 		}
 	}
 }
