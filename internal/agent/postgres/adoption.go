@@ -106,6 +106,11 @@ func (db database) previewAdoption(ctx context.Context) []cluster.AgentProblem {
 	if err != nil {
 		return refuse(cluster.AgentProblem{Text: err.Error(), Hint: "correct it, so that the user " + db.config.User + " can read every included file"})
 	}
+	// The files may have been edited since the last start, and correcting them after the adoption has no effect.
+	auto, _ := db.config.Guard(f.auto)
+	if err := db.checkFile(ctx, conf.Adopt(f.flat, f.auto)+conf.Assignments(db.config.Settings)+auto); err != nil {
+		return refuse(cluster.AgentProblem{Text: err.Error(), Hint: "correct the files in " + f.dir + ", or " + conf.AutoFile})
+	}
 	var r remarks
 	r.add("from then on, change settings in the postgres block", "the database in %s is adopted with the settings in %s", db.Dir.Path, f.dir)
 	db.previewSettings(&r, f, c)

@@ -22,11 +22,21 @@ func (db database) checkSettings(ctx context.Context) error {
 	if len(db.config.Settings) == 0 {
 		return nil
 	}
-	return db.scratch(db.config.Settings, func(dir string) error {
+	return db.checkFile(ctx, conf.Assignments(db.config.Settings))
+}
+
+// checkFile has the server's program read the text of a configuration file.
+func (db database) checkFile(ctx context.Context, text string) error {
+	return db.scratch(text, func(dir string) error {
 		output, err := db.output(ctx, "postgres", "-C", "port", "-D", dir)
 		for line := range strings.Lines(output) {
 			if _, complaint, ok := strings.Cut(line, "LOG:  "); err != nil && ok && !strings.Contains(line, "postgresql.auto.conf") {
-				complaint, _, _ = strings.Cut(strings.TrimSpace(complaint), " in file ")
+				complaint, place, _ := strings.Cut(strings.TrimSpace(complaint), " in file ")
+				lines, number := strings.Split(text, "\n"), 0
+				if fmt.Sscanf(place, "%q line %d", new(string), &number); complaint == "syntax error" && number > 0 && number <= len(lines) {
+					name, _, _ := strings.Cut(strings.ReplaceAll(strings.TrimSpace(lines[number-1]), " ", "="), "=") // the value may be a secret
+					complaint += fmt.Sprintf(" on the line that begins with %.40q", name)
+				}
 				return fmt.Errorf("PostgreSQL %d rejects a setting: %s", db.Version, complaint)
 			}
 		}
@@ -50,7 +60,7 @@ func (db database) checkStart(ctx context.Context) error {
 	if !filepath.IsAbs(settings["ssl_dh_params_file"]) {
 		delete(settings, "ssl_dh_params_file")
 	}
-	return db.scratch(nil, func(dir string) error {
+	return db.scratch("", func(dir string) error {
 		if !db.bootstrap(ctx, dir) {
 			return nil // the first start is then the test
 		}

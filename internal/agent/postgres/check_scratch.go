@@ -15,13 +15,13 @@ import (
 )
 
 // scratch calls f with a temporary data directory that has only a configuration file.
-func (db database) scratch(settings map[string]string, f func(dir string) error) error {
+func (db database) scratch(text string, f func(dir string) error) error {
 	dir, err := os.MkdirTemp("", "ha-postgres-")
 	if err != nil {
 		return err
 	}
 	defer os.RemoveAll(dir)
-	if err := errors.Join(os.Chown(dir, db.Dir.UID, db.Dir.GID), db.Dir.Write(filepath.Join(dir, conf.ServerFile), []byte(conf.Assignments(settings)))); err != nil {
+	if err := errors.Join(os.Chown(dir, db.Dir.UID, db.Dir.GID), db.Dir.Write(filepath.Join(dir, conf.ServerFile), []byte(text))); err != nil {
 		return err
 	}
 	return f(dir)
@@ -61,7 +61,7 @@ func scratchTLS() map[string]string {
 // dryStart returns the log of a postmaster that has no TCP port, and ends for want of data. Each line
 // begins with "PROCESS|SQLSTATE|". The log is empty if no scratch directory can be made.
 func (db database) dryStart(ctx context.Context, settings, files map[string]string) (log string) {
-	db.scratch(nil, func(dir string) error {
+	db.scratch("", func(dir string) error {
 		if !db.bootstrap(ctx, dir) {
 			return nil
 		}

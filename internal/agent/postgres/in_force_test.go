@@ -251,9 +251,15 @@ func TestAdoptionKeepsOrListsEverySetting(t *testing.T) {
 	install()
 	a.put(etc+"postgresql.conf", fmt.Sprintf("data_directory = '%s/data'\nexternal_pid_file = '%[1]s/data.ha/pid'\ninclude_dir 'conf.d'\ninclude_if_exists '%[1]s/site.conf'\ninclude_if_exists 'absent'", a.dir))
 	a.put(etc+"conf.d/a.conf", "synchronous_commit = remote_apply\npassword_encryption = md5\nmax_slot_wal_keep_size = 100GB\nrestore_command = 'fetch SECRET'\nshared_preload_libraries = '"+library+"'")
+	a.put(etc+"start.conf", "manual")
+	for _, line := range []string{`work_mem = "4MB"`, "work_mem =", "\ufeffwork_mem = 4MB"} {
+		a.put("site.conf", line)
+		if got := a.agent.Prepare(t.Context(), a.op("prepare")); len(got) != 1 || !got[0].Unsafe || !strings.Contains(got[0].Text, "work_mem") {
+			t.Errorf("with %q, the plan has %+v", line, got)
+		}
+	}
 	a.put("site.conf", "random_page_cost = 1.1")
 	f.must(db.Dir.Write(db.Dir.Path+"/"+conf.AutoFile, []byte("archive_mode = 'always'\narchive_command = 'true'\n")))
-	a.put(etc+"start.conf", "manual")
 	a.put(etc+"environment", "# comment\nTOKEN = 'SECRET'")
 	a.put(etc+"pg_hba.conf", "local all all peer\nhost all all 10.0.0.0/8 md5")
 	a.put(etc+"pg_ident.conf", "ops alice app")

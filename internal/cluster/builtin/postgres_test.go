@@ -13,6 +13,9 @@ func TestParsePostgres(t *testing.T) {
 	if got := fmt.Sprint(p.Clients, p.HBA, p.Settings, p.Port, p.Synchronous, bad); got != "[10.0.0.0/24 fd00::1/128] [local all app trust] map[log_line_prefix:%m =  work_mem:8MB] 5432 1 map[]" {
 		t.Errorf("got %s", got)
 	}
+	if CheckPostgres(map[string]string{"slots": "a", "settings": "max_replication_slots = 16"})["slots"] == nil {
+		t.Error("a slot may take the place of a replica's")
+	}
 	for _, tt := range [][3]string{
 		{"clients", "all", "neither an address"},
 		{"hba", `host all all 10.0.0.0 255.0.0.0 "trust"`, "without authentication"},
