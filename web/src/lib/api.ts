@@ -115,6 +115,11 @@ export interface Copy {
   total_bytes?: number;
   problem?: string;
   restart_due?: string[];
+  findings?: CopyFinding[];
+}
+
+export interface CopyFinding {
+  text: string;
 }
 
 export interface Failure {

@@ -9,15 +9,16 @@
     streaming: 'ok',
     unusable: 'bad',
     full: 'bad',
+    superseded: 'warn',
     sealed: 'copy',
     stopped: 'off',
     offline: 'off',
     unknown: 'unknown',
   };
 
-  function markOf({ state, problem }: Copy) {
+  function markOf({ state, problem, findings }: Copy) {
     const mark = state === 'primary' && database.state === 'waiting' ? 'bad' : (marks[state] ?? 'busy');
-    return problem && mark !== 'bad' ? 'warn' : mark;
+    return (problem || findings) && mark !== 'bad' ? 'warn' : mark;
   }
 
   function size(bytes: number) {
@@ -31,13 +32,14 @@
     return state === 'streaming' ? `lag ${size(lag)}` : '';
   }
 
-  function remarks({ state, confirms, restart_due: due, problem }: Copy) {
+  function remarks({ state, confirms, restart_due: due, problem, findings = [] }: Copy) {
     const detail: Record<string, string> = {
       primary: `timeline ${database.timeline}`,
       streaming: confirms ? 'confirms' : 'does not confirm',
       sealed: 'receives no WAL until there is a primary',
     };
-    return [state, detail[state], due && `needs a restart for ${due.join(', ')}`, problem].filter(Boolean).join(', ');
+    const restart = due && `needs a restart for ${due.join(', ')}`;
+    return [state, detail[state], restart, problem, ...findings.map((f) => f.text)].filter(Boolean).join(', ');
   }
 
   const summary = $derived.by(() => {
