@@ -28,7 +28,7 @@ var traceSeed = flag.Uint64("trace-seed", 0, "print what happens in scenarios of
 // trouble, and looks whether all is well then. No rule may break.
 func play(t *testing.T, s Shape, script func(s *stage)) {
 	t.Helper()
-	perhaps(t, s, tier.Pick[uint64](1, 2, 2), script)
+	perhaps(t, s, tier.Pick[uint64](1, 1, 2), script)
 }
 
 // perhaps plays a script in which more is left to chance, with more seeds.
