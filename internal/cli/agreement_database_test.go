@@ -114,7 +114,13 @@ func TestOutputsAgreeOnWrites(t *testing.T) {
 		{"it refuses the agent", "", func(r *replication.Report) {
 			r.Role, r.Streams, r.Findings = replication.Starting, nil, []replication.Finding{{Kind: replication.RefusesAgent}}
 		}, true, true, true},
-		{"a new session gets no answer", "", func(r *replication.Report) { r.Unresponsive = true }, false, false, false},
+		{"a new session gets no answer", "", func(r *replication.Report) { r.Unresponsive = true }, false, true, true},
+		{"it refuses the agent, which sees no confirmations", "synchronous_min = 1", func(r *replication.Report) {
+			r.Role, r.Stalled, r.Findings = replication.Starting, true, []replication.Finding{{Kind: replication.RefusesAgent}}
+		}, true, true, true},
+		{"a disk is slow", "", func(r *replication.Report) { r.Findings = []replication.Finding{{Kind: replication.DiskHangs}} }, false, true, true},
+		{"the inspection waits for a disk", "", func(r *replication.Report) { *r = replication.Report{Role: replication.Starting} }, false, true, true},
+		{"a disk is down", "", func(r *replication.Report) { r.DiskDown = true }, false, false, true},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			w := newWorld(t, "alpha", "beta")

@@ -94,6 +94,8 @@ func findWaitingCommits(f *facts) (out []problem) {
 			switch writes := f.Primitive(d.Resource).Writes; {
 			case writes == replication.WritesLackRoom:
 				p.text, p.hint = d.ID+" is out of disk space: "+d.Why, "writes that need more space fail; free some space on "+d.Primary
+			case writes == replication.WritesSlow:
+				p.text, p.hint = d.ID+" keeps clients waiting: "+d.Why, "check the load and the storage of "+d.Primary
 			case writes == replication.WritesFail:
 				p.hint = "turn default_transaction_read_only off; commits then resume"
 			case f.Time.Sub(f.State.Database(d.Resource).Closed).Abs() < Settle: // the replicas are connecting to a new primary

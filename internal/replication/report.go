@@ -97,6 +97,8 @@ type Report struct {
 	Changed map[string]string `json:"changed,omitempty"`
 	// DiskWorks is true while test writes complete. An agent of version 0.5 makes none.
 	DiskWorks bool `json:"disk_works,omitempty"`
+	// DiskDown is true if the disk of the data or the WAL fails, or has hung for longer than its timeout.
+	DiskDown bool `json:"disk_down,omitempty"`
 	// Unresponsive is true if a new session has had no answer for some seconds.
 	Unresponsive bool `json:"unresponsive,omitempty"`
 	// Unarchived counts the complete WAL files that this node has yet to archive.

@@ -16,6 +16,8 @@ const (
 	// WritesPause means that they wait until the primary has dropped a lost replica from the set,
 	// or a replica has connected. If that takes seconds, the value becomes WritesWait.
 	WritesPause
+	// WritesSlow means that the primary or one of its disks is late to respond. Some may still succeed.
+	WritesSlow
 	// WritesWait means that they wait until a server or a replica is back.
 	WritesWait
 	// WritesFail means that the primary refuses them.
@@ -30,17 +32,35 @@ func (w Writes) Fails() bool { return w >= WritesFail }
 // Lasts reports whether commits are held up for more than a moment.
 func (w Writes) Lasts() bool { return w > WritesPause }
 
+// Halts reports whether a load balancer should avoid the primary. A pause or slowness is no reason: no
+// other node could serve, and the balancer would close the waiting sessions.
+func (w Writes) Halts() bool { return w >= WritesWait }
+
 // Writes returns what happens to a commit in an open epoch, and why it is held up. The report is
 // the primary's, and may be empty. alive is false for a node that is known to be gone, which the
 // primary notices late.
 func (r Record) Writes(p Policy, rep Report, alive func(node string) bool) (Writes, string) {
-	if rep.Role == Starting && rep.Found(RefusesAgent) != nil {
-		rep.Role = "" // it responds, but its streams are unknown
+	refuses := rep.Role == Starting && rep.Found(RefusesAgent) != nil
+	uninspected := rep.Role == Starting && rep.Data == "" && !refuses // the agent itself waits for a disk
+	if refuses || uninspected {
+		rep.Role, rep.Stalled = "", false // it may serve, but its streams are unknown, also to Starved
 	}
+	writes, why := r.inspectedWrites(p, rep, alive)
 	switch {
+	case writes.Halts():
 	case rep.Found(DiskHangs) != nil:
+		return WritesSlow, "a disk of the primary on " + r.Primary.Node + " is slow or fails"
+	case rep.Unresponsive || uninspected:
+		return WritesSlow, "the server on " + r.Primary.Node + " does not respond"
+	}
+	return writes, why
+}
+
+func (r Record) inspectedWrites(p Policy, rep Report, alive func(node string) bool) (Writes, string) {
+	switch {
+	case rep.DiskDown:
 		return WritesWait, "a disk of the primary on " + r.Primary.Node + " completes no writes"
-	case rep.Role == Starting || rep.Unresponsive:
+	case rep.Role == Starting:
 		return WritesWait, "the server on " + r.Primary.Node + " does not respond"
 	case rep.Role == Primary && rep.Full:
 		return WritesLackRoom, "the primary's disk on " + r.Primary.Node + " is full or nearly so"

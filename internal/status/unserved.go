@@ -40,7 +40,8 @@ func (v *View) markUnservedAddresses() {
 func (v *View) faultBehind(ip cluster.VirtualIP, served *client.ServiceStatus) (why string, brief bool) {
 	switch d := v.Database(served.ID); {
 	case d != nil && served.State == client.ServiceDown:
-		return served.ID + " takes no commits", v.Primitive(d.Resource).Writes == replication.WritesPause
+		writes := v.Primitive(d.Resource).Writes
+		return served.ID + " takes no commits", writes != replication.WritesWork && !writes.Halts()
 	case ip.VRRP && v.failsBehindHolders(ip, served):
 		return served.ID + " is unhealthy on " + strings.Join(v.Service(ip.ID).On, ", "), false
 	case !ip.VRRP && v.Current() && len(served.On) == 0:

@@ -15,7 +15,6 @@ func (p Primitive) Serves() bool {
 }
 
 // Unserved returns why a load balancer should avoid a resource that runs on a node in a role, or "".
-// A primary's pause is no reason: no other node could serve, and the balancer would close the waiting sessions.
 func (v *View) Unserved(id, node, role string) string {
 	d := v.Database(id)
 	if d == nil {
@@ -27,7 +26,7 @@ func (v *View) Unserved(id, node, role string) string {
 	switch {
 	case slices.ContainsFunc(v.Local.Replicas, closed): // as during a rebuild
 		return "its server accepts no connections"
-	case role == "promoted" && v.Primitive(d.Resource).Writes.Lasts():
+	case role == "promoted" && v.Primitive(d.Resource).Writes.Halts():
 		return "it takes no commits"
 	case role == "unpromoted" && v.reportOf(d, node).Found(replication.Lags) != nil:
 		return "it is further behind than max_lag"
@@ -40,10 +39,12 @@ func (v *View) Unserved(id, node, role string) string {
 // acceptsNone reports whether a copy is known to take no connections. One that refuses the agent may take its clients.
 func acceptsNone(r replication.Report) bool {
 	switch r.Role {
-	case replication.Primary, replication.Replica:
+	case replication.Primary:
+		return false
+	case replication.Replica:
 		return r.Unresponsive
 	case replication.Starting:
-		return r.Found(replication.RefusesAgent) == nil
+		return r.DiskDown || r.Data != "" && r.Found(replication.RefusesAgent) == nil
 	}
 	return r.Data != ""
 }
