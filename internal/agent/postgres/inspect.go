@@ -121,7 +121,9 @@ func (db database) inspect(ctx context.Context) replication.Report {
 	})
 	if err != nil || db.state().Launches != st.Launches {
 		report.Role = replication.Starting
-		if session.Refused(err) && db.access().refusal == nil {
+		if db.lockedOut() && db.needsSource(st) {
+			report.Role = replication.Replica // so that it is sealed
+		} else if session.Refused(err) && db.access().refusal == nil {
 			report.Problem = cmp.Or(report.Problem, "the server cannot be inspected: "+err.Error())
 		}
 		return report

@@ -61,6 +61,7 @@ func (in *instance) loginBy(w way, database string) (string, error) {
 		options["user"] = s.User
 	case byCertificate:
 		options["host"] = strings.Replace(in.agent.listen, "*", "127.0.0.1", 1)
+		options["connect_timeout"] = "5"                       // a firewall must not turn a refusal into a hang
 		admin, _ := readAdminLogin(in.agent.host.Run, in.name) // without it, the server refuses
 		for _, variable := range admin.Env {
 			if name, value, _ := strings.Cut(variable, "="); strings.HasPrefix(name, "PGSSL") {

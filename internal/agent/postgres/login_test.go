@@ -126,3 +126,25 @@ func TestOnlyALoneRefusalFailsThePrimary(t *testing.T) {
 	f.until("a replica's disk is tested", func() bool { return f.b.report().DiskWorks })
 	a.monitorLater(cluster.CodeFailedPromoted)
 }
+
+func TestALockedOutReplicaFollowsAfterARestart(t *testing.T) {
+	tier.Release(t)
+	f := newCluster(t)
+	a, b, dba := f.a, f.b, f.a.dba()
+	f.must(dba.Exec(t.Context(), "alter role ha_admin nologin; alter role "+a.params["user"]+" nologin"))
+	b.monitorUntil(cluster.CodeOK, replication.RefusesAgent, true)
+	replayed := b.report().Position
+	b.crash(cluster.CodeNotRunning)
+	f.must(dba.Exec(t.Context(), "alter role ha_admin login"))
+
+	f.until("the seal of a failover is refused", func() bool { return session.Refused(b.try(replication.Order{Kind: replication.Seal})) })
+	if r := b.report(); r.Role != replication.Replica || r.Sealed {
+		t.Fatalf("this report causes no seal: %+v", r)
+	}
+	f.must(b.agent.Execute(t.Context(), b.op("start"), replication.Order{Kind: replication.Seal, System: f.system}))
+	if r := b.report(); !r.Sealed || r.Position.Offset < replayed.Offset {
+		t.Fatalf("the replica had reached %s, and reports %+v", replayed, r)
+	}
+	b.follow(a)
+	b.monitorUntil(cluster.CodeOK, replication.RefusesAgent, false)
+}

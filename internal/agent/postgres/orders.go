@@ -52,7 +52,7 @@ func (db database) execute(ctx context.Context, order replication.Order) error {
 		if err := db.checkNotRestored(); err != nil {
 			return err
 		}
-		return db.seal(ctx, order.Epoch, time.Now().Add(orderPatience))
+		return db.sealAsOrdered(ctx, order.Epoch)
 	case replication.Fetch:
 		return db.follow(ctx, order.Epoch, order.Source, copyName)
 	case replication.Follow:

@@ -29,7 +29,7 @@ var runtime = map[string]string{
 	"search_path": "pg_catalog", "synchronous_commit": "local", "standard_conforming_strings": "on",
 	"default_transaction_read_only": "off", "default_transaction_isolation": "read committed",
 	"statement_timeout": "0", "idle_session_timeout": "0", "idle_in_transaction_session_timeout": "0", "lock_timeout": "0",
-	"role": "none", "exit_on_error": "off",
+	"role": "none", "exit_on_error": "off", "local_preload_libraries": "",
 }
 
 // Open connects by a connection string.
