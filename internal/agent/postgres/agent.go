@@ -133,7 +133,7 @@ func resultOf(ctx context.Context, err error) event.Result {
 
 // Inspect reports on this node's copy.
 func (a *Agent) Inspect(ctx context.Context, op event.Operation) (replication.Report, error) {
-	return a.instance(op.Name).reportInTime(ctx, func(ctx context.Context) (replication.Report, error) { return a.inspect(ctx, op) })
+	return a.instance(op.Name).reportInTime(ctx, op, func(ctx context.Context) (replication.Report, error) { return a.inspect(ctx, op) })
 }
 
 func (a *Agent) inspect(ctx context.Context, op event.Operation) (replication.Report, error) {
@@ -152,7 +152,7 @@ func (a *Agent) inspect(ctx context.Context, op event.Operation) (replication.Re
 
 // Execute carries out an order.
 func (a *Agent) Execute(ctx context.Context, op event.Operation, order replication.Order) error {
-	return a.instance(op.Name).changeInTime(ctx, func(ctx context.Context) error { return a.execute(ctx, op, order) })
+	return a.instance(op.Name).changeInTime(ctx, op, func(ctx context.Context) error { return a.execute(ctx, op, order) })
 }
 
 func (a *Agent) execute(ctx context.Context, op event.Operation, order replication.Order) error {
@@ -195,6 +195,7 @@ func (a *Agent) Close() {
 	a.instances = map[string]*instance{}
 	a.mu.Unlock()
 	for _, in := range instances {
+		in.vitals.changes.cancel()
 		in.detachJob()
 		in.endChores()
 		in.disconnect()

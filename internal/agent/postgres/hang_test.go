@@ -7,8 +7,11 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"testing/synctest"
 	"time"
 
+	"linuxha/internal/agent/postgres/disktest"
+	"linuxha/internal/agent/postgres/session"
 	"linuxha/internal/cluster"
 	"linuxha/internal/replication"
 	"linuxha/internal/testbed/tier"
@@ -33,6 +36,7 @@ func newPairOnDisks(t *testing.T) *fixture {
 		n.inDirectory("chmod 755 .; truncate -s 400M image; mkfs.ext4 -q image; mkdir disk; mount -o loop image disk")
 		t.Cleanup(func() {
 			n.agent.Run(context.Background(), n.op("stop"))
+			await(context.Background(), func() (bool, error) { return n.agent.instance(resource).testDisks().Waiting == 0, nil })
 			n.inDirectory("umount disk || { umount -l disk; false; }")
 		})
 		n.params["data"] = n.dir + "/disk/data"
@@ -73,17 +77,21 @@ func TestHungDisks(t *testing.T) {
 	if err := b.try(replication.Order{Kind: replication.Follow, Source: "a", Name: replication.Member{Copy: b.id}.Name(f.epoch)}); err != errAbandoned {
 		t.Fatalf("an order returns %v", err)
 	}
-	a.monitorUntil(cluster.CodePromoted, replication.DiskHangs, true)
-	b.monitorUntil(cluster.CodeOK, replication.DiskHangs, true)
+	f.until("both report it", func() bool {
+		return a.report().Found(replication.DiskHangs) != nil && b.report().Found(replication.DiskHangs) != nil
+	})
+	b.run("monitor", cluster.CodeOK)
 	a.monitorLater(cluster.CodePromoted)
+
+	t.Log("the monitor still logs in")
+	in := a.agent.instance(resource)
+	in.noteAccess(func(a *access) { a.refusal = session.ErrNoSuperuser })
+	a.monitorUntil(cluster.CodePromoted, replication.RefusesAgent, false)
 
 	t.Log("the primary fails once the replica's disk works, and cannot be stopped")
 	thawB()
 	b.monitorUntil(cluster.CodeOK, replication.DiskHangs, false)
-	f.must(b.agent.instance(resource).awaitChanges(t.Context()))
-	b.seal()
-	b.point(a)
-	b.report()
+	f.until("the abandoned order has taken effect", func() bool { return b.report().Source == "a" })
 	a.monitorLater(cluster.CodeFailedPromoted)
 	for _, action := range []string{"demote", "stop"} {
 		op := a.op(action)
@@ -128,5 +136,35 @@ func TestStallsAreReported(t *testing.T) {
 	f.must(syscall.Kill(f.a.postmaster(), syscall.SIGCONT))
 	if <-code != cluster.CodePromoted || f.a.report().Unresponsive {
 		t.Error("the primary has not recovered")
+	}
+}
+
+func TestAnAbandonedCallOutlastsItsCaller(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var left abandoned
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		_, err := abandonable(ctx, &left, func(time.Duration) bool { return true }, func(ctx context.Context) (any, error) { return <-ctx.Done(), nil })
+		cancel()
+		if synctest.Wait(); err != errAbandoned || !left.pending() {
+			t.Fatalf("the call has ended with its caller, which got %v", err)
+		}
+		left.cancel()
+		if synctest.Wait(); left.pending() {
+			t.Error("the call cannot be cancelled")
+		}
+	})
+}
+
+func TestDiskDown(t *testing.T) {
+	for status, want := range map[disktest.Status]bool{
+		{Waiting: 6 * time.Second, Dir: "/data"}:                            false,
+		{Waiting: time.Minute, Dir: "/data/pg_wal"}:                         true,
+		{Waiting: time.Minute, Dir: "/data/pg_tblspc/1"}:                    false,
+		{Failure: "read-only", FailedIn: "/data"}:                           true,
+		{Failure: "read-only", FailedIn: "/data/pg_tblspc/1", Dir: "/data"}: false,
+	} {
+		if got := diskDown(status, "/data", 20*time.Second); got != want {
+			t.Errorf("%+v: got %t", status, got)
+		}
 	}
 }

@@ -35,21 +35,20 @@ func (in *instance) check(ctx context.Context, op event.Operation, st state) eve
 	}
 	result := in.probe(ctx)
 	if result.Code == cluster.CodeOK {
-		if reason := in.reasonToFail(op, st); reason != "" {
-			return event.Result{Code: cluster.CodeFailedPromoted, Reason: reason}
-		}
 		primary, err := in.servesInTime(ctx, op)
+		if reason, failed := errors.AsType[outdone](err); failed {
+			return event.Result{Code: cluster.CodeFailedPromoted, Reason: string(reason)}
+		}
+		excused := err == errAbandoned || session.Refused(err)
 		in.mu.Lock()
-		in.seen.hung = err != nil && err != errAbandoned && time.Since(began) > op.Timeout/2
+		in.seen.hung = err != nil && !excused && time.Since(began) > op.Timeout/2
 		in.mu.Unlock()
 		switch {
-		case err == errYields:
-			return event.Result{Code: cluster.CodeFailedPromoted, Reason: err.Error()}
 		case err == nil && primary:
 			return event.Result{Code: cluster.CodePromoted}
 		case err == nil:
 			return event.Result{}
-		case err == errAbandoned || session.Refused(err):
+		case excused:
 			return running
 		}
 		result = resultOf(ctx, err)
@@ -71,16 +70,29 @@ func (in *instance) check(ctx context.Context, op event.Operation, st state) eve
 	return result
 }
 
-var errYields = errors.New("the primary's disk is full, and a replica has room")
+// outdone is why a running primary fails: a replica is better off.
+type outdone string
 
-// servesInTime returns errAbandoned if a disk hangs, so that the monitor's timeout does not decide.
+func (o outdone) Error() string { return string(o) }
+
+const errYields outdone = "the primary's disk is full, and a replica has room"
+
+// servesInTime returns errAbandoned if one test write has hung for about as long as the server, so
+// that disk_timeout decides instead of the monitor's timeout. A disk that is only slow is no excuse.
 func (in *instance) servesInTime(ctx context.Context, op event.Operation) (primary bool, err error) {
-	if in.diskHangs() {
-		return false, errAbandoned
+	reason, monitors := in.reasonToFail(op), &in.vitals.monitors
+	defer monitors.cancel()
+	if err = errAbandoned; reason == "" && !(monitors.pending() && in.diskHangs()) { // blocked threads must not pile up
+		primary, err = abandonable(ctx, monitors, func(waited time.Duration) bool {
+			reason = in.reasonToFail(op)
+			late := op.Timeout > 0 && waited > op.Timeout*3/4
+			return reason != "" || late && in.testDisks().Waiting > max(op.Timeout/4, waited-hangsAfter)
+		}, func(ctx context.Context) (bool, error) { return in.serves(ctx, op) })
 	}
-	return abandonable(ctx, &in.vitals.monitors, func(waited time.Duration) bool {
-		return in.diskHangs() || op.Timeout > 0 && waited > op.Timeout*3/4 && in.testDisks().Waiting > op.Timeout/4
-	}, func(ctx context.Context) (bool, error) { return in.serves(ctx, op) })
+	if reason != "" {
+		return true, outdone(reason)
+	}
+	return primary, err
 }
 
 func (in *instance) noteConnecting(since time.Time) {
@@ -122,6 +134,9 @@ func (in *instance) serves(ctx context.Context, op event.Operation) (primary boo
 }
 
 func (in *instance) maintain(ctx context.Context, op event.Operation, s *session.Session, primary bool) error {
+	if in.diskHangs() {
+		return nil
+	}
 	db, err := in.database(ctx, op)
 	if err != nil {
 		return err

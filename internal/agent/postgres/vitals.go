@@ -3,6 +3,7 @@ package postgres
 import (
 	"cmp"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -71,9 +72,15 @@ func diskFault(s disktest.Status) string {
 	case s.Waiting > hangsAfter:
 		return "a test write hangs in " + s.Dir
 	case s.Failure != "":
-		return "a test write fails in " + s.Failure
+		return "a test write fails in " + s.FailedIn + ": " + s.Failure
 	}
 	return ""
+}
+
+// diskDown reports whether no client can commit. Some can beside a slow disk or a bad tablespace.
+func diskDown(s disktest.Status, data string, timeout time.Duration) bool {
+	vital := func(dir string) bool { return dir == data || dir == filepath.Join(data, "pg_wal") }
+	return s.Waiting > timeout && vital(s.Dir) || s.Failure != "" && vital(s.FailedIn)
 }
 
 func (in *instance) unresponsive() bool {
@@ -83,10 +90,11 @@ func (in *instance) unresponsive() bool {
 }
 
 // reportVitals completes a report, without touching the server or its disks.
-func (in *instance) reportVitals(report *replication.Report) {
+func (in *instance) reportVitals(op event.Operation, report *replication.Report) {
 	disks, st := in.testDisks(), in.state()
 	fault := diskFault(disks)
 	report.DiskWorks, report.Unresponsive = disks.Passed && fault == "", in.unresponsive()
+	report.DiskDown = diskDown(disks, st.Dir.Path, diskTimeout(op))
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	if suspect := time.Now().Before(in.vitals.suspectUntil); suspect && fault != "" {
@@ -109,15 +117,15 @@ func (in *instance) reportVitals(report *replication.Report) {
 	for i, s := range report.Streams {
 		if at := (replication.Stream{Name: s.Name, Flushed: s.Flushed}); s.Flushed < report.Position.Offset {
 			behind[at] = cmp.Or(in.seen.streams[at], time.Now())
-			report.Streams[i].Stalled = time.Since(behind[at]) > hangsAfter
+			report.Streams[i].Stalled = s.Stalled || time.Since(behind[at]) > hangsAfter
 		}
 	}
 	in.seen.streams = behind
 }
 
 // reasonToFail returns why a running primary should be replaced, or "".
-func (in *instance) reasonToFail(op event.Operation, st state) string {
-	fault := diskFault(in.testDisks())
+func (in *instance) reasonToFail(op event.Operation) string {
+	st, fault := in.state(), diskFault(in.testDisks())
 	var writes, accepts, refuses bool // of some replica
 	for _, peer := range in.peers() {
 		successor := in.couldSucceed(peer, st)

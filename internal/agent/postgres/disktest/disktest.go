@@ -30,10 +30,11 @@ type Tester struct {
 
 // Status is what the tests have shown.
 type Status struct {
-	Waiting time.Duration // for how long the current test has run; 0: there is none
-	Dir     string        // where it waits
-	Passed  bool          // the last test that has ended
-	Failure string        // the directory and the error of that test
+	Waiting  time.Duration // for how long the current test has run; 0: there is none
+	Dir      string        // where it waits
+	Passed   bool          // the last test that has ended
+	Failure  string        // the error of that test,
+	FailedIn string        // and its directory
 }
 
 // Status returns what is known now.
@@ -90,7 +91,7 @@ func (t *Tester) run(worker *os.File, dir datadir.Dir) (Status, error) {
 		case err != nil:
 			return Status{}, err
 		case p.Error != "":
-			return Status{Failure: t.Status().Dir + ": " + p.Error}, nil
+			return Status{Failure: p.Error, FailedIn: t.Status().Dir}, nil
 		case p.Dir == "":
 			return Status{Passed: true}, nil
 		}

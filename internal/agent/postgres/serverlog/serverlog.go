@@ -10,7 +10,8 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
-	"syscall"
+
+	"golang.org/x/sys/unix"
 
 	"linuxha/internal/agent/logtail"
 	"linuxha/internal/agent/postgres/conf"
@@ -105,7 +106,8 @@ func collectorFile(dir datadir.Dir) string {
 	return filepath.Join(dir.Path, path)
 }
 
-// appendTo syncs, because the lines before a fencing matter most.
+// appendTo starts the writeback, because the lines before a fencing matter most. It does not sync,
+// which would delay a stop; the next test write commits the file system's journal.
 func appendTo(log logtail.File, text string) error {
 	os.Mkdir(filepath.Dir(log.Path), 0o700) // it usually exists
 	if info, err := os.Stat(log.Path); err == nil && info.Size()+int64(len(text)) > largest {
@@ -113,10 +115,11 @@ func appendTo(log logtail.File, text string) error {
 			return err
 		}
 	}
-	file, err := os.OpenFile(log.Path, os.O_WRONLY|os.O_CREATE|os.O_APPEND|syscall.O_NONBLOCK, 0o600)
+	file, err := os.OpenFile(log.Path, os.O_WRONLY|os.O_CREATE|os.O_APPEND|unix.O_NONBLOCK, 0o600)
 	if err != nil {
 		return err
 	}
 	_, err = file.WriteString(text)
-	return errors.Join(err, file.Sync(), file.Close())
+	unix.SyncFileRange(int(file.Fd()), 0, 0, unix.SYNC_FILE_RANGE_WRITE) // or the kernel does it later
+	return errors.Join(err, file.Close())
 }
