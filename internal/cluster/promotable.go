@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"slices"
+	"strconv"
 	"time"
 
 	"linuxha/internal/replication"
@@ -14,7 +15,7 @@ import (
 // begin while the epoch is open. Afterwards any copy that is ready will do.
 const SealTime = 3 * time.Second
 
-// FetchTime replaces SealTime for a fit copy while only unfit ones are ready.
+// FetchTime replaces SealTime for a fit copy while an unfit one might be promoted instead.
 const FetchTime = 30 * time.Second
 
 // SealTimeLeft returns what remains of SealTime. Nothing does if the clocks are too far apart to tell.
@@ -37,16 +38,38 @@ func (s *State) Candidates(id string, now time.Time) (nodes []string) {
 	if d.Record.IsOpen() || d.SealTimeLeft(now) > 0 {
 		least = replication.Expected
 	}
-	fit := func(node string) bool { return s.OwnCopyFault(s.Member(node), id) == "" }
-	ready := d.Record.Verdict(ctx).Ready
-	awaitsFit := len(ready) > 0 && !slices.ContainsFunc(ready, fit) && d.FetchTimeLeft(now) > 0
+	faulty := func(node string) bool { return s.OwnCopyFault(s.Member(node), id) != "" }
+	fit := func(node string) bool { return !faulty(node) && !s.Vacates(node, id) }
+	// This holds from the close on, because a plan for an unfit copy would get its grant with the first answer.
+	awaitsFit := !d.Record.IsOpen() && d.FetchTimeLeft(now) > 0 &&
+		slices.ContainsFunc(ctx.Nodes, func(node string) bool { return faulty(node) && d.Record.Fitness(node, ctx) >= least }) &&
+		!slices.ContainsFunc(d.Record.Verdict(ctx).Ready, fit)
 	for i := range s.Members {
 		name := s.Members[i].Name
-		if rank := d.Record.Fitness(name, ctx); rank >= least || awaitsFit && rank >= replication.Expected && fit(name) {
+		if d.Record.Fitness(name, ctx) >= least || awaitsFit && fit(name) && (d.Record.MayGetReady(name, ctx) || s.restartsPrimary(&s.Members[i], id)) {
 			nodes = append(nodes, name)
 		}
 	}
 	return nodes
+}
+
+// restartsPrimary reports whether the last primary's server has failed on m, and is likely to work again.
+func (s *State) restartsPrimary(m *Member, id string) bool {
+	const mostFailures = 2
+	if r := s.Replicated(id); r.Primary.Node != m.Name || r.Interrupted || !s.mayTakeOver(m.Name, id) || s.replicaPresence(m, id) != replication.Idle {
+		return false
+	}
+	failures := 0
+	for c := range m.FailCounts() {
+		if !matchesResource(c.Instance, id) {
+			continue
+		}
+		n, err := strconv.Atoi(c.Value)
+		if failures += n; err != nil || failures > mostFailures {
+			return false
+		}
+	}
+	return true
 }
 
 // IsPrimary reports whether a node is the primary of a replicated resource's open epoch.

@@ -54,6 +54,9 @@ func (t *Table) copyFault(m *cluster.Member, id string) string {
 	if why := t.s.OwnCopyFault(m, id); why != "" {
 		return "could not serve: " + why
 	}
+	if why := m.CopyLag(id); why != "" {
+		return "is not current: " + why
+	}
 	if !t.s.HasData(m.Name, id) {
 		return "is not in sync"
 	}

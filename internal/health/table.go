@@ -87,7 +87,7 @@ var table = []kind{
 		meaning: "A [replication slot](../operate/postgresql-slots.md) holds back vacuum or WAL, is invalidated, was left behind or lost, or is not synchronised on a replica.", action: "Let its consumer catch up, or run the command in the hint."},
 	{code: "replica-unfit", severity: warning, delay: failover, find: findUnfitCopies,
 		meaning: "A replica does not stream from the primary, or a node cannot manage its copy.", action: "Wait for a rewind or rebuild. Otherwise fix the cause that it names, or run `ha postgres rebuild`."},
-	{code: "reindex-due", severity: critical, find: findInCopies(replication.NeedsReindex),
+	{code: "reindex-due", severity: critical, find: findDamagedIndexes,
 		meaning: "A host has been the primary with another collation version than the indexes were built with.", action: "[Rebuild the indexes](../concepts/postgresql.md#collation-versions)."},
 	{code: "cannot-serve", severity: warning, flags: unready, find: findCopiesThatCannotServe,
 		meaning: "A copy's host lacks a locale, collation version, extension library or tablespace, or its replay is stuck. Critical on the primary.", action: "[Fix the cause that it names](../concepts/postgresql.md#unfit-copies)."},

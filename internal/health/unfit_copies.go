@@ -2,6 +2,7 @@ package health
 
 import (
 	"slices"
+	"strings"
 
 	"linuxha/client"
 	"linuxha/internal/replication"
@@ -23,4 +24,23 @@ func findLaggingReplicas(f *facts) []problem {
 	return slices.DeleteFunc(findInCopies(replication.Lags)(f), func(p problem) bool {
 		return slices.ContainsFunc(stuck, func(cause problem) bool { return cause.object == p.object })
 	})
+}
+
+// findDamagedIndexes finds one problem for a database, since all its copies have the same indexes.
+func findDamagedIndexes(f *facts) (out []problem) {
+	for _, d := range f.Databases {
+		var texts []string
+		p := problem{object: d.ID, resource: d.Resource}
+		for _, c := range d.Copies {
+			for _, x := range c.Findings {
+				if x.Kind == string(replication.NeedsReindex) && !slices.Contains(texts, x.Text) {
+					texts, p.hint = append(texts, x.Text), x.Hint
+				}
+			}
+		}
+		if p.text = d.ID + ": " + strings.Join(texts, "; "); texts != nil && f.active() {
+			out = append(out, p)
+		}
+	}
+	return out
 }

@@ -79,6 +79,8 @@ func canSwitchOver(c *Change, id, to string) error {
 		return refuse("%s has no primary to switch over from; see 'ha status'", c.order.Resource)
 	case to != "" && (!slices.Contains(context.Nodes, to) || slices.Contains(context.NeverPrimary, to)):
 		return refuse("the configuration does not allow %s to be the primary of %s", to, c.order.Resource)
+	case to != "" && !fit(to) && c.env.State.Member(to).CopyLag(id) != "":
+		return refuse("%s confirms no commits of %s, because %s; let it catch up first", to, c.order.Resource, c.env.State.Member(to).CopyLag(id))
 	case to != "" && !fit(to):
 		return refuse("%s has no replica of %s that confirms commits; see 'ha status'", to, c.order.Resource)
 	case !slices.ContainsFunc(context.Nodes, fit):

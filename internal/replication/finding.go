@@ -1,6 +1,11 @@
 package replication
 
-import "slices"
+import (
+	"fmt"
+	"hash/crc32"
+	"slices"
+	"strings"
+)
 
 // Finding is a fault that an agent has found in its copy, although the server may be running. No
 // safety rule reads it. Viewers see its text, which stays the same while the fault does.
@@ -8,6 +13,8 @@ type Finding struct {
 	Kind FindingKind `json:"kind"`
 	Text string      `json:"text"`
 	Hint string      `json:"hint,omitempty"`
+	// Omitted has the digests of the faults for which the report has no room, separated by blanks.
+	Omitted string `json:"omitted,omitempty"`
 }
 
 // FindingKind classifies a Finding.
@@ -16,7 +23,7 @@ type FindingKind string
 const (
 	CannotServe      FindingKind = "cannot-serve"      // the host lacks a locale, library, tablespace or the like
 	CollationDiffers FindingKind = "collation-differs" // the host sorts text differently than the indexes
-	NeedsReindex     FindingKind = "needs-reindex"     // it has been the primary in spite of that
+	NeedsReindex     FindingKind = "needs-reindex"     // such a host has been the primary
 	PortBlocked      FindingKind = "port-blocked"      // the host cannot connect to another copy's server
 	ReplayStuck      FindingKind = "replay-stuck"      // the replica has WAL that it does not replay
 	Lags             FindingKind = "lags"              // the replica is further behind than its limit
@@ -39,18 +46,44 @@ func (rep Report) Found(kinds ...FindingKind) *Finding {
 	return nil
 }
 
-// Faults returns why the copy could not serve as the primary.
-func (rep Report) Faults() (texts []string) {
+// Faults is why a copy could not serve as the primary, even after a seal.
+type Faults struct {
+	Texts   []string `json:"texts,omitempty"`
+	Omitted []string `json:"omitted,omitempty"`
+}
+
+// FaultDigest identifies a fault among copies.
+func FaultDigest(text string) string { return fmt.Sprintf("%08x", crc32.ChecksumIEEE([]byte(text))) }
+
+// Has reports whether one of the faults has a digest.
+func (f Faults) Has(digest string) bool {
+	return slices.Contains(f.Omitted, digest) || slices.ContainsFunc(f.Texts, func(text string) bool { return FaultDigest(text) == digest })
+}
+
+// Beyond describes the faults that at least one of the other copies is free of.
+func (f Faults) Beyond(others []Faults) []string {
+	own := func(digest string) bool {
+		return slices.ContainsFunc(others, func(other Faults) bool { return !other.Has(digest) })
+	}
+	texts := slices.DeleteFunc(slices.Clone(f.Texts), func(text string) bool { return !own(FaultDigest(text)) })
+	if len(texts) == 0 && slices.ContainsFunc(f.Omitted, own) {
+		return []string{"it has more faults than another copy"}
+	}
+	return texts
+}
+
+// Faults returns the copy's faults.
+func (rep Report) Faults() (all Faults) {
 	if rep.Full {
-		texts = append(texts, "a disk is full or nearly so")
+		all.Texts = append(all.Texts, "a disk is full or nearly so")
 	}
 	for _, f := range rep.Findings {
 		switch f.Kind {
-		case CannotServe, CollationDiffers, ReplayStuck, RefusesAgent, DiskHangs:
-			texts = append(texts, f.Text)
+		case CannotServe, CollationDiffers, RefusesAgent, DiskHangs:
+			all.Texts, all.Omitted = append(all.Texts, f.Text), append(all.Omitted, strings.Fields(f.Omitted)...)
 		}
 	}
-	return texts
+	return all
 }
 
 // SlowToSeal reports whether a failover that needs this replica's answer would have to wait for it.

@@ -43,6 +43,16 @@ func (r Record) Fitness(node string, ctx Context) Fitness {
 	return Unfit
 }
 
+// MayGetReady reports whether a copy could still become Ready in a closed epoch, given time. It need
+// not be in the set.
+func (r Record) MayGetReady(node string, ctx Context) bool {
+	if _, answered := r.Answers[node]; answered {
+		return r.Fitness(node, ctx) == Behind
+	}
+	known := r.Copies[node]
+	return !r.IsOpen() && ctx.up(node) && r.eligible(node, ctx) && known.established() && !known.Guarded
+}
+
 // survivesPrimary reports whether the answers of the replicas that are up would satisfy rule 4.
 func (r Record) survivesPrimary(ctx Context) bool {
 	return r.covered(func(m Member) bool { return r.current(m) && ctx.up(m.Node) })

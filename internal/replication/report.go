@@ -95,6 +95,8 @@ type Report struct {
 	// Changed names the parts of a primary's data that have new demands on a host, with a digest of
 	// these. Replicas inspect them first.
 	Changed map[string]string `json:"changed,omitempty"`
+	// Damage tells the other agents which indexes need rebuilding, so that this outlasts the host.
+	Damage string `json:"damage,omitempty"`
 	// DiskWorks is true while test writes complete. An agent of version 0.5 makes none.
 	DiskWorks bool `json:"disk_works,omitempty"`
 	// DiskDown is true if the disk of the data or the WAL fails, or has hung for longer than its timeout.
@@ -132,7 +134,7 @@ type Stream struct {
 	Replayed uint64 `json:"replayed,omitempty"`
 	// SlowToSeal is the replica's Report.SlowToSeal.
 	SlowToSeal bool `json:"slow_to_seal,omitempty"`
-	// Stalled is true if the replica is behind, and has confirmed nothing for some seconds. Only status uses it.
+	// Stalled is true if the replica has been silent, or behind without progress, for some seconds. Only status uses it.
 	Stalled bool `json:"stalled,omitempty"`
 	// Full is the replica's Report.Full.
 	Full bool `json:"full,omitempty"`

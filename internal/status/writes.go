@@ -30,7 +30,7 @@ func (v *View) Unserved(id, node, role string) string {
 		return "it takes no commits"
 	case role == "unpromoted" && v.reportOf(d, node).Found(replication.Lags) != nil:
 		return "it is further behind than max_lag"
-	case role == "unpromoted" && v.State.OwnCopyFault(v.State.Member(node), d.Resource) != "":
+	case role == "unpromoted" && (v.reportOf(d, node).Found(replication.ReplayStuck) != nil || v.State.OwnCopyFault(v.State.Member(node), d.Resource) != ""):
 		return "its copy is unfit"
 	}
 	return ""

@@ -35,6 +35,7 @@ type surveyor struct {
 	epoch   uint64
 	next    time.Time
 	changed map[string]string
+	damage  string
 	copies  map[string]replication.CopyID // of the peers, whose reports lack that while a disk hangs
 }
 
@@ -57,19 +58,24 @@ func (db database) recallFaults(c datadir.Content) {
 
 func (in *instance) publishSurvey() {
 	v := &in.surveyor
-	for kind, found := range v.survey.Findings() {
+	var others []replication.Faults
+	for _, peer := range in.peers() {
+		others = append(others, peer.Faults())
+	}
+	for kind, found := range v.survey.Findings(others) {
 		in.findings.set("survey "+string(kind), found...)
 	}
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	v.changed = v.survey.Changed(time.Now())
+	v.changed, v.damage = v.survey.Changed(time.Now()), v.survey.Damage()
 }
 
-// assess completes a primary's report, and starts the background work that is due.
+// assess completes a report, and starts the background work that is due.
 func (db database) assess(report *replication.Report) {
 	v, peers := &db.surveyor, db.peers()
 	v.mu.Lock()
 	defer v.mu.Unlock()
+	report.Damage = v.damage
 	if report.Role == replication.Primary {
 		db.forgetReplay()
 		report.Changed, report.Streams = v.changed, v.markSlowStreams(report.Streams, peers)
@@ -114,6 +120,11 @@ func (db database) surveyStep(role replication.Role, changed map[string]string, 
 	missing := db.Dir.MissingTablespaces()
 	v.survey.Tablespaces = slices.DeleteFunc(slices.Clone(missing), func(location string) bool { return !slices.Contains(v.missing, location) })
 	v.missing = missing
+	for _, peer := range db.peers() {
+		if peer.System == v.survey.System {
+			v.survey.Hear(peer.Damage)
+		}
+	}
 	if role == replication.Primary || role == replication.Replica {
 		ctx, cancel := context.WithTimeout(context.Background(), inspectPatience)
 		defer cancel()

@@ -60,12 +60,14 @@ func TestSurveyFindsWhatAHostLacks(t *testing.T) {
 	a, b := f.a, f.b
 	const shop = `it's a "shop"`
 	a.execIn("postgres", `create database "it's a ""shop"""`)
-	a.execIn(shop, "create extension citext schema public", "create collation public.own (locale = 'C.utf8')", "create table public.u (v text collate public.own)")
+	a.execIn(shop, "create role clerk", "create extension citext schema public", "create collation public.own (locale = 'C.utf8')", "create table public.u (v text collate public.own)")
 	// The nodes share one host, so the catalog is made to ask for what that lacks.
 	for _, c := range []struct{ in, update, bad, good, text string }{
 		{"postgres", "update pg_database set datcollate = '%s' where oid >= 16384", "xx_XX.utf8", "C.UTF-8", "xx_XX"},
 		{shop, "update pg_collation set collcollate = '%s' where collname = 'own'", "yy_YY.utf8", "C.utf8", "yy_YY"},
 		{shop, "update pg_proc set probin = '%s' where proname = 'citext_eq'", "$libdir/absent", "$libdir/citext", `library "absent"`},
+		{shop, "alter role clerk set session_preload_libraries = plpgsql, '%s'", "unloadable", "$libdir/citext", `library "unloadable"`},
+		{"postgres", `alter database "it's a ""shop""" set local_preload_libraries = %s`, "plug", "default", "plugins/plug"},
 	} {
 		a.execIn(c.in, fmt.Sprintf(c.update, c.bad))
 		clock.await(a, true, replication.CannotServe, c.text)
@@ -94,10 +96,8 @@ func TestAnotherCollationVersionNeedsAReindex(t *testing.T) {
 	a, b := f.a, f.b
 	a.sql("create collation own (provider = icu, locale = 'de', version = '1.0'); create index sorted on t (v collate own)")
 	clock.await(b, true, replication.CollationDiffers, `"1.0"`)
-	if b.hasFinding(replication.NeedsReindex, "") {
-		t.Error("a replica has damaged the indexes")
-	}
 	clock.await(a, true, replication.NeedsReindex, "REINDEX")
+	clock.await(f.c, true, replication.NeedsReindex, "REINDEX") // which is never the primary
 
 	a.run("demote", cluster.CodeOK)
 	a.seal()
@@ -135,6 +135,19 @@ func TestStuckReplayIsReportedAndSealed(t *testing.T) {
 	b.wantRows("1")
 	b.follow(a)
 	f.until("it is fit", func() bool { return !b.report().SlowToSeal() })
+}
+
+func TestASilentIdleReplicaIsStalled(t *testing.T) {
+	tier.Release(t)
+	f := newCluster(t)
+	f.must(f.outcome(f.a.insert(1)))
+	f.b.catchUp(f.a)
+	f.c.catchUp(f.a)
+	defer f.b.freeze("walreceiver")()
+	f.until("only that one is", func() bool {
+		streams := f.a.report().Streams
+		return len(streams) == 2 && streams[0].Stalled && !streams[1].Stalled
+	})
 }
 
 func TestDataThatVanishesWithItsMount(t *testing.T) {

@@ -33,6 +33,8 @@ type observations struct {
 	waiter       string // the oldest commit that waits
 	waitingSince time.Time
 
+	replies map[string]time.Time // when the last reply of each replica was first seen
+
 	settingsRead time.Time
 	restartDue   []string
 	problem      string
@@ -159,11 +161,19 @@ func (db database) inspectPrimary(ctx context.Context, s *session.Session, order
 	if report.Stalled, err = db.stalled(ctx, s); err != nil {
 		return err
 	}
-	rows, err := s.Rows(ctx, `select lower(application_name), flush_lsn - '0/0', replay_lsn - '0/0', `+streamIsFull+` from pg_stat_replication
+	rows, err := s.Rows(ctx, `select lower(application_name), flush_lsn - '0/0', replay_lsn - '0/0', `+streamIsFull+`, concat(pid, ' ', reply_time) from pg_stat_replication
 		where application_name ilike 'ha\_e%' and state in ('catchup', 'streaming') order by 1, 2`)
-	for _, row := range rows {
-		report.Streams = append(report.Streams, replication.Stream{Name: row[0], Flushed: row.Number(1), Replayed: row.Number(2), Full: row.Bool(3)})
+	db.mu.Lock()
+	defer db.mu.Unlock()
+	replies := map[string]time.Time{}
+	for _, row := range rows { // an idle replica replies every second too, with the time of its own clock
+		since := cmp.Or(db.seen.replies[row[4]], time.Now())
+		replies[row[4]] = since
+		report.Streams = append(report.Streams, replication.Stream{
+			Name: row[0], Flushed: row.Number(1), Replayed: row.Number(2), Full: row.Bool(3), Stalled: time.Since(since) > hangsAfter,
+		})
 	}
+	db.seen.replies = replies
 	return err
 }
 

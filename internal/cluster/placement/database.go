@@ -25,8 +25,11 @@ func setPromotionScores(s *cluster.State, st *cluster.Status, now time.Time) {
 	for _, id := range st.Replicated {
 		candidates, table := s.Candidates(id, now), fitness.In(s)
 		faulty := func(node string) bool { return s.OwnCopyFault(s.Member(node), id) != "" }
-		lead := 0 // over a copy that could not serve, whatever the preference for its node
-		if slices.ContainsFunc(candidates, faulty) {
+		impaired := func(node string) bool {
+			return faulty(node) || s.Member(node).CopyLag(id) != "" || s.Member(node).LacksSlots(id)
+		}
+		lead := 0 // over an impaired copy, whatever the preference for its node
+		if slices.ContainsFunc(candidates, impaired) {
 			lead = healthScore
 		}
 		for i := range st.Nodes {
@@ -38,7 +41,9 @@ func setPromotionScores(s *cluster.State, st *cluster.Status, now time.Time) {
 			case faulty(n.Name):
 				score = strconv.Itoa(lastResortScore)
 			case table.Faults(s.Agreed().ServiceOf(id), n.Name).Unfit():
-				score = strconv.Itoa(lead + lastResortScore)
+				score = strconv.Itoa(lead/2 + lastResortScore)
+			case s.Member(n.Name).LacksSlots(id):
+				score = strconv.Itoa(lead * 3 / 4)
 			default:
 				score = strconv.Itoa(lead + candidateScore)
 			}

@@ -42,13 +42,16 @@ func (e *Engine) opensEpoch(s *step) bool {
 }
 
 // materialCandidates reports whether a change of the records calls for another plan. It does not
-// while the walk promotes a copy that is still a candidate.
+// while the walk promotes a copy that is still a candidate, except that the close of an epoch may
+// bring an alternative to an unfit one.
 func (e *Engine) materialCandidates(old, new *cluster.State) bool {
 	return slices.ContainsFunc(new.Agreed().Replicated(), func(id string) bool {
 		candidates := new.Candidates(id, e.now.Wall)
+		closes := old.Replicated(id).IsOpen() && !new.Replicated(id).IsOpen()
 		if w := e.walk; w != nil && w.aborted == "" && slices.ContainsFunc(w.uses[id], func(i int) bool {
 			s := &w.steps[i]
-			return s.Kind == cluster.ActionPromote && (s.state == waiting && slices.Contains(candidates, s.Node) || new.IsPrimary(id, s.Node))
+			stays := s.state == waiting && slices.Contains(candidates, s.Node) && (!closes || new.OwnCopyFault(new.Member(s.Node), id) == "")
+			return s.Kind == cluster.ActionPromote && (stays || new.IsPrimary(id, s.Node))
 		}) {
 			return false
 		}

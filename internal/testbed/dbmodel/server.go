@@ -98,6 +98,9 @@ func (s *Server) Unmount() (disk Disk) {
 // StopReplay makes a running replica replay nothing until its restart. It still confirms commits.
 func (s *Server) StopReplay() { s.stuck = true }
 
+// ResumeReplay undoes StopReplay.
+func (s *Server) ResumeReplay() { s.stuck = false }
+
 // Install puts an unlabelled database of some length into the directory.
 func (s *Server) Install(system string, length uint64) {
 	s.Stop()

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"fmt"
 	"testing"
 
 	"linuxha/internal/cluster"
@@ -35,6 +36,21 @@ func TestUnfitCopyIsPromotedLast(t *testing.T) {
 	}
 }
 
+func TestCopyWithTheSlotsIsPromoted(t *testing.T) {
+	for i := range 2 {
+		play(t, replicated(3), func(s *stage) {
+			primary, epoch := s.dbPrimary(), s.db.record.Epoch
+			replicas := []int{s.next(primary), s.next(s.next(primary))}
+			s.host(replicas[i]).server().Findings = []replication.Finding{{Kind: replication.SlotUnready, Text: "slot feed is missing"}}
+			s.pass(3)
+			s.crash(primary)
+			if s.awaitCommits(30, epoch); s.dbPrimary() == replicas[i] {
+				s.t.Errorf("%v: the copy without the slot is the primary", s)
+			}
+		})
+	}
+}
+
 // TestSharedFaultMovesNothing: the copies find it one after another, the primary first.
 func TestSharedFaultMovesNothing(t *testing.T) {
 	play(t, replicated(3), func(s *stage) {
@@ -45,5 +61,69 @@ func TestSharedFaultMovesNothing(t *testing.T) {
 		}
 		s.host(n).agents.die(databaseName)
 		s.awaitCommits(3, epoch)
+	})
+}
+
+// TestSlowCopyIsAwaited: the only fit replica has left the set, and takes long to seal, or never does.
+func TestSlowCopyIsAwaited(t *testing.T) {
+	for name, end := range map[string]func(s *stage, n int){
+		"crash": func(s *stage, n int) { s.crash(n) },
+		"leave": (*stage).leave,
+	} {
+		for _, seals := range []bool{true, false} {
+			t.Run(fmt.Sprint(name, " ", seals), func(t *testing.T) {
+				play(t, replicated(3), func(s *stage) {
+					primary, epoch := s.dbPrimary(), s.db.record.Epoch
+					unfit, slow := s.host(s.next(primary)), s.host(s.next(s.next(primary)))
+					unfit.server().Findings = noLocale
+					slow.server().Findings = []replication.Finding{{Kind: replication.ReplayStuck, Text: "replay is stuck"}}
+					slow.server().StopReplay()
+					if s.pass(5); s.db.record.Confirms(slow.name) {
+						s.t.Fatalf("%v: %s is still in the set", s, slow.name)
+					}
+					end(s, primary)
+					s.await(30, "the epoch closes", func() bool { return !s.db.record.IsOpen() })
+					s.never(3*cluster.SealTime.Seconds(), "the unfit copy is promoted", func() bool { return s.db.record.Epoch > epoch })
+					want := unfit
+					if seals {
+						want = slow
+						slow.server().ResumeReplay()
+					}
+					if s.awaitCommits(cluster.FetchTime.Seconds(), epoch); s.host(s.dbPrimary()) != want {
+						s.t.Errorf("%v: the primary is not %s", s, want.name)
+					}
+					slow.server().ResumeReplay()
+				})
+			})
+		}
+	}
+}
+
+func TestForcedSwitchoverToAnUnfitCopy(t *testing.T) {
+	play(t, replicated(3), func(s *stage) {
+		epoch, to := s.db.record.Epoch, s.host(s.next(s.dbPrimary()))
+		to.server().Findings = noLocale
+		s.pass(3)
+		s.wish(1, switchover(to.name))
+		s.awaitCommits(3, epoch)
+		s.never(5, "another copy is the primary", func() bool { return s.host(s.dbPrimary()) != to })
+	})
+}
+
+// TestCrashedPrimaryIsPreferredToAnUnfitCopy, unless it keeps crashing.
+func TestCrashedPrimaryIsPreferredToAnUnfitCopy(t *testing.T) {
+	play(t, replicated(2), func(s *stage) {
+		primary := s.dbPrimary()
+		s.host(s.next(primary)).server().Findings = noLocale
+		crashes := 0
+		for ; s.dbPrimary() == primary && crashes < 5; crashes++ {
+			s.pass(3)
+			epoch := s.db.record.Epoch
+			s.host(primary).agents.die(databaseName)
+			s.awaitCommits(20, epoch)
+		}
+		if crashes == 1 || s.dbPrimary() == primary {
+			s.t.Errorf("%v: after %d crashes the primary is %s", s, crashes, s.db.record.Primary.Node)
+		}
 	})
 }

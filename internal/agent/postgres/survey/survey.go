@@ -58,6 +58,7 @@ type database struct {
 	Libraries  []string   `json:"libraries,omitempty"` // that are missing
 	Mismatches []mismatch `json:"mismatches,omitempty"`
 	Damage     *damage    `json:"damage,omitempty"`
+	Heard      []damage   `json:"heard,omitempty"` // from other copies, and not verified yet
 
 	oid      uint64
 	needs    needs
@@ -69,7 +70,7 @@ type database struct {
 }
 
 func (d *database) faulty() bool {
-	return len(d.Lacks)+len(d.Libraries)+len(d.Mismatches) > 0 || d.Damage != nil
+	return len(d.Lacks)+len(d.Libraries)+len(d.Mismatches)+len(d.Heard) > 0 || d.Damage != nil
 }
 
 // Step visits the most urgent database, or the one that has waited longest. A fault stays until a

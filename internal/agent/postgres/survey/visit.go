@@ -1,6 +1,7 @@
 package survey
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -23,7 +24,7 @@ const visitPatience = 3 * time.Second
 type needs struct {
 	digest    string // "": not known yet
 	libraries []library
-	indexes   string // see damage; read only if there is a mismatch
+	indexes   []uint64 // see damage; read only if there may be any
 }
 
 type library struct {
@@ -36,13 +37,6 @@ type mismatch struct {
 	Collation string `json:"collation"`
 	Recorded  string `json:"recorded"`
 	Actual    string `json:"actual"`
-}
-
-// damage says that the host has been the primary with mismatches. Neither a switchover nor a repair
-// of the host undoes that. It ends when the indexes are rebuilt, or the versions are refreshed.
-type damage struct {
-	Mismatches []mismatch `json:"mismatches"`
-	Indexes    string     `json:"indexes"` // the file numbers of those on text, as an array
 }
 
 func (d *database) key() string { return strconv.FormatUint(d.oid, 10) }
@@ -97,9 +91,15 @@ func hostFault(err error) string {
 
 // The objects from OID 16384 on are the users', and language 13 is C. Replay creates a missing
 // tablespace directory, so the oldest table in it is looked for too.
+// Any user can set local_preload_libraries for itself, so that counts only for a whole database.
 const needsQuery = `set statement_timeout = '2s'; set jit = off;
-	select 'library', probin, (select setting from pg_config() where name = 'PKGLIBDIR'), current_setting('dynamic_library_path')
-		from pg_proc where oid >= 16384 and prolang = 13 group by probin
+	select 'library', file, (select setting from pg_config() where name = 'PKGLIBDIR'), current_setting('dynamic_library_path') from (
+		select probin from pg_proc where oid >= 16384 and prolang = 13
+		union select case when c ^@ 'local' and entry !~ '/' then '$libdir/plugins/' else '' end || entry
+			from pg_db_role_setting, unnest(setconfig) c, string_to_table(substr(c, strpos(c, '=') + 1), ',') quoted, btrim(quoted, ' "') entry
+			where setdatabase in (0, (select oid from pg_database where datname = current_database())) and entry <> ''
+			and (c ^@ 'session_preload_libraries=' or c ^@ 'local_preload_libraries=' and setrole = 0 and entry ~ '^([$]libdir/plugins/)?[^/]+$')
+		) libraries (file)
 	union all select 'collation', 'default', datcollversion, pg_database_collation_actual_version(oid)
 		from pg_database where datname = current_database()
 	union all select 'collation', oid::regcollation::text, collversion, pg_collation_actual_version(oid)
@@ -123,7 +123,7 @@ func (d *database) read(ctx context.Context, s *session.Session, exists func(str
 			d.needs.libraries = append(d.needs.libraries, libraryAt(name, row[2], row[3]))
 		case "tablespace":
 			if row[2] != "" && !exists(row[2]) {
-				d.Lacks = append(d.Lacks, "its files in the tablespace "+name+" are missing")
+				d.Lacks = append(d.Lacks, "files in the tablespace "+name+" are missing")
 			}
 		case "collation":
 			fmt.Fprintln(digest, row[2])
@@ -133,32 +133,27 @@ func (d *database) read(ctx context.Context, s *session.Session, exists func(str
 			if name == "default" { // the login has loaded it
 				continue
 			}
-			if err := s.Exec(ctx, "select 'a' < 'b' collate "+name); err != nil { // regcollation has quoted it
+			err := s.Exec(ctx, "select 'a' < 'b' collate "+name) // regcollation has quoted it
+			if why := hostFault(err); why != "" {                // all hosts may share it, so it must hide no other
+				d.Lacks = append(d.Lacks, why)
+			} else if err != nil {
 				return err
 			}
 		}
 	}
 	d.needs.digest = fmt.Sprintf("%08x", digest.Sum32())
-	if len(d.Mismatches) > 0 {
-		row, err := s.Row(ctx, `select array(select relfilenode from pg_index join pg_class on oid = indexrelid
-			where oid >= 16384 and relfilenode <> 0 and not indcollation::oid[] <@ '{0, 950, 951}' order by 1)`) // none, C and POSIX
-		if err != nil {
-			return err
-		}
-		d.needs.indexes = row[0]
-	}
-	return d.reviewDamage(ctx, s, recorded)
-}
-
-func (d *database) reviewDamage(ctx context.Context, s *session.Session, recorded map[string]string) error {
-	if d.Damage == nil {
+	if len(d.Mismatches)+len(d.Heard) == 0 && d.Damage == nil {
 		return nil
 	}
-	remains, err := s.Holds(ctx, "select count(*) > 0 from pg_class where relfilenode = any ("+session.Literal(d.Damage.Indexes)+")")
-	if err == nil && (!remains || !slices.ContainsFunc(d.Damage.Mismatches, func(m mismatch) bool { return recorded[m.Collation] == m.Recorded })) {
-		d.Damage = nil
+	if d.needs.indexes, err = textIndexes(ctx, s); err != nil {
+		return err
 	}
-	return err
+	d.Damage = d.Damage.remainder(d.needs.indexes, recorded)
+	for _, x := range d.Heard {
+		d.Damage = cmp.Or(d.Damage, x.remainder(d.needs.indexes, recorded))
+	}
+	d.Heard = nil
+	return nil
 }
 
 // libraryAt resolves a name as the server does. From version 18 on, that searches the path for a
