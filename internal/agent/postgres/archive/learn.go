@@ -47,8 +47,8 @@ func (k *Keeper) followsPrimaryOn(history replication.History) bool {
 }
 
 // begin settles where the archive begins: WAL from before any ledger counts as archived, unless it
-// still waits. Only a primary decides that, since a replica's guess would hide the others' gaps. No WAL
-// has the offset 0, so that is the mark of the decision.
+// still waits on some node. Only a primary decides that, since a replica's guess would hide the others'
+// gaps. No WAL has the offset 0, so that is the mark of the decision.
 func (k *Keeper) begin(files listing, wasOpen bool) {
 	waiting := k.spansOf(files, func(f file) bool { return f.ready || f.aside })
 	first := max(k.inherited(), k.Size)
@@ -56,6 +56,9 @@ func (k *Keeper) begin(files listing, wasOpen bool) {
 	case k.Done.has(0):
 		k.Since = 0
 	case k.isPrimary():
+		for _, r := range k.peers() {
+			waiting = waiting.with(k.reported(r.Archive, r.Archive.Held)...)
+		}
 		k.Done, k.Since = k.Done.with(waiting.gaps(min(first, cmp.Or(k.Since, first)))...), 0
 	case !wasOpen:
 		k.Since = waiting.with(k.segment(first))[0].From

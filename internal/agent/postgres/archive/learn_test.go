@@ -36,3 +36,17 @@ func TestASuccessorKnowsTheBacklog(t *testing.T) {
 		}
 	}
 }
+
+func TestAFirstLedgerCountsWhatPeersHold(t *testing.T) {
+	held := spans{{From: 32, To: 64}}
+	k := New(datadir.Dir{}, slog.Default())
+	k.Size = 16
+	k.copy = Copy{
+		Report: replication.Report{Role: replication.Primary, History: replication.History{{Timeline: 1}, {Timeline: 2, Start: 100}}},
+		Peers:  map[string]replication.Report{"b": {Archive: &replication.Archive{Timeline: 2, Held: held}}},
+	}
+	k.learn(t.Context(), listing{})
+	if got := k.Done.gaps(k.inherited()); !slices.Equal(got, held) {
+		t.Errorf("the backlog is %v, want %v", got, held)
+	}
+}
