@@ -11,7 +11,7 @@ import (
 
 // A report tells of the damage in a few databases, and of the next few some steps later.
 const (
-	mostTold = 8 // databases, and indexes of each
+	mostTold = 8 // databases
 	toldFor  = 3 // steps
 )
 
@@ -20,25 +20,21 @@ const (
 // Each copy reads that in its own catalog, so an outdated peer cannot bring it back.
 type damage struct {
 	Mismatches []mismatch `json:"mismatches"`
-	Indexes    []uint64   `json:"indexes"` // the file numbers of those on text, or some of them
+	// UpTo is the highest file number of an index on text at that time. A rebuilt one gets a higher number,
+	// unless the counter has wrapped around; then only the refresh ends the damage.
+	UpTo uint64 `json:"up_to"`
 }
 
 // remainder returns what is left of the damage, which may be nil, given the present indexes and versions.
 func (x *damage) remainder(indexes []uint64, recorded map[string]string) *damage {
-	if x == nil {
+	if x == nil || len(indexes) == 0 || indexes[0] > x.UpTo {
 		return nil
 	}
-	left := damage{
-		slices.DeleteFunc(slices.Clone(x.Mismatches), func(m mismatch) bool { return recorded[m.Collation] != m.Recorded }),
-		slices.DeleteFunc(slices.Clone(x.Indexes), func(file uint64) bool {
-			_, exists := slices.BinarySearch(indexes, file)
-			return !exists
-		}),
-	}
-	if len(left.Mismatches) == 0 || len(left.Indexes) == 0 {
+	left := slices.DeleteFunc(slices.Clone(x.Mismatches), func(m mismatch) bool { return recorded[m.Collation] != m.Recorded })
+	if len(left) == 0 {
 		return nil
 	}
-	return &left
+	return &damage{left, x.UpTo}
 }
 
 // textIndexes returns the sorted file numbers of the indexes with a collation other than C and POSIX.
@@ -61,7 +57,7 @@ func (v *Survey) Damage() string {
 	told := map[uint64]damage{}
 	for _, oid := range pages[v.steps/toldFor%len(pages)] {
 		x := v.Databases[oid].Damage
-		told[oid] = damage{first(x.Mismatches, mostOfAKind), first(x.Indexes, mostTold)}
+		told[oid] = damage{first(x.Mismatches, mostOfAKind), x.UpTo}
 	}
 	text, _ := json.Marshal(told) // plain data never fails
 	return string(text)
@@ -75,8 +71,8 @@ func (v *Survey) Hear(text string) {
 	}
 	for oid, x := range told {
 		// An outdated peer must not displace what another one tells.
-		if d := v.Databases[oid]; d != nil && d.Damage == nil && len(x.Indexes) > 0 && len(d.Heard) < mostTold &&
-			!slices.ContainsFunc(d.Heard, func(known damage) bool { return slices.Equal(known.Indexes, x.Indexes) }) {
+		if d := v.Databases[oid]; d != nil && d.Damage == nil && x.UpTo > 0 && len(d.Heard) < mostTold &&
+			!slices.ContainsFunc(d.Heard, func(known damage) bool { return known.UpTo == x.UpTo }) {
 			d.Heard = append(d.Heard, x)
 		}
 	}

@@ -103,7 +103,7 @@ func (v *Survey) Step(ctx context.Context, server Server, now time.Time) {
 	v.findLibraries(server.Exists)
 	for _, d := range v.Databases {
 		if server.Primary && len(d.Mismatches) > 0 && d.needs.digest != "" {
-			d.Damage = &damage{d.Mismatches, d.needs.indexes}
+			d.Damage = &damage{d.Mismatches, slices.Max(append([]uint64{0}, d.needs.indexes...))}
 		}
 	}
 }

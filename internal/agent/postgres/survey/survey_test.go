@@ -28,7 +28,7 @@ func TestSharedFaultsHideNoOther(t *testing.T) {
 func TestDamageReachesOtherCopiesAndEnds(t *testing.T) {
 	from, to := Survey{Databases: map[uint64]*database{}}, Survey{Databases: map[uint64]*database{}}
 	for oid := range uint64(3 * mostTold) {
-		from.Databases[oid] = &database{Damage: &damage{[]mismatch{{"default", "1", "2"}}, []uint64{7, 8}}}
+		from.Databases[oid] = &database{Damage: &damage{[]mismatch{{"default", "1", "2"}}, 80}}
 		to.Databases[oid] = &database{}
 	}
 	for from.steps = range 3 * toldFor {
@@ -41,7 +41,7 @@ func TestDamageReachesOtherCopiesAndEnds(t *testing.T) {
 		indexes []uint64
 		version string
 		remains bool
-	}{"half rebuilt": {[]uint64{8, 9}, "1", true}, "rebuilt": {[]uint64{9, 10}, "1", false}, "refreshed": {[]uint64{7, 8}, "2", false}} {
+	}{"half rebuilt": {[]uint64{50, 90}, "1", true}, "all but the last": {[]uint64{80, 90}, "1", true}, "rebuilt": {[]uint64{81, 90}, "1", false}, "refreshed": {[]uint64{7, 8}, "2", false}} {
 		if left := to.Databases[0].Heard[0].remainder(c.indexes, map[string]string{"default": c.version}); (left != nil) != c.remains {
 			t.Errorf("%s: %v is left", name, left)
 		}
