@@ -49,7 +49,8 @@ func (c choice) in(p builtin.PostgresParams) builtin.PostgresParams {
 
 // acceptance is the outcome of the last check.
 type acceptance struct {
-	checking sync.Mutex // so that an older check cannot end after a newer one
+	checking sync.Mutex              // so that an older check cannot end after a newer one
+	wanted   *builtin.PostgresParams // of the last check, whatever its outcome
 
 	mu      sync.Mutex
 	offered *builtin.PostgresParams // nil until this daemon has checked any; a job's may be older
@@ -107,14 +108,15 @@ func (db database) accept(ctx context.Context) error {
 func (db database) acceptAgain(ctx context.Context) error {
 	db.accepted.checking.Lock()
 	defer db.accepted.checking.Unlock()
-	if offered, _ := db.accepted.last(); offered != nil {
-		db.config.PostgresParams = *offered
+	if wanted := db.accepted.wanted; wanted != nil {
+		db.config.PostgresParams = *wanted
 	}
 	return db.choose(ctx)
 }
 
 func (db database) choose(ctx context.Context) error {
 	params := db.config.PostgresParams
+	db.accepted.wanted = &params
 	last, known := db.lastChoice()
 	next, rejected := db.chooseAdmission(ctx, last)
 	err := db.checkSettings(ctx)
@@ -147,9 +149,11 @@ func (db database) chooseAdmission(ctx context.Context, last choice) (_ choice, 
 	if last.Valid && last.equal(wanted) { // the audit reports it if they have stopped working
 		return last, ""
 	}
-	badHBA, badIdent := db.checkRules(ctx, conf.HBAFile, wanted.HBA) != nil, db.checkRules(ctx, conf.IdentFile, wanted.Ident) != nil
+	hbaLoaded, hbaErr := db.checkRules(ctx, conf.HBAFile, wanted.HBA)
+	identLoaded, identErr := db.checkRules(ctx, conf.IdentFile, wanted.Ident)
+	badHBA, badIdent := hbaErr != nil, identErr != nil
 	if !badHBA && !badIdent {
-		return choice{admission: wanted, Valid: true}, ""
+		return choice{admission: wanted, Valid: hbaLoaded && identLoaded}, ""
 	} else if last.Valid {
 		return last, "the server keeps its earlier access rules, because hba or ident has failed the check; " + db.reloadHint()
 	}

@@ -62,7 +62,7 @@ func (db database) audit(ctx context.Context, s *session.Session) ([]replication
 	if err != nil {
 		return nil, err
 	}
-	found := slices.Concat(db.auditClientCAs(), access, certificate, adopted)
+	found := slices.Concat(db.auditDropped(), db.auditClientCAs(), access, certificate, adopted)
 	if debian, ok := db.debian(); ok {
 		if found = append(found, db.debianEdits(debian)...); db.showRunning(debian) != nil {
 			found = append(found, notInForce(fmt.Sprintf("write \"disabled\" into %s/start.conf, and let %s write %s", debian.Config, db.config.User, debian.PIDFile),
@@ -76,6 +76,24 @@ func (db database) audit(ctx context.Context, s *session.Session) ([]replication
 		err = db.noteLimits(ctx, s)
 	}
 	return found, err
+}
+
+// auditDropped finds the options that clients need to log in, and of which a failed check has left nothing.
+func (db database) auditDropped() (found []replication.Finding) {
+	if db.state().Trial.Rejected == "" { // a change may be on its way
+		return nil
+	}
+	dropped := func(option string) {
+		found = append(found, replication.Finding{Kind: replication.CannotServe, Text: "the server runs without " + option, Hint: "for the reason, " + db.reloadHint()})
+	}
+	wanted, used := db.config.PostgresParams, db.newest()
+	if len(wanted.Ident) > 0 && len(used.Ident) == 0 {
+		dropped("ident")
+	}
+	if wanted.ClientCA != "" && used.ClientCA == "" {
+		dropped("client_ca")
+	}
+	return found
 }
 
 // auditAccess does not repeat the server's errors, which may quote a password.

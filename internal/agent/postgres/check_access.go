@@ -21,20 +21,20 @@ func (db database) checkAccess(ctx context.Context) []cluster.AgentProblem {
 	if _, err := db.clientCAs(); err != nil && p.ClientCA != was.ClientCA {
 		return refuse(cluster.AgentProblem{Parameter: "client_ca", Text: err.Error(), Hint: "put the file on every node, readable for the user " + p.User})
 	}
-	if err := db.checkRules(ctx, conf.HBAFile, p.HBA); err != nil {
+	if _, err := db.checkRules(ctx, conf.HBAFile, p.HBA); err != nil {
 		return refuse(cluster.AgentProblem{Parameter: "hba", Text: err.Error()})
 	}
-	if err := db.checkRules(ctx, conf.IdentFile, p.Ident); err != nil {
+	if _, err := db.checkRules(ctx, conf.IdentFile, p.Ident); err != nil {
 		return refuse(cluster.AgentProblem{Parameter: "ident", Text: err.Error()})
 	}
 	return nil
 }
 
 // checkRules has a postmaster load the lines of pg_hba.conf or pg_ident.conf. If it does not get that far,
-// the audit is the test.
-func (db database) checkRules(ctx context.Context, file string, lines []string) error {
+// there is no error, and the audit is the test.
+func (db database) checkRules(ctx context.Context, file string, lines []string) (loaded bool, err error) {
 	if len(lines) == 0 {
-		return nil
+		return true, nil
 	}
 	settings := map[string]string{}
 	if libraries := db.config.Settings["oauth_validator_libraries"]; libraries != "" {
@@ -42,11 +42,11 @@ func (db database) checkRules(ctx context.Context, file string, lines []string) 
 	}
 	log := db.dryStart(ctx, settings, map[string]string{file: strings.Join(lines, "\n") + "\n"})
 	if complaint, number := firstComplaint(log); number > 0 {
-		return fmt.Errorf("PostgreSQL %d rejects entry %d: %s", db.Version, number, complaint)
+		return false, fmt.Errorf("PostgreSQL %d rejects entry %d: %s", db.Version, number, complaint)
 	} else if complaint != "" {
-		return fmt.Errorf("PostgreSQL %d rejects an entry: %s", db.Version, complaint)
+		return false, fmt.Errorf("PostgreSQL %d rejects an entry: %s", db.Version, complaint)
 	}
-	return nil
+	return strings.Contains(log, "startup process"), nil // which it starts after that
 }
 
 // firstComplaint returns the postmaster's first message about a rule, and the rule's line if it is named.

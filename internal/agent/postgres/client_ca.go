@@ -48,15 +48,18 @@ func (db database) writeClientRoots(own []byte) error {
 
 func (db database) auditClientCAs() []replication.Finding {
 	db.config.PostgresParams = db.newest()
+	var f replication.Finding
+	trusted := db.trustedCAs()
 	switch cas, err := db.clientCAs(); {
 	case err != nil:
-		f := notInForce("repair the file, and "+db.reloadHint(), "client_ca is unusable: %v", err)
-		if db.trustedCAs() == "" { // no client with a certificate could log in
-			f.Kind = replication.CannotServe
-		}
-		return []replication.Finding{f}
-	case cas != "" && cas != db.trustedCAs():
-		return []replication.Finding{notInForce(db.reloadHint(), "%s has changed since the last reload", db.config.ClientCA)}
+		f = notInForce("repair the file, and "+db.reloadHint(), "client_ca is unusable: %v", err)
+	case cas != "" && cas != trusted:
+		f = notInForce(db.reloadHint(), "%s has changed since the last reload", db.config.ClientCA)
+	default:
+		return nil
 	}
-	return nil
+	if trusted == "" { // no client with a certificate could log in
+		f.Kind = replication.CannotServe
+	}
+	return []replication.Finding{f}
 }

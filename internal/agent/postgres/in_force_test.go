@@ -1,6 +1,7 @@
 package postgres
 
 import (
+	"context"
 	"crypto/ecdsa"
 	"crypto/elliptic"
 	"crypto/rand"
@@ -150,6 +151,42 @@ func TestClientCertificates(t *testing.T) {
 	a.configure()
 	if a.wantReload("absent"); a.report().Found(replication.CannotServe) == nil {
 		t.Error("a server without any CA counts as fit")
+	}
+	trust(next)
+	f.must(os.Rename(a.dir+"/ca.crt", a.dir+"/absent"))
+	if found := a.configured().auditClientCAs(); len(found) != 1 || found[0].Kind != replication.CannotServe {
+		t.Errorf("with a CA that is delivered but not loaded: %+v", found)
+	}
+}
+
+func TestAReloadCompletesAnInterruptedChange(t *testing.T) {
+	tier.Release(t)
+	f, a := newSingleServer(t)
+	a.params["hba"], a.params["ident"], a.params["client_ca"] = "host all leaver all reject", "ops alice@EXAMPLE app", a.dir+"/absent"
+	db := a.configured()
+	expired, cancel := context.WithCancel(t.Context())
+	cancel()
+	f.must(db.reconfigure(expired))
+	if found := db.auditDropped(); len(found) != 2 {
+		t.Errorf("without ident and client_ca: %+v", found)
+	}
+	if c, _ := db.chooseAdmission(expired, choice{}); c.Valid {
+		t.Error("rules are valid that no server has read")
+	}
+
+	file := db.Dir.Aside() + "/" + conf.HBAFile
+	f.must(os.Remove(file))
+	f.must(os.MkdirAll(file+"/obstacle", 0o700))
+	if _, err := db.reloadAndVerify(t.Context()); err == nil || db.state().Trial.problem() == "" {
+		t.Errorf("a failed write returns %v, and leaves the problem %q", err, db.state().Trial.problem())
+	}
+	f.must(os.RemoveAll(file))
+	a.wantReload("absent")
+	if got := a.sql("select count(*) from pg_hba_file_rules where user_name = '{leaver}'"); got != "1" {
+		t.Errorf("the server has the new rule %s times", got)
+	}
+	if c, _ := db.lastChoice(); !c.Valid || db.auditDropped() != nil {
+		t.Errorf("after the reload: %+v", c)
 	}
 }
 

@@ -32,6 +32,9 @@ func (db database) reloadHint() string { return "run 'ha postgres reload " + db.
 func (db database) reloadAndVerify(ctx context.Context) (faults []string, err error) {
 	if db.state().Trial.Rejected != "" && db.acceptAgain(ctx) == nil {
 		if err := db.enact(ctx); err != nil {
+			db.changeTrial(func(t *trial) {
+				t.Rejected = fmt.Sprintf("the changed configuration is not in force: %v; %s", err, db.reloadHint())
+			})
 			return nil, err
 		}
 	}
@@ -63,7 +66,9 @@ func (db database) reloadAndVerify(ctx context.Context) (faults []string, err er
 	}
 	// The server has only logged its reasons. The checks of a plan find them again.
 	p := db.config.PostgresParams
-	for _, reason := range []error{db.checkRules(ctx, conf.HBAFile, p.HBA), db.checkRules(ctx, conf.IdentFile, p.Ident), db.checkStart(ctx)} {
+	_, hbaErr := db.checkRules(ctx, conf.HBAFile, p.HBA)
+	_, identErr := db.checkRules(ctx, conf.IdentFile, p.Ident)
+	for _, reason := range []error{hbaErr, identErr, db.checkStart(ctx)} {
 		if reason != nil {
 			faults = append(faults, reason.Error())
 		}

@@ -35,7 +35,7 @@ func (s startup) equal(other startup) bool {
 
 // trial is what an instance remembers of its settings and its servers' starts.
 type trial struct {
-	Rejected string   `json:"rejected,omitempty"` // why no server can read the configured settings
+	Rejected string   `json:"rejected,omitempty"` // why the configured parameters are not in force
 	Pending  *startup `json:"pending,omitempty"`  // of the server that is starting
 	Fallback bool     `json:"fallback,omitempty"` // that server has the proven startup instead of the configured one
 	Failed   *startup `json:"failed,omitempty"`   // the configured one, if a server has given up with it before it was up

@@ -85,12 +85,15 @@ func checkHBA(fields []string) error {
 }
 
 // checkIdent admits only plain map names, since a list, an @file or an include could add to the cluster's maps.
+// It admits no @file elsewhere either: a server that cannot read one starts without any map.
 func checkIdent(fields []string) error {
 	switch name := strings.ToLower(fields[0]); {
 	case len(fields) != 3 || !isName(name, "_-.") || slices.Contains(postgresIncludes, name):
 		return errors.New(`is not a pg_ident.conf line such as "ops alice app"`)
 	case name == "ha" || strings.HasPrefix(name, "ha_"):
 		return errors.New("names a map of the cluster: choose a name other than ha and ha_*")
+	case strings.Contains(strings.Join(fields, ","), ",@"):
+		return errors.New("has an @ that begins a name or follows a comma: write a line for each user instead of an @file")
 	}
 	return nil
 }

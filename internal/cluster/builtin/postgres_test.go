@@ -40,6 +40,8 @@ func TestParsePostgres(t *testing.T) {
 		{"ident", `"h"a alice postgres`, "map of the cluster"},
 		{"ident", "ha_roles alice ha_admin", "map of the cluster"},
 		{"ident", "@maps alice postgres", "not a pg_ident.conf line"},
+		{"ident", "ops @users app", "@file"},
+		{"ident", "ops alice app, @roles", "@file"},
 		{"ident", "include /etc/maps", "not a pg_ident.conf line"},
 		{"ident", `ops alice app\`, "single line"},
 		{"client_ca", "ca.crt", "absolute path"},
