@@ -133,6 +133,9 @@ func (a *applier) putDatabase(d Database, next replication.Record) {
 	if d.Record.IsOpen() && !next.IsOpen() {
 		d.Closed, d.Halted, d.Refuses = a.time, "", false
 	}
+	if len(d.Record.Answers) == 0 && len(next.Answers) > 0 && a.s.FormatInUse() >= FormatDatabaseCare {
+		d.Answered = a.time
+	}
 	d.Record = next
 	a.s.Databases = slices.Clone(a.s.Databases)
 	if i := a.s.databaseIndex(d.Resource); i >= 0 {

@@ -19,13 +19,15 @@ const SealTime = 3 * time.Second
 const FetchTime = 30 * time.Second
 
 // SealTimeLeft returns what remains of SealTime. Nothing does if the clocks are too far apart to tell.
-func (d Database) SealTimeLeft(now time.Time) time.Duration { return d.timeLeft(SealTime, now) }
+func (d Database) SealTimeLeft(now time.Time) time.Duration { return remainsOf(SealTime, now.Sub(d.Closed)) }
 
-// FetchTimeLeft returns what remains of FetchTime.
-func (d Database) FetchTimeLeft(now time.Time) time.Duration { return d.timeLeft(FetchTime, now) }
+// FetchTimeLeft returns what remains of FetchTime, which starts again with the first answer.
+func (d Database) FetchTimeLeft(now time.Time) time.Duration {
+	return max(remainsOf(FetchTime, now.Sub(d.Closed)), remainsOf(FetchTime, now.Sub(d.Answered)))
+}
 
-func (d Database) timeLeft(limit time.Duration, now time.Time) time.Duration {
-	if since := now.Sub(d.Closed); since.Abs() < limit {
+func remainsOf(limit, since time.Duration) time.Duration {
+	if since.Abs() < limit {
 		return limit - since
 	}
 	return 0

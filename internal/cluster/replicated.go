@@ -31,6 +31,8 @@ type Database struct {
 	Record   replication.Record `json:"record"`
 	// Closed is when the newest epoch was closed.
 	Closed time.Time `json:"closed,omitzero"`
+	// Answered is when the record last went from no answer to one, as at a cold start (FormatDatabaseCare).
+	Answered time.Time `json:"answered,omitzero"`
 	// DoubtCause is that of the newest doubt; see ReplicationChange.
 	DoubtCause string `json:"doubt_cause,omitempty"`
 	// Halted is why the primary takes no commits, as it has reported. Only the chronicle reads it.

@@ -127,3 +127,25 @@ func TestCrashedPrimaryIsPreferredToAnUnfitCopy(t *testing.T) {
 		}
 	})
 }
+
+// TestColdStartAwaitsTheFitCopy: the unfit one answers first, long after the close of the epoch.
+func TestColdStartAwaitsTheFitCopy(t *testing.T) {
+	play(t, replicated(3), func(s *stage) {
+		primary, epoch := s.dbPrimary(), s.db.record.Epoch
+		fit := s.host(s.next(primary))
+		s.host(primary).server().Findings, s.host(s.next(s.next(primary))).server().Findings = noLocale, noLocale
+		s.pass(3)
+		s.db.blocked[fit.name]++
+		s.pass(0.5)
+		stopped := s.shape.config()
+		stopped.FindResource("p").Meta = append(stopped.FindResource("p").Meta, attributes("stop", "target-role", "Stopped")...)
+		s.wish(s.leader(), apply(stopped))
+		s.pass(2 * cluster.FetchTime.Seconds())
+		s.wish(s.leader(), apply(s.shape.config()))
+		s.never(3*cluster.SealTime.Seconds(), "an unfit copy is promoted", func() bool { return s.db.record.Epoch > epoch })
+		clear(s.db.blocked)
+		if s.awaitCommits(cluster.FetchTime.Seconds(), epoch); s.host(s.dbPrimary()) != fit {
+			s.t.Errorf("%v: the primary is not %s", s, fit.name)
+		}
+	})
+}
