@@ -35,10 +35,25 @@ func TestLagGovernsTheHealthPath(t *testing.T) {
 	} {
 		w := newWorld(t, "alpha", "beta", "gamma")
 		copyFinds(1, c.found...)(w)
-		w.peer("beta").Node = "alpha"
-		w.local.Node, w.local.Incarnation = "beta", life("beta")
-		if answer := serveWorld(t, api.NewHandler(w)).request("GET", "/v1/resources/"+c.path, ""); answer.Code != c.want {
-			t.Errorf("%s with %v answers %d: %s", c.path, c.found, answer.Code, answer.Body)
+		if code := askBeta(t, w, c.path); code != c.want {
+			t.Errorf("%s with %v answers %d", c.path, c.found, code)
 		}
 	}
+}
+
+func TestAReplicaThatCannotFollowServesNoReads(t *testing.T) {
+	for problem, want := range map[string]int{"": 200, "it has diverged": 503} {
+		w := newWorld(t, "alpha", "beta", "gamma")
+		w.database("", "beta", "gamma")
+		w.local.Replicas[1].Report.Sealed, w.local.Replicas[1].Problem = true, problem
+		if code := askBeta(t, w, "orders/here?role=unpromoted"); code != want {
+			t.Errorf("a sealed replica with the problem %q answers %d", problem, code)
+		}
+	}
+}
+
+func askBeta(t *testing.T, w *world, path string) (code int) {
+	w.peer("beta").Node = "alpha"
+	w.local.Node, w.local.Incarnation = "beta", life("beta")
+	return serveWorld(t, api.NewHandler(w)).request("GET", "/v1/resources/"+path, "").Code
 }

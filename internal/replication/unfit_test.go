@@ -47,3 +47,13 @@ func TestVanishedCopyIsRebuiltOnlyOnRequest(t *testing.T) {
 	s.rounds(30)
 	s.wantSet(1, "b")
 }
+
+func TestRefusingPrimaryCannotDropALostReplica(t *testing.T) {
+	r := replication.Record{Sets: []replication.Set{{Serial: 1, K: 1, Members: []replication.Member{{Node: "b", Copy: 2}}}}}
+	refuses := replication.Report{Role: replication.Starting, Findings: []replication.Finding{{Kind: replication.RefusesAgent}}}
+	for _, alive := range []bool{true, false} {
+		if writes, why := r.Writes(replication.Policy{}, refuses, func(string) bool { return alive }); writes.Halts() == alive {
+			t.Errorf("replica alive: %v; writes: %v, %q", alive, writes, why)
+		}
+	}
+}

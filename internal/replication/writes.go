@@ -48,6 +48,8 @@ func (r Record) Writes(p Policy, rep Report, alive func(node string) bool) (Writ
 	writes, why := r.inspectedWrites(p, rep, alive)
 	switch {
 	case writes.Halts():
+	case writes == WritesPause && refuses: // no order can drop the lost replica
+		return WritesWait, why
 	case rep.Found(DiskHangs) != nil:
 		return WritesSlow, "a disk of the primary on " + r.Primary.Node + " is slow or fails"
 	case rep.Unresponsive || uninspected:

@@ -3,7 +3,7 @@ package status
 import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
-	"linuxha/internal/replication"
+	"linuxha/internal/core/event"
 )
 
 // LagsBeyond returns why a node's copy of a database may lack more than some bytes of WAL, or "".
@@ -11,11 +11,11 @@ func (v *View) LagsBeyond(d *client.Database, node string, limit uint64) string 
 	if d.Primary == node || d.Primary == "" && v.Current() { // nothing is written during a failover
 		return ""
 	}
-	written := v.reportOf(d, d.Primary).Position.Offset
+	written := v.replicaOn(d, d.Primary).Report.Position.Offset
 	if !v.Current() || written == 0 {
 		return "its lag is unknown"
 	}
-	lag := written - min(written, v.reportOf(d, node).Position.Offset)
+	lag := written - min(written, v.replicaOn(d, node).Report.Position.Offset)
 	for _, c := range d.Copies {
 		if c.Node == node && c.State == client.CopyStreaming { // the primary has read both positions at once
 			lag = c.Lag
@@ -27,12 +27,12 @@ func (v *View) LagsBeyond(d *client.Database, node string, limit uint64) string 
 	return ""
 }
 
-// reportOf returns a node's report on its copy, which may be empty.
-func (v *View) reportOf(d *client.Database, node string) replication.Report {
+// replicaOn returns a node's report on its copy, which may be empty.
+func (v *View) replicaOn(d *client.Database, node string) event.Replica {
 	for _, r := range v.Local.Replicas {
 		if r.Node == node && cluster.ConfiguredID(r.Resource) == d.Resource {
-			return r.Report
+			return r
 		}
 	}
-	return replication.Report{}
+	return event.Replica{}
 }

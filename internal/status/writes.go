@@ -3,8 +3,6 @@ package status
 import (
 	"slices"
 
-	"linuxha/internal/cluster"
-	"linuxha/internal/core/event"
 	"linuxha/internal/replication"
 )
 
@@ -20,17 +18,17 @@ func (v *View) Unserved(id, node, role string) string {
 	if d == nil {
 		return v.unservedAddress(id)
 	}
-	closed := func(r event.Replica) bool {
-		return r.Node == node && cluster.ConfiguredID(r.Resource) == d.Resource && acceptsNone(r.Report)
-	}
+	own := v.replicaOn(d, node)
 	switch {
-	case slices.ContainsFunc(v.Local.Replicas, closed): // as during a rebuild
+	case acceptsNone(own.Report): // as during a rebuild
 		return "its server accepts no connections"
 	case role == "promoted" && v.Primitive(d.Resource).Writes.Halts():
 		return "it takes no commits"
-	case role == "unpromoted" && v.reportOf(d, node).Found(replication.Lags) != nil:
+	case role == "unpromoted" && own.Report.Found(replication.Lags) != nil:
 		return "it is further behind than max_lag"
-	case role == "unpromoted" && (v.reportOf(d, node).Found(replication.ReplayStuck) != nil || v.State.OwnCopyFault(v.State.Member(node), d.Resource) != ""):
+	case role == "unpromoted" && own.Report.Sealed && own.Problem != "" && v.State.Replicated(d.Resource).IsOpen():
+		return "it cannot follow the primary"
+	case role == "unpromoted" && (own.Report.Found(replication.ReplayStuck) != nil || v.State.OwnCopyFault(v.State.Member(node), d.Resource) != ""):
 		return "its copy is unfit"
 	}
 	return ""

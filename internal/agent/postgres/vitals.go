@@ -131,7 +131,7 @@ func (in *instance) reasonToFail(op event.Operation) string {
 		successor := in.couldSucceed(peer, st)
 		writes = writes || successor
 		// One that is behind may have yet to replay the cause of the refusal.
-		accepts = accepts || successor && peer.Found(replication.Lags, replication.ReplayStuck, replication.CannotServe) == nil
+		accepts = accepts || successor && !peer.SlowToSeal() && len(peer.Faults().Texts) == 0
 		refuses = refuses || peer.Found(replication.RefusesAgent) != nil
 	}
 	in.mu.Lock()
