@@ -19,7 +19,9 @@ const SealTime = 3 * time.Second
 const FetchTime = 30 * time.Second
 
 // SealTimeLeft returns what remains of SealTime. Nothing does if the clocks are too far apart to tell.
-func (d Database) SealTimeLeft(now time.Time) time.Duration { return remainsOf(SealTime, now.Sub(d.Closed)) }
+func (d Database) SealTimeLeft(now time.Time) time.Duration {
+	return remainsOf(SealTime, now.Sub(d.Closed))
+}
 
 // FetchTimeLeft returns what remains of FetchTime, which starts again with the first answer.
 func (d Database) FetchTimeLeft(now time.Time) time.Duration {

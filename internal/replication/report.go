@@ -97,6 +97,8 @@ type Report struct {
 	Changed map[string]string `json:"changed,omitempty"`
 	// Damage tells the other agents which indexes need rebuilding, so that this outlasts the host.
 	Damage string `json:"damage,omitempty"`
+	// Settings is a digest of the settings that are stored with the data.
+	Settings string `json:"settings,omitempty"`
 	// DiskWorks is true while test writes complete. An agent of version 0.5 makes none.
 	DiskWorks bool `json:"disk_works,omitempty"`
 	// DiskDown is true if the disk of the data or the WAL fails, or has hung for longer than its timeout.

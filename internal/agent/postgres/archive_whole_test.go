@@ -362,3 +362,20 @@ func TestArchiveThatHasFilledTheDisk(t *testing.T) {
 	a.agent.instance(resource).forgetFailure()
 	a.job(rebuild)
 }
+
+func TestArchiveGetsNothingFromAReplicaPromotedByHand(t *testing.T) {
+	tier.Release(t)
+	f := newArchived(t, refusingCommand)
+	f.b.sql("select pg_promote()")
+	poisoned := func() bool {
+		files, _ := filepath.Glob(f.dir + "/wal/00000003*")
+		return files != nil
+	}
+	f.until("its archiver has tried", func() bool {
+		log, _ := os.ReadFile(f.b.agent.servers.Log(resource).Path)
+		return poisoned() || strings.Contains(string(log), "archiving is not configured")
+	})
+	if poisoned() {
+		t.Error("the archive has the replica's timeline")
+	}
+}

@@ -30,6 +30,7 @@ type audited struct {
 	mu          sync.Mutex
 	db          *database // with the configured parameters
 	certificate string    // that the server was last seen to present, with the time of its reload
+	own         string    // replication.Report.Settings
 }
 
 func (a *audited) note(db database) {
@@ -47,6 +48,12 @@ func (a *audited) database() (db database, known bool) {
 	return *a.db, true
 }
 
+func (a *audited) ownSettings() string {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.own
+}
+
 func notInForce(hint, format string, args ...any) replication.Finding {
 	return replication.Finding{Kind: replication.NotInForce, Text: fmt.Sprintf(format, args...), Hint: hint}
 }
@@ -62,7 +69,7 @@ func (db database) audit(ctx context.Context, s *session.Session) ([]replication
 	if err != nil {
 		return nil, err
 	}
-	found := slices.Concat(db.auditDropped(), db.auditClientCAs(), access, certificate, adopted)
+	found := slices.Concat(db.auditOwnFile(unreadable), db.auditDropped(), db.auditClientCAs(), access, certificate, adopted)
 	if debian, ok := db.debian(); ok {
 		if found = append(found, db.debianEdits(debian)...); db.showRunning(debian) != nil {
 			found = append(found, notInForce(fmt.Sprintf("write \"disabled\" into %s/start.conf, and let %s write %s", debian.Config, db.config.User, debian.PIDFile),
@@ -76,6 +83,23 @@ func (db database) audit(ctx context.Context, s *session.Session) ([]replication
 		err = db.noteLimits(ctx, s)
 	}
 	return found, err
+}
+
+// auditOwnFile checks the data directory's settings, which only a copy or a rewind carries to another node.
+func (db database) auditOwnFile(unreadable error) []replication.Finding {
+	file, digest := filepath.Join(db.Dir.Path, conf.ServerFile), db.config.OwnDigest()
+	db.audited.mu.Lock()
+	db.audited.own = digest
+	db.audited.mu.Unlock()
+	if unreadable != nil {
+		return []replication.Finding{{Kind: replication.CannotServe, Text: "the settings in " + file + " are missing or unreadable",
+			Hint: "copy that file from another node or a backup, and " + db.reloadHint()}}
+	}
+	source := db.state().Source
+	if theirs := db.peers()[source].Settings; theirs != "" && theirs != digest {
+		return []replication.Finding{notInForce("make the files equal; changes belong into settings", "%s has other settings than on %s", file, source)}
+	}
+	return nil
 }
 
 // auditDropped finds the options that clients need to log in, and of which a failed check has left nothing.
@@ -161,7 +185,7 @@ func (db database) auditAdopted(ctx context.Context, s *session.Session) (found 
 		return nil, err
 	}
 	if row[0] == "always" && db.config.Settings["archive_mode"] == "" {
-		found = append(found, notInForce(`set archive_mode = "on" in settings`, "the adopted archive_mode = always lets replicas write to the archive"))
+		found = append(found, notInForce(`set archive_mode = "on" in settings`, "the adopted archive_mode = always is not in force: replicas do not archive"))
 	}
 	for _, dir := range db.adoptedSockets() {
 		if !strings.Contains(row[1], dir) {

@@ -347,3 +347,18 @@ func TestAdoptionKeepsOrListsEverySetting(t *testing.T) {
 	run("pg_ctl", "start", "-D", backup, "-l", backup+"/log", "-o", "-c listen_addresses= -k "+backup)
 	run("pg_ctl", "stop", "-D", backup, "-m", "immediate")
 }
+
+func TestAReplicaWithOtherSettingsIsReported(t *testing.T) {
+	tier.Release(t)
+	f := newCluster(t)
+	f.a.run("monitor", cluster.CodePromoted)
+	f.a.report()
+	dir := f.b.configured().Dir
+	file := dir.Path + "/postgresql.conf"
+	f.must(os.Rename(file, file+".saved"))
+	f.b.monitorUntil(cluster.CodeOK, replication.CannotServe, true)
+	f.must(dir.Write(file, []byte("work_mem = 7MB\n")))
+	f.b.monitorUntil(cluster.CodeOK, replication.NotInForce, true)
+	f.must(os.Rename(file+".saved", file))
+	f.b.monitorUntil(cluster.CodeOK, replication.NotInForce, false)
+}

@@ -40,6 +40,7 @@ func (db database) inspectSettings(ctx context.Context, s *session.Session, repo
 	db.seen.settingsRead, db.seen.restartDue, db.seen.problem, db.seen.readOnly = seen.settingsRead, seen.restartDue, seen.problem, seen.readOnly
 	db.mu.Unlock()
 	report.RestartDue, report.Problem = seen.restartDue, cmp.Or(report.Problem, seen.problem)
+	report.Settings = db.audited.ownSettings()
 	if report.Role == replication.Primary && seen.readOnly {
 		report.NoWrites = "default_transaction_read_only is on"
 	}

@@ -140,7 +140,7 @@ func (k *Keeper) Status() Status {
 // Round brings the ledger up to date, keeps what is not archived, and begins to supply it until ctx ends.
 func (k *Keeper) Round(ctx context.Context, c Copy) error {
 	return k.locked(ctx, func() (err error) {
-		k.copy, k.server = c, askServer(ctx, c)
+		k.copy, k.server = c, k.askServer(ctx, c)
 		k.configure()
 		var files listing
 		if k.Size != 0 {

@@ -41,12 +41,16 @@ type server struct {
 }
 
 // askServer returns nil during a failover or a job, and if the server does not answer.
-func askServer(ctx context.Context, c Copy) *server {
+func (k *Keeper) askServer(ctx context.Context, c Copy) *server {
 	if c.Report.Role != replication.Primary && c.Report.Source == "" {
 		return nil
 	}
+	// A replica's role hides the command, so it is read from the other files.
+	command := `select case when coalesce(last->>'archive_library', '') = '' then last->>'archive_command' end
+		from (select jsonb_object_agg(lower(name), setting order by seqno) as last from pg_file_settings
+			where name ilike 'archive%' and sourcefile <> ` + session.Literal(k.aside(conf.ReplicationFile)) + `) files`
 	row, err := c.Ask.row(ctx, `select current_setting('archive_mode') <> 'off',
-		case current_setting('archive_library') when '' then current_setting('archive_command') end,
+		case when current_setting('archive_mode') <> 'off' then (`+command+`) end,
 		pg_size_bytes(current_setting('wal_segment_size')), pg_size_bytes(current_setting('max_slot_wal_keep_size')),
 		last_archived_wal, case when last_failed_time > coalesce(last_archived_time, '-infinity') then last_failed_wal end,
 		slot_name is not null, case when wal_status <> 'lost' then restart_lsn - '0/0' end

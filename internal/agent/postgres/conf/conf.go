@@ -4,6 +4,7 @@ package conf
 
 import (
 	"fmt"
+	"hash/crc32"
 	"maps"
 	"path/filepath"
 	"slices"
@@ -91,6 +92,15 @@ func (s Server) Render() string {
 
 func (s Server) includeOwn() string {
 	return "include_if_exists " + quote(filepath.Join(s.DataDir, ServerFile)) + "\n"
+}
+
+// OwnDigest identifies the settings in Own, apart from those that the cluster sets.
+func (s Server) OwnDigest() string {
+	values := Values(s.Own)
+	maps.DeleteFunc(values, func(name, _ string) bool {
+		return builtin.PostgresOwns(name) || slices.Contains(builtin.PostgresLimits, name)
+	})
+	return fmt.Sprintf("%08x", crc32.ChecksumIEEE([]byte(Assignments(values))))
 }
 
 // Limit returns the configured value of one of builtin.PostgresLimits, or else its minimum.

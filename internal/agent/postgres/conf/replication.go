@@ -40,6 +40,9 @@ func (r Replication) Render() string {
 	if r.KeepWAL {
 		settings["wal_keep_size"] = "1TB"
 	}
+	if r.Source != "" || r.KeepWAL { // promoted by hand, it would archive a timeline that every restore follows
+		settings["archive_command"], settings["archive_library"] = "", ""
+	}
 	return r.Slots.In(header + Assignments(settings))
 }
 
