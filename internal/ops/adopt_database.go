@@ -23,6 +23,8 @@ func adoptDatabase(c *Change) error {
 		return err
 	}
 	c.Result.Loss = fmt.Sprintf("%s loses every commit that the data on %s lacks; the other copies stay untouched, and give no failover, until you rebuild them", c.order.Resource, c.order.Node)
+	// The failures of the former data would pass for those of the new.
+	c.add(cluster.Command{Forget: &cluster.HistoryForget{Resource: c.database(), Node: c.order.Node, Failcount: true}})
 	return start(c)
 }
 
