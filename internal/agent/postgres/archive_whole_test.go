@@ -288,8 +288,10 @@ func TestArchiveByALibrary(t *testing.T) {
 
 func TestArchiveByPgBackRest(t *testing.T) {
 	tier.Release(t)
-	if _, err := exec.LookPath("pgbackrest"); err != nil || os.Getenv("HA_POSTGRES_BIN") != "" {
-		t.Skip("pgBackRest is not installed for this version")
+	if _, err := exec.LookPath("pgbackrest"); err != nil {
+		t.Skip("pgBackRest is not installed")
+	} else if os.Getenv("HA_POSTGRES_BIN") != "" {
+		t.Skip("Debian's pgBackRest needs Debian's PostgreSQL")
 	}
 	const tool = "pgbackrest --no-config --stanza=db --pg1-path=DATA --repo1-path=DIR/wal --lock-path=DATA.ha --log-level-file=off "
 	for name, options := range map[string]string{"plain": "", "asynchronous": "--archive-async --spool-path=DATA.ha/spool "} {
