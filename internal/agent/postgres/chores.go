@@ -25,6 +25,8 @@ type chores struct {
 	ctx                context.Context // it ends when the instance stops
 	cancel             context.CancelFunc
 	archive, disk, log chore
+	epoch              uint64
+	epochBegan         time.Time
 	keeper             *archive.Keeper
 	dir                datadir.Dir // the keeper's
 }
@@ -52,7 +54,11 @@ func (in *instance) beginChore(one *chore, purpose string, work func(context.Con
 	c := &in.chores
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if _, started := in.agent.states.Get(in.name); !started || one.running || time.Since(one.began) < choreInterval {
+	st, started := in.agent.states.Get(in.name)
+	if st.Epoch != c.epoch { // a change of the primary has the CPU to itself
+		c.epoch, c.epochBegan = st.Epoch, time.Now()
+	}
+	if !started || one.running || min(time.Since(one.began), time.Since(c.epochBegan)) < choreInterval {
 		return
 	}
 	if c.ctx == nil {
