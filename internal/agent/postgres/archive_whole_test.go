@@ -274,6 +274,23 @@ func TestArchiveGapIsReportedUntilItIsWaived(t *testing.T) {
 	f.whole(f.b)
 }
 
+func TestArchiveGapIsReportedByACopyThatHeardNothing(t *testing.T) {
+	tier.Release(t)
+	f := newArchived(t, refusingCommand)
+	repair := f.breakArchive()
+	f.write(f.a, 3)
+	f.mu.Lock()
+	clear(f.reports)
+	f.mu.Unlock()
+	f.c.configure(f.b.params["settings"])
+	f.alive = []*node{f.c}
+	f.c.job(replication.Order{Kind: replication.Rebuild, Source: "a", Timeline: 2})
+	f.c.seal()
+	f.c.promote(3, 0)
+	repair()
+	f.finds(f.c, replication.ArchiveGap, "not known to be archived")
+}
+
 func TestArchiveByALibrary(t *testing.T) {
 	tier.Release(t)
 	f := newArchived(t, "archive_library = basic_archive", "basic_archive.archive_directory = DIR/wal")

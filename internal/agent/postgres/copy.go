@@ -128,6 +128,9 @@ func (db database) rebuild(ctx context.Context, order replication.Order) error {
 			return err
 		}
 	}
+	if err := db.keeper().Copied(ctx, order.System); err != nil {
+		return err
+	}
 	err = db.recover(ctx, primary)
 	if _, untouched := db.Dir.Copied(); err != nil && (untouched || ctx.Err() != nil) {
 		return err

@@ -341,6 +341,8 @@ func TestAdoptionKeepsOrListsEverySetting(t *testing.T) {
 	for _, n := range []*node{a, b} {
 		n.wantSettings("synchronous_commit=remote_apply", "password_encryption=md5", "random_page_cost=1.1", "archive_mode=on")
 	}
+	a.wantSettings("archive_command=true")
+	b.wantSettings("archive_command=")
 
 	backup := a.dir + "/backup"
 	run("pg_basebackup", "-D", backup, "-R", "-N", "-c", "fast", "-h", db.Dir.Aside(), "-p", a.params["port"])

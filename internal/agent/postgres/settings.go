@@ -111,13 +111,28 @@ func (db database) upkeep() (changed bool, err error) {
 	auto, _ := db.Dir.Read(file) // a server does without it too
 	rest, removed := db.config.Guard(string(auto))
 	if len(removed) == 0 {
-		return changed, nil
+		return db.moveArchiving(rest) || changed, nil
 	}
 	db.log.Warn("removed settings from postgresql.auto.conf that only the cluster's configuration may set", "settings", strings.Join(removed, ", "))
 	if slices.Contains(removed, "synchronous_standby_names") { // the set has to be enforced again
 		err = db.update(func(s *state) { s.Enforced, s.EnforcedAt, s.K = 0, 0, 0 })
 	}
 	return true, errors.Join(err, db.Dir.WriteSynced(file, []byte(rest)))
+}
+
+// moveArchiving reports whether it has moved the archive's command out of postgresql.auto.conf. After a
+// failure the command stays in force, and the next monitor tries again.
+func (db database) moveArchiving(auto string) bool {
+	moved, rest := conf.SplitArchiving(auto)
+	if moved == "" {
+		return false
+	}
+	file := filepath.Join(db.Dir.Path, conf.ServerFile)
+	own, err := db.Dir.Read(file)
+	if err == nil && !strings.HasSuffix(string(own), "\n"+moved) {
+		err = db.Dir.WriteSynced(file, append(own, "\n"+moved...))
+	}
+	return err == nil && db.Dir.WriteSynced(filepath.Join(db.Dir.Path, conf.AutoFile), []byte(rest)) == nil
 }
 
 func (db database) issue(secrets [][32]byte) error {

@@ -245,6 +245,17 @@ func (k *Keeper) duty() []uint64 {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(k.held)), settled.has)
 }
 
+// Copied tells of a new copy of another node's data. Should it be promoted before it has heard what is
+// archived, it must not take its WAL for the archive's beginning.
+func (k *Keeper) Copied(ctx context.Context, system string) error {
+	return k.locked(ctx, func() error {
+		if !k.open() || k.System != system {
+			k.ledger = ledger{System: system, Since: k.dir.SegmentSize()}
+		}
+		return k.store()
+	})
+}
+
 // Rescue sets aside the segments before an offset that are not archived, because the copy is about
 // to be overwritten. No server may be running. Those from needed on stay in place as well.
 func (k *Keeper) Rescue(ctx context.Context, before, needed uint64) error {

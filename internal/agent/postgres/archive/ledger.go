@@ -57,8 +57,8 @@ type ledger struct {
 	History   replication.History `json:"history"` // of the newest primary; empty if nothing is known
 	Done      spans               `json:"done"`
 	Histories uint32              `json:"histories"`
-	// Since is where a replica began to watch a primary that shares no ledger. It is 0 once a primary
-	// has settled where the archive begins.
+	// Since is where a replica began to watch a primary that shares no ledger, or the first segment if a
+	// new copy has watched none. It is 0 once a primary has settled where the archive begins.
 	Since uint64 `json:"since,omitempty"`
 	// Own is the timeline of this node's last time as the primary, while the status files are still its
 	// archiver's. A replica marks every file as done.

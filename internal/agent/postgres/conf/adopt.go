@@ -78,3 +78,16 @@ func normal(value string) string {
 	}
 	return strings.NewReplacer("/var/run/", "/run/", ", ", ",").Replace(value)
 }
+
+// SplitArchiving takes the archive's command out of AutoFile, where a replica's role could not hide it.
+func SplitArchiving(auto string) (archiving, rest string) {
+	moved := map[string]string{}
+	rest, _ = without(auto, func(name, value string) bool {
+		if name != "archive_command" && name != "archive_library" {
+			return false
+		}
+		moved[name] = value
+		return true
+	})
+	return Assignments(moved), rest
+}
