@@ -282,7 +282,7 @@ func TestArchiveGapIsReportedByACopyThatHeardNothing(t *testing.T) {
 	f.mu.Lock()
 	clear(f.reports)
 	f.mu.Unlock()
-	f.c.configure(f.b.params["settings"])
+	f.c.configure("archive_mode = on", strings.ReplaceAll(refusingCommand, "DIR", f.dir))
 	f.alive = []*node{f.c}
 	f.c.job(replication.Order{Kind: replication.Rebuild, Source: "a", Timeline: 2})
 	f.c.seal()
