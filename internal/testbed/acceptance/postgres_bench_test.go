@@ -1,6 +1,7 @@
 package acceptance
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"strconv"
@@ -33,6 +34,15 @@ func TestBenchmarkOfPostgres(t *testing.T) {
 			d.measure(row.faults)
 		})
 	}
+	for _, promoteAfter := range []string{"sealing", "lease"} {
+		t.Run(promoteAfter+" without a fence device", func(t *testing.T) {
+			d := unfencedOn(t, threePlainHosts, promoteAfter)
+			d.writesDirectly = false
+			d.create("")
+			d.startPgbench()
+			d.measure([]mishap{primaryCrashes, untilReboot(partition(lab.Both))})
+		})
+	}
 	t.Run("Patroni", func(t *testing.T) {
 		d := newPatroni(t)
 		d.startPgbench()
@@ -40,10 +50,19 @@ func TestBenchmarkOfPostgres(t *testing.T) {
 			m.repair = func(d *database, _, _ string) error { return d.bootPatroni() }
 			return m
 		}
-		d.measure([]mishap{boots(primaryCrashes), primaryKilled, {name: switchover.name, moves: true, inject: func(d *database, primary, _ string) error {
+		d.measure([]mishap{boots(primaryCrashes), partition(lab.Both), primaryKilled, {name: switchover.name, moves: true, inject: func(d *database, primary, _ string) error {
 			return d.run(primary, patroniShell+"patronictl -c /etc/patroni.yml switchover --force --master "+primary)
 		}}, boots(replicaCrashes)})
 	})
+}
+
+// untilReboot ends a fault with a reboot. If the former primary returned in the same boot, the
+// failover would count as needless, and the next ones would wait for the lease.
+func untilReboot(m mishap) mishap {
+	m.repair = func(d *database, primary, _ string) error {
+		return errors.Join(d.lab.Crash(primary), d.lab.Heal(""), d.lab.Start(primary))
+	}
+	return m
 }
 
 // startPgbench keeps 100 transactions a second running until the test ends.

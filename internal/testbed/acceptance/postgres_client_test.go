@@ -3,6 +3,7 @@ package acceptance
 import (
 	"bufio"
 	"context"
+	"encoding/json"
 	"fmt"
 	"io"
 	"net"
@@ -22,7 +23,7 @@ import (
 // would be too slow to measure gaps of 0.1 s, or to have commits in flight when a fault strikes.
 
 const (
-	clientVariable = "HA_TEST_POSTGRES_CLIENT" // "ADDRESSES to write to/ADDRESSES of the hosts"
+	clientVariable = "HA_TEST_POSTGRES_CLIENT" // a clientTask in JSON
 	login          = "user=app password=APP-PASSWORD dbname=app sslmode=disable"
 	writeAddress   = "10.77.1.100"
 	twoPrimaries   = "two primaries: "
@@ -61,26 +62,45 @@ func (s *session) ask(sql string) (string, error) {
 	return "", nil
 }
 
-// runClient prints "NUMBER BEGIN END" for each acknowledged commit, until its input ends.
-func runClient(addresses string) {
-	writeTo, hosts, _ := strings.Cut(addresses, "/")
-	targets := strings.Fields(writeTo)
+// clientTask lists addresses.
+type clientTask struct {
+	WriteTo []string // two writers try these in turn
+	Direct  []string // each has a writer of its own
+	Watch   []string // at most one may be a primary
+}
+
+// runClient prints "NUMBER BEGIN END DIRECT" for each acknowledged commit, until its input ends.
+func runClient(text string) {
+	var task clientTask
+	if err := json.Unmarshal([]byte(text), &task); err != nil {
+		panic(err)
+	}
 	var last atomic.Int64
-	for range 2 {
-		go func() {
-			var s session
-			for failures := 0; ; time.Sleep(20 * time.Millisecond) {
-				number, begin := last.Add(1), time.Now()
-				s.address = targets[failures%len(targets)]
-				if _, err := s.ask(fmt.Sprintf("insert into numbers values (%d)", number)); err == nil {
-					fmt.Println(number, begin.UnixNano(), time.Now().UnixNano())
-				} else {
-					failures++
+	write := func(targets []string, direct bool) {
+		var s session
+		for failures := 0; ; time.Sleep(20 * time.Millisecond) {
+			s.address = targets[failures%len(targets)]
+			if direct { // a refused write would cost a new connection
+				if recovers, _ := s.ask("select pg_is_in_recovery()"); recovers != "f" {
+					time.Sleep(50 * time.Millisecond)
+					continue
 				}
 			}
-		}()
+			number, begin := last.Add(1), time.Now()
+			if _, err := s.ask(fmt.Sprintf("insert into numbers values (%d)", number)); err == nil {
+				fmt.Println(number, begin.UnixNano(), time.Now().UnixNano(), direct)
+			} else {
+				failures++
+			}
+		}
 	}
-	go reportTwoPrimaries(strings.Fields(hosts))
+	for range 2 {
+		go write(task.WriteTo, false)
+	}
+	for _, address := range task.Direct {
+		go write([]string{address}, true)
+	}
+	go reportTwoPrimaries(task.Watch)
 	_, _ = io.Copy(io.Discard, os.Stdin)
 }
 
@@ -124,8 +144,16 @@ func (d *database) startClient() {
 	if err != nil {
 		t.Fatal(err)
 	}
+	task := clientTask{WriteTo: d.writeTo}
+	if d.writesDirectly {
+		task.Direct = d.addresses()
+	}
+	if d.promoteAfter != "sealing" { // that lets a former primary answer reads for a moment
+		task.Watch = d.addresses()
+	}
+	text, _ := json.Marshal(task)
 	command := lab.Command{
-		Host: lab.Client, Args: []string{labtest.Share(t, d.lab, self)}, Env: []string{clientVariable + "=" + strings.Join(d.writeTo, " ") + "/" + strings.Join(d.addresses(), " ")},
+		Host: lab.Client, Args: []string{labtest.Share(t, d.lab, self)}, Env: []string{clientVariable + "=" + string(text)},
 		Stdin: input, Stdout: output,
 	}
 	go func() {
@@ -140,11 +168,16 @@ func (d *database) startClient() {
 		for scanner := bufio.NewScanner(lines); scanner.Scan(); {
 			var number int
 			var begin, end int64
-			if _, err := fmt.Sscan(scanner.Text(), &number, &begin, &end); err != nil {
+			var direct bool
+			if _, err := fmt.Sscan(scanner.Text(), &number, &begin, &end, &direct); err != nil {
 				t.Errorf("at %s the client reports: %s", time.Now().Format(time.StampMilli), scanner.Text())
 				continue
 			}
-			d.writes.add(write{span{time.Unix(0, begin), time.Unix(0, end)}, number, true})
+			list := &d.writes
+			if direct {
+				list = &d.direct
+			}
+			list.add(write{span{time.Unix(0, begin), time.Unix(0, end)}, number, true})
 		}
 	}()
 	t.Cleanup(func() {

@@ -41,6 +41,7 @@ var (
 	primaryCrashes = mishap{"the primary's host crashes", func(d *database, primary, _ string) error { return d.lab.Crash(primary) }, powerOn, false}
 	primaryKilled  = mishap{"the primary is killed", func(d *database, primary, _ string) error { return d.killPostmaster(primary) }, nil, false}
 	replicaCrashes = mishap{"a replica's host crashes", func(d *database, _, replica string) error { return d.lab.Crash(replica) }, powerOn, false}
+	primaryFenced  = mishap{"the primary is cut off from its peers", func(d *database, primary, _ string) error { return d.cutOff(primary) }, heal, false}
 	powerFails     = mishap{"all hosts lose power", blackout, nil, false}
 	switchover     = mishap{"switchover", func(d *database, primary, replica string) error {
 		return d.run(primary, "ha resource move db "+replica+"; ha resource clear db")
@@ -49,7 +50,7 @@ var (
 	mishaps = []mishap{
 		primaryCrashes, primaryKilled, switchover, replicaCrashes, powerFails,
 		{"a replica is killed", func(d *database, _, replica string) error { return d.killPostmaster(replica) }, nil, false},
-		{"the primary is cut off from its peers", func(d *database, primary, _ string) error { return d.cutOff(primary) }, heal, false},
+		primaryFenced,
 		{"the primary's host is drained", func(d *database, primary, _ string) error {
 			return d.run(primary, "ha node standby "+primary)
 		}, func(d *database, primary, _ string) error { return d.run(primary, "ha node online "+primary) }, true},
@@ -122,16 +123,20 @@ func TestBuiltinPostgresMatrix(t *testing.T) {
 // as soon as commits resume, while copies are still rejoining.
 func TestBuiltinPostgresRandomFaults(t *testing.T) {
 	tier.Release(t)
-	d := newDatabase(t, threeHosts, "")
+	newDatabase(t, threeHosts, "").surviveAtRandom(mishaps)
+}
+
+func (d *database) surviveAtRandom(choice []mishap) {
+	t := d.t
 	for left := setting(t, faultsVariable, 20*rounds(t)); left > 0; left-- {
-		m := mishaps[d.random.IntN(len(mishaps))]
+		m := choice[d.random.IntN(len(choice))]
 		if left > 1 && d.random.IntN(2) == 0 {
 			m, left = d.followedByAnother(m), left-1
 		}
 		d.survive(m)
 	}
 	d.checkIntegrity()
-	t.Logf("%d commits acknowledged, none lost", len(d.writes.confirmed()))
+	t.Logf("%d commits acknowledged, none lost", len(d.writes.confirmed())+len(d.direct.confirmed()))
 }
 
 // followedByAnother adds a crash or a kill on any host, right after the first fault is repaired.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"net/netip"
 	"os"
 	"slices"
 	"strconv"
@@ -20,11 +21,16 @@ import (
 // database is a built-in PostgreSQL under test.
 type database struct {
 	admin
-	copies       []string // the nodes that are to have one
-	neverPrimary string
-	base         string   // the configuration without the database
-	writeTo      []string // the addresses that clients try
-	random       *rand.Rand
+	copies         []string // the nodes that are to have one
+	incomplete     bool     // some node is to stay away
+	neverPrimary   string
+	base           string   // the configuration without the database
+	writeTo        []string // the addresses that clients try
+	random         *rand.Rand
+	virtualIP      netip.Prefix
+	promoteAfter   string // "" leaves the option out
+	writesDirectly bool   // clients also write to each host's own address
+	direct         writes // their commits, which end no gap
 	// healthy returns the primary's host if all copies work. Only the benchmark's Patroni replaces it.
 	healthy func() (string, error)
 }
@@ -42,6 +48,7 @@ func databaseOn(t *testing.T, spec lab.Spec) *database {
 		d.copies = d.copies[:len(d.copies)-1]
 	}
 	d.base, d.writeTo, d.healthy = d.lab.BaseConfig("normal"), []string{writeAddress}, d.agreesOnHealth
+	d.virtualIP = netip.MustParsePrefix(writeAddress + "/24")
 	seed := setting(t, seedVariable, 1+rand.N(1_000_000))
 	d.random = rand.New(rand.NewPCG(uint64(seed), 0))
 	t.Logf("%s=%d", seedVariable, seed)
@@ -67,11 +74,15 @@ func (d *database) selectVersion() {
 // newDatabase creates a database with further lines in its block, and has a client write to it.
 func newDatabase(t *testing.T, spec lab.Spec, lines string) *database {
 	d := databaseOn(t, spec)
+	d.dropDebiansCluster()
+	d.create(lines)
+	return d
+}
+
+func (d *database) dropDebiansCluster() {
 	for _, node := range d.lab.Nodes() {
 		d.types(node, "pg_dropcluster 15 main")
 	}
-	d.create(lines)
-	return d
 }
 
 func (d *database) create(lines string) {
@@ -89,7 +100,14 @@ func (d *database) form() {
 
 func (d *database) configure(lines string) {
 	d.t.Helper()
-	block := fmt.Sprintf("postgres \"db\" {\n  address = \"%s/24\"\n  clients = [\"10.77.1.0/24\"]\n%s\n}\n", writeAddress, lines)
+	if d.promoteAfter != "" {
+		lines += fmt.Sprintf("\npromote_after = %q", d.promoteAfter)
+	}
+	clients := `"10.77.1.0/24"`
+	if d.virtualIP.Addr().Is6() {
+		clients += fmt.Sprintf(", %q", d.virtualIP.Masked())
+	}
+	block := fmt.Sprintf("postgres \"db\" {\n  address = %q\n  clients = [%s]\n%s\n}\n", d.virtualIP, clients, lines)
 	if err := d.lab.Apply(d.t.Context(), d.base+block); err != nil {
 		d.t.Fatal(err)
 	}
@@ -126,7 +144,7 @@ func (d *database) agreesOnHealth() (primary string, err error) {
 	if err != nil {
 		return "", err
 	}
-	if !d.lab.AllOnline(s) || len(s.Databases) != 1 || len(s.Moves)+len(s.Restarts) > 0 {
+	if !d.incomplete && !d.lab.AllOnline(s) || len(s.Databases) != 1 || len(s.Moves)+len(s.Restarts) > 0 {
 		return "", errors.New(lab.Describe(s))
 	}
 	db := s.Databases[0]
@@ -136,7 +154,7 @@ func (d *database) agreesOnHealth() (primary string, err error) {
 	if db.State != client.DatabaseServing || !db.Protected || len(working) != len(d.copies)-1 {
 		return "", fmt.Errorf("the status is %+v", db)
 	}
-	got, err := d.query(writeAddress, "select count(*) from pg_stat_replication where state = 'streaming' and usename <> 'app'") // not a subscriber
+	got, err := d.query(d.virtualIP.Addr().String(), "select count(*) from pg_stat_replication where state = 'streaming' and usename <> 'app'") // not a subscriber
 	if err == nil && got != strconv.Itoa(len(working)) {
 		return "", fmt.Errorf("the status shows %d replicas, and the primary %s", len(working), got)
 	}
@@ -147,7 +165,7 @@ func (d *database) agreesOnHealth() (primary string, err error) {
 func (d *database) checkCopies() {
 	d.t.Helper()
 	d.awaitWrites()
-	confirmed := d.writes.confirmed()
+	confirmed := append(d.writes.confirmed(), d.direct.confirmed()...)
 	for _, node := range d.copies {
 		var stored string
 		// A copy that has the newest row has replayed everything before it.
@@ -168,7 +186,7 @@ func (d *database) checkCopies() {
 // checkIntegrity runs pg_amcheck on every copy.
 func (d *database) checkIntegrity() {
 	d.t.Helper()
-	if _, err := d.query(writeAddress, "create extension if not exists amcheck"); err != nil {
+	if _, err := d.query(d.virtualIP.Addr().String(), "create extension if not exists amcheck"); err != nil {
 		d.t.Fatal(err)
 	}
 	d.checkCopies() // then all have the extension

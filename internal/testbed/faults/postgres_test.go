@@ -3,6 +3,7 @@ package faults_test
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"linuxha/internal/testbed/faults"
@@ -28,6 +29,23 @@ func TestDatabaseFaults(t *testing.T) {
 					faults.Run(t, service, row, place, faults.Fence)
 				})
 			}
+		}
+	}
+}
+
+// The faults that need a failover get one without a fence device too.
+func TestDatabaseFaultsWithoutFencing(t *testing.T) {
+	tier.Release(t)
+	service := postgres(t)
+	service.Nodes = 3
+	service.Protect = "sed -i '/^fence_device/,/^}/d' /root/cluster.hcl" +
+		strings.NewReplacer("  adopt ", "  promote_after = \"sealing\"\n  adopt ", "--yes", "--yes --allow-removal").Replace(service.Protect)
+	for _, row := range databaseFaults {
+		if row.FailsOver {
+			t.Run(row.Name, func(t *testing.T) {
+				t.Parallel()
+				faults.Run(t, service, row, row.On[0], faults.Fence)
+			})
 		}
 	}
 }

@@ -109,6 +109,8 @@ type Spec struct {
 	Disks int `json:"disks,omitempty"`
 	// FenceDevice: a cluster with a tie-breaker has the fence device, too. FenceTime implies it.
 	FenceDevice bool `json:"fence_device,omitempty"`
+	// NoFenceDevice: a cluster made here does not use it.
+	NoFenceDevice bool `json:"no_fence_device,omitempty"`
 	// FenceTime is how long the fence device takes to switch a host, in nanoseconds.
 	FenceTime time.Duration `json:"fence_time,omitempty"`
 	// BootTime is how long a host takes from power-on or a reset until it runs anything,
@@ -172,7 +174,7 @@ func (s Spec) HasFenceDevice() bool {
 	if s.Tiebreaker != "" {
 		return s.FenceDevice || s.FenceTime > 0
 	}
-	return !s.Watchdog
+	return !s.Watchdog && !s.NoFenceDevice
 }
 
 // hosts lists the lab's hosts, the nodes first.
