@@ -9,6 +9,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/daemon"
+	"linuxha/internal/platform"
 )
 
 // nodeFlags are those that both init and join have.
@@ -60,6 +61,9 @@ false with --json). With other arguments it fails and changes nothing.`
 // start has the daemon run, and tells whether it does; where nothing starts it
 // by itself, it says what to type.
 func (f *nodeFlags) start(cmd *cobra.Command) (bool, error) {
+	for _, lack := range platform.CheckHost(cmd.Context()) { // no refusal: a distribution may have backported enough
+		fmt.Fprintln(cmd.ErrOrStderr(), "warning:", lack)
+	}
 	root := daemon.Root(rootDir)
 	if f.background {
 		return true, daemon.StartBackground(cmd.Context(), root)

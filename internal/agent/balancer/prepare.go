@@ -9,6 +9,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/driver/nft"
+	"linuxha/internal/platform"
 )
 
 // Prepare reports what this host lacks to balance an address. link is "" if it is not known.
@@ -19,7 +20,7 @@ func Prepare(address netip.Addr, link string) (problems []cluster.AgentProblem) 
 	if err := nft.Check(address); errors.Is(err, nft.ErrNoProgram) {
 		add(err, "install the package nftables", false)
 	} else if err != nil {
-		add(err, "the kernel needs nftables with the netdev family, and the modules nft_fwd_netdev, nft_dup_netdev and nft_hash", false)
+		add(err, "nft must be "+platform.Nft.Minimum+" or later, and the kernel needs nftables with the netdev family, and the modules nft_fwd_netdev, nft_dup_netdev and nft_hash", false)
 	}
 	if _, err := connections(cluster.Balancer{Address: address}); err != nil {
 		add(err, "the kernel needs the module tcp_diag", false)

@@ -22,6 +22,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/core/event"
+	"linuxha/internal/platform"
 )
 
 // Agent runs the operations of ha:container.
@@ -101,6 +102,10 @@ func (a *Agent) Prepare(ctx context.Context, op event.Operation) (problems []clu
 		return plugin.Invalid(err)
 	}
 	if err := a.podman.usable(); err != nil {
+		return []cluster.AgentProblem{{Text: err.Error()}}
+	}
+	version, _ := a.podman.local(ctx, "--version") // a start reports the error
+	if err := platform.Podman.Check(string(version)); err != nil {
 		return []cluster.AgentProblem{{Text: err.Error()}}
 	}
 	if why := a.images.lacks(ctx, op.Resource, spec.Image); why != "" {

@@ -14,6 +14,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/core/event"
+	"linuxha/internal/platform"
 )
 
 // Prepare reports what would keep the guest from starting on this node.
@@ -37,7 +38,7 @@ func (a *Agent) Prepare(ctx context.Context, op event.Operation) []cluster.Agent
 		return nil
 	})
 	if err != nil {
-		problems = []cluster.AgentProblem{{Text: err.Error(), Hint: "install and start it: systemctl enable --now libvirtd"}}
+		problems = []cluster.AgentProblem{{Text: err.Error(), Hint: "install and start it: systemctl enable --now libvirtd (with modular daemons: virtqemud)"}}
 	}
 	return slices.Concat(problems, checkDevices(ctx, domain), checkTPM(ctx, domain))
 }
@@ -46,6 +47,11 @@ func (a *Agent) Prepare(ctx context.Context, op event.Operation) []cluster.Agent
 func (s *session) check(domain *builtin.Domain) (problems []cluster.AgentProblem) {
 	add := func(hint, format string, args ...any) {
 		problems = append(problems, cluster.AgentProblem{Text: fmt.Sprintf(format, args...), Hint: hint})
+	}
+	if version, err := s.ConnectGetLibVersion(); err == nil {
+		if err := platform.Libvirt.Check(fmt.Sprintf("%d.%d", version/1e6, version/1e3%1e3)); err != nil {
+			problems = append(problems, cluster.AgentProblem{Text: err.Error(), Remark: true})
+		}
 	}
 	if defined, err := s.DomainLookupByName(domain.Name); err == nil && defined.UUID != domainOf(domain.UUID).UUID {
 		if persistent, _ := s.DomainIsPersistent(defined); persistent != 0 { // or it is this guest, before its UUID was changed

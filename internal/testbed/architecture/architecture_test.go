@@ -39,6 +39,7 @@ var mayImport = map[string][]string{
 	"panics":       {},
 	"replay":       {},
 	"cadence":      {},
+	"platform":     {},
 	"logqueue":     {},
 	"protect":      {},
 	"page":         {}, // serves files, knows nothing of the cluster
@@ -55,7 +56,7 @@ var mayImport = map[string][]string{
 	"replication":  {},
 	"tiebreaker":   {},
 	"dbmodel":      {"replication"},
-	"agent":        {"recovery", "balance", "cadence", "cluster", "core", "driver", "settings", "protect", "vrrp", "replication"},
+	"agent":        {"platform", "recovery", "balance", "cadence", "cluster", "core", "driver", "settings", "protect", "vrrp", "replication"},
 	"driver":       {"balance", "cluster", "core", "protect", "tiebreaker"},
 	"diskinit":     {"client", "driver", "tiebreaker"},
 	"witness":      {"driver", "tiebreaker"},
@@ -96,7 +97,7 @@ var mayImport = map[string][]string{
 	"crm": {"client", "cluster", "config", "document", "pacemaker", "scheduler", "settings", "quorum"},
 	// The command line is a client of the API; what else it names are the other
 	// faces of the binary (daemon, lab, agents, helper commands), and reading files.
-	"cli": {"fitness", "witness", "diskinit", "adoption", "ops", "page", "health", "status", "agent", "conformance", "metrics", "api", "client", "cluster", "config", "crm", "daemon", "document", "install", "lab", "bench", "chaos", "pacemaker", "readiness", "scheduler", "settings", "sim", "history", "top", "upgrade", "logqueue", "protect", "redact", "tiebreaker", "quorum"},
+	"cli": {"platform", "fitness", "witness", "diskinit", "adoption", "ops", "page", "health", "status", "agent", "conformance", "metrics", "api", "client", "cluster", "config", "crm", "daemon", "document", "install", "lab", "bench", "chaos", "pacemaker", "readiness", "scheduler", "settings", "sim", "history", "top", "upgrade", "logqueue", "protect", "redact", "tiebreaker", "quorum"},
 }
 
 // rooms are the sub-packages that a package consists of, in the order in which a reader
