@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"hash/crc32"
+	"maps"
 	"os"
 	"slices"
 	"sync"
@@ -12,6 +13,14 @@ import (
 	"github.com/vishvananda/netlink"
 	"golang.org/x/sys/unix"
 )
+
+// The hooks of the qdisc clsact.
+const ingress, egress uint32 = netlink.HANDLE_MIN_INGRESS, netlink.HANDLE_MIN_EGRESS
+
+var hookNames = map[uint32]string{ingress: "ingress", egress: "egress"}
+
+// filterPrefix and the gate's name are what tc shows of a filter.
+const filterPrefix = "ha:"
 
 // changing serializes the changes to traffic control.
 var changing sync.Mutex
@@ -23,19 +32,29 @@ const recheckGap = 50 * time.Millisecond
 // it also covers new interfaces and restores deleted filters. report gets each problem once,
 // from any goroutine. The gate works on all interfaces that are not reported.
 func (g *Gate) Attach(report func(error)) {
+	g.keepAttached(func(err error) {
+		if err != nil {
+			report(err)
+		}
+	}, report)
+}
+
+// keepAttached calls coverage before it returns and after each change, with nil if the gate is on
+// all interfaces. repaired gets the problems that are already solved.
+func (g *Gate) keepAttached(coverage, repaired func(error)) {
+	changes, unwatched := subscribe()
+	if unwatched != nil {
+		unwatched = fmt.Errorf("new interfaces and deleted filters will not be noticed: %w", unwatched)
+	}
 	covered, last := map[int]bool{}, ""
 	cover := func() {
-		err := g.cover(covered, report)
+		err := errors.Join(g.cover(covered, repaired), unwatched)
 		if text := fmt.Sprint(err); text != last {
-			if last = text; err != nil {
-				report(err)
-			}
+			last = text
+			coverage(err)
 		}
 	}
-	changes, err := subscribe()
-	cover()
-	if err != nil {
-		report(fmt.Errorf("new interfaces and deleted filters will not be noticed: %w", err))
+	if cover(); unwatched != nil {
 		return
 	}
 	ended := make(chan struct{})
@@ -93,13 +112,13 @@ func (g *Gate) cover(covered map[int]bool, report func(error)) error {
 	var errs []error
 	for _, link := range links {
 		index, name := link.Attrs().Index, link.Attrs().Name
-		if !answers(link, links) {
+		if !g.belongsOn(link, links) {
 			if before[index] { // it has become a port
 				errs = append(errs, detach(link, g.name))
 			}
 			continue
 		}
-		if covered[index] = before[index] && present(link, g.name); covered[index] {
+		if covered[index] = before[index] && g.isOn(link); covered[index] {
 			continue
 		}
 		err := g.attach(link)
@@ -125,84 +144,99 @@ func allLinks() ([]netlink.Link, error) {
 	return links, nil
 }
 
-// answers reports whether the host's own packets can leave by an interface. Linux answers ARP for
+// belongsOn reports whether the host's own packets can leave by an interface. Linux answers ARP for
 // an address on all of them. The ports of bridges and bonds are covered by their master, and
 // also carry the frames of other hosts.
-func answers(link netlink.Link, all []netlink.Link) bool {
+func (g *Gate) belongsOn(link netlink.Link, all []netlink.Link) bool {
 	isPort := slices.ContainsFunc(all, func(master netlink.Link) bool {
 		return master.Attrs().Index == link.Attrs().MasterIndex && slices.Contains([]string{"bridge", "bond", "team", "openvswitch"}, master.Type())
 	})
-	return !isPort && link.Attrs().RawFlags&unix.IFF_LOOPBACK == 0
+	return !isPort && (g.loopback || link.Attrs().RawFlags&unix.IFF_LOOPBACK == 0)
 }
 
 func qdiscOf(link netlink.Link) netlink.Qdisc {
 	return &netlink.Clsact{QdiscAttrs: netlink.QdiscAttrs{LinkIndex: link.Attrs().Index, Handle: netlink.MakeHandle(0xffff, 0), Parent: netlink.HANDLE_CLSACT}}
 }
 
-func filterOf(link netlink.Link, name string) *netlink.BpfFilter {
-	return &netlink.BpfFilter{Fd: -1, Name: "ha:" + name, DirectAction: true, FilterAttrs: netlink.FilterAttrs{
-		LinkIndex: link.Attrs().Index, Parent: netlink.HANDLE_MIN_EGRESS, Priority: 1, Protocol: unix.ETH_P_ALL,
+func filterOf(link netlink.Link, hook uint32, name string) *netlink.BpfFilter {
+	return &netlink.BpfFilter{Fd: -1, Name: filterPrefix + name, DirectAction: true, FilterAttrs: netlink.FilterAttrs{
+		LinkIndex: link.Attrs().Index, Parent: hook, Priority: 1, Protocol: unix.ETH_P_ALL,
 		Handle: crc32.ChecksumIEEE([]byte(name))>>2 | 1<<30, // above those that the kernel assigns
 	}}
 }
 
 func (g *Gate) attach(link netlink.Link) error {
-	if err := obstacle(link); err != nil {
+	if err := g.obstacle(link); err != nil {
 		return err
 	}
 	if err := netlink.QdiscAdd(qdiscOf(link)); err != nil && !errors.Is(err, unix.EEXIST) {
 		return fmt.Errorf("add the qdisc clsact: %w", err)
 	}
-	filter := filterOf(link, g.name)
-	filter.Fd = g.program
-	if err := netlink.FilterReplace(filter); err != nil {
-		return fmt.Errorf("add a BPF filter: %w", err)
+	for hook, program := range g.programs {
+		filter := filterOf(link, hook, g.name)
+		filter.Fd = program
+		if err := netlink.FilterReplace(filter); err != nil {
+			return fmt.Errorf("add a BPF filter: %w", err)
+		}
 	}
 	return nil
 }
 
 // obstacle returns what in an interface's traffic control leaves no room for a gate.
-func obstacle(link netlink.Link) error {
+func (g *Gate) obstacle(link netlink.Link) error {
 	qdiscs, _ := netlink.QdiscList(link) // if these fail, so does attaching
 	if slices.ContainsFunc(qdiscs, func(q netlink.Qdisc) bool { return q.Type() == "ingress" }) {
 		return errors.New("it has the qdisc ingress; use clsact instead")
 	}
-	filters, _ := netlink.FilterList(link, netlink.HANDLE_MIN_EGRESS)
-	if slices.ContainsFunc(filters, func(f netlink.Filter) bool {
-		return f.Attrs().Priority == 1 && (f.Type() != "bpf" || f.Attrs().Protocol != unix.ETH_P_ALL)
-	}) {
-		return errors.New("another egress filter has priority 1; give it a higher number")
+	for _, hook := range slices.Sorted(maps.Keys(g.programs)) {
+		filters, _ := netlink.FilterList(link, hook)
+		if slices.ContainsFunc(filters, func(f netlink.Filter) bool {
+			return f.Attrs().Priority == 1 && (f.Type() != "bpf" || f.Attrs().Protocol != unix.ETH_P_ALL)
+		}) {
+			return fmt.Errorf("another %s filter has priority 1; give it a higher number", hookNames[hook])
+		}
 	}
 	return nil
 }
 
-func checkInterfaces() error {
+func (g *Gate) checkInterfaces() error {
 	links, err := allLinks()
 	for _, link := range links {
-		if !answers(link, links) {
+		if !g.belongsOn(link, links) {
 			continue
 		}
-		if err := obstacle(link); err != nil {
+		if err := g.obstacle(link); err != nil {
 			return fmt.Errorf("interface %s: %w", link.Attrs().Name, err)
 		}
 	}
 	return err
 }
 
-func present(link netlink.Link, name string) bool {
-	filters, _ := netlink.FilterList(link, netlink.HANDLE_MIN_EGRESS) // fails if the interface is gone
-	want := filterOf(link, name)
+func (g *Gate) isOn(link netlink.Link) bool {
+	for hook := range g.programs {
+		if !present(link, hook, g.name) {
+			return false
+		}
+	}
+	return true
+}
+
+func present(link netlink.Link, hook uint32, name string) bool {
+	filters, _ := netlink.FilterList(link, hook) // fails if the interface is gone
+	want := filterOf(link, hook, name)
 	return slices.ContainsFunc(filters, func(f netlink.Filter) bool { return f.Type() == want.Type() && f.Attrs().Handle == want.Handle })
 }
 
-// detach deletes a gate's filter from an interface. The qdisc stays: while the kernel adds or
+// detach deletes a gate's filters from an interface. The qdisc stays: while the kernel adds or
 // deletes one, it drops all that the interface sends.
 func detach(link netlink.Link, name string) error {
-	if !present(link, name) {
-		return nil
-	}
-	if err := netlink.FilterDel(filterOf(link, name)); err != nil && !errors.Is(err, unix.ENODEV) {
-		return fmt.Errorf("delete the filter from %s: %w", link.Attrs().Name, err)
+	for hook := range hookNames {
+		if !present(link, hook, name) {
+			continue
+		}
+		if err := netlink.FilterDel(filterOf(link, hook, name)); err != nil && !errors.Is(err, unix.ENODEV) {
+			return fmt.Errorf("delete the filter from %s: %w", link.Attrs().Name, err)
+		}
 	}
 	return nil
 }
@@ -210,7 +244,7 @@ func detach(link netlink.Link, name string) error {
 // Exists reports whether any interface has the gate of that name.
 func Exists(name string) (bool, error) {
 	links, err := allLinks()
-	return slices.ContainsFunc(links, func(link netlink.Link) bool { return present(link, name) }), err
+	return slices.ContainsFunc(links, func(link netlink.Link) bool { return present(link, egress, name) }), err
 }
 
 // Remove deletes the released gate of that name from all interfaces, whichever process attached it.

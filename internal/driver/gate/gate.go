@@ -1,5 +1,5 @@
-// Package gate makes the kernel stop answering for addresses at a deadline, whatever has become
-// of this process. A gate is a tc BPF filter on the egress of every interface. It compares
+// Package gate makes the kernel stop answering for addresses or a server at a deadline, whatever
+// has become of this process. A gate is a tc BPF filter on every interface. It compares
 // CLOCK_BOOTTIME with an absolute deadline in memory that it shares with this process, so a
 // process that stalls while it renews the deadline cannot extend it.
 package gate
@@ -42,26 +42,35 @@ func Now() time.Duration {
 
 // Gate is a loaded filter. It is closed at first, and has no effect before Attach.
 type Gate struct {
-	name    string
-	program int
-	page    []byte
-	unwatch func()
+	name     string
+	programs map[uint32]int // by hook
+	loopback bool           // it also covers the host's own clients
+	page     []byte
+	unwatch  func()
 }
 
 // Load prepares a gate for at least one address. Its name identifies it across processes.
 func Load(name string, addresses []netip.Addr, scope Scope) (*Gate, error) {
+	return load(&Gate{name: name}, []uint32{egress}, func(_ uint32, deadline int) []instruction { return program(addresses, scope, deadline) })
+}
+
+func load(g *Gate, hooks []uint32, code func(hook uint32, deadline int) []instruction) (*Gate, error) {
 	table, err := bpf(unix.BPF_MAP_CREATE, &struct{ kind, keySize, valueSize, entries, flags uint32 }{unix.BPF_MAP_TYPE_ARRAY, 4, 8, 1, unix.BPF_F_MMAPABLE})
 	if err != nil {
 		return nil, explain(err)
 	}
 	defer unix.Close(table) // the mapping and the program keep it
-	g := &Gate{name: name, unwatch: func() {}}
-	if g.program, err = loadProgram(program(addresses, scope, table)); err != nil {
-		return nil, explain(err)
-	}
+	g.programs, g.unwatch = map[uint32]int{}, func() {}
 	if g.page, err = unix.Mmap(table, 0, os.Getpagesize(), unix.PROT_READ|unix.PROT_WRITE, unix.MAP_SHARED); err != nil {
-		unix.Close(g.program)
 		return nil, os.NewSyscallError("mmap", err)
+	}
+	for _, hook := range hooks {
+		fd, err := loadProgram(code(hook, table))
+		if err != nil {
+			g.Release()
+			return nil, explain(err)
+		}
+		g.programs[hook] = fd
 	}
 	return g, nil
 }
@@ -74,7 +83,9 @@ func (g *Gate) OpenUntil(deadline time.Duration) {
 // Release ends this process's control. The filters stay, with their last deadline.
 func (g *Gate) Release() {
 	g.unwatch()
-	unix.Close(g.program)
+	for _, fd := range g.programs {
+		unix.Close(fd)
+	}
 	_ = unix.Munmap(g.page) // fails only for what is not mapped
 }
 
@@ -84,8 +95,8 @@ func Check() error {
 	if err != nil {
 		return err
 	}
-	g.Release()
-	return checkInterfaces()
+	defer g.Release()
+	return g.checkInterfaces()
 }
 
 func explain(err error) error {

@@ -163,7 +163,7 @@ func TestDeadline(t *testing.T) {
 			for _, addr := range guarded {
 				eventually(t, "the address answers without a gate", func() bool { return c.resolves(addr) })
 			}
-			if site, _ := Exists("site"); site || !present(c.near, "other") {
+			if site, _ := Exists("site"); site || !present(c.near, egress, "other") {
 				t.Error("the wrong filter was removed")
 			}
 		})
@@ -174,7 +174,7 @@ func TestNewInterfacesAndDeletedFilters(t *testing.T) {
 	first := connect(t, "eth0", guarded[0])
 	g, reports := attached(t, "site", Everything, guarded[0])
 	second := connect(t, "eth1") // Linux answers there too, without any address
-	eventually(t, "the new interface is covered", func() bool { return present(second.near, "site") })
+	eventually(t, "the new interface is covered", func() bool { return present(second.near, egress, "site") })
 	if second.resolves(guarded[0]) {
 		t.Error("the address is resolved through the new interface")
 	}
@@ -185,7 +185,7 @@ func TestNewInterfacesAndDeletedFilters(t *testing.T) {
 	}
 	g.Release()
 	must(t, Remove("site"))
-	if qdiscs, _ := netlink.QdiscList(first.near); !strings.Contains(fmt.Sprint(qdiscs), "ffff") || present(first.near, "site") {
+	if qdiscs, _ := netlink.QdiscList(first.near); !strings.Contains(fmt.Sprint(qdiscs), "ffff") || present(first.near, egress, "site") {
 		t.Errorf("the filter must be deleted, and its qdisc must stay: %v", qdiscs)
 	}
 }

@@ -17,12 +17,23 @@ type instruction struct {
 }
 
 const (
-	r0, r1, r6, r7 = 0, 1, 6, 7
+	r0, r1, r2, r6, r7 = 0, 1, 2, 6, 7
 
 	networkHeader  = -0x100000 // SKF_NET_OFF: makes a load independent of the link's header
 	protocolOffset = 16        // of the field protocol in struct __sk_buff
+	lengthOffset   = 0         // of the field len
+	pullData       = 39        // the helper bpf_skb_pull_data
 	bootClock      = 125       // the helper bpf_ktime_get_boot_ns
 	drop, proceed  = 2, -1     // TC_ACT_SHOT, and TC_ACT_UNSPEC, which runs the next filter
+	// discard is TC_ACT_STOLEN, which looks like a loss in the network. A drop is reported to the
+	// sender, and TCP gives up a connection after a few seconds of that.
+	discard = 4
+
+	// Offsets in the headers.
+	fragment4, protocol4, source4, destination4 = 6, 9, 12, 16
+	nextHeader, source6, destination6, size6    = 6, 8, 24, 40
+	icmpType, target                            = size6, size6 + 8
+	sourcePort, destinationPort                 = 0, 2
 
 	solicitation, advertisement = 135, 136 // ICMPv6 types
 )
@@ -96,14 +107,43 @@ func (a *assembler) match6(offset int32, addresses []netip.Addr) {
 	}
 }
 
-// program returns an egress filter. It drops what the scope covers once the boot clock has
-// reached the deadline, which is the only value of the map with that descriptor.
-func program(addresses []netip.Addr, scope Scope, deadline int) []instruction {
-	const source4, source6, nextHeader, icmpType, target = 12, 8, 6, 40, 48
+func newAssembler() *assembler {
 	a := &assembler{pending: map[string][]int{}}
 	a.emit(unix.BPF_ALU64|unix.BPF_MOV|unix.BPF_X, r6, r1, 0, 0) // loads read the packet in r6
 	a.emit(unix.BPF_LDX|unix.BPF_MEM|unix.BPF_W, r7, r6, protocolOffset, 0)
+	return a
+}
 
+// program returns an egress filter that drops what the scope covers while the gate is closed.
+func program(addresses []netip.Addr, scope Scope, deadline int) []instruction {
+	a := newAssembler()
+	a.matchSender(addresses, scope)
+	a.exit(proceed)
+	a.label("guarded")
+	a.proceedIfOpen(deadline)
+	return a.finish(drop)
+}
+
+// serverProgram returns a filter that discards a server's requests (ingress) or answers (egress)
+// while the gate is closed. The host's connections to other servers pass.
+func serverProgram(s Server, hook uint32, deadline int) []instruction {
+	a := newAssembler()
+	a.proceedIfOpen(deadline)
+	a.pullHeaders()
+	if hook == egress {
+		a.matchPort(sourcePort, s.Port)
+		a.matchSender(s.Addresses, Everything)
+	} else {
+		a.matchPort(destinationPort, s.Port)
+		a.matchRecipient(s.Addresses)
+	}
+	a.exit(proceed)
+	a.label("guarded")
+	return a.finish(discard)
+}
+
+// matchSender jumps to "guarded" if the scope covers the packet. It may jump to "proceed" otherwise.
+func (a *assembler) matchSender(addresses []netip.Addr, scope Scope) {
 	a.unlessProtocol(unix.ETH_P_ARP, "not ARP")
 	a.load(unix.BPF_B, 4) // the length of the hardware address, which precedes the sender's IP
 	a.emit(unix.BPF_LD|unix.BPF_IND|unix.BPF_W, 0, r0, 0, networkHeader+8)
@@ -129,15 +169,65 @@ func program(addresses []netip.Addr, scope Scope, deadline int) []instruction {
 	a.match6(target, addresses)
 	a.label("sender")
 	a.match6(source6, addresses)
-	a.jump(unix.BPF_JMP|unix.BPF_JA, 0, 0, 0, "proceed")
+}
 
-	a.label("guarded")
+// matchRecipient is matchSender for the packets to the addresses.
+func (a *assembler) matchRecipient(addresses []netip.Addr) {
+	a.unlessProtocol(unix.ETH_P_IP, "not IPv4")
+	a.load(unix.BPF_W, destination4)
+	a.match4(addresses)
+	a.label("not IPv4")
+	a.unlessProtocol(unix.ETH_P_IPV6, "proceed")
+	a.match6(destination6, addresses)
+}
+
+// matchPort jumps to "guarded" if the packet has a TCP header with the port at an offset.
+func (a *assembler) matchPort(offset int32, port uint16) {
+	a.unlessProtocol(unix.ETH_P_IP, "not IPv4")
+	a.load(unix.BPF_B, protocol4)
+	a.when(unix.BPF_JNE, unix.IPPROTO_TCP, "no port")
+	a.load(unix.BPF_H, fragment4)
+	a.when(unix.BPF_JSET, 0x1fff, "no port") // only the first fragment has one
+	a.load(unix.BPF_B, 0)                    // the header's length in words is in the low four bits
+	a.emit(unix.BPF_ALU|unix.BPF_AND|unix.BPF_K, r0, 0, 0, 0xf)
+	a.emit(unix.BPF_ALU|unix.BPF_LSH|unix.BPF_K, r0, 0, 0, 2)
+	a.emit(unix.BPF_LD|unix.BPF_IND|unix.BPF_H, 0, r0, 0, networkHeader+offset)
+	a.when(unix.BPF_JEQ, uint32(port), "guarded")
+	a.label("not IPv4")
+
+	a.unlessProtocol(unix.ETH_P_IPV6, "no port")
+	a.load(unix.BPF_B, nextHeader)
+	a.when(unix.BPF_JNE, unix.IPPROTO_TCP, "no port")
+	a.load(unix.BPF_H, size6+offset)
+	a.when(unix.BPF_JEQ, uint32(port), "guarded")
+	a.label("no port")
+}
+
+// pullHeaders moves the headers into the packet's linear part. Some drivers leave them outside,
+// where a load fails and so lets the packet pass.
+func (a *assembler) pullHeaders() {
+	const headers = 128
+	a.emit(unix.BPF_LDX|unix.BPF_MEM|unix.BPF_W, r2, r6, lengthOffset, 0)
+	a.jump(unix.BPF_JMP|unix.BPF_JLE|unix.BPF_K, r2, 0, headers, "pull")
+	a.emit(unix.BPF_ALU64|unix.BPF_MOV|unix.BPF_K, r2, 0, 0, headers)
+	a.label("pull")
+	a.emit(unix.BPF_ALU64|unix.BPF_MOV|unix.BPF_X, r1, r6, 0, 0)
+	a.emit(unix.BPF_JMP|unix.BPF_CALL, 0, 0, 0, pullData)
+}
+
+// proceedIfOpen jumps to "proceed" until the boot clock reaches the deadline, which is the only
+// value of the map with that descriptor.
+func (a *assembler) proceedIfOpen(deadline int) {
 	a.emit(unix.BPF_JMP|unix.BPF_CALL, 0, 0, 0, bootClock)
 	a.emit(unix.BPF_LD|unix.BPF_IMM|unix.BPF_DW, r1, unix.BPF_PSEUDO_MAP_VALUE, 0, int32(deadline))
 	a.emit(0, 0, 0, 0, 0)
 	a.emit(unix.BPF_LDX|unix.BPF_MEM|unix.BPF_DW, r1, r1, 0, 0)
 	a.jump(unix.BPF_JMP|unix.BPF_JLT|unix.BPF_X, r0, r1, 0, "proceed")
-	a.exit(drop)
+}
+
+// finish ends the program with a verdict, and places the label "proceed".
+func (a *assembler) finish(verdict int32) []instruction {
+	a.exit(verdict)
 	a.label("proceed")
 	a.exit(proceed)
 	return a.code
