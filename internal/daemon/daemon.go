@@ -179,6 +179,7 @@ func (d *Daemon) run(ctx context.Context) error {
 	d.listener.Handle(stream.ProtocolJoin, d.admit)
 	d.listener.Handle(stream.ProtocolCheck, d.serveCheck)
 	d.listener.Handle(stream.ProtocolReach, d.serveReach)
+	d.listener.Handle(stream.ProtocolClients, d.serveClients)
 	d.listener.Handle(stream.ProtocolHost, d.serveHost)
 	d.listener.Handle(stream.ProtocolMember, d.serveMembership)
 	d.listener.Handle(stream.ProtocolMigrate, d.serveMigration)

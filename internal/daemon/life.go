@@ -30,6 +30,7 @@ import (
 	"linuxha/internal/driver/watchdog"
 	"linuxha/internal/recovery"
 	"linuxha/internal/spare"
+	"linuxha/internal/tickle"
 )
 
 // life is one run of one core with its drivers.
@@ -47,6 +48,7 @@ type life struct {
 	work       chan func()           // what touches agents, in order
 
 	runner   *agent.Runner
+	tickler  *tickle.Tickler
 	relay    *relay.Relay
 	surveyor *survey.Surveyor
 	spare    atomic.Pointer[spare.Findings]  // nil until the first inspection
@@ -125,6 +127,7 @@ func (d *Daemon) newLife(c event.Machine) *life {
 		waiting: map[uint64]chan event.Reply{}, asks: make(chan ask), found: make(chan struct{}, 1), gateways: survey.Gateways{Log: d.log},
 		inspectNow: make(chan struct{}, 1), tellNow: make(chan struct{}, 1),
 	}
+	l.tickler = d.newTickler()
 	l.episodes.Store(&recovery.Episodes{})
 	l.validator = check.NewValidator(l.noteFinding, d.log)
 	l.checks, l.tiebreaker, l.relay = l.newSupervisor(), caller.New(), l.newRelay()
@@ -176,6 +179,7 @@ func (l *life) run(ctx context.Context, restarted bool) (_ *event.Exit, err erro
 	l.working.Go(l.followChecks)
 	l.working.Go(l.reportFindings)
 	l.working.Go(l.reportVMs)
+	l.working.Go(l.runTickler)
 	l.working.Go(l.announceAfterSurvivors)
 	l.working.Go(l.balancing.keep)
 	go l.watchGateways()

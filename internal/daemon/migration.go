@@ -8,7 +8,6 @@ import (
 	"net"
 	"slices"
 
-	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/driver/relay"
 	"linuxha/internal/driver/stream"
@@ -16,12 +15,7 @@ import (
 
 func (l *life) newRelay() *relay.Relay {
 	return relay.New(relay.Options{
-		Node: l.d.settings.Node, Connect: l.d.connectTarget,
-		State: func() (*cluster.State, <-chan struct{}) {
-			changed := l.d.Changed() // first, so that no change is missed
-			state, _ := l.d.State()
-			return state, changed
-		},
+		Node: l.d.settings.Node, Connect: l.d.connectTarget, State: l.d.watchState,
 		Receive: func(ctx context.Context, resource string) (net.Conn, error) {
 			state, _ := l.d.State()
 			r := state.Config.FindResource(resource)

@@ -28,6 +28,7 @@ const (
 	ProtocolReach = "ha-reach/1" // a member asks whether this host reaches a gateway or disk
 	ProtocolHost  = "ha-host/1"  // a member passes on what people ask of this host
 
+	ProtocolClients = "ha-clients/1" // a member lists the connections to its virtual IPs
 	ProtocolMember  = "ha-member/1"  // a node asks whether it is still a member
 	ProtocolMigrate = "ha-migrate/1" // a live migration from a member to this node
 

@@ -58,6 +58,7 @@ var mayImport = map[string][]string{
 	"dbmodel":      {"replication"},
 	"agent":        {"platform", "recovery", "balance", "cadence", "cluster", "core", "driver", "settings", "protect", "vrrp", "replication"},
 	"driver":       {"balance", "cluster", "core", "protect", "tiebreaker"},
+	"tickle":       {"cadence", "cluster", "driver"},
 	"diskinit":     {"client", "driver", "tiebreaker"},
 	"witness":      {"driver", "tiebreaker"},
 	"install":      {"crm", "daemon"},
@@ -81,7 +82,7 @@ var mayImport = map[string][]string{
 	"adoption": {"fitness", "reach", "client", "cluster", "config", "readiness", "settings"},
 	// The API serves these.
 	"api":    {"fitness", "logs", "ops", "page", "forecast", "health", "status", "client", "cluster", "config", "core", "readiness", "history", "protect", "redact", "tiebreaker"},
-	"daemon": {"sites", "fitness", "recovery", "reach", "panics", "ops", "cadence", "forecast", "health", "status", "agent", "alert", "metrics", "api", "client", "cluster", "config", "core", "driver", "pacemaker", "scheduler", "settings", "protect", "redact", "spare", "tiebreaker"},
+	"daemon": {"tickle", "sites", "fitness", "recovery", "reach", "panics", "ops", "cadence", "forecast", "health", "status", "agent", "alert", "metrics", "api", "client", "cluster", "config", "core", "driver", "pacemaker", "scheduler", "settings", "protect", "redact", "spare", "tiebreaker"},
 	// The API checks and compares configurations.
 	"lab": {"client", "tier"},                                      // a client of the clusters that it forms
 	"top": {"client", "cluster", "health", "readiness", "history"}, // shows what the API answers
