@@ -3,7 +3,6 @@ package gate
 import (
 	"errors"
 	"log/slog"
-	"maps"
 	"net/netip"
 	"slices"
 	"strings"
@@ -37,6 +36,7 @@ func (s Server) sameFilter(o Server) bool {
 // until the first call of Set.
 type Servers struct {
 	report func(Server, error)
+	needed func(name string) bool
 	log    *slog.Logger
 	wake   chan struct{}
 
@@ -47,9 +47,10 @@ type Servers struct {
 }
 
 // NewServers returns an empty set. report gets nil when a gate is on all interfaces, and
-// otherwise the reason, after each change.
-func NewServers(report func(Server, error), log *slog.Logger) *Servers {
-	return &Servers{report: report, log: log, wake: make(chan struct{}, 1), loaded: map[*Gate]Server{}}
+// otherwise the reason, after each change. If a gate cannot be loaded, its predecessor is removed
+// as soon as it is not needed, because nothing would open it again.
+func NewServers(report func(Server, error), needed func(name string) bool, log *slog.Logger) *Servers {
+	return &Servers{report: report, needed: needed, log: log, wake: make(chan struct{}, 1), loaded: map[*Gate]Server{}}
 }
 
 // Set names all gates that the host should have. The deadlines of the loaded ones are in force
@@ -102,23 +103,29 @@ func (s *Servers) Run(ended <-chan struct{}) {
 	}
 }
 
+// reconcile also installs the unchanged gates, so that one that left the list and returned is reported again.
 func (s *Servers) reconcile() (complete bool) {
 	s.mu.Lock()
 	wanted := s.wanted
 	s.mu.Unlock()
 	complete = true
+	var kept []Server
 	for _, server := range wanted {
-		if err := s.install(server); err != nil {
+		err := s.install(server)
+		if err != nil {
 			s.report(server, err)
 			complete = false
 		}
+		if err == nil || s.needed(server.Name) {
+			kept = append(kept, server)
+		}
 	}
 	for g, server := range s.loaded {
-		if indexOf(wanted, server.Name) < 0 {
+		if indexOf(kept, server.Name) < 0 {
 			s.release(g)
 		}
 	}
-	if err := removeServersExcept(wanted); err != nil {
+	if err := removeServersExcept(kept); err != nil {
 		s.log.Error("a gate cannot be removed, and may block its server", "error", err)
 		return false
 	}
@@ -127,9 +134,6 @@ func (s *Servers) reconcile() (complete bool) {
 
 // install replaces each filter in one step, so the server is neither uncovered nor interrupted.
 func (s *Servers) install(server Server) error {
-	if slices.ContainsFunc(slices.Collect(maps.Values(s.loaded)), server.sameFilter) {
-		return nil
-	}
 	g, err := load(&Gate{name: serverPrefix + server.Name, loopback: true}, []uint32{ingress, egress},
 		func(hook uint32, deadline int) []instruction { return serverProgram(server, hook, deadline) })
 	if err != nil {

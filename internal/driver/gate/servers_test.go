@@ -24,7 +24,7 @@ func database(until time.Duration, addresses ...netip.Addr) []Server {
 // daemon runs a set of gates until exit is called.
 func daemon(t *testing.T) (s *Servers, reports chan error, exit func()) {
 	reports, ended := make(chan error, 10), make(chan struct{})
-	s = NewServers(func(_ Server, err error) { reports <- err }, slog.New(slog.DiscardHandler))
+	s = NewServers(func(_ Server, err error) { reports <- err }, func(string) bool { return true }, slog.New(slog.DiscardHandler))
 	var running sync.WaitGroup
 	running.Go(func() { s.Run(ended) })
 	exit = sync.OnceFunc(func() { close(ended); running.Wait() })
@@ -123,6 +123,27 @@ func TestAServersGateOutlivesItsProcess(t *testing.T) {
 	s.Set(nil)
 	exit()
 	expect(t, covered, true)
+}
+
+func TestAGateThatCannotBeReplacedStaysWhileItIsNeeded(t *testing.T) {
+	connect(t, "eth0")
+	former, _, exit := daemon(t)
+	former.Set(database(0))
+	exit()
+	for _, needed := range []bool{true, false} {
+		var problem error
+		s := NewServers(func(_ Server, err error) { problem = err }, func(string) bool { return needed }, slog.Default())
+		s.Set(database(Forever))
+		inside(func() {
+			only := [2]unix.CapUserData{{Effective: 1 << unix.CAP_NET_ADMIN, Permitted: 1 << unix.CAP_NET_ADMIN}}
+			if problem = unix.Capset(&unix.CapUserHeader{Version: unix.LINUX_CAPABILITY_VERSION_3}, &only[0]); problem == nil {
+				s.reconcile()
+			}
+		})
+		if exists, _ := Exists(serverPrefix + "db"); exists != needed || problem == nil || !strings.Contains(problem.Error(), "CAP_BPF") {
+			t.Errorf("needed: %v, exists: %v, problem: %v", needed, exists, problem)
+		}
+	}
 }
 
 func TestAServersGateReportsItsCoverage(t *testing.T) {
