@@ -64,13 +64,14 @@ type Options struct {
 	Replicated func(event.ReplicaChanged)   // may be nil
 
 	Checks *check.Supervisor // nil: no health checks are run
-	// Health, GatewayLost, Members, Secrets, Configured, Granted, DialTarget and Disks are passed on to the built-in agents; they may be nil.
+	// Health, GatewayLost, Members, Secrets, Configured, Granted, Revoked, DialTarget and Disks are passed on to the built-in agents; they may be nil.
 	Health      func(id string) plugin.Health
 	GatewayLost func(id string) bool
 	Reports     func() []event.Replica
 	Members     func() []plugin.Member
 	Secrets     func(purpose string) [][32]byte
 	Configured  func(id string) bool
+	Revoked     func(id string) (time.Duration, bool)
 	Granted     func(event.Operation) bool
 	DialTarget  plugin.DialTarget
 	Disks       plugin.DiskRecords

@@ -44,7 +44,7 @@ func (r *Runner) openBuiltins() error {
 		Agent:  func(name cluster.Agent) plugin.Agent { return r.builtins[name] },
 		Holds:  r.o.Holds,
 		Health: r.o.Health, GatewayLost: r.o.GatewayLost, Members: r.o.Members, Secrets: r.o.Secrets, Configured: r.o.Configured, Granted: r.o.Granted, DialTarget: r.o.DialTarget,
-		Disks: r.o.Disks, Reports: r.o.Reports, Notices: r.o.Notices, Announced: r.noteAnnounced, Log: r.o.Log,
+		Revoked: r.o.Revoked, Disks: r.o.Disks, Reports: r.o.Reports, Notices: r.o.Notices, Announced: r.noteAnnounced, Log: r.o.Log,
 		Replicated: func(name string) { r.o.Replicated(event.ReplicaChanged{Name: name}) },
 	}
 	if r.o.Checks != nil {

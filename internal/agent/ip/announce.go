@@ -97,7 +97,7 @@ func (a *Agent) sendUnlessStopped(h *holding, round int, stop <-chan struct{}) (
 		return round, wait
 	}
 	h.untold = false
-	return round + 1, h.config.pauseBefore(round + 1)
+	return round + 1, a.pauseBefore(h, round+1)
 }
 
 // send sends the announcement of a round, or returns how long to wait before another try.

@@ -25,10 +25,16 @@ const (
 	duplicateLast   = time.Millisecond
 )
 
+// applyLag bounds the wait for this node to apply the grant of a start that it has carried out.
+const applyLag = 5 * time.Second
+
 // checkFirst returns why the address must not be taken over: somebody else answers for
 // it. It returns false if the limit has no room for the question: then a take-over does
 // not wait, and checkLater asks.
-func (a *Agent) checkFirst(ctx context.Context, p *place, c config) (problem string, asked bool) {
+func (a *Agent) checkFirst(ctx context.Context, resource string, p *place, c config) (problem string, asked bool) {
+	if _, is := a.revoked(resource); is {
+		return "", true
+	}
 	if c.addr.Is4() && a.limit.take(time.Now(), forQuestions(c.rate)) > 0 {
 		return "", false
 	}
@@ -41,7 +47,14 @@ func (a *Agent) checkFirst(ctx context.Context, p *place, c config) (problem str
 
 // checkLater asks when there is room, and makes an address that somebody else answers
 // for a failed one.
-func (a *Agent) checkLater(resource string) {
+func (a *Agent) checkLater(op event.Operation) {
+	resource := op.Name
+	if granted := a.o.Host.Granted; granted != nil { // a revocation precedes the grant in the log
+		settle(context.Background(), applyLag, func() bool { return granted(op) })
+	}
+	if _, is := a.revoked(resource); is {
+		return
+	}
 	a.mu.Lock()
 	h := a.held[resource]
 	a.mu.Unlock()

@@ -68,6 +68,7 @@ type holding struct {
 	resource string
 	config   config
 	place    place
+	since    time.Time
 	stop     chan struct{} // closed to end the announcements
 	untold   bool          // the first announcement has yet to leave
 	broken   string        // what was last noticed to be wrong
@@ -164,7 +165,7 @@ func (a *Agent) start(ctx context.Context, op event.Operation, c config) event.R
 	a.adopt(op.Name, p)
 	a.hold(op.Name, c, p)
 	if !asked {
-		go a.checkLater(op.Name)
+		go a.checkLater(op)
 	}
 	if c.addr.Is4() {
 		a.promoteSecondaries(p)
@@ -178,7 +179,7 @@ func (a *Agent) takeOver(ctx context.Context, op event.Operation, c config, p *p
 	asked = !p.canAsk()
 	if !asked && !op.SkipDuplicateCheck {
 		var problem string
-		if problem, asked = a.checkFirst(ctx, p, c); problem != "" {
+		if problem, asked = a.checkFirst(ctx, op.Name, p, c); problem != "" {
 			return &event.Result{Code: cluster.CodeError, Reason: problem}, true
 		}
 	}
@@ -258,7 +259,7 @@ func (a *Agent) hold(resource string, c config, p *place) (contested string) {
 	if old != nil {
 		close(old.stop)
 	}
-	h := &holding{resource: resource, config: c, place: *p, stop: make(chan struct{}), broken: p.problem(), restores: limiter{window: time.Minute}}
+	h := &holding{resource: resource, config: c, place: *p, since: time.Now(), stop: make(chan struct{}), broken: p.problem(), restores: limiter{window: time.Minute}}
 	a.held[resource] = h
 	if h.broken == "" && p.hasNeighbours() {
 		a.tell(h)

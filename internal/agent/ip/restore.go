@@ -44,7 +44,7 @@ func (a *Agent) restore(ctx context.Context, op event.Operation, c config) (*pla
 	}
 	asked := problem != "" || !p.canAsk()
 	if !asked {
-		problem, asked = a.checkFirst(ctx, p, c)
+		problem, asked = a.checkFirst(ctx, op.Name, p, c)
 	}
 	if problem != "" {
 		return nil, errors.New(problem)
@@ -60,7 +60,7 @@ func (a *Agent) restore(ctx context.Context, op event.Operation, c config) (*pla
 		a.promoteSecondaries(p)
 	}
 	if !asked {
-		go a.checkLater(op.Name)
+		go a.checkLater(op)
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()

@@ -93,6 +93,9 @@ type Host struct {
 	// Granted reports whether this node may repair the instance of an operation in place: it holds the
 	// grant and a lease, and the resource is managed. It is nil outside a daemon.
 	Granted func(event.Operation) bool
+	// Revoked reports whether a resource was revoked from a node that has not stopped it yet, and the
+	// length of that node's lease. It is nil outside a daemon.
+	Revoked func(id string) (lease time.Duration, is bool)
 	// DialTarget reaches the target of a migration. It is nil outside a daemon.
 	DialTarget DialTarget
 	// Disks is nil outside a daemon.

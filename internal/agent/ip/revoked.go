@@ -1,0 +1,26 @@
+package ip
+
+import "time"
+
+// A node from which an address was revoked may answer for it until its lease ends. The next holder
+// takes the address all the same, and keeps drawing the neighbours to itself (rule S3).
+
+// revokedPause is the longest pause between announcements during that lease.
+const revokedPause = 500 * time.Millisecond
+
+// revoked is plugin.Host.Revoked.
+func (a *Agent) revoked(resource string) (lease time.Duration, is bool) {
+	if a.o.Host.Revoked == nil {
+		return 0, false
+	}
+	return a.o.Host.Revoked(resource)
+}
+
+// pauseBefore returns the wait before an announcement; 0: there is none.
+func (a *Agent) pauseBefore(h *holding, round int) time.Duration {
+	pause := h.config.pauseBefore(round)
+	if lease, is := a.revoked(h.resource); is && time.Since(h.since) < lease && (pause == 0 || pause > revokedPause) {
+		return revokedPause
+	}
+	return pause
+}
