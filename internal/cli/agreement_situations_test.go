@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"syscall"
 	"time"
 
 	"linuxha/internal/cluster"
@@ -340,6 +341,11 @@ var situations = []situation{
 		w.host.Certificate.NotAfter = time.Now().Add(-time.Hour)
 		w.report(w.hostFacts())
 	}, grade: critical, problems: "api-certificate", alerts: "api-certificate", site: "ok here", primary: true},
+	{name: "a health port is in use", cause: func(w *world) {
+		w.change(func(s *cluster.State) { s.Config.FindResource("site").HealthPort = 8008 })
+		w.host.UnboundPorts = map[uint16]error{8008: syscall.EADDRINUSE}
+		w.report(w.hostFacts())
+	}, grade: critical, problems: "health-port", alerts: "health-port", site: "degraded here", primary: true, unready: true},
 	{name: "the scheduler has hit a bug", cause: func(w *world) {
 		w.host.PlanningError = "internal error"
 		w.report(w.hostFacts())

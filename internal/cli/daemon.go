@@ -15,6 +15,7 @@ import (
 
 	"linuxha/internal/crm"
 	"linuxha/internal/daemon"
+	"linuxha/internal/healthport"
 	"linuxha/internal/protect"
 )
 
@@ -62,6 +63,7 @@ const leaveAgain = "HA_LEAVE_AFTER_RESTART"
 
 // runDaemon runs the node; with leave, only for as long as it takes to leave the cluster.
 func runDaemon(out io.Writer, verbose, leave bool) error {
+	sockets := healthport.Inherit()
 	signals := make(chan os.Signal, 4)
 	signal.Notify(signals, syscall.SIGTERM, syscall.SIGINT, syscall.SIGHUP)
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE) // a log reader that exits must not end the daemon
@@ -77,7 +79,7 @@ func runDaemon(out io.Writer, verbose, leave bool) error {
 		return err
 	}
 	d, err := daemon.New(daemon.Options{
-		Root: daemon.Root(rootDir), Version: Version, Log: log, FlushLog: flushLog, Tools: crm.Names(),
+		Root: daemon.Root(rootDir), Version: Version, Log: log, FlushLog: flushLog, Tools: crm.Names(), HealthSockets: sockets,
 		Ready: func() {
 			notify(log, sd.SdNotifyReady)
 			if leave {
@@ -108,6 +110,9 @@ func runDaemon(out io.Writer, verbose, leave bool) error {
 			}
 		case err := <-ended:
 			if err != nil || !e.reloading {
+				if err := d.HealthSockets().Store(); err != nil {
+					log.Warn("the health ports are closed until the next daemon runs", "error", err)
+				}
 				return err
 			}
 			flushLog()
@@ -176,7 +181,9 @@ func (e *ending) again() error {
 	if e.stopping {
 		environment = append(environment, leaveAgain+"=1")
 	}
-	return fmt.Errorf("restart: %w", protect.Exec(e.program, os.Args, environment))
+	return e.daemon.HealthSockets().Exec(func(variable string) error {
+		return fmt.Errorf("restart: %w", protect.Exec(e.program, os.Args, append(environment, variable)))
+	})
 }
 
 // notify tells systemd, where it is there.

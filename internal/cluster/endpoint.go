@@ -75,22 +75,9 @@ func (a *agreement) findEndpoints() {
 // portsOf returns the ports that the balancer, the built-in agents and the checks of an endpoint name.
 func (a *agreement) portsOf(e *Endpoint, balanced string) []uint16 {
 	ports, _ := ParsePorts(balanced)
-	add := func(port string) {
-		parsed, _ := ParsePorts(port) // a value from a file is unknown here
-		ports = append(ports, parsed...)
-	}
 	for _, id := range e.Served.Parts {
-		r := a.references.Resources[id]
-		if r == nil || !a.resources[id].probed {
-			continue
-		}
-		if agent, _ := a.config.FenceParams(r); DefaultPorts[agent] != "" {
-			add(cmp.Or(a.config.Param(r, "port"), DefaultPorts[agent]))
-		}
-		for _, c := range a.config.ChecksOf(r) {
-			if host, _ := netip.ParseAddr(c.Target()); host.IsLoopback() || host == e.Address || c.Target() == "localhost" {
-				add(checkedPort(c))
-			}
+		if r := a.references.Resources[id]; r != nil && a.resources[id].probed {
+			ports = append(ports, a.config.ServedPorts(r, e.Address)...)
 		}
 	}
 	slices.Sort(ports)

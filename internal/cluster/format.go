@@ -67,6 +67,7 @@ const (
 	FormatRestartFindings = 17 // a new reason for a failed check does not halt a rolling restart
 	FormatRestartResource = 17 // the command that ends a step of a restart names its resource
 	FormatValidate        = 17 // resources have a validate command
+	FormatHealthPort      = 17 // resources have a health_port
 	FormatQuietRetries    = 17 // only the first failed starts of a stateless instance have events
 	FormatVRRPChecksum    = 17 // the parameter vrrp_checksum
 	FormatDatabaseCare    = 17 // nodes report the faults of their copies; the options in newPostgresParams
@@ -83,6 +84,8 @@ func (c *Command) Needs() (format int, refusal string) {
 	switch {
 	case c.Config != nil && c.Config.Config.usesValidate():
 		return FormatValidate, "some node runs an older version of ha, which does not know validate: upgrade it first"
+	case c.Config != nil && len(c.Config.Config.HealthPorts()) > 0:
+		return FormatHealthPort, "some node runs an older version of ha, which does not know health_port: upgrade it first"
 	case c.Config != nil && c.Config.Config.hasCheck(func(c Check) bool { return c.Verify != "" }):
 		return FormatCheckVerify, "some node runs an older version of ha, whose checks have no option verify: upgrade it first"
 	case c.Config != nil && c.Config.Config.usesVRRPChecksum():

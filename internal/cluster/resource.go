@@ -17,6 +17,7 @@ type Resource struct {
 	ID          string       `json:"id"`
 	Kind        ResourceKind `json:"kind"`
 	Description string       `json:"description,omitempty"`
+	HealthPort  uint16       `json:"health_port,omitempty"` // where every node tells load balancers whether it serves this; format 17
 
 	// Primitives and templates.
 	Agent       Agent       `json:"agent,omitempty"`

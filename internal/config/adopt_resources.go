@@ -33,6 +33,7 @@ func (a *adopter) resource(from *cluster.Resource) cluster.Resource {
 }
 
 func (a *adopter) common(at string, r, from *cluster.Resource) {
+	r.HealthPort = from.HealthPort
 	r.Params = a.sets(at, "", from.Params, nil)
 	r.Meta = a.sets(at, "meta-attribute", from.Meta, settings.MetaAttributes)
 }

@@ -29,6 +29,7 @@ type postgresBlock struct {
 	nodes, neverPrimary  []string
 	params               []cluster.NVPair // of the agent
 	meta                 []cluster.AttrSet
+	healthPort           uint16
 }
 
 // expand returns the resources and constraints that the block stands for.
@@ -80,7 +81,7 @@ func (b *postgresBlock) clone() cluster.Resource {
 		server.Operations = append(server.Operations, monitor)
 	}
 	return cluster.Resource{
-		ID: b.name, Kind: cluster.Clone, Description: b.description, Children: []cluster.Resource{server},
+		ID: b.name, Kind: cluster.Clone, Description: b.description, HealthPort: b.healthPort, Children: []cluster.Resource{server},
 		Meta: withFirst(b.meta, cluster.NVPair{Name: settings.Promotable.Name, Value: "true"}),
 	}
 }
@@ -119,7 +120,7 @@ func blockOf(cfg *cluster.Config, clone *cluster.Resource) *postgresBlock {
 	if clone.Kind != cluster.Clone || len(clone.Children) != 1 || clone.Children[0].Agent != builtin.Postgres.Agent {
 		return nil
 	}
-	b := &postgresBlock{name: clone.ID, description: clone.Description}
+	b := &postgresBlock{name: clone.ID, description: clone.Description, healthPort: clone.HealthPort}
 	if params := clone.Children[0].Params; len(params) > 0 {
 		b.params = params[0].Pairs
 	}

@@ -35,8 +35,8 @@ func postgresAttributes() []string {
 
 func (r *reader) postgres(block *hcl.Block) {
 	name := block.Labels[0]
-	c := r.open("postgres "+name, block.DefRange, block.Body, append(postgresAttributes(), "description", "meta"), setBlock("meta_set"))
-	b := &postgresBlock{name: name, description: c.text("description"), meta: c.attrSets("meta", "meta_set", (*body).metaPair)}
+	c := r.open("postgres "+name, block.DefRange, block.Body, append(postgresAttributes(), healthPortAttr, "description", "meta"), setBlock("meta_set"))
+	b := &postgresBlock{name: name, description: c.text("description"), healthPort: c.healthPort(), meta: c.attrSets("meta", "meta_set", (*body).metaPair)}
 	values := map[string]string{}
 	for _, attr := range postgresAttributes() {
 		if values[attr] = c.postgresValue(attr); values[attr] != "" && builtin.Postgres.Parameter(attr) != nil {
@@ -105,7 +105,7 @@ func (c *body) addParts(parts *cluster.Config) {
 			}
 		}
 	}
-	params := map[string]string{"meta": "meta"}
+	params := map[string]string{"meta": "meta", healthPortAttr: healthPortAttr}
 	for _, attr := range postgresAttributes() {
 		params[ParamMember(attr)] = attr
 	}
@@ -158,6 +158,7 @@ func (b *postgresBlock) object() Object {
 			p.str(attr, value)
 		}
 	}
+	p.healthPort(b.healthPort)
 	p.attrSets("meta", "meta_set", b.meta, dashedKeys)
 	p.end()
 	return p.objects[0]

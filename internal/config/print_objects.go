@@ -111,6 +111,7 @@ func (p *printer) resource(r *cluster.Resource) {
 			p.attr("promotable", "true")
 		}
 	}
+	p.healthPort(r.HealthPort)
 	p.holder(r.Params, meta)
 	p.end()
 }
@@ -135,6 +136,7 @@ func (p *printer) primitive(kind string, r *cluster.Resource) {
 	}
 	p.str("agent", agent)
 	p.str("validate", r.Validate)
+	p.healthPort(r.HealthPort)
 	p.holder(params, r.Meta)
 	p.attrSets("utilization", "utilization_set", r.Utilization, freeKeys)
 	p.str("operations_of", r.OpsRef)

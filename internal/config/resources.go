@@ -54,7 +54,11 @@ func (r *reader) template(b *hcl.Block) {
 }
 
 func (r *reader) primitive(b *hcl.Block) cluster.Resource {
-	c := r.open(b.Type+" "+b.Labels[0], b.DefRange, b.Body, append(slices.Clip(primAttrs), "validate"), append(slices.Clip(primBlocks), checkBlock)...)
+	attrs := append(slices.Clip(primAttrs), "validate")
+	if b.Type != "template" { // its resources could not share the port
+		attrs = append(attrs, healthPortAttr)
+	}
+	c := r.open(b.Type+" "+b.Labels[0], b.DefRange, b.Body, attrs, append(slices.Clip(primBlocks), checkBlock)...)
 	if b.Type != "template" {
 		r.unique(c, b.Labels[0])
 	}
@@ -86,6 +90,7 @@ func (r *reader) unique(c *body, id string) {
 
 // common reads what every kind of resource has.
 func (c *body) common(res *cluster.Resource) {
+	res.HealthPort = c.healthPort()
 	res.Params = c.attrSets("params", "params_set", (*body).param)
 	res.Meta = c.attrSets("meta", "meta_set", (*body).metaPair)
 }
@@ -161,7 +166,7 @@ func attrRank(name string) int {
 }
 
 func (r *reader) group(b *hcl.Block) {
-	c := r.open("group "+b.Labels[0], b.DefRange, b.Body, []string{"members", "description", "params", "meta"}, holderBlocks...)
+	c := r.open("group "+b.Labels[0], b.DefRange, b.Body, []string{"members", "description", "params", "meta", healthPortAttr}, holderBlocks...)
 	r.unique(c, b.Labels[0])
 	res := cluster.Resource{ID: b.Labels[0], Kind: cluster.Group, Description: c.text("description")}
 	c.common(&res)
@@ -173,7 +178,7 @@ func (r *reader) group(b *hcl.Block) {
 }
 
 func (r *reader) clone(b *hcl.Block) {
-	c := r.open("clone "+b.Labels[0], b.DefRange, b.Body, []string{"resource", "promotable", "description", "params", "meta"}, holderBlocks...)
+	c := r.open("clone "+b.Labels[0], b.DefRange, b.Body, []string{"resource", "promotable", "description", "params", "meta", healthPortAttr}, holderBlocks...)
 	r.unique(c, b.Labels[0])
 	res := cluster.Resource{ID: b.Labels[0], Kind: cluster.Clone, Description: c.text("description")}
 	c.common(&res)

@@ -47,6 +47,7 @@ func Validate(cfg *cluster.Config) []Problem {
 		v.primitive("template", &cfg.Templates[i])
 	}
 	v.checks()
+	v.healthPorts()
 	v.virtualIPs()
 	v.nodes()
 	v.constraints()

@@ -62,14 +62,14 @@ func adopted[T any](stored, before, after []T, name func(*T) string, change func
 	return out
 }
 
-// withChecks restores the health checks and validate, which a CIB cannot hold. It goes by id, since a resource
+// withChecks restores the health checks, validate and health_port, which a CIB cannot hold. It goes by id, since a resource
 // may have moved into or out of a group.
 func withChecks(resources []cluster.Resource, known map[string]*cluster.Resource) []cluster.Resource {
 	resources = slices.Clone(resources)
 	for i := range resources {
 		r := &resources[i]
-		if r.Children = withChecks(r.Children, known); known[r.ID] != nil && r.Kind == cluster.Primitive {
-			r.Checks, r.Validate = known[r.ID].Checks, known[r.ID].Validate
+		if r.Children = withChecks(r.Children, known); known[r.ID] != nil && r.Kind == known[r.ID].Kind {
+			r.Checks, r.Validate, r.HealthPort = known[r.ID].Checks, known[r.ID].Validate, known[r.ID].HealthPort
 		}
 	}
 	return resources

@@ -28,6 +28,7 @@ import (
 	"linuxha/internal/driver/store"
 	"linuxha/internal/driver/stream"
 	"linuxha/internal/forecast"
+	"linuxha/internal/healthport"
 	"linuxha/internal/metrics"
 )
 
@@ -45,6 +46,8 @@ type Options struct {
 	// Reload has the daemon start anew from Program while services go on, and returns at once.
 	Reload  func()
 	Program string
+	// HealthSockets are those that the previous daemon has left.
+	HealthSockets healthport.Sockets
 }
 
 // Daemon is one process. It lives on when its core has to join afresh.
@@ -80,6 +83,8 @@ type Daemon struct {
 	identity    event.Identity // the newest that was written
 
 	ownCertificate ownCertificate
+	healthPorts    *healthport.Server
+	healthSockets  healthport.Sockets // for the successor
 }
 
 // New reads the node's files. Nothing is opened before Run.
@@ -102,6 +107,7 @@ func New(o Options) (*Daemon, error) {
 		return nil, err
 	}
 	d.view.init(settings)
+	d.healthPorts = healthport.New(d, o.HealthSockets)
 	d.copies.recall = d.recallSecrets()
 	d.metrics, d.forecaster = metrics.Handler(d), forecast.New(d)
 	return d, nil
@@ -200,6 +206,7 @@ func (d *Daemon) run(ctx context.Context) error {
 	_ = os.Remove(client.ExitNote(d.root.Socket())) // there is seldom one
 	defer close(d.ended)
 	defer d.sendAlerts()()
+	defer d.serveHealthPorts()()
 	running, stop := context.WithCancel(ctx)
 	defer stop()
 	go d.keepDamped(running)

@@ -27,6 +27,7 @@ func (d *Daemon) hostFacts() *health.Host {
 	if l := d.life.Load(); l != nil {
 		l.addHostFacts(h)
 	}
+	h.UnboundPorts = d.healthPorts.Failures()
 	var disk syscall.Statfs_t
 	if err := syscall.Statfs(d.root.path("var/lib/ha"), &disk); err == nil {
 		h.DiskFree, h.DiskSize = disk.Bavail*uint64(disk.Bsize), disk.Blocks*uint64(disk.Bsize)

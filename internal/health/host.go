@@ -38,6 +38,7 @@ type Host struct {
 	Strangers      []Stranger
 	BlackHoles     []BlackHole
 	OwnAddresses   []OwnAddress
+	UnboundPorts   map[uint16]error // the health ports that are not open
 	Strays         []Stray
 	SilentGateways []string // of virtual IPs: lost here, and reached by no other node
 	Unrouted       bool     // the default route of a virtual IP has vanished, and no other node has one

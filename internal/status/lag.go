@@ -6,14 +6,16 @@ import (
 	"linuxha/internal/core/event"
 )
 
-// LagsBeyond returns why a node's copy of a database may lack more than some bytes of WAL, or "".
-func (v *View) LagsBeyond(d *client.Database, node string, limit uint64) string {
-	if d.Primary == node || d.Primary == "" && v.Current() { // nothing is written during a failover
+const lagUnknown = "its lag is unknown"
+
+// lagsBeyond returns why a node's copy of a database may lack more than some bytes of WAL, or "".
+func (v *View) lagsBeyond(d *client.Database, node string, limit uint64) string {
+	if d.Primary == node || d.Primary == "" && !v.outdated() { // nothing is written during a failover
 		return ""
 	}
 	written := v.replicaOn(d, d.Primary).Report.Position.Offset
-	if !v.Current() || written == 0 {
-		return "its lag is unknown"
+	if v.outdated() || written == 0 {
+		return lagUnknown
 	}
 	lag := written - min(written, v.replicaOn(d, node).Report.Position.Offset)
 	for _, c := range d.Copies {

@@ -1,0 +1,56 @@
+package status
+
+import (
+	"math"
+	"strconv"
+	"strings"
+)
+
+// Question is what a load balancer asks the answering node about a resource, group or clone.
+type Question struct {
+	Resource string
+	Role     string  // promoted, unpromoted, or "" for either
+	MaxLag   *uint64 // of a database's replica, in bytes
+}
+
+// Answer says whether a load balancer should send clients to the answering node.
+type Answer struct {
+	OK   bool
+	Text string
+	// Provisional: it is no, but perhaps only because the daemon or the leader has just changed.
+	Provisional bool
+}
+
+// Here answers for the API and for health ports. It does not ask for quorum: the survivor of two
+// nodes serves while it fences the other, and a node that has to stop says no when it has.
+func (v *View) Here(q Question) Answer {
+	where := strings.TrimSpace(q.Role + " here")
+	if r := v.Resource(q.Resource); r == nil || !RunsOn(r, v.Node, q.Role) {
+		return Answer{Text: q.Resource + " does not run " + where, Provisional: v.startsUp()}
+	}
+	why := v.Unserved(q.Resource, v.Node, q.Role)
+	if d := v.Database(q.Resource); why == "" && d != nil && q.MaxLag != nil {
+		why = v.lagsBeyond(d, v.Node, *q.MaxLag)
+	}
+	if why == "" {
+		return Answer{OK: true, Text: q.Resource + " runs " + where}
+	}
+	return Answer{Text: q.Resource + " runs " + where + ", but " + why, Provisional: v.startsUp() || why == lagUnknown && !v.outdated()}
+}
+
+// startsUp reports whether the answering daemon does not yet know what its predecessor knew.
+func (v *View) startsUp() bool {
+	return v.Local.Incarnation.Boot == "" || v.Rejoining()
+}
+
+// SizeSyntax describes what ParseSize accepts.
+const SizeSyntax = "a number of bytes, or a size such as 512kB, 1MB or 2GB"
+
+// ParseSize reads a size in PostgreSQL's units, which are powers of 1024.
+func ParseSize(text string) (bytes uint64, ok bool) {
+	text = strings.ToUpper(text)
+	digits := strings.TrimRight(text, "KMGTB")
+	shift, known := map[string]int{"": 0, "B": 0, "KB": 10, "MB": 20, "GB": 30, "TB": 40}[text[len(digits):]]
+	n, err := strconv.ParseUint(digits, 10, 64)
+	return n << shift, known && err == nil && n <= math.MaxUint64>>shift
+}

@@ -1,0 +1,125 @@
+package acceptance
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"net/http"
+	"sync"
+	"testing"
+	"time"
+
+	"linuxha/internal/testbed/lab"
+	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
+)
+
+// healthCheck is a load balancer's check of a node, and its expected result.
+type healthCheck struct {
+	node, target string // the target begins with the port
+	want         int
+}
+
+func (c healthCheck) run(l *lab.Lab) error {
+	dial := func(ctx context.Context, _, address string) (net.Conn, error) { return l.Dial(ctx, address) }
+	answer, err := (&http.Client{Transport: &http.Transport{DialContext: dial}, Timeout: time.Minute}).Get("http://" + addressOf(c.node) + c.target)
+	if err != nil {
+		return err
+	}
+	defer answer.Body.Close()
+	if answer.StatusCode != c.want {
+		return fmt.Errorf("%s%s answers %d, want %d", c.node, c.target, answer.StatusCode, c.want)
+	}
+	return nil
+}
+
+// keepsAnswering waits until the checks pass, and fails the test if one fails during work.
+func (r *trial) keepsAnswering(checks []healthCheck, work func()) {
+	ctx, stop := context.WithCancel(r.t.Context())
+	var checking sync.WaitGroup
+	defer checking.Wait()
+	defer stop()
+	for _, c := range checks {
+		r.await("the health port answers", func() error { return c.run(r.lab) })
+		checking.Go(func() {
+			for ; ctx.Err() == nil; time.Sleep(20 * time.Millisecond) {
+				if err := c.run(r.lab); err != nil {
+					r.t.Errorf("at %s: %v", time.Now().Format(time.StampMilli), err)
+					return
+				}
+			}
+		})
+	}
+	work()
+}
+
+// restartDaemons runs a command on each node in turn, and waits for its new daemon. One of them is the leader.
+func (a *admin) restartDaemons(command string) {
+	const socket = "stat -c %z /run/ha/*.sock || true"
+	for _, node := range a.lab.Nodes() {
+		before := a.types(node, socket)
+		a.types(node, command)
+		a.await(node+" has a new daemon", func() error {
+			if a.types(node, socket) == before {
+				return fmt.Errorf("its socket is still that of %s", before)
+			}
+			s, err := a.lab.StatusOn(a.t.Context(), node)
+			if err == nil && !a.lab.AllOnline(s) {
+				err = fmt.Errorf("%s", lab.Describe(s))
+			}
+			return err
+		})
+	}
+}
+
+func TestHealthPortOfADatabaseOutlastsReloads(t *testing.T) {
+	tier.Release(t)
+	d := newDatabase(t, threeHosts, "health_port = 8008")
+	primary := d.settle()
+	replica := d.replicaOf(primary)
+	d.keepsAnswering([]healthCheck{
+		{primary, ":8008/primary", 200}, {primary, ":8008/replica", 503}, {replica, ":8008/", 503}, {replica, ":8008/sync?lag=16MB", 200},
+	}, func() {
+		d.restartDaemons(lab.SignalDaemon("HUP"))
+		d.settle()
+	})
+}
+
+func TestHealthPortOfAStatelessClone(t *testing.T) {
+	tier.Release(t)
+	a := admin{trial{t: t, lab: labtest.UpWithSystemd(t, lab.Spec{Nodes: 2, Links: 1, NoFenceDevice: true})}}
+	if err := a.lab.Form(t.Context(), "patient"); err != nil {
+		t.Fatal(err)
+	}
+	configure := func(port int) {
+		a.apply(fmt.Sprintf(`
+resource "web" {
+  agent  = "ha:web"
+  params = { content = "hello" }
+}
+clone "site" {
+  resource    = "web"
+  health_port = %d
+  meta        = { stateless = true }
+}
+`, port))
+	}
+	configure(8008)
+	a.keepsAnswering([]healthCheck{{"host1", ":8008/", 200}, {"host2", ":8008/", 200}}, func() {
+		a.restartDaemons("systemctl reload ha")
+		a.restartDaemons("systemctl restart ha")
+	})
+	configure(694)
+	a.sees("ha status", "host2 cannot open health_port 694 of site: address already in use")
+	a.sees("ha ready", "cannot open health_port")
+	a.sees("ss -Hltn 'sport = 8008' | wc -l", "0")
+	configure(8009)
+	a.keepsAnswering([]healthCheck{{"host1", ":8009/", 200}}, func() {
+		if err := a.lab.Crash("host2"); err != nil {
+			t.Fatal(err)
+		}
+		a.sees("ha status", "no quorum")
+		a.types("host1", "systemctl restart ha")
+		a.sees("ha status", "no quorum")
+	})
+}
