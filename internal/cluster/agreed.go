@@ -23,6 +23,9 @@ type Agreed struct {
 	placedAddresses []VirtualIP
 	endpoints       []*Endpoint
 	endpointsOf     map[string][]*Endpoint // by service
+
+	revocable []string
+	blocks    map[string]block // of those
 }
 
 type agreedResource struct {
@@ -116,6 +119,7 @@ func agree(c *Config, format int) *Agreed {
 	}
 	a.placedAddresses = a.findPlacedAddresses(c)
 	a.findEndpoints()
+	a.findBlocks()
 	return a.Agreed
 }
 

@@ -51,6 +51,7 @@ func (s *State) Apply(index uint64, e *Entry) (*State, []*Rejection) {
 			failed = i
 		}
 		if rejections[i] == nil {
+			a.followGates()
 			a.followDatabases(&e.Commands[i])
 		}
 		a.nameRequester(&e.Commands[i], first)
@@ -166,6 +167,8 @@ func (a *applier) command(c *Command) *Rejection {
 		return a.appliedByAll(c.Applied)
 	case c.Replication != nil:
 		return a.replicationChange(c.Replication)
+	case c.Gate != nil:
+		return a.gate(c.Gate)
 	case c.Tiebreaker != nil:
 		return a.tiebreaker(c.Tiebreaker)
 	case c.GuestDisks != nil:
@@ -187,7 +190,7 @@ const noApplier = "this kind of command is not implemented"
 func (c *Command) members() int {
 	n := 0
 	for _, set := range []bool{
-		c.Init != nil, c.Fork != nil, c.Admit != nil, c.Remove != nil, c.Node != nil, c.Report != nil, c.Voters != nil,
+		c.Init != nil, c.Fork != nil, c.Admit != nil, c.Remove != nil, c.Node != nil, c.Report != nil, c.Voters != nil, c.Gate != nil,
 		c.Access != nil, c.Keys != nil, c.Outbox != nil, c.Drill != nil, c.Called != nil, c.Restart != nil, c.Applied != nil,
 		c.Config != nil, c.Grant != nil, c.Release != nil, c.History != nil, c.Forget != nil, c.Attribute != nil,
 		c.Fence != nil, c.FenceDone != nil, c.Ticket != nil, c.TicketAttribute != nil, c.Token != nil, c.Move != nil, c.MoveDone != nil,

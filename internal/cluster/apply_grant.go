@@ -172,6 +172,8 @@ func (a *applier) mayHold(instance string, h Incarnation) *Rejection {
 		return reject(RefusedConflict, "grant of %s: incarnation %d of %s is not its newest (%d)", instance, h.Counter, h.Node, m.Incarnation.Counter)
 	case m.State != NodeOnline && m.State != NodeLeaving, !m.Reported:
 		return reject(RefusedUnsafe, "grant of %s: %s is %s", instance, h.Node, m.State)
+	case m.Revoked(instance):
+		return reject(RefusedUnsafe, "grant of %s: it is revoked from %s", instance, h.Node)
 	case m.Witness:
 		return reject(RefusedUnsafe, "grant of %s: %s is a witness and runs nothing", instance, h.Node)
 	case a.s.OpenFencing(h.Node) != nil:
@@ -291,7 +293,7 @@ func (a *applier) adoptFound(ended *Grant) {
 	for i := range a.s.Members {
 		m := &a.s.Members[i]
 		h := m.HistoryOf(ended.Instance)
-		if h == nil || !h.Active() || h.Newest().Failed() || overlap(ended.Holders, []Incarnation{m.Incarnation}) {
+		if h == nil || !h.Active() || h.Newest().Failed() || m.Revoked(ended.Instance) || overlap(ended.Holders, []Incarnation{m.Incarnation}) {
 			continue
 		}
 		role := GrantStarted
@@ -307,6 +309,9 @@ func (a *applier) adoptFound(ended *Grant) {
 // If somebody else has the right to it, it is active twice: people are told, and
 // the history makes the scheduler stop it.
 func (a *applier) adopt(m *Member, instance string, role GrantRole) {
+	if m.Revoked(instance) { // the node is about to stop it
+		return
+	}
 	if role != GrantPromoted {
 		role = GrantStarted
 	}

@@ -61,6 +61,14 @@ func (a *applier) report(c *Report) *Rejection {
 			unsure = append(unsure, name)
 		}
 	}
+	for _, g := range m.Gates { // a revoked address has no grant
+		for _, name := range g.Parts {
+			known := slices.ContainsFunc(c.History, func(h ResourceHistory) bool { return h.ID == name })
+			if m.Revoked(name) && !known && (lost || m.MayRun(name)) && !slices.Contains(unsure, name) && a.s.Config.FindResource(name) != nil {
+				unsure = append(unsure, name)
+			}
+		}
+	}
 	before := *m
 	m.History = slices.Clone(c.History)
 	for i := range m.History { // a daemon does not know how to stop what was removed
@@ -158,7 +166,7 @@ func (a *applier) shouldRun(m *Member, h *ResourceHistory) bool {
 	id := ConfiguredID(h.ID)
 	v := a.s.Agreed().ServiceOf(id)
 	migrates := slices.ContainsFunc(a.s.Grants, func(g Grant) bool { return g.Instance == h.ID && len(g.Holders) > 1 })
-	return v != nil && !v.Stopped && !migrates && h.Active() && h.Newest().Operation != "migrate_to" &&
+	return v != nil && !v.Stopped && !migrates && !m.Revoked(id) && h.Active() && h.Newest().Operation != "migrate_to" &&
 		!slices.ContainsFunc(a.s.LeftAlone(m.Name, a.time).Instances, func(instance string) bool { return ConfiguredID(instance) == id })
 }
 
@@ -225,13 +233,14 @@ func (a *applier) history(c *HistoryChange) *Rejection {
 	h.Agent = c.Agent
 	a.noteCrash(m, h, c)
 	known, repeated := h.ConfirmedBy(&c.Entry), a.repeatsFailedStart(m, h, c)
+	repeated = repeated || m.Revoked(c.Resource) && c.Entry.Failed() && m.CannotStop(c.Resource) // that stop is retried forever
 	if h.Record(c.Entry); known {
 		return nil
 	}
 	if c.FailCount {
 		a.countFailure(m, c)
 	}
-	if c.Entry.Operation == "stop" && c.Entry.Failed() {
+	if c.Entry.Operation == "stop" && c.Entry.Failed() && !a.closeGate(m, c.Resource) {
 		a.stopFailed(m, ConfiguredID(c.Resource))
 	}
 	a.historyGrants(m, c)

@@ -85,7 +85,7 @@ func (a *applier) newLife(m *Member, c *NodeChange) *Rejection {
 		// Another boot id: nothing of the former boot is left.
 		a.noteBoot(m)
 		a.releaseBoot(m.Name, m.Incarnation.Boot)
-		m.Attributes, m.History, m.Unsure, m.Cut, m.Silent = nil, nil, nil, false, false
+		m.Attributes, m.History, m.Unsure, m.Gates, m.Cut, m.Silent = nil, nil, nil, nil, false, false
 	}
 	m.Incarnation = c.Incarnation
 	m.LastCall = 0

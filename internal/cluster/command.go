@@ -76,6 +76,8 @@ type Command struct {
 	Restart         *Restart         `json:"restart,omitempty"` // one begins, or times out (format 16)
 	Applied         *AppliedByAll    `json:"applied,omitempty"` // ends State.Reclassified (format 16)
 
+	Gate *GateChange `json:"gate,omitempty"` // format 17
+
 	Replication *ReplicationChange `json:"replication,omitempty"` // format 16
 	Tiebreaker  *TiebreakerChange  `json:"tiebreaker,omitempty"`  // format 16
 	GuestDisks  *GuestDisksChange  `json:"guest_disks,omitempty"` // format 17

@@ -71,6 +71,7 @@ const (
 	FormatQuietRetries    = 17 // only the first failed starts of a stateless instance have events
 	FormatVRRPChecksum    = 17 // the parameter vrrp_checksum
 	FormatDatabaseCare    = 17 // nodes report the faults of their copies; the options in newPostgresParams
+	FormatRevocation      = 17 // gates, and failover without fencing
 	FormatAdoption        = 17 // a restored or upgraded copy can replace a database
 	FormatGuestDisks      = 17 // a guest starts from the images that it used last
 )
@@ -100,6 +101,8 @@ func (c *Command) Needs() (format int, refusal string) {
 		return FormatGuests, "some node runs an older version of ha, which has no ha:container: upgrade it first"
 	case c.Replication != nil && c.Replication.Change.Kind == replication.ChangeAdopt:
 		return FormatAdoption, upgradeFirst
+	case c.Gate != nil:
+		return FormatRevocation, upgradeFirst
 	case c.GuestDisks != nil:
 		return FormatGuestDisks, upgradeFirst
 	case c.History != nil && c.History.Declined:
@@ -171,7 +174,7 @@ func (c *Config) usesVRRPChecksum() bool {
 	return slices.ContainsFunc(c.Resources, sets) || slices.ContainsFunc(c.Templates, sets)
 }
 
-var newPostgresParams = []string{"client_ca", "disk_timeout", "environment", "ident", "max_lag", "slots", "wal_directory"}
+var newPostgresParams = []string{"client_ca", "disk_timeout", "environment", "ident", "max_lag", PromoteAfterParam, "slots", "wal_directory"}
 
 func (c *Config) usesNewPostgresParams() (uses bool) {
 	c.EachPath(func(path []*Resource) {

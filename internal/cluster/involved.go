@@ -48,7 +48,7 @@ func (s *State) Involved(m *Member) (ids []string, ok bool) {
 		}
 	}
 	for _, name := range s.mayRunOn(m) {
-		if !s.Agreed().Stateless(name) {
+		if !s.Agreed().Stateless(name) && !s.Bypasses(m, name) {
 			reach(top[ConfiguredID(name)])
 		}
 	}

@@ -33,6 +33,8 @@ type Database struct {
 	Closed time.Time `json:"closed,omitzero"`
 	// Answered is when the record last went from no answer to one, as at a cold start (FormatDatabaseCare).
 	Answered time.Time `json:"answered,omitzero"`
+	// Returned is when a revoked node last came back in the same boot (FormatRevocation).
+	Returned time.Time `json:"returned,omitzero"`
 	// DoubtCause is that of the newest doubt; see ReplicationChange.
 	DoubtCause string `json:"doubt_cause,omitempty"`
 	// Halted is why the primary takes no commits, as it has reported. Only the chronicle reads it.
@@ -91,7 +93,7 @@ func (s *State) Replicated(id string) replication.Record { return s.Database(id)
 
 // ReplicationContext returns the policy of a replicated resource, and the presence of its instances.
 func (s *State) ReplicationContext(id string) replication.Context {
-	ctx := replication.Context{Policy: s.replicationPolicy(id), Presence: map[string]replication.Presence{}}
+	ctx := replication.Context{Policy: s.replicationPolicy(id), Presence: map[string]replication.Presence{}, Revoked: s.RevokedFrom(id)}
 	for i := range s.Members {
 		if m := &s.Members[i]; !m.Off() || m.Cut || m.Detached {
 			ctx.Presence[m.Name] = s.replicaPresence(m, id)
@@ -122,7 +124,7 @@ func (s *State) replicationPolicy(id string) (p replication.Policy) {
 
 func (s *State) replicaPresence(m *Member, id string) replication.Presence {
 	switch {
-	case s.inModeForLog(m.Name, HoldMaintenance) && !s.IsPrimary(id, m.Name):
+	case m.Revoked(id), s.inModeForLog(m.Name, HoldMaintenance) && !s.IsPrimary(id, m.Name):
 		return replication.Lost // it would not seal, so no failover may depend on it
 	case m.State == NodeJoining && !m.Silent && s.Presence(m, id) != Absent:
 		return replication.Up // only its daemon has restarted: a boot erases the history

@@ -111,7 +111,7 @@ func (s *State) Presence(m *Member, id string) Presence {
 }
 
 func (s *State) recordedPresence(m *Member, id string) Presence {
-	if m.State == NodeLost || s.Finding(m, id).State == CheckFailed {
+	if m.State == NodeLost || m.Revoked(id) || s.Finding(m, id).State == CheckFailed {
 		return Absent
 	}
 	if i := slices.IndexFunc(m.Unsure, func(name string) bool { return matchesResource(name, id) }); i >= 0 {

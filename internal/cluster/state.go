@@ -128,6 +128,8 @@ type Member struct {
 	WatchdogTimeout time.Duration `json:"watchdog_timeout,omitempty"` // 0: none armed
 	Lease           time.Duration `json:"lease,omitempty"`
 
+	Gates []Gate `json:"gates,omitempty"` // of its boot (format 17)
+
 	Attributes []NVPair          `json:"attributes,omitempty"` // transient, by name; gone with the incarnation's boot
 	History    []ResourceHistory `json:"history,omitempty"`    // by resource name
 	LastCall   int               `json:"last_call,omitempty"`  // newest result of this incarnation in History

@@ -17,7 +17,7 @@ import (
 const (
 	serverSuffix      = "-server"
 	addressSuffix     = "-address"
-	readAddressSuffix = "-read-address"
+	readAddressSuffix = cluster.ReadAddressSuffix
 	nodesSuffix       = "-nodes"
 	neverSuffix       = "-never-primary-"
 )

@@ -29,6 +29,7 @@ func CheckDatabases(cfg *cluster.Config, running *cluster.State) (out []Problem)
 		out = append(out, checkAccess(at, cfg, r)...)
 		policy := next.ReplicationContext(r.ID).Policy
 		out = append(out, checkPolicy(at, policy)...)
+		out = append(out, checkRevocation(at, r.ID, running, next)...)
 		for _, param := range []string{cluster.NodesParam, cluster.NeverPrimaryParam, cluster.AdoptParam} {
 			for name := range strings.FieldsSeq(cfg.Param(r, param)) {
 				if i := slices.IndexFunc(running.Members, func(m cluster.Member) bool { return m.Name != name && strings.EqualFold(m.Name, name) }); i >= 0 {
@@ -68,6 +69,30 @@ func checkAccess(at string, cfg *cluster.Config, r *cluster.Resource) (out []Pro
 		out = append(out, Problem{At: at, Member: ParamMember("hba"), Text: reason, Hint: "add it, or change that line"})
 	}
 	return out
+}
+
+// checkRevocation refuses a promote_after that could never take effect. One that is already in force
+// gets a remark instead, so that a cluster that has shrunk can still be configured.
+func checkRevocation(at, id string, running, next *cluster.State) []Problem {
+	after, policy := next.Agreed().PromoteAfter(id), next.ReplicationContext(id).Policy
+	if after == cluster.AfterFencing {
+		return nil
+	}
+	voters := slices.DeleteFunc(slices.Clone(next.Members), func(m cluster.Member) bool { return !next.Config.MayVote(m.Name) })
+	candidates := slices.DeleteFunc(slices.Clone(policy.Nodes), func(node string) bool { return slices.Contains(policy.NeverPrimary, node) })
+	p := Problem{At: at, Member: ParamMember(cluster.PromoteAfterParam), Remark: running.Agreed().PromoteAfter(id) == after}
+	switch {
+	case len(candidates) < 2:
+		p.Text, p.Hint = "needs two nodes that may be the primary", "join another node first, or check nodes and never_primary"
+	case len(voters) < 3 && (next.Config.Tiebreaker == nil || len(next.Members) > 2):
+		p.Text, p.Hint = "needs quorum without the primary's node, which fewer than three voters cannot have", "first add a third node, a witness or a tiebreaker block"
+	case slices.ContainsFunc(next.Agreed().Block(id), next.CutBy):
+		p.Text, p.Hint = `contradicts requires = "unfencing"`, "remove one of them"
+	default:
+		return nil
+	}
+	p.Text = fmt.Sprintf("promote_after = %q %s", after, p.Text)
+	return []Problem{p}
 }
 
 func checkPolicy(at string, p replication.Policy) []Problem {

@@ -7,22 +7,24 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/core/revocation"
 )
 
 // contact is this node's lease of quorum (SAFETY.md 8): granted by the leader, after a
 // majority has confirmed it, counted on the boot-time clock from when this node
 // asked.
 type contact struct {
-	since   time.Duration // Boot: when this node sent the newest request that was answered
-	told    time.Duration // the longest lease that others were told of; 0: none yet
-	counted time.Duration // what they count at least: the first that was told, or a longer one that is committed
-	had     bool          // a leader has ever answered
-	nextAsk time.Duration // Mono
-	askedTo uint64        // leader that was last asked
-	gaveUp  bool          // the lease has run out, and the policy is carried out
-	policy  string        // that; "": none is
-	lost    time.Duration // Boot: the last contact before that; 0: it is told already
-	apart   time.Duration // by how much the leader's clock is ahead
+	since   time.Duration    // Boot: when this node sent the newest request that was answered
+	told    time.Duration    // the longest lease that others were told of; 0: none yet
+	counted time.Duration    // what they count at least: the first that was told, or a longer one that is committed
+	had     bool             // a leader has ever answered
+	nextAsk time.Duration    // Mono
+	askedTo uint64           // leader that was last asked
+	gaveUp  bool             // the lease has run out, and the policy is carried out
+	policy  string           // that; "": none is
+	lost    time.Duration    // Boot: the last contact before that; 0: it is told already
+	apart   time.Duration    // by how much the leader's clock is ahead
+	gates   revocation.Gates // which close with the lease
 
 	// The leader's side.
 	waiting []waitingContact
@@ -112,6 +114,7 @@ func (c *Core) contacted(m *event.Message) (news bool) {
 		news = !k.had || k.gaveUp || !c.leased()
 		if m.For == c.self && m.Term >= c.raft.Term() {
 			k.since, k.had = max(k.since, m.Contact.SentAt), true
+			k.gates.Leased(m.Contact.SentAt, m.Contact.Barred)
 			news = c.board.Take(m.Contact.Bulletin) || news
 			if k.apart = 0; !m.Contact.Wall.IsZero() {
 				k.apart = m.Contact.Wall.Sub(c.now.Wall)

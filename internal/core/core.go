@@ -263,6 +263,8 @@ func (c *Core) Step(now event.Time, ev event.Event) {
 		c.requested(e)
 	case event.WatchdogState:
 		c.watchdogChanged(e)
+	case event.GateState:
+		c.contact.gates.Changed(e)
 	case event.Stopping:
 		c.stopping(e)
 	case event.Looked:
@@ -312,6 +314,7 @@ func (c *Core) settle() {
 		c.submitRecords()
 		c.submitStandbyEnd()
 		c.reportLapses()
+		c.keepGates()
 		c.keepReplicas()
 		c.keepRequests() // first, so that a leader carries out its own in this turn
 		if c.lead.active {
@@ -348,6 +351,9 @@ func (c *Core) Ready() event.Ready {
 	if c.taken && !c.over {
 		c.deadline = 0
 		c.settle()
+	}
+	if c.executor != nil { // else New has given up
+		c.out.Gates = c.steerGates()
 	}
 	if !c.over {
 		c.maybePersist()
@@ -407,6 +413,7 @@ func (c *Core) nextDeadline() time.Duration {
 	}
 	if c.lead.active {
 		sooner(c.lead.due)
+		sooner(c.lead.revocations.Deadline())
 		sooner(c.engine.Deadline())
 		sooner(c.fences.Deadline())
 	}

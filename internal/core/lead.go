@@ -8,6 +8,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/core/revocation"
 )
 
 // leadership is what a node keeps while Raft calls it the leader.
@@ -55,6 +56,8 @@ type leadership struct {
 	limited    time.Duration                         // since when no more nodes may be fenced; 0: they may
 	studies    []*study                              // of the fence devices
 	studied    uint64                                // the revision of the configuration that studies are of
+
+	revocations revocation.Timer
 }
 
 // wish is a command that was proposed.
@@ -265,6 +268,7 @@ func (c *Core) doLead() {
 		c.reviewAvoided()
 		c.reviewReclassified()
 		c.reviewDoubts()
+		c.leadRevocations()
 		c.leadFencing()
 		c.leadTransition()
 		c.leadRequests()

@@ -28,12 +28,13 @@ func (c *Core) answerContacts() {
 		// A lost node is never given contact, also by itself.
 		if self := c.state.Member(c.self.Node); self == nil || self.State != cluster.NodeLost || self.Incarnation.Boot != c.self.Boot {
 			k.since, k.had = max(k.since, asked), true
+			k.gates.Leased(asked, nil) // its own state is the newest
 		}
 		bulletin := c.issueBulletin()
 		for _, w := range list {
 			if m := c.state.Member(w.from.Node); m != nil && m.Incarnation == w.from && m.State != cluster.NodeLost && !m.Off() {
 				k.served[w.from.Node] = w.from.Counter
-				c.send(w.from.Node, event.Message{For: w.from, Contact: &event.Contact{SentAt: w.sentAt, Answer: true, Wall: c.now.Wall, Bulletin: bulletin}})
+				c.send(w.from.Node, event.Message{For: w.from, Contact: &event.Contact{SentAt: w.sentAt, Answer: true, Wall: c.now.Wall, Bulletin: bulletin, Barred: m.BarredGates()}})
 			}
 		}
 	})

@@ -118,6 +118,7 @@ func (c *Core) carryOutCommands(p proposal) *event.Refusal {
 				return refusal
 			}
 		case x.Outbox != nil, x.GuestDisks != nil:
+		case x.Gate != nil && x.Gate.Incarnation == p.from && x.Gate.State != cluster.GateRevoked:
 		case x.Replication != nil && x.Replication.Doubt == "" && x.Replication.From == p.from:
 		case c.state.Stop != nil && x.Stop == nil && x.Forget == nil && x.Event == nil && x.Attribute == nil:
 			return refuse(cluster.RefusedConflict, "%s: nothing is changed until it has started again (to cancel that: ha cluster start)", c.state.Stop)

@@ -8,6 +8,7 @@ import (
 	"linuxha/internal/cluster/placement"
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/fencing"
+	"linuxha/internal/core/revocation"
 	"linuxha/internal/core/suspicion"
 	"linuxha/internal/core/transition"
 )
@@ -24,7 +25,7 @@ type scheduling struct {
 	recheck  time.Duration         // when time alone may change the decision (Mono)
 	blamed   []cluster.NodeOutcome // of the newest plan: for whose failure a node is to be fenced
 	awaited  []string              // of the newest plan: the nodes for whose fencing other work waits
-	deferred bool                  // that plan was dropped, since a suspect may return
+	deferred bool                  // that plan was dropped, or most of it, since a suspect may return
 	pause    time.Duration         // before which nothing is planned: an order was refused (Mono)
 }
 
@@ -67,7 +68,7 @@ func (c *Core) leadTransition() {
 		s.recheck, s.dirty = 0, true
 	}
 	if s.deferred && !c.suspectMayReturn() {
-		s.deferred, s.dirty = false, true
+		s.deferred, s.dirty, s.urgent = false, true, true
 	}
 	c.engine.Tick(c.now)
 	c.takeEngine()
@@ -177,12 +178,18 @@ func (c *Core) scheduled(e event.Scheduled) {
 	}
 	c.stageDecided(c.now.Mono - s.asked)
 	s.blamed, s.awaited = e.Plan.Nodes, suspicion.Awaited(e.Plan)
+	if c.awaitsRevocation() { // only the next plan tells what needs a fencing
+		s.blamed, s.awaited = nil, nil
+	}
 	c.blockCulprits()
+	var only []string
 	if s.deferred = c.suspectMayReturn(); s.deferred {
-		return
+		if only = revocation.Urgent(c.state, e.Plan); only == nil {
+			return
+		}
 	}
 	s.number = max(s.number, c.state.Transition) + 1
-	c.engine.Begin(c.now, s.number, e.Plan, c.state)
+	c.engine.Begin(c.now, s.number, e.Plan, c.state, only...)
 	c.takeEngine()
 }
 

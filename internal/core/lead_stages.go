@@ -57,7 +57,7 @@ type failover struct {
 	began   time.Duration
 	decided time.Duration // how long the plan took
 	planned time.Duration // when it was made
-	fenced  time.Duration // when the node was known to be off
+	fenced  time.Duration // when the node was known to be off, or was revoked
 	started time.Duration // when the last start or promotion of a service ended
 	settled bool          // a transition without the node is complete
 
@@ -78,7 +78,7 @@ func (c *Core) stageResult(r *event.OrderResult) {
 		return
 	}
 	serves := (op.Action == "start" || op.Action == "promote") && !op.Agent.IsFence() && r.Result.Code == cluster.CodeOK
-	if m := c.state.Member(f.node); m != nil && m.State != cluster.NodeLost && f.planned > 0 && serves {
+	if m := c.state.Member(f.node); m != nil && (m.State != cluster.NodeLost || m.Revoked(op.Name)) && f.planned > 0 && serves {
 		f.started = c.now.Mono
 	}
 	if r.Result.Announced > 0 {
@@ -145,7 +145,10 @@ func (c *Core) noteStages(old *cluster.State) {
 	if was != nil && is != nil && was.State == cluster.NodeLost && is.Off() {
 		c.failover.fenced = c.now.Mono
 	}
-	if was != nil && is != nil && was.State == cluster.NodeJoining && is.State == cluster.NodeOnline && is.Incarnation.Cause() == c.failover.cause {
+	if was != nil && is != nil && len(is.BarredGates()) > len(was.BarredGates()) && c.state.HoldsOnlyRevocable(is) {
+		c.failover.fenced, c.failover.settled = c.now.Mono, true // the node may stay lost, and no transition complete
+	}
+	if was != nil && is != nil && was.State == cluster.NodeJoining && is.State == cluster.NodeOnline && is.Incarnation.Cause() == c.failover.cause && len(is.BarredGates()) == 0 {
 		c.failover = failover{} // it is back, with what it runs
 	}
 	c.stageRecovered()

@@ -20,6 +20,9 @@ func (c *Core) suspectMayReturn() bool {
 	if c.ticketIsLost() {
 		return false
 	}
+	if c.awaitsRevocation() {
+		return true
+	}
 	for i := range c.state.Members {
 		m := &c.state.Members[i]
 		if m.Name == c.self.Node || !c.state.Suspect(m) || c.asks(m) || c.mustFence(m) {

@@ -25,6 +25,8 @@ type glance struct {
 	awaited        string
 	removed        string
 	store          tiebreaker.Reach
+	closed         int // gates
+	minority       bool
 }
 
 // viewLocal hands out this node's own view when it has changed, or now and then
@@ -37,6 +39,8 @@ func (c *Core) viewLocal() {
 	}
 	g.begun, g.running = c.executor.Turnover()
 	g.store = c.tie.keeper.Reach()
+	closed := c.contact.gates.Closed(now.Boot)
+	g.closed, g.minority = len(closed), c.inMinority()
 	if last := &c.lastGlance; c.lastLocal != nil {
 		wait := max(c.detector.Times().Interval, refreshAges)
 		if *last != g {
@@ -55,6 +59,7 @@ func (c *Core) viewLocal() {
 		Disk: c.diskOf(c.self.Node), Calls: c.identity.Calls, Holds: c.holds, Isolated: c.raft.Pair() && c.two.surveys.Isolated(),
 		Tiebreaker: c.tiebreakerReport(), RaftID: c.identity.RaftID, Unwritable: g.quorate && c.disksBlockCommits(), AwaitingForce: c.awaitingForce(),
 	}
+	l.ClosedGates, l.Minority = closed, g.minority
 	l.StandbyEnded = !l.CanCommit() && c.standbyEnded()
 	if m := c.other(); m != nil && c.races() && !l.Disk.Stalled() { // the record of a call is synced first
 		l.Suspect, l.Unmet = m.Name, c.two.unmet

@@ -52,6 +52,8 @@ type Context struct {
 	Policy
 	// Presence has an entry for each node that is not Off.
 	Presence map[string]Presence
+	// Revoked are the nodes whose servers may still run as primaries, although they have lost that role.
+	Revoked []string
 }
 
 func (c Context) up(node string) bool { return c.Presence[node] == Up }

@@ -109,6 +109,9 @@ func (r Record) Observe(ctx Context) Record {
 	if p := ctx.Presence[r.Primary.Node]; r.System != "" && (p == Off || p == Lost) {
 		r.Interrupted = true
 	}
+	if r.primaryMayServe(ctx) { // the loss was accepted while the promotion still waited for a fencing
+		r.Accepted = ""
+	}
 	// A removed node keeps its ID while it may be needed, so that adding it again helps.
 	for node := range r.Copies {
 		if !r.Doubted && !slices.Contains(ctx.Nodes, node) && node != r.Primary.Node && !r.inSets(r.Member(node)) {

@@ -3,6 +3,7 @@ package replication
 import (
 	"errors"
 	"fmt"
+	"slices"
 )
 
 // Loss describes what promoting a node against the verdict would give up.
@@ -56,12 +57,19 @@ func (r Record) mayAccept(node string, ctx Context) error {
 		return fmt.Errorf("%s is the primary; use a switchover instead", r.Primary.Node)
 	case v.Safe():
 		return fmt.Errorf("no loss needs to be accepted: %s", v)
+	case r.primaryMayServe(ctx):
+		return fmt.Errorf("%[1]s may still be acknowledging commits; power it off, then run: ha fence confirm %[1]s", r.Primary.Node)
 	case !ctx.promotable(node):
 		return fmt.Errorf("the configuration does not allow %s to be the primary", node)
 	case r.Answers[node].Copy == 0:
 		return fmt.Errorf("%s has not reported a usable copy; its instance must be running", node)
 	}
 	return nil
+}
+
+// primaryMayServe reports whether nothing but rule 4 keeps the last primary from committing (safety rule 17, S6).
+func (r Record) primaryMayServe(ctx Context) bool {
+	return slices.Contains(ctx.Revoked, r.Primary.Node)
 }
 
 // furthest returns the highest position that a node's copy can reach by fetching.

@@ -88,6 +88,9 @@ func (a *Agent) Run(ctx context.Context, op event.Operation) event.Result {
 	in := a.instance(op.Name)
 	switch op.Action {
 	case "stop":
+		if op.Abrupt {
+			in.skipCheckpoint()
+		}
 		return resultOf(ctx, in.endInTime(ctx, in.stop))
 	case "demote":
 		return resultOf(ctx, in.endInTime(ctx, in.demote))

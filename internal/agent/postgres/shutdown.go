@@ -82,6 +82,14 @@ func (in *instance) hung() bool {
 	return in.seen.hung
 }
 
+// skipCheckpoint has the server ended like one that hangs. A clean shutdown would wait for replicas
+// that its gate has cut off.
+func (in *instance) skipCheckpoint() {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	in.seen.hung = true
+}
+
 // disown makes the end of the server no failure.
 func disown(s *state) { s.Running, s.role = false, role{} }
 

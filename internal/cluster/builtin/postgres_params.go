@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"linuxha/internal/cluster"
 	"linuxha/internal/settings"
 )
 
@@ -95,6 +96,9 @@ func ParsePostgres(values map[string]string) (PostgresParams, map[string]error) 
 	}
 	if p.SynchronousMin > p.Synchronous && bad["synchronous"] == nil {
 		bad["synchronous_min"] = fmt.Errorf("%d is more than synchronous, which is %d", p.SynchronousMin, p.Synchronous)
+	}
+	if after := cluster.PromoteAfter(text(cluster.PromoteAfterParam)); after != cluster.AfterFencing && after != cluster.AfterSealing && after != cluster.AfterLease {
+		bad[cluster.PromoteAfterParam] = fmt.Errorf("%.40q is not one of fencing, sealing and lease", after)
 	}
 	if !isWALSize(p.MaxWALKept) {
 		bad["max_wal_kept"] = fmt.Errorf("%q is not a size from 64MB to 1000TB, such as \"8GB\"", p.MaxWALKept)

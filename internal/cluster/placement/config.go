@@ -34,6 +34,7 @@ func Config(s *cluster.State) *cluster.Config {
 	}
 	c.Resources = withRollouts(s, adaptResources(s, c.Resources))
 	banDrilledSpeaker(s, &c)
+	banRevoked(s, &c)
 	c.Locations = slices.Concat(c.Locations, syncGroupLocations(&c))
 	deferNewContainers(s, &c)
 	withRestarts(s, &c)
@@ -56,7 +57,7 @@ func Config(s *cluster.State) *cluster.Config {
 // nodes are unfenced by say so, and what a node still holds of which only storage
 // or network was cut is left alone; and no more nodes are fenced for a culprit.
 func adaptResources(s *cluster.State, resources []cluster.Resource) []cluster.Resource {
-	set := map[string]cluster.NVPair{}
+	set := unfencedBlocks(s)
 	for i := range s.Devices {
 		if d := &s.Devices[i]; d.Unfences {
 			set[d.ID] = settings.Provides.As(string(settings.RequireUnfencing))
@@ -64,7 +65,7 @@ func adaptResources(s *cluster.State, resources []cluster.Resource) []cluster.Re
 	}
 	for i := range s.Grants {
 		for _, h := range s.Grants[i].Holders {
-			if m := s.Member(h.Node); m != nil && m.Cut && m.Incarnation.Boot == h.Boot {
+			if m := s.Member(h.Node); m != nil && m.Cut && m.Incarnation.Boot == h.Boot && !s.Bypasses(m, s.Grants[i].Resource) {
 				set[s.Grants[i].Resource] = settings.Managed.As("false")
 			} else if m != nil && m.State == cluster.NodeJoining && len(s.Grants[i].Holders) > 1 && s.Exclusive(s.Grants[i].Instance) {
 				// Until that end of the migration has reported, any plan would restart a healthy guest.

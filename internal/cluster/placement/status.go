@@ -57,6 +57,7 @@ func Status(s *cluster.State, now time.Time) *cluster.Status {
 // NodeStatus expresses a member's life in Pacemaker's terms (SCHEDULER.md 7).
 func NodeStatus(s *cluster.State, m *cluster.Member) cluster.NodeStatus {
 	st := cluster.NodeStatus{ID: m.Name, Name: m.Name, Detached: m.Detached, History: blockedHistory(s, withOrphans(s, m, withoutPastMigrations(withRetriedStarts(s, m.KnownHistory()))))}
+	st.History = withoutBypassed(s, m, st.History)
 	if n := s.Config.FindNode(m.Name); n != nil && n.ID != "" {
 		st.ID = n.ID
 	}

@@ -114,6 +114,9 @@ type NodeReport struct {
 // A request says what others may count on: the time-out of the requester's
 // watchdog, 0 for none, and its lease.
 type Contact struct {
+	// Barred, in an answer, are the replicated resources whose gates this lease does not open.
+	Barred []string `json:"barred,omitempty"`
+
 	SentAt   time.Duration `json:"sent_at"`
 	Answer   bool          `json:"answer,omitempty"`
 	Watchdog time.Duration `json:"watchdog,omitempty"`

@@ -32,6 +32,7 @@ type Ready struct {
 	Replies      []Reply
 	Heartbeat    *Heartbeat // new content for the heartbeat thread; nil: unchanged
 	Watchdog     WatchdogAction
+	Gates        *[]Gate        // all that this host is to have, set before anything is sent; nil: unchanged
 	State        *cluster.State // applied state, if it changed; read-only from here on
 	Local        *Local         // this node's own view, if it changed
 	Trace        []string       // one line a decision, for logs and the simulator
@@ -143,9 +144,11 @@ type Operation struct {
 	Meta     []cluster.NVPair `json:"meta,omitempty"` // CRM_meta_* without the prefix
 	Interval time.Duration    `json:"interval,omitempty"`
 	Timeout  time.Duration    `json:"timeout"`
-	// SkipDuplicateCheck: the former owner has just withdrawn the address, or is confirmed
-	// off. Whether somebody else has it is asked after the start.
+	// SkipDuplicateCheck: the former owner has just withdrawn the address, is confirmed off
+	// or revoked. Whether somebody else has it is asked after the start.
 	SkipDuplicateCheck bool `json:"skip_duplicate_check,omitempty"`
+	// Abrupt: a stop need not save anything, because the resource was revoked from this node.
+	Abrupt bool `json:"abrupt,omitempty"`
 
 	Order uint64 `json:"order,omitempty"` // number of the order that it carries out; 0: the executor's own wish
 
@@ -299,6 +302,9 @@ type Local struct {
 	StandbyEnded  bool     // its standby has ended for stateless resources, which the state does not show yet
 	AwaitingForce []string // members without state that only forced quorum can readmit
 	Unwritable    bool     // it has quorum, but too many voters cannot write to their disks
+
+	ClosedGates []string // replicated resources that no client reaches here
+	Minority    bool     // it has gates, and hears too few voters to keep them open
 }
 
 // CanCommit reports whether the state follows what the nodes report.

@@ -39,6 +39,7 @@ type Executor struct {
 	checks   *checks         // nil with quorum
 	agreed   *cluster.Agreed // nil until Follow
 	keeps    bool            // see KeepStateless
+	revoked  []string        // see Revoke
 
 	out Output
 }
@@ -349,6 +350,10 @@ func (x *Executor) next(now event.Time, r *resource) {
 	if len(r.queue) > 0 {
 		j := r.queue[0]
 		r.queue = r.queue[1:]
+		if x.refuseRevoked(now, j) {
+			x.next(now, r)
+			return
+		}
 		if x.outdated(r, j) {
 			x.report(now, j.order, j.op, event.Result{Status: cluster.StatusCancelled, Reason: "the node has acted without quorum meanwhile"})
 			x.next(now, r)

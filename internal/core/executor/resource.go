@@ -41,6 +41,7 @@ type resource struct {
 	history   cluster.ResourceHistory
 	untold    *event.OrderResult // what others of its clone have to be told of, see Untold
 	toldAt    time.Duration      // when it was told of that itself; 0: not yet
+	nextStop  time.Duration      // before which Revoke does not try again
 }
 
 // kind is why an operation runs.
@@ -55,6 +56,7 @@ const (
 	noticed         // a look since what kept a start from beginning is over
 	checking        // in place of a monitor that no leader has ordered
 	autonomous      // on a stateless resource, without quorum
+	revoking        // see Revoke
 )
 
 // job is an operation that waits.
@@ -116,7 +118,7 @@ func (r *resource) derive(action string, interval time.Duration) event.Operation
 	op := r.last
 	op.ID, op.Action, op.Interval = "", action, interval
 	op.Timeout = max(op.Timeout, 20*time.Second)
-	op.TransitionKey, op.SkipDuplicateCheck = "", false
+	op.TransitionKey, op.SkipDuplicateCheck, op.Abrupt = "", false, false
 	return op
 }
 

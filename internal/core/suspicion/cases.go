@@ -17,10 +17,10 @@ type Case struct {
 	proven time.Duration
 }
 
-// Facts returns StakeOf and ProvenTime, worked out once for each state.
+// Facts returns FencingStake and ProvenTime, worked out once for each state.
 func (c *Case) Facts(s *cluster.State, node string) (stake Stake, proven time.Duration) {
 	if c.state != s {
-		c.state, c.stake, c.proven = s, StakeOf(s, node), ProvenTime(s, node)
+		c.state, c.stake, c.proven = s, FencingStake(s, node), ProvenTime(s, node)
 	}
 	return c.stake, c.proven
 }

@@ -16,7 +16,16 @@ type Stake struct {
 
 // StakeOf returns what depends on a node by the committed state. A node that leaves waits for it
 // too, since it may need that vote replaced first.
-func StakeOf(s *cluster.State, node string) (stake Stake) {
+func StakeOf(s *cluster.State, node string) Stake {
+	return stakeOf(s, node, func(string) bool { return false })
+}
+
+// FencingStake is StakeOf without the databases that continue whether or not the node is fenced.
+func FencingStake(s *cluster.State, node string) Stake {
+	return stakeOf(s, node, func(id string) bool { return s.Spares(node, id) })
+}
+
+func stakeOf(s *cluster.State, node string, spared func(id string) bool) (stake Stake) {
 	stake.Awaited = s.Stop != nil || slices.ContainsFunc(s.Members, func(m cluster.Member) bool { return m.State == cluster.NodeLeaving })
 	seen := map[*cluster.Service]bool{}
 	for i := range s.Grants {
@@ -25,7 +34,7 @@ func StakeOf(s *cluster.State, node string) (stake Stake) {
 			continue
 		}
 		v := s.Agreed().ServiceOf(g.Resource)
-		if v == nil || v.Stateless || seen[v] { // nil is a fence device, or was removed: the plan tells if that is waited for
+		if v == nil || v.Stateless || seen[v] || spared(g.Resource) { // nil is a fence device, or was removed: the plan tells if that is waited for
 			continue
 		}
 		if len(g.Holders) == 2 && s.Member(node).Awaits(g.Instance) { // the source of the migration still serves

@@ -55,6 +55,11 @@ func (p Policy) Wait(e Evidence) time.Duration {
 	return max(p.patience(e), p.settled(e))
 }
 
+// RevocationWait is Wait for a database that needs no fence device. disturbed is that of Evidence.
+func (p Policy) RevocationWait(disturbed time.Duration) time.Duration {
+	return p.Wait(Evidence{Stake: Stake{Exclusive: true, Awaited: true}, Disturbed: disturbed})
+}
+
 // patience is the wait of an undisturbed observer. Waiting as long as a recovery would take at
 // most doubles the outage of a dead node, and spares a node that is only late.
 func (p Policy) patience(e Evidence) time.Duration {

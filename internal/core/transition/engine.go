@@ -72,7 +72,7 @@ type Fence struct {
 type Outcome struct {
 	Number uint64
 	// Result is complete, blocked (all is done that can be done before something
-	// changes), aborted (the world changed) or failed (an action did).
+	// changes), deferred (the same for a part of a plan), aborted (the world changed) or failed (an action did).
 	Result string
 	Reason string
 	// Backoff is how long to wait before scheduling anew, if nothing changes: it

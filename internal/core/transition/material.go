@@ -41,7 +41,7 @@ func (e *Engine) Material(old, new *cluster.State) bool {
 }
 
 func (e *Engine) materialMember(o, n *cluster.Member, c *cluster.Config) bool {
-	if o.Name != n.Name || o.Witness != n.Witness || o.Cut && !n.Cut {
+	if o.Name != n.Name || o.Witness != n.Witness || o.Cut && !n.Cut || materialGates(o, n) {
 		return true
 	}
 	if o.State != n.State {
@@ -86,6 +86,12 @@ func (e *Engine) materialMember(o, n *cluster.Member, c *cluster.Config) bool {
 		}
 	}
 	return false
+}
+
+// materialGates reports whether a revocation has begun or ended.
+func materialGates(o, n *cluster.Member) bool {
+	differs := func(g cluster.Gate) bool { return o.Revoked(g.Resource) != n.Revoked(g.Resource) }
+	return slices.ContainsFunc(o.Gates, differs) || slices.ContainsFunc(n.Gates, differs)
 }
 
 // failureErased reports whether a cleanup has removed a resource's failures from a member's

@@ -156,7 +156,7 @@ func (e *Engine) order(now event.Time, s *step, m *cluster.Member, grant uint64)
 		op.Timeout = device.Timeout("monitor", op.Timeout)
 	}
 	if s.Kind == cluster.ActionStart {
-		op.SkipDuplicateCheck = e.fillsVacancy(s)
+		op.SkipDuplicateCheck = e.fillsVacancy(s) || len(e.state.RevokedFrom(s.Resource)) > 0
 	}
 	o := &order{
 		number: e.next, to: m.Incarnation, sent: event.Order{Number: e.next, Action: s.ID, Grant: grant, Operation: op},
@@ -208,12 +208,12 @@ func (e *Engine) sendAgain(o *order) {
 // Decorate adds what is in flight to the status that is scheduled from: what has
 // begun is to be awaited, not repeated elsewhere.
 func (e *Engine) Decorate(st *cluster.Status) {
-	for _, o := range e.under(func(*order) bool { return true }) {
+	for _, o := range e.under(func(o *order) bool { return !e.state.Member(o.to.Node).Revoked(o.sent.Operation.Name) }) {
 		pend(st, o.to.Node, &o.sent.Operation)
 	}
 	// A node may still be stopping what it gave up without quorum.
 	for _, at := range slices.SortedFunc(maps.Keys(e.busy), func(a, b place) int { return strings.Compare(a.instance, b.instance) }) {
-		if action := e.busy[at]; action == "stop" || action == "demote" {
+		if action := e.busy[at]; (action == "stop" || action == "demote") && !e.state.Member(at.node).Revoked(at.instance) {
 			pend(st, at.node, &event.Operation{Name: at.instance, Action: action})
 		}
 	}

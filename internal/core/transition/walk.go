@@ -53,6 +53,7 @@ type walk struct {
 	half     bool // the plan leaves some work to the next one
 	attracts bool // the plan starts an instance that a virtual IP may prefer afterwards
 	partial  bool // the daemon of a node was starting, or has come back since: the plan tells that node nothing
+	deferred bool // some steps are never begun
 
 	// What the plan holds, by what it is looked for.
 	kinds    map[cluster.ActionKind]int
@@ -72,13 +73,14 @@ type walk struct {
 // limits are how much may be under way at once; 0: no limit.
 type limits struct{ batch, node, migrations int }
 
-// Begin starts to walk a plan that was made for the state s.
-func (e *Engine) Begin(now event.Time, number uint64, plan *cluster.Plan, s *cluster.State) {
+// Begin starts to walk a plan that was made for the state s. If only names primitives, the actions
+// of all others are left to a later plan.
+func (e *Engine) Begin(now event.Time, number uint64, plan *cluster.Plan, s *cluster.State, only ...string) {
 	e.now, e.state = now, s
 	if e.walk != nil {
 		e.end("aborted", "replaced by the next plan")
 	}
-	e.walk = newWalk(number, plan, s)
+	e.walk = newWalk(number, plan, s, only)
 	if len(plan.Actions) > 0 {
 		e.trace("%d begins: %d actions", number, len(plan.Actions))
 	}
@@ -87,7 +89,7 @@ func (e *Engine) Begin(now event.Time, number uint64, plan *cluster.Plan, s *clu
 	e.advance(now)
 }
 
-func newWalk(number uint64, plan *cluster.Plan, s *cluster.State) *walk {
+func newWalk(number uint64, plan *cluster.Plan, s *cluster.State, only []string) *walk {
 	w := &walk{
 		number: number, basis: s, steps: make([]step, len(plan.Actions)), moves: slices.Clone(s.Moves), looked: newLooks(s), keys: map[string]bool{},
 		kinds: map[cluster.ActionKind]int{}, probes: map[string]int{}, uses: map[string][]int{}, ends: map[string][]int{}, journeys: map[string][2]string{},
@@ -110,6 +112,10 @@ func newWalk(number uint64, plan *cluster.Plan, s *cluster.State) *walk {
 	}
 	for i := range w.steps {
 		s := &w.steps[i]
+		if only != nil && !s.mere() && !slices.Contains(only, s.Resource) {
+			s.before, w.deferred = s.before+1, true
+			continue
+		}
 		if s.before == 0 {
 			w.ready(i)
 		}
@@ -266,6 +272,12 @@ func (e *Engine) finish(now event.Time) {
 		return
 	}
 	goesOn := w.states[ordered] > 0 || len(w.grants.asked) > 0 || w.unsure || w.grants.unsure
+	if w.deferred {
+		if !goesOn {
+			e.end("deferred", "the rest waits for a suspect")
+		}
+		return
+	}
 	e.endMoves(!goesOn)
 	if goesOn {
 		return

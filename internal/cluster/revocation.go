@@ -1,0 +1,195 @@
+package cluster
+
+import (
+	"slices"
+	"time"
+
+	"linuxha/internal/quorum"
+	"linuxha/internal/settings"
+)
+
+// This file says when a database continues without the fencing of a node (SAFETY.md 17).
+
+// wariness is how long sealing waits like lease after a revoked node has turned out to be alive.
+const wariness = 10 * time.Minute
+
+// NeedsFencing returns why a replicated resource would wait for the fencing of a node, if that node
+// is or were lost. It is "" if it would not.
+func (s *State) NeedsFencing(id, node string) string {
+	m := s.Member(node)
+	switch {
+	case s.Agreed().PromoteAfter(id) == AfterFencing:
+		return `promote_after is "fencing"`
+	case m == nil:
+		return ""
+	case !s.commitsWithout(m):
+		return "the other nodes have no quorum without " + node
+	case !s.holdsRoleOrAddress(m, id):
+		return ""
+	case s.Agreed().PromoteAfter(id) == AfterLease && !s.leaseExpires(m) && s.Tiebreaker == nil:
+		return "with fewer than three voters, the lease of " + node + " is not certain to end"
+	}
+	return s.obstacle(m, id)
+}
+
+// obstacle returns what on a member prevents a revocation, or would make it useless.
+func (s *State) obstacle(m *Member, id string) string {
+	switch g := m.Gate(id); {
+	case !s.steersBlock(m.Name, id):
+		return "the database or one of its addresses is unmanaged or in maintenance"
+	case g != nil && g.Problem != "":
+		return m.Name + " cannot load the gate: " + g.Problem
+	case g == nil || g.State == GateWanted:
+		return m.Name + " has not loaded the gate"
+	case s.IsPrimary(id, m.Name) && !s.hasSuccessor(id):
+		return "no replica is certain to have all commits of " + m.Name
+	}
+	for _, first := range s.Prerequisites(id) {
+		if g := s.GrantFor(first, m.Name); g != nil && (g.Role == GrantPromoted || s.Exclusive(first)) && s.Agreed().blockOf(first) == "" {
+			return "the database depends on " + first + ", which runs on " + m.Name
+		}
+	}
+	return ""
+}
+
+func (s *State) hasSuccessor(id string) bool {
+	return s.Replicated(id).HasSuccessor(s.ReplicationContext(id))
+}
+
+func (s *State) steersBlock(node, id string) bool {
+	return s.Steers(node, id) && !slices.ContainsFunc(s.Agreed().Block(id), func(part string) bool { return !s.Agreed().resources[part].managed })
+}
+
+func (s *State) holdsRoleOrAddress(m *Member, id string) bool {
+	return slices.ContainsFunc(s.Agreed().Block(id), func(part string) bool {
+		g := s.GrantFor(part, m.Name)
+		return g != nil && (part != id || g.Role == GrantPromoted)
+	})
+}
+
+// votersBeside returns the number of voters, and of those other than m that are up.
+func (s *State) votersBeside(m *Member) (all, up int) {
+	for i := range s.Members {
+		if o := &s.Members[i]; o.Voter {
+			if all++; o.Name != m.Name && o.State != NodeLost && !o.Off() {
+				up++
+			}
+		}
+	}
+	return all, up
+}
+
+func (s *State) commitsWithout(m *Member) bool {
+	all, up := s.votersBeside(m)
+	return quorum.Reached(up, all) || up > 0 && s.Tiebreaker != nil
+}
+
+// leaseExpires reports whether m cannot take itself for one of two voters, who need no lease (SAFETY.md 8).
+func (s *State) leaseExpires(m *Member) bool {
+	voters, _ := s.votersBeside(m)
+	return voters > 2 || voters == 1 && len(s.Members) == 2 || !m.Voted
+}
+
+// mayRevoke is the condition of S1. The time is the leader's to judge.
+func (s *State) mayRevoke(m *Member, g *Gate) bool {
+	id := g.Resource
+	return g.State == GateClosing || m.State == NodeLost && s.holdsRoleOrAddress(m, id) &&
+		(s.Agreed().PromoteAfter(id) == AfterSealing || s.leaseExpires(m)) && s.obstacle(m, id) == ""
+}
+
+// Revocations returns the commands that the leader proposes for a node once it has waited.
+func (s *State) Revocations(node string) (commands []Command) {
+	m := s.Member(node)
+	for i := 0; m != nil && i < len(m.Gates); i++ {
+		if g := &m.Gates[i]; s.mayRevoke(m, g) {
+			commands = append(commands, g.Change(m, GateRevoked, ""))
+		}
+	}
+	return commands
+}
+
+// WaitsForLease reports whether a lost node keeps a replicated resource until its gate has closed.
+// Sealing waits too where haste has lately been needless, or where the successor could not commit.
+func (s *State) WaitsForLease(id, node string, now time.Time) bool {
+	d := s.Database(id)
+	return s.Agreed().PromoteAfter(id) != AfterSealing || now.Sub(d.Returned).Abs() < wariness || d.Record.Needs(node, s.replicationPolicy(id))
+}
+
+// HasYielded reports whether the log shows that m has stopped all that a gate covers. No probe looks
+// for a part that is no longer configured, so there the node's word has to do.
+func (s *State) HasYielded(m *Member, g *Gate) bool {
+	runs := func(id string) bool { return m.MayRun(id) && s.Config.FindResource(id) != nil }
+	return (m.State == NodeOnline || m.State == NodeLeaving) && !slices.ContainsFunc(g.Parts, runs)
+}
+
+// Bypasses reports whether plans take a primitive for stopped on m, although it may be running (S5).
+func (s *State) Bypasses(m *Member, part string) bool {
+	if m.Revoked(part) {
+		return true
+	}
+	if m.State != NodeLost && !m.Cut {
+		return false
+	}
+	id := s.Agreed().blockOf(part)
+	return id != "" && s.steersBlock(m.Name, id) && !s.holdsRoleOrAddress(m, id)
+}
+
+// BypassesAllLost reports whether there are lost nodes, and a replicated resource waits for none of them.
+func (s *State) BypassesAllLost(id string) (bypasses bool) {
+	for i := range s.Members {
+		if m := &s.Members[i]; m.State == NodeLost {
+			if bypasses = s.Bypasses(m, id); !bypasses {
+				break
+			}
+		}
+	}
+	return bypasses
+}
+
+// Spares reports whether a primitive is no reason to fence a node, because its block continues anyway.
+func (s *State) Spares(node, part string) bool {
+	id := s.Agreed().blockOf(part)
+	return id != "" && s.NeedsFencing(id, node) == ""
+}
+
+// HoldsOnlyRevocable reports whether the cluster has a revocable database, and no service on m needs its fencing.
+func (s *State) HoldsOnlyRevocable(m *Member) bool {
+	return len(s.Agreed().revocable) > 0 && !slices.ContainsFunc(s.Grants, func(g Grant) bool {
+		v := s.Agreed().ServiceOf(g.Resource)
+		return g.HeldBy(m.Name) && v != nil && !v.Stateless && !s.Spares(m.Name, g.Resource)
+	})
+}
+
+// RevokedFrom returns the nodes that may still run a part of a block after its revocation.
+func (s *State) RevokedFrom(part string) (nodes []string) {
+	for i := range s.Members {
+		if s.Members[i].Revoked(part) {
+			nodes = append(nodes, s.Members[i].Name)
+		}
+	}
+	return nodes
+}
+
+// Prerequisites returns the other primitives that a revocable resource starts after, or must run with.
+func (s *State) Prerequisites(id string) []string {
+	agreed, graph, found := s.Agreed(), s.Config.dependencies(), []string{id}
+	add := func(first string) {
+		if !slices.Contains(found, first) {
+			found = append(found, first)
+		}
+	}
+	for i := 0; i < len(found); i++ {
+		for _, d := range graph[found[i]] {
+			add(d.First)
+		}
+		for _, k := range s.Config.Colocations {
+			with := agreed.ServiceOf(k.With)
+			if with != nil && agreed.ServiceOf(k.Resource) == agreed.ServiceOf(found[i]) && settings.ScoreOr(k.Score, 0) >= settings.Infinity {
+				for _, first := range with.Parts {
+					add(first)
+				}
+			}
+		}
+	}
+	return slices.DeleteFunc(found, func(first string) bool { return first == id || agreed.blockOf(first) == id })
+}

@@ -1,0 +1,91 @@
+package core
+
+import (
+	"slices"
+	"time"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+	"linuxha/internal/core/revocation"
+)
+
+// This file connects package revocation to the core (SAFETY.md 17).
+
+// memberOfThisBoot returns this node's member, or nil if the state has another boot of it or is
+// still being read back from the log.
+func (c *Core) memberOfThisBoot() *cluster.Member {
+	m := c.state.Member(c.self.Node)
+	if m == nil || m.Incarnation.Boot != c.self.Boot || m.Incarnation != c.self && (c.disk.first() || c.raft.Applied() < c.raft.Commit()) {
+		return nil
+	}
+	return m
+}
+
+// steerGates returns Ready.Gates. A new daemon leaves its predecessor's gates alone until it knows better.
+func (c *Core) steerGates() *[]event.Gate {
+	k, m := &c.contact, c.memberOfThisBoot()
+	switch {
+	case c.over && c.leave.asked && !c.leave.restart && c.executor.Idle() && !c.executor.Lost():
+		return k.gates.Steer(nil, 0) // or an administrator could not use the port without the cluster
+	case m == nil || m.State == cluster.NodeFenced:
+		return nil
+	case len(m.Gates) > 0 && c.keepsAsPair():
+		return k.gates.Steer(m.Gates, c.now.Boot.Truncate(c.contactInterval())+c.lease())
+	case m.Incarnation == c.self && k.had:
+		return k.gates.Steer(m.Gates, k.since+c.lease())
+	case m.Incarnation == c.self && len(m.Gates) == 0, len(m.BarredGates()) > 0:
+		return k.gates.Steer(m.Gates, 0)
+	}
+	return nil
+}
+
+// keepGates stops what was revoked from this node, and tells the log about its gates.
+func (c *Core) keepGates() {
+	m := c.memberOfThisBoot()
+	if m == nil {
+		return
+	}
+	c.executor.Revoke(c.now, revocation.Parts(m))
+	if len(m.Gates) == 0 || m.Incarnation != c.self || m.State == cluster.NodeLost || !c.quorate() {
+		return
+	}
+	yielded := func(g *cluster.Gate) bool { return c.executor.HasEnded(g.Parts) && c.state.HasYielded(m, g) }
+	for _, command := range c.contact.gates.Proposals(c.now.Mono, m, yielded) {
+		c.requested(event.Requested{Request: event.Request{Commands: []cluster.Command{command}}})
+	}
+}
+
+// inMinority reports whether the others may be about to revoke this node's databases. Silence proves
+// nothing to a daemon that has just started, or between two voters before one has the tie-breaker.
+func (c *Core) inMinority() bool {
+	return len(c.state.Agreed().Revocable()) > 0 && c.contact.had && !c.raft.Pair() && !c.hearsMajority()
+}
+
+// leadRevocations proposes those that are due.
+func (c *Core) leadRevocations() {
+	if c.frozen() { // the other history may be giving leases
+		c.lead.revocations = revocation.Timer{}
+		return
+	}
+	for _, command := range c.lead.revocations.Due(c.now, c.state, c.judgeForRevocation) {
+		if g := command.Gate; c.want("revoke/"+g.Incarnation.Node+"/"+g.Resource, command) {
+			c.trace("revokes %s from %s", g.Resource, g.Incarnation.Node)
+		}
+	}
+}
+
+func (c *Core) judgeForRevocation(m *cluster.Member) revocation.Evidence {
+	v := c.peer(m.Name)
+	var patience time.Duration
+	alive := m.Name == c.self.Node || v.Reachable || c.asks(m)
+	if !alive {
+		x, e := c.suspect(m, v, false)
+		patience = x.Began + c.waitPolicy().RevocationWait(e.Disturbed) - c.now.Mono
+	}
+	return revocation.Evidence{Patience: patience, Alive: alive, Applied: c.knownTo(m.Incarnation)}
+}
+
+// awaitsRevocation reports whether plans are premature.
+func (c *Core) awaitsRevocation() bool {
+	return slices.ContainsFunc(c.state.Members, func(m cluster.Member) bool { return revocation.Pending(c.state, &m) })
+}

@@ -1,0 +1,37 @@
+package revocation
+
+import (
+	"slices"
+
+	"linuxha/internal/cluster"
+)
+
+// Pending reports whether a member is about to be revoked, and is not being fenced. Until then, a
+// plan would want it fenced.
+func Pending(s *cluster.State, m *cluster.Member) bool {
+	return len(m.Gates) > 0 && !s.LossIsFinal(m) && len(s.Revocations(m.Name)) > 0
+}
+
+// Urgent returns the primitives whose actions go ahead while the rest of a plan waits for a suspect
+// (S5): the blocks that depend on no lost node, and what their promotions restart.
+func Urgent(s *cluster.State, plan *cluster.Plan) (ids []string) {
+	onLostNode := func(id string) bool {
+		return slices.ContainsFunc(s.Members, func(m cluster.Member) bool {
+			return m.State == cluster.NodeLost && m.MayRun(id) && !s.Bypasses(&m, id)
+		})
+	}
+	for _, id := range s.Agreed().Revocable() {
+		closing := func(m cluster.Member) bool { g := m.Gate(id); return g != nil && g.State == cluster.GateClosing }
+		if !s.BypassesAllLost(id) || slices.ContainsFunc(s.Members, closing) || slices.ContainsFunc(s.Prerequisites(id), onLostNode) {
+			continue
+		}
+		ids = append(ids, s.Agreed().Block(id)...)
+		dependents := s.Config.Dependents()
+		for _, a := range plan.Actions {
+			if slices.Contains(s.Agreed().Block(id), a.Resource) && (a.Kind == cluster.ActionPromote || a.Kind == cluster.ActionStart && a.Resource != id) {
+				ids = append(ids, dependents(a.Resource)...)
+			}
+		}
+	}
+	return ids
+}
