@@ -36,16 +36,17 @@ simulation. The same seed gives the same run.`,
 	limit := cmd.Flags().Duration("for", 0, "begin no further seed after this time (0: all seeds)")
 	rideOut := cmd.Flags().Bool("ride-out", false, "inject only faults that the cluster must ride out; any fencing or stop of a service fails the run")
 	database := cmd.Flags().Bool("database", false, "give each run a replicated database, and check that no acknowledged commit is lost")
+	revocation := cmd.Flags().Bool("revocation", false, "like --database, with promote_after set to sealing or lease")
 	tiebreaker := cmd.Flags().Bool("tiebreaker", false, "give each run two nodes and a tie-breaker, whose store fails too")
 	asJSON := addJSON(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if *minutes <= 0 || *seeds <= 0 {
 			return usage("--minutes and --seeds must be above 0")
 		}
-		if *rideOut && (*database || *tiebreaker) {
-			return usage("--ride-out cannot be combined with --database or --tiebreaker")
+		if *rideOut && (*database || *revocation || *tiebreaker) {
+			return usage("--ride-out cannot be combined with --database, --revocation or --tiebreaker")
 		}
-		o := sim.Options{Length: time.Duration(*minutes * float64(time.Minute)), RideOut: *rideOut, Database: *database, Tiebreaker: *tiebreaker}
+		o := sim.Options{Length: time.Duration(*minutes * float64(time.Minute)), RideOut: *rideOut, Database: *database, Revocation: *revocation, Tiebreaker: *tiebreaker}
 		out := bufio.NewWriter(cmd.OutOrStdout())
 		defer out.Flush()
 		if *seed == 0 {
@@ -148,6 +149,9 @@ func repeat(r *sim.Result, o sim.Options) string {
 	command := fmt.Sprintf("ha sim --seed %d --minutes %v --trace", r.Shape.Seed, o.Length.Minutes())
 	if o.RideOut {
 		command += " --ride-out"
+	}
+	if o.Revocation {
+		command += " --revocation"
 	}
 	if o.Database {
 		command += " --database"

@@ -18,6 +18,8 @@ type agents struct {
 	runs   []*agentRun                // begun, and not yet told to a daemon
 	record map[string]event.Operation // what was last begun to make each active, until it was stopped
 
+	diskHangs bool // that of the model database
+
 	lost    bool            // records of this boot are gone
 	ordered map[string]bool // what was run by order in this boot
 
@@ -265,6 +267,9 @@ func (a *agents) effect(op event.Operation, fault agentFault, peer target) event
 	case "start":
 		if !a.stored(op.Resource) {
 			return failed("its storage cannot be reached")
+		}
+		if a.findsDuplicate(op) {
+			return failed("the address is in use")
 		}
 		if w.hasBadFile(op.Name) || fault == agentFails && w.chance(0.5) {
 			return failed("did not come up")

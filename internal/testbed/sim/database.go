@@ -38,7 +38,7 @@ func (w *World) startDatabase() {
 	db := &database{Database: dbmodel.New(), blocked: map[string]int{}, noticed: map[string]notice{}}
 	db.Reaches = func(a, b string) bool {
 		x, y := w.byName[a], w.byName[b]
-		return db.blocked[a]+db.blocked[b] == 0 && y.awake <= w.now && w.net.reaches(x, y) && w.net.reaches(y, x)
+		return db.blocked[a]+db.blocked[b] == 0 && y.awake <= w.now && y.gateIsOpen() && !y.agents.diskHangs && w.net.reaches(x, y) && w.net.reaches(y, x)
 	}
 	w.db = db
 	w.after(0, w.advanceDatabase)
@@ -47,11 +47,13 @@ func (w *World) startDatabase() {
 func (w *World) advanceDatabase() {
 	commits := w.db.Commits()
 	for _, h := range w.hosts {
-		if !h.power || h.awake > w.now {
+		if h.checkGate(); !h.power || h.awake > w.now || h.agents.diskHangs {
 			continue
 		}
 		s := h.server()
-		s.Write()
+		if h.gateIsOpen() {
+			s.Write()
+		}
 		for activity := range dbmodel.Activities {
 			if w.chance(0.7) {
 				s.Advance(activity)
@@ -116,7 +118,7 @@ func (w *World) replicates() string {
 func (h *Host) replicate(call event.ReplicaCall) {
 	w, answer := h.w, event.ReplicaInspected{ID: call.ID}
 	h.inLife(w.between(time.Millisecond, 10*time.Millisecond), func() {
-		if call.Order != nil && w.db.stuck == h {
+		if call.Order != nil && (w.db.stuck == h || h.agents.diskHangs) {
 			answer.OrderError = "it does not respond"
 		} else if call.Order != nil {
 			if err := h.server().Execute(*call.Order); err != nil {
@@ -152,6 +154,9 @@ func (a *agents) operateServer(op event.Operation) error {
 			return s.Execute(*op.Promotion)
 		}
 	case "demote", "stop":
+		if op.Abrupt {
+			s.Stop()
+		}
 		s.Shutdown()
 	}
 	return nil
@@ -160,6 +165,9 @@ func (a *agents) operateServer(op event.Operation) error {
 // replicatedResource returns the clone of the model database.
 func (s *Shape) replicatedResource(p cluster.Resource) cluster.Resource {
 	p.Agent, p.Params = cluster.PostgresAgent, attributes("database-params", s.Replication...)
+	if s.PromoteAfter != "" {
+		p.Params = append(p.Params, attributes("database-failover", cluster.PromoteAfterParam, string(s.PromoteAfter))...)
+	}
 	return cluster.Resource{ID: "p", Kind: cluster.Clone, Children: []cluster.Resource{p}, Meta: attributes("p-meta", "promotable", "true")}
 }
 

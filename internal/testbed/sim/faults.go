@@ -50,6 +50,9 @@ func (w *World) faultFor(h *Host, op event.Operation) agentFault {
 	if w.healed || op.Agent.Class == "stonith" {
 		return agentWell
 	}
+	if h.agents.diskHangs && op.Name == databaseName {
+		return agentFails
+	}
 	for i, t := range w.agent {
 		if t.host == h.index && t.action == op.Action && w.now < t.until {
 			w.agent = append(w.agent[:i:i], w.agent[i+1:]...)
@@ -68,6 +71,8 @@ func (w *World) begin(f Fault) {
 	switch f.Kind {
 	case badFile, deadBackend, siteHangs:
 		w.beginCommon(f)
+	case atPrimary:
+		w.hitPrimary(f)
 	case "crash leader":
 		if o := w.leader(); o != nil {
 			h = o

@@ -32,6 +32,12 @@ type Host struct {
 	rate      float64
 	suspended time.Duration
 	wallSkew  time.Duration
+	// clocksResume is the end of a pause in which both stand still, and by which asOf was moved.
+	clocksResume time.Duration
+
+	gate      gate
+	gateError error  // why it cannot load one
+	revokedAt uint64 // index of its newest revocation
 
 	awake   time.Duration // it stands still until then
 	resumes time.Duration // and its kernel until then
@@ -105,7 +111,7 @@ func (h *Host) bootID() string { return fmt.Sprintf("%s-boot-%d", h.name, h.boot
 
 // clocks returns the host's time.
 func (h *Host) clocks() event.Time {
-	up := time.Duration(float64(h.w.now-h.asOf)*h.rate) + time.Second
+	up := time.Duration(float64(max(h.w.now, h.clocksResume)-h.asOf)*h.rate) + time.Second
 	return event.Time{Mono: up - h.suspended, Boot: up, Wall: epoch.Add(h.w.now + h.wallSkew)}
 }
 
@@ -124,7 +130,7 @@ func (h *Host) switchOn() {
 	h.met, h.foundOff, h.led = map[string]bool{}, map[string]bool{}, false
 	h.power, h.asOf, h.suspended, h.awake, h.resumes, h.waiting = true, h.w.now, 0, 0, 0, 0
 	h.agents = newAgents(h)
-	h.dog = watchdog{}
+	h.dog, h.gate, h.clocksResume = watchdog{}, gate{}, 0
 	h.w.truth.PowerOn(h.name, h.bootID())
 	h.w.note("%s: power on, boot %d", h.name, h.boots)
 	if !h.stopped {

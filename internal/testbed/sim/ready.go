@@ -24,6 +24,9 @@ func (h *Host) ready() {
 	if w.observe != nil {
 		w.observe(h, &r)
 	}
+	if r.Gates != nil {
+		h.setGates(*r.Gates)
+	}
 	if r.State != nil {
 		if x := r.State.Chronicle.Skipped; x != nil && w.history == nil {
 			panic(x.Error) // a daemon survives it, but it is a bug

@@ -34,6 +34,7 @@ type Options struct {
 	Length     time.Duration // of the hostile part
 	RideOut    bool          // inject only faults that must cost nothing
 	Database   bool          // give each world a replicated database, and aim some faults at it
+	Revocation bool          // likewise, and let it fail over without fencing
 	Tiebreaker bool          // give each world two nodes and a tie-breaker
 	Trace      io.Writer
 	Readies    func([]byte) // gets every Ready of every core, encoded
@@ -49,13 +50,17 @@ func Run(seed uint64, o Options) *Result {
 		return RunFaults(s, rideOutFaults(s, o.Length), o)
 	}
 	s, faults := shapeOf(seed), planFaults
-	if o.Database {
+	if o.Database || o.Revocation {
 		s, faults = databaseShape(seed), databaseFaults
 	} else {
 		s.drawStateless()
 	}
 	if o.Tiebreaker {
 		s.withTiebreaker()
+	}
+	if o.Revocation {
+		s.withRevocation()
+		faults = revocationFaults
 	}
 	return RunFaults(s, faults(s, o.Length), o)
 }
@@ -241,7 +246,7 @@ func (w *World) recover() time.Duration {
 		if h.stopped {
 			h.kill() // if it still stops, people lose patience
 		}
-		h.unplugged, h.noGateway, h.disk.full = false, 0, false
+		h.unplugged, h.noGateway, h.disk.full, h.agents.diskHangs = false, 0, false, false
 		h.filtered, h.slow, h.lag, h.disk.last, h.disk.fail, h.disk.tear, h.stopped = 0, 0, 0, 0, 0, false, false
 		for l := range w.net.paths {
 			h.carrier(l, true)

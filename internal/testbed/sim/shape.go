@@ -56,6 +56,8 @@ type Shape struct {
 
 	Replicated  bool     `json:"replicated,omitempty"`  // the promotable clone is the model database
 	Replication []string `json:"replication,omitempty"` // its parameters, each followed by its value
+
+	PromoteAfter cluster.PromoteAfter `json:"promote_after,omitempty"` // if set, the database also has an address
 }
 
 // shapeOf draws a world.
@@ -209,6 +211,7 @@ func (s *Shape) kinds() (list []string) {
 		{s.Slow, "with slow agents"}, {s.Many > 0, "with hundreds of services"}, {s.FullMesh > 0, "with satellites that watch only voters"}, {s.Batches, "with busy loops"},
 		{s.Gateway, "with a gateway"}, {s.SplitLAN, "whose network splits"}, {s.FenceWait != "", "with fencing_wait " + s.FenceWait},
 		{s.Stateless, "with a stateless site"}, {s.Replicated, "with a replicated database"}, {s.Tiebreaker, "with a tie-breaker"},
+		{s.PromoteAfter != "", "with promote_after " + string(s.PromoteAfter)},
 	} {
 		if x.is {
 			list = append(list, x.text)
@@ -235,6 +238,9 @@ func (s *Shape) services() []truth.Service {
 	}
 	if s.Promotable {
 		list = append(list, truth.Service{Name: "database", Anywhere: true, Promoted: 1})
+	}
+	if s.PromoteAfter != "" {
+		list = append(list, truth.Service{Name: databaseAddress})
 	}
 	if s.After != "" {
 		list = append(list, truth.Service{Name: "after"})
@@ -346,6 +352,9 @@ func (s *Shape) config() cluster.Config {
 				Conditions: []cluster.Condition{{Attribute: &cluster.AttrExpr{ID: "p-promoted-anywhere", Attribute: "#uname", Operation: "defined"}}},
 			}}})
 		}
+	}
+	if s.PromoteAfter != "" {
+		c.Resources = append(c.Resources, databaseAddressResource())
 	}
 	switch s.After {
 	case afterStart:

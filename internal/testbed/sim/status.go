@@ -144,6 +144,7 @@ func (w *World) leadsUntilFenced(h *Host) bool {
 // roles returns the hosts on which a primitive runs, and whether it is promoted there. One without
 // a monitor counts as running until an operation finds that it has died. So does one whose storage
 // a late call of a fence device has cut: the simulated monitors do not notice that.
+// A database behind the gate of a lost or revoked node does not.
 func (w *World) roles(v *status.View, id string) map[string]bool {
 	if v.Resource(id).Takeover != "" {
 		return w.holders()
@@ -155,7 +156,7 @@ func (w *World) roles(v *status.View, id string) map[string]bool {
 		}
 	}
 	for _, a := range w.truth.Active(id) {
-		if m := v.State.Member(a.Host); !a.Cut || m != nil && !m.Cut {
+		if m := v.State.Member(a.Host); (!a.Cut || m != nil && !m.Cut) && (m == nil || !v.State.Bypasses(m, id)) {
 			promoted[a.Host] = a.Promoted
 		}
 	}

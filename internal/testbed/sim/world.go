@@ -225,7 +225,7 @@ func (w *World) show(h *Host, s *cluster.State) {
 	w.radius(h, s)
 	w.net.dead = s.Config.Detection.Resolve().DeadTime
 	a := truth.Agreed{Lineage: lineage.ID, Index: s.Index, Holders: map[string][]truth.Holder{}, Master: map[string][]truth.Holder{}, Lives: map[string]string{}}
-	a.Stateful, a.Settled = stateful(s), s.Reclassified == nil
+	a.Stateful, a.Settled, a.Revoked = stateful(s), s.Reclassified == nil, w.revoked(s)
 	for _, name := range []string{siteName, addressName} {
 		if s.Agreed().Stateless(name) {
 			w.statelessGrants[name] = s.NextGrant
@@ -393,6 +393,10 @@ func fingerprint(s *cluster.State) uint64 {
 		m := &s.Members[i]
 		h.text(m.Name, m.Incarnation.Boot, string(m.State), strconv.FormatBool(m.Voter), strconv.FormatBool(m.Reported))
 		h.numbers(m.RaftID, m.Incarnation.Counter, uint64(m.Since.UnixNano()), uint64(m.LastCall), uint64(len(m.History)))
+		for _, g := range m.Gates {
+			h.text(string(g.State))
+			h.numbers(g.Index, uint64(g.Lease))
+		}
 		for _, p := range m.Attributes {
 			h.text(p.Name, p.Value)
 		}

@@ -76,7 +76,7 @@ type print struct {
 // Breach is a rule that did not hold.
 type Breach struct {
 	At   time.Duration `json:"at"`
-	Rule string        `json:"rule"` // owner, grant, confirm, acked, equal, term, twice, fork, sole, watchdog, removed, unfenced, format, shot, radius, votes, parted, order, told, needless, live, panic
+	Rule string        `json:"rule"` // owner, grant, gate, confirm, acked, equal, term, twice, fork, sole, watchdog, removed, unfenced, format, shot, radius, votes, parted, order, told, needless, live, panic
 	Text string        `json:"text"`
 	// Stack is where a core or the world panicked.
 	Stack string `json:"stack,omitempty"`
@@ -93,6 +93,7 @@ type Agreed struct {
 	Index   uint64
 	Holders map[string][]Holder // by service
 	Master  map[string][]Holder // those that may be promoted
+	Revoked map[string][]Holder // those that may still have it, behind their gates
 	Twice   []string            // exclusive services with more than one grant
 	Lives   map[string]string   // the boot of each host that takes part, or has asked to
 	// Stateful are the stateless services that no longer are; true: it may now run only once.
@@ -177,7 +178,7 @@ func (t *Truth) Stored(name string) bool { return t.hosts[name].unfenced && !t.h
 // harmful counts the instances of a service that may harm one another.
 func (t *Truth) harmful(service string) (n int) {
 	for _, a := range t.active[service] {
-		if !a.Cut {
+		if !a.Cut && !t.Revoked(a.Host, service) {
 			n++
 		}
 	}
@@ -237,7 +238,7 @@ func (t *Truth) Promote(at time.Duration, host, service string) {
 		if a.Host == host {
 			a.Promoted = true
 		}
-		if a.Promoted {
+		if a.Promoted && !t.Revoked(a.Host, service) {
 			promoted++
 		}
 	}
@@ -249,7 +250,7 @@ func (t *Truth) Promote(at time.Duration, host, service string) {
 
 // MayPromote: a host begins to promote a service.
 func (t *Truth) MayPromote(at time.Duration, name, service string) {
-	if !slices.Contains(t.newest.Master[service], Holder{name, t.hosts[name].boot}) {
+	if !slices.Contains(t.newest.Master[service], Holder{name, t.hosts[name].boot}) && !t.Revoked(name, service) {
 		t.breach(at, "grant", "%s promotes %s, which is granted to %v at index %d", name, service, t.newest.Master[service], t.newest.Index)
 	}
 }
@@ -295,6 +296,7 @@ func (t *Truth) Agree(at time.Duration, a Agreed) {
 	if !t.Newer(a.Lineage, a.Index) {
 		return
 	}
+	revoked := t.newest.Revoked
 	t.newest = a
 	for _, service := range a.Twice {
 		t.breach(at, "grant", "%s is granted twice at index %d: %v", service, a.Index, a.Holders[service])
@@ -307,6 +309,7 @@ func (t *Truth) Agree(at time.Duration, a Agreed) {
 		}
 	}
 	for _, service := range slices.Sorted(maps.Keys(t.active)) {
+		t.checkReturns(at, service, revoked[service])
 		_, stateful := a.Stateful[service]
 		for i := range t.active[service] {
 			x := &t.active[service][i]
@@ -320,7 +323,7 @@ func (t *Truth) Agree(at time.Duration, a Agreed) {
 
 // Granted tells whether the present boot of a host may have a service.
 func (t *Truth) Granted(name, service string) bool {
-	return t.exempt(name, service) || slices.Contains(t.newest.Holders[service], Holder{name, t.hosts[name].boot})
+	return t.exempt(name, service) || t.Revoked(name, service) || slices.Contains(t.newest.Holders[service], Holder{name, t.hosts[name].boot})
 }
 
 // Follows: a host has applied a configuration, with this value of Agreed.Stateful.
