@@ -20,6 +20,7 @@ import (
 	"linuxha/internal/core/heartbeat"
 	"linuxha/internal/driver/carrier"
 	"linuxha/internal/driver/clock"
+	"linuxha/internal/driver/gate"
 	"linuxha/internal/driver/keys"
 	"linuxha/internal/driver/link"
 	"linuxha/internal/driver/register/caller"
@@ -49,6 +50,7 @@ type life struct {
 
 	runner   *agent.Runner
 	tickler  *tickle.Tickler
+	gates    *gate.Servers
 	relay    *relay.Relay
 	surveyor *survey.Surveyor
 	spare    atomic.Pointer[spare.Findings]  // nil until the first inspection
@@ -127,7 +129,7 @@ func (d *Daemon) newLife(c event.Machine) *life {
 		waiting: map[uint64]chan event.Reply{}, asks: make(chan ask), found: make(chan struct{}, 1), gateways: survey.Gateways{Log: d.log},
 		inspectNow: make(chan struct{}, 1), tellNow: make(chan struct{}, 1),
 	}
-	l.tickler = d.newTickler()
+	l.tickler, l.gates = d.newTickler(), l.newGates()
 	l.episodes.Store(&recovery.Episodes{})
 	l.validator = check.NewValidator(l.noteFinding, d.log)
 	l.checks, l.tiebreaker, l.relay = l.newSupervisor(), caller.New(), l.newRelay()
@@ -154,6 +156,7 @@ func (l *life) run(ctx context.Context, restarted bool) (_ *event.Exit, err erro
 		Secrets:    func(purpose string) [][32]byte { return d.credentials.ring().Derive(purpose) },
 		Configured: func(id string) bool { state, _ := d.State(); return state.Config.FindResource(id) != nil },
 		Granted:    d.granted,
+		Revoked:    d.revoked,
 		Reports:    d.replicaReports,
 		DialTarget: l.relay.Dial,
 		Disks:      diskRecords{l},
@@ -179,6 +182,7 @@ func (l *life) run(ctx context.Context, restarted bool) (_ *event.Exit, err erro
 	l.working.Go(l.followChecks)
 	l.working.Go(l.reportFindings)
 	l.working.Go(l.reportVMs)
+	l.working.Go(func() { l.gates.Run(l.ended) })
 	l.working.Go(l.runTickler)
 	l.working.Go(l.announceAfterSurvivors)
 	l.working.Go(l.balancing.keep)

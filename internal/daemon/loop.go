@@ -113,8 +113,11 @@ func (l *life) step(e event.Event) {
 
 // handle does what the core wants. What is slow is begun here and ends elsewhere.
 func (l *life) handle(r event.Ready) {
+	if r.Gates != nil { // before anything leaves from which others conclude that one is closed
+		l.setGates(*r.Gates)
+	}
 	if r.Heartbeat != nil {
-		// First: a new term has to be in heartbeats before the vote for it leaves.
+		// A new term has to be in heartbeats before the vote for it leaves.
 		l.heartbeat = r.Heartbeat
 		if l.links != nil {
 			l.links.Send(r.Heartbeat)

@@ -6,8 +6,9 @@ import "linuxha/internal/cluster"
 // A host that has survived its fencing resets itself then, but it has answered for its former
 // addresses meanwhile, and clients would keep its MAC address until the next periodic announcement.
 // Proof that it has survived can take until its next boot, so every return counts.
+// So does that of a revoked node: if its clock was stopped, its gate has closed late.
 func (l *life) announceAfterSurvivors() {
-	silent := map[string]bool{} // since it was fenced
+	silent := map[string]bool{} // since it was fenced or revoked
 	for {
 		changed := l.d.Changed()
 		state, local := l.d.State()
@@ -16,7 +17,7 @@ func (l *life) announceAfterSurvivors() {
 				l.runner.AnnounceAgain()
 			}
 			m := state.Member(p.Node)
-			silent[p.Node] = !p.Heard && (silent[p.Node] || m != nil && m.State == cluster.NodeFenced)
+			silent[p.Node] = !p.Heard && (silent[p.Node] || m != nil && (m.State == cluster.NodeFenced || len(m.BarredGates()) > 0))
 		}
 		select {
 		case <-l.ended:
