@@ -143,8 +143,7 @@ func (x *Executor) order(now event.Time, o event.Order) {
 		x.report(now, o.Number, op, event.Result{Status: 1})
 	case op.Action == "monitor" && op.Interval > 0:
 		x.cancel(now, r, func(m *recurring) bool { return m.op.Interval == op.Interval })
-		m := &recurring{op: op, order: o.Number, due: now.Mono}
-		r.recurring = append(r.recurring, m)
+		x.addMonitor(now, r, &recurring{op: op, order: o.Number})
 	default:
 		r.queue = append(r.queue, &job{kind: ordered, order: o.Number, grant: o.Grant, op: op})
 	}
@@ -254,6 +253,7 @@ func (x *Executor) Done(now event.Time, result event.Result) {
 	}
 	if run.kind != checking && !result.Declined {
 		r.seen(x, run, result)
+		r.noteRole(now, run.op.Action)
 	}
 	switch run.kind {
 	case orphaned, probing:

@@ -42,6 +42,7 @@ type resource struct {
 	untold    *event.OrderResult // what others of its clone have to be told of, see Untold
 	toldAt    time.Duration      // when it was told of that itself; 0: not yet
 	nextStop  time.Duration      // before which Revoke does not try again
+	roleSince time.Duration      // see noteRole; 0: this daemon found it in its role
 }
 
 // kind is why an operation runs.

@@ -63,7 +63,7 @@ func (x *Executor) Instance(name string) (i autonomy.Instance) {
 func (x *Executor) RunOwn(now event.Time, op event.Operation) {
 	r := x.resource(op.Name, true)
 	if op.Interval > 0 {
-		r.recurring = append(r.recurring, &recurring{op: op, due: now.Mono, own: true})
+		x.addMonitor(now, r, &recurring{op: op, own: true})
 		return
 	}
 	if op.Action != "monitor" {

@@ -172,7 +172,11 @@ func (e *Engine) order(now event.Time, s *step, m *cluster.Member, grant uint64)
 	}
 	e.orders[o.number] = o
 	w.keys[op.TransitionKey] = true
-	e.send(o)
+	if delay := op.StartDelay(); delay > 0 && op.Interval == 0 { // Tick sends it, as after a lost message
+		o.again, o.limit = now.Mono+delay, o.limit+delay
+	} else {
+		e.send(o)
+	}
 	w.set(s, ordered)
 }
 
