@@ -10,7 +10,8 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
-	"linuxha/internal/config/guests"
+	"linuxha/internal/config/convert"
+	"linuxha/internal/config/corosync"
 	"linuxha/internal/config/sbd"
 	"linuxha/internal/document"
 	"linuxha/internal/pacemaker"
@@ -23,24 +24,25 @@ func newImport() *cobra.Command {
 		Long: "Convert a Pacemaker CIB (XML from 'cibadmin --query'; - is standard input), a keepalived.conf, or Heartbeat's haresources\n" +
 			"or ha.cf, and print a configuration for 'ha apply'. Differences from the original are listed on standard error:\n" +
 			"  left out      the setting has no equivalent, and is omitted\n" +
-			"  to mend       the setting is converted, but 'ha config check' rejects it until you fix it\n" +
+			"  to mend       the setting is converted, but is rejected or does not work until you fix it\n" +
 			"  differs       the setting is converted, but behaves differently or is not supported\n" +
+			"  to do         keeping the behaviour needs a command, or a change outside the configuration\n" +
 			"  no effect     the setting is kept, but tunes a part of Pacemaker that ha does not have\n" +
 			"  spelled out   a default of the old software, or an assumption of the import, is written explicitly\n" +
 			"  handed over   an agent's record of which replica is current; only the first 'ha apply' uses it, so import just before that\n" +
 			"The CIB's status, its history and the options that Pacemaker sets itself (such as dc-version) are not imported.\n" +
-			"Nothing is changed, and no cluster is needed. The exit code is 1 if 'left out', 'to mend' or 'differs' has an entry.\n" +
+			"Nothing is changed, and no cluster is needed. The exit code is 1 if 'left out', 'to mend', 'differs' or 'to do' has an entry.\n" +
 			"The file may be compressed (.bz2, .gz, .xz), and may contain other text around the CIB.\n\n" +
 			"Before you apply the result, join all hosts under the node names that they have in the CIB.\n\n" +
 			"sbd (external/sbd, fence_sbd or diskless) becomes a watchdog and, with two nodes, a tie-breaker on sbd's disks. The CIB often\n" +
-			"lacks the devices and timeouts, so give sbd's settings file with --sbd. For a corosync.conf, the command prints how to form the\n" +
-			"cluster and what replaces its qdevice, and exits with 2.\n\n" +
+			"lacks the devices and timeouts, so give sbd's settings file with --sbd. Give corosync.conf with --corosync; for that file alone,\n" +
+			"the command prints how to form the cluster and what replaces its qdevice, and exits with 2.\n\n" +
 			"A bundle becomes ha:container, a remote node becomes a member without a vote, and a guest node becomes ha:vm with a health check.\n" +
 			"A bundle with a primitive inside, and a guest node that runs resources, are not converted; they are listed with advice.\n\n" +
 			"keepalived's instances become virtual IPs with takeover = \"vrrp\", which work together with hosts that still run keepalived.\n" +
 			"Includes are followed. Each host has its own priority, so give the other hosts' files with --peer; their includes below\n" +
 			"/etc/keepalived are read from the directory of the copy. Heartbeat's two files are read together if they are in one directory.",
-		Example: "  ha import cib.xml > cluster.hcl\n" +
+		Example: "  ha import --corosync /etc/corosync/corosync.conf cib.xml > cluster.hcl\n" +
 			"  cibadmin --query | ha import --name web - > cluster.hcl\n" +
 			"  ha import --sbd /etc/sysconfig/sbd cib.xml > cluster.hcl\n" +
 			"  ha import --name web --node alpha --peer beta=beta/keepalived.conf /etc/keepalived/keepalived.conf > cluster.hcl\n" +
@@ -53,6 +55,7 @@ func newImport() *cobra.Command {
 	cmd.Flags().StringVar(&o.node, "node", "", "node that a keepalived.conf is from (default: this host); NODE@ID if keepalived runs with --config-id ID")
 	cmd.Flags().StringArrayVar(&o.peers, "peer", nil, "another host's keepalived.conf, as `NODE[@ID][=FILE]`; without FILE it has the same file (repeatable)")
 	cmd.Flags().StringVar(&o.sbd, "sbd", "", "sbd's settings `FILE` from one of the CIB's nodes: /etc/sysconfig/sbd or /etc/default/sbd")
+	cmd.Flags().StringVar(&o.corosync, "corosync", "", "corosync.conf `FILE` from one of the CIB's nodes, for the token timeout and the quorum settings")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		imported, err := importFile(args[0], o, func(cfg *cluster.Config) (*cluster.Config, error) { return printable(cmd, cfg) })
 		if err != nil {
@@ -64,7 +67,7 @@ func newImport() *cobra.Command {
 			_, err = io.WriteString(cmd.OutOrStdout(), imported.Configuration)
 			printRemarks(cmd.ErrOrStderr(), imported.Remarks)
 		}
-		if err == nil && imported.incomplete() {
+		if err == nil && config.Incomplete(imported.Remarks) {
 			err = &ExitError{Code: ExitFailure}
 		}
 		return err
@@ -73,23 +76,14 @@ func newImport() *cobra.Command {
 }
 
 type importOptions struct {
-	name, node, sbd string
-	peers           []string
+	name, node, sbd, corosync string
+	peers                     []string
 }
 
 // imported is what a CIB has become.
 type imported struct {
 	Configuration string          `json:"configuration"` // HCL
 	Remarks       []config.Remark `json:"remarks"`
-}
-
-func (x *imported) incomplete() bool {
-	for _, r := range x.Remarks {
-		if r.Kind != config.SpelledOut && r.Kind != config.NoEffect && r.Kind != config.HandedOver {
-			return true
-		}
-	}
-	return false
 }
 
 // importFile reads a file of another cluster manager. shown is told what configuration is
@@ -100,8 +94,8 @@ func importFile(file string, o importOptions, shown func(*cluster.Config) (*clus
 		return nil, err
 	}
 	if !pacemaker.IsCIB(text) {
-		if o.sbd != "" {
-			return nil, usage("%s is not a CIB, and --sbd needs one; save it with 'cibadmin --query'", file)
+		if o.sbd+o.corosync != "" {
+			return nil, usage("%s is not a CIB, and --corosync or --sbd needs one; save it with 'cibadmin --query'", file)
 		}
 		return importForeign(file, text, o, shown)
 	}
@@ -121,12 +115,14 @@ func importFile(file string, o importOptions, shown func(*cluster.Config) (*clus
 		name = "cluster"
 		x.Remarks = append(x.Remarks, config.Remark{Kind: config.SpelledOut, At: "cluster " + name, Text: "the CIB names no cluster; specify it with --name"})
 	}
-	sbdSettings, err := readSBDSettings(o.sbd)
-	if err != nil {
+	var files convert.Options
+	if files.SBD, err = readFlagFile(o.sbd, "sbd's settings", sbd.ParseSettings); err != nil {
 		return nil, err
 	}
-	x.Remarks = append(x.Remarks, sbd.Convert(&cib.Config, sbdSettings)...)
-	x.Remarks = append(x.Remarks, guests.Convert(&cib.Config, &cib.Status)...)
+	if files.Corosync, err = readFlagFile(o.corosync, "Corosync's settings", corosync.Parse); err != nil {
+		return nil, err
+	}
+	x.Remarks = append(x.Remarks, convert.CIB(&cib.Config, &cib.Status, files)...)
 	cfg, err := shown(&cib.Config)
 	if err != nil {
 		return nil, err
@@ -136,8 +132,8 @@ func importFile(file string, o importOptions, shown func(*cluster.Config) (*clus
 	return x, nil
 }
 
-// readSBDSettings returns nil if no file is named.
-func readSBDSettings(file string) (*sbd.Settings, error) {
+// readFlagFile reads the file of a flag, and returns nil if none is named.
+func readFlagFile[T any](file, what string, parse func(file, text string) (*T, error)) (*T, error) {
 	if file == "" {
 		return nil, nil
 	}
@@ -145,9 +141,9 @@ func readSBDSettings(file string) (*sbd.Settings, error) {
 	if err != nil {
 		return nil, err
 	}
-	s, err := sbd.ParseSettings(file, text)
+	s, err := parse(file, text)
 	if err != nil {
-		return nil, usage("read sbd's settings: %w", err)
+		return nil, usage("read %s: %w", what, err)
 	}
 	return s, nil
 }
@@ -172,7 +168,7 @@ func readImported(file string) (string, error) {
 
 // printRemarks lists remarks by kind, those that need a person first.
 func printRemarks(out io.Writer, remarks []config.Remark) {
-	for _, kind := range []config.RemarkKind{config.ToMend, config.LeftOut, config.Differs, config.HandedOver, config.NoEffect, config.SpelledOut} {
+	for _, kind := range []config.RemarkKind{config.ToMend, config.LeftOut, config.Differs, config.ToDo, config.HandedOver, config.NoEffect, config.SpelledOut, config.Step} {
 		title := kind
 		for _, r := range remarks {
 			if r.Kind != kind {

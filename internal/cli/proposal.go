@@ -132,7 +132,7 @@ func (o *proposal) awaitTiebreaker(p *filePlan) {
 func (o *proposal) restore(name string, doc *config.Document, running *client.ConfigView) error {
 	o.cmd.SetContext(client.Restoring(o.cmd.Context()))
 	for _, r := range config.AgentRecords(doc.Config) { // earlier versions saved them
-		p := config.Problem{At: r.Problem().At, Text: cmp.Or(r.Attribute, "DRBD's fence constraint") + " is not restored: an agent's record may be out of date"}
+		p := config.Problem{At: r.Problem().At, Text: cmp.Or(r.Attribute, r.Property, "DRBD's fence constraint") + " is not restored: an agent's record may be out of date"}
 		doc.Warnings = append(doc.Warnings, doc.Locate(p))
 	}
 	doc.Config = config.WithoutAgentRecords(doc.Config)

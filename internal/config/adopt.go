@@ -1,6 +1,7 @@
 package config
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -10,25 +11,6 @@ import (
 	"linuxha/internal/cluster/fencesafety"
 	"linuxha/internal/settings"
 )
-
-// RemarkKind says what became of something when a configuration was adopted.
-type RemarkKind string
-
-const (
-	LeftOut    RemarkKind = "left out"    // it has no counterpart, and is not in the text
-	ToMend     RemarkKind = "to mend"     // it is in the text, which is refused until a person has mended it
-	Differs    RemarkKind = "differs"     // it is in the text, but this cluster does something else with it
-	NoEffect   RemarkKind = "no effect"   // it is in the text, and tunes a part of Pacemaker that does not exist here
-	SpelledOut RemarkKind = "spelled out" // the text says what Pacemaker does without being told
-	HandedOver RemarkKind = "handed over" // it is in the text, and only the first apply uses it: see AgentRecord
-)
-
-// Remark is something to know about an adopted configuration.
-type Remark struct {
-	Kind RemarkKind `json:"kind"`
-	At   string     `json:"at"` // the object: "resource vip"
-	Text string     `json:"text"`
-}
 
 // Adopt returns the text of a configuration that was written for Pacemaker, under
 // the cluster's name, and what a person should know about it. It means here what
@@ -96,7 +78,7 @@ func (a *adopter) remark(kind RemarkKind, at, format string, args ...any) {
 
 func (a *adopter) config(name string) *cluster.Config {
 	from := a.from
-	c := &cluster.Config{Name: name, Tags: a.tags(), Watchdog: from.Watchdog, Tiebreaker: from.Tiebreaker}
+	c := &cluster.Config{Name: name, Tags: a.tags(), Detection: from.Detection, Watchdog: from.Watchdog, Tiebreaker: from.Tiebreaker}
 	c.Options = a.options()
 	for i := range from.Nodes {
 		c.Nodes = append(c.Nodes, a.node(&from.Nodes[i]))
@@ -127,8 +109,16 @@ func (a *adopter) config(name string) *cluster.Config {
 		p := r.Problem()
 		a.remark(HandedOver, p.At, "%s", p.Text)
 	}
+	for _, p := range CheckPAF(c) {
+		a.remark(ToDo, p.At, "%s; %s", p.Text, p.Hint)
+	}
+	missed := ignoredOptions(c, (*settings.Option).Missed)
 	for _, p := range WithoutEffect(c) {
-		a.remark(NoEffect, p.At, "%s", p.Text)
+		if slices.Contains(missed, p) {
+			a.remark(Differs, p.At, "%s", p.Text)
+		} else {
+			a.remark(NoEffect, p.At, "%s", p.Text)
+		}
 	}
 	if !cluster.Agree(c).Fencing {
 		a.remark(Differs, "cluster "+name, "with stonith-enabled=false Pacemaker takes over from an unreachable node at once; %s. With a device or watchdogs, remove fencing = false", WithoutFencing)
@@ -138,6 +128,9 @@ func (a *adopter) config(name string) *cluster.Config {
 	} else if len(c.Nodes) == 2 && c.Tiebreaker == nil && lacksPowerFencing(c) {
 		a.remark(Differs, "cluster "+name, "no fence device cuts power, and storage or network fencing cannot decide between two nodes; "+
 			"for automatic failover add a power fence device, or watchdogs and a tie-breaker (a shared disk, S3 or a witness server)")
+	} else if c.Watchdog == nil && lacksPowerFencing(c) {
+		a.remark(Differs, "cluster "+name, `after storage or network fencing, only resources with requires = "unfencing" are recovered; `+
+			"for the others, such as virtual IPs, add a power fence device or watchdogs")
 	}
 	return c
 }
@@ -169,7 +162,7 @@ func (a *adopter) unitTimeouts(c *cluster.Config) {
 }
 
 func (a *adopter) options() []cluster.AttrSet {
-	sets := slices.Clone(a.from.Options)
+	sets, records := takeProperties(slices.Clone(a.from.Options))
 	for i := range sets {
 		sets[i].Pairs = slices.DeleteFunc(slices.Clone(sets[i].Pairs), func(p cluster.NVPair) bool { return slices.Contains(settings.PacemakersOwn, p.Name) })
 		if sets[i].ID == "cib-bootstrap-options" { // is tried before all others
@@ -178,7 +171,15 @@ func (a *adopter) options() []cluster.AttrSet {
 			sets = append(slices.Delete(sets, i, i+1), first)
 		}
 	}
-	return a.sets("cluster", "cluster option", sets, settings.ClusterOptions)
+	sets = a.sets("cluster", "cluster option", sets, settings.ClusterOptions)
+	for _, r := range records {
+		if propertyOwner(a.from, r.Property) == "" {
+			a.remark(LeftOut, "cluster", "%s is an agent's record, but its resource does not exist", r.Property)
+		} else { // the agent looks for it in this block
+			sets = setIn(sets, cmp.Or(r.Set, "agents"), cluster.NVPair{Name: r.Property, Value: r.Value})
+		}
+	}
+	return sets
 }
 
 func (a *adopter) node(n *cluster.Node) cluster.Node {

@@ -176,7 +176,7 @@ resource "web" {
   agent = "systemd:nginx"
   op "monitor" {
     interval    = "10s"
-    start_delay = "5s"
+    record_pending = true
   }
 }
 resource "guest" {
@@ -207,7 +207,7 @@ user_group "staff" { roles = ["reader"] }
 		"t.hcl:2:3: cluster web: enable_acl has no effect",
 		"t.hcl:3:3: cluster web: fencing_max_attempts has no effect: ",
 		"t.hcl:6:14: node far: no node will run behind this connection",
-		"t.hcl:12:5: resource web: start_delay has no effect: ",
+		"t.hcl:12:5: resource web: record_pending has no effect: ",
 		"t.hcl:17:3: resource guest: no node will run behind this connection",
 		"t.hcl:19:19: template link: no node will run behind this connection",
 		"t.hcl:20:1: bundle box: this bundle will not be started",

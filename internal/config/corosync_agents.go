@@ -9,10 +9,10 @@ import (
 
 // corosyncAgents are the OCF agents that need Corosync or Pacemaker's daemons, by type. Their
 // provider differs between distributions.
-var corosyncAgents = []string{"clvm", "controld", "corosync-qnetd", "lvmlockd", "o2cb", "pingd"}
+var corosyncAgents = []string{"clvm", "clvmd", "cmirrord", "controld", "corosync-qnetd", "lvmlockd", "o2cb", "pingd"}
 
 // corosyncServices are the systemd units and init scripts that need Corosync.
-var corosyncServices = []string{"clvmd", "cmirrord", "corosync-notifyd", "corosync-qdevice", "dlm"}
+var corosyncServices = []string{"clvmd", "cmirrord", "corosync", "corosync-notifyd", "corosync-qdevice", "dlm", "hawk", "lvmlockd", "pacemaker", "pcsd", "sbd"}
 
 // needsCorosync reports whether an agent cannot work under ha.
 func needsCorosync(a cluster.Agent) bool {

@@ -34,6 +34,7 @@ func agentError(s string) error {
 
 var (
 	noUpstart = unacted{"agents `upstart:...`", "it will not be started: Upstart is not supported", "use the service's systemd unit: systemd:NAME"}
+	noNagios  = unacted{"agents `nagios:...`", "it will fail to start: Nagios plug-ins are not supported as agents", "run the plug-in as the command of a check block"}
 	noWatch   = unacted{"the agent `fence_watchdog`", "it cannot fence: this agent works only inside Pacemaker",
 		`remove the device, and write watchdog = { device = "/dev/watchdog" } in the cluster block; two nodes also need a tie-breaker`}
 )
@@ -43,6 +44,8 @@ func obsolete(a cluster.Agent) (unacted, bool) {
 	switch {
 	case a.Class == "upstart":
 		return noUpstart, true
+	case a.Class == "nagios":
+		return noNagios, true
 	case a.IsFence() && a.Type == "fence_watchdog":
 		return noWatch, true
 	}

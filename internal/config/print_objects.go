@@ -40,6 +40,9 @@ func optionKey(name string) string {
 	if o := settings.ClusterOptions.Find(name); o != nil {
 		return o.Label()
 	}
+	if isAgentProperty(name) {
+		return freeKeys(name)
+	}
 	return scored(name)
 }
 

@@ -9,7 +9,7 @@ import (
 )
 
 // Agents of replicated data record in the configuration which replica is current: as permanent
-// node attributes or, for DRBD, as a location constraint. Any file is older than these records,
+// node attributes, cluster properties or, for DRBD, a constraint. Any file is older than these records,
 // and a stale record promotes a stale replica. So a file supplies them only together with a
 // resource that the cluster does not have yet.
 
@@ -18,6 +18,8 @@ type AgentRecord struct {
 	Node       string        `json:"node,omitempty"`
 	Attribute  string        `json:"attribute,omitempty"`
 	Constraint string        `json:"constraint,omitempty"` // instead of a node attribute
+	Property   string        `json:"property,omitempty"`   // of the cluster, likewise
+	Set        string        `json:"set,omitempty"`        // the block that has the property
 	Outcome    RecordOutcome `json:"outcome"`
 	Value      string        `json:"value,omitempty"`   // of the attribute, after the change
 	Ignored    string        `json:"ignored,omitempty"` // another value that the file has
@@ -115,6 +117,7 @@ func recordsOf(cfg *cluster.Config) (*cluster.Config, []AgentRecord, []cluster.L
 // WithoutAgentRecords returns a configuration as it may be saved and applied later.
 func WithoutAgentRecords(cfg *cluster.Config) *cluster.Config {
 	out, _, _ := recordsOf(cfg)
+	out.Options, _ = takeProperties(out.Options)
 	return out
 }
 
@@ -134,18 +137,7 @@ func KeepAgentRecords(running, cfg *cluster.Config) []AgentRecord {
 		return owner(p.Name) != "" || findRecord(records, node, p.Name) >= 0
 	})
 	for _, r := range offered {
-		switch i := findRecord(records, r.Node, r.Attribute); {
-		case i >= 0:
-			if records[i].Value != r.Value {
-				records[i].Ignored = r.Value
-			}
-			continue
-		case running.FindResource(owner(r.Attribute)) == nil:
-			r.Outcome = RecordImported
-		default:
-			r.Outcome, r.Value, r.Ignored = RecordIgnored, "", r.Value
-		}
-		records = append(records, r)
+		records = offerRecord(records, r, running.FindResource(owner(r.Attribute)) == nil)
 	}
 	for _, r := range records {
 		if r.Outcome != RecordIgnored {
@@ -175,17 +167,43 @@ func KeepAgentRecords(running, cfg *cluster.Config) []AgentRecord {
 		MarkLocations(next, func(l *cluster.Location) bool { return isDRBDFence(*l) })
 	}
 	*cfg = *next
-	return records
+	return append(records, keepProperties(running, cfg)...)
+}
+
+// offerRecord adds a file's record to the cluster's. isNew says whether its resource comes with the file.
+func offerRecord(records []AgentRecord, r AgentRecord, isNew bool) []AgentRecord {
+	same := func(o AgentRecord) bool {
+		return o.Attribute == r.Attribute && o.Property == r.Property && strings.EqualFold(o.Node, r.Node)
+	}
+	switch i := slices.IndexFunc(records, same); {
+	case i >= 0:
+		if records[i].Value != r.Value {
+			records[i].Ignored = r.Value
+		}
+		return records
+	case isNew:
+		r.Outcome = RecordImported
+	default:
+		r.Outcome, r.Value, r.Ignored = RecordIgnored, "", r.Value
+	}
+	return append(records, r)
 }
 
 // Problem describes the record as a remark on a configuration.
 func (r AgentRecord) Problem() Problem {
-	p := Problem{At: "node " + r.Node, Remark: true, Text: r.Attribute + " = " + r.Value}
+	at, name, place := "node "+r.Node, r.Attribute, "--node "+r.Node
+	if r.Property != "" {
+		at, name, place = "cluster", r.Property, "--type crm_config"
+		if r.Set != "" {
+			place += " --set-name " + r.Set
+		}
+	}
+	p := Problem{At: at, Remark: true, Text: name + " = " + r.Value}
 	switch {
 	case r.Constraint != "":
 		p.At, p.Text = "location "+r.Constraint, "DRBD's fence constraint"
 	case r.Outcome == RecordIgnored:
-		p.Text = r.Attribute + " = " + r.Ignored
+		p.Text = name + " = " + r.Ignored
 	}
 	switch r.Outcome {
 	case RecordImported:
@@ -201,7 +219,7 @@ func (r AgentRecord) Problem() Problem {
 		}
 	}
 	if r.Ignored != "" {
-		p.Hint = "to override the agent: crm_attribute --node " + r.Node + " --name " + r.Attribute + " --update VALUE"
+		p.Hint = "to override the agent: crm_attribute " + place + " --name " + name + " --update VALUE"
 	}
 	return p
 }

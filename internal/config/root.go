@@ -143,7 +143,7 @@ func (r *reader) cluster(b *hcl.Block) {
 			}
 		}
 	}
-	r.cfg.Options = append(plainSet(pairs), c.sets("options_set", (*body).option)...)
+	r.cfg.Options = append(plainSet(pairs), c.sets("options_set", (*body).optionOrProperty)...)
 }
 
 // option checks one cluster option, under any of its spellings.

@@ -26,7 +26,7 @@ var (
 	noBundle = unacted{"`bundle`",
 		"this bundle will not be started, and constraints that name it have no effect: bundles are not supported",
 		"use ha:container with the service as the image's command, or run the agent of the resource inside the bundle on the host"}
-	allUnacted = []unacted{noAccess, noNode, noBundle, noUpstart, noWatch}
+	allUnacted = []unacted{noAccess, noNode, noBundle, noUpstart, noNagios, noWatch}
 )
 
 func (u unacted) at(object, member string) Problem {
@@ -73,10 +73,15 @@ func Unacted(cfg *cluster.Config) []Problem {
 // WithoutEffect lists what changes nothing: options that have no effect here, and what
 // depends on a condition that is never met, or has no score.
 func WithoutEffect(cfg *cluster.Config) []Problem {
+	return slices.Concat(ignoredOptions(cfg, func(*settings.Option, string) bool { return true }), unscored(cfg), neverHolds(cfg))
+}
+
+// ignoredOptions lists the options that have no effect here, and that match.
+func ignoredOptions(cfg *cluster.Config, matches func(o *settings.Option, value string) bool) []Problem {
 	var out []Problem
-	add := func(at, member, name string, table *settings.Table) {
-		o := table.Find(name)
-		if o == nil || o.Instead == "" {
+	add := func(at, member string, pair cluster.NVPair, table *settings.Table) {
+		o := table.Find(pair.Name)
+		if o == nil || o.Instead == "" || !matches(o, pair.Value) {
 			return
 		}
 		if p := (Problem{At: at, Member: member, Text: o.Label() + " has no effect: " + o.Instead}); !slices.Contains(out, p) {
@@ -85,24 +90,24 @@ func WithoutEffect(cfg *cluster.Config) []Problem {
 	}
 	for _, s := range cfg.Options {
 		for _, p := range s.Pairs {
-			add("cluster "+cfg.Name, scored(p.Name), p.Name, settings.ClusterOptions)
+			add("cluster "+cfg.Name, scored(p.Name), p, settings.ClusterOptions)
 		}
 	}
 	for at, r := range primitives(cfg) {
 		for _, op := range r.Operations {
 			for _, s := range append(slices.Clone(op.Meta), cluster.AttrSet{Pairs: op.Attrs}) {
 				for _, p := range s.Pairs {
-					add(at, "op "+scored(p.Name), p.Name, settings.OperationOptions)
+					add(at, "op "+scored(p.Name), p, settings.OperationOptions)
 				}
 			}
 		}
 	}
 	for _, s := range cfg.OperationDefaults {
 		for _, p := range s.Pairs {
-			add("defaults", "operation", p.Name, settings.OperationOptions)
+			add("defaults", "operation", p, settings.OperationOptions)
 		}
 	}
-	return slices.Concat(out, unscored(cfg), neverHolds(cfg))
+	return out
 }
 
 // primitives goes through all templates and primitives, with the title of each.

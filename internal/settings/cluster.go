@@ -141,17 +141,17 @@ var (
 // What only a recorded situation of Pacemaker's (ha simulate) is judged by: a running
 // cluster never is in that situation.
 var (
-	ShutdownLock = newFlag(ClusterOptions, false, Option{Name: "shutdown-lock", By: Scheduler,
+	ShutdownLock = newFlag(ClusterOptions, false, Option{Name: "shutdown-lock", By: Scheduler, Harmless: "false",
 		Instead: "a node's resources start elsewhere once it has left"})
-	shutdownLockLimit = newSpan(ClusterOptions, 0, Option{Name: "shutdown-lock-limit", By: Scheduler,
+	shutdownLockLimit = newSpan(ClusterOptions, 0, Option{Name: "shutdown-lock-limit", By: Scheduler, Harmless: anyValue,
 		Instead: "a node's resources start elsewhere once it has left"})
-	startupFencing = newFlag(ClusterOptions, true, Option{Name: "startup-fencing", By: Scheduler,
+	startupFencing = newFlag(ClusterOptions, true, Option{Name: "startup-fencing", By: Scheduler, Harmless: "true",
 		Instead: "a configured node that has never joined runs nothing, and is not fenced"})
-	pendingTimeout = newSpan(ClusterOptions, 0, Option{Name: "node-pending-timeout", By: Scheduler,
+	pendingTimeout = newSpan(ClusterOptions, 0, Option{Name: "node-pending-timeout", By: Scheduler, Harmless: "0",
 		Instead: joinsAtLeisure})
-	concurrentFencing = newFlag(ClusterOptions, true, Option{Name: "concurrent-fencing", By: Scheduler,
+	concurrentFencing = newFlag(ClusterOptions, true, Option{Name: "concurrent-fencing", By: Scheduler, Harmless: "true",
 		Instead: "lost nodes are fenced concurrently"})
-	fenceRemote = newFlag(ClusterOptions, false, Option{Name: "fence-remote-without-quorum", By: Scheduler,
+	fenceRemote = newFlag(ClusterOptions, false, Option{Name: "fence-remote-without-quorum", By: Scheduler, Harmless: "false",
 		Instead: "remote nodes are not supported, and without quorum nothing is fenced"})
 )
 
@@ -163,38 +163,40 @@ const (
 )
 
 // PacemakersOwn are the options that Pacemaker itself writes for others to read.
-var PacemakersOwn = []string{clusterName.Name, haveWatchdog.Name, "cluster-infrastructure", "dc-version", "last-lrm-refresh"}
+var PacemakersOwn = []string{clusterName.Name, haveWatchdog.Name, Infrastructure.Name, "dc-version", "last-lrm-refresh"}
+
+// Infrastructure names the membership layer under which a CIB was written.
+var Infrastructure = ClusterOptions.add(Option{Name: "cluster-infrastructure", Harmless: anyValue, Instead: pacemakersNote})
 
 // SiteName is also an attribute of nodes, which rules look at.
-var SiteName = ClusterOptions.add(Option{Name: "site-name", Instead: "site_name in a rule is the node's attribute of that name, else the cluster's name"})
+var SiteName = ClusterOptions.add(Option{Name: "site-name", Harmless: anyValue, Instead: "site_name in a rule is the node's attribute of that name, else the cluster's name"})
 
 // WatchdogTimeout says of a configuration of Pacemaker's that it relies on watchdogs.
-var WatchdogTimeout = ClusterOptions.add(Option{Name: "fencing-watchdog-timeout", Also: []string{"stonith-watchdog-timeout"}, Kind: Duration,
+var WatchdogTimeout = ClusterOptions.add(Option{Name: "fencing-watchdog-timeout", Also: []string{"stonith-watchdog-timeout"}, Kind: Duration, Harmless: "0",
 	Instead: "watchdogs are configured with watchdog = { timeout = ... }"})
 
 // What tunes parts of Pacemaker that do not exist here.
 var _ = []*Option{
-	ClusterOptions.add(Option{Name: "cluster-delay", Kind: Duration, Instead: byDetection}),
-	ClusterOptions.add(Option{Name: "cluster-recheck-interval", Kind: Duration,
+	ClusterOptions.add(Option{Name: "cluster-delay", Kind: Duration, Harmless: anyValue, Instead: byDetection}),
+	ClusterOptions.add(Option{Name: "cluster-recheck-interval", Kind: Duration, Harmless: anyValue,
 		Instead: "the cluster replans exactly when a rule or a timeout may change something"}),
-	ClusterOptions.add(Option{Name: "dc-deadtime", Kind: Duration, Instead: byDetection}),
-	ClusterOptions.add(Option{Name: "enable-acl", Kind: Boolean, Instead: "access is always limited to root and to users with a role"}),
-	ClusterOptions.add(Option{Name: "election-timeout", Kind: Duration, Instead: byDetection}),
-	ClusterOptions.add(Option{Name: "join-finalization-timeout", Also: []string{"crmd-finalization-timeout"}, Kind: Duration, Instead: joinsAtLeisure}),
-	ClusterOptions.add(Option{Name: "join-integration-timeout", Also: []string{"crmd-integration-timeout"}, Kind: Duration, Instead: joinsAtLeisure}),
-	ClusterOptions.add(Option{Name: "fencing-max-attempts", Also: []string{"stonith-max-attempts"}, Kind: Integer,
+	ClusterOptions.add(Option{Name: "dc-deadtime", Kind: Duration, Harmless: "20s", Instead: byDetection}),
+	ClusterOptions.add(Option{Name: "enable-acl", Kind: Boolean, Harmless: anyValue, Instead: "access is always limited to root and to users with a role"}),
+	ClusterOptions.add(Option{Name: "election-timeout", Kind: Duration, Harmless: anyValue, Instead: byDetection}),
+	ClusterOptions.add(Option{Name: "join-finalization-timeout", Also: []string{"crmd-finalization-timeout"}, Kind: Duration, Harmless: anyValue, Instead: joinsAtLeisure}),
+	ClusterOptions.add(Option{Name: "join-integration-timeout", Also: []string{"crmd-integration-timeout"}, Kind: Duration, Harmless: anyValue, Instead: joinsAtLeisure}),
+	ClusterOptions.add(Option{Name: "fencing-max-attempts", Also: []string{"stonith-max-attempts"}, Kind: Integer, Harmless: anyValue,
 		Instead: "a failed fencing is retried until it succeeds or 'ha fence confirm' ends it"}),
-	ClusterOptions.add(Option{Name: "fencing-reaction", Also: []string{"fence-reaction"}, Choices: []Choice{{"stop", ""}, {"panic", ""}},
+	ClusterOptions.add(Option{Name: "fencing-reaction", Also: []string{"fence-reaction"}, Choices: []Choice{{"stop", ""}, {"panic", ""}}, Harmless: "panic",
 		Instead: "a node that learns that it was fenced resets its host"}),
-	ClusterOptions.add(Option{Name: "load-threshold", Kind: Percent, Instead: "batch_limit and node_action_limit limit concurrent operations"}),
-	ClusterOptions.add(Option{Name: "pe-error-series-max", Kind: Integer, Instead: bySimulate}),
-	ClusterOptions.add(Option{Name: "pe-input-series-max", Kind: Integer, Instead: bySimulate}),
-	ClusterOptions.add(Option{Name: "pe-warn-series-max", Kind: Integer, Instead: bySimulate}),
-	ClusterOptions.add(Option{Name: "shutdown-escalation", Kind: Duration, Instead: "a node that leaves stops everything first, however long that takes"}),
-	ClusterOptions.add(Option{Name: "transition-delay", Also: []string{"crmd-transition-delay"}, Kind: Duration, Instead: "a plan is carried out without delay"}),
-	ClusterOptions.add(Option{Name: "cluster-infrastructure", Instead: pacemakersNote}),
-	ClusterOptions.add(Option{Name: "dc-version", Instead: pacemakersNote}),
-	ClusterOptions.add(Option{Name: "last-lrm-refresh", Instead: pacemakersNote}),
+	ClusterOptions.add(Option{Name: "load-threshold", Kind: Percent, Harmless: anyValue, Instead: "batch_limit and node_action_limit limit concurrent operations"}),
+	ClusterOptions.add(Option{Name: "pe-error-series-max", Kind: Integer, Harmless: anyValue, Instead: bySimulate}),
+	ClusterOptions.add(Option{Name: "pe-input-series-max", Kind: Integer, Harmless: anyValue, Instead: bySimulate}),
+	ClusterOptions.add(Option{Name: "pe-warn-series-max", Kind: Integer, Harmless: anyValue, Instead: bySimulate}),
+	ClusterOptions.add(Option{Name: "shutdown-escalation", Kind: Duration, Harmless: "20min", Instead: "a node that leaves stops everything first, however long that takes"}),
+	ClusterOptions.add(Option{Name: "transition-delay", Also: []string{"crmd-transition-delay"}, Kind: Duration, Harmless: "0", Instead: "a plan is carried out without delay"}),
+	ClusterOptions.add(Option{Name: "dc-version", Harmless: anyValue, Instead: pacemakersNote}),
+	ClusterOptions.add(Option{Name: "last-lrm-refresh", Harmless: anyValue, Instead: pacemakersNote}),
 }
 
 // Agreed are the cluster options that are Fixed, evaluated.

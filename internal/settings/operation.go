@@ -55,9 +55,10 @@ var (
 	Enabled = newFlag(OperationOptions, true, Option{Name: "enabled", By: Scheduler,
 		Meaning: "For a monitor: if false, it does not run."})
 	_ = newText(OperationOptions, Option{Name: "description", By: Nobody, Default: "none", Meaning: "A free-text description."})
-	_ = OperationOptions.add(Option{Name: "start-delay", Kind: Duration, Instead: "an operation begins as soon as it may"})
+	_ = newSpan(OperationOptions, 0, Option{Name: "start-delay", By: Core,
+		Meaning: "How long the operation waits before it begins. A recurring monitor first runs this long after a start, promotion or demotion, and the resource counts as working until then."})
 	_ = OperationOptions.add(Option{Name: "interval-origin", Instead: "a recurring operation begins when its resource has started"})
-	_ = OperationOptions.add(Option{Name: "record-pending", Kind: Boolean, Instead: "pending operations are always shown"})
+	_ = OperationOptions.add(Option{Name: "record-pending", Kind: Boolean, Harmless: anyValue, Instead: "pending operations are always shown"})
 )
 
 // ForStop tells whether it can follow the failure of a stop.

@@ -27,6 +27,22 @@ type Option struct {
 	// Instead is for an option that has no effect in a running cluster, and is accepted so
 	// that a configuration of Pacemaker's can be taken over: what happens instead.
 	Instead string
+	// Harmless is the value of such an option with which Pacemaker fences, monitors and places as
+	// this cluster does, or anyValue.
+	Harmless string
+}
+
+const anyValue = "*"
+
+// Missed reports whether a cluster behaves differently because it ignores this value of an option.
+func (o *Option) Missed(value string) bool {
+	switch {
+	case o.Instead == "" || o.Harmless == anyValue:
+		return false
+	case o.Kind == Duration && o.Harmless != "":
+		return Milliseconds(value) != Milliseconds(o.Harmless)
+	}
+	return value != o.Harmless
 }
 
 // Choice is a value that an option can have, with its meaning.

@@ -14,6 +14,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
+	"linuxha/internal/config/corosync"
 )
 
 // File is a configuration file of one host.
@@ -59,7 +60,7 @@ var errUnknown = errors.New("it is neither a CIB nor another supported format")
 // Order counts: what is more particular comes first.
 var formats = []format{
 	{keepalivedConf, keepalivedMark, (*takeover).keepalived, nil},
-	{"a corosync.conf", `(?m)^\s*totem\s*\{`, nil, corosyncInstead},
+	{"a corosync.conf", `(?m)^\s*totem\s*\{`, nil, corosync.Advice},
 	{"sbd's settings file", `(?m)^[ \t]*(export[ \t]+)?SBD_(DEVICE|WATCHDOG\w*|PACEMAKER|OPTS)=`, nil, func(string) string {
 		return "import it together with the CIB: ha import --sbd FILE cib.xml"
 	}},

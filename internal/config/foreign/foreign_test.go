@@ -3,7 +3,6 @@ package foreign
 import (
 	"fmt"
 	"io/fs"
-	"regexp"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -111,29 +110,5 @@ func TestNameLeavesOurs(t *testing.T) {
 		if name := Name(text); name != "" {
 			t.Errorf("%q is taken for %s", text, name)
 		}
-	}
-}
-
-// TestQuorumDevice: the advice for a qdevice contains a valid block.
-func TestQuorumDevice(t *testing.T) {
-	const (
-		totem  = "totem {\n cluster_name: db\n}\n"
-		device = "quorum {\n provider: corosync_votequorum\n device {\n  model: net\n  net {\n   host: 10.0.5.9\n  }\n }\n}\n"
-	)
-	nodes := func(n int) string {
-		return "nodelist {\n" + strings.Repeat(" node {\n  ring0_addr: 10.0.1.1\n }\n", n) + "}\n"
-	}
-
-	advice := corosyncInstead(totem + nodes(2) + device)
-	block := regexp.MustCompile(`(?s)tiebreaker \{.*\n  \}\n`).FindString(advice)
-	cfg, err := config.Parse(config.Source{Name: "advice", Text: []byte(block)})
-	if err != nil || cfg.Tiebreaker == nil || cfg.Tiebreaker.Host() != "10.0.5.9" || !strings.Contains(advice, "ha witness add db") || !strings.Contains(advice, "enable --now ha-witness") {
-		t.Errorf("%v:\n%s", err, advice)
-	}
-	if advice := corosyncInstead(totem + nodes(4) + device); !strings.Contains(advice, "witness = true") || strings.Contains(advice, "tiebreaker") {
-		t.Errorf("four nodes:\n%s", advice)
-	}
-	if advice := corosyncInstead(totem + nodes(2)); strings.Contains(advice, "witness") {
-		t.Errorf("without a device:\n%s", advice)
 	}
 }

@@ -29,7 +29,7 @@ func (t *takeover) keepalived() error {
 		if !isKeepalived(f.Text, parsed) {
 			return errUnknown
 		}
-		h := &host{takeover: t, node: f.Node, read: map[*keepalived.Statement]reading{}}
+		h := &host{takeover: t, node: f.Node, dir: f.Dir, read: map[*keepalived.Statement]reading{}, daemonUses: map[string]string{}}
 		for _, r := range h.convert(parsed) {
 			at := slices.IndexFunc(routers, func(same []*router) bool { return same[0].is(r) && same[len(same)-1].node != r.node })
 			if at < 0 {
@@ -79,7 +79,10 @@ func (t *takeover) otherHosts(parsed *keepalived.Config) {
 type host struct {
 	*takeover
 	node string
+	dir  string // of its file
 	read map[*keepalived.Statement]reading
+
+	daemonUses map[string]string // the results of findDaemonUse, by command line
 
 	top      block
 	globals  block                            // the statements of all global_defs

@@ -176,6 +176,7 @@ func (h *host) command(s *keepalived.Statement) (string, []string) {
 	case slices.ContainsFunc(argv, isShellSyntax):
 		h.differs(s, "%s has shell syntax, which keepalived 1 ran in a shell; keepalived 2 and ha pass it as arguments. If it needs a shell, write sh -c '...'", s.Words[0])
 	}
+	h.reportDaemonUse(s, argv)
 	return settings.QuoteIfNeeded(argv...), rest
 }
 

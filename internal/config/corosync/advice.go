@@ -1,73 +1,54 @@
-package foreign
+package corosync
 
 import (
 	"cmp"
 	"fmt"
 	"strings"
 
+	"linuxha/internal/config"
+	"linuxha/internal/settings"
 	"linuxha/internal/tiebreaker"
 )
 
-// corosyncInstead gives the commands that form a cluster of the same nodes and links,
-// neither of which is part of a configuration here, and what replaces a quorum device.
-func corosyncInstead(text string) string {
-	root, err := parseBlocks(text, "#")
+// Advice says what to do with a corosync.conf that is imported without a CIB.
+func Advice(text string) string {
+	s, err := Parse("corosync.conf", text)
 	if err != nil {
 		return fmt.Sprintf("%s; the rest cannot be read: %v", noNodes, err)
 	}
-	name := "cluster"
-	for _, totem := range root.all("totem") {
-		if n := totem.value("cluster_name"); n != "" {
-			name = n
-		}
-	}
-	return formCluster(root, name) + qdeviceInstead(root, name)
+	name, d := config.ShellWord(cmp.Or(s.Name, "cluster")), s.Detection()
+	token := fmt.Sprintf("to keep the token timeout, run 'ha import --corosync FILE cib.xml', or write in the cluster block\n"+
+		"  detection = { interval = %q, dead_time = %q }", settings.DurationText(d.Interval), settings.DurationText(d.DeadTime))
+	return strings.Join(append([]string{s.formCluster(name), token}, s.differences()...), "\n") + s.qdeviceInstead(name)
 }
 
 const noNodes = "nodes and links are not imported: 'ha init' and 'ha join' on each host set them"
 
-func formCluster(root *statement, name string) string {
-	first := ""
-	var b strings.Builder
-	for _, list := range root.all("nodelist") {
-		for _, node := range list.all("node") {
-			links := ""
-			for i := range 8 {
-				if a := node.value(fmt.Sprintf("ring%d_addr", i)); a != "" {
-					links += " --link " + a
-				}
-			}
-			host := node.value("name")
-			if host == "" {
-				host = node.value("ring0_addr")
-			}
-			if first == "" {
-				first = node.value("ring0_addr")
-				fmt.Fprintf(&b, "\n  on %s:  ha init --name %s%s --node %s", host, name, links, host)
-			} else {
-				fmt.Fprintf(&b, "\n  on %s:  ha join %s --token TOKEN%s --node %s", host, first, links, host)
-			}
-		}
-	}
-	if first == "" {
+func (s *Settings) formCluster(name string) string {
+	if len(s.Nodes) == 0 || len(s.Nodes[0].Links) == 0 {
 		return noNodes
+	}
+	var b strings.Builder
+	command := "init --name " + name
+	for _, node := range s.Nodes {
+		for _, link := range node.Links {
+			command += " --link " + config.ShellWord(link)
+		}
+		fmt.Fprintf(&b, "\n  on %s:  ha %s --node %[1]s", config.ShellWord(node.Name), command)
+		command = "join " + config.ShellWord(s.Nodes[0].Links[0]) + " --token TOKEN"
 	}
 	return "nodes and links are not imported; create the cluster with these commands:" + b.String() +
 		"\n'ha init' and 'ha token' print the TOKEN; links are given as addresses of the host"
 }
 
 // qdeviceInstead explains what replaces a quorum device, and returns "" if there is none.
-func qdeviceInstead(root *statement, name string) string {
-	devices := root.below("quorum", "device")
-	if len(devices) == 0 {
+func (s *Settings) qdeviceInstead(name string) string {
+	if !s.QDevice {
 		return ""
 	}
-	host := "ADDRESS"
-	for _, net := range devices[0].all("net") {
-		host = cmp.Or(net.value("host"), host)
-	}
+	host := cmp.Or(s.root.section("quorum").section("device").section("net").value("host"), "ADDRESS")
 	var b strings.Builder
-	if nodes := len(root.below("nodelist", "node")); nodes > 2 {
+	if nodes := len(s.Nodes); nodes > 2 {
 		fmt.Fprintf(&b, "\nwith %d nodes, a witness member replaces the quorum device: run 'ha join' on the qnetd host (%s) too, and configure\n"+
 			"  node \"NAME\" { witness = true }", nodes, host)
 	} else {
