@@ -47,7 +47,10 @@ func sameCommands(t *testing.T, old string, path ...string) {
 func intended(command string, output []byte) bool {
 	reasons := map[string][]string{
 		"config": {"controls a single machine"},
-		"import": {"a systemd unit's own timeouts apply", "with stonith-enabled=false", "no fence device cuts power"},
+		"import": {
+			"a systemd unit's own timeouts apply", "with stonith-enabled=false", "no fence device cuts power",
+			"after storage or network fencing", "which nodes may call it", "with no-quorum-policy=demote",
+		},
 	}
 	return slices.ContainsFunc(reasons[command], func(reason string) bool { return strings.Contains(string(output), reason) })
 }

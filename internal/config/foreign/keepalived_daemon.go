@@ -39,7 +39,7 @@ func (h *host) reportDaemonUse(s *keepalived.Statement, argv []string) {
 		h.remark(config.ToMend, at, "%s stops or queries keepalived, which will not be running; to give the address up, use a check that exits with 1", where)
 	case path.IsAbs(argv[0]):
 		if _, err := h.readScript(argv[0]); err != nil {
-			h.remark(config.SpelledOut, at, "%s cannot be read here; make sure that it does not stop or query keepalived", argv[0])
+			h.remark(config.SpelledOut, argv[0], "it cannot be read here; make sure that it does not stop or query keepalived")
 		}
 	}
 }
