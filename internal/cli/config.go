@@ -12,6 +12,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
 	"linuxha/internal/config/foreign"
+	"linuxha/internal/config/patroni"
 	"linuxha/internal/daemon"
 	"linuxha/internal/pacemaker"
 )
@@ -174,6 +175,9 @@ func unusable(path string, err error) error {
 func otherFormat(text string) string {
 	if pacemaker.IsCIB(text) {
 		return "a CIB"
+	}
+	if patroni.Recognizes(text) {
+		return "a configuration of Patroni"
 	}
 	return foreign.Name(text)
 }

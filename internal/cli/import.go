@@ -12,6 +12,7 @@ import (
 	"linuxha/internal/config"
 	"linuxha/internal/config/convert"
 	"linuxha/internal/config/corosync"
+	"linuxha/internal/config/patroni"
 	"linuxha/internal/config/sbd"
 	"linuxha/internal/document"
 	"linuxha/internal/pacemaker"
@@ -20,8 +21,8 @@ import (
 func newImport() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "import FILE",
-		Short: "Convert a Pacemaker, keepalived or Heartbeat configuration",
-		Long: "Convert a Pacemaker CIB (XML from 'cibadmin --query'; - is standard input), a keepalived.conf, or Heartbeat's haresources\n" +
+		Short: "Convert a Pacemaker, keepalived, Patroni or Heartbeat configuration",
+		Long: "Convert a Pacemaker CIB (XML from 'cibadmin --query'; - is standard input), a keepalived.conf, a patroni.yml, or Heartbeat's haresources\n" +
 			"or ha.cf, and print a configuration for 'ha apply'. Differences from the original are listed on standard error:\n" +
 			"  left out      the setting has no equivalent, and is omitted\n" +
 			"  to mend       the setting is converted, but is rejected or does not work until you fix it\n" +
@@ -41,21 +42,26 @@ func newImport() *cobra.Command {
 			"A bundle with a primitive inside, and a guest node that runs resources, are not converted; they are listed with advice.\n\n" +
 			"keepalived's instances become virtual IPs with takeover = \"vrrp\", which work together with hosts that still run keepalived.\n" +
 			"Includes are followed. Each host has its own priority, so give the other hosts' files with --peer; their includes below\n" +
-			"/etc/keepalived are read from the directory of the copy. Heartbeat's two files are read together if they are in one directory.",
+			"/etc/keepalived are read from the directory of the copy. Heartbeat's two files are read together if they are in one directory.\n\n" +
+			"A patroni.yml becomes a postgres block without any password, followed by the steps of the migration. Give the output of\n" +
+			"'patronictl show-config' with --dynamic, the other hosts' files with --peer, and the leader with --primary.",
 		Example: "  ha import --corosync /etc/corosync/corosync.conf cib.xml > cluster.hcl\n" +
 			"  cibadmin --query | ha import --name web - > cluster.hcl\n" +
 			"  ha import --sbd /etc/sysconfig/sbd cib.xml > cluster.hcl\n" +
 			"  ha import --name web --node alpha --peer beta=beta/keepalived.conf /etc/keepalived/keepalived.conf > cluster.hcl\n" +
+			"  patronictl show-config | ha import --dynamic - --primary alpha --peer beta=beta.yml patroni.yml > db.hcl\n" +
 			"  ha config check cluster.hcl; ha plan cluster.hcl",
 		Args: cobra.ExactArgs(1),
 	}
 	asJSON := addJSON(cmd)
 	var o importOptions
 	cmd.Flags().StringVar(&o.name, "name", "", "name of the target cluster (default: the one in the CIB)")
-	cmd.Flags().StringVar(&o.node, "node", "", "node that a keepalived.conf is from (default: this host); NODE@ID if keepalived runs with --config-id ID")
-	cmd.Flags().StringArrayVar(&o.peers, "peer", nil, "another host's keepalived.conf, as `NODE[@ID][=FILE]`; without FILE it has the same file (repeatable)")
+	cmd.Flags().StringVar(&o.node, "node", "", "node that the file is from (default: this host, or the name in patroni.yml); NODE@ID if keepalived runs with --config-id ID")
+	cmd.Flags().StringArrayVar(&o.peers, "peer", nil, "another host's keepalived.conf or patroni.yml, as `NODE[@ID][=FILE]`; without FILE it has the same file (repeatable)")
 	cmd.Flags().StringVar(&o.sbd, "sbd", "", "sbd's settings `FILE` from one of the CIB's nodes: /etc/sysconfig/sbd or /etc/default/sbd")
 	cmd.Flags().StringVar(&o.corosync, "corosync", "", "corosync.conf `FILE` from one of the CIB's nodes, for the token timeout and the quorum settings")
+	cmd.Flags().StringVar(&o.dynamic, "dynamic", "", "`FILE` with the output of 'patronictl show-config'; - is standard input")
+	cmd.Flags().StringVar(&o.primary, "primary", "", "`NODE` of Patroni's leader, whose data becomes the database")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		imported, err := importFile(args[0], o, func(cfg *cluster.Config) (*cluster.Config, error) { return printable(cmd, cfg) })
 		if err != nil {
@@ -77,6 +83,7 @@ func newImport() *cobra.Command {
 
 type importOptions struct {
 	name, node, sbd, corosync string
+	dynamic, primary          string
 	peers                     []string
 }
 
@@ -93,15 +100,22 @@ func importFile(file string, o importOptions, shown func(*cluster.Config) (*clus
 	if err != nil {
 		return nil, err
 	}
-	if !pacemaker.IsCIB(text) {
-		if o.sbd+o.corosync != "" {
-			return nil, usage("%s is not a CIB, and --corosync or --sbd needs one; save it with 'cibadmin --query'", file)
-		}
+	switch isCIB := pacemaker.IsCIB(text); {
+	case !isCIB && o.sbd+o.corosync != "":
+		return nil, usage("%s is not a CIB, and --corosync or --sbd needs one; save it with 'cibadmin --query'", file)
+	case !isCIB && patroni.Recognizes(text):
+		return importPatroni(file, text, o)
+	case o.dynamic+o.primary != "":
+		return nil, usage("%s is not a patroni.yml, and --dynamic or --primary needs one", file)
+	case !isCIB:
 		return importForeign(file, text, o, shown)
+	case len(o.peers) > 0:
+		return nil, usage("%s is a CIB, and --peer is only for keepalived and Patroni", file)
 	}
-	if len(o.peers) > 0 {
-		return nil, usage("%s is a CIB, and --peer is only for keepalived", file)
-	}
+	return importCIB(file, text, o, shown)
+}
+
+func importCIB(file, text string, o importOptions, shown func(*cluster.Config) (*cluster.Config, error)) (*imported, error) {
 	cib, err := pacemaker.Parse(text, pacemaker.Options{Lenient: true})
 	if err != nil {
 		return nil, usage("read %s as a CIB: %w", file, err)

@@ -33,18 +33,15 @@ func importForeign(file, text string, o importOptions, shown func(*cluster.Confi
 		return foreign.File{Name: name, Text: text}, err
 	}
 	for _, peer := range o.peers {
-		node, peerFile, own := strings.Cut(peer, "=")
-		peerText := text
-		if !own {
-			peerFile = file
-		} else if peerText, err = readImported(peerFile); err != nil {
+		node, peerFile, peerText, err := readPeer(peer, file, text)
+		if err != nil {
 			return nil, err
 		}
 		f, err := hostFile(peerFile, peerText, node)
 		if err != nil {
 			return nil, err
 		}
-		f.Copied = own
+		f.Copied = node != peer
 		in.Peers = append(in.Peers, f)
 	}
 	cfg, remarks, err := foreign.Read(in)
@@ -58,6 +55,16 @@ func importForeign(file, text string, o importOptions, shown func(*cluster.Confi
 		return nil, err
 	}
 	return &imported{Configuration: string(config.Format(cfg)), Remarks: append([]config.Remark{}, remarks...)}, nil
+}
+
+// readPeer reads NODE=FILE. A NODE alone has the main file.
+func readPeer(peer, mainFile, mainText string) (node, file, text string, err error) {
+	node, file, own := strings.Cut(peer, "=")
+	if !own {
+		return node, mainFile, mainText, nil
+	}
+	text, err = readImported(file)
+	return node, file, text, err
 }
 
 // hostFile describes the file of a host, which is given as NODE or NODE@ID.

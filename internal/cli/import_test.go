@@ -214,3 +214,23 @@ func TestImportSBD(t *testing.T) {
 		}
 	}
 }
+
+func TestImportPatroni(t *testing.T) {
+	const local, dynamic = "testdata/import/patroni.yml", "testdata/import/patroni-dynamic.yml"
+	text, remarks, code := runImport("--dynamic", dynamic, "--primary", "beta", "--peer", "beta", local)
+	if code != ExitOK {
+		t.Errorf("exit code %d", code)
+	}
+	golden(t, "import/patroni.txt", text+"--- standard error\n"+remarks)
+
+	for want, args := range map[string][]string{
+		"omit --name":            {"--name", "web", local},
+		"use --peer NODE=FILE":   {"--peer", local, local},
+		"is not a patroni.yml":   {"--primary", "alpha", shop},
+		"is not a corosync.conf": {"--corosync", dynamic, shop},
+	} {
+		if text, talk, code := runImport(args...); text != "" || code != ExitUsage || !strings.Contains(talk, want) {
+			t.Errorf("%q: exit code %d, %q; want %q", args, code, talk, want)
+		}
+	}
+}

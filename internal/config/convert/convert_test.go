@@ -53,6 +53,10 @@ func banned(attribute, operation, value string) cib {
 		<rule id="r" score="-INFINITY"><expression id="e" attribute=%q operation=%q value=%q/></rule></rsc_location>`, attribute, operation, value)}
 }
 
+func ticket(state string) cib {
+	return cib{resources: service("Dummy", ""), constraints: `<rsc_ticket id="t" rsc="my-app" ticket="east"/>`, status: "<tickets><ticket_state " + state + "/></tickets>"}
+}
+
 func TestTheMeaningIsKeptOrReported(t *testing.T) {
 	stopped := meta("target-role=Stopped")
 	const rule = `<rule id="r" score="0"><date_expression id="e" operation="gt" start="2020-01-01"/></rule><nvpair`
@@ -104,8 +108,9 @@ func TestTheMeaningIsKeptOrReported(t *testing.T) {
 		"ClusterMon":       {cib{resources: service("ClusterMon", param("extra_options=-E /bin/x"))}, "", "external agent"},
 		"alert":            {cib{more: `<alerts><alert id="x" path="/bin/x"/></alerts>`}, "", "runs once"},
 
-		"granted ticket": {cib{status: `<tickets><ticket_state id="east" granted="true" standby="true"/></tickets>`}, "", "ha ticket standby east; ha ticket grant east"},
-		"revoked ticket": {cib{status: `<tickets><ticket_state id="east" granted="false"/></tickets>`}, "", ""},
+		"granted ticket": {ticket(`id="east" granted="true" standby="true"`), "", "ha ticket standby east; ha ticket grant east"},
+		"revoked ticket": {ticket(`id="east" granted="false"`), "", ""},
+		"unused ticket":  {ticket(`id="west" granted="true"`), "", ""},
 		"standby":        {cib{status: `<node_state id="1" uname="a"><transient_attributes id="1">` + param("standby=on") + `</transient_attributes></node_state>`}, "", "ha node standby a"},
 	} {
 		t.Run(name, func(t *testing.T) {

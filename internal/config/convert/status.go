@@ -1,6 +1,7 @@
 package convert
 
 import (
+	"slices"
 	"strings"
 
 	"linuxha/internal/cluster"
@@ -11,7 +12,8 @@ import (
 // status reports the decisions of administrators that Pacemaker keeps outside its configuration.
 func (c *converter) status(status *cluster.Status) {
 	for _, t := range status.Tickets {
-		if commands := ticketCommands(t); commands != nil {
+		needed := slices.ContainsFunc(c.cfg.TicketRules, func(r cluster.TicketRule) bool { return r.Ticket == t.ID })
+		if commands := ticketCommands(t); needed && commands != nil {
 			state := "in standby"
 			if settings.IsTrue(t.Granted) {
 				state = "granted"

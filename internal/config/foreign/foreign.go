@@ -69,9 +69,6 @@ var formats = []format{
 	{"a configuration of drbd-reactor", `(?m)^\s*\[\[promoter\]\]`, nil, func(string) string {
 		return "write a promotable clone for the DRBD resource, and a group with what it lists under 'start', placed with the promoted instance"
 	}},
-	{"a configuration of Patroni", `(?ms)^scope:.*^postgresql:`, nil, func(string) string {
-		return "Patroni keeps choosing its leader; ha can keep the address beside it: an ha:ip and an ha:process whose ready_command asks Patroni's /primary"
-	}},
 	{"a script of pcs commands", `(?m)^\s*(sudo\s+)?pcs\s+(-f\s+\S+\s+)?(resource|constraint|property|stonith|cluster)\s`, nil, cibInstead},
 	{"Heartbeat's ha.cf", `(?mi)^\s*(auto_failback|nice_failback|deadtime|initdead|keepalive|udpport|[ubm]cast|logfacility|use_logd)[ \t]+[^=\s]`,
 		func(t *takeover) error { t.heartbeatFiles(true); return nil }, nil},
@@ -106,7 +103,7 @@ func Read(in Input) (*cluster.Config, []config.Remark, error) {
 	case f.read == nil:
 		return nil, nil, errors.New("this is " + f.name + ": " + f.instead(in.Text))
 	case f.name != keepalivedConf && len(in.Peers) > 0:
-		return nil, nil, errors.New("this is " + f.name + ", and --peer is only for keepalived")
+		return nil, nil, errors.New("this is " + f.name + ", and --peer is only for keepalived and Patroni")
 	case f.name == keepalivedConf:
 		if err := checkHosts(in.files()); err != nil {
 			return nil, nil, err

@@ -88,7 +88,6 @@ func TestWhatToDoInstead(t *testing.T) {
 		{"crm configure show", "node 1: alpha\nprimitive vip IPaddr2 \\\n\tparams ip=10.0.1.5\n", "cibadmin --query"},
 		{"pcs config", "Cluster Name: db\nCorosync Nodes:\n alpha beta\n", "cibadmin --query"},
 		{"drbd-reactor", "[[promoter]]\n[promoter.resources.db]\nstart = [\"db.mount\"]\n", "promotable clone"},
-		{"Patroni", "scope: db\nname: alpha\npostgresql:\n  listen: 0.0.0.0:5432\n", "Patroni keeps choosing"},
 		{"nothing known", "hello\n", "neither a CIB"},
 		{"pcs commands", "#!/bin/sh\npcs resource create vip IPaddr2 ip=10.0.1.5\n", "cibadmin --query"},
 		{"endless", "$A=$A\nvrrp_instance $A\n", "main:2: the configuration has more than"},

@@ -44,7 +44,7 @@ func TestBenchmarkOfPostgres(t *testing.T) {
 		})
 	}
 	t.Run("Patroni", func(t *testing.T) {
-		d := newPatroni(t)
+		d := newPatroni(t, plainPatroni)
 		d.startPgbench()
 		boots := func(m mishap) mishap {
 			m.repair = func(d *database, _, _ string) error { return d.bootPatroni() }
@@ -119,13 +119,13 @@ func (d *database) bootPatroni() error {
 }
 
 // newPatroni runs Debian's Patroni and etcd on three hosts. Clients try the hosts in turn.
-func newPatroni(t *testing.T) *database {
+func newPatroni(t *testing.T, configure string) *database {
 	if _, err := os.Stat(patroniDirectory); err != nil {
 		t.Skip("Patroni is missing: scripts/lab-peers patroni")
 	}
 	d := databaseOn(t, threeHosts)
 	for _, node := range d.copies {
-		d.must(d.lab.WriteFile(t.Context(), node, "/etc/patroni.yml", fmt.Sprintf(patroniConfig, node, addressOf(node))))
+		d.types(node, "pg_dropcluster 15 main; "+fmt.Sprintf(configure, node, addressOf(node)))
 		d.types(node, "chmod 644 /etc/patroni.yml")
 	}
 	d.must(d.bootPatroni())

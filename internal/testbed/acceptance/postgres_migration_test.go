@@ -1,32 +1,13 @@
 package acceptance
 
 import (
-	"slices"
 	"strings"
 	"testing"
 
 	"linuxha/internal/testbed/tier"
 )
 
-// These tests follow "From Patroni or the pgsql agent" in docs/start/postgresql.md, while a client writes.
-
-func TestBuiltinPostgresAfterPatroni(t *testing.T) {
-	tier.Release(t)
-	d := newPatroni(t)
-	primary := d.settle()
-	d.checkCopies()
-	d.types(primary, patroniShell+"patronictl -c /etc/patroni.yml pause --wait")
-	for _, node := range d.copies {
-		d.types(node, `pid=$(pgrep -of '^\S*python\S* \S*/patroni '); kill $pid; tail --pid $pid -f /dev/null; kill $(pidof etcd); pg_dropcluster 15 main`)
-	}
-	for _, node := range slices.Concat([]string{primary}, slices.DeleteFunc(slices.Clone(d.copies), func(n string) bool { return n == primary })) {
-		d.types(node, "cd /; runuser -u postgres -- "+postgresBin+"pg_ctl stop -D "+dataDirectory)
-	}
-	d.form()
-	d.healthy = d.agreesOnHealth
-	d.adopts(primary, dataDirectory)
-}
-
+// TestBuiltinPostgresAfterThePgsqlAgent follows docs/start/postgresql.md, while a client writes.
 func TestBuiltinPostgresAfterThePgsqlAgent(t *testing.T) {
 	tier.Release(t)
 	d := databaseOn(t, twoHosts)
@@ -52,13 +33,7 @@ func TestBuiltinPostgresAfterThePgsqlAgent(t *testing.T) {
 // adopts applies the block, and checks that the database keeps its rows and its replicas, and fails over.
 func (d *database) adopts(primary, data string) {
 	d.configure(`adopt = "` + primary + `"` + "\n" + `data = "` + data + `"`)
-	if now := d.settle(); now != primary {
-		d.t.Errorf("the primary is on %s, want %s", now, primary)
-	}
-	d.checkCopies()
-	if events := d.types(primary, "ha events"); strings.Contains(events, "is rebuilt") {
-		d.t.Errorf("a replica was not kept:\n%s", events)
-	}
+	d.checkAdoption(primary)
 	for _, node := range d.copies {
 		_, err := d.query(addressOf(node), `select pg_drop_replication_slot(slot_name) from pg_replication_slots where slot_name not like 'ha\_keep\_%'`)
 		d.must(err)
@@ -66,4 +41,14 @@ func (d *database) adopts(primary, data string) {
 	d.survive(switchover)
 	d.survive(primaryCrashes)
 	d.checkIntegrity()
+}
+
+func (d *database) checkAdoption(primary string) {
+	if now := d.settle(); now != primary {
+		d.t.Errorf("the primary is on %s, want %s", now, primary)
+	}
+	d.checkCopies()
+	if events := d.types(primary, "ha events"); strings.Contains(events, "is rebuilt") {
+		d.t.Errorf("a replica was not kept:\n%s", events)
+	}
 }

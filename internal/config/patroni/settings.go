@@ -1,0 +1,90 @@
+package patroni
+
+import (
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/builtin"
+	"linuxha/internal/config"
+)
+
+var (
+	// overridden are the settings that Patroni sets itself, whatever its configuration says.
+	overridden = []string{"listen_addresses", "port", "cluster_name", "hot_standby", "wal_log_hints"}
+	// onlyDynamic are those that it ignores in the local file.
+	onlyDynamic = append([]string{"wal_level", "wal_keep_segments", "wal_keep_size", "track_commit_timestamp", "max_replication_slots"}, builtin.PostgresLimits...)
+)
+
+func (h *host) settings(local, shared section) {
+	h.block.settings = map[string]string{}
+	for _, key := range local.keys() {
+		if slices.Contains(onlyDynamic, strings.ToLower(key)) {
+			local.take(key)
+			h.remark(config.SpelledOut, local.at(key), "it is omitted, because Patroni takes it only from the dynamic configuration")
+		} else {
+			shared.take(key)
+		}
+	}
+	for _, s := range []section{shared, local} {
+		for _, key := range s.keys() {
+			if name := strings.ToLower(key); s.has(key) && !slices.Contains(overridden, name) {
+				h.setting(s.at(key), name, s.text(key))
+			}
+		}
+	}
+}
+
+func (h *host) setting(at, name, value string) {
+	fixed, isFixed := builtin.PostgresFixed(builtin.OldestPostgres)[name]
+	switch {
+	case name == "wal_level" && value == "hot_standby":
+		value = "replica"
+	case (isFixed || name == "archive_mode" || name == "synchronous_commit") && isOn(value):
+		value = "on"
+	}
+	switch err := builtin.CheckPostgresSetting(name, value); {
+	case isFixed && value == fixed:
+	case name == "ssl_ca_file":
+		if h.block.clientCA = value; value != "" && !path.IsAbs(value) {
+			h.block.clientCA = path.Join(h.block.data, value)
+		}
+	case name == "max_slot_wal_keep_size" && len(builtin.CheckPostgres(map[string]string{"max_wal_kept": value})) == 0:
+		h.block.maxWALKept = value
+	case name == "wal_keep_segments":
+		h.remark(config.SpelledOut, at, "it is omitted: PostgreSQL no longer has it, and max_wal_kept keeps WAL for replicas")
+	case err != nil && builtin.PostgresMinimums[name] > 0:
+		h.remark(config.SpelledOut, at, "it is omitted, and the cluster raises it: %v", err)
+	case err != nil:
+		h.remark(config.LeftOut, at, "%v", err)
+	case !regexp.MustCompile(`^[\w.]+$`).MatchString(name):
+		h.remark(config.LeftOut, at, "this is not the name of a setting")
+	case h.mayHavePassword(name, value):
+		h.remark(config.SpelledOut, at, "it is omitted, because it may contain a password; it stays in force from the adopted postgresql.conf")
+	case name == "unix_socket_directories" && !path.IsAbs(value):
+		h.remark(config.LeftOut, at, "the socket is in /run/postgresql instead of a relative directory")
+	default:
+		h.block.settings[name] = value
+	}
+}
+
+// mayHavePassword errs on the safe side, since an omitted setting keeps its value.
+func (h *host) mayHavePassword(name, value string) bool {
+	_, ofExtension, _ := strings.Cut(name, ".")
+	return strings.HasSuffix(name, "_command") || ofExtension != "" && cluster.MayBeSecret(cluster.NVPair{Name: ofExtension, Value: value}) ||
+		slices.Contains(h.passwords, value)
+}
+
+// passwordsIn collects the values of all keys that are named like a secret, outside the server's settings.
+func passwordsIn(values map[string]any) (passwords []string) {
+	for key, value := range values {
+		if inner, ok := value.(map[string]any); ok && key != "parameters" {
+			passwords = append(passwords, passwordsIn(inner)...)
+		} else if text, _ := value.(string); text != "" && cluster.SecretName(key) {
+			passwords = append(passwords, text)
+		}
+	}
+	return passwords
+}
