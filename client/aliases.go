@@ -14,18 +14,21 @@ import (
 
 // The replicated state and its parts.
 type (
-	State    = cluster.State
-	Config   = cluster.Config
-	Check    = cluster.Check
-	Event    = cluster.Event
-	Fencing  = cluster.Fencing
-	Ticket   = cluster.Ticket
-	Move     = cluster.Move
-	Deadline = cluster.Deadline
-	Trial    = cluster.Trial
-	Notice   = cluster.Notice
-	Drill    = cluster.Drill
-	Restart  = cluster.Restart
+	State      = cluster.State
+	Config     = cluster.Config
+	Check      = cluster.Check
+	Event      = cluster.Event
+	Fencing    = cluster.Fencing
+	Ticket     = cluster.Ticket
+	Move       = cluster.Move
+	Deadline   = cluster.Deadline
+	Trial      = cluster.Trial
+	Notice     = cluster.Notice
+	Drill      = cluster.Drill
+	Restart    = cluster.Restart
+	Reboot     = cluster.Reboot
+	RebootPlan = cluster.RebootPlan
+	RebootStep = cluster.RebootStep
 	// Schedule is the scheduler's complete result, which a Plan summarises.
 	Schedule = cluster.Plan
 	// TiebreakerStore is the tiebreaker block of a Config.

@@ -18,6 +18,8 @@ type Order struct {
 	Promoted  bool   `json:"promoted,omitempty"`   // ban only the promoted role
 	Force     bool   `json:"force,omitempty"`      // ban a resource even if it then stops
 	IfSafe    bool   `json:"if_safe,omitempty"`    // refuse a standby that would leave a service down
+	Update    bool   `json:"update,omitempty"`     // run the update hooks in a rolling reboot
+	IfNeeded  bool   `json:"if_needed,omitempty"`  // reboot only the hosts that ask for it
 	Off       bool   `json:"off,omitempty"`        // fence without a reboot
 	TokenHash string `json:"token_hash,omitempty"` // of a join token, or of a token that gets a role
 
@@ -59,7 +61,7 @@ type Result struct {
 	Node      string   `json:"node,omitempty"`
 	Unchanged bool     `json:"unchanged,omitempty"` // there was nothing to do
 	From      []string `json:"from,omitempty"`      // where the resource of a move, ban or restart was
-	Rolling   []string `json:"rolling,omitempty"`   // the nodes of a rolling restart, in its order
+	Rolling   []string `json:"rolling,omitempty"`   // the nodes of a rolling restart or reboot, in its order
 	Down      []string `json:"down,omitempty"`      // services that a standby leaves without a node
 	// Retried are those of Down that the cluster still tries on a node where their start has failed.
 	Retried []string `json:"retried,omitempty"`

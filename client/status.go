@@ -36,6 +36,7 @@ type Status struct {
 	Moves       []Move    `json:"moves,omitempty"`    // asked for and not yet done
 	Moved       []Move    `json:"moved,omitempty"`    // stay where they were moved to
 	Restarts    []Restart `json:"restarts,omitempty"` // under way
+	Reboot      *Reboot   `json:"reboot,omitempty"`   // a rolling reboot, under way or halted
 	Devices     []Device  `json:"devices,omitempty"`
 	Warnings    []Warning `json:"warnings,omitempty"` // the problems that the other fields do not show
 	Stop        *Stop     `json:"stop,omitempty"`     // the whole cluster stops

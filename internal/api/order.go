@@ -95,18 +95,7 @@ func (s *server) env(ctx context.Context) ops.Env {
 			}
 			return s.Foresee(next)
 		},
-		Unable: func(next *cluster.State) (down []string, err error) {
-			p, err := s.Forecaster().Preview(ctx, next)
-			if err != nil {
-				return nil, err
-			}
-			for _, v := range p.After {
-				if v.State == readiness.Away || v.Stuck != nil {
-					down = append(down, v.ID)
-				}
-			}
-			return down, nil
-		},
+		Unable: func(next *cluster.State) ([]string, error) { return s.Forecaster().Unable(ctx, next) },
 		Ask: func(node string, use cluster.AgentUse) ([]cluster.AgentProblem, error) {
 			answer := s.CheckAgents(ctx, map[string][]cluster.AgentUse{node: {use}})[node]
 			return answer.Problems, answer.Err

@@ -39,6 +39,9 @@ func (s *server) waits(ctx context.Context) (out []string) {
 			add("the fencing of %s", m.Name)
 		}
 	}
+	if state.Reboot.Active() {
+		add("the rolling reboot")
+	}
 	for _, x := range state.Restarts {
 		add("the restart of %s", x.Resource)
 	}

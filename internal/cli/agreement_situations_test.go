@@ -79,11 +79,21 @@ func newImage(w *world, problem string) {
 	w.add("")
 }
 
+func rollingReboot(halted string) func(*world) {
+	return func(w *world) {
+		w.change(func(s *cluster.State) {
+			s.Reboot = &cluster.Reboot{RebootPlan: cluster.RebootPlan{Nodes: []string{"gamma", "beta", "alpha"}}, Node: "gamma", Step: cluster.RebootChecking, Halted: halted}
+		})
+	}
+}
+
 var situations = []situation{
 	{name: "all is well", cause: func(*world) {}, grade: healthy, site: "ok here", primary: true},
 	{name: "two nodes are well", pair: true, cause: func(*world) {}, grade: healthy, site: "ok here", primary: true},
 	{name: "a service is stopped on request", cause: func(w *world) { w.extend(`members = ["a", "b", "c"]`, `meta = { target_role = "stopped" }`) },
 		grade: healthy, site: "ok", primary: true},
+	{name: "a rolling reboot is under way", cause: rollingReboot(""), grade: warning, problems: "reboot", site: "ok here", primary: true},
+	{name: "a rolling reboot has halted", cause: rollingReboot("no hook"), grade: warning, problems: "reboot-halted", alerts: "reboot-halted", site: "ok here", primary: true},
 	{name: "a service has one possible node", cause: func(w *world) { w.add(ban("site", "beta") + "\n" + ban("site", "gamma")) },
 		grade: healthy, site: "ok here", primary: true, unready: true},
 

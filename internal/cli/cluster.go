@@ -12,14 +12,12 @@ import (
 
 func newCluster() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "cluster", Short: "Stop the whole cluster gracefully, or put it in maintenance",
+		Use: "cluster", Short: "Stop or reboot the whole cluster gracefully, or put it in maintenance",
 		Example: `  ha cluster stop
   ha cluster stop --help       what it does, and how the cluster starts again`,
 	}
-	cmd.AddCommand(
-		newClusterStop(), newClusterStart(),
-		maintenanceSwitch("cluster", "maintenance", true), maintenanceSwitch("cluster", "ready", false),
-	)
+	cmd.AddCommand(newClusterStop(), newClusterStart(), newClusterReboot())
+	cmd.AddCommand(withOnOff(maintenanceSwitch("cluster", "maintenance", true), maintenanceSwitch("cluster", "ready", false))...)
 	return cmd
 }
 

@@ -20,10 +20,12 @@ func newNode() *cobra.Command {
 		newNodeList(),
 		alias(newStandby(), "drain"),
 		alias(nodeSwitch("online", "online", config.Standby, "", "Let a node in standby run resources again", "may run resources"), "unstandby"),
-		nodeSwitch("maintenance", "maintenance", config.Maintenance, "true", "Put a node in maintenance: its resources are not monitored or recovered", "is in maintenance"),
-		nodeSwitch("ready", "maintenance-off", config.Maintenance, "", "End a node's maintenance", "is no longer in maintenance"),
 		newNodeRemove(),
 	)
+	cmd.AddCommand(withOnOff(
+		nodeSwitch("maintenance", "maintenance", config.Maintenance, "true", "Put a node in maintenance: its resources are not monitored or recovered", "is in maintenance"),
+		nodeSwitch("ready", "maintenance-off", config.Maintenance, "", "End a node's maintenance", "is no longer in maintenance"),
+	)...)
 	return cmd
 }
 

@@ -54,7 +54,7 @@ func TestOrdersOnACluster(t *testing.T) {
 	h.run("apply", "-y", "/tmp/app.hcl")
 	h.say(0, "", "wait app started --on host2")
 	h.say(0, "", "wait")
-	for _, part := range []func(*host){dryRuns, replacedToken, drillOfACrash, standbyOutcomes, restartOutlivesItsClient} {
+	for _, part := range []func(*host){dryRuns, maintenanceOnAndOff, replacedToken, drillOfACrash, standbyOutcomes, restartOutlivesItsClient} {
 		part(h)
 	}
 }
@@ -66,6 +66,22 @@ func replacedToken(h *host) {
 			h.t.Errorf("a grant that replaces a token (%v) exits with %d: %s", replaces, code, stderr)
 		}
 	}
+}
+
+func maintenanceOnAndOff(h *host) {
+	h.say(0, "RESOURCE|app", "resource list")
+	for _, form := range []string{"cluster maintenance WORD", "node maintenance host1 WORD", "resource maintenance WORD app"} {
+		for _, x := range []struct {
+			word        string
+			code, holds int
+		}{{"of", 2, 0}, {"on --for 1h", 0, 1}, {"off --dry-run", 0, 1}, {"off --for 1h", 2, 1}, {"off", 0, 0}} {
+			line := strings.Replace(form, "WORD", x.word, 1)
+			if h.say(x.code, "", line); len(h.status().Holds) != x.holds {
+				h.t.Errorf("after 'ha %s', the overrides are %v", line, h.status().Holds)
+			}
+		}
+	}
+	h.say(0, "", "wait")
 }
 
 func dryRuns(h *host) {

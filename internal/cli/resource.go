@@ -16,13 +16,14 @@ import (
 )
 
 func newResource() *cobra.Command {
-	cmd := &cobra.Command{Use: "resource", Short: "Move, restart, stop and clean up resources"}
-	cmd.AddCommand(newMove(), newClear(), newRestart(), newCleanup(),
+	cmd := &cobra.Command{Use: "resource", Short: "List, move, restart, stop and clean up resources"}
+	cmd.AddCommand(newResourceList(), newMove(), newClear(), newRestart(), newCleanup(),
 		alias(resourceSwitch("stop", "Stopped", "Stop a resource and keep it stopped"), "disable"),
 		alias(resourceSwitch("start", "", "Allow a stopped resource to run again"), "enable"),
 		newManage("unmanage", "Keep monitoring a resource, but do not start, stop or recover it", "%[1]s is unmanaged until 'ha resource manage %[1]s'"),
 		newManage("manage", "Manage an unmanaged resource again", "%s is managed"))
-	cmd.AddCommand(newBan(), newResourceProbe(), newResourceTest(), newResourceLogs(), newForgetDisks(), maintenanceSwitch("resource", "maintenance", true), maintenanceSwitch("resource", "ready", false))
+	cmd.AddCommand(newBan(), newResourceProbe(), newResourceTest(), newResourceLogs(), newForgetDisks())
+	cmd.AddCommand(withOnOff(maintenanceSwitch("resource", "maintenance", true), maintenanceSwitch("resource", "ready", false))...)
 	return cmd
 }
 

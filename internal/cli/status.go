@@ -110,11 +110,7 @@ func printStatus(out io.Writer, st style, s *client.Status) {
 
 	long := false
 	if len(s.Resources) > 0 {
-		t = &table{}
-		t.add(st.bold("RESOURCE"), st.bold("STATE"), st.bold("NODE"), st.bold("AGENT"))
-		for i := range s.Resources {
-			resourceRows(t, st, &s.Resources[i], s.Moved, 0)
-		}
+		t = resourceTable(st, s)
 		fmt.Fprintln(out)
 		t.print(out)
 		long = len(t.rows) > screenRows

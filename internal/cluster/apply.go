@@ -69,6 +69,7 @@ func (s *State) Apply(index uint64, e *Entry) (*State, []*Rejection) {
 	a.followServices(s, e, rejections)
 	a.followRestarts(s, e, rejections)
 	a.followRollouts()
+	a.followReboot()
 	return a.s, rejections
 }
 
@@ -163,6 +164,8 @@ func (a *applier) command(c *Command) *Rejection {
 		return a.drill(c.Drill)
 	case c.Restart != nil:
 		return a.restart(c.Restart)
+	case c.Reboot != nil:
+		return a.reboot(c.Reboot)
 	case c.Applied != nil:
 		return a.appliedByAll(c.Applied)
 	case c.Replication != nil:
@@ -191,7 +194,7 @@ func (c *Command) members() int {
 	n := 0
 	for _, set := range []bool{
 		c.Init != nil, c.Fork != nil, c.Admit != nil, c.Remove != nil, c.Node != nil, c.Report != nil, c.Voters != nil, c.Gate != nil,
-		c.Access != nil, c.Keys != nil, c.Outbox != nil, c.Drill != nil, c.Called != nil, c.Restart != nil, c.Applied != nil,
+		c.Access != nil, c.Keys != nil, c.Outbox != nil, c.Drill != nil, c.Called != nil, c.Restart != nil, c.Reboot != nil, c.Applied != nil,
 		c.Config != nil, c.Grant != nil, c.Release != nil, c.History != nil, c.Forget != nil, c.Attribute != nil,
 		c.Fence != nil, c.FenceDone != nil, c.Ticket != nil, c.TicketAttribute != nil, c.Token != nil, c.Move != nil, c.MoveDone != nil,
 		c.Transition != nil, c.Event != nil, c.Device != nil, c.Format != nil, c.Block != nil, c.Stop != nil, c.Replication != nil, c.Tiebreaker != nil,

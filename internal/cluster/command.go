@@ -81,6 +81,7 @@ type Command struct {
 	Replication *ReplicationChange `json:"replication,omitempty"` // format 16
 	Tiebreaker  *TiebreakerChange  `json:"tiebreaker,omitempty"`  // format 16
 	GuestDisks  *GuestDisksChange  `json:"guest_disks,omitempty"` // format 17
+	Reboot      *RebootChange      `json:"reboot,omitempty"`      // format 17
 }
 
 // Init begins a cluster.

@@ -15,6 +15,7 @@ var commandFormats = map[string]int{
 	"Access": 4, "Keys": 4, "Outbox": 4, "TicketAttribute": 4, "Block": 4,
 	"Drill":  5,
 	"Called": 16, "Restart": 16, "Applied": 16,
+	"Reboot": 17,
 
 	"Replication": 16, "Tiebreaker": 16, "GuestDisks": 17,
 }

@@ -113,6 +113,8 @@ func (c *Command) orderedBy() string {
 		return c.Fence.Requested
 	case c.Drill != nil:
 		return c.Drill.By
+	case c.Reboot != nil:
+		return c.Reboot.By
 	case c.Restart != nil:
 		return c.Restart.By
 	}

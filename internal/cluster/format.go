@@ -66,6 +66,7 @@ const (
 	FormatDeviceTrust     = 17 // a false report follows a renamed device, until its repair is confirmed
 	FormatRestartFindings = 17 // a new reason for a failed check does not halt a rolling restart
 	FormatRestartResource = 17 // the command that ends a step of a restart names its resource
+	FormatReboot          = 17 // rolling reboots
 	FormatValidate        = 17 // resources have a validate command
 	FormatHealthPort      = 17 // resources have a health_port
 	FormatQuietRetries    = 17 // only the first failed starts of a stateless instance have events
@@ -129,6 +130,8 @@ func (c *Command) Needs() (format int, refusal string) {
 		return FormatFailedDevices, upgradeFirst
 	case c.History != nil && c.History.Waited != 0:
 		return FormatLateResults, upgradeFirst
+	case c.Reboot != nil:
+		return FormatReboot, upgradeFirst
 	case c.Applied != nil:
 		return FormatStateless, upgradeFirst
 	case c.Restart != nil && c.Restart.Rolling != nil:

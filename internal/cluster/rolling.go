@@ -9,11 +9,11 @@ import (
 // A rolling restart takes the instances of a clone through the steps of a restart one at a time,
 // in the order of Restart.Rolling. It halts at the first failure.
 
-// settleTime returns how long a restarted instance must stay healthy before the next one stops:
+// SettleTime returns how long a restarted instance must stay healthy before the next one stops:
 // as long as its checks need to fail. A path check says nothing about the new process.
-func (s *State) settleTime(x Restart) time.Duration {
+func (s *State) SettleTime(parts []string, limit time.Duration) time.Duration {
 	longest := time.Second // the first result of the checks can reach the log later than that of the start
-	for _, id := range x.Parts {
+	for _, id := range parts {
 		if r := s.Config.FindResource(id); r != nil {
 			for _, c := range s.Config.ChecksOf(r) {
 				if c = c.WithDefaults(); c.Path == "" {
@@ -22,7 +22,7 @@ func (s *State) settleTime(x Restart) time.Duration {
 			}
 		}
 	}
-	return min(longest, x.Limit)
+	return min(longest, limit)
 }
 
 // RollingOrder returns the nodes of a clone in the order of a rolling restart, with the instances
@@ -109,7 +109,7 @@ func (a *applier) followRolling(x Restart, r *Resource, failure string) {
 	case a.s.Vacates(m.Name, x.Parts[0]):
 		a.rollOn(x)
 	case x.Step == RestartStarting && a.s.ServesAll(m, x.Parts):
-		a.setStep(x, RestartSettling, a.s.settleTime(x))
+		a.setStep(x, RestartSettling, a.s.SettleTime(x.Parts, x.Limit))
 	case x.Step == RestartSettling && !a.s.ServesAll(m, x.Parts):
 		a.setStep(x, RestartStarting, x.Limit)
 	}

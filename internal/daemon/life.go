@@ -189,6 +189,7 @@ func (l *life) run(ctx context.Context, restarted bool) (_ *event.Exit, err erro
 	go l.watchGateways()
 	go l.probePeers()
 	go l.observeDrills()
+	go l.takeRebootTurns()
 	go l.watchSpare()
 	go l.readDefinitions()
 	go l.keepImages()

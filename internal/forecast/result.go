@@ -143,6 +143,20 @@ func (f *Forecaster) Preview(ctx context.Context, next *cluster.State) (*Change,
 	})
 }
 
+// Unable lists the services that would be down or stuck in a state.
+func (f *Forecaster) Unable(ctx context.Context, next *cluster.State) (down []string, err error) {
+	p, err := f.Preview(ctx, next)
+	if err != nil {
+		return nil, err
+	}
+	for _, v := range p.After {
+		if v.State == readiness.Away || v.Stuck != nil {
+			down = append(down, v.ID)
+		}
+	}
+	return down, nil
+}
+
 // withTiebreaker completes the change of the tie-breaker that follows a new configuration. A new
 // store is assumed to work.
 func withTiebreaker(facts readiness.Facts, before *cluster.State) readiness.Facts {

@@ -21,6 +21,8 @@ const (
 	promoted      argument = "promoted"
 	force         argument = "force"
 	ifSafe        argument = "if_safe"
+	withUpdate    argument = "update"
+	ifNeeded      argument = "if_needed"
 	off           argument = "off"
 	tokenHash     argument = "token_hash"
 	right         argument = "right"
@@ -46,10 +48,12 @@ func argumentsOf(o *client.Order) []given {
 		{node, o.Node != "", "The name of a node"},
 		{ticket, o.Ticket != "", "The name of a ticket"},
 		{lasts, o.For != 0, "Nanoseconds after which a ban, standby, maintenance or token ends, or an unconfirmed configuration is rolled back. " +
-			"Of a restart, the time limit of the stop and of the start (2 minutes by default)."},
+			"Of a restart, the time limit of the stop and of the start (2 minutes by default). Of a rolling reboot, that of each step (15 minutes)."},
 		{promoted, o.Promoted, "Ban only the promoted role"},
 		{force, o.Force, "Ban the resource even if it then stops"},
 		{ifSafe, o.IfSafe, "Refuse if a service would be left down"},
+		{withUpdate, o.Update, "Run each host's update hook before its reboot"},
+		{ifNeeded, o.IfNeeded, "Reboot only the hosts that have `/run/reboot-required`"},
 		{off, o.Off, "Power the node off instead of rebooting it"},
 		{tokenHash, o.TokenHash != "", "The hash of a join token, which `ha token` creates on a node; or the SHA-256, in hex, of a token that gets a role"},
 		{right, o.Right != nil, "A permission, as for `POST /v1/access/rights`. To revoke, only its `name` and optionally its `kind`."},

@@ -91,6 +91,8 @@ func Sign(r *client.Request, by string) {
 			x.Config.By = by
 		case x.Stop != nil:
 			x.Stop.By = by
+		case x.Reboot != nil:
+			x.Reboot.By = by
 		case x.Restart != nil:
 			x.Restart.By = by
 		case x.Access != nil:

@@ -32,6 +32,9 @@ func Due(s *cluster.State, now time.Time) []cluster.Command {
 		why := "the daemon that began it did not request the fencing of " + d.From + ", so nothing was interrupted; repeat the drill"
 		return []cluster.Command{{Drill: &cluster.Drill{ID: d.ID, Error: why}}}
 	}
+	if x := s.Reboot; x.Active() && now.After(x.Until) {
+		return []cluster.Command{{Reboot: &cluster.RebootChange{Serial: x.Serial}}} // any late report halts it
+	}
 	for _, x := range s.Restarts {
 		if now.After(x.Until) {
 			return []cluster.Command{{Restart: &cluster.Restart{ID: x.ID, Resource: x.Resource, Step: x.Step}}}

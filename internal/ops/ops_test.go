@@ -48,6 +48,9 @@ var examples = []struct {
 	{client.Order{Do: "token", TokenHash: "h", For: time.Hour}, "anna creates a join token"},
 	{client.Order{Do: "cluster-stop"}, "asked for by anna"},
 	{client.Order{Do: "cluster-start"}, "asked for by anna"},
+	{client.Order{Do: "reboot"}, "anna begins a rolling reboot"},
+	{client.Order{Do: "reboot-resume"}, "anna resumes the rolling reboot"},
+	{client.Order{Do: "reboot-cancel"}, "anna cancels the rolling reboot"},
 	{client.Order{Do: "ticket-grant", Ticket: "west"}, "anna grants ticket west"},
 	{client.Order{Do: "ticket-revoke", Ticket: "west"}, "anna revokes ticket west"},
 	{client.Order{Do: "ticket-standby", Ticket: "west"}, "anna puts ticket west in standby"},
@@ -104,6 +107,10 @@ func TestEveryOperation(t *testing.T) {
 				w.s.Members = append(w.s.Members, cluster.Member{Name: "off", State: cluster.NodeOffline})
 			case "access-revoke":
 				w.give(client.Order{Do: "access-grant", Right: &client.Grant{Kind: cluster.UserRight, Name: "bob"}})
+			case "reboot-resume", "reboot-cancel":
+				w.refused(x.Order, client.RefusedConflict, "no rolling reboot")
+				w = rebootWorld(t, client.Order{})
+				w.turn(RebootHost{Problem: "no hook"}, "halted")
 			case "cluster-start":
 				w.give(client.Order{Do: "cluster-stop"})
 			case "confirm", "take-back":

@@ -94,5 +94,5 @@ func passesValidation(c *Change) error {
 
 // NeedsFitness reports whether the guard of an order depends on validate, which should run first.
 func NeedsFitness(o client.Order) bool {
-	return slices.Contains([]string{"move", "ban", "restart", "standby"}, o.Do)
+	return slices.Contains([]string{"move", "ban", "restart", "standby", "reboot"}, o.Do)
 }

@@ -59,7 +59,7 @@ func (c *Cache) Of(s *cluster.State, l *event.Local, now time.Time) *View {
 func derive(s *cluster.State, l *event.Local, survey *survey, now time.Time) *View {
 	v := &View{State: s, Local: l, survey: survey, Status: client.Status{
 		Cluster: s.Config.Name, Node: l.Node, Time: now.UTC(), Index: s.Index, Revision: s.Revision,
-		Quorate: l.Quorate, Behind: l.Behind, Leader: l.Leader, Lineage: s.Lineage.ID, Tickets: s.Tickets, Restarts: s.Restarts,
+		Quorate: l.Quorate, Behind: l.Behind, Leader: l.Leader, Lineage: s.Lineage.ID, Tickets: s.Tickets, Restarts: s.Restarts, Reboot: s.Reboot,
 	}}
 	for _, m := range s.Moves {
 		if m.Stays() {

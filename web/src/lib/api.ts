@@ -6,6 +6,14 @@ export interface Answer {
   mistakes?: unknown[];
 }
 
+export interface Reboot {
+  nodes: string[];
+  skipped?: string[];
+  node: string;
+  step: string;
+  halted?: string;
+}
+
 export interface Status {
   node: string;
   quorate: boolean;
@@ -17,6 +25,7 @@ export interface Status {
   services?: ServiceStatus[];
   databases?: Database[];
   failures?: Failure[];
+  reboot?: Reboot;
   devices?: Device[];
   restarts?: Restart[];
   tiebreaker?: Tiebreaker;

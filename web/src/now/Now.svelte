@@ -11,6 +11,7 @@
   import { lately } from './lately.js';
   import Nodes from './Nodes.svelte';
   import Outlook from './Outlook.svelte';
+  import Reboot from './Reboot.svelte';
   import Services from './Services.svelte';
 
   const cluster = useCluster();
@@ -25,6 +26,7 @@
 <Facts />
 <div class="parts">
   <div>
+    {#if live.status.reboot}<Reboot reboot={live.status.reboot} />{/if}
     <section>
       <h2>Services</h2>
       <Some items={cluster.shown} first={20} {none}>

@@ -124,6 +124,18 @@ export function describe(order) {
       danger: true,
     },
     'cluster-start': { title: 'Cancel the stop of the cluster', command: 'cluster start', admin: true },
+    'reboot-resume': {
+      title: 'Resume the rolling reboot',
+      command: 'cluster reboot --resume',
+      means: 'The remaining nodes are drained and rebooted, one at a time. The preview omits those moves.',
+      admin: true,
+    },
+    'reboot-cancel': {
+      title: 'Cancel the rolling reboot',
+      command: 'cluster reboot --cancel',
+      means: 'Its drain ends. An update or a reboot that has begun is not interrupted.',
+      admin: true,
+    },
     'ticket-grant': {
       title: `Grant ${ticket} to this site`,
       command: `ticket grant ${ticket}`,

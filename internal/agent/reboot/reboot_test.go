@@ -1,0 +1,78 @@
+package reboot
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+)
+
+// No test here may call Reboot: only lab hosts are rebooted.
+
+func hostWithHook(t *testing.T, script string) Host {
+	h := Host{Root: t.TempDir(), Boot: "boot"}
+	for _, file := range []string{hookFile, logFile, recordFile} {
+		must(t, os.MkdirAll(filepath.Dir(h.path(file)), 0o755))
+	}
+	must(t, os.WriteFile(h.path(hookFile), []byte("#!/bin/sh\ncd "+h.Root+"\n"+script), 0o755))
+	return h
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func fails(t *testing.T, err error, text string) {
+	t.Helper()
+	if err == nil || !strings.Contains(err.Error(), text) {
+		t.Errorf("got %v, want %q", err, text)
+	}
+}
+
+func finish(h Host, run uint64) error {
+	for {
+		if running, err := h.Update(run); !running {
+			return err
+		}
+		time.Sleep(time.Millisecond)
+	}
+}
+
+func TestANodeBelowAnotherRootDoesNotOwnTheMachine(t *testing.T) {
+	for _, root := range []string{"", t.TempDir()} {
+		fails(t, Host{Root: root}.owned(), "does not reboot its machine")
+	}
+}
+
+func TestTheHookRunsOncePerStep(t *testing.T) {
+	h := hostWithHook(t, "echo ran; [ ! -e run/reboot-required ] || exit 7; touch run/reboot-required")
+	if h.Needed() {
+		t.Error("a reboot is needed before the update")
+	}
+	must(t, finish(h, 1))
+	must(t, finish(h, 1))
+	fails(t, finish(h, 2), "exited with 7")
+	if log, _ := os.ReadFile(h.path(logFile)); strings.Count(string(log), "ran") != 2 || !h.Needed() {
+		t.Errorf("needed: %t; the log:\n%s", h.Needed(), log)
+	}
+}
+
+func TestAKilledHookDoesNotInheritASuccess(t *testing.T) {
+	h := hostWithHook(t, "[ ! -e ran ] || kill -9 $PPID; touch ran")
+	must(t, finish(h, 1))
+	fails(t, finish(h, 2), "was killed")
+}
+
+func TestUnusableHooks(t *testing.T) {
+	h := hostWithHook(t, "")
+	must(t, os.Chmod(h.path(hookFile), 0o775))
+	fails(t, finish(h, 1), "writable only by root")
+	must(t, os.Chmod(h.path(hookFile), 0o644))
+	fails(t, finish(h, 1), "no usable update hook")
+	must(t, os.Remove(h.path(hookFile)))
+	fails(t, finish(h, 1), "no usable update hook")
+}

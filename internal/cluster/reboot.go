@@ -1,0 +1,273 @@
+package cluster
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+)
+
+// Reboot is a rolling reboot that is under way or has halted (FormatReboot). The node whose turn it
+// is reports its own steps, and the leader only keeps the time limit.
+type Reboot struct {
+	ID uint64 `json:"id"` // index of the entry that began it
+	By string `json:"by,omitempty"`
+	RebootPlan
+	Skipped []string `json:"skipped,omitempty"` // nodes that needed no reboot
+
+	Node   string     `json:"node"` // whose turn it is
+	Step   RebootStep `json:"step"`
+	Serial uint64     `json:"serial"`           // index of the entry that began the step
+	Until  time.Time  `json:"until"`            // when the step times out
+	Waits  string     `json:"waits,omitempty"`  // why the step has not ended
+	Halted string     `json:"halted,omitempty"` // why it has halted
+
+	// Drained: it has set the transient standby of Node, which ends with the boot at the latest.
+	Drained bool `json:"drained,omitempty"`
+	// The rest is as it was before the drain.
+	Boot   string   `json:"boot,omitempty"`
+	Voters int      `json:"voters,omitempty"`
+	Fit    []string `json:"fit,omitempty"` // the services that Node could serve
+}
+
+// RebootPlan is what an administrator has requested.
+type RebootPlan struct {
+	Nodes    []string      `json:"nodes"` // in order
+	Update   bool          `json:"update,omitempty"`
+	IfNeeded bool          `json:"if_needed,omitempty"`
+	Limit    time.Duration `json:"limit"` // of each step
+}
+
+// RebootLimit is the default of RebootPlan.Limit.
+const RebootLimit = 15 * time.Minute
+
+// RebootStep is a part of one node's turn.
+type RebootStep string
+
+const (
+	RebootChecking   RebootStep = "checking"
+	RebootDraining   RebootStep = "draining"
+	RebootUpdating   RebootStep = "updating"
+	RebootRechecking RebootStep = "rechecking"
+	RebootRebooting  RebootStep = "rebooting"
+	RebootVerifying  RebootStep = "verifying"
+	RebootDone       RebootStep = "done" // only in a change: the next turn begins
+)
+
+// rebootSteps lists the steps that may follow each one.
+var rebootSteps = map[RebootStep][]RebootStep{
+	RebootChecking:   {RebootDraining, RebootDone},
+	RebootDraining:   {RebootUpdating, RebootRebooting, RebootVerifying},
+	RebootUpdating:   {RebootRechecking},
+	RebootRechecking: {RebootRebooting, RebootVerifying},
+	RebootRebooting:  {RebootRebooting, RebootVerifying},
+	RebootVerifying:  {RebootDone},
+}
+
+// RebootCompleted is the detail that has the ID, in the event of a successful end.
+const RebootCompleted = "reboot_completed"
+
+// RebootChange is an administrator's request, or a report on the step that Serial names.
+type RebootChange struct {
+	By     string      `json:"by,omitempty"`
+	Begin  *RebootPlan `json:"begin,omitempty"`
+	Resume bool        `json:"resume,omitempty"`
+	Cancel bool        `json:"cancel,omitempty"`
+
+	Serial uint64     `json:"serial,omitempty"`
+	Step   RebootStep `json:"step,omitempty"` // the next one
+	Fit    []string   `json:"fit,omitempty"`  // with RebootDraining
+	Waits  string     `json:"waits,omitempty"`
+	Halt   string     `json:"halt,omitempty"`
+}
+
+// Active reports whether x, which may be nil, is under way.
+func (x *Reboot) Active() bool { return x != nil && x.Halted == "" }
+
+// Progress describes the step: "draining beta (2 of 3)".
+func (x *Reboot) Progress() string {
+	return fmt.Sprintf("%s %s (%d of %d)", x.Step, x.Node, slices.Index(x.Nodes, x.Node)+1, len(x.Nodes))
+}
+
+// Preparing reports whether the node's drain has begun, and its reboot has not.
+func (x *Reboot) Preparing() bool {
+	return x.Step == RebootDraining || x.Step == RebootUpdating || x.Step == RebootRechecking
+}
+
+// VoterCount returns how many members vote.
+func (s *State) VoterCount() (n int) {
+	for i := range s.Members {
+		if s.Members[i].Voter {
+			n++
+		}
+	}
+	return n
+}
+
+func (a *applier) reboot(c *RebootChange) *Rejection {
+	switch x := a.s.Reboot; {
+	case c.Begin != nil:
+		return a.beginReboot(*c.Begin, c.By)
+	case x == nil:
+		return reject(RefusedConflict, "no rolling reboot is under way or halted")
+	case c.Cancel:
+		a.endDrain(a.editReboot())
+		a.s.Reboot = nil
+		a.event(Event{Kind: "node", Text: c.By + " cancels the rolling reboot"})
+	case c.Resume:
+		return a.resumeReboot(c.By)
+	case !x.Active() || c.Serial != x.Serial:
+		return reject(RefusedConflict, "that step of the rolling reboot has ended")
+	case c.Halt != "":
+		a.haltReboot(c.Halt)
+	case a.time.After(x.Until): // also after a power failure: no host may reboot days later
+		a.haltReboot(a.s.rebootTimeout())
+	case c.Step == "":
+		a.editReboot().Waits = Shortened(c.Waits)
+	case !slices.Contains(rebootSteps[x.Step], c.Step) || a.s.Member(x.Node) == nil:
+		return reject(RefusedInvalid, "%.20q cannot follow %s", c.Step, x.Progress())
+	default:
+		a.advanceReboot(a.editReboot(), c)
+	}
+	return nil
+}
+
+func (a *applier) editReboot() *Reboot {
+	a.s.Reboot = new(*a.s.Reboot)
+	return a.s.Reboot
+}
+
+func (a *applier) beginReboot(p RebootPlan, by string) *Rejection {
+	switch x := a.s.Reboot; {
+	case x.Active():
+		return reject(RefusedConflict, "a rolling reboot is under way: %s; see 'ha status'", x.Progress())
+	case x != nil:
+		return reject(RefusedConflict, "a rolling reboot has halted: %s; run 'ha cluster reboot' with --resume or --cancel", x.Halted)
+	case p.Limit <= 0 || p.Limit > MaxDeadline || len(p.Nodes) == 0:
+		return reject(RefusedInvalid, "a rolling reboot needs nodes and a time limit")
+	case !slices.EqualFunc(slices.Sorted(slices.Values(p.Nodes)), a.s.Members, func(node string, m Member) bool { return node == m.Name }):
+		return reject(RefusedConflict, "the nodes have changed meanwhile: repeat the command")
+	}
+	a.s.Reboot = &Reboot{ID: a.s.Index, By: by, RebootPlan: p, Node: p.Nodes[0]}
+	a.setRebootStep(a.s.Reboot, RebootChecking)
+	a.event(Event{Kind: "node", Text: by + " begins a rolling reboot"})
+	return nil
+}
+
+// resumeReboot repeats the turn from its start, unless the node has had its reboot.
+func (a *applier) resumeReboot(by string) *Rejection {
+	if a.s.Reboot.Active() {
+		return reject(RefusedConflict, "the rolling reboot has not halted: %s", a.s.Reboot.Progress())
+	}
+	x := a.editReboot()
+	x.Halted, x.Voters = "", a.s.VoterCount()
+	a.event(Event{Kind: "node", Text: by + " resumes the rolling reboot"})
+	switch m := a.s.Member(x.Node); {
+	case m == nil:
+		a.nextRebootTurn(x)
+	case x.Step == RebootVerifying, x.Step == RebootRebooting && m.Incarnation.Boot != x.Boot:
+		a.setRebootStep(x, RebootVerifying)
+	default:
+		a.setRebootStep(x, RebootChecking)
+	}
+	return nil
+}
+
+func (a *applier) advanceReboot(x *Reboot, c *RebootChange) {
+	boot := a.s.Member(x.Node).Incarnation.Boot
+	switch c.Step {
+	case RebootDraining:
+		if x.Boot == "" { // a repeated turn must not excuse what the first one has broken
+			x.Fit = c.Fit
+		}
+		if x.Boot, x.Voters, x.Drained = boot, a.s.VoterCount(), !a.s.Standby(x.Node); x.Drained {
+			a.attribute(&AttributeChange{Node: x.Node, Name: string(HoldStandby), Value: "true"})
+		}
+	case RebootVerifying:
+		a.endDrain(x)
+	case RebootDone:
+		if x.Boot == "" || x.Boot == boot {
+			x.Skipped = append(slices.Clip(x.Skipped), x.Node)
+			a.event(Event{Kind: "node", Node: x.Node, Text: "rolling reboot: " + x.Node + " needs no reboot"})
+		}
+		a.nextRebootTurn(x)
+		return
+	}
+	a.setRebootStep(x, c.Step)
+	a.event(Event{Kind: "node", Node: x.Node, Text: "rolling reboot: " + x.Progress()})
+}
+
+func (a *applier) setRebootStep(x *Reboot, step RebootStep) {
+	x.Step, x.Serial, x.Until, x.Waits = step, a.s.Index, a.time.Add(x.Limit), ""
+}
+
+func (a *applier) nextRebootTurn(x *Reboot) {
+	rest := x.Nodes[slices.Index(x.Nodes, x.Node)+1:]
+	removed := func(node string) bool { return a.s.Member(node) == nil }
+	x.Nodes = slices.DeleteFunc(slices.Clone(x.Nodes), removed)
+	x.Skipped = slices.DeleteFunc(slices.Clone(x.Skipped), removed)
+	if rest = slices.DeleteFunc(slices.Clone(rest), removed); len(rest) > 0 {
+		x.Node, x.Boot, x.Fit = rest[0], "", nil
+		a.setRebootStep(x, RebootChecking)
+		return
+	}
+	a.s.Reboot = nil
+	a.event(Event{
+		Kind: "node", Details: map[string]string{RebootCompleted: strconv.FormatUint(x.ID, 10)},
+		Text: fmt.Sprintf("the rolling reboot is complete: %d of %d nodes rebooted", len(x.Nodes)-len(x.Skipped), len(x.Nodes)),
+	})
+}
+
+func (a *applier) endDrain(x *Reboot) {
+	if m := a.s.Member(x.Node); x.Drained && m != nil && m.Incarnation.Boot == x.Boot {
+		a.attribute(&AttributeChange{Node: x.Node, Name: string(HoldStandby), Delete: true})
+	}
+	x.Drained = false
+}
+
+// haltReboot also ends the drain: a halt may go unnoticed for days, and the node may be the only spare.
+func (a *applier) haltReboot(why string) {
+	x := a.editReboot()
+	a.endDrain(x)
+	x.Halted, x.Waits = Shortened(why), ""
+	a.event(Event{Kind: "node", Node: x.Node, Severity: "warning", Text: x.HaltText()})
+}
+
+// HaltText says where and why it has halted.
+func (x *Reboot) HaltText() string {
+	return fmt.Sprintf("the rolling reboot has halted while %s: %s", x.Progress(), x.Halted)
+}
+
+func (s *State) rebootTimeout() string {
+	x := s.Reboot
+	switch m := s.Member(x.Node); {
+	case m != nil && m.State != NodeOnline:
+		return fmt.Sprintf("%s is not back after %v", x.Node, x.Limit)
+	case x.Waits != "":
+		return fmt.Sprintf("after %v, %s", x.Limit, x.Waits)
+	}
+	return fmt.Sprintf("the step has taken more than %v", x.Limit)
+}
+
+// followReboot halts a rolling reboot if an entry has taken away what it relies on.
+func (a *applier) followReboot() {
+	x := a.s.Reboot
+	if !x.Active() {
+		return
+	}
+	gone := slices.IndexFunc(a.s.Members, func(m Member) bool {
+		return m.State != NodeOnline && m.State != NodeJoining && (m.Name != x.Node || x.Step != RebootRebooting)
+	})
+	switch m := a.s.Member(x.Node); {
+	case a.s.Stop != nil:
+		a.haltReboot("the whole cluster was stopped")
+	case m == nil:
+		a.haltReboot(x.Node + " was removed")
+	case gone >= 0:
+		a.haltReboot(fmt.Sprintf("%s was %s", a.s.Members[gone].Name, a.s.Members[gone].State))
+	case x.Preparing() && m.Incarnation.Boot != x.Boot:
+		a.haltReboot(x.Node + " has rebooted unexpectedly")
+	case x.Preparing() && !a.s.Standby(x.Node):
+		a.haltReboot("the standby of " + x.Node + " was ended")
+	}
+}

@@ -1,0 +1,121 @@
+package daemon
+
+import (
+	"context"
+	"time"
+
+	"linuxha/internal/agent/reboot"
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+	"linuxha/internal/forecast"
+	"linuxha/internal/ops"
+)
+
+// rebootPause is how often a node looks at its turn in a rolling reboot.
+const rebootPause = 250 * time.Millisecond
+
+// rebootStep is what a node remembers during one step of its turn. A restarted daemon can do without it.
+type rebootStep struct {
+	l      *life
+	host   reboot.Host
+	serial uint64
+
+	validated bool
+	last      ops.RebootDecision
+	since     time.Time // of last
+	quorate   time.Time // when this node last had quorum
+}
+
+// takeRebootTurns carries out this node's steps of each rolling reboot.
+func (l *life) takeRebootTurns() {
+	ctx, cancel := l.context()
+	defer cancel()
+	var step rebootStep
+	var requested uint64 // the step in which systemd was asked for the reboot
+	for ctx.Err() == nil {
+		changed := l.d.Changed()
+		state, local := l.d.State()
+		x := state.Reboot
+		if !x.Active() || x.Node != local.Node || x.Step == cluster.RebootRebooting && x.Serial == requested {
+			select {
+			case <-ctx.Done():
+			case <-changed:
+			}
+			continue
+		}
+		if step.serial != x.Serial {
+			step = rebootStep{l: l, host: reboot.Host{Root: l.d.root.path(), Boot: l.d.boot}, serial: x.Serial, quorate: time.Now()}
+		}
+		if m := state.Member(x.Node); !local.Quorate {
+			step.withoutQuorum(ctx, state)
+		} else if m != nil && m.Incarnation == local.Incarnation && m.State == cluster.NodeOnline {
+			requested = step.advance(ctx, state)
+			step.quorate = time.Now()
+		}
+		time.Sleep(rebootPause)
+	}
+}
+
+// withoutQuorum ends the drain for stateless services, since the node that took them over may be
+// dead. That halts the rolling reboot when it is committed.
+func (r *rebootStep) withoutQuorum(ctx context.Context, s *cluster.State) {
+	x := s.Reboot
+	own := x.Drained && x.Boot == r.host.Boot && !s.Config.Has(cluster.Hold{Kind: cluster.HoldStandby, Node: x.Node})
+	if own && s.Agreed().HasStateless() && time.Since(r.quorate) > event.UsualRestart {
+		r.l.d.request(ctx, event.Request{EndStandby: true, By: "the rolling reboot"}) // repeating it has no effect
+	}
+}
+
+// advance commits what is due. If it has begun the reboot, it returns the serial of that step.
+func (r *rebootStep) advance(ctx context.Context, s *cluster.State) (requested uint64) {
+	d, x := r.l.d, s.Reboot
+	if !r.validated {
+		forecast.Validate(ctx, d, "")
+		r.validated = true
+		return 0
+	}
+	next := ops.DecideReboot(ops.Env{
+		State: s, Now: time.Now(), Caller: ops.Caller{Role: cluster.Admin}, Schedule: d.Foresee,
+		Unable: func(next *cluster.State) ([]string, error) { return d.forecaster.Unable(ctx, next) },
+	}, r.runHost(ctx, x))
+	if next.Step != r.last.Step || next.After != r.last.After {
+		r.last, r.since = next, time.Now()
+	}
+	change := next.RebootChange
+	if time.Since(r.since) < next.After {
+		change = cluster.RebootChange{Serial: x.Serial, Waits: next.Waits}
+	}
+	if change.Step == "" && change.Halt == "" && cluster.Shortened(change.Waits) == x.Waits {
+		return 0
+	}
+	r.l.commit(ctx, cluster.Command{Reboot: &change})
+	// Only a step that was committed just now causes a reboot, never one that is found in the state.
+	s, _ = d.State()
+	if x = s.Reboot; change.Step != cluster.RebootRebooting || !x.Active() || x.Step != change.Step || x.Serial == r.serial || x.Node != d.settings.Node {
+		return 0
+	}
+	d.log.Info("rebooting this host", "requested_by", x.By)
+	if err := r.host.Reboot(ctx); err != nil && ctx.Err() == nil {
+		r.l.commit(ctx, cluster.Command{Reboot: &cluster.RebootChange{Serial: x.Serial, Halt: err.Error()}})
+	}
+	return x.Serial
+}
+
+// runHost does the host's part of the step.
+func (r *rebootStep) runHost(ctx context.Context, x *cluster.Reboot) (h ops.RebootHost) {
+	var err error
+	switch x.Step {
+	case cluster.RebootChecking, cluster.RebootRechecking:
+		if h.Updating, err = r.host.Updating(), r.host.Check(ctx); err == nil && x.Update {
+			err = r.host.CheckHook()
+		}
+	case cluster.RebootUpdating:
+		if h.Updating, err = r.host.Update(x.Serial); err != nil {
+			forecast.Validate(ctx, r.l.d, "") // before the halt lets services return
+		}
+	}
+	if h.Needed = r.host.Needed(); err != nil {
+		h.Problem = err.Error()
+	}
+	return h
+}

@@ -1,0 +1,204 @@
+package ops
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/fitness"
+)
+
+// RebootHost is what the node whose turn it is knows of its own host.
+type RebootHost struct {
+	Problem  string // why it cannot be updated or rebooted
+	Updating bool   // an update hook is running
+	Needed   bool   // it asks for a reboot
+}
+
+// RebootDecision is a report to commit once the same decision has held for a time.
+type RebootDecision struct {
+	cluster.RebootChange
+	After time.Duration
+}
+
+const (
+	// reportTime lets the nodes' reports of a change reach the log.
+	reportTime = 2 * time.Second
+	// handoverTime lets a stateless service outlast the switchover of a database behind it.
+	handoverTime = 10 * time.Second
+	// unsafeTime is how long a turn waits for a cluster that should be safe already.
+	unsafeTime = time.Minute
+)
+
+// DecideReboot returns how the turn of State.Reboot goes on.
+func DecideReboot(env Env, host RebootHost) RebootDecision {
+	d := turn{env, env.State.Reboot, host}.decide()
+	d.Serial = env.State.Reboot.Serial
+	return d
+}
+
+type turn struct {
+	Env
+	*cluster.Reboot
+	host RebootHost
+}
+
+func (t turn) decide() RebootDecision {
+	rebooted := t.State.Member(t.Node).Incarnation.Boot != t.Boot
+	switch {
+	case t.host.Problem != "":
+		return haltAfter(0, t.host.Problem)
+	case t.Step == cluster.RebootChecking:
+		return t.check()
+	case t.Step == cluster.RebootVerifying:
+		return t.verify()
+	case t.Step == cluster.RebootRebooting && rebooted:
+		return stepAfter(0, cluster.RebootVerifying)
+	case t.Step == cluster.RebootDraining:
+		return t.drain()
+	}
+	if down := firstOutage(t.Env); down != "" { // the drained node may be able to serve it
+		return haltAfter(reportTime, down)
+	}
+	switch {
+	case t.host.Updating:
+		return waitBecause("the update hook is running")
+	case t.Step == cluster.RebootUpdating:
+		return stepAfter(0, cluster.RebootRechecking)
+	}
+	if why := t.unfit(fitness.Validate); why != "" {
+		return haltAfter(0, why)
+	}
+	if why := t.stillNeeded(); why != "" {
+		return haltAfter(unsafeTime, why)
+	}
+	return stepAfter(0, t.rebootIfNeeded())
+}
+
+func (t turn) check() RebootDecision {
+	switch {
+	case t.host.Updating:
+		return waitBecause("an earlier update hook is still running")
+	case t.IfNeeded && !t.Update && !t.host.Needed:
+		return stepAfter(0, cluster.RebootDone)
+	}
+	if why := t.unsafe(); why != "" {
+		return haltAfter(unsafeTime, why)
+	}
+	d, table := stepAfter(0, cluster.RebootDraining), fitness.In(t.State)
+	for _, v := range t.State.Agreed().Services() {
+		if !table.Faults(v, t.Node).Unfit() {
+			d.Fit = append(d.Fit, v.ID)
+		}
+	}
+	return d
+}
+
+func (t turn) drain() RebootDecision {
+	if id := t.failedTakeover(); id != "" {
+		return haltAfter(0, id+" did not start on another node")
+	}
+	for _, id := range outages(t.State, t.Now) {
+		if t.State.Agreed().Stateless(id) { // it has no start to wait for
+			return haltAfter(handoverTime, id+" is down")
+		}
+	}
+	if why := t.stillNeeded(); why != "" {
+		return waitBecause(why)
+	}
+	if t.Update {
+		return stepAfter(reportTime, cluster.RebootUpdating)
+	}
+	return stepAfter(reportTime, t.rebootIfNeeded())
+}
+
+func (t turn) rebootIfNeeded() cluster.RebootStep {
+	if t.IfNeeded && !t.host.Needed {
+		return cluster.RebootVerifying
+	}
+	return cluster.RebootRebooting
+}
+
+func (t turn) verify() RebootDecision {
+	if why := cmp.Or(t.unfit(), unsettled(t.Env)); why != "" {
+		return waitBecause(why)
+	}
+	if t.State.VoterCount() < t.Voters {
+		return waitBecause(t.Node + " does not vote yet")
+	}
+	var parts []string
+	for _, v := range t.State.Agreed().Services() {
+		parts = append(parts, v.Parts...)
+	}
+	return stepAfter(max(reportTime, t.State.SettleTime(parts, t.Limit/2)), cluster.RebootDone)
+}
+
+// unsafe returns why the node must not be drained now, or "".
+func (t turn) unsafe() string {
+	why := unsettled(t.Env)
+	if why == "" {
+		_, why = tryDrain(t.Env, t.Node)
+	}
+	return why
+}
+
+// stillNeeded returns why the drained node must not go down now, or "".
+func (t turn) stillNeeded() string {
+	for _, v := range t.State.Agreed().Services() {
+		if slices.Contains(t.State.ActiveOn(t.State.Config.FindResource(v.ID)), t.Node) {
+			return v.ID + " still runs on " + t.Node
+		}
+	}
+	return t.unsafe()
+}
+
+// unfit names a fault that the node did not have before its turn: from some sources, or from any.
+func (t turn) unfit(sources ...fitness.Source) string {
+	table := fitness.In(t.State)
+	for _, id := range t.Fit {
+		v := t.State.Agreed().ServiceOf(id)
+		f := table.Faults(v, t.Node)
+		if sources != nil {
+			f = f.Only(sources...)
+		}
+		if f.Unfit() && !v.Stopped {
+			return t.Node + " is unfit: " + f.Reason()
+		}
+	}
+	return ""
+}
+
+// failedTakeover returns a primitive that is down after a failed start, and has no better node to try.
+func (t turn) failedTakeover() string {
+	down := outages(t.State, t.Now)
+	if len(down) == 0 {
+		return ""
+	}
+	plan, err := t.Schedule(t.State)
+	if err != nil {
+		return "" // unsettled reports it
+	}
+	table := fitness.In(t.State)
+	for _, service := range down {
+		for _, id := range t.State.Agreed().ServiceOf(service).Parts {
+			fails := func(node string) bool { return table.StartFails(id, node) }
+			if slices.ContainsFunc(t.Nodes, fails) && len(slices.DeleteFunc(plannedOn(plan, id), fails)) == 0 {
+				return id
+			}
+		}
+	}
+	return ""
+}
+
+func stepAfter(d time.Duration, step cluster.RebootStep) RebootDecision {
+	return RebootDecision{cluster.RebootChange{Step: step}, d}
+}
+
+func haltAfter(d time.Duration, why string) RebootDecision {
+	return RebootDecision{cluster.RebootChange{Halt: why, Waits: why}, d}
+}
+
+func waitBecause(why string) RebootDecision {
+	return RebootDecision{RebootChange: cluster.RebootChange{Waits: why}}
+}
