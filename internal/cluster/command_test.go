@@ -17,7 +17,7 @@ var commandFormats = map[string]int{
 	"Called": 16, "Restart": 16, "Applied": 16,
 	"Reboot": 17,
 
-	"Replication": 16, "Tiebreaker": 16, "GuestDisks": 17,
+	"Replication": 16, "Tiebreaker": 16, "GuestDisks": 17, "Gate": 17,
 }
 
 // forEachKind runs a subtest for each member of Command, with a command that has only that member.

@@ -116,9 +116,10 @@ func (s *State) WaitsForLease(id, node string, now time.Time) bool {
 }
 
 // HasYielded reports whether the log shows that m has stopped all that a gate covers. No probe looks
-// for a part that is no longer configured, so there the node's word has to do.
+// for a part that is no longer configured for m, so there the node's word has to do.
 func (s *State) HasYielded(m *Member, g *Gate) bool {
-	runs := func(id string) bool { return m.MayRun(id) && s.Config.FindResource(id) != nil }
+	hasCopy := slices.Contains(s.replicationPolicy(g.Resource).Nodes, m.Name)
+	runs := func(id string) bool { return m.MayRun(id) && hasCopy && s.Config.FindResource(id) != nil }
 	return (m.State == NodeOnline || m.State == NodeLeaving) && !slices.ContainsFunc(g.Parts, runs)
 }
 

@@ -7,6 +7,38 @@ import (
 	"linuxha/internal/cluster"
 )
 
+func TestAPromoteAfterThatCannotWork(t *testing.T) {
+	for _, c := range []struct{ members, option, want string }{
+		{"a b c", "", ""},
+		{"a b", "", "fewer than three voters"},
+		{"a b c", `nodes = ["a"]`, "two nodes that may be the primary"},
+		{"a b c", `meta = { requires = "unfencing" }`, "contradicts"},
+	} {
+		cfg, err := Parse(Source{Name: "db.hcl", Text: []byte("postgres \"db\" {\npromote_after = \"lease\"\n" + c.option + "\n}")})
+		if err != nil {
+			t.Fatal(err)
+		}
+		running := &cluster.State{Format: cluster.Format}
+		for name := range strings.FieldsSeq(c.members) {
+			running.Members = append(running.Members, cluster.Member{Name: name})
+		}
+		refusals := func(s *cluster.State) (text string) {
+			for _, p := range CheckDatabases(cfg, s) {
+				if !p.Remark {
+					text += p.Text
+				}
+			}
+			return text
+		}
+		if got := refusals(running); !strings.Contains(got, c.want) || c.want == "" && got != "" {
+			t.Errorf("%+v: got %q", c, got)
+		}
+		if got := refusals(running.WithConfig(*cfg)); got != "" {
+			t.Errorf("%+v: refused although it is in force: %s", c, got)
+		}
+	}
+}
+
 func TestOptionsThatADatabaseRefuses(t *testing.T) {
 	const block = "postgres \"db\" {}\n"
 	meta := func(option string) string { return "postgres \"db\" {\nmeta = { " + option + " }\n}" }

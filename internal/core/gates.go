@@ -11,29 +11,20 @@ import (
 
 // This file connects package revocation to the core (SAFETY.md 17).
 
-// memberOfThisBoot returns this node's member, or nil if the state has another boot of it or is
-// still being read back from the log.
-func (c *Core) memberOfThisBoot() *cluster.Member {
-	m := c.state.Member(c.self.Node)
-	if m == nil || m.Incarnation.Boot != c.self.Boot || m.Incarnation != c.self && (c.disk.first() || c.raft.Applied() < c.raft.Commit()) {
-		return nil
-	}
-	return m
-}
-
 // steerGates returns Ready.Gates. A new daemon leaves its predecessor's gates alone until it knows better.
 func (c *Core) steerGates() *[]event.Gate {
-	k, m := &c.contact, c.memberOfThisBoot()
+	k, m := &c.contact, c.state.Member(c.self.Node)
 	switch {
 	case c.over && c.leave.asked && !c.leave.restart && c.executor.Idle() && !c.executor.Lost():
 		return k.gates.Steer(nil, 0) // or an administrator could not use the port without the cluster
-	case m == nil || m.State == cluster.NodeFenced:
+	case m == nil || m.Incarnation.Boot != c.self.Boot || m.State == cluster.NodeFenced || c.disk.first():
 		return nil
 	case len(m.Gates) > 0 && c.keepsAsPair():
 		return k.gates.Steer(m.Gates, c.now.Boot.Truncate(c.contactInterval())+c.lease())
-	case m.Incarnation == c.self && k.had:
+	case m.Incarnation != c.self:
+	case k.had:
 		return k.gates.Steer(m.Gates, k.since+c.lease())
-	case m.Incarnation == c.self && len(m.Gates) == 0, len(m.BarredGates()) > 0:
+	case len(m.Gates) == 0, len(m.BarredGates()) > 0:
 		return k.gates.Steer(m.Gates, 0)
 	}
 	return nil
@@ -41,12 +32,12 @@ func (c *Core) steerGates() *[]event.Gate {
 
 // keepGates stops what was revoked from this node, and tells the log about its gates.
 func (c *Core) keepGates() {
-	m := c.memberOfThisBoot()
-	if m == nil {
+	m := c.state.Member(c.self.Node)
+	if m == nil || m.Incarnation != c.self { // a daemon that is catching up may see a revocation that has long ended
 		return
 	}
 	c.executor.Revoke(c.now, revocation.Parts(m))
-	if len(m.Gates) == 0 || m.Incarnation != c.self || m.State == cluster.NodeLost || !c.quorate() {
+	if len(m.Gates) == 0 || m.State == cluster.NodeLost || !c.quorate() {
 		return
 	}
 	yielded := func(g *cluster.Gate) bool { return c.executor.HasEnded(g.Parts) && c.state.HasYielded(m, g) }

@@ -8,8 +8,8 @@ import (
 	"linuxha/internal/core/event"
 )
 
-// revokeRetry is the least time between two stops of a revoked resource.
-const revokeRetry = 2 * time.Second
+// revokeRetry is the least time between two stops of a revoked resource. Each failure costs a new plan.
+const revokeRetry = 10 * time.Second
 
 // Revoke stops the named resources, again and again until that succeeds, and starts none of them
 // (SAFETY.md 17). Each call replaces the list. Other resources are not affected.
@@ -17,7 +17,11 @@ func (x *Executor) Revoke(now event.Time, names []string) {
 	x.revoked = names
 	for _, name := range names {
 		r := x.resource(name, false)
-		if r == nil || r.ended() || len(r.queue)+len(r.running) > 0 || now.Mono < r.nextStop {
+		if r != nil && r.ended() {
+			r.nextStop = 0
+			continue
+		}
+		if r == nil || len(r.queue)+len(r.running) > 0 || now.Mono < r.nextStop {
 			continue
 		}
 		op := r.derive("stop", 0)
