@@ -19,6 +19,9 @@ type Database struct {
 
 	Copies     []Copy `json:"copies"`
 	Connection string `json:"connection,omitempty"` // a libpq connection string for clients, without a user
+	JDBC       string `json:"jdbc,omitempty"`       // the same hosts as a JDBC URL, if there is no virtual IP
+	// PromoteAfter is what a failover from a lost node waits for: fencing, sealing or lease.
+	PromoteAfter string `json:"promote_after,omitempty"`
 	// AddressDown names the virtual IP in Connection if that does not work although the primary does.
 	AddressDown string `json:"address_down,omitempty"`
 	// Writable means that clients can commit through Connection: the state is serving, and the address works.
@@ -80,6 +83,7 @@ const (
 	CopyPrimary    CopyState = "primary"
 	CopyStreaming  CopyState = "streaming"  // a replica that receives WAL from the primary
 	CopyConnecting CopyState = "connecting" // a replica that is to receive WAL, and does not yet
+	CopyRevoked    CopyState = "revoked"    // it may still run, behind its gate
 	CopySealed     CopyState = "sealed"     // a replica without a source
 	CopyStarting   CopyState = "starting"   // its server is starting, recovering or not responding
 	CopyCreating   CopyState = "creating"

@@ -41,6 +41,9 @@ type Status struct {
 	Warnings    []Warning `json:"warnings,omitempty"` // the problems that the other fields do not show
 	Stop        *Stop     `json:"stop,omitempty"`     // the whole cluster stops
 
+	// FencingOptional: every service is stateless, or a database with promote_after.
+	FencingOptional bool `json:"fencing_optional,omitempty"`
+
 	Tiebreaker *Tiebreaker `json:"tiebreaker,omitempty"` // absent if none is configured or active
 
 	Idle  []string   `json:"idle,omitempty"`  // resources that should run, and are stopped
@@ -64,6 +67,8 @@ type Node struct {
 	Standby     bool      `json:"standby,omitempty"`
 	Maintenance bool      `json:"maintenance,omitempty"`
 	Detached    bool      `json:"detached,omitempty"`   // offline, and Running was left running there
+	Bypassed    bool      `json:"bypassed,omitempty"`   // unclean, and by promote_after no service waits for its fencing
+	Revoked     []string  `json:"revoked,omitempty"`    // the databases that were taken from it without fencing
 	Suspect     bool      `json:"suspect,omitempty"`    // unclean, and its fencing has not begun: it may return with its services
 	Restarting  bool      `json:"restarting,omitempty"` // pending, because its daemon restarts; its services keep running
 	Leaving     bool      `json:"leaving,omitempty"`    // online, and stopping its services because its daemon was asked to stop

@@ -48,7 +48,7 @@ groups:
         expr: max by (job, node) (ha_node_state{state="unclean"} == 1 and on (job, instance) ha_quorate == 1)
         for: 1m
         labels: {severity: critical}
-        annotations: {summary: "{{ $labels.node }} is lost and not fenced, so its services are not recovered"}
+        annotations: {summary: "{{ $labels.node }} is lost and not fenced, so its services that need fencing are not recovered"}
       - alert: HAFenceDeviceFails
         expr: max by (job, device) (ha_fence_device_up == 0 and on (job, instance) ha_quorate == 1)
         for: 2m

@@ -98,6 +98,14 @@ var situations = []situation{
 		grade: healthy, site: "ok here", primary: true, unready: true},
 
 	{name: "a database is well", cause: func(w *world) { w.database("", "beta", "gamma") }, grade: healthy, site: "ok here", primary: true},
+	{name: "a node cannot load a gate", cause: func(w *world) {
+		w.gatedDatabase("sealing")
+		w.setGate("alpha", cluster.GateWanted, "no BPF")
+	}, grade: warning, problems: "no-gate", alerts: "no-gate", site: "ok here", primary: true},
+	{name: "a revoked server does not stop", cause: func(w *world) {
+		w.gatedDatabase("sealing")
+		w.setGate("gamma", cluster.GateRevoked, "")
+	}, grade: warning, problems: "database-revoked", alerts: "database-revoked", site: "ok here", primary: true, unready: true},
 	{name: "a replica does not stream", cause: func(w *world) { w.database("", "beta") },
 		grade: warning, problems: "replica-unfit", alerts: "replica-unfit", site: "ok here", primary: true},
 	{name: "a slot holds back vacuum", cause: func(w *world) {

@@ -207,7 +207,10 @@ The status is the result of the last monitor, which runs every minute by default
 		if *asJSON {
 			return printJSON(out, append([]client.Device{}, s.Devices...))
 		}
-		if len(s.Devices) == 0 {
+		if len(s.Devices) == 0 && s.FencingOptional {
+			fmt.Fprintln(out, "no fence device is configured, and no service needs one")
+			return nil
+		} else if len(s.Devices) == 0 {
 			fmt.Fprintln(out, "no fence device is configured; add a fence_device block to the configuration and apply it")
 			return nil
 		}

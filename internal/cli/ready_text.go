@@ -188,6 +188,8 @@ func (p readyText) reserves(r *client.Readiness) {
 	if r.Stateless && len(r.Fencing) == 0 {
 		add("Fencing", "not needed: all services are stateless")
 		add("Fencing", "nodes that cannot reach each other both answer for a VRRP address")
+	} else if r.FencingOptional && len(r.Fencing) == 0 {
+		add("Fencing", "not needed: the databases fail over by promote_after")
 	}
 	for _, n := range r.Links {
 		switch {

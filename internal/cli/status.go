@@ -117,7 +117,7 @@ func printStatus(out io.Writer, st style, s *client.Status) {
 		printBalancers(out, s.Resources, s.Time)
 		printDatabases(out, st, s.Databases)
 	}
-	if slices.ContainsFunc(s.Nodes, func(n client.Node) bool { return n.State == "unclean" }) {
+	if slices.ContainsFunc(s.Nodes, func(n client.Node) bool { return n.State == "unclean" && !n.Bypassed }) {
 		fmt.Fprintln(out, st.faint("\nAn unclean node may still run services that the cluster cannot stop."))
 	}
 	if len(s.Fencings) > 0 {
@@ -223,7 +223,13 @@ func nodeState(st style, n *client.Node) string {
 	case "offline", "pending":
 		paint = st.warn
 	}
+	if n.Bypassed {
+		paint = st.warn
+	}
 	var extra []string
+	if n.Revoked != nil {
+		extra = append(extra, "revoked")
+	}
 	if n.Suspect {
 		extra = append(extra, "suspect")
 	}

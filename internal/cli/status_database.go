@@ -38,6 +38,9 @@ func printDatabases(out io.Writer, st style, databases []client.Database) {
 		} else {
 			fmt.Fprintln(out, st.faint("  connect, once "+d.AddressDown+" is up: "+d.Connection))
 		}
+		if d.JDBC != "" {
+			fmt.Fprintln(out, st.faint("  JDBC:    "+d.JDBC))
+		}
 	}
 }
 

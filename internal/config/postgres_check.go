@@ -29,7 +29,11 @@ func CheckDatabases(cfg *cluster.Config, running *cluster.State) (out []Problem)
 		out = append(out, checkAccess(at, cfg, r)...)
 		policy := next.ReplicationContext(r.ID).Policy
 		out = append(out, checkPolicy(at, policy)...)
-		out = append(out, checkRevocation(at, r.ID, running, next)...)
+		if obstacles := checkRevocation(at, r.ID, running, next); obstacles != nil {
+			out = append(out, obstacles...)
+		} else {
+			out = append(out, describePromotion(at, r.ID, running, next)...)
+		}
 		for _, param := range []string{cluster.NodesParam, cluster.NeverPrimaryParam, cluster.AdoptParam} {
 			for name := range strings.FieldsSeq(cfg.Param(r, param)) {
 				if i := slices.IndexFunc(running.Members, func(m cluster.Member) bool { return m.Name != name && strings.EqualFold(m.Name, name) }); i >= 0 {
@@ -78,13 +82,12 @@ func checkRevocation(at, id string, running, next *cluster.State) []Problem {
 	if after == cluster.AfterFencing {
 		return nil
 	}
-	voters := slices.DeleteFunc(slices.Clone(next.Members), func(m cluster.Member) bool { return !next.Config.MayVote(m.Name) })
 	candidates := slices.DeleteFunc(slices.Clone(policy.Nodes), func(node string) bool { return slices.Contains(policy.NeverPrimary, node) })
 	p := Problem{At: at, Member: ParamMember(cluster.PromoteAfterParam), Remark: running.Agreed().PromoteAfter(id) == after}
 	switch {
 	case len(candidates) < 2:
 		p.Text, p.Hint = "needs two nodes that may be the primary", "join another node first, or check nodes and never_primary"
-	case len(voters) < 3 && (next.Config.Tiebreaker == nil || len(next.Members) > 2):
+	case !next.HasThirdVote():
 		p.Text, p.Hint = "needs quorum without the primary's node, which fewer than three voters cannot have", "first add a third node, a witness or a tiebreaker block"
 	case slices.ContainsFunc(next.Agreed().Block(id), next.CutBy):
 		p.Text, p.Hint = `contradicts requires = "unfencing"`, "remove one of them"

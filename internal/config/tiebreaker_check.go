@@ -170,6 +170,7 @@ func CheckTiebreaker(cfg *cluster.Config, members []cluster.Member) (remarks []P
 	case cfg.TiebreakerUnused(members) != "":
 		remarks = append(remarks, Problem{At: TiebreakerAt, Remark: true,
 			Text: "it stays inactive, because " + cfg.TiebreakerUnused(members), Hint: "a tie-breaker is only used with two nodes that both vote"})
+	case (&cluster.State{Format: cluster.Format, Members: members}).WithConfig(*cfg).FencingOptional():
 	case cfg.Watchdog == nil && !fencesafety.Usable(cfg, members):
 		remarks = append(remarks, Problem{At: TiebreakerAt, Remark: true,
 			Text: "without a watchdog or a fence device, the services of a lost node are not recovered until you run 'ha fence confirm'",

@@ -85,6 +85,8 @@ func planDrill(facts readiness.Facts, q client.DrillRequest) (*client.DrillPlan,
 	}
 	if loss := model.IfFenced(d.From); loss.On(v.ID) != nil && loss.On(v.ID).Outcome.Lasting() {
 		plan.Risk = fmt.Sprintf("This tests only a switchover. If %s fails, %s is not recovered: %s.", d.From, v.ID, loss.On(v.ID).Why)
+	} else if id := state.Agreed().BlockOf(v); !q.Fence && state.Spares(d.From, id) {
+		plan.Risk = fmt.Sprintf("This tests a switchover. To test promote_after = %q too, cut the power of %s.", state.Agreed().PromoteAfter(id), d.From)
 	}
 	if q.Consent != "" && q.Consent != plan.Consent {
 		return nil, refusal(cluster.RefusedConflict, "the cluster has changed since the plan was shown: run the drill again")

@@ -41,7 +41,7 @@ func (f *facts) readCauses() *causes {
 	}
 	for _, g := range f.State.Grants {
 		switch service, m := f.serviceOf(g.Resource), f.State.Member(g.Holders[0].Node); {
-		case m == nil, m.State == cluster.NodeLost && f.State.Agreed().Stateless(g.Resource):
+		case m == nil, m.State == cluster.NodeLost && f.State.Agreed().Stateless(g.Resource), f.State.Bypasses(m, g.Resource):
 		case m.State == cluster.NodeLost || m.Cut:
 			c.held[service] = m.Name
 		case !m.MayRun(g.Instance), g.Role == cluster.GrantPromoted && !m.MayBePromoted(g.Instance):
@@ -73,14 +73,14 @@ func (c *causes) explain(service string) *headline {
 	record := c.State.Chronicle.Service(c.State.Agreed().ServiceOf(service))
 	switch failed, stopping := c.failed[service], c.stopping[service]; {
 	case c.held[service] != "":
-		c.awaitsFencing(h, c.State.Member(c.held[service]))
+		c.awaitsNode(h, service, c.State.Member(c.held[service]))
 	case stopping != nil && (stopping.Failed != "" || record.Now().State == cluster.SpanUnplanned):
 		h.after, h.detail = " down, and being stopped on "+stopping.Node+".", record.Now().Why
 	case stopping != nil && stopping.Role == "promoted":
 		h.after, h.detail = " being demoted on "+stopping.Node+".", record.Now().Why
 	case stopping != nil:
 		h.after, h.detail = " stopping on "+stopping.Node+".", record.Now().Why
-	case c.starting[service] != "" && c.lost != nil && !c.State.Agreed().Stateless(service): // the state does not show whether the start has been issued
+	case c.starting[service] != "" && c.mayAwaitLost(service): // the state does not show whether the start has been issued
 		h.after, h.fix = " down, and due to start on "+c.starting[service]+".", c.confirmation(c.lost)
 		h.detail = "the start may have to wait until " + c.lost.Name + " is fenced"
 	case c.starting[service] != "" && record.Now().State == cluster.SpanUnplanned:

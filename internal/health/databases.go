@@ -138,7 +138,7 @@ func findUnfitCopies(f *facts) (out []problem) {
 	for _, d := range f.Databases {
 		for _, c := range d.Copies {
 			idle := d.State != client.DatabaseServing && d.State != client.DatabaseWaiting ||
-				slices.Contains([]client.CopyState{client.CopyPrimary, client.CopyStreaming, client.CopyStopped, client.CopyOffline}, c.State) ||
+				slices.Contains([]client.CopyState{client.CopyPrimary, client.CopyStreaming, client.CopyStopped, client.CopyOffline, client.CopyRevoked}, c.State) ||
 				c.State == client.CopyUnknown && (uninspected(d) || f.Member(c.Node).State != "online" || f.Member(c.Node).Maintenance)
 			if !f.active() || idle && c.Problem == "" {
 				continue

@@ -16,11 +16,14 @@ var listDevices = command("ha fence devices")
 
 // needsFencing reports whether a recovery may have to wait until a node is fenced.
 func (f *facts) needsFencing() bool {
-	return len(f.State.Members) > 1 && !f.State.Agreed().OnlyStateless()
+	return len(f.State.Members) > 1 && !f.FencingOptional
 }
 
 func findNoFenceDevice(f *facts) []problem {
 	s := f.State
+	if !s.Agreed().Fencing || len(f.Devices) > 0 || !f.needsFencing() || s.Config.Watchdog != nil {
+		return nil
+	}
 	hint := "add a fence_device block and apply it"
 	switch {
 	case len(s.Members) != 2 || !s.Config.AllMayVote(s.Members):
@@ -30,18 +33,19 @@ func findNoFenceDevice(f *facts) []problem {
 		hint += ", or configure a watchdog: the tie-breaker does not fence"
 	}
 	text := "no fence device is configured: nothing will be recovered from a lost node"
+	if len(s.Agreed().Revocable()) > 0 {
+		text = "no fence device is configured: " + subject(s.FencedServices(), "will", "will") + " not be recovered from a lost node"
+	}
 	if len(s.Config.Resources) == 0 {
 		text = "no fence device is configured: only stateless services, such as web servers, can fail over"
 		hint = "for those, run 'ha protect UNIT --address IP'; for others, " + hint
 	}
-	return when(s.Agreed().Fencing && len(f.Devices) == 0 && f.needsFencing() && s.Config.Watchdog == nil, problem{
-		text: text, hint: hint,
-	})
+	return []problem{{text: text, hint: hint + f.orSealing()}}
 }
 
 func findFencingDisabled(f *facts) []problem {
 	return when(!f.State.Agreed().Fencing && f.needsFencing(), problem{
-		text: "fencing is disabled: a lost node's resources are recovered only after 'ha fence confirm'", hint: "set fencing = true and add a fence_device",
+		text: "fencing is disabled: a lost node's resources are recovered only after 'ha fence confirm'", hint: "set fencing = true and add a fence_device" + f.orSealing(),
 	})
 }
 

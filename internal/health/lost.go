@@ -76,9 +76,12 @@ var stageTexts = map[lossStage]string{
 }
 
 func findLostNodes(f *facts) []problem {
-	return f.eachNode(func(m *cluster.Member, _ *client.Node) []problem {
+	return f.eachNode(func(m *cluster.Member, n *client.Node) []problem {
 		if m.State != cluster.NodeLost {
 			return nil
+		}
+		if p, applies := f.lostWithoutFencing(m, n); applies {
+			return []problem{p}
 		}
 		stage := f.stageOf(m)
 		p := problem{text: m.Name + stageTexts[stage], fix: f.confirmation(m)}
@@ -119,7 +122,7 @@ func (f *facts) suspectUntil(m *cluster.Member) time.Time {
 		return time.Time{}
 	}
 	policy := suspicion.PolicyOf(s)
-	until := m.Since.Add(policy.Wait(suspicion.Evidence{Stake: suspicion.StakeOf(s, m.Name), Device: suspicion.LongestWait}) - policy.Dead)
+	until := m.Since.Add(policy.Wait(suspicion.Evidence{Stake: suspicion.FencingStake(s, m.Name), Device: suspicion.LongestWait}) - policy.Dead)
 	if f.Time.After(until.Add(fencingDelay)) {
 		return time.Time{}
 	}

@@ -88,7 +88,7 @@ func (c *causes) awaitsProbe(p status.Primitive) bool {
 func (c *causes) mayHoldUp() bool {
 	for i := range c.State.Members {
 		m := &c.State.Members[i]
-		if m.State == cluster.NodeLost || m.State == cluster.NodeJoining || m.Cut || m.Detached || c.Nodes[i].Maintenance || c.NeedsFencing(m.Name) {
+		if m.State == cluster.NodeLost && !c.Nodes[i].Bypassed || m.State == cluster.NodeJoining || m.Cut || m.Detached || c.Nodes[i].Maintenance || c.NeedsFencing(m.Name) {
 			return true
 		}
 	}

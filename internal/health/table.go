@@ -87,6 +87,10 @@ var table = []kind{
 		meaning: "A database server has only reserved connections left, so it refuses new clients.", action: "Close some, use a connection pool, or raise `max_connections`."},
 	{code: "unreplicated", severity: critical, delay: failover, find: findUnreplicated,
 		meaning: "A primary commits without a replica, so it cannot fail over. A warning if the other nodes are in standby or maintenance.", action: "Bring a replica back."},
+	{code: "no-gate", severity: critical, find: findMissingGates,
+		meaning: "A node cannot load the packet filter of `promote_after`, so a failover from it needs fencing. A warning if it can be fenced.", action: "Check the [requirements](../concepts/promote-after.md#requirements)."},
+	{code: "database-revoked", severity: warning, delay: failover, find: findRevokedServers,
+		meaning: "A database was [revoked](../concepts/promote-after.md#a-failover) from an online node, and its server there has not stopped yet.", action: "If it lasts, check that node's disks, or reboot it."},
 	{code: "slot-fault", severity: warning, delay: failover, find: findInCopies(replication.SlotFault, replication.SlotUnready),
 		meaning: "A [replication slot](../operate/postgresql-slots.md) holds back vacuum or WAL, is invalidated, was left behind or lost, or is not synchronised on a replica.", action: "Let its consumer catch up, or run the command in the hint."},
 	{code: "replica-unfit", severity: warning, delay: failover, find: findUnfitCopies,
@@ -201,7 +205,7 @@ var table = []kind{
 
 	// Nodes.
 	{code: "node-lost", severity: critical, aliases: aliases{alert: "node-down"}, find: findLostNodes,
-		meaning: "A node is unreachable and not yet fenced.", action: checkFencing},
+		meaning: "A node is unreachable and not yet fenced. A warning if, by [`promote_after`](../concepts/promote-after.md), no service waits for that.", action: checkFencing},
 	{code: "peer-suspect", severity: critical, flags: silent, find: findSuspectPeer,
 		meaning: "One of two nodes has lost its peer, and [fences it](../concepts/two-node.md#the-fencing-race) unless it returns.", action: "None, unless the fencing fails. If the daemon has not reached the peer since a restart, check the links: a running peer fences this node first."},
 	{code: "fencing-failed", severity: critical, find: findFailedFencings,
@@ -239,7 +243,7 @@ var table = []kind{
 
 	// Fencing.
 	{code: "no-fence-device", severity: critical, find: findNoFenceDevice,
-		meaning: "There is neither a fence device nor a watchdog.", action: configureFencing},
+		meaning: "There is neither a fence device nor a watchdog, and a service needs one.", action: configureFencing},
 	{code: "fencing-disabled", severity: critical, find: findFencingDisabled,
 		meaning: "Fencing is disabled.", action: configureFencing},
 	{code: "unfenceable", severity: critical, find: findUnfenceable,

@@ -38,8 +38,10 @@ func (m *Model) Assess(services []Service, pairs bool) *Report {
 	if pairs {
 		m.pairs(r, len(faults), m.runs+2*allowed)
 	}
+	r.FencingOptional = m.State.FencingOptional()
 	for _, n := range m.State.Members {
-		needless := m.agreed.OnlyStateless() && len(m.ways[n.Name]) == 0 && !CountsOnWatchdog(m.State, &n)
+		gateless := slices.ContainsFunc(n.Gates, func(g cluster.Gate) bool { return g.Problem != "" })
+		needless := r.FencingOptional && !gateless && len(m.ways[n.Name]) == 0 && !CountsOnWatchdog(m.State, &n)
 		if !m.State.IsWitness(&n) && !n.Off() && !needless {
 			r.Fencing = append(r.Fencing, m.fenceNow(&n))
 		}

@@ -68,6 +68,9 @@ const unable = "what the host lacks"
 
 // New makes the model of a cluster that has quorum.
 func New(f Facts) *Model {
+	if f.Proposed && len(f.State.Agreed().Revocable()) > 0 {
+		f.State = withGates(f.State, loadGates)
+	}
 	s := f.State
 	m := &Model{Facts: f, agreed: s.Agreed(), fitness: fitness.In(s), status: placement.Status(s, f.Now), up: map[Place]cluster.Presence{}, ways: map[string][]way{}, syncGroups: s.Config.SyncGroups()}
 	m.status.Quorate, m.status.Coordinator = true, f.Leader

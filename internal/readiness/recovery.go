@@ -22,6 +22,7 @@ type damage struct {
 	missed    []*cluster.Service // that are away already
 	detect    time.Duration      // until the lost nodes are missed
 	fence     Stage              // until all of them are off that can be
+	revoked   map[string][]Stage // see Model.revocations
 	apart     bool               // the deaths stand for scenarios of their own, and do not wait for each other
 }
 
@@ -81,6 +82,7 @@ func (m *Model) recover(d *damage) *recovery {
 	for _, l := range d.lost {
 		r.lose(l)
 	}
+	r.revoke()
 	r.loseDatabases()
 	for _, u := range d.unplugged {
 		status.Migrations = nil // holding a guest would lift this ban
@@ -127,10 +129,11 @@ func (r *recovery) lose(l loss) {
 		if at.Node != l.node || presence == cluster.Absent {
 			continue
 		}
+		block := r.m.agreed.BlockOf(r.m.agreed.ServiceOf(at.Resource))
 		switch f := r.hit(at, r.detect); {
-		case !f.away, r.m.agreed.Stateless(at.Resource):
+		case !f.away, r.m.agreed.Stateless(at.Resource), r.revoked[block] != nil:
 		case l.unknown != "":
-			f.waits, f.mend = l.unknown, mendFencing
+			f.waits, f.mend = l.unknown+r.whyNotRevoked(block), mendFencing
 		case l.cut && !r.m.State.CutBy(at.Resource):
 			f.waits, f.mend = fmt.Sprintf("%s may keep running: its fence device cuts only storage or network", l.node), mendFencing
 		}
@@ -234,10 +237,13 @@ func (r *recovery) effects() (out []Effect) {
 }
 
 func (r *recovery) stages(v *cluster.Service, f *fate) (stages []Stage) {
-	if f.detect > 0 {
+	revocation := r.revoked[r.m.agreed.BlockOf(v)]
+	if f.detect > 0 && revocation != nil {
+		stages = slices.Clone(revocation)
+	} else if f.detect > 0 {
 		stages = append(stages, Stage{Name: "detect", Takes: f.detect, Basis: Configured})
 	}
-	if r.fence.Name != "" && !v.Stateless { // what depends on a lost node's services stops before that is fenced
+	if r.fence.Name != "" && !v.Stateless && revocation == nil { // what depends on a lost node's services stops before that is fenced
 		stages = append(stages, r.fence)
 	}
 	start := Stage{Name: "start", Takes: f.back.after - f.since.after, Basis: Measured}

@@ -47,7 +47,7 @@ func (m *Model) IfFenced(node string) Scenario {
 	s := m.WhatIf(Fault(NodeFault + ":" + node))
 	for i := range s.Effects {
 		e := &s.Effects[i]
-		if len(e.Stages) == 0 || e.Stages[0].Name != "detect" {
+		if len(e.Stages) == 0 || e.Stages[0].Name != "detect" || m.State.Spares(node, m.agreed.BlockOf(m.agreed.ServiceOf(e.Service))) {
 			continue
 		}
 		stages := slices.Clone(e.Stages)
@@ -106,6 +106,7 @@ func (m *Model) goOn(s *Scenario, f *failure, survivors []string, winner string)
 		if winner != "" && m.State.Tiebreaker != nil { // it takes the record, and then fences as any leader does
 			racer, take = "", m.takeDelay(winner, f)
 		}
+		d.revoked = m.revocations(s.Lost, take)
 		m.fence(d, s.Lost, f.devices, racer != "")
 		for _, node := range s.Lost {
 			if !m.seenOff(node, f) {
@@ -153,6 +154,7 @@ func (m *Model) suspectWait(node, winner string, f *failure) time.Duration {
 	}
 	policy, e := suspicion.PolicyOf(m.State), suspicion.Evidence{Stake: suspicion.StakeOf(m.State, node), Device: ways[0].takes}
 	if winner == "" {
+		e.Stake = suspicion.FencingStake(m.State, node)
 		e.Awaited = true // the time matters only to services that wait
 		return policy.Wait(e)
 	}
@@ -216,6 +218,7 @@ func (m *Model) standStill(s *Scenario, f *failure, alive []string, policy setti
 		case slices.Contains(f.nodes, at.Node):
 		case m.agreed.Stateless(at.Resource):
 			left[at] = presence
+		case outcome == Stops && m.State.Member(at.Node).Gate(at.Resource) != nil: // it closes with the lease
 		case policy == settings.QuorumStop, policy == settings.QuorumFence:
 		case policy == settings.QuorumDemote:
 			left[at] = min(presence, cluster.Present)

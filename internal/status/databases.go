@@ -2,13 +2,10 @@ package status
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
-	"strings"
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/core/event"
 	"linuxha/internal/replication"
 )
@@ -54,8 +51,8 @@ func (d *database) describe() client.Database {
 		confirmed := x.State == client.DatabaseServing || x.State == client.DatabaseWaiting && d.Primitive.Writes.Fails()
 		x.Protected = confirmed && !d.unsealable() && d.record.Forecast(x.Primary, d.context).Safe()
 	}
-	var address *Primitive
-	if x.Connection, address = d.connection(); x.State == client.DatabaseServing && address != nil && !address.Up() {
+	x.PromoteAfter = string(d.State.Agreed().PromoteAfter(x.Resource))
+	if address := d.addConnection(&x); x.State == client.DatabaseServing && address != nil && !address.Up() {
 		x.AddressDown = address.ID
 	}
 	x.Writable = x.State == client.DatabaseServing && x.AddressDown == ""
@@ -69,6 +66,8 @@ func (d *database) state() (state client.DatabaseState, why string, needs []stri
 	primary, verdict := d.record.Primary.Node, d.record.Verdict(d.context)
 	promoted := d.record.Phase == replication.Serving && RunsOn(d.Primitive.Resource, primary, "promoted")
 	switch {
+	case !d.Quorate && slices.Contains(d.Local.ClosedGates, d.Primitive.ID):
+		return client.DatabaseUnknown, "this node has no quorum, so its server is cut off from the network", nil
 	case !d.Quorate:
 		return client.DatabaseUnknown, "this node has no quorum", nil
 	case d.Behind:
@@ -137,6 +136,8 @@ func (d *database) copyOn(node string) client.Copy {
 		c.Slots = append(c.Slots, client.Slot(slot))
 	}
 	switch presence, stream := d.context.Presence[node], d.streamOf(member); {
+	case d.Current() && d.State.Member(node).Revoked(d.Primitive.ID):
+		return client.Copy{Node: node, State: client.CopyRevoked}
 	case !d.Current() || presence == replication.Lost && d.Member(node).State != "online": // else it is in maintenance
 		return client.Copy{Node: node, State: client.CopyUnknown}
 	case d.Primitive.Maintenance && presence != replication.Off:
@@ -175,22 +176,6 @@ func (d *database) copyOn(node string) client.Copy {
 		c.State = client.CopyStarting
 	}
 	return c
-}
-
-// clientTimeouts make libpq notice a dead host within seconds, also while it waits for an answer.
-// With its defaults that takes hours.
-const clientTimeouts = "connect_timeout=2 keepalives_idle=1 keepalives_interval=1 keepalives_count=3 tcp_user_timeout=4000"
-
-// connection names the virtual IP that follows the primary, or else all hosts.
-func (d *database) connection() (text string, virtualIP *Primitive) {
-	config := &d.State.Config
-	port := cmp.Or(config.Param(d.Primitive.Configured, "port"), builtin.Postgres.Parameter("port").Default)
-	for _, ip := range config.VirtualIPs() {
-		if address, _, _ := strings.Cut(ip.Address, "/"); ip.Serves == d.Primitive.Service {
-			return fmt.Sprintf("host=%s port=%s %s", address, port, clientTimeouts), d.View.Primitive(ip.ID)
-		}
-	}
-	return fmt.Sprintf("host=%s port=%s target_session_attrs=read-write %s", strings.Join(d.context.Nodes, ","), port, clientTimeouts), nil
 }
 
 // markDatabases corrects the services whose primary runs, but takes no commits or lacks replicas.

@@ -1,6 +1,7 @@
 package status
 
 import (
+	"cmp"
 	"math"
 	"strconv"
 	"strings"
@@ -28,7 +29,7 @@ func (v *View) Here(q Question) Answer {
 	if r := v.Resource(q.Resource); r == nil || !RunsOn(r, v.Node, q.Role) {
 		return Answer{Text: q.Resource + " does not run " + where, Provisional: v.startsUp()}
 	}
-	why := v.Unserved(q.Resource, v.Node, q.Role)
+	why := cmp.Or(v.gated(q.Resource), v.Unserved(q.Resource, v.Node, q.Role))
 	if d := v.Database(q.Resource); why == "" && d != nil && q.MaxLag != nil {
 		why = v.lagsBeyond(d, v.Node, *q.MaxLag)
 	}

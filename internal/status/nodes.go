@@ -104,7 +104,7 @@ func (v *View) node(m *cluster.Member) client.Node {
 		Voter: m.Voter, NoVote: !s.Config.MayVote(m.Name), Witness: s.IsWitness(m), Version: m.Version, Addresses: m.Links, Detached: m.Detached, Leaving: m.State == cluster.NodeLeaving,
 		Suspect: s.Suspect(m) && s.Agreed().Fencing && len(fencing.Configured(s, m.Name)) > 0,
 		Standby: v.survey.standby[m.Name], Maintenance: v.survey.maintenance[m.Name],
-		Reachable: m.Name == l.Node, Unwatched: l.Unwatched(s, m), Starting: v.starting(m),
+		Reachable: m.Name == l.Node, Unwatched: l.Unwatched(s, m), Starting: v.starting(m), Bypassed: s.Bypassed(m), Revoked: v.revoked(m),
 	}
 	if v.neverInContact() && m.Name != l.Node { // the log may be of any age
 		n.Since = time.Time{}
@@ -184,7 +184,7 @@ func (v *View) starting(m *cluster.Member) (instances []string) {
 	sameBoot := func(h cluster.Incarnation) bool { return h.Node == m.Name && h.Boot == m.Incarnation.Boot }
 	for i := range v.State.Grants {
 		g := &v.State.Grants[i]
-		if slices.ContainsFunc(g.Holders, sameBoot) && (!m.MayRun(g.Instance) || awaitsProbe(m, g.Instance) || m.MayReceive(g.Instance)) {
+		if slices.ContainsFunc(g.Holders, sameBoot) && !v.bypasses(m.Name, g.Resource) && (!m.MayRun(g.Instance) || awaitsProbe(m, g.Instance) || m.MayReceive(g.Instance)) {
 			instances = append(instances, g.Instance)
 		}
 	}

@@ -85,7 +85,7 @@ func derive(s *cluster.State, l *event.Local, survey *survey, now time.Time) *Vi
 	v.markUnservedAddresses()
 	v.addFencings()
 	v.Devices, v.Trial = Devices(s), s.Trial.Shown()
-	v.Tiebreaker = v.tiebreaker()
+	v.Tiebreaker, v.FencingOptional = v.tiebreaker(), s.FencingOptional()
 	v.forgetWorkingDevices()
 	v.noteFailedCalls()
 	v.noteFailedFencings()

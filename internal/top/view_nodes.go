@@ -40,6 +40,8 @@ func tiebreakerStyle(t *client.Tiebreaker) look {
 // nodeState is the one word that matters most.
 func nodeState(n client.Node) line {
 	switch {
+	case n.Bypassed:
+		return warn.say("lost")
 	case n.State == "unclean":
 		return bad.say("lost")
 	case n.Detached:
@@ -93,7 +95,7 @@ func (m *model) fencePath(node string) line {
 			return plain.say(listed(by)).and(soft.sayf(", tested %s ago", lasting(m.status.Time.Sub(p.Proven))))
 		}
 	}
-	if services := m.status.Services; services != nil && !slices.ContainsFunc(services, func(x client.ServiceStatus) bool { return !x.Stateless }) {
+	if services := m.status.Services; m.status.FencingOptional || services != nil && !slices.ContainsFunc(services, func(x client.ServiceStatus) bool { return !x.Stateless }) {
 		return soft.say("not needed")
 	}
 	return soft.say("unknown")

@@ -41,12 +41,6 @@ func (f *Failover) stage(s *cluster.State, events []cluster.Event, now time.Time
 	for _, e := range events {
 		said[e.Stage] = e
 	}
-	add := func(name string, began time.Time, took time.Duration, text string) {
-		if text != "" {
-			f.Stages = append(f.Stages, Stage{name, began, max(0, took), text})
-			f.Took = max(f.Took, began.Add(took).Sub(f.Began))
-		}
-	}
 	committed, fence := events[0].Time, said["fence"]
 	noticed := committed
 	if fence.Time.Equal(committed) { // one of a pair has fenced first
@@ -55,36 +49,64 @@ func (f *Failover) stage(s *cluster.State, events []cluster.Event, now time.Time
 	f.Began = noticed
 	if detect := said["detect"]; detect.Time.Equal(committed) {
 		f.Began = noticed.Add(-detect.Took)
-		add("detect", f.Began, detect.Took, detect.Text)
+		f.add("detect", f.Began, detect.Took, detect.Text)
 	}
 	if elect := said["elect"]; elect.Took < noticed.Sub(f.Began) {
-		add("elect", noticed.Add(-elect.Took), elect.Took, elect.Text)
+		f.add("elect", noticed.Add(-elect.Took), elect.Took, elect.Text)
 	}
 
 	over, ended := endOfLoss(s.Chronicle.Node(f.Node), committed)
 	if f.Open = !ended; f.Open {
 		over = now
 	}
+	if revoke, revoked := said["revoke"]; f.neededNoFencing(s, revoked, over) {
+		if f.Open = false; revoked {
+			f.add("revoke", noticed, revoke.Time.Sub(noticed), revoke.Text)
+			f.addRecovery(said, revoke.Time)
+		}
+		return
+	} else if revoked {
+		f.add("revoke", noticed, revoke.Time.Sub(noticed), revoke.Text)
+	}
 	// The beginning of a fencing is a warning; one that ends with it was an administrator's confirmation.
 	called := fence.Took > 0 || fence.Severity != "info"
 	if begun := slices.IndexFunc(events, func(e cluster.Event) bool { return e.Stage == "fence" }); begun >= 0 && events[begun].Time.After(committed) && called {
-		add("wait", noticed, events[begun].Time.Sub(noticed), f.Node+" was suspect, and could have returned")
+		f.add("wait", noticed, events[begun].Time.Sub(noticed), f.Node+" was suspect, and could have returned")
 		noticed = events[begun].Time
 	}
 	switch failed := slices.IndexFunc(events, func(e cluster.Event) bool { return e.Stage == "fence" && e.Severity == "error" }); {
 	case failed >= 0:
-		add("fence", noticed, events[failed].Time.Sub(noticed), events[failed].Text)
-		add("wait", events[failed].Time, over.Sub(events[failed].Time), f.waitsFor(s))
+		f.add("fence", noticed, events[failed].Time.Sub(noticed), events[failed].Text)
+		f.add("wait", events[failed].Time, over.Sub(events[failed].Time), f.waitsFor(s))
 	case fence.Text == "" || fence.Time.After(committed) && !called: // no device was called
-		add("wait", noticed, over.Sub(noticed), f.waitsFor(s))
+		f.add("wait", noticed, over.Sub(noticed), f.waitsFor(s))
 	default:
-		add("fence", noticed, over.Sub(noticed), fence.Text)
+		f.add("fence", noticed, over.Sub(noticed), fence.Text)
 	}
-	if f.Open {
-		return
+	if !f.Open {
+		f.addRecovery(said, over)
 	}
+}
 
-	add("decide", over, said["decide"].Took, said["decide"].Text)
+func (f *Failover) add(name string, began time.Time, took time.Duration, text string) {
+	if text != "" {
+		f.Stages = append(f.Stages, Stage{name, began, max(0, took), text})
+		f.Took = max(f.Took, began.Add(took).Sub(f.Began))
+	}
+}
+
+// neededNoFencing reports whether, by promote_after, no service has waited for the end of the loss.
+func (f *Failover) neededNoFencing(s *cluster.State, revoked bool, over time.Time) bool {
+	if m := s.Member(f.Node); f.Open {
+		return m != nil && s.Bypassed(m)
+	}
+	return (revoked || len(s.Agreed().Revocable()) > 0 && len(s.Config.FenceDevices()) == 0) &&
+		!slices.ContainsFunc(f.Outages, func(o Outage) bool { return o.Open || !o.Began.Add(o.Took).Before(over) })
+}
+
+// addRecovery adds the stages from the moment at which the node's services were free.
+func (f *Failover) addRecovery(said map[string]cluster.Event, over time.Time) {
+	f.add("decide", over, said["decide"].Took, said["decide"].Text)
 	back, text := over, "its services were started on other nodes"
 	for _, o := range f.Outages {
 		if end := o.Began.Add(o.Took); end.After(back) {
@@ -95,11 +117,11 @@ func (f *Failover) stage(s *cluster.State, events []cluster.Event, now time.Time
 		}
 	}
 	if back.After(over) {
-		add("start", over, back.Sub(over), text)
+		f.add("start", over, back.Sub(over), text)
 	}
 	if announce := said["announce"]; announce.Took > 0 && !f.Open {
 		// The text is also about the whole transition, with what no service waits for.
-		add("announce", over, announce.Took, cmp.Or(announce.Details[cluster.Announced], announce.Text))
+		f.add("announce", over, announce.Took, cmp.Or(announce.Details[cluster.Announced], announce.Text))
 	}
 }
 

@@ -26,6 +26,9 @@ type Report struct {
 
 	// Stateless: no service needs quorum or fencing. Fencing then has only the nodes with a device.
 	Stateless bool `json:"stateless,omitempty"`
+	// FencingOptional: every service is stateless, or a database with promote_after. Fencing then
+	// has only the nodes with a device, and those that cannot load a gate.
+	FencingOptional bool `json:"fencing_optional,omitempty"`
 
 	Quorum  Quorum      `json:"quorum"`
 	Fencing []FencePath `json:"fencing"` // by node

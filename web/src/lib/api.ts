@@ -17,6 +17,7 @@ export interface Reboot {
 export interface Status {
   node: string;
   quorate: boolean;
+  fencing_optional?: boolean;
   revision: number;
   level?: string;
   problems?: Warning[];
@@ -51,6 +52,8 @@ export interface TiebreakerNode {
 export interface Node {
   name: string;
   state: string;
+  bypassed?: boolean;
+  revoked?: string[];
   voter?: boolean;
   reachable: boolean;
   addresses?: string[];
@@ -112,6 +115,8 @@ export interface Database {
   confirmations: number;
   copies: Copy[];
   connection?: string;
+  jdbc?: string;
+  promote_after?: string;
   address_down?: string;
 }
 

@@ -17,6 +17,10 @@ export class Cluster {
 
   /** No service needs quorum or fencing. */
   stateless = $derived(this.services.length > 0 && this.services.every((s) => s.stateless));
+  /** Why no service needs fencing; empty if one does. */
+  unfenced = $derived(
+    this.stateless ? 'all services are stateless' : live.status.fencing_optional ? 'databases use promote_after' : '',
+  );
 
   /** The services that match the search. In a long list those with problems come first. */
   shown = $derived.by(() => {

@@ -7,6 +7,7 @@ export const levelMark = { ok: 'ok', degraded: 'warn', failing: 'bad' };
 
 export function nodeState(node) {
   if (node.stale || (node.state === 'unclean' && !live.status.quorate)) return { mark: 'unknown', text: 'unreachable' };
+  if (node.bypassed) return { mark: 'warn', text: node.revoked ? 'lost, revoked' : 'lost' };
   if (node.state === 'unclean') return { mark: 'bad', text: node.suspect ? 'suspect' : 'lost' };
   if (node.state === 'offline') return { mark: 'off', text: node.detached ? 'detached' : 'offline' };
   if (node.state === 'pending') return { mark: 'busy', text: node.restarting ? 'daemon restarting' : 'joining' };

@@ -59,7 +59,7 @@
       name: 'Fence devices',
       screen: 'safety',
       ...tally(live.status.devices?.map((d) => d.state) ?? [], 'works', 'working'),
-      ...(cluster.stateless && !live.status.devices && { note: 'not needed' }),
+      ...(cluster.unfenced && !live.status.devices && { note: 'not needed' }),
     },
   ]);
 </script>

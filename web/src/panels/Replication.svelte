@@ -10,6 +10,7 @@
     unusable: 'bad',
     full: 'bad',
     superseded: 'warn',
+    revoked: 'warn',
     sealed: 'copy',
     stopped: 'off',
     offline: 'off',
@@ -37,6 +38,7 @@
       primary: `timeline ${database.timeline}`,
       streaming: confirms ? 'confirms' : 'does not confirm',
       sealed: 'receives no WAL until there is a primary',
+      revoked: 'rejoins as a replica once its server has stopped',
     };
     const restart = due && `needs a restart for ${due.join(', ')}`;
     return [state, detail[state], restart, problem, ...findings.map((f) => f.text)].filter(Boolean).join(', ');
@@ -69,4 +71,6 @@
     {/each}
   </ul>
   <p>Connection string<small>{database.connection}</small></p>
+  {#if database.jdbc}<p>JDBC URL<small>{database.jdbc}</small></p>{/if}
+  {#if database.promote_after}<p>Failover from a lost node<small>promote_after = "{database.promote_after}"</small></p>{/if}
 </section>

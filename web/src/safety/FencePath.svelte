@@ -15,8 +15,8 @@
         path.takes,
       )}{:else}No: {path.why}{/if}
     <small>{path.proven ? `Last tested ${distance(path.proven)} ago` : 'Never tested by a real fencing'}</small>
-  {:else if cluster.stateless}
-    <span class="soft">Not needed: all services are stateless</span>
+  {:else if cluster.unfenced}
+    <span class="soft">Not needed: {cluster.unfenced}</span>
   {:else}
     <span class="soft">Not known now</span>
   {/if}

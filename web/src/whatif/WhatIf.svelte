@@ -22,7 +22,7 @@
   function margins({ quorum, fencing = [] }: Report): Tile[] {
     const broken = fencing.filter((path) => !path.works).map((path) => path.node);
     const proven = fencing.filter((path) => path.proven).length;
-    const needless = cluster.stateless && !fencing.length;
+    const needless = cluster.unfenced && !fencing.length;
     return [
       {
         name: 'Quorum',
@@ -35,7 +35,7 @@
         screen: 'safety',
         value: needless ? 'not needed' : `${fencing.length - broken.length} of ${count(fencing.length, 'node')}`,
         note: needless
-          ? 'all services are stateless'
+          ? cluster.unfenced
           : broken.length
             ? `not ${list(broken)}`
             : `${proven || 'none'} tested by a real fencing`,

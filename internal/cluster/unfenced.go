@@ -1,0 +1,57 @@
+package cluster
+
+import "slices"
+
+// This file tells displays and forecasts what still needs fencing beside promote_after. No
+// decision of the cluster depends on it.
+
+// BlockOf returns the revocable resource that a service is, or is an address of; otherwise "".
+func (a *Agreed) BlockOf(v *Service) string {
+	if v == nil || len(v.Parts) == 0 {
+		return ""
+	}
+	return a.blockOf(v.Parts[0])
+}
+
+// FencedServices returns the services that fail over only after a fencing.
+func (s *State) FencedServices() (ids []string) {
+	revokes := s.HasThirdVote()
+	for _, v := range s.Agreed().Services() {
+		if !v.Stateless && (!revokes || s.Agreed().BlockOf(v) == "") {
+			ids = append(ids, v.ID)
+		}
+	}
+	return ids
+}
+
+// FencingOptional reports whether there are services, and all of them fail over without fencing.
+func (s *State) FencingOptional() bool {
+	a := s.Agreed()
+	return a.OnlyStateless() || len(a.revocable) > 0 && len(s.FencedServices()) == 0
+}
+
+// HasThirdVote reports whether the cluster is configured to keep its quorum when it loses a node
+// that it cannot fence.
+func (s *State) HasThirdVote() bool {
+	voters := 0
+	for i := range s.Members {
+		if s.Config.MayVote(s.Members[i].Name) {
+			voters++
+		}
+	}
+	return voters > 2 || s.Config.Tiebreaker != nil && len(s.Members) == 2
+}
+
+// Bypassed reports whether m is lost, databases continue without it, and no service waits for its fencing.
+func (s *State) Bypassed(m *Member) bool {
+	if m.State != NodeLost || len(s.Agreed().revocable) == 0 {
+		return false
+	}
+	involved, known := s.Involved(m)
+	return !slices.ContainsFunc(s.Agreed().Services(), func(v *Service) bool {
+		if id := s.Agreed().BlockOf(v); id != "" {
+			return !s.Bypasses(m, id)
+		}
+		return !v.Stateless && (!known || slices.Contains(involved, v.ID))
+	})
+}

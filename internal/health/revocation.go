@@ -1,0 +1,88 @@
+package health
+
+import (
+	"fmt"
+	"slices"
+
+	"linuxha/client"
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/fencing"
+	"linuxha/internal/readiness"
+)
+
+// lostWithoutFencing returns the problem of a lost node whose fencing no service needs.
+func (f *facts) lostWithoutFencing(m *cluster.Member, n *client.Node) (p problem, applies bool) {
+	switch {
+	case n.Bypassed && n.Revoked != nil:
+		p = problem{severity: warning, text: fmt.Sprintf("%s is lost, and %s revoked from it: no service waits for its fencing", m.Name, subject(n.Revoked, "was", "were"))}
+	case n.Bypassed:
+		p = problem{severity: warning, text: m.Name + " is lost: no service waits for its fencing"}
+	case f.Quorate && f.State.Revocations(m.Name) != nil && f.State.HoldsOnlyRevocable(m):
+		return problem{text: m.Name + " is lost: unless it returns, its databases fail over without fencing"}, true
+	default:
+		return p, false
+	}
+	switch p.fix = f.confirmation(m); {
+	case p.fix != nil:
+		p.hint = "it rejoins by itself when it is back; if it stays down, verify that it is off, and run: " + p.fix.Command
+	case f.stageOf(m) == suspected:
+		p.hint = "unless it returns, it is fenced " + f.fencingBegins(m)
+	}
+	return p, true
+}
+
+// awaitsNode explains a service that a lost member holds.
+func (c *causes) awaitsNode(h *headline, service string, m *cluster.Member) {
+	id := c.State.Agreed().BlockOf(c.State.Agreed().ServiceOf(service))
+	if id == "" {
+		c.awaitsFencing(h, m)
+	} else if why := c.State.NeedsFencing(id, m.Name); why != "" {
+		c.awaitsFencing(h, m)
+		h.detail += "; promote_after does not apply, because " + why
+	} else {
+		h.after, h.detail = " failing over.", m.Name+" is lost: unless it returns, a replica is promoted without fencing"
+	}
+}
+
+// mayAwaitLost reports whether a start of a service may have to wait for the fencing of a lost node.
+func (c *causes) mayAwaitLost(service string) bool {
+	agreed := c.State.Agreed()
+	return c.lost != nil && !agreed.Stateless(service) && !c.State.BypassesAllLost(agreed.BlockOf(agreed.ServiceOf(service)))
+}
+
+func findRevokedServers(f *facts) []problem {
+	return f.eachNode(func(m *cluster.Member, n *client.Node) []problem {
+		return when(n.Revoked != nil && n.State == "online" && f.Quorate, problem{
+			resources: n.Revoked, text: fmt.Sprintf("%s revoked from %s, whose server is cut off from the network and has not stopped yet", subject(n.Revoked, "was", "were"), m.Name),
+			hint: "it becomes a replica once it has stopped; if this lasts, check the disks of " + m.Name + ", or reboot it",
+		})
+	})
+}
+
+func findMissingGates(f *facts) []problem {
+	return f.eachNode(func(m *cluster.Member, _ *client.Node) []problem {
+		p, why := problem{hint: "fix that cause, or give " + m.Name + " a fence device"}, ""
+		for _, g := range m.Gates {
+			if g.Problem != "" {
+				p.resources, why = append(p.resources, f.GateName(g)), g.Problem
+			}
+		}
+		if why == "" {
+			return nil
+		}
+		p.text = fmt.Sprintf("%s cannot load the gate of %s, so a failover from it needs fencing: %s", m.Name, readiness.List(p.resources), why)
+		if f.State.Agreed().Fencing && len(fencing.Configured(f.State, m.Name)) > 0 || readiness.CountsOnWatchdog(f.State, m) {
+			p.severity, p.hint = warning, ""
+		}
+		return []problem{p}
+	})
+}
+
+// orSealing continues a hint to configure fencing, if a database could do without.
+func (f *facts) orSealing() string {
+	waits := func(id string) bool { return f.State.Agreed().PromoteAfter(id) == cluster.AfterFencing }
+	if !slices.ContainsFunc(f.State.Agreed().Replicated(), waits) || !f.State.HasThirdVote() {
+		return ""
+	}
+	return `; a database needs none with this line in its postgres block: promote_after = "sealing"`
+}

@@ -1,0 +1,98 @@
+package readiness
+
+import (
+	"slices"
+	"time"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/placement"
+	"linuxha/internal/core/suspicion"
+)
+
+// withGates returns a copy of a state in which edit has changed the members and their gates.
+func withGates(s *cluster.State, edit func(*cluster.Member)) *cluster.State {
+	next := *s
+	next.Members = slices.Clone(s.Members)
+	for i := range next.Members {
+		next.Members[i].Gates = slices.Clone(next.Members[i].Gates)
+		edit(&next.Members[i])
+	}
+	return &next
+}
+
+// loadGates supposes that a member loads the gates that a proposed change gives it.
+func loadGates(n *cluster.Member) {
+	for i, g := range n.Gates {
+		if g.State == cluster.GateWanted && g.Problem == "" && n.State != cluster.NodeLost {
+			n.Gates[i].State = cluster.GateLoaded
+		}
+	}
+}
+
+// needsFencing is State.NeedsFencing, also for a node that is only about to become the primary.
+func (m *Model) needsFencing(id, node string) string {
+	if g := m.State.Member(node).Gate(id); g != nil && g.Problem != "" && m.up[Place{id, node}] == cluster.Primary {
+		return node + " cannot load the gate: " + g.Problem
+	}
+	return m.State.NeedsFencing(id, node)
+}
+
+// revocations returns the databases that continue without the fencing of the lost nodes, each with
+// the stages before its promotion (SAFETY.md 17). take is the wait for a tie-breaker.
+func (m *Model) revocations(lost []string, take time.Duration) map[string][]Stage {
+	all, policy := map[string][]Stage{}, suspicion.PolicyOf(m.State)
+	for _, id := range m.agreed.Revocable() {
+		if slices.ContainsFunc(lost, func(node string) bool { return m.needsFencing(id, node) != "" }) {
+			continue
+		}
+		wait := policy.RevocationWait(0) - policy.Dead
+		for _, node := range lost {
+			if g := m.State.Member(node).Gate(id); g != nil && m.State.WaitsForLease(id, node, m.Now) {
+				wait = max(wait, g.Expiry())
+			}
+		}
+		if all[id] = []Stage{{Name: "detect", Takes: policy.Dead + take, Basis: Configured}}; wait > 0 {
+			all[id] = append(all[id], Stage{Name: "wait", Takes: wait, Basis: Configured})
+		}
+	}
+	return all
+}
+
+// revoke shows the scheduler that those databases wait for no node that stays unclean.
+func (r *recovery) revoke() {
+	unclean := func(node string) bool {
+		return slices.ContainsFunc(r.lost, func(l loss) bool { return l.node == node && l.unknown != "" })
+	}
+	if len(r.revoked) == 0 || !slices.ContainsFunc(r.m.present, unclean) {
+		return
+	}
+	after := withGates(r.m.State, func(n *cluster.Member) {
+		if !unclean(n.Name) {
+			return
+		}
+		n.State = cluster.NodeLost
+		for i, g := range n.Gates {
+			if r.revoked[g.Resource] != nil {
+				n.Gates[i].State = cluster.GateRevoked
+			}
+		}
+	})
+	r.config.Resources = placement.Config(after).Resources
+	for i, n := range r.status.Nodes {
+		if unclean(n.Name) {
+			member := *after.Member(n.Name)
+			member.History = n.History
+			r.status.Nodes[i].History = placement.NodeStatus(after, &member).History
+		}
+	}
+}
+
+// whyNotRevoked continues the reason for which a database with promote_after waits for a lost node.
+func (r *recovery) whyNotRevoked(id string) string {
+	for i := 0; id != "" && i < len(r.lost); i++ {
+		if why := r.m.needsFencing(id, r.lost[i].node); why != "" {
+			return "; promote_after does not apply, because " + why
+		}
+	}
+	return ""
+}
