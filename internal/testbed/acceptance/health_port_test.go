@@ -74,7 +74,8 @@ func (a *admin) restartDaemons(command string) {
 
 func TestHealthPortOfADatabaseOutlastsReloads(t *testing.T) {
 	tier.Release(t)
-	d := newDatabase(t, threeHosts, "health_port = 8008")
+	d := unfencedOn(t, threePlainHosts, "sealing")
+	d.create("health_port = 8008")
 	primary := d.settle()
 	replica := d.replicaOf(primary)
 	d.keepsAnswering([]healthCheck{

@@ -89,7 +89,7 @@ func TestBuiltinPostgres(t *testing.T) {
 	t.Parallel()
 	d := databaseOn(t, twoHosts)
 	d.selectVersion()
-	Follow(t, d.lab, "postgresql.md")
+	Follow(t, d.lab, "postgresql-two-hosts.md")
 	d.use()
 	for _, m := range []mishap{switchover, primaryCrashes} {
 		d.survive(m)

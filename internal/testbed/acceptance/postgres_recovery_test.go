@@ -68,7 +68,7 @@ func TestBuiltinPostgresWithPgBackRest(t *testing.T) {
 	Need(t, "pgbackrest")
 	d := databaseOn(t, twoHosts)
 	d.types("host1", "chmod a+x "+lab.SharedDisk)
-	Follow(t, d.lab, "postgresql.md")
+	Follow(t, d.lab, "postgresql-two-hosts.md")
 	Follow(t, d.lab, "pgbackrest.md")
 	d.use()
 	d.survive(primaryCrashes)
