@@ -41,6 +41,10 @@ func (s *server) views(ctx context.Context) []client.HostView {
 		if m.Off() && local.Quorate {
 			continue
 		}
+		if state.Bypassed(m) && local.Quorate { // that can last, and each question would wait for its timeout
+			out[i].Error.Text = m.Name + " is lost"
+			continue
+		}
 		asking.Go(func() {
 			if v, err := s.AskHost(ctx, m.Name, client.HostQuestion{}); err != nil {
 				out[i].Error = refusalOf(m.Name, err)

@@ -33,7 +33,7 @@ func (s *server) waits(ctx context.Context) (out []string) {
 	}
 	state, _ := s.State()
 	for i := range state.Members {
-		if m := &state.Members[i]; m.State != cluster.NodeOnline && !m.Off() {
+		if m := &state.Members[i]; m.State != cluster.NodeOnline && !m.Off() && !state.Bypassed(m) {
 			add("%s, which is %s", m.Name, m.State)
 		} else if state.OpenFencing(m.Name) != nil {
 			add("the fencing of %s", m.Name)

@@ -133,6 +133,9 @@ func TestPromoteAfterShowsALostNode(t *testing.T) {
 	if on := w.View().Resource("orders-address").On; on != nil {
 		t.Errorf("the address is on %+v", on)
 	}
+	if on := w.state.PromotedOn(w.state.Config.FindResource("orders")); on != nil {
+		t.Errorf("a switchover would begin on %v", on)
+	}
 }
 
 func TestPromoteAfterClosesTheHealthPort(t *testing.T) {
@@ -151,6 +154,7 @@ func TestPromoteAfterClosesTheHealthPort(t *testing.T) {
 		expect("in a minority", inMinority)
 		w.local.Minority, w.local.ClosedGates = false, []string{"orders-server"}
 		expect("behind a closed gate", 503)
+		w.shows("its server is cut off from the network")
 	}
 }
 

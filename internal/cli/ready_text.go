@@ -191,6 +191,9 @@ func (p readyText) reserves(r *client.Readiness) {
 	} else if r.FencingOptional && len(r.Fencing) == 0 {
 		add("Fencing", "not needed: the databases fail over by promote_after")
 	}
+	for _, text := range r.Delays {
+		add("Failover", "%s", text)
+	}
 	for _, n := range r.Links {
 		switch {
 		case len(n.Down) > 0:
@@ -243,7 +246,11 @@ func (p readyText) notes(r *client.Readiness) {
 		fmt.Fprintln(p.out, "\n"+p.faint(strings.Replace(readiness.NeedsCarrier, ". ", ".\n", 1)))
 	}
 	if slices.ContainsFunc(r.Singles, func(s readiness.Scenario) bool { return guesses(s.Effects) }) {
-		fmt.Fprintln(p.out, p.faint("\nTimes with ~ are partly estimated. 'ha drill SERVICE' measures them; --fence includes the fencing."))
+		note := "\nTimes with ~ are partly estimated. 'ha drill SERVICE' measures them"
+		if !r.FencingOptional || len(r.Fencing) > 0 {
+			note += "; --fence includes the fencing"
+		}
+		fmt.Fprintln(p.out, p.faint(note+"."))
 	}
 	if n := r.Skipped + r.SkippedPairs; n > 0 {
 		fmt.Fprintln(p.out, p.faint(fmt.Sprintf("\n%d more cases were skipped because of the cluster's size; --without evaluates any of them.", n)))

@@ -71,12 +71,13 @@ func (s *State) ActiveOn(r *Resource) []string { return s.nodesWhere(r, (*Resour
 // PromotedOn lists the nodes where an instance of a resource is, or may be, promoted.
 func (s *State) PromotedOn(r *Resource) []string { return s.nodesWhere(r, (*ResourceHistory).promoted) }
 
-// nodesWhere lists the nodes where something is true of a resource, or of any part of it.
+// nodesWhere lists the nodes where something is true of a resource, or of any part of it. Like
+// plans, it leaves out a database on a node that it continues without.
 func (s *State) nodesWhere(r *Resource, is func(*ResourceHistory) bool) []string {
 	var out []string
 	for i := range s.Members {
 		m := &s.Members[i]
-		if slices.ContainsFunc(m.History, func(h ResourceHistory) bool { return r.Contains(ConfiguredID(h.ID)) && is(&h) }) {
+		if slices.ContainsFunc(m.History, func(h ResourceHistory) bool { return r.Contains(ConfiguredID(h.ID)) && is(&h) && !s.Bypasses(m, h.ID) }) {
 			out = append(out, m.Name)
 		}
 	}

@@ -37,8 +37,8 @@ func findNoFenceDevice(f *facts) []problem {
 		text = "no fence device is configured: " + subject(s.FencedServices(), "will", "will") + " not be recovered from a lost node"
 	}
 	if len(s.Config.Resources) == 0 {
-		text = "no fence device is configured: only stateless services, such as web servers, can fail over"
-		hint = "for those, run 'ha protect UNIT --address IP'; for others, " + hint
+		text = "no fence device is configured: only stateless services, such as web servers, and databases with promote_after can fail over"
+		hint = "for a web server, run 'ha protect UNIT --address IP'; for others, " + hint
 	}
 	return []problem{{text: text, hint: hint + f.orSealing()}}
 }

@@ -110,11 +110,12 @@ func (f *facts) withoutQuorumFor() time.Duration {
 	return f.Local.Contact
 }
 
-// givenUp returns the services that this node ran when it last had quorum, and runs no more.
+// givenUp returns the services that this node ran when it last had quorum, and that serve here no more.
 func (f *facts) givenUp() (names []string) {
 	for _, x := range f.Services {
 		v := f.State.Agreed().ServiceOf(x.ID)
-		if !v.VRRP && slices.Contains(f.State.Facts.Service(v).On, f.Node) && !slices.Contains(x.On, f.Node) {
+		gated := slices.Contains(f.Local.ClosedGates, f.State.Agreed().BlockOf(v))
+		if !v.VRRP && slices.Contains(f.State.Facts.Service(v).On, f.Node) && (gated || !slices.Contains(x.On, f.Node)) {
 			names = append(names, x.ID)
 		}
 	}

@@ -56,6 +56,34 @@ func TestADatabaseInABrowser(t *testing.T) {
 	v.screenshot("blocked")
 }
 
+func TestADatabaseWithoutFencingInABrowser(t *testing.T) {
+	tier.Release(t)
+	chromium(t)
+	acceptance.Need(t, "postgresql-15")
+	l := labtest.Up(t, lab.Spec{Nodes: 3, Links: 1, NoFenceDevice: true})
+	must(t, l.Form(t.Context(), "normal"))
+	must(t, l.Apply(t.Context(), l.BaseConfig("normal")+"postgres \"db\" {\npromote_after = \"sealing\"\nport = 5433\n}\n"))
+	s, err := l.Await(t.Context(), patience, "a replica confirms", func(s *client.Status) bool { return len(s.Databases) == 1 && s.Databases[0].Protected })
+	must(t, err)
+	primary, replica := s.Databases[0].Primary, "host3"
+	if primary == replica {
+		replica = "host2"
+	}
+	v := visit{newBrowser(t, l), l}
+	v.signIn(replica)
+	look := func(name, screen, pattern string) {
+		v.show(screen)
+		v.sees("body", pattern)
+		v.screenshot(name)
+	}
+	look("healthy", "now?about=service:db", "not needed.*streaming, confirms.*streaming, confirms.*jdbc:postgresql://host1:5433")
+	look("fencing", "safety", "Not needed: databases use promote_after")
+	must(t, l.Crash(primary))
+	look("revoked", "now?about=service:db", "db was revoked from it.*confirms each commit.*"+primary+" revoked")
+	look("map", "map", "lost, revoked")
+	look("timeline", "time", "revoke db-server is revoked.*start")
+}
+
 func (b *browser) screenshot(name string) {
 	b.t.Helper()
 	image, err := chromedp.Run(b.ctx, chromedp.CaptureScreenshot())

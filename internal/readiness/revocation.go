@@ -96,3 +96,19 @@ func (r *recovery) whyNotRevoked(id string) string {
 	}
 	return ""
 }
+
+// delays explains the databases that would wait for a lease although they specify sealing.
+func (m *Model) delays() (texts []string) {
+	for _, id := range m.agreed.Revocable() {
+		record := m.State.Replicated(id)
+		if m.agreed.PromoteAfter(id) != cluster.AfterSealing || !m.State.WaitsForLease(id, record.Primary.Node, m.Now) {
+			continue
+		}
+		why := "a revoked node has recently returned without a reboot"
+		if record.Needs(record.Primary.Node, m.State.ReplicationContext(id).Policy) {
+			why = "synchronous_min would keep a successor from committing"
+		}
+		texts = append(texts, m.agreed.ServiceOf(id).ID+" would wait for its primary's lease to end: "+why)
+	}
+	return texts
+}

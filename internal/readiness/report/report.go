@@ -29,6 +29,8 @@ type Report struct {
 	// FencingOptional: every service is stateless, or a database with promote_after. Fencing then
 	// has only the nodes with a device, and those that cannot load a gate.
 	FencingOptional bool `json:"fencing_optional,omitempty"`
+	// Delays say why databases with promote_after = "sealing" would now wait as with "lease".
+	Delays []string `json:"delays,omitempty"`
 
 	Quorum  Quorum      `json:"quorum"`
 	Fencing []FencePath `json:"fencing"` // by node

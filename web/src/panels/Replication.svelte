@@ -72,5 +72,7 @@
   </ul>
   <p>Connection string<small>{database.connection}</small></p>
   {#if database.jdbc}<p>JDBC URL<small>{database.jdbc}</small></p>{/if}
-  {#if database.promote_after}<p>Failover from a lost node<small>promote_after = "{database.promote_after}"</small></p>{/if}
+  {#if database.promote_after}<p>
+      Failover from a lost node<small>promote_after = "{database.promote_after}"</small>
+    </p>{/if}
 </section>
