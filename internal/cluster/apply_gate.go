@@ -42,6 +42,7 @@ func (a *applier) setGate(m *Member, id string, state GateState, problem string)
 	m.Gates = slices.Clone(m.Gates)
 	g := m.Gate(id)
 	g.State, g.Index, g.Problem = state, a.s.Index, problem
+	g.Deposed = state == GateRevoked && a.s.Replicated(id).Primary.Node == m.Name
 }
 
 // revoke ends a member's promoted role and its grants of the addresses (S1). It keeps the grant of
@@ -79,7 +80,7 @@ func (a *applier) endRevocation(m *Member, g *Gate) *Rejection {
 	for _, id := range g.Parts { // or a stop that failed earlier would still get the node fenced
 		a.forget(&HistoryForget{Node: m.Name, Resource: id, Failcount: true})
 	}
-	if d := a.s.Database(g.Resource); a.s.databaseIndex(g.Resource) >= 0 {
+	if d := a.s.Database(g.Resource); g.Deposed && a.s.databaseIndex(g.Resource) >= 0 {
 		d.Returned = a.time
 		a.putDatabase(d, d.Record)
 	}

@@ -40,6 +40,8 @@ type Gate struct {
 
 	State GateState `json:"state"`
 	Index uint64    `json:"index"` // of the entry that set State
+	// Deposed is true if it was revoked from the last primary, and not just from the holder of an address.
+	Deposed bool `json:"deposed,omitempty"`
 	// Problem is why the node cannot load it.
 	Problem string `json:"problem,omitempty"`
 }

@@ -33,7 +33,7 @@ type Database struct {
 	Closed time.Time `json:"closed,omitzero"`
 	// Answered is when the record last went from no answer to one, as at a cold start (FormatDatabaseCare).
 	Answered time.Time `json:"answered,omitzero"`
-	// Returned is when a revoked node last came back in the same boot (FormatRevocation).
+	// Returned is when a revoked primary last came back in the same boot (FormatRevocation).
 	Returned time.Time `json:"returned,omitzero"`
 	// DoubtCause is that of the newest doubt; see ReplicationChange.
 	DoubtCause string `json:"doubt_cause,omitempty"`

@@ -10,7 +10,7 @@ import (
 
 // This file says when a database continues without the fencing of a node (SAFETY.md 17).
 
-// wariness is how long sealing waits like lease after a revoked node has turned out to be alive.
+// wariness is how long sealing waits like lease after a revoked primary has turned out to be alive.
 const wariness = 10 * time.Minute
 
 // NeedsFencing returns why a replicated resource would wait for the fencing of a node, if that node
@@ -24,7 +24,7 @@ func (s *State) NeedsFencing(id, node string) string {
 		return ""
 	case !s.commitsWithout(m):
 		return "the other nodes have no quorum without " + node
-	case !s.holdsRoleOrAddress(m, id):
+	case !s.holdsRoleOrAddress(m, id) && s.managesBlock(id) && s.PrerequisiteOn(m, id) == "":
 		return ""
 	case s.Agreed().PromoteAfter(id) == AfterLease && !s.leaseExpires(m) && s.Tiebreaker == nil:
 		return "with fewer than three voters, the lease of " + node + " is not certain to end"
@@ -44,9 +44,19 @@ func (s *State) obstacle(m *Member, id string) string {
 	case s.IsPrimary(id, m.Name) && !s.hasSuccessor(id):
 		return "no replica is certain to have all commits of " + m.Name
 	}
+	if first := s.PrerequisiteOn(m, id); first != "" {
+		return "the database depends on " + first + ", which runs on " + m.Name
+	}
+	return ""
+}
+
+// PrerequisiteOn returns one of the Prerequisites that only fencing can take from m, or "".
+func (s *State) PrerequisiteOn(m *Member, id string) string {
 	for _, first := range s.Prerequisites(id) {
-		if g := s.GrantFor(first, m.Name); g != nil && (g.Role == GrantPromoted || s.Exclusive(first)) && s.Agreed().blockOf(first) == "" {
-			return "the database depends on " + first + ", which runs on " + m.Name
+		for _, g := range s.GrantsOf(first) {
+			if g.HeldBy(m.Name) && !s.Agreed().Stateless(first) && s.Agreed().blockOf(first) == "" {
+				return first
+			}
 		}
 	}
 	return ""
@@ -57,7 +67,11 @@ func (s *State) hasSuccessor(id string) bool {
 }
 
 func (s *State) steersBlock(node, id string) bool {
-	return s.Steers(node, id) && !slices.ContainsFunc(s.Agreed().Block(id), func(part string) bool { return !s.Agreed().resources[part].managed })
+	return s.Steers(node, id) && s.managesBlock(id)
+}
+
+func (s *State) managesBlock(id string) bool {
+	return !slices.ContainsFunc(s.Agreed().Block(id), func(part string) bool { return !s.Agreed().resources[part].managed })
 }
 
 func (s *State) holdsRoleOrAddress(m *Member, id string) bool {
@@ -132,7 +146,7 @@ func (s *State) Bypasses(m *Member, part string) bool {
 		return false
 	}
 	id := s.Agreed().blockOf(part)
-	return id != "" && s.steersBlock(m.Name, id) && !s.holdsRoleOrAddress(m, id)
+	return id != "" && s.managesBlock(id) && !s.holdsRoleOrAddress(m, id)
 }
 
 // BypassesAllLost reports whether there are lost nodes, and a replicated resource waits for none of them.

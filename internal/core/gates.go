@@ -15,7 +15,7 @@ import (
 func (c *Core) steerGates() *[]event.Gate {
 	k, m := &c.contact, c.state.Member(c.self.Node)
 	switch {
-	case c.over && c.leave.asked && !c.leave.restart && c.executor.Idle() && !c.executor.Lost():
+	case c.over && (c.leave.asked && !c.leave.restart || c.hasAppliedRemoval()) && c.executor.Idle() && !c.executor.Lost():
 		return k.gates.Steer(nil, 0) // or an administrator could not use the port without the cluster
 	case m == nil || m.Incarnation.Boot != c.self.Boot || m.State == cluster.NodeFenced || c.disk.first():
 		return nil
@@ -44,6 +44,26 @@ func (c *Core) keepGates() {
 	for _, command := range c.contact.gates.Proposals(c.now.Mono, m, yielded) {
 		c.requested(event.Requested{Request: event.Request{Commands: []cluster.Command{command}}})
 	}
+}
+
+// closedGates returns Local.ClosedGates. The predecessor's have closed if this daemon has gone without a first lease.
+func (c *Core) closedGates() (ids []string) {
+	k, m := &c.contact, c.state.Member(c.self.Node)
+	if m == nil || len(m.Gates) == 0 || k.had || k.since == 0 || c.inContact() {
+		return k.gates.Closed(c.now.Boot)
+	}
+	for _, g := range m.Gates {
+		if g.State != cluster.GateWanted {
+			ids = append(ids, g.Resource)
+		}
+	}
+	return ids
+}
+
+// restartClosesGate reports whether a primary's lease goes on, but its next daemon would get none:
+// that takes a commit, and a write of its own.
+func (c *Core) restartClosesGate() bool {
+	return revocation.PrimaryGate(c.state, c.self.Node) != nil && c.quorate() && (!c.disksWork() || c.diskOf(c.self.Node).Stalled())
 }
 
 // inMinority reports whether the others may be about to revoke this node's databases. Silence proves

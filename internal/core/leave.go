@@ -78,16 +78,16 @@ func (c *Core) leftWithStateless() bool {
 
 // delaysRestart holds a restart back while this node is about to fence the other of two voters.
 // A new daemon goes last, so the peer would win the race meanwhile. It also waits while the
-// node relies on the tie-breaker.
+// node relies on the tie-breaker, or the next daemon could not keep a gate open.
 func (c *Core) delaysRestart() bool {
 	l := &c.leave
 	untold := l.delayed > 0 && len(c.executor.Results()) > 0 // what happened meanwhile would end with this daemon
-	if l.asked || !c.races() && !c.reliesOnTiebreaker() && !untold {
+	if l.asked || !c.races() && !c.reliesOnTiebreaker() && !c.restartClosesGate() && !untold {
 		return false
 	}
 	if l.delayed == 0 {
 		l.delayed = c.now.Mono
-		c.trace("the restart waits until the lost peer is fenced or back, for at most %v", restartDelay)
+		c.trace("the restart waits until the lost peer is fenced or back, and state disks work, for at most %v", restartDelay)
 	}
 	return c.now.Mono-l.delayed < restartDelay
 }

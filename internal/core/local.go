@@ -39,7 +39,7 @@ func (c *Core) viewLocal() {
 	}
 	g.begun, g.running = c.executor.Turnover()
 	g.store = c.tie.keeper.Reach()
-	closed := c.contact.gates.Closed(now.Boot)
+	closed := c.closedGates()
 	g.closed, g.minority = len(closed), c.inMinority()
 	if last := &c.lastGlance; c.lastLocal != nil {
 		wait := max(c.detector.Times().Interval, refreshAges)

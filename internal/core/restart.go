@@ -6,6 +6,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/heartbeat"
+	"linuxha/internal/core/revocation"
 )
 
 const (
@@ -26,7 +27,11 @@ type grace struct {
 func (c *Core) leaves(from cluster.Incarnation, l *event.Leave) {
 	delete(c.graces, from.Node)
 	if l.Restart {
-		c.graces[from.Node] = grace{from, c.now.Mono + restartGrace}
+		wait := restartGrace
+		if g := revocation.PrimaryGate(c.state, from.Node); g != nil && c.state.HoldsOnlyRevocable(c.state.Member(from.Node)) {
+			wait = min(wait, g.Expiry()) // from then on it serves no client
+		}
+		c.graces[from.Node] = grace{from, c.now.Mono + wait}
 		c.trace("the daemon of %s restarts", from.Node)
 	}
 }

@@ -3,6 +3,7 @@
 package revocation
 
 import (
+	"math"
 	"net/netip"
 	"slices"
 	"time"
@@ -29,6 +30,7 @@ type gate struct {
 	reported  bool     // by the driver
 	problem   string
 
+	announced  uint64 // the Index from which GateLoaded was last proposed
 	proposed   cluster.GateChange
 	proposedAt time.Duration
 }
@@ -51,6 +53,9 @@ func (k *Gates) Steer(wanted []cluster.Gate, until time.Duration) *[]event.Gate 
 		if g == nil {
 			g, changed = newGate(w), true
 		}
+		if g.withdrawn(w) {
+			deadline = math.MaxInt64 // on the interfaces that it does cover, closing would only add an outage
+		}
 		if w.Barred() || slices.Contains(k.barred, w.Resource) {
 			deadline = 0
 		}
@@ -65,6 +70,11 @@ func (k *Gates) Steer(wanted []cluster.Gate, until time.Duration) *[]event.Gate 
 		list[i] = g.Gate
 	}
 	return &list
+}
+
+// withdrawn reports whether the log knows that the gate does not work, and no word to the contrary is on its way.
+func (g *gate) withdrawn(w *cluster.Gate) bool {
+	return g.problem != "" && w.State == cluster.GateWanted && w.Problem == g.problem && g.announced != w.Index
 }
 
 func newGate(w *cluster.Gate) *gate {
@@ -100,7 +110,7 @@ func (k *Gates) Changed(e event.GateState) {
 // Closed returns the resources whose gates are closed at a time on the boot clock.
 func (k *Gates) Closed(now time.Duration) (ids []string) {
 	for _, g := range k.gates {
-		if now >= g.Until && g.problem == "" {
+		if now >= g.Until {
 			ids = append(ids, g.Resource)
 		}
 	}
@@ -120,7 +130,7 @@ func (k *Gates) Proposals(now time.Duration, m *cluster.Member, yielded func(*cl
 		case w.Barred() || !g.reported:
 			continue
 		case g.problem == "":
-			state = cluster.GateLoaded
+			state, g.announced = cluster.GateLoaded, w.Index
 		}
 		if state == w.State && g.problem == w.Problem {
 			continue

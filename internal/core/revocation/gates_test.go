@@ -22,6 +22,24 @@ func TestALeaseBarsOnlyTheGatesThatItNames(t *testing.T) {
 	}
 }
 
+func TestAGateThatNoNodeCountsOnStaysOpen(t *testing.T) {
+	var k Gates
+	m := &cluster.Member{Gates: []cluster.Gate{{Resource: "x", State: cluster.GateWanted, Index: 7, Problem: "eth1"}}}
+	closesAfter := func(err error) bool {
+		k.Changed(event.GateState{Resource: "x", Err: err})
+		k.Proposals(0, m, nil)
+		k.Steer(m.Gates, time.Second)
+		return len(k.Closed(time.Hour)) > 0
+	}
+	k.Steer(m.Gates, time.Second)
+	if closesAfter(errors.New("eth1")) {
+		t.Error("it closes")
+	}
+	if !closesAfter(nil) || !closesAfter(errors.New("eth1")) {
+		t.Error("it stays open, although its announcement may be committed")
+	}
+}
+
 func TestAGateIsAnnouncedAsTheDriverReportsIt(t *testing.T) {
 	var k Gates
 	m := &cluster.Member{Gates: []cluster.Gate{{Resource: "x", Port: 1, State: cluster.GateWanted}}}

@@ -12,17 +12,25 @@ func Pending(s *cluster.State, m *cluster.Member) bool {
 	return len(m.Gates) > 0 && !s.LossIsFinal(m) && len(s.Revocations(m.Name)) > 0
 }
 
+// PrimaryGate returns a loaded gate behind which a node is the primary, or nil.
+func PrimaryGate(s *cluster.State, node string) *cluster.Gate {
+	for _, id := range s.Agreed().Revocable() {
+		if g := s.Member(node).Gate(id); g != nil && g.State == cluster.GateLoaded && s.IsPrimary(id, node) {
+			return g
+		}
+	}
+	return nil
+}
+
 // Urgent returns the primitives whose actions go ahead while the rest of a plan waits for a suspect
 // (S5): the blocks that depend on no lost node, and what their promotions restart.
 func Urgent(s *cluster.State, plan *cluster.Plan) (ids []string) {
-	onLostNode := func(id string) bool {
-		return slices.ContainsFunc(s.Members, func(m cluster.Member) bool {
-			return m.State == cluster.NodeLost && m.MayRun(id) && !s.Bypasses(&m, id)
-		})
-	}
 	for _, id := range s.Agreed().Revocable() {
-		closing := func(m cluster.Member) bool { g := m.Gate(id); return g != nil && g.State == cluster.GateClosing }
-		if !s.BypassesAllLost(id) || slices.ContainsFunc(s.Members, closing) || slices.ContainsFunc(s.Prerequisites(id), onLostNode) {
+		holdsUp := func(m cluster.Member) bool {
+			g := m.Gate(id)
+			return g != nil && g.State == cluster.GateClosing || m.State == cluster.NodeLost && s.PrerequisiteOn(&m, id) != ""
+		}
+		if !s.BypassesAllLost(id) || slices.ContainsFunc(s.Members, holdsUp) {
 			continue
 		}
 		ids = append(ids, s.Agreed().Block(id)...)
