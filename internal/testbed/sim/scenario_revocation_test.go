@@ -189,6 +189,36 @@ func TestTheGateStaysOpen(t *testing.T) {
 	})
 }
 
+// TestARestartThatNeverEnds (S2): the failover does not wait much longer than the gate stays open.
+func TestARestartThatNeverEnds(t *testing.T) {
+	play(t, sealing(3), func(s *stage) {
+		h := s.host(s.dbPrimary())
+		h.stopped = true
+		h.daemonStep(event.Stopping{Restart: true})
+		s.awaitSuccessor(6)
+		s.isolate(h.index + 1)
+		s.begin(h.index + 1)
+		s.await(6, "the next daemon reports the closed gate", func() bool { return h.answers() && len(h.daemon.local.ClosedGates) > 0 })
+	})
+}
+
+// TestARestartWaitsForTheDisks (S2): without a commit, the next daemon would get no lease.
+func TestARestartWaitsForTheDisks(t *testing.T) {
+	play(t, sealing(3), func(s *stage) {
+		n := s.dbPrimary()
+		h, b, c := s.host(n), s.host(s.next(n)), s.host(s.next(s.next(n)))
+		s.leadFrom(n)
+		b.slow, c.slow = 15*time.Second, 15*time.Second
+		s.pass(5)
+		b.slow, c.slow = 0, 0
+		life := h.life
+		h.daemonStep(event.Stopping{Restart: true})
+		if s.never(30, "the gate closes", func() bool { return !h.gateIsOpen() }); h.life == life {
+			t.Errorf("%v: the daemon has not restarted", s)
+		}
+	})
+}
+
 // TestALeaseBeforeTheNews (S4): the node is back, but its state disk keeps it from applying its revocation.
 func TestALeaseBeforeTheNews(t *testing.T) {
 	play(t, leasing(sealing(3)), func(s *stage) {
@@ -215,6 +245,10 @@ func TestARevokedPrimaryIsSlowToStop(t *testing.T) {
 		s.awaitSuccessor(2)
 		s.holdNext("stop", s.host(old), s.host(old))
 		s.heal(old)
+		s.never(15, "it gets the role back", func() bool {
+			g := s.host(s.dbPrimary()).daemon.state.GrantFor(databaseName, s.host(old).name)
+			return g != nil && g.Role == cluster.GrantPromoted
+		})
 		if s.awaitReturn(); s.host(old).agents.active["r1"] != other {
 			t.Errorf("%v: r1 was restarted", s)
 		}
@@ -270,27 +304,41 @@ func TestOnlyTheDatabaseLeavesALostNode(t *testing.T) {
 
 // TestADatabaseWaitsForItsPrerequisite (S5): it could not run without the lost node anyway.
 func TestADatabaseWaitsForItsPrerequisite(t *testing.T) {
-	play(t, withService(sealing(3)), func(s *stage) {
-		s.serveBeside(s.dbPrimary())
-		c := s.shape.config()
-		c.Orders = append(c.Orders, cluster.Order{ID: "first", First: "r1", Then: "p", Kind: "Mandatory"})
-		s.wish(1, apply(c))
-		s.host(s.dbPrimary()).pause(3*time.Second, false)
-		s.keepsServing(10)
-	})
+	world := withService(sealing(3))
+	world.Clone = true
+	for _, first := range []string{"r1", "c"} {
+		play(t, world, func(s *stage) {
+			s.serveBeside(s.dbPrimary())
+			c := s.shape.config()
+			c.Orders = append(c.Orders, cluster.Order{ID: "first", First: first, Then: "p", Kind: "Mandatory"})
+			s.wish(1, apply(c))
+			s.host(s.dbPrimary()).pause(3*time.Second, false)
+			s.keepsServing(10)
+		})
+	}
 }
 
 // TestTheDatabaseIsManagedBesideALostNode (S5): the former primary or a replica stays lost.
 func TestTheDatabaseIsManagedBesideALostNode(t *testing.T) {
-	for _, primary := range []bool{true, false} {
-		play(t, sealing(3), func(s *stage) {
+	for _, c := range []struct {
+		world                Shape
+		replica, maintenance bool
+	}{{sealing(3), false, false}, {withBMC(sealing(3)), true, false}, {withBMC(sealing(3)), true, true}} {
+		play(t, c.world, func(s *stage) {
 			lost := s.dbPrimary()
-			if !primary {
+			if c.replica {
 				lost = s.next(lost)
 			}
+			if c.maintenance {
+				s.wish(lost, event.Request{Commands: []cluster.Command{{Attribute: &cluster.AttributeChange{Node: s.host(lost).name, Name: "maintenance", Value: "true"}}}})
+			}
+			for _, d := range s.devices {
+				d.fails = s.now + 2*time.Minute
+			}
 			s.crash(lost)
-			s.pass(40)
-			s.raisedNoAlarm()
+			if s.pass(40); !c.world.Fencing {
+				s.raisedNoAlarm()
+			}
 			s.host(s.dbPrimary()).agents.die(databaseName)
 			s.awaitSuccessor(3)
 			s.pass(10)
