@@ -53,7 +53,7 @@ func TestKeys(t *testing.T) {
 		{"", "", `postgres "orders" { adopt = "db-a" data = "/srv/orders" port = 5433 health_port = 8009 promote_after = "lease" hba = [ "host all all 10.0.0.0/24 md5", ] }`, ""},
 		{"  parameters: {work_mem: 8MB, max_connections: 50}", "  parameters: {work_mem: 2MB, max_connections: 300}", `{ max_connections = 300 work_mem = "8MB" }`, ""},
 		{"", "  parameters: {wal_level: hot_standby, jit: false, archive_mode: yes, seq_page_cost: 1.5}", `archive_mode = "on" jit = "off" seq_page_cost = "1.5" wal_level = "replica"`, ""},
-		{"", "  parameters: {max_wal_senders: 10, hot_standby: on, fsync: true, wal_keep_segments: 8}", "!settings", ""},
+		{"", "  parameters: {max_wal_senders: 10, hot_standby: on, fsync: true, wal_keep_segments: 8, unix_socket_directories: /run/pg}", "!settings", ""},
 		{"", "  parameters: {log_line_prefix: '${a} \"%m', auto_explain.log_format: json}", `"$${a} \"%m"`, ""},
 		{"", "  parameters: {archive_command: 'push -p SECRET2', app.token: SECRET3, app.login: SECRET}", "!settings", ""},
 		{"", "  parameters: {ssl_ca_file: ca.pem, max_slot_wal_keep_size: 20GB}", `max_wal_kept = "20GB" client_ca = "/srv/orders/ca.pem"`, ""},

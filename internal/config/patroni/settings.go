@@ -65,6 +65,7 @@ func (h *host) setting(at, name, value string) {
 		h.remark(config.SpelledOut, at, "it is omitted, because it may contain a password; it stays in force from the adopted postgresql.conf")
 	case name == "unix_socket_directories" && !path.IsAbs(value):
 		h.remark(config.LeftOut, at, "the socket is in /run/postgresql instead of a relative directory")
+	case name == "unix_socket_directories": // the adoption keeps it, and only then are the directories created after a boot
 	default:
 		h.block.settings[name] = value
 	}
