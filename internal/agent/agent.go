@@ -76,6 +76,9 @@ type Options struct {
 	DialTarget  plugin.DialTarget
 	Disks       plugin.DiskRecords
 
+	// HoldFiles keeps the files of a resource complete during its start; may be nil.
+	HoldFiles func(ctx context.Context, resource string) (release func(), err error)
+
 	Log *slog.Logger // nil is slog.Default(); it never gets values of parameters
 }
 

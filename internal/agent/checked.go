@@ -15,7 +15,7 @@ func (r *Runner) carryOutChecked(ctx context.Context, op event.Operation, record
 	watching, cancel := context.WithCancel(ctx)
 	defer cancel()
 	return r.o.Checks.Around(ctx, op, func(ctx context.Context) event.Result {
-		result := r.carryOut(ctx, op, record)
+		result := r.carryOutWithFiles(ctx, op, record)
 		if op.Action == "start" && r.mayBeUnit(op.Agent) {
 			watcher.Go(func() {
 				if r.systemd.AwaitExit(watching, op.Agent.Type) {

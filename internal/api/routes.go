@@ -86,6 +86,8 @@ func routes() []route {
 			summary: "Each node's connectivity on each link, and which operations run there"},
 		{pattern: "POST /v1/hosts/{node}", role: cluster.Admin, class: command, serve: (*server).host, in: client.HostQuestion{}, out: client.HostView{},
 			summary: "Have a node change its links, test an agent, or hand over its log"},
+		{pattern: "POST /v1/files", role: cluster.Admin, class: command, serve: (*server).files, in: client.FilesRequest{}, out: client.FilesUpdate{}, media: jsonLines,
+			summary: "Compare the files of a files block, push them from this node, or roll them back"},
 		{pattern: "PUT /v1/config", role: cluster.Admin, class: command, serve: (*server).putConfig, in: client.ConfigView{}, out: client.Answer{}, headers: match,
 			summary: "Replace the configuration",
 			query:   []parameter{{"allow_removal", "1: allow the removal of fencing, or of many services"}}},

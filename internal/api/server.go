@@ -46,6 +46,8 @@ type Daemon interface {
 	CheckAgents(ctx context.Context, questions map[string][]cluster.AgentUse) map[string]NodeAnswer
 	// RotateKeys replaces the secrets that all members share, without those who are away.
 	RotateKeys(ctx context.Context, by string, r client.Rotation) (*client.Rotated, error)
+	// Files compares or copies the files of a files block, and tells of its progress.
+	Files(ctx context.Context, by string, r client.FilesRequest, tell func(client.FilesUpdate)) error
 	// PastSecrets returns the secrets of former configurations. It does not wait for the disk.
 	PastSecrets() *redact.Past
 	// AgentMetadata returns an agent's metadata if this node has read it, else nil. It does not wait.

@@ -208,6 +208,16 @@ var situations = []situation{
 		w.attribute("gamma", "#validate-proxy", "failed proxy exited with 1")
 	},
 		grade: warning, problems: "validate-failed", alerts: "validate-failed", site: "ok here", primary: true, unready: true},
+	{name: "a spare has missed a push", cause: func(w *world) {
+		w.add("files \"conf\" {\n paths = [\"/etc/a\"]\n resource = \"a\"\n}")
+		w.attribute("alpha", "#files-conf", `{"version": {"number": 1, "nodes": ["alpha", "beta"]}}`)
+	},
+		grade: warning, problems: "files-missed", alerts: "files-missed", site: "degraded here", primary: true, unready: true},
+	{name: "files differ", cause: func(w *world) {
+		w.add("files \"conf\" {\n paths = [\"/etc/a\"]\n resource = \"a\"\n}")
+		w.attribute("beta", "#private-#files-conf", `{"digest": "2", "difference": {"node": "alpha", "count": 1, "paths": ["/etc/a/b"]}}`)
+	},
+		grade: warning, problems: "files-differ", alerts: "files-differ", site: "degraded here", primary: true},
 	{name: "a data disk is slow", cause: func(w *world) { w.attribute("alpha", "#check-a", "warning a write to /srv has taken more than 3s") },
 		grade: warning, problems: "storage", alerts: "storage", site: "degraded here", primary: true},
 	{name: "a spare has lost the gateway", cause: func(w *world) { w.attribute("beta", "#no-gateway-a", "10.0.0.254") },

@@ -248,6 +248,7 @@ var commands = []command{
 	{"unprotect", newUnprotect},
 	{"plan", newPlan},
 	{"apply", newApply},
+	{"files", newFiles},
 	{"agent", newAgent},
 	{"link", newLink},
 	{"maintenance", newMaintenance},

@@ -14,7 +14,7 @@ const exitCodes = `Exit codes: 0 success; 1 failed or refused; 2 invalid command
 // sections say under which heading the help lists a command.
 var sections = []struct{ title, commands string }{
 	{"Set up a cluster:", "init join token link import tiebreaker witness daemon"},
-	{"Configure services:", "protect unprotect plan apply config agent"},
+	{"Configure services:", "protect unprotect plan apply config files agent"},
 	{"Inspect:", "status top web ready events availability explain report"},
 	{"Operate:", "resource postgres node maintenance cluster ticket fence quorum drill"},
 	{"For scripts and monitoring:", "is wait check metrics alert api"},

@@ -53,6 +53,9 @@ func TestManualExamples(t *testing.T) {
 			if page != drbd && strings.HasPrefix(example, "# cluster.d/") {
 				example += storage
 			}
+			if page == "docs/recipes/certbot.md" { // it builds on 'ha protect'
+				example += `resource "nginx" { agent = "systemd:nginx" }`
+			}
 			if err := checkExample(t, example); err != nil {
 				t.Errorf("%s:%d: %v", page, 1+strings.Count(text[:at[0]], "\n"), err)
 			}

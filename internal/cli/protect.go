@@ -97,6 +97,7 @@ func (o *proposal) protect(r adoption.Request) error {
 	if err != nil {
 		return fmt.Errorf("nothing was changed: %w", err)
 	}
+	p.AddFiles(hosts, &running.Config, o.compareDirectory)
 	const name = "the new configuration"
 	doc, err := config.Read(runningSource(running), config.Source{Name: name, Text: []byte(p.Text)})
 	if err != nil {

@@ -43,6 +43,7 @@ type Config struct {
 	ACLTargets        []ACLTarget    `json:"acl_targets,omitempty"`
 
 	Tiebreaker *tiebreaker.Store `json:"tiebreaker,omitempty"` // nil: none (format 16)
+	Files      []FileSet         `json:"files,omitempty"`      // format 17
 
 	index *resourceIndex // nil: there is none
 }

@@ -69,6 +69,7 @@ const (
 	FormatReboot          = 17 // rolling reboots
 	FormatValidate        = 17 // resources have a validate command
 	FormatHealthPort      = 17 // resources have a health_port
+	FormatFiles           = 17 // files blocks
 	FormatQuietRetries    = 17 // only the first failed starts of a stateless instance have events
 	FormatVRRPChecksum    = 17 // the parameter vrrp_checksum
 	FormatDatabaseCare    = 17 // nodes report the faults of their copies; the options in newPostgresParams
@@ -90,6 +91,8 @@ func (c *Command) Needs() (format int, refusal string) {
 		return FormatHealthPort, "some node runs an older version of ha, which does not know health_port: upgrade it first"
 	case c.Config != nil && c.Config.Config.hasCheck(func(c Check) bool { return c.Verify != "" }):
 		return FormatCheckVerify, "some node runs an older version of ha, whose checks have no option verify: upgrade it first"
+	case c.Config != nil && len(c.Config.Config.Files) > 0:
+		return FormatFiles, "some node runs an older version of ha, which does not know files blocks: upgrade it first"
 	case c.Config != nil && c.Config.Config.usesVRRPChecksum():
 		return FormatVRRPChecksum, "some node runs an older version of ha, which does not know vrrp_checksum: upgrade it first"
 	case c.Config != nil && c.Config.Config.usesNewPostgresParams():

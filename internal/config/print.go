@@ -55,6 +55,7 @@ func printed(cfg *cluster.Config) []Object {
 	for i := range cfg.Resources {
 		p.resource(&cfg.Resources[i])
 	}
+	p.fileSets(cfg.Files)
 	for i := range cfg.FencingLevels {
 		p.fencingLevel(&cfg.FencingLevels[i])
 	}

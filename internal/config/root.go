@@ -41,6 +41,7 @@ func init() {
 	one("clone", "name", (*reader).clone)
 	one("postgres", "name", (*reader).postgres)
 	one("bundle", "name", (*reader).bundle)
+	one("files", "name", (*reader).fileSet)
 	one("tag", "name", (*reader).tag)
 	one("location", "name", (*reader).location)
 	one("colocation", "name", (*reader).colocation)

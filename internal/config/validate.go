@@ -53,6 +53,7 @@ func Validate(cfg *cluster.Config) []Problem {
 	v.constraints()
 	v.fencing()
 	v.tiebreaker()
+	v.fileSets()
 	v.alerts()
 	v.access()
 	v.stateless()

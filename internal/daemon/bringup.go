@@ -21,6 +21,7 @@ import (
 	"linuxha/internal/driver/keys"
 	"linuxha/internal/driver/link"
 	"linuxha/internal/driver/store"
+	"linuxha/internal/files"
 )
 
 // DefaultPort is the port of a node, for UDP and TCP, unless said otherwise.
@@ -147,6 +148,9 @@ func install(root Root, b *bringUp) error {
 		if err := os.Remove(left); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return fmt.Errorf("remove state of an unfinished bring-up: %w", err)
 		}
+	}
+	if err := files.ForgetVersions(root.fileSets()); err != nil {
+		return err
 	}
 	s, _, err := store.Open(root.state())
 	if err != nil {

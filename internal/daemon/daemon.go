@@ -27,6 +27,7 @@ import (
 	"linuxha/internal/driver/link"
 	"linuxha/internal/driver/store"
 	"linuxha/internal/driver/stream"
+	"linuxha/internal/files"
 	"linuxha/internal/forecast"
 	"linuxha/internal/healthport"
 	"linuxha/internal/metrics"
@@ -64,6 +65,7 @@ type Daemon struct {
 	vitals      link.Vitals
 	measures    measures
 	forecaster  *forecast.Forecaster
+	files       *files.Keeper
 	metrics     http.Handler
 	strangers   strangers
 	moves       moves
@@ -178,6 +180,7 @@ func (d *Daemon) run(ctx context.Context) error {
 		d.log.Info("this daemon ends", "reason", err)
 		return nil
 	}
+	d.files = d.newFileKeeper() // the state's lock shows that no other daemon is at work on them
 	if d.listener, err = stream.Listen(d.credentials.identity, d.local, d.log); err != nil {
 		return err
 	}
@@ -189,6 +192,7 @@ func (d *Daemon) run(ctx context.Context) error {
 	d.listener.Handle(stream.ProtocolHost, d.serveHost)
 	d.listener.Handle(stream.ProtocolMember, d.serveMembership)
 	d.listener.Handle(stream.ProtocolMigrate, d.serveMigration)
+	d.listener.Handle(stream.ProtocolFiles, d.serveFiles)
 	d.listener.Handle(stream.ProtocolKeys, d.serveKeys)
 	d.listener.SetHolders(d.knownKeys())
 	d.listener.HandleForeign(d.strangers.met)

@@ -84,7 +84,8 @@ func (l *life) health(id string) plugin.Health {
 	return health
 }
 
-// ownFitness has the services whose clients should avoid this node in one state, by its peers' probes.
+// ownFitness has the services whose clients should avoid this node in one state, by its peers'
+// probes and their versions of its files.
 type ownFitness struct {
 	state       *cluster.State
 	unreachable map[*cluster.Service]bool
@@ -98,7 +99,7 @@ func (l *life) isUnreachable(state *cluster.State, v *cluster.Service) bool {
 		f = &ownFitness{state, map[*cluster.Service]bool{}}
 		table := fitness.In(state)
 		for _, v := range state.Agreed().Services() {
-			if v.IsPlainClone() && table.Faults(v, l.d.settings.Node).Only(fitness.Probe).Diverts() {
+			if v.IsPlainClone() && table.Faults(v, l.d.settings.Node).Only(fitness.Probe, fitness.Files).Diverts() {
 				f.unreachable[v] = true
 			}
 		}
@@ -171,7 +172,7 @@ func (l *life) reportFindings() {
 		if !local.CanCommit() || m == nil || m.Incarnation != local.Incarnation || !m.Reported || state.FormatInUse() < cluster.FormatChecks {
 			continue
 		}
-		commands := slices.Concat(m.SetFindings(l.checks.Findings()), l.validationChanges(m), l.balancing.commands(m))
+		commands := slices.Concat(m.SetFindings(l.checks.Findings()), l.validationChanges(m), l.balancing.commands(m), m.SetFiles(l.d.files.Reports(state)))
 		if lost := l.lostGateways.Load(); lost != nil {
 			commands = append(commands, m.SetLostGateways(*lost)...)
 		}

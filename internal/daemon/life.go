@@ -160,6 +160,7 @@ func (l *life) run(ctx context.Context, restarted bool) (_ *event.Exit, err erro
 		Reports:    d.replicaReports,
 		DialTarget: l.relay.Dial,
 		Disks:      diskRecords{l},
+		HoldFiles:  d.files.Hold,
 		Members:    d.members, Checks: l.checks, Health: l.health, GatewayLost: l.gatewayLost,
 	})
 	if errors.Is(err, agent.ErrNotKnown) {
@@ -191,6 +192,7 @@ func (l *life) run(ctx context.Context, restarted bool) (_ *event.Exit, err erro
 	go l.observeDrills()
 	go l.takeRebootTurns()
 	go l.watchSpare()
+	go l.watchFiles()
 	go l.readDefinitions()
 	go l.keepImages()
 	go l.raiseFalseReport()

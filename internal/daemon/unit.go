@@ -32,6 +32,7 @@ func (d *Daemon) answerUnit(ctx context.Context, by string, q *client.UnitQuesti
 		return nil, err
 	}
 	facts := &client.UnitFacts{Installed: s.Loaded, Active: s.Active, Enabled: s.Enabled, Listens: s.Listens}
+	facts.ConfigDirectory = sites.ConfigDirectory(s.Command)
 	if q.Address == "" {
 		return facts, nil
 	}

@@ -23,6 +23,9 @@ func (t *Table) Faults(v *cluster.Service, node string) (f Fitness) {
 				f = append(f, fault(Check, id, "%s fails its health check: %s", id, x.Reason))
 			}
 		}
+		if set := t.missed[place{id, node}]; set != "" {
+			f = append(f, fault(Files, id, "it has missed a push of the files %s", set))
+		}
 		if why := t.copyFault(m, id); why != "" {
 			e := fault(Copy, id, "its copy of %s %s", id, why)
 			e.Advisory = true // the rules of replication decide where the primary is

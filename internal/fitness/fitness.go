@@ -30,6 +30,7 @@ const (
 	Gateway  Source = "network"
 	Probe    Source = "ports"
 	Copy     Source = "data"
+	Files    Source = "files"
 )
 
 // AboutStart reports whether a source tells only whether a start would succeed.
@@ -91,11 +92,12 @@ type Table struct {
 	validations map[string]string
 	addresses   map[*cluster.Service][]string           // the virtual IPs in a service, or in front of it
 	behind      map[*cluster.Service][]*cluster.Service // what its virtual IPs need on the same node
+	missed      map[place]string
 }
 
 // In returns the table of a state.
 func In(s *cluster.State) *Table {
-	t := &Table{s, s.Config.Validations(), map[*cluster.Service][]string{}, map[*cluster.Service][]*cluster.Service{}}
+	t := &Table{s, s.Config.Validations(), map[*cluster.Service][]string{}, map[*cluster.Service][]*cluster.Service{}, missedPushes(s)}
 	for _, ip := range s.Config.VirtualIPs() {
 		own, served := s.Agreed().ServiceOf(ip.ID), s.Agreed().ServiceOf(ip.Serves)
 		t.addresses[own] = append(t.addresses[own], ip.ID)

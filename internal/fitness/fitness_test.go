@@ -26,6 +26,7 @@ func TestVerdicts(t *testing.T) {
 		{web, "web", "b #check-web failed 502", fitness.Unverified, false}, // stopped, and cleaned up
 		{served, "ip", "a #check-web failed 502", fitness.Unfit, true},
 		{served, "web", "a #no-gateway-ip 10.0.0.254", fitness.Unfit, true},
+		{web + `files "f" {; paths = ["/f"]; resource = "web"; };`, "web", `b #files-f {"missed":true}`, fitness.Unfit, true},
 	} {
 		s := statetest.Web(t, c.config, "a", c.attribute)
 		f := fitness.In(s).Of(s.Agreed().ServiceOf(c.service), c.attribute[:1])

@@ -150,6 +150,16 @@ func (v *Validator) publish(id string, r *validationRun, result cluster.Validati
 
 var timedOut = cluster.Validation{State: cluster.ValidationInconclusive, Reason: "validate timed out after " + settings.DurationText(validateTimeout)}
 
+// Require runs the command once, and returns an error if it fails or times out. The error has the
+// command's output after its first line.
+func (c Validation) Require() (cluster.Validation, error) {
+	result, output := c.run()
+	if result.State != cluster.ValidationFailed && result != timedOut {
+		return result, nil
+	}
+	return result, errors.New(strings.ReplaceAll(strings.TrimSpace(result.Reason+"\n"+output), "\n", "\n  "))
+}
+
 // run runs the command once. Its output is returned only after a failure.
 func (c Validation) run() (result cluster.Validation, output string) {
 	ctx, cancel := context.WithTimeout(context.Background(), validateTimeout)

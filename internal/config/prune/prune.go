@@ -34,6 +34,7 @@ func Resources(cfg *cluster.Config, matches func(*cluster.Resource) bool, what s
 		gone[t.ID] = gone.empties(&t.References)
 		return !gone[t.ID]
 	})
+	cfg.Files = Filter(cfg.Files, func(set *cluster.FileSet) bool { return !gone[set.Resource] })
 	return gone, constraints(cfg, gone, what)
 }
 

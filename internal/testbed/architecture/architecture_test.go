@@ -70,6 +70,7 @@ var mayImport = map[string][]string{
 	"spare":     {"settings", "panics", "cluster", "config", "scheduler"},
 	"history":   {"cluster", "panics", "replication"},
 	"logs":      {"client", "cluster", "core"},
+	"files":     {"client", "cluster"},
 	// The public package. TestDependencies there checks what it links.
 	"client": {"cluster", "config", "core", "readiness", "history", "tiebreaker"},
 	"redact": {"client", "cluster", "tiebreaker"},
@@ -83,7 +84,7 @@ var mayImport = map[string][]string{
 	"adoption": {"fitness", "reach", "client", "cluster", "config", "readiness", "settings"},
 	// The API serves these.
 	"api":    {"fitness", "logs", "ops", "page", "forecast", "health", "status", "client", "cluster", "config", "core", "readiness", "history", "protect", "redact", "tiebreaker"},
-	"daemon": {"healthport", "tickle", "sites", "fitness", "recovery", "reach", "panics", "ops", "cadence", "forecast", "health", "status", "agent", "alert", "metrics", "api", "client", "cluster", "config", "core", "driver", "pacemaker", "scheduler", "settings", "protect", "redact", "spare", "tiebreaker"},
+	"daemon": {"healthport", "tickle", "sites", "files", "fitness", "recovery", "reach", "panics", "ops", "cadence", "forecast", "health", "status", "agent", "alert", "metrics", "api", "client", "cluster", "config", "core", "driver", "pacemaker", "scheduler", "settings", "protect", "redact", "spare", "tiebreaker"},
 	// The API checks and compares configurations.
 	"lab": {"client", "tier"},                                      // a client of the clusters that it forms
 	"top": {"client", "cluster", "health", "readiness", "history"}, // shows what the API answers

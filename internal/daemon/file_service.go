@@ -1,0 +1,164 @@
+package daemon
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"linuxha/internal/agent/check"
+	"linuxha/internal/cluster"
+)
+
+const (
+	reloadTime = 100 * time.Second
+	// reloadSettle is the wait before a check: most servers load their files after the reload has returned.
+	reloadSettle   = time.Second
+	reloadAttempts = 3
+)
+
+var errRestarting = errors.New("the daemon is restarting")
+
+// fileService is the resource of a files block, as package files needs it.
+type fileService struct{ d *Daemon }
+
+func (f fileService) primitives(resource string) (*cluster.State, []*cluster.Resource) {
+	state, _ := f.d.State()
+	if r := state.Config.FindResource(resource); r != nil {
+		return state, r.Primitives()
+	}
+	return state, nil
+}
+
+func (f fileService) Validate(ctx context.Context, resource string) (note string, err error) {
+	l := f.d.life.Load()
+	if l == nil {
+		return "", errRestarting
+	}
+	state, primitives := f.primitives(resource)
+	validations := l.validations(state)
+	for _, r := range primitives {
+		v, ok := validations[r.ID]
+		if !ok {
+			continue
+		}
+		result, err := v.Require()
+		if result != l.validator.Results()[r.ID] { // or the status would lag by minutes
+			l.validate(ctx, r.ID)
+		}
+		switch {
+		case err != nil:
+			return "", fmt.Errorf("validate fails for %s: %w", r.ID, err)
+		case result.State != cluster.ValidationPassed:
+			note = "not validated (" + result.Reason + ")"
+		case note == "":
+			note = "validated"
+		}
+	}
+	return note, nil
+}
+
+func (f fileService) Reload(ctx context.Context, resource string) (note string, err error) {
+	l := f.d.life.Load()
+	if l == nil {
+		return "", errRestarting
+	}
+	ctx, cancel := context.WithTimeout(ctx, reloadTime)
+	defer cancel()
+	state, primitives := f.primitives(resource)
+	for _, r := range primitives {
+		agent, _ := state.Config.FenceParams(r)
+		reloaded, err := l.runner.ReloadUnit(ctx, agent)
+		switch active, _ := l.checks.Runs(r.ID); {
+		case err != nil:
+			return "", err
+		case reloaded && note == "":
+			note = "reloaded"
+		case !reloaded && active && agent != cluster.VirtualIPAgent:
+			note = fmt.Sprintf("not reloaded (%s has no reload; run 'ha resource restart %[1]s')", r.ID)
+		}
+	}
+	return note, nil
+}
+
+// Checks leaves out those that fail already, since a dead backend must not block a new certificate.
+func (f fileService) Checks(ctx context.Context, resource string, hasNewFiles bool) func() (string, error) {
+	var passing []func() (reason string)
+	note := "checked"
+	l := f.d.life.Load()
+	if l == nil {
+		return func() (string, error) { return "", errRestarting }
+	}
+	state, primitives := f.primitives(resource)
+	for _, r := range primitives {
+		active, promoted := l.checks.Runs(r.ID)
+		suspect, service := hasNewFiles && f.healthyElsewhere(r.ID), state.Agreed().ServiceOf(r.ID)
+		restarting := service != nil && service.IsPlainClone() && l.checks.Findings()[r.ID].Withdrawn()
+		if !active && !(suspect && restarting) {
+			continue
+		}
+		passing = append(passing, func() string {
+			if active, _ := l.checks.Runs(r.ID); !active {
+				return r.ID + " has stopped"
+			}
+			return ""
+		})
+		for _, c := range state.Config.ChecksOf(r) {
+			switch try := func() string { return check.Try(ctx, c) }; {
+			case !c.AppliesTo(promoted):
+			case suspect, try() == "":
+				passing = append(passing, try)
+			default:
+				note = "not fully checked (a check failed before the push)"
+			}
+		}
+	}
+	if passing == nil {
+		return func() (string, error) { return "", nil }
+	}
+	return func() (string, error) { return note, awaitChecks(ctx, passing) }
+}
+
+func (f fileService) healthyElsewhere(id string) bool {
+	state, local := f.d.State()
+	return local.Quorate && slices.ContainsFunc(state.Members, func(m cluster.Member) bool {
+		return m.Name != local.Node && m.State == cluster.NodeOnline && m.MayRun(id) && state.Finding(&m, id).State == ""
+	})
+}
+
+func awaitChecks(ctx context.Context, checks []func() (reason string)) error {
+	var reason string
+	for range reloadAttempts {
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-time.After(reloadSettle):
+		}
+		if !slices.ContainsFunc(checks, func(try func() string) bool { reason = try(); return reason != "" }) {
+			return nil
+		}
+	}
+	return errors.New("a check fails with the new files: " + reason)
+}
+
+// Load counts the resource and its virtual IPs.
+func (f fileService) Load(resource, node string) (load int) {
+	view := f.d.View()
+	state := view.State
+	m, service := state.Member(node), state.Agreed().ServiceOf(resource)
+	if m == nil || service == nil {
+		return 0
+	}
+	if slices.ContainsFunc(service.Parts, m.MayRun) {
+		load++
+	}
+	for _, ip := range state.Config.VirtualIPs() {
+		own := state.Agreed().ServiceOf(ip.ID)
+		holds := slices.Contains(view.Holders(ip.ID), node) || own != nil && !own.VRRP && m.MayRun(ip.ID)
+		if holds && (ip.Serves == "" || state.Agreed().ServiceOf(ip.Serves) == service) { // without serves, a colocation may tie them
+			load++
+		}
+	}
+	return load
+}

@@ -1,0 +1,118 @@
+package daemon
+
+import (
+	"context"
+	"crypto/tls"
+	"fmt"
+	"net"
+	"slices"
+	"strings"
+	"time"
+
+	"linuxha/client"
+	"linuxha/internal/cadence"
+	"linuxha/internal/cluster"
+	"linuxha/internal/driver/stream"
+	"linuxha/internal/files"
+)
+
+func (r Root) fileSets() string { return r.path("var/lib/ha/files") }
+
+func (d *Daemon) newFileKeeper() *files.Keeper {
+	state := func() *cluster.State { s, _ := d.State(); return s }
+	return files.New(files.Options{
+		Node: d.settings.Node, Root: strings.TrimSuffix(d.root.path(), "/"), Dir: d.root.fileSets(), State: state, Service: fileService{d}, Log: d.log,
+		Dial: func(ctx context.Context, node string) (net.Conn, error) {
+			return d.connect(ctx, state().Member(node), stream.ProtocolFiles)
+		},
+		Changed: func() {
+			if l := d.life.Load(); l != nil {
+				l.noteFinding()
+			}
+		},
+	})
+}
+
+func (d *Daemon) serveFiles(conn *tls.Conn, peer string) {
+	defer conn.Close()
+	l := d.life.Load()
+	if l == nil || !d.fromMember(conn, peer) {
+		return
+	}
+	ctx, cancel := l.context()
+	go func() {
+		defer cancel()
+		d.files.Serve(ctx, conn)
+	}()
+	<-ctx.Done() // a daemon that restarts must not wait for an undo: its successor completes that
+}
+
+// watchFiles needs no timer in a cluster without files blocks.
+func (l *life) watchFiles() {
+	ctx, cancel := l.context()
+	defer cancel()
+	l.awaitApplied(ctx, 0)
+	var seen *cluster.State
+	for active := false; ctx.Err() == nil; {
+		changed := l.d.Changed()
+		if state, _ := l.d.State(); state != seen {
+			seen, active = state, l.d.files.Watch(ctx)
+		}
+		var tick <-chan time.Time
+		if active {
+			tick = cadence.Next(tellPause)
+		}
+		select {
+		case <-ctx.Done():
+		case <-changed:
+		case <-tick:
+			seen = nil
+		}
+	}
+}
+
+// Files carries out 'ha files'.
+func (d *Daemon) Files(ctx context.Context, by string, r client.FilesRequest, tell func(client.FilesUpdate)) error {
+	if r.Action == client.FilesDiff {
+		plan, err := d.files.Diff(ctx, r)
+		if err == nil {
+			tell(client.FilesUpdate{Plan: plan})
+		}
+		return err
+	}
+	began := false
+	version, err := d.files.Push(ctx, r, func(u client.FilesUpdate) {
+		began = began || u.Step != ""
+		tell(u)
+	})
+	if !began {
+		return err
+	}
+	e := cluster.Event{Kind: "node", Details: cluster.Ordered(by), Text: fmt.Sprintf("the %s of the files %s by %s ", r.Action, r.Set, by)}
+	if err != nil {
+		e.Severity, e.Text = "warning", e.Text+"has failed" // the error may quote a file
+	} else {
+		e.Text += fmt.Sprintf("has installed version %d on %s", version.Number, strings.Join(version.Nodes, ", "))
+	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), tellTime)
+	defer cancel()
+	if _, local := d.State(); !local.CanCommit() || d.announce(ctx, e) != nil {
+		d.log.Info(e.Text)
+	} else {
+		d.awaitFileReports(ctx, r.Set, version)
+	}
+	return err
+}
+
+// awaitFileReports lets the next command see the result of a push.
+func (d *Daemon) awaitFileReports(ctx context.Context, id string, v cluster.FilesVersion) {
+	for l := d.life.Load(); l != nil && ctx.Err() == nil; l = d.life.Load() {
+		state, _ := d.State()
+		if !slices.ContainsFunc(state.Members, func(m cluster.Member) bool {
+			return slices.Contains(v.Nodes, m.Name) && m.Files(id).Version.Compare(v) < 0
+		}) {
+			return
+		}
+		l.awaitApplied(ctx, state.Index)
+	}
+}

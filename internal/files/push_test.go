@@ -1,0 +1,316 @@
+package files
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"linuxha/client"
+	"linuxha/internal/cluster"
+	"linuxha/internal/files/tree"
+)
+
+// From oldFiles to newFiles, every kind of entry is added, deleted and turned into another.
+const (
+	oldFiles = `mkdir -p gone/deep to-file mode; echo 1 >gone/deep/f; echo 2 >to-file/f; echo 3 >to-dir; ln -s ../../outside link-to-dir; ln -s main link`
+	newFiles = `rm -r gone to-file to-dir link-to-dir; echo v1 >main; echo 4 >to-file; mkdir to-dir link-to-dir; echo 5 >link-to-dir/f; chmod 750 mode; ln -sfn ../../outside/f link`
+)
+
+func TestPushAndRollbackWithOddNamesAndLinks(t *testing.T) {
+	t.Parallel()
+	r, a, b, c := newRig(t)
+	for _, h := range r.hosts {
+		h.sh(oldFiles + "; mkdir ../../outside; cp local ../../outside/f")
+	}
+	before := a.listing()
+	a.sh(newFiles + `; for n in 'a b' 'line\nbreak' '\377\033[2J' '-rf' '*' to-dir.x to-dir/x; do echo "$n" >"$(printf "./$n")"; done
+		: >empty; ln -s /nowhere dangling; head -c 200000 /dev/urandom >big; [ $(id -u) != 0 ] || chown -h daemon:4711 big link to-dir; chmod 4710 big`)
+	after := a.listing()
+
+	plan, err := a.request(t.Context(), client.FilesRequest{Action: client.FilesPush, DryRun: true})
+	r.must(err)
+	if text := fmt.Sprint(plan); strings.ContainsAny(text, "\n\x1b") || !strings.Contains(text, "/etc/site/gone/deep/f delete") {
+		t.Errorf("plan: %q", text)
+	}
+	r.have(before, b, c)
+
+	b.load = 1
+	r.must(a.do(client.FilesRequest{Action: client.FilesPush, Expect: plan.Digest}))
+	r.must(b.push())
+	r.have(after, a, b, c)
+	if got := fmt.Sprint(r.reloads); got != "[c:v1 a:v1 b:v1]" {
+		t.Errorf("reloads: %s", got)
+	}
+	r.must(a.rollback())
+	r.have(before, a, b, c)
+	r.must(c.rollback())
+	r.have(after, a, b, c)
+	if got := b.sh("cat local ../../outside/*; find ../../store -perm /077"); got != "b\nb" {
+		t.Errorf("files outside the set were changed, or the store is readable: %s", got)
+	}
+}
+
+func TestAFailureRestoresEveryReceiver(t *testing.T) {
+	t.Parallel()
+	for word, reloads := range map[string]string{
+		"invalid-on-a":   "[]",
+		"invalid-on-c":   "[b:X b:v0 c:v0]",
+		"unhealthy-on-b": "[b:X b:v0]",
+		"unhealthy-on-a": "[b:X c:X a:X b:v0 c:v0]",
+	} {
+		r, a, b, c := newRig(t)
+		before := b.listing()
+		a.sh(oldFiles + "; echo " + word + " >main")
+		edited := a.listing()
+		r.fails(a.push(), "secret output")
+		r.have(before, b, c)
+		r.have(edited, a)
+		if got := strings.ReplaceAll(fmt.Sprint(r.reloads), word, "X"); got != reloads {
+			t.Errorf("%s: reloads %s, want %s", word, got, reloads)
+		}
+	}
+}
+
+func TestRefusals(t *testing.T) {
+	t.Parallel()
+	for script, want := range map[string]string{
+		"rm main; mkdir d":                    "missing or empty",
+		"rm -r ../site":                       "missing or empty",
+		"cd ..; mv site x; ln -s x site":      "it is a link",
+		"mkfifo pipe":                         "add it to exclude",
+		"mkdir db; touch db/PG_VERSION":       "database",
+		"touch ../PG_VERSION":                 "database",
+		"truncate -s 257M big":                "larger than 256 MiB",
+		"seq 10000 | xargs touch":             "more than 10000",
+		"cd ../..; mv etc sys; ln -s sys etc": "belongs to the kernel",
+	} {
+		r, a, b, _ := newRig(t)
+		before := b.listing()
+		a.sh(script)
+		r.fails(a.force(), want)
+		r.have(before, b)
+	}
+}
+
+func TestAReceiverRefusesBadTrees(t *testing.T) {
+	t.Parallel()
+	r, _, b, _ := newRig(t)
+	s, err := b.open(t.Context(), "site")
+	r.must(err)
+	defer s.close()
+	with := func(e tree.Entry) error {
+		e.Kind = tree.Directory
+		link := s.found.Entries[0]
+		link.Path, link.Kind, link.Target = "/etc/site/out", tree.Link, ".."
+		_, err := s.plan(tree.Tree{Scope: s.found.Scope, Entries: append(slices.Clone(s.found.Entries), link, e)})
+		return err
+	}
+	for _, name := range []string{"/etc/site2", "/etc/site/z/../../x", "/etc/site/local"} {
+		r.fails(with(tree.Entry{Path: name}), "outside")
+	}
+	r.fails(with(tree.Entry{Path: "/etc/site/out/x"}), "directory of")
+	r.must(with(tree.Entry{Path: "/etc/site/z", User: "no-such-user", Group: "root"}))
+	r.fails(s.stage(t.Context(), cluster.FilesVersion{}, "a"), "no-such-user:root does not exist")
+}
+
+func TestEditsAreKept(t *testing.T) {
+	t.Parallel()
+	r, a, b, c := newRig(t)
+	r.must(a.push())
+	r.fails(a.rollback(), "previous version")
+	a.sh("echo v1 >main")
+	r.fails(a.do(client.FilesRequest{Action: client.FilesPush, Expect: "other"}), "since they were listed")
+	for _, edit := range []string{"echo mine >main", "touch new", "rm main", "chmod 600 main"} {
+		b.sh(edit)
+		edited := b.listing()
+		r.fails(a.push(), "edited on b")
+		r.have(edited, b)
+		r.must(a.force())
+		r.have(a.listing(), b, c)
+	}
+	a.sh("echo v2 >main")
+	r.fails(a.rollback(), "edited on a")
+	r.onStep = func(client.FilesUpdate) { c.sh("echo late >main") }
+	r.fails(a.push(), "edited during the push")
+	if r.onStep = nil; b.main() != "v1" || c.main() != "late" {
+		t.Errorf("b has %s, c has %s", b.main(), c.main())
+	}
+	if r.must(a.do(client.FilesRequest{Action: client.FilesRollback, Force: true})); c.main() != "v0" {
+		t.Errorf("repeated pushes have displaced the previous version: %s", c.main())
+	}
+}
+
+func TestAChangedBlock(t *testing.T) {
+	t.Parallel()
+	r, a, b, c := newRig(t)
+	r.must(a.push())
+	block := &r.state.Config.Files[0]
+	block.Paths = []string{"/etc/site", "/etc/certs", "/etc/one.pem"}
+	a.sh("mkdir ../certs; echo 1 >../certs/x; echo 2 >../one.pem; echo v1 >main")
+	c.down = true
+	r.must(a.push())
+	r.have(a.listing(), b)
+
+	block.Paths, c.down = block.Paths[:2], false
+	r.watch()
+	r.must(b.rollback())
+	if got := c.sh("cat main ../certs/x; ls .."); got != "v0\n1\ncerts\nsite" {
+		t.Errorf("c has %q", got)
+	}
+}
+
+func TestCatchingUp(t *testing.T) {
+	t.Parallel()
+	r, a, b, c := newRig(t)
+	r.must(a.push())
+	pushWithoutC := func(text string) {
+		a.sh("echo " + text + " >main")
+		c.down = true
+		r.must(a.push())
+		r.watch()
+		c.down = false
+	}
+	expect := func(missed, reason, text string) {
+		t.Helper()
+		if got := r.state.Member("c").Files("site").Error; r.missed() != missed || got != reason || c.main() != text {
+			t.Fatalf("missed by %q; c has %s, and reports %q", r.missed(), c.main(), got)
+		}
+	}
+	pushWithoutC("v1")
+	pushWithoutC("v2")
+	expect("c", "", "v0")
+	r.fails(c.force(), "has missed version 3")
+	b.sh("echo unpushed >main")
+	r.watch()
+	expect("", "", "v2")
+	if got := r.state.Member("b").Files("site"); !got.Edited || fmt.Sprint(got.Difference.Paths) != "[/etc/site/main]" {
+		t.Errorf("b reports %+v", got)
+	}
+	b.sh("echo v2 >main")
+	r.must(c.rollback())
+	expect("", "", "v1")
+
+	pushWithoutC("invalid-on-c")
+	r.watch()
+	expect("c", "invalid", "v1")
+	c.sh("echo mine >main")
+	r.watch()
+	expect("c", "/etc/site/main was edited there", "mine")
+
+	a.down, b.down = true, true
+	r.fails(r.boot("c", c.Root).push(), "has missed version 5")
+	r.must(c.force())
+	a.down, b.down = false, false
+	r.watch()
+	r.have(c.listing(), a, b)
+}
+
+func TestPushesOnBothSidesOfAPartitionOverwriteNothing(t *testing.T) {
+	t.Parallel()
+	r, a, b, c := newRig(t)
+	a.down, b.down, c.down = true, true, true
+	for i, h := range []*host{a, b, b} {
+		h.sh(fmt.Sprint("echo ", i, " >main"))
+		r.must(h.push())
+	}
+	a.down, b.down, c.down = false, false, false
+	if r.watch(); r.missed() != "a" || a.main() != "0" {
+		t.Fatalf("missed by %q, and a has %s", r.missed(), a.main())
+	}
+	r.fails(a.push(), "--force")
+	r.fails(b.push(), "--force")
+	r.must(a.force())
+	if r.watch(); r.missed() != "" || b.main() != "0" {
+		t.Fatalf("missed by %q, and b has %s", r.missed(), b.main())
+	}
+}
+
+func TestConcurrentPushes(t *testing.T) {
+	t.Parallel()
+	r, a, b, c := newRig(t)
+	done := make(chan error)
+	for _, h := range r.hosts {
+		h.sh("cp local main")
+	}
+	for _, h := range r.hosts {
+		go func() {
+			_, err := h.request(t.Context(), client.FilesRequest{Action: client.FilesPush})
+			done <- err
+		}()
+	}
+	for range r.hosts {
+		r.must(<-done)
+	}
+	r.have(a.listing(), b, c)
+}
+
+func TestAStartAndAnInstallationExcludeEachOther(t *testing.T) {
+	t.Parallel()
+	r, a, b, _ := newRig(t)
+	a.sh("echo invalid-on-b >main")
+	started := make(chan string, 100)
+	b.step = func() {
+		if b.main() != "v0" {
+			r.serving.Go(func() {
+				if release, err := b.Hold(context.Background(), "web"); err == nil {
+					started <- b.main()
+					release()
+				}
+			})
+		}
+	}
+	a.sh("touch next")
+	r.fails(a.push(), "invalid")
+	if close(started); len(started) == 0 {
+		t.Error("no start")
+	}
+	for text := range started {
+		if text != "v0" {
+			t.Errorf("started with %s", text)
+		}
+	}
+}
+
+func TestADamagedStoreInstallsNothing(t *testing.T) {
+	t.Parallel()
+	r, a, b, _ := newRig(t)
+	r.must(a.push())
+	a.sh("echo v1 >main")
+	r.must(a.push())
+	b.sh(`for f in $(grep -l v0 ../../store/files/site/contents/*); do echo xx >$f; done`)
+	r.fails(a.rollback(), "damaged")
+	r.must(a.rollback())
+	r.have(a.listing(), b)
+	r.must(os.Truncate(b.set("site").path(recordFile), 50))
+	r.fails(r.boot("b", b.Root).push(), "damaged")
+}
+
+func TestDiffShowsNoSecrets(t *testing.T) {
+	t.Parallel()
+	r, a, _, _ := newRig(t)
+	for _, h := range r.hosts {
+		h.sh(`n=$(cat local); echo public-$n >main; mkdir -m 700 closed; for f in closed/f mode x.key pem jwk; do echo hidden-$n >$f; done; chmod 640 mode
+			echo '-----BEGIN EC PRIVATE KEY-----' >>pem; echo '"kty"' >>jwk; ln -s pem link`)
+	}
+	plan, err := a.Diff(t.Context(), client.FilesRequest{Set: "site"})
+	r.must(err)
+	if text := fmt.Sprint(plan); strings.Contains(text, "hidden") || !strings.Contains(text, "public-b\n public-a") || len(plan.Nodes[0].Changes) != 6 {
+		t.Error(text)
+	}
+}
+
+func TestAHostFromAnotherClusterChangesNothing(t *testing.T) {
+	t.Parallel()
+	r, a, b, c := newRig(t)
+	a.down, b.down = true, true
+	c.sh("echo foreign >main")
+	r.must(c.push())
+	r.must(ForgetVersions(c.Dir))
+	a.down, b.down, r.hosts["c"] = false, false, r.boot("c", c.Root)
+	if r.watch(); a.main() != "v0" {
+		t.Errorf("a has %s", a.main())
+	}
+}

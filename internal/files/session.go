@@ -1,0 +1,186 @@
+package files
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"linuxha/client"
+	"linuxha/internal/cluster"
+	"linuxha/internal/files/tree"
+)
+
+// busyWait is how long a session waits for the end of another.
+const busyWait = 30 * time.Second
+
+var errBusy = errors.New("another push or a scan of these files is in progress; try again")
+
+// session is one node's part in a push: open, plan, stage, install, commit and close, in that
+// order. A close before the commit restores the files.
+type session struct {
+	*Keeper
+	set   *set
+	block cluster.FileSet
+
+	base         *record
+	missed       cluster.FilesVersion
+	found        tree.Tree // on the disk at the start
+	pushed, want tree.Tree // they differ if the scope has changed since that push
+	next         *record
+	swap         *tree.Swap
+}
+
+func (k *Keeper) open(ctx context.Context, id string) (_ *session, err error) {
+	s := &session{Keeper: k}
+	if s.block, err = k.block(id); err != nil {
+		return nil, err
+	}
+	s.set = k.set(id)
+	ctx, cancel := context.WithTimeoutCause(ctx, busyWait, errBusy)
+	defer cancel()
+	if err := s.set.busy.take(ctx); err != nil {
+		return nil, err
+	}
+	if err = cmp.Or(k.settle(ctx, s.set), s.set.load(missedFile, &s.missed)); err == nil {
+		s.base, err = s.set.committed()
+	}
+	if err == nil {
+		s.found, err = s.scan()
+	}
+	if err != nil {
+		s.set.busy.release()
+		return nil, err
+	}
+	return s, nil
+}
+
+func (s *session) files() tree.Disk         { return s.disk(s.block.FileScope) }
+func (s *session) scan() (tree.Tree, error) { return s.set.scanner.Scan(s.files()) }
+
+// unedited returns the files as they would be without the edits since the last push.
+func (s *session) unedited() tree.Tree { return s.found.Overlay(s.base.Current) }
+
+// plan sets the tree to install, and returns the changes.
+func (s *session) plan(pushed tree.Tree) (client.NodeFiles, error) {
+	s.pushed, s.want = pushed, s.found.Overlay(pushed)
+	return describe(s.Node, tree.Compare(s.found, s.want), s.unedited()), cmp.Or(pushed.Check(), s.want.Check())
+}
+
+// stage stores the new and the previous version, and prepares the swap. source has the new contents.
+func (s *session) stage(ctx context.Context, version cluster.FilesVersion, source string) error {
+	s.next = &record{version, s.pushed, s.unedited(), s.base.Version.Number}
+	if slices.Equal(s.next.Previous.Entries, s.want.Entries) { // a repeated push must not displace the previous version
+		s.next.Previous, s.next.PreviousNumber = s.base.Previous, s.base.PreviousNumber
+	}
+	if err := s.storeContents(ctx, source); err != nil {
+		return err
+	}
+	s.swap = tree.NewSwap(s.block.ID, s.found, s.want)
+	if err := cmp.Or(s.set.save(stagedFile, journal{*s.swap, s.block.Resource}), s.set.save(nextFile, s.next)); err != nil {
+		return err
+	}
+	return s.swap.Stage(s.files(), func(w io.Writer, e tree.Entry) error { return cmp.Or(ctx.Err(), s.set.read(w, e)) })
+}
+
+// storeContents fetches only what this node does not have under any name.
+func (s *session) storeContents(ctx context.Context, source string) error {
+	lacking, err := s.set.lacking(s.found, s.pushed)
+	if err != nil {
+		return err
+	}
+	local := 0
+	for local < len(lacking) && s.found.Find(lacking[local].Path) == lacking[local] {
+		local++
+	}
+	if err := s.set.add(ctx, lacking[:local], s.files().Read); err != nil || local == len(lacking) {
+		return err
+	}
+	if source == s.Node {
+		return tree.Failure("restore", lacking[local].Path, errors.New("its stored copy is missing; try another node"))
+	}
+	w, err := s.dial(ctx, source)
+	if err != nil {
+		return err
+	}
+	defer w.close()
+	if err := w.send(message{Op: opFetch, Set: s.block.ID, Tree: tree.Tree{Entries: lacking[local:]}}); err != nil {
+		return err
+	}
+	return s.set.add(ctx, lacking[local:], func(to io.Writer, e tree.Entry) error { return tree.Copy(to, w, e) })
+}
+
+// install puts the staged version to use, and tells what that took.
+func (s *session) install(ctx context.Context) (string, error) {
+	check := s.Service.Checks(ctx, s.block.Resource, len(s.swap.Changes) == 0)
+	var notes []string
+	if len(s.swap.Changes) > 0 {
+		notes = []string{"installed"}
+	}
+	for _, step := range []func() (string, error){
+		func() (string, error) { return s.replaceAndValidate(ctx) },
+		func() (string, error) { return s.Service.Reload(ctx, s.block.Resource) },
+		check,
+	} {
+		note, err := step()
+		if err := cmp.Or(ctx.Err(), err); err != nil {
+			return "", err
+		}
+		if note != "" {
+			notes = append(notes, note)
+		}
+	}
+	return cmp.Or(strings.Join(notes, ", "), "unchanged"), nil
+}
+
+func (s *session) replaceAndValidate(ctx context.Context) (note string, err error) {
+	if err := s.set.gate.take(ctx); err != nil {
+		return "", err
+	}
+	defer s.set.gate.release()
+	defer func() { s.set.abandoned.Store(err != nil) }() // a start that waits at the gate has to undo it
+	now, err := s.scan()
+	if err != nil {
+		return "", err
+	}
+	if edits := tree.Compare(s.found, now); len(edits) > 0 {
+		return "", errors.New(tree.Quote(edits[0].Path()) + " was edited during the push; try again")
+	}
+	if err := s.set.rename(stagedFile, installingFile); err != nil {
+		return "", err
+	}
+	if err := s.swap.Install(s.files()); err != nil {
+		return "", err
+	}
+	return s.Service.Validate(ctx, s.block.Resource)
+}
+
+func (s *session) commit() error {
+	if err := s.set.rename(nextFile, recordFile); err != nil && s.set.has(nextFile) {
+		return err
+	}
+	s.base, s.found = s.next, s.want
+	s.set.record.Store(s.next)
+	s.publish(s.set, s.report())
+	return nil
+}
+
+func (s *session) close() error {
+	defer s.set.busy.release()
+	if s.next == nil {
+		return nil
+	}
+	s.set.abandoned.Store(true)
+	// Pruning comes first, because it may free the space that a restored directory needs.
+	pruneErr := s.set.prune(s.base)
+	return cmp.Or(s.settle(context.Background(), s.set), pruneErr)
+}
+
+func (s *session) report() (r cluster.FilesReport) {
+	r.Version, r.Missed = s.base.Version, s.missed.Compare(s.base.Version) > 0
+	r.Digest, r.Edited = s.found.Digest(), !slices.Equal(s.found.Entries, s.unedited().Entries)
+	return r
+}

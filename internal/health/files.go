@@ -1,0 +1,64 @@
+package health
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"linuxha/internal/cluster"
+)
+
+// eachFilesReport visits the online nodes. Without quorum their reports are no longer renewed.
+func (f *facts) eachFilesReport(find func(id, node string, r cluster.FilesReport, missed bool) (text, hint string)) (out []problem) {
+	for _, set := range f.State.Config.Files {
+		missed := f.State.MissedPush(set)
+		for i := range f.State.Members {
+			if m := &f.State.Members[i]; f.active() && m.State == cluster.NodeOnline {
+				if text, hint := find(set.ID, m.Name, m.Files(set.ID), slices.Contains(missed, m.Name)); text != "" {
+					out = append(out, problem{object: set.ID + " on " + m.Name, resource: set.Resource, text: text, hint: hint})
+				}
+			}
+		}
+	}
+	return out
+}
+
+func findMissedPushes(f *facts) []problem {
+	return f.eachFilesReport(func(id, node string, r cluster.FilesReport, missed bool) (text, hint string) {
+		switch {
+		case !missed:
+			return "", ""
+		case r.Error == "":
+			return fmt.Sprintf("%s has missed a push of the files %s", node, id), "wait until it has caught up"
+		}
+		return fmt.Sprintf("%s has missed a push of the files %s, and cannot catch up: %s", node, id, r.Error),
+			fmt.Sprintf("fix that, or run 'ha files push %s --force' on the node that has the right files", id)
+	})
+}
+
+func findDifferentFiles(f *facts) []problem {
+	return f.eachFilesReport(func(id, node string, r cluster.FilesReport, missed bool) (text, hint string) {
+		if r.Error != "" && !missed {
+			return fmt.Sprintf("%s cannot compare the files %s: %s", node, id, r.Error), "fix that on " + node + ", or change the block with 'ha config edit'"
+		}
+		d, other := r.Difference, f.State.Member(r.Difference.Node)
+		if d.Count == 0 || other == nil {
+			return "", ""
+		}
+		theirs := other.Files(id)
+		if theirs.Digest == r.Digest || theirs.Version.Compare(r.Version) != 0 { // a push is being reported, or was missed
+			return "", ""
+		}
+		text = fmt.Sprintf("files differ between %s and %s: %s", d.Node, node, strings.Join(d.Paths, ", "))
+		if more := d.Count - len(d.Paths); more > 0 {
+			text += fmt.Sprintf(" and %d more", more)
+		}
+		sender := "the node that has the right files"
+		if r.Edited && !theirs.Edited {
+			sender = node + ", where they were edited"
+		} else if theirs.Edited && !r.Edited {
+			sender = d.Node + ", where they were edited"
+		}
+		return text, fmt.Sprintf("see 'ha files diff %s', then run 'ha files push %[1]s' on %s", id, sender)
+	})
+}
