@@ -29,7 +29,8 @@ every receiver restores its files. A node that is down catches up when it return
 		Use:   "rollback NAME",
 		Short: "Restore the files from before the last push on all nodes",
 		Long: `Install the previous version on all nodes, including this one, in the same steps as a push. A second
-rollback undoes the first.`,
+rollback undoes the first. On a node with edits that were not pushed, it returns to the last push instead,
+and needs --force.`,
 		Example: "  ha files rollback nginx",
 	}))
 	return cmd

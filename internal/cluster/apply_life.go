@@ -85,7 +85,7 @@ func (a *applier) newLife(m *Member, c *NodeChange) *Rejection {
 		// Another boot id: nothing of the former boot is left.
 		a.noteBoot(m)
 		a.releaseBoot(m.Name, m.Incarnation.Boot)
-		m.Attributes, m.History, m.Unsure, m.Gates, m.Cut, m.Silent = nil, nil, nil, nil, false, false
+		m.Attributes, m.History, m.Unsure, m.Gates, m.Cut, m.Silent = m.lastingAttributes(), nil, nil, nil, false, false
 	}
 	m.Incarnation = c.Incarnation
 	m.LastCall = 0
@@ -174,7 +174,7 @@ func (a *applier) enter(m *Member, state NodeState, reason string) {
 	case NodeJoining:
 		m.Reported = false
 	case NodeFenced:
-		m.Attributes, m.History, m.Unsure, m.Arriving, m.Reported = nil, nil, nil, nil, false
+		m.Attributes, m.History, m.Unsure, m.Arriving, m.Reported = m.lastingAttributes(), nil, nil, nil, false
 		m.WatchdogTimeout, m.Lease = 0, 0
 	case NodeOffline:
 		m.History, m.Unsure, m.Arriving, m.Reported = nil, nil, nil, false

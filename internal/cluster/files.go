@@ -166,3 +166,14 @@ func (s *State) MissedPush(set FileSet) (nodes []string) {
 	}
 	return nodes
 }
+
+// lastingAttributes returns those that outlast a node's boot. The others must still know that they
+// have missed a push when its sender is off.
+func (m *Member) lastingAttributes() (kept []NVPair) {
+	for _, a := range m.Attributes {
+		if strings.HasPrefix(a.Name, filesHeldPrefix) {
+			kept = append(kept, a)
+		}
+	}
+	return kept
+}

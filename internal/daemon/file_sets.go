@@ -36,7 +36,8 @@ func (d *Daemon) newFileKeeper() *files.Keeper {
 func (d *Daemon) serveFiles(conn *tls.Conn, peer string) {
 	defer conn.Close()
 	l := d.life.Load()
-	if l == nil || !d.fromMember(conn, peer) {
+	state, _ := d.State()
+	if l == nil || !d.fromMember(conn, peer) || !state.KeepsFiles(state.Member(peer), cluster.FileSet{}) {
 		return
 	}
 	ctx, cancel := l.context()

@@ -204,6 +204,9 @@ func (k *Keeper) settleLocked(ctx context.Context, s *set) error {
 	disk := k.disk(j.Swap.Scope)
 	var reloadErr error
 	if s.needsUndo() && len(j.Swap.Changes) > 0 {
+		if err := s.keepRepairs(&j.Swap, disk); err != nil { // a full disk must not prevent the undo
+			k.Log.Error("edits that were made during a push may be lost", "error", err)
+		}
 		if err := j.Swap.Undo(disk); err != nil {
 			return err
 		}

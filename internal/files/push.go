@@ -114,6 +114,9 @@ func (p *push) chooseOwn(ctx context.Context) error {
 // choosePrevious asks all nodes: the sender of the first push has no previous version, and a node
 // that has caught up may have skipped it.
 func (p *push) choosePrevious() error {
+	if p.target = p.own.unedited(); !slices.Equal(p.target.Entries, p.own.found.Entries) {
+		return nil // what precedes this node's edits is the last push, and not the one before
+	}
 	var best message
 	for _, m := range append([]*member{p.self}, p.others()...) {
 		previous, err := m.ask(message{Op: opPrevious, Set: p.Set})
@@ -221,7 +224,11 @@ func (p *push) finish(committed bool) {
 		case m.touched && m.changes > 0:
 			p.step(m, "restored")
 		case m == p.self && p.Action == client.FilesPush:
-			p.step(m, "keeps the new files; correct the problem and push again, or push from another node with --force")
+			undo := "run 'ha files rollback " + p.Set + " --force' here"
+			if p.own.base.Version.Number == 0 {
+				undo = "push from another node"
+			}
+			p.step(m, "keeps the new files; correct them and push again, or "+undo)
 		}
 	}
 }

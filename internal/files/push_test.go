@@ -138,7 +138,11 @@ func TestEditsAreKept(t *testing.T) {
 	if r.onStep = nil; b.main() != "v1" || c.main() != "late" {
 		t.Errorf("b has %s, c has %s", b.main(), c.main())
 	}
-	if r.must(a.do(client.FilesRequest{Action: client.FilesRollback, Force: true})); c.main() != "v0" {
+	r.must(a.do(client.FilesRequest{Action: client.FilesRollback, Force: true}))
+	if got := c.sh("cat main ../../store/files/site/edits/*/etc/site/main"); !strings.HasPrefix(got, "v1\n") || !strings.HasSuffix(got, "late") {
+		t.Errorf("after the rollback of edits, c has %q", got)
+	}
+	if r.must(a.rollback()); c.main() != "v0" {
 		t.Errorf("repeated pushes have displaced the previous version: %s", c.main())
 	}
 }
@@ -312,5 +316,33 @@ func TestAHostFromAnotherClusterChangesNothing(t *testing.T) {
 	a.down, b.down, r.hosts["c"] = false, false, r.boot("c", c.Root)
 	if r.watch(); a.main() != "v0" {
 		t.Errorf("a has %s", a.main())
+	}
+}
+
+func TestAnUndoKeepsARepair(t *testing.T) {
+	t.Parallel()
+	r, a, b, _ := newRig(t)
+	a.sh("echo invalid-on-c >main")
+	r.onStep = func(u client.FilesUpdate) {
+		if u.Node == "c" && u.Step == "staging" {
+			b.sh("echo repair >main")
+		}
+	}
+	r.fails(a.push(), "invalid")
+	if got := b.sh("cat main ../../store/files/site/edits/*/etc/site/main"); got != "v0\nrepair" {
+		t.Errorf("b has %q", got)
+	}
+}
+
+func TestLinksAboveAPath(t *testing.T) {
+	t.Parallel()
+	r, a, b, _ := newRig(t)
+	b.sh("cd ../..; mv etc real; ln -s real etc; chmod 755 .")
+	a.sh("echo v1 >main")
+	r.must(a.push())
+	b.sh("chmod 777 ../..")
+	a.sh("echo v2 >main")
+	if r.fails(a.push(), "other users can replace"); b.main() != "v1" {
+		t.Errorf("b has %s", b.main())
 	}
 }

@@ -32,6 +32,7 @@ type session struct {
 	pushed, want tree.Tree // they differ if the scope has changed since that push
 	next         *record
 	swap         *tree.Swap
+	loaded       bool // the service was told to load the new files
 }
 
 func (k *Keeper) open(ctx context.Context, id string) (_ *session, err error) {
@@ -80,7 +81,7 @@ func (s *session) stage(ctx context.Context, version cluster.FilesVersion, sourc
 		return err
 	}
 	s.swap = tree.NewSwap(s.block.ID, s.found, s.want)
-	if err := cmp.Or(s.set.save(stagedFile, journal{*s.swap, s.block.Resource}), s.set.save(nextFile, s.next)); err != nil {
+	if err := cmp.Or(s.keepOverwritten(), s.set.save(stagedFile, journal{*s.swap, s.block.Resource}), s.set.save(nextFile, s.next)); err != nil {
 		return err
 	}
 	return s.swap.Stage(s.files(), func(w io.Writer, e tree.Entry) error { return cmp.Or(ctx.Err(), s.set.read(w, e)) })
@@ -122,7 +123,10 @@ func (s *session) install(ctx context.Context) (string, error) {
 	}
 	for _, step := range []func() (string, error){
 		func() (string, error) { return s.replaceAndValidate(ctx) },
-		func() (string, error) { return s.Service.Reload(ctx, s.block.Resource) },
+		func() (string, error) {
+			s.loaded = true
+			return s.Service.Reload(ctx, s.block.Resource)
+		},
 		check,
 	} {
 		note, err := step()

@@ -30,6 +30,7 @@ type watch struct {
 	failedWith string // the version and the local files
 	retry      time.Time
 	pause      time.Duration
+	harmful    bool // the service has run with those files, so only a change is worth another attempt
 }
 
 // outlook is what the state means for this node's copy of a set.
@@ -160,7 +161,7 @@ func (s *session) compareWith(ctx context.Context, node string) (d cluster.Files
 	defer cancel()
 	theirs, err := s.ask(ctx, node, message{Op: opScan, Set: s.block.ID})
 	if err != nil || !theirs.Tree.Scope.Equal(s.found.Scope) {
-		return d // the next scan tries again
+		return cluster.FilesDifference{Node: node, Count: 1, Paths: []string{"the paths are not known yet"}}
 	}
 	changes := tree.Compare(s.found, theirs.Tree)
 	d = cluster.FilesDifference{Node: node, Digest: theirs.Tree.Digest(), Count: len(changes)}
@@ -184,7 +185,7 @@ func (s *session) maybeCatchUp(ctx context.Context, o outlook) error {
 		return errors.New("it waits for the end of maintenance")
 	case attempt != w.failedWith:
 		w.pause = scanPause / 4
-	case time.Now().Before(w.retry):
+	case w.harmful, time.Now().Before(w.retry):
 		return w.failure
 	}
 	if w.failure = s.catchUp(ctx, o.source); w.failure == nil {
@@ -193,7 +194,7 @@ func (s *session) maybeCatchUp(ctx context.Context, o outlook) error {
 	}
 	s.Log.Warn("this node cannot catch up with a push", "files", s.block.ID, "error", headline(w.failure))
 	w.pause = min(2*w.pause, maxRetryPause)
-	w.failedWith, w.retry = attempt, time.Now().Add(w.pause)
+	w.failedWith, w.harmful, w.retry = attempt, s.loaded && ctx.Err() == nil, time.Now().Add(w.pause)
 	return w.failure
 }
 

@@ -24,7 +24,7 @@ func (t *Table) Faults(v *cluster.Service, node string) (f Fitness) {
 			}
 		}
 		if set := t.missed[place{id, node}]; set != "" {
-			f = append(f, fault(Files, id, "it has missed a push of the files %s", set))
+			f = append(f, t.missedFault(id, set))
 		}
 		if why := t.copyFault(m, id); why != "" {
 			e := fault(Copy, id, "its copy of %s %s", id, why)

@@ -1,6 +1,10 @@
 package fitness
 
-import "linuxha/internal/cluster"
+import (
+	"slices"
+
+	"linuxha/internal/cluster"
+)
 
 type place struct{ primitive, node string }
 
@@ -17,4 +21,13 @@ func missedPushes(s *cluster.State) map[place]string {
 		}
 	}
 	return missed
+}
+
+// missedFault takes traffic away only while a healthy instance has the current files.
+func (t *Table) missedFault(id, set string) Evidence {
+	e := fault(Files, id, "it has missed a push of the files %s", set)
+	e.Advisory = !slices.ContainsFunc(t.s.Members, func(m cluster.Member) bool {
+		return m.State == cluster.NodeOnline && t.missed[place{id, m.Name}] == "" && t.runs(&m, id) && !t.s.Finding(&m, id).Withdrawn()
+	})
+	return e
 }

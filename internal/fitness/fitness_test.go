@@ -27,6 +27,7 @@ func TestVerdicts(t *testing.T) {
 		{served, "ip", "a #check-web failed 502", fitness.Unfit, true},
 		{served, "web", "a #no-gateway-ip 10.0.0.254", fitness.Unfit, true},
 		{web + `files "f" {; paths = ["/f"]; resource = "web"; };`, "web", `b #files-f {"missed":true}`, fitness.Unfit, true},
+		{web + `files "f" {; paths = ["/f"]; resource = "web"; };`, "web", `a #files-f {"missed":true}`, fitness.Unfit, false},
 	} {
 		s := statetest.Web(t, c.config, "a", c.attribute)
 		f := fitness.In(s).Of(s.Agreed().ServiceOf(c.service), c.attribute[:1])

@@ -5,6 +5,8 @@ import (
 	"math"
 	"strconv"
 	"strings"
+
+	"linuxha/internal/fitness"
 )
 
 // Question is what a load balancer asks the answering node about a resource, group or clone.
@@ -32,6 +34,11 @@ func (v *View) Here(q Question) Answer {
 	why := cmp.Or(v.gated(q.Resource), v.Unserved(q.Resource, v.Node, q.Role))
 	if d := v.Database(q.Resource); why == "" && d != nil && q.MaxLag != nil {
 		why = v.lagsBeyond(d, v.Node, *q.MaxLag)
+	}
+	if service := v.State.Agreed().ServiceOf(q.Resource); why == "" && len(v.State.Config.Files) > 0 && v.Current() && service != nil && service.IsPlainClone() {
+		if f := fitness.In(v.State).Faults(service, v.Node).Only(fitness.Files); f.Diverts() {
+			why = f.Reason()
+		}
 	}
 	if why == "" {
 		return Answer{OK: true, Text: q.Resource + " runs " + where}

@@ -56,9 +56,37 @@ func openAt(dir int, name string, flags int) (*os.File, error) {
 // that may write below them must not be able to redirect root's access.
 func (d Disk) in(dir string, use func(fd int) error) error {
 	if !(cluster.FileScope{Paths: d.Scope.Paths}).Covers(dir) && !strings.HasPrefix(path.Base(dir), workPrefix) || dir == "/" {
-		return withDirectory(unix.AT_FDCWD, d.Root+dir, 0, use)
+		return d.resolve(unix.AT_FDCWD, dir, 0, use)
 	}
 	return d.in(path.Dir(dir), func(parent int) error { return withDirectory(parent, path.Base(dir), unix.O_NOFOLLOW, use) })
+}
+
+const maxLinks = 8
+
+// resolve opens a directory, and follows only the links that no other user could have made.
+func (d Disk) resolve(from int, name string, links int, use func(fd int) error) error {
+	first, rest, _ := strings.Cut(name, "/")
+	next := func(fd int) error { return d.resolve(fd, strings.TrimLeft(rest, "/"), links, use) }
+	if name == "" {
+		return use(from)
+	} else if first == "" {
+		return withDirectory(unix.AT_FDCWD, d.Root+"/", 0, next)
+	}
+	var target [unix.PathMax]byte
+	n, err := unix.Readlinkat(from, first, target[:])
+	if err != nil {
+		return withDirectory(from, first, unix.O_NOFOLLOW, next)
+	}
+	var st unix.Stat_t
+	switch err := unix.Fstat(from, &st); {
+	case err != nil:
+		return err
+	case links == maxLinks:
+		return unix.ELOOP
+	case st.Uid != 0 && int(st.Uid) != os.Geteuid(), st.Mode&0o022 != 0:
+		return fmt.Errorf("a path leads through the link %s, which other users can replace; put the real directory in paths", Quote(first))
+	}
+	return d.resolve(from, string(target[:n])+"/"+rest, links+1, use)
 }
 
 func withDirectory(parent int, name string, flags int, use func(fd int) error) error {

@@ -151,6 +151,10 @@ func (x *scan) sum(dir int, base string, s stamp) (Sum, error) {
 			return "", err
 		}
 		defer f.Close()
+		var st unix.Stat_t
+		if err := unix.Fstat(int(f.Fd()), &st); err != nil || st.Ino != s.inode { // the owner and mode are another file's
+			return "", ErrChanged
+		}
 		if sum, err = copyAndSum(io.Discard, f, s.size); err != nil {
 			return "", err
 		}

@@ -75,7 +75,7 @@ var mayImport = map[string][]string{
 	"client": {"cluster", "config", "core", "readiness", "history", "tiebreaker"},
 	"redact": {"client", "cluster", "tiebreaker"},
 	// What is, and the cached forecast of what would be.
-	"status":   {"panics", "balance", "client", "cluster", "core", "scheduler", "settings", "replication", "tiebreaker", "quorum"},
+	"status":   {"fitness", "panics", "balance", "client", "cluster", "core", "scheduler", "settings", "replication", "tiebreaker", "quorum"},
 	"health":   {"recovery", "reach", "client", "cluster", "config", "core", "readiness", "status", "replication", "tiebreaker", "quorum"},
 	"forecast": {"reach", "panics", "client", "cluster", "config", "core", "readiness", "status", "tiebreaker"},
 	// What a request comes to in a state.
