@@ -55,9 +55,10 @@ func (in *instance) beginChore(one *chore, purpose string, work func(context.Con
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	st, started := in.agent.states.Get(in.name)
-	if st.Epoch != c.epoch { // a change of the primary has the CPU to itself
-		c.epoch, c.epochBegan = st.Epoch, time.Now()
+	if st.Epoch != c.epoch && !one.began.IsZero() { // a change of the primary has the CPU to itself
+		c.epochBegan = time.Now()
 	}
+	c.epoch = st.Epoch
 	if !started || one.running || min(time.Since(one.began), time.Since(c.epochBegan)) < choreInterval {
 		return
 	}

@@ -125,6 +125,7 @@ func (db database) upkeep() (changed bool, err error) {
 func (db database) moveArchiving(auto string) bool {
 	moved, rest := conf.SplitArchiving(auto)
 	if moved == "" {
+		db.findings.set("archive command")
 		return false
 	}
 	file := filepath.Join(db.Dir.Path, conf.ServerFile)
@@ -132,7 +133,15 @@ func (db database) moveArchiving(auto string) bool {
 	if err == nil && !strings.HasSuffix(string(own), "\n"+moved) {
 		err = db.Dir.WriteSynced(file, append(own, "\n"+moved...))
 	}
-	return err == nil && db.Dir.WriteSynced(filepath.Join(db.Dir.Path, conf.AutoFile), []byte(rest)) == nil
+	if err == nil {
+		err = db.Dir.WriteSynced(filepath.Join(db.Dir.Path, conf.AutoFile), []byte(rest))
+	}
+	if err != nil {
+		db.findings.set("archive command", notInForce("move it into settings", "cannot move the archive command out of %s: %v", conf.AutoFile, err))
+		return false
+	}
+	db.log.Info("moved the archive command from postgresql.auto.conf to postgresql.conf")
+	return true
 }
 
 func (db database) issue(secrets [][32]byte) error {
