@@ -15,8 +15,9 @@ import (
 const (
 	// serverPrefix begins the names of the servers' gates. No resource's name has a slash.
 	serverPrefix = "server/"
-	// retryPause is the wait after a gate could not be loaded or removed.
-	retryPause = 10 * time.Second
+	// The wait after a gate could not be loaded or removed doubles between these. The first retries
+	// remove a predecessor that is no longer needed, before it closes.
+	firstRetry, longestRetry = 100 * time.Millisecond, 10 * time.Second
 )
 
 // Server is a gate that covers a TCP port on all of the host's addresses, and all traffic of
@@ -84,6 +85,7 @@ func indexOf(servers []Server, name string) int {
 // The gates then stay, and close at their deadlines.
 func (s *Servers) Run(ended <-chan struct{}) {
 	var retry <-chan time.Time
+	pause := firstRetry
 	for {
 		select {
 		case <-s.wake:
@@ -97,8 +99,10 @@ func (s *Servers) Run(ended <-chan struct{}) {
 			}
 			return
 		}
-		if retry = nil; !s.reconcile() {
-			retry = time.After(retryPause)
+		if s.reconcile() {
+			retry, pause = nil, firstRetry
+		} else {
+			retry, pause = time.After(pause), min(2*pause, longestRetry)
 		}
 	}
 }
