@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"linuxha/internal/agent/postgres/archive"
@@ -55,7 +56,7 @@ func (db database) spawn(ctx context.Context, replica conf.Replication) error {
 		return err
 	}
 	archive.Hold(db.Dir)
-	if params.Settings["unix_socket_directories"] == "" {
+	if dirs := params.Settings["unix_socket_directories"]; dirs == "" || strings.Contains(dirs, conf.SocketDirectory) {
 		if err := db.Dir.MakeDirectory(conf.SocketDirectory, 0o755); err != nil {
 			return err
 		}
