@@ -140,6 +140,19 @@ func TestUnfencedKeepsSessions(t *testing.T) {
 	}
 }
 
+// A primary that returns just as it is declared lost keeps its role.
+func TestUnfencedShortPauses(t *testing.T) {
+	tier.Release(t)
+	d := newUnfenced(t, threePlainHosts, "lease")
+	for length := time.Second; length < 1600*time.Millisecond; length += 25 * time.Millisecond {
+		m := brief(primaryPauses, length)
+		d.keepsSessions(m.name, func(primary, replica string) { d.must(m.inject(d, primary, replica)) })
+		if d.random.IntN(3) == 0 { // so that the primary's node is the leader at times
+			d.survive(switchover)
+		}
+	}
+}
+
 // The database can be operated while its former primary is neither off nor back.
 func TestUnfencedWhileANodeStaysLost(t *testing.T) {
 	tier.Release(t)
