@@ -130,6 +130,8 @@ func TestPromoteAfterShowsALostNode(t *testing.T) {
 	w.shows("unless it returns, its databases fail over without fencing")
 	w.apply(w.state.Revocations("alpha")[0])
 	w.shows("orders was revoked from it", "ha fence confirm alpha", "alpha revoked")
+	w.text = strings.Replace(w.text, "sealing", "fencing", 1) // that undoes no revocation
+	w.configure("")
 	if on := w.View().Resource("orders-address").On; on != nil {
 		t.Errorf("the address is on %+v", on)
 	}
@@ -155,6 +157,9 @@ func TestPromoteAfterClosesTheHealthPort(t *testing.T) {
 		w.local.Minority, w.local.ClosedGates = false, []string{"orders-server"}
 		expect("behind a closed gate", 503)
 		w.shows("its server is cut off from the network")
+		w.local.ClosedGates, w.local.Contact = nil, -1
+		w.peer("beta").Reachable, w.peer("gamma").Reachable = false, false
+		expect("after a restart in a minority", 503)
 	}
 }
 

@@ -37,7 +37,7 @@ func describePromotion(at, id string, running, next *cluster.State) (out []Probl
 	fenced := next.FencedServices()
 	var needed []string
 	for _, first := range next.Prerequisites(id) {
-		if v := next.Agreed().ServiceOf(first); v != nil && !v.IsPlainClone() && slices.Contains(fenced, v.ID) && !slices.Contains(needed, v.ID) {
+		if v := next.Agreed().ServiceOf(first); v != nil && slices.Contains(fenced, v.ID) && !slices.Contains(needed, v.ID) {
 			needed = append(needed, v.ID)
 		}
 	}

@@ -34,13 +34,13 @@ func (f *facts) lostWithoutFencing(m *cluster.Member, n *client.Node) (p problem
 // awaitsNode explains a service that a lost member holds.
 func (c *causes) awaitsNode(h *headline, service string, m *cluster.Member) {
 	id := c.State.Agreed().BlockOf(c.State.Agreed().ServiceOf(service))
-	if id == "" {
-		c.awaitsFencing(h, m)
-	} else if why := c.State.NeedsFencing(id, m.Name); why != "" {
-		c.awaitsFencing(h, m)
-		h.detail += "; promote_after does not apply, because " + why
-	} else {
+	if slices.ContainsFunc(c.State.Revocations(m.Name), func(x cluster.Command) bool { return x.Gate.Resource == id }) {
 		h.after, h.detail = " failing over.", m.Name+" is lost: unless it returns, a replica is promoted without fencing"
+		return
+	}
+	c.awaitsFencing(h, m)
+	if why := c.State.NeedsFencing(id, m.Name); id != "" && why != "" {
+		h.detail += "; promote_after does not apply, because " + why
 	}
 }
 

@@ -38,7 +38,8 @@ func (m *Model) Assess(services []Service, pairs bool) *Report {
 	if pairs {
 		m.pairs(r, len(faults), m.runs+2*allowed)
 	}
-	r.FencingOptional, r.Delays = m.State.FencingOptional(), m.delays()
+	revokes := len(m.voters()) > 2 || m.State.Tiebreaker != nil // a node that is off has lost its vote
+	r.FencingOptional, r.Delays = m.agreed.OnlyStateless() || revokes && m.State.FencingOptional(), m.delays()
 	for _, n := range m.State.Members {
 		gateless := slices.ContainsFunc(n.Gates, func(g cluster.Gate) bool { return g.Problem != "" })
 		needless := r.FencingOptional && !gateless && len(m.ways[n.Name]) == 0 && !CountsOnWatchdog(m.State, &n)

@@ -9,15 +9,25 @@ import (
 // gated returns why the answering node takes no clients of a database with promote_after, or of
 // one of its addresses; otherwise "".
 func (v *View) gated(resource string) string {
-	agreed := v.State.Agreed()
-	switch id := agreed.BlockOf(agreed.ServiceOf(resource)); {
-	case v.State.Member(v.Node).Gate(id) == nil: // as in maintenance
-	case slices.Contains(v.Local.ClosedGates, id):
+	service := v.State.Agreed().ServiceOf(resource)
+	if service == nil || len(service.Parts) == 0 {
+		return ""
+	}
+	switch g := v.State.Member(v.Node).Gate(service.Parts[0]); {
+	case g == nil: // as in maintenance
+	case slices.Contains(v.Local.ClosedGates, g.Resource):
 		return "its gate is closed"
-	case v.Local.Minority && agreed.PromoteAfter(id) == cluster.AfterSealing:
+	case v.restartedInMinority(), v.Local.Minority && v.State.Agreed().PromoteAfter(g.Resource) == cluster.AfterSealing:
 		return "this node reaches no majority, which may have another primary by now"
 	}
 	return ""
+}
+
+// restartedInMinority reports whether a new daemon reaches no majority. It cannot know for how long
+// its predecessor had been without a lease.
+func (v *View) restartedInMinority() bool {
+	voters, _ := v.Voters()
+	return v.neverInContact() && len(voters) > 2 && !v.HearsMajority()
 }
 
 // revoked returns the databases that were taken from a member.
@@ -36,9 +46,4 @@ func (v *View) GateName(g cluster.Gate) string {
 		return service.ID
 	}
 	return g.Resource
-}
-
-// bypasses reports whether the cluster takes a part of a database for stopped on a lost or revoked node.
-func (v *View) bypasses(node, part string) bool {
-	return len(v.State.Agreed().Revocable()) > 0 && v.State.Bypasses(v.State.Member(node), part)
 }

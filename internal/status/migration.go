@@ -31,7 +31,7 @@ func (v *View) whereIs(h *cluster.ResourceHistory, node string) string {
 		}
 		return target
 	}
-	if !h.Active() || v.bypasses(node, h.ID) || !h.Newest().Failed() && marked(v.survey.dangling, h.ID, node) {
+	if !h.Active() || v.State.Bypasses(v.State.Member(node), h.ID) || !h.Newest().Failed() && marked(v.survey.dangling, h.ID, node) {
 		return ""
 	}
 	return node

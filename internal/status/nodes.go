@@ -184,7 +184,7 @@ func (v *View) starting(m *cluster.Member) (instances []string) {
 	sameBoot := func(h cluster.Incarnation) bool { return h.Node == m.Name && h.Boot == m.Incarnation.Boot }
 	for i := range v.State.Grants {
 		g := &v.State.Grants[i]
-		if slices.ContainsFunc(g.Holders, sameBoot) && !v.bypasses(m.Name, g.Resource) && (!m.MayRun(g.Instance) || awaitsProbe(m, g.Instance) || m.MayReceive(g.Instance)) {
+		if slices.ContainsFunc(g.Holders, sameBoot) && !v.State.Bypasses(m, g.Resource) && (!m.MayRun(g.Instance) || awaitsProbe(m, g.Instance) || m.MayReceive(g.Instance)) {
 			instances = append(instances, g.Instance)
 		}
 	}
