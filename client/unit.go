@@ -11,6 +11,10 @@ type UnitQuestion struct {
 	Address string   `json:"address,omitempty"` // its future virtual IP; without one, only its state is read
 	Web     bool     `json:"web,omitempty"`     // HTTP requests may be sent to any of its ports, and not only to the usual ones
 	URLs    []string `json:"urls,omitempty"`    // to request in place of the front pages
+	// Claimed: a command makes the network deliver Address, so it may be outside the host's networks.
+	Claimed bool `json:"claimed,omitempty"`
+	// OwnAddress, in place of Address: clients will arrive at the host's own IPv4 addresses.
+	OwnAddress bool `json:"own_address,omitempty"`
 	// Disable keeps systemd from starting the unit at boot, instead. It must be a configured resource.
 	Disable bool `json:"disable,omitempty"`
 	// Release makes the removal of that resource leave the unit running, and enable it if it is

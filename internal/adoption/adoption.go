@@ -29,6 +29,8 @@ const (
 // Request is what the administrator has asked for.
 type Request struct {
 	Unit, Address string
+	Claim, Verify string // commands; with Claim, Address may be empty
+	HealthPort    uint16 // in place of all three
 	Stateless     bool
 	Takeover      Takeover // "": the safest one that gives a failover
 	Checks        []string // URLs to check in place of the front pages
@@ -45,7 +47,7 @@ type Host struct {
 // Proposal is the configuration to add.
 type Proposal struct {
 	Text             string
-	Service, Address string   // ids
+	Service, Address string   // ids; with a health port there is no Address
 	Resources        []string // the primitives of the unit and the address
 	Summary          []string // sentences
 	Takeover         Takeover
@@ -82,7 +84,7 @@ func Propose(r Request, hosts []Host, running *cluster.Config) (*Proposal, error
 	if p.Takeover, err = r.choose(p.unfenced); err != nil {
 		return nil, err
 	}
-	if err := r.checkPorts(p, hosts); err != nil {
+	if err := errors.Join(r.checkHealthPort(hosts), r.checkPorts(p, hosts)); err != nil {
 		return nil, err
 	}
 	sites, err := r.commonSites(active)
@@ -101,7 +103,9 @@ func Propose(r Request, hosts []Host, running *cluster.Config) (*Proposal, error
 			return nil, fmt.Errorf("there is a resource called %s already; rename it, or write the configuration manually", id)
 		}
 	}
-	p.Resources = []string{unit.ID, p.Address}
+	if p.Resources = []string{unit.ID}; p.Address != "" {
+		p.Resources = append(p.Resources, p.Address)
+	}
 	p.Text = string(config.Format(&cluster.Config{Resources: resources}))
 	p.Summary = r.summary(p, active, r.describeChecks(sites, unit.Checks))
 	return p, nil
@@ -159,6 +163,8 @@ func (r Request) choose(unfenced []string) (Takeover, error) {
 	switch {
 	case r.Takeover == VRRP && !r.Stateless:
 		return "", errors.New("with --takeover vrrp two nodes may answer at once, so the service must keep no data; if it keeps none, add --stateless")
+	case r.HealthPort != 0 && r.Stateless: // nothing changes hands
+		return "", nil
 	case r.Takeover != "":
 		return r.Takeover, nil
 	case unfenced == nil:
@@ -206,8 +212,17 @@ func (r Request) unit(p *Proposal, hosts []Host, checks []cluster.Check) cluster
 
 // resources also sets the ids of p.
 func (r Request) resources(p *Proposal, unit cluster.Resource) []cluster.Resource {
+	service := unit
+	if r.Stateless {
+		stateless := []cluster.AttrSet{{Pairs: []cluster.NVPair{{Name: "stateless", Value: "true"}}}}
+		service = cluster.Resource{ID: r.id() + "-clone", Kind: cluster.Clone, Meta: stateless, Children: []cluster.Resource{unit}}
+	}
+	if p.Service = service.ID; r.HealthPort != 0 {
+		service.HealthPort = r.HealthPort
+		return []cluster.Resource{service}
+	}
 	p.Address = r.id() + "-ip"
-	params := []cluster.NVPair{{Name: "address", Value: r.Address}}
+	params := r.addressParams()
 	address := func() cluster.Resource {
 		return cluster.Resource{ID: p.Address, Kind: cluster.Primitive, Agent: cluster.VirtualIPAgent, Params: []cluster.AttrSet{{Pairs: params}},
 			Meta: []cluster.AttrSet{{Pairs: []cluster.NVPair{retry}}}}
@@ -216,12 +231,10 @@ func (r Request) resources(p *Proposal, unit cluster.Resource) []cluster.Resourc
 		p.Service = r.id() + "-group" // the unit comes first, or starting the address would restart it
 		return []cluster.Resource{{ID: p.Service, Kind: cluster.Group, Children: []cluster.Resource{unit, address()}}}
 	}
-	p.Service = r.id() + "-clone"
 	if params = append(params, cluster.NVPair{Name: cluster.ServesParam, Value: p.Service}); p.Takeover == VRRP {
 		params = append(params, cluster.NVPair{Name: cluster.TakeoverParam, Value: cluster.TakeoverVRRP})
 	}
-	stateless := []cluster.AttrSet{{Pairs: []cluster.NVPair{{Name: "stateless", Value: "true"}}}}
-	return []cluster.Resource{{ID: p.Service, Kind: cluster.Clone, Meta: stateless, Children: []cluster.Resource{unit}}, address()}
+	return []cluster.Resource{service, address()}
 }
 
 func (r Request) summary(p *Proposal, active []Host, checks []string) (lines []string) {
@@ -239,7 +252,12 @@ func (r Request) summary(p *Proposal, active []Host, checks []string) (lines []s
 		say("systemd will no longer start it at boot on %s.", readiness.List(p.Disable))
 	}
 	lines = append(lines, checks...)
-	switch free := fmt.Sprintf("%s is free on %s.", r.Address, active[0].Interface); {
+	switch free := r.describeFront(active[0]); {
+	case p.Takeover == "":
+		say("%s", free)
+	case p.Takeover == VRRP && r.Claim != "":
+		say("%s\nThe nodes elect the holder by VRRP, which needs no fence device.", free)
+		say("Firewalls and security groups must pass IP protocol 112 between them, or they take the address from each other.")
 	case p.Takeover == VRRP:
 		say("%s The nodes elect its holder by VRRP, which needs no fence device.", free)
 		say("Firewalls must pass IP protocol 112 on that network: nodes that cannot reach each other all answer for it.")

@@ -18,6 +18,7 @@ type Outcome struct {
 	Problem  string   // why the unit is not protected
 	Warnings []string
 	Pending  bool // more results are expected
+	Claiming bool // a claim command is under way
 	Failed   bool // a start or check has failed, so the cluster may never come to rest
 }
 
@@ -25,6 +26,7 @@ type Outcome struct {
 func (p *Proposal) Judge(s *cluster.State) Outcome {
 	s = s.WithConfig(s.Config) // a state from the API would make new services at each query, and they compare by identity
 	o := p.judge(s)
+	p.judgeClaims(s, &o)
 	for i := range s.Members {
 		m, unit := &s.Members[i], p.Resources[0]
 		h := m.HistoryOf(unit)
@@ -35,15 +37,17 @@ func (p *Proposal) Judge(s *cluster.State) Outcome {
 }
 
 func (p *Proposal) judge(s *cluster.State) (o Outcome) {
-	service, address := s.Agreed().ServiceOf(p.Service), s.Agreed().ServiceOf(p.Address)
+	service, address := s.Agreed().ServiceOf(p.Service), s.Agreed().ServiceOf(cmp.Or(p.Address, p.Service))
 	if service == nil || address == nil {
 		return Outcome{Problem: "its resources are not in the configuration"}
 	}
 	holders := s.Facts.Service(address).On
 	switch {
+	case len(holders) == 0 && p.Address == "":
+		return Outcome{Problem: "it is healthy on no node"}
 	case len(holders) == 0:
 		return Outcome{Problem: "no node serves it at the virtual IP"}
-	case len(holders) > 1:
+	case len(holders) > 1 && p.Address != "":
 		return Outcome{Problem: readiness.List(holders) + " hold the virtual IP at once; let IP protocol 112 (VRRP) pass between them on its network"}
 	}
 	o.Holder = holders[0]
@@ -59,6 +63,8 @@ func (p *Proposal) judge(s *cluster.State) (o Outcome) {
 			o.Backups = append(o.Backups, m.Name)
 		case m.Name != o.Holder:
 			unfit = append(unfit, fmt.Sprintf("%s could not take over: %s", m.Name, why))
+		case why != "" && p.Address == "":
+			o.Problem = fmt.Sprintf("%s cannot serve it: %s", m.Name, why)
 		case why != "":
 			o.Problem = fmt.Sprintf("%s holds the virtual IP, but cannot serve it: %s", m.Name, why)
 		}
@@ -69,7 +75,7 @@ func (p *Proposal) judge(s *cluster.State) (o Outcome) {
 	}
 	switch probed := reach.Address(s, p.Address); probed.Verdict {
 	case reach.Closed:
-		o.Problem = probed.Text + "; check the firewalls, and that the network lets an address move between hosts, as cloud networks do not"
+		o.Problem = probed.Text + "; check the firewalls, and that the network lets an address move between hosts; a cloud network needs a working --claim"
 	case reach.Pending:
 		o.Pending = true
 		fallthrough

@@ -9,6 +9,9 @@ import (
 )
 
 func (r Request) virtual() netip.Addr {
+	if r.Address == "" {
+		return netip.IPv4Unspecified()
+	}
 	address, _ := cluster.ParseAddress(r.Address)
 	return address.Addr()
 }
@@ -28,10 +31,10 @@ func (r Request) checkPorts(p *Proposal, hosts []Host) error {
 			}
 			public := !l.Addr().IsLoopback()
 			if open == nil || slices.Contains(served, l.Port()) || public && r.Checks == nil && (l.Port() == 80 || l.Port() == 443) {
-				return fmt.Errorf("on %s: %s listens on %v, so it would not answer at %v; make it listen on all addresses", h.Name, r.Unit, l, virtual)
+				return fmt.Errorf("on %s: %s listens on %v, so it would not answer at %v; make it listen on all addresses", h.Name, r.Unit, l, r.Front())
 			}
 			if public {
-				p.warn("port %d will not answer at %v, because %s binds it to another address", l.Port(), virtual, r.Unit)
+				p.warn("port %d will not answer at %v, because %s binds it to another address", l.Port(), r.Front(), r.Unit)
 			}
 		}
 	}
@@ -50,7 +53,7 @@ func (r Request) comparePorts(p *Proposal, h Host, hosts []Host) error {
 		sysctl = "net.ipv6.ip_nonlocal_bind=1"
 	}
 	for _, port := range cluster.OpenPorts(h.Listens, virtual) {
-		bound := slices.Contains(h.Listens, netip.AddrPortFrom(virtual, port))
+		bound := r.Address != "" && slices.Contains(h.Listens, netip.AddrPortFrom(virtual, port))
 		for _, other := range hosts {
 			switch {
 			case other.Active && r.web(h) && !slices.Contains(cluster.OpenPorts(other.Listens, virtual), port):

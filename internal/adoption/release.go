@@ -14,6 +14,7 @@ import (
 type Removal struct {
 	Resources []string // the unit's primitive, then those of its virtual IPs
 	Addresses []string
+	Notes     []string // what else the clients lose
 }
 
 // resourceOf returns the primitive that runs a unit, or "".
@@ -37,7 +38,17 @@ func Remove(cfg *cluster.Config, unit string) (*Removal, error) {
 	r := &Removal{Resources: []string{id}}
 	for _, ip := range cfg.VirtualIPs() {
 		if agreed.ServiceOf(ip.ID) == service || agreed.ServiceOf(ip.Serves) == service {
-			r.Resources, r.Addresses = append(r.Resources, ip.ID), append(r.Addresses, cfg.Param(cfg.FindResource(ip.ID), "address"))
+			if r.Resources = append(r.Resources, ip.ID); ip.Address != "" {
+				r.Addresses = append(r.Addresses, ip.Address)
+			}
+			if ip.Claimed || ip.Address == "" {
+				r.Notes = append(r.Notes, "The provider keeps sending the clients to the last holder of "+ip.ID+".")
+			}
+		}
+	}
+	for _, x := range cluster.PathTo(cfg.Resources, id) {
+		if x.HealthPort != 0 {
+			r.Notes = append(r.Notes, fmt.Sprintf("The health port %d closes: first give the load balancer another check.", x.HealthPort))
 		}
 	}
 	leaves := func(id string) bool { return slices.Contains(r.Resources, id) }

@@ -59,6 +59,7 @@ type Options struct {
 	Fenced  func(event.FenceCalled)    // once for each Fence
 	Notices func(event.ResourceNotice) // something changed by itself; may be nil
 	Holds   func(event.AddressHeld)    // a VRRP address came or went; may be nil
+	Found   func()                     // see plugin.Host
 
 	Inspected  func(event.ReplicaInspected) // once for each Replicate
 	Replicated func(event.ReplicaChanged)   // may be nil

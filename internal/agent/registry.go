@@ -1,7 +1,6 @@
 package agent
 
 import (
-	"context"
 	"fmt"
 	"net/netip"
 
@@ -41,8 +40,8 @@ func (r *Runner) openBuiltins() error {
 	}
 	host := plugin.Host{
 		Node: r.o.Node, Run: r.o.Run, Boot: r.o.Boot, Program: r.o.Program, Links: r.o.Links, Active: active, Lost: r.lost,
-		Agent:  func(name cluster.Agent) plugin.Agent { return r.builtins[name] },
-		Holds:  r.o.Holds,
+		Agent: func(name cluster.Agent) plugin.Agent { return r.builtins[name] },
+		Holds: r.o.Holds, Found: r.o.Found,
 		Health: r.o.Health, GatewayLost: r.o.GatewayLost, Members: r.o.Members, Secrets: r.o.Secrets, Configured: r.o.Configured, Granted: r.o.Granted, DialTarget: r.o.DialTarget,
 		Revoked: r.o.Revoked, Disks: r.o.Disks, Reports: r.o.Reports, Notices: r.o.Notices, Announced: r.noteAnnounced, Log: r.o.Log,
 		Replicated: func(name string) { r.o.Replicated(event.ReplicaChanged{Name: name}) },
@@ -63,16 +62,11 @@ func (r *Runner) openBuiltins() error {
 // InterfaceFor returns the name of the network interface that a virtual IP would use on this
 // host, or "" if there is none. configured is the interface that the resource names, if any.
 func (r *Runner) InterfaceFor(address netip.Addr, configured string) (string, error) {
-	return r.addresses().InterfaceFor(address, configured)
-}
-
-// VacantAddress returns the interface that a new virtual IP would use, or why it cannot be used here.
-func (r *Runner) VacantAddress(ctx context.Context, address string) (link, problem string) {
-	return r.addresses().Vacant(ctx, address)
+	return r.Addresses().InterfaceFor(address, configured)
 }
 
 // OwnAddresses returns the addresses that ha:ip never removes from this host, each with the reason.
-func (r *Runner) OwnAddresses() (map[netip.Addr]string, error) { return r.addresses().OwnAddresses() }
+func (r *Runner) OwnAddresses() (map[netip.Addr]string, error) { return r.Addresses().OwnAddresses() }
 
-// addresses returns ha:ip, which alone knows this host's addresses from the cluster's.
-func (r *Runner) addresses() *ip.Agent { return r.builtins[builtin.IP.Agent].(*ip.Agent) }
+// Addresses returns ha:ip, which alone knows this host's addresses from the cluster's.
+func (r *Runner) Addresses() *ip.Agent { return r.builtins[builtin.IP.Agent].(*ip.Agent) }

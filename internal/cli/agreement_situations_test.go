@@ -228,6 +228,16 @@ var situations = []situation{
 		grade: warning, problems: "port-closed", alerts: "port-closed", site: "ok here", primary: true},
 	{name: "a virtual IP is unreachable", cause: func(w *world) { w.closePort(true) },
 		grade: critical, problems: "address-unreachable", alerts: "address-unreachable", site: "ok here", primary: true, unready: true},
+	{name: "a claim fails", cause: func(w *world) { w.claim(cluster.ClaimReport{Delivered: true, Failure: "claim exited with 1"}) },
+		grade: critical, problems: "claim-failed", alerts: "claim-failed", site: "ok here", primary: true, unready: true},
+	{name: "a claim is under way", cause: func(w *world) { w.claim(cluster.ClaimReport{}) },
+		grade: warning, problems: "service-down", site: "ok here", primary: true, unready: true},
+	{name: "verify fails", cause: func(w *world) { w.claim(cluster.ClaimReport{Delivered: true, Unverified: "verify exited with 1"}) },
+		grade: warning, problems: "verify-failed", alerts: "verify-failed", site: "ok here", primary: true, unready: true},
+	{name: "a notify command fails", cause: func(w *world) {
+		w.claim(cluster.ClaimReport{Delivered: true, Notify: cluster.NotifyFailure{Text: "vrrp_notify exited with 1"}})
+	},
+		grade: warning, problems: "notify-failed", alerts: "notify-failed", site: "ok here", primary: true, unready: true},
 	{name: "a node cannot balance", cause: func(w *world) { w.balance(cluster.Backend{State: cluster.BackendBroken, Reason: "no nft"}) },
 		grade: warning, problems: "balancer-broken", alerts: "balancer-broken", site: "ok here", primary: true},
 	{name: "a balancer's nodes do not reach each other", cause: func(w *world) { w.balance(cluster.Backend{State: cluster.BackendServing, Unreached: "gamma"}) },

@@ -146,6 +146,7 @@ func setUpFlags(cmd *cobra.Command, spec *lab.Spec) {
 	cmd.Flags().BoolVar(&spec.FenceDevice, "fence-device", false, "with --tiebreaker: use the fence device too; --fence-time implies it")
 	cmd.Flags().DurationVar(&spec.FenceTime, "fence-time", 0, "how long the fence device takes to switch a host; a status query takes a fifth of it")
 	cmd.Flags().DurationVar(&spec.BootTime, "boot-time", 0, "how long a host takes to boot, except the first time (default: 1s after a reset, none after a power-on)")
+	cmd.Flags().BoolVar(&spec.Routed, "routed", false, "model a cloud on link 1: a router delivers a virtual IP only after '"+lab.CloudProgram+" claim'")
 	cmd.Flags().BoolVar(&spec.Gateway, "gateway", false, "give the hosts a default route to "+lab.GatewayAddress.String()+", which answers ARP and ping")
 	cmd.PreRun = func(*cobra.Command, []string) {
 		if spec.Tiebreaker != "" && !cmd.Flag("nodes").Changed {

@@ -46,6 +46,9 @@ var faultCommands = []faultCommand{
 	{kind: lab.Readers, number: "clients", means: "number of clients", short: "Have many clients read a host's API at once, each every second"},
 	{kind: lab.MTUHole, number: "size", means: "the largest packet that passes, in bytes", network: true, short: "Drop a host's large packets without notice"},
 	{kind: lab.BlockedTCP, number: "port", means: "the destination port; the default is the cluster's", network: true, short: "Drop a host's TCP to one port, as a firewall does"},
+	{kind: lab.SlowClaim, time: "5s", short: "Make a host's claims in a routed lab take a time"},
+	{kind: lab.LateClaim, time: "5s", short: "Make a host's claims in a routed lab succeed at once, and act after a time"},
+	{kind: lab.FailedClaim, short: "Make a host's calls to the provider of a routed lab fail"},
 	{kind: lab.CarrierLoss, time: "300ms", network: true, short: "Drop a host's carrier for a time, and wait until it is back"},
 }
 

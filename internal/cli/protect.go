@@ -39,30 +39,37 @@ func newProtect() *cobra.Command {
 			"and refuses nodes that answer differently. --check selects other pages; each node requests them from itself.\n\n" +
 			"If the cluster can fence every node, the address has only one holder at any time (--takeover fence). Otherwise the nodes can\n" +
 			"elect the holder by VRRP, for a stateless unit. That needs its own confirmation or --takeover vrrp; --yes does not imply it.\n\n" +
+			"A cloud network does not notice that an address has moved. There, add --claim with a command that tells the provider, and omit\n" +
+			"--address if the hosts need none. Or use the provider's load balancer, with --health-port in place of --address.\n\n" +
 			"The exit code is 3 if the configuration was applied, but the address does not have exactly one holder and a fit backup, or\n" +
 			"does not answer the other nodes although the hosts' own addresses do, or the unit could not be disabled. If you interrupt the\n" +
 			"command after it has applied the configuration, run 'systemctl disable UNIT' on each node. 'ha unprotect' undoes it.",
 		Example: "  ha protect nginx --address 10.0.1.100\n  ha protect apache2 --address 10.0.1.100 --check https://www.example.org/healthz\n" +
-			"  ha protect myapp --address 10.0.1.101 --stateless --takeover vrrp --yes",
+			"  ha protect myapp --address 10.0.1.101 --stateless --takeover vrrp --yes\n" +
+			"  ha protect nginx --address 203.0.113.10 --claim /usr/local/sbin/claim-address\n  ha protect nginx --health-port 62500",
 		Args: cobra.ExactArgs(1),
 	}
 	o := addProposal(cmd)
 	address := cmd.Flags().String("address", "", "an unused address for the virtual IP")
+	claim := cmd.Flags().String("claim", "", "a `COMMAND` that makes the network deliver the address to the node that runs it")
+	verify := cmd.Flags().String("verify", "", "a `COMMAND` that exits with 0 if the address is delivered to its node, and with 10 if elsewhere")
+	healthPort := cmd.Flags().Uint16("health-port", 0, "answer a load balancer's HTTP checks on this unused `PORT`, and add no virtual IP")
 	stateless := cmd.Flags().Bool("stateless", false, "the unit keeps no data, and may run on all nodes; --stateless=false for the opposite")
 	takeover := cmd.Flags().String("takeover", "", "fence or vrrp")
 	checks := cmd.Flags().StringArray("check", nil, "check this `URL` in place of the front pages; can be repeated")
 	cmd.Flags().MarkHidden("allow-removal")
 	cmd.Flags().MarkHidden("confirm-within")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		r := adoption.Request{Unit: args[0], Address: *address, Takeover: adoption.Takeover(*takeover), Now: time.Now()}
+		r := adoption.Request{Unit: args[0], Address: *address, Claim: *claim, Verify: *verify, HealthPort: *healthPort,
+			Takeover: adoption.Takeover(*takeover), Now: time.Now()}
 		if r.Stateless = *stateless; !cmd.Flags().Changed("stateless") {
 			r.Stateless = adoption.KnownStateless(r.Unit)
 		}
 		if _, err := config.ParseAgent("systemd:" + r.Unit); err != nil {
 			return usage("%q is not the name of a systemd unit", r.Unit)
 		}
-		if _, err := cluster.ParseAddress(r.Address); err != nil {
-			return usage("--address needs an unused address such as 10.0.1.100, not %q", r.Address)
+		if err := checkFront(cmd, r); err != nil {
+			return err
 		}
 		if !slices.Contains([]adoption.Takeover{"", adoption.Fence, adoption.VRRP}, r.Takeover) {
 			return usage("--takeover is fence or vrrp, not %q", r.Takeover)
@@ -81,6 +88,22 @@ func newProtect() *cobra.Command {
 		return o.protect(r)
 	}
 	return cmd
+}
+
+// checkFront checks the flags that specify how clients find the service.
+func checkFront(cmd *cobra.Command, r adoption.Request) error {
+	given := cmd.Flags().Changed
+	switch _, err := cluster.ParseAddress(r.Address); {
+	case given("health-port") && r.HealthPort == 0:
+		return usage("--health-port needs an unused port such as 62500")
+	case given("health-port") && (given("address") || given("claim") || r.Takeover == adoption.VRRP):
+		return usage("with --health-port a load balancer moves the traffic; omit --address, --claim and --takeover vrrp")
+	case (given("claim") || given("verify")) && strings.TrimSpace(r.Claim) == "":
+		return usage("--claim needs a command, and --verify needs --claim")
+	case err != nil && (given("address") || r.Claim == "" && r.HealthPort == 0):
+		return usage("--address needs an unused address such as 10.0.1.100, not %q; for a cloud, see --claim and --health-port", r.Address)
+	}
+	return nil
 }
 
 func (o *proposal) protect(r adoption.Request) error {
@@ -132,8 +155,7 @@ func (o *proposal) protect(r adoption.Request) error {
 		fmt.Fprintln(o.cmd.ErrOrStderr(), "warning:", w)
 	}
 	if !*o.asJSON {
-		fmt.Fprintf(o.cmd.OutOrStdout(), "\n%s is protected: %s serves %s, and %s can take over.\n'ha drill %s' tests a failover; 'ha unprotect %[1]s' undoes this.\n",
-			r.Unit, outcome.Holder, r.Address, strings.Join(outcome.Backups, " or "), p.Address)
+		fmt.Fprintf(o.cmd.OutOrStdout(), "\n%s\n", p.Success(r, outcome))
 	}
 	return nil
 }
@@ -194,7 +216,8 @@ func inspectUnit(cmd *cobra.Command, r adoption.Request) (hosts []adoption.Host,
 		case n.Standby || n.Maintenance:
 			return nil, fmt.Errorf("nothing was changed: %s is in standby or maintenance; end that first", n.Name)
 		}
-		facts, err := askUnit(ctx, n.Name, client.UnitQuestion{Name: r.Unit, Address: r.Address, Web: adoption.KnownStateless(r.Unit), URLs: r.Checks})
+		facts, err := askUnit(ctx, n.Name, client.UnitQuestion{Name: r.Unit, Address: r.Address, Claimed: r.Claim != "", OwnAddress: r.Address == "",
+			Web: adoption.KnownStateless(r.Unit), URLs: r.Checks})
 		if err != nil {
 			return nil, fmt.Errorf("nothing was changed: %w", err)
 		}
@@ -249,7 +272,7 @@ func (o *proposal) awaitProtection(p *adoption.Proposal) (outcome adoption.Outco
 	pending := pendingWork()
 	waitFor(o.cmd, protectTime, until(func(ctx context.Context) bool {
 		waits, err := pending(ctx)
-		return err == nil && len(waits) == 0 || outcome.Failed
+		return err == nil && len(waits) == 0 && !outcome.Claiming || outcome.Failed
 	}, p.Service+" to start"))
 	started := time.Now()
 	waitFor(o.cmd, verifyTime, until(func(context.Context) bool {

@@ -73,6 +73,9 @@ func (o *proposal) unprotect(unit string) error {
 		} else {
 			fmt.Fprintf(out, "\n%s keeps running on %s, and systemd will start it there at boot.\n", unit, readiness.List(h.active))
 		}
+		for _, note := range removal.Notes {
+			fmt.Fprintln(out, note)
+		}
 		for _, address := range removal.Addresses {
 			fmt.Fprintf(out, "The virtual IP %s goes away: clients must use a host's own address.\n", address)
 		}

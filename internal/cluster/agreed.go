@@ -20,6 +20,7 @@ type Agreed struct {
 	stateless int // how many of them are
 
 	replicated, vms []string // ids of primitives
+	claimed         []string
 	placedAddresses []VirtualIP
 	endpoints       []*Endpoint
 	endpointsOf     map[string][]*Endpoint // by service
@@ -120,6 +121,7 @@ func agree(c *Config, format int) *Agreed {
 	a.placedAddresses = a.findPlacedAddresses(c)
 	a.findEndpoints()
 	a.findBlocks()
+	a.findClaims()
 	return a.Agreed
 }
 

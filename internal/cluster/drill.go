@@ -172,7 +172,7 @@ func (t *tracker) followDrill() {
 			t.endDrill(fmt.Sprintf("%s was %s meanwhile", id, request))
 			return
 		}
-		back = back && t.s.Facts.Service(v).Serving()
+		back = back && t.s.Facts.Service(v).Serving() && !slices.ContainsFunc(v.Parts, t.s.AwaitsClaim)
 	}
 	switch {
 	case t.s.inModeForLog(d.To, HoldStandby) && !d.Fence:

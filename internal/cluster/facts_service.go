@@ -246,6 +246,7 @@ func (t *tracker) attributeChanged(c *AttributeChange) {
 	if m == nil || t.s.FormatInUse() < FormatChecks {
 		return
 	}
+	t.claimChanged(m, c)
 	if id, is := c.OfFinding(); is {
 		t.locate(t.s.Agreed().ServiceOf(id), t.s.Finding(m, id).State == CheckFailed)
 	}

@@ -71,6 +71,7 @@ const (
 	FormatHealthPort      = 17 // resources have a health_port
 	FormatFiles           = 17 // files blocks
 	FormatQuietRetries    = 17 // only the first failed starts of a stateless instance have events
+	FormatClaims          = 17 // virtual IPs have claim and verify, or no address; nodes report failed notify commands
 	FormatVRRPChecksum    = 17 // the parameter vrrp_checksum
 	FormatDatabaseCare    = 17 // nodes report the faults of their copies; the options in newPostgresParams
 	FormatRevocation      = 17 // gates, and failover without fencing
@@ -93,6 +94,8 @@ func (c *Command) Needs() (format int, refusal string) {
 		return FormatCheckVerify, "some node runs an older version of ha, whose checks have no option verify: upgrade it first"
 	case c.Config != nil && len(c.Config.Config.Files) > 0:
 		return FormatFiles, "some node runs an older version of ha, which does not know files blocks: upgrade it first"
+	case c.Config != nil && c.Config.Config.usesClaims():
+		return FormatClaims, "some node runs an older version of ha, whose virtual IPs need an address and have no claim: upgrade it first"
 	case c.Config != nil && c.Config.Config.usesVRRPChecksum():
 		return FormatVRRPChecksum, "some node runs an older version of ha, which does not know vrrp_checksum: upgrade it first"
 	case c.Config != nil && c.Config.Config.usesNewPostgresParams():

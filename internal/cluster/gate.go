@@ -133,8 +133,10 @@ func (a *agreement) findBlocks() {
 			text, _, _ := strings.Cut(ip.Address, "/")
 			address, err := netip.ParseAddr(text)
 			belongs := a.ServiceOf(ip.Serves) == clone || ip.Serves == "" && ip.ID == clone.ID+ReadAddressSuffix
-			if own := a.ServiceOf(ip.ID); belongs && err == nil && own != nil && own.Kind == Primitive && !ip.VRRP {
-				gate.Parts, gate.Addresses = append(gate.Parts, ip.ID), append(gate.Addresses, address.String())
+			if own := a.ServiceOf(ip.ID); belongs && (err == nil || ip.Claimed) && own != nil && own.Kind == Primitive && !ip.VRRP {
+				if gate.Parts = append(gate.Parts, ip.ID); err == nil { // one without an address claims only under a lease
+					gate.Addresses = append(gate.Addresses, address.String())
+				}
 			}
 		}
 		a.revocable, a.blocks = append(a.revocable, id), withEntry(a.blocks, id, block{after, gate, strings.Fields(param(NodesParam))})

@@ -30,7 +30,7 @@ func (s *State) Behind(address string) (served *Service, balanced bool) {
 
 // answering returns the speakers that hold a VRRP address, and can serve its clients.
 func (s *State) answering(v *Service, speakers []string) []string {
-	speakers = slices.DeleteFunc(speakers, func(node string) bool { return !s.Member(node).HoldsAddress(v.ID) })
+	speakers = slices.DeleteFunc(speakers, func(node string) bool { return !s.Member(node).HoldsAddress(v.ID) || s.Undelivered(v.ID, node) })
 	if served, balanced := s.Behind(v.ID); served != nil {
 		on, _ := s.Serving(served)
 		speakers = slices.DeleteFunc(speakers, func(node string) bool { return len(on) == 0 || !balanced && !slices.Contains(on, node) })

@@ -52,7 +52,7 @@ type VirtualIP struct {
 	ID                             string
 	Address, Link, Serves, Gateway string
 	Balance, Drain                 string
-	VRRP                           bool
+	VRRP, Claimed                  bool
 }
 
 // VirtualIPs returns those of the configuration, in its order.
@@ -64,7 +64,7 @@ func (c *Config) VirtualIPs() (out []VirtualIP) {
 		}
 		if agent, _ := c.FenceParams(r); agent == VirtualIPAgent {
 			param := func(name string) string { return c.Param(r, name) }
-			out = append(out, VirtualIP{r.ID, param("address"), param("link"), param(ServesParam), param("gateway"), param(BalanceParam), param(DrainParam), c.UsesVRRP(r)})
+			out = append(out, VirtualIP{r.ID, param("address"), param("link"), param(ServesParam), param("gateway"), param(BalanceParam), param(DrainParam), c.UsesVRRP(r), param(ClaimParam) != ""})
 		}
 	})
 	return out

@@ -52,7 +52,11 @@ func checkBuiltin(r *cluster.Resource) []Problem {
 		out = checkPostgres(r, all)
 	}
 	if r.Template == "" {
-		for _, name := range m.Missing(all) {
+		missing := m.Missing(all)
+		if m == builtin.IP && lacksAddress(all) {
+			missing = append(missing, "address")
+		}
+		for _, name := range missing {
 			out = append(out, Problem{At: at, Member: "params", Text: "parameter " + name + " is missing"})
 		}
 	}

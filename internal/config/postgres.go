@@ -28,6 +28,7 @@ type postgresBlock struct {
 	address, readAddress string
 	nodes, neverPrimary  []string
 	params               []cluster.NVPair // of the agent
+	claim                []cluster.NVPair // parameters of the virtual IPs
 	meta                 []cluster.AttrSet
 	healthPort           uint16
 }
@@ -35,11 +36,11 @@ type postgresBlock struct {
 // expand returns the resources and constraints that the block stands for.
 func (b *postgresBlock) expand() *cluster.Config {
 	cfg := &cluster.Config{Resources: []cluster.Resource{b.clone()}}
-	if b.address != "" {
-		cfg.Resources = append(cfg.Resources, virtualIP(b.name+addressSuffix, b.address, cluster.NVPair{Name: cluster.ServesParam, Value: b.name}))
+	if b.address != "" || b.claim != nil && b.readAddress == "" {
+		cfg.Resources = append(cfg.Resources, b.virtualIP(b.name+addressSuffix, b.address, cluster.NVPair{Name: cluster.ServesParam, Value: b.name}))
 	}
 	if id := b.name + readAddressSuffix; b.readAddress != "" {
-		cfg.Resources = append(cfg.Resources, virtualIP(id, b.readAddress))
+		cfg.Resources = append(cfg.Resources, b.virtualIP(id, b.readAddress))
 		// It falls back to the primary, and has no say in which instance that is.
 		cfg.Colocations = []cluster.Colocation{
 			{ID: id + "-with-server", Resource: id, With: b.name, Score: cluster.Infinity, Influence: "false"},
@@ -86,10 +87,13 @@ func (b *postgresBlock) clone() cluster.Resource {
 	}
 }
 
-func virtualIP(id, address string, params ...cluster.NVPair) cluster.Resource {
+func (b *postgresBlock) virtualIP(id, address string, params ...cluster.NVPair) cluster.Resource {
+	if address != "" {
+		params = slices.Insert(params, 0, cluster.NVPair{Name: "address", Value: address})
+	}
 	return cluster.Resource{
 		ID: id, Kind: cluster.Primitive, Agent: cluster.VirtualIPAgent,
-		Params:     plainSet(append([]cluster.NVPair{{Name: "address", Value: address}}, params...)),
+		Params:     plainSet(append(params, b.claim...)),
 		Operations: []cluster.Operation{{Name: "monitor", Interval: advisedInterval(cluster.VirtualIPAgent)}},
 	}
 }
@@ -131,10 +135,10 @@ func blockOf(cfg *cluster.Config, clone *cluster.Resource) *postgresBlock {
 		}
 	}
 	if r := cfg.FindResource(b.name + addressSuffix); r != nil {
-		b.address = cluster.Value(r.Params, "address")
+		b.address, b.claim = cluster.Value(r.Params, "address"), claimOf(r)
 	}
 	if r := cfg.FindResource(b.name + readAddressSuffix); r != nil {
-		b.readAddress = cluster.Value(r.Params, "address")
+		b.readAddress, b.claim = cluster.Value(r.Params, "address"), claimOf(r)
 	}
 	for _, l := range cfg.Locations {
 		if l.ID == b.name+nodesSuffix {

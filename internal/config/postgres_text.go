@@ -24,7 +24,7 @@ var postgresLists = map[string]string{"nodes": " ", "never_primary": " ", "clien
 var postgresMaps = map[string]string{"settings": `work_mem = "16MB"`, "environment": `TZ = "UTC"`}
 
 func postgresAttributes() []string {
-	names := slices.Clone(postgresPlacement)
+	names := slices.Concat(postgresPlacement, cluster.ClaimParams)
 	for _, p := range builtin.Postgres.Parameters {
 		if !slices.Contains(names, p.Name) {
 			names = append(names, p.Name)
@@ -44,6 +44,7 @@ func (r *reader) postgres(block *hcl.Block) {
 		}
 	}
 	b.address, b.readAddress = values["address"], values["read_address"]
+	b.claim = claimParams(func(name string) string { return values[name] })
 	b.nodes, b.neverPrimary = strings.Fields(values["nodes"]), strings.Fields(values["never_primary"])
 	c.checkPostgres(b)
 	c.addParts(b.expand())
@@ -136,7 +137,7 @@ func (b *postgresBlock) object() Object {
 	values := map[string]string{
 		"address": b.address, "read_address": b.readAddress, "nodes": strings.Join(b.nodes, " "), "never_primary": strings.Join(b.neverPrimary, " "),
 	}
-	for _, pair := range b.params {
+	for _, pair := range slices.Concat(b.params, b.claim) {
 		values[pair.Name] = pair.Value
 	}
 	p := &printer{}

@@ -22,7 +22,7 @@ func (v *validator) virtualIPs() {
 		if gateway, err := netip.ParseAddr(ip.Gateway); ip.Gateway != "" && ip.Gateway != "none" && (err != nil || gateway.Zone() != "" || gateway.IsMulticast() || gateway.IsUnspecified()) {
 			v.add(at, ParamMember("gateway"), `write a host's address such as "10.0.1.254", or "none"`, "gateway cannot be %q", ip.Gateway)
 		}
-		if ip.VRRP {
+		if v.claims(ip); ip.VRRP {
 			routers = v.distinctRouter(ip, routers)
 		}
 		if ip.Serves == "" && ip.Balance == "" && ip.Drain == "" {

@@ -39,6 +39,9 @@ func (v *validator) distinctRouter(ip cluster.VirtualIP, earlier []virtualRouter
 	r := v.resources[ip.ID]
 	id, idErr := strconv.Atoi(v.cfg.Param(r, "vrrp_id"))
 	address, err := cluster.ParseAddress(ip.Address)
+	if !v.cfg.MayHaveAddress(r) && !strings.Contains(v.cfg.Param(r, "vrrp_peers"), ":") {
+		address, err = netip.PrefixFrom(netip.IPv4Unspecified(), 32), nil
+	}
 	if peers := strings.TrimSpace(v.cfg.Param(r, "vrrp_peers")); peers == "" || peers == "members" || idErr != nil || err != nil {
 		return earlier // the agent reports invalid values
 	}

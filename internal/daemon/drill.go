@@ -90,7 +90,7 @@ func (m *downtimeMeter) sample(state *cluster.State, id string) bool {
 	}
 	replies, _ := m.scanner.Sample(m.targets, samplePause) // without any, the drill fails at its deadline
 	up, now := len(replies) > 0 && !slices.ContainsFunc(replies, func(r syn.Reply) bool { return r != syn.Accepted }), time.Now()
-	if !up {
+	if up = up && !state.AwaitsClaim(id); !up { // a holder answers its own samples before that
 		m.down += now.Sub(m.last)
 	}
 	m.last = now

@@ -172,7 +172,8 @@ func (l *life) reportFindings() {
 		if !local.CanCommit() || m == nil || m.Incarnation != local.Incarnation || !m.Reported || state.FormatInUse() < cluster.FormatChecks {
 			continue
 		}
-		commands := slices.Concat(m.SetFindings(l.checks.Findings()), l.validationChanges(m), l.balancing.commands(m), m.SetFiles(l.d.files.Reports(state)))
+		l.cleanUpClaims(m)
+		commands := slices.Concat(m.SetFindings(l.checks.Findings()), l.validationChanges(m), l.claimChanges(state, m), l.balancing.commands(m), m.SetFiles(l.d.files.Reports(state)))
 		if lost := l.lostGateways.Load(); lost != nil {
 			commands = append(commands, m.SetLostGateways(*lost)...)
 		}
@@ -206,7 +207,7 @@ func (l *life) awaitApplied(ctx context.Context, index uint64) {
 // withOwnFindings adds what this node has found and cannot commit.
 func (d *Daemon) withOwnFindings(state *cluster.State, local *event.Local) *cluster.State {
 	if l := d.life.Load(); l != nil && !local.CanCommit() {
-		return state.WithFindings(local.Node, l.checks.Findings())
+		return l.withOwnClaims(state, local).WithFindings(local.Node, l.checks.Findings())
 	}
 	return state
 }

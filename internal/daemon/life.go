@@ -150,6 +150,7 @@ func (l *life) run(ctx context.Context, restarted bool) (_ *event.Exit, err erro
 		},
 		Fenced:     func(f event.FenceCalled) { l.post(f) },
 		Notices:    func(n event.ResourceNotice) { l.post(n) },
+		Found:      l.noteFinding,
 		Holds:      func(h event.AddressHeld) { l.post(h) },
 		Inspected:  func(i event.ReplicaInspected) { l.post(i) },
 		Replicated: func(c event.ReplicaChanged) { l.post(c) },
@@ -181,6 +182,7 @@ func (l *life) run(ctx context.Context, restarted bool) (_ *event.Exit, err erro
 	l.working.Go(l.copyConfiguration)
 	l.working.Go(l.tellTroubles)
 	l.working.Go(l.followChecks)
+	l.working.Go(l.followClaims)
 	l.working.Go(l.reportFindings)
 	l.working.Go(l.reportVMs)
 	l.working.Go(func() { l.gates.Run(l.ended) })

@@ -33,14 +33,18 @@ func (d *Daemon) answerUnit(ctx context.Context, by string, q *client.UnitQuesti
 	}
 	facts := &client.UnitFacts{Installed: s.Loaded, Active: s.Active, Enabled: s.Enabled, Listens: s.Listens}
 	facts.ConfigDirectory = sites.ConfigDirectory(s.Command)
-	if q.Address == "" {
+	if q.Address == "" && !q.OwnAddress {
 		return facts, nil
 	}
 	address, err := cluster.ParseAddress(q.Address)
-	if err != nil {
+	if q.OwnAddress {
+		address = netip.PrefixFrom(netip.IPv4Unspecified(), 0)
+	} else if err != nil {
 		return nil, refusal(cluster.RefusedInvalid, "%v", err)
 	}
-	facts.Interface, facts.AddressProblem = l.runner.VacantAddress(ctx, q.Address)
+	if !q.OwnAddress {
+		facts.Interface, facts.AddressProblem = l.runner.Addresses().Vacant(ctx, q.Address, q.Claimed)
+	}
 	facts.NonlocalBind = bindsNonlocal(address.Addr())
 	survey := sites.Survey{Listens: s.Listens, Virtual: address.Addr(), Web: q.Web}
 	state, _ := d.State()

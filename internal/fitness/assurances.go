@@ -3,6 +3,7 @@ package fitness
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/reach"
@@ -42,6 +43,15 @@ func (t *Table) assurances(v *cluster.Service, m *cluster.Member) (f Fitness) {
 		}
 		if t.s.Agreed().IsReplicated(id) {
 			add(Copy, id, "")
+		}
+	}
+	for _, id := range t.addresses[v] {
+		switch r := m.Claim(id); {
+		case !slices.Contains(t.s.Agreed().ClaimedAddresses(), id):
+		case r.Took > 0 && r.Unverified == "":
+			add(Claim, id, "")
+		default:
+			add(Claim, id, fmt.Sprintf("the claim of %s (%s)", id, cmp.Or(r.Unverified, "only a takeover or drill tests it")))
 		}
 	}
 	if len(t.addresses[v]) > 0 {

@@ -36,6 +36,9 @@ func (t *Table) Faults(v *cluster.Service, node string) (f Fitness) {
 		if t.s.LostItsClients(m, id) {
 			f = append(f, fault(Gateway, id, "it has lost the clients' network"))
 		}
+		if m.CannotClaim(id) {
+			f = append(f, fault(Claim, id, "it could not claim %s: %s", id, m.Claim(id).Failure))
+		}
 	}
 	if len(t.addresses[v]) > 0 {
 		if r := reach.Node(t.s, v, node); r.Verdict == reach.Closed {

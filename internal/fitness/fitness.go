@@ -28,6 +28,7 @@ const (
 	Start    Source = "start"
 	Check    Source = "checks"
 	Gateway  Source = "network"
+	Claim    Source = "claim"
 	Probe    Source = "ports"
 	Copy     Source = "data"
 	Files    Source = "files"

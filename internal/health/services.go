@@ -24,7 +24,7 @@ func (f *facts) down(p status.Primitive) bool { return f.active() && p.Wanted &&
 // findServicesDown reports each primitive, because alerts and 'ha check' have always named those.
 // The verdict has one line for their service.
 func findServicesDown(f *facts) (out []problem) {
-	out = f.downWithoutQuorum()
+	out = append(f.downWithoutQuorum(), f.undelivered()...)
 	for _, p := range f.Primitives {
 		if !f.down(p) || elects(p) {
 			continue

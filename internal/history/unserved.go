@@ -36,6 +36,17 @@ func (c *recorder) followUnserved() {
 		}
 		halted[v.ID] = true
 	}
+	for _, id := range c.s.Agreed().ClaimedAddresses() {
+		v := c.s.Agreed().ServiceOf(id)
+		// A start may end just before the report of its claim arrives, and that is no outage.
+		if on := c.Service(v).Now().On; !v.VRRP && len(on) == 1 && c.s.Member(on[0]) != nil && c.s.Undelivered(id, on[0]) {
+			open := c.HaltsOf(v).Now().Away()
+			if r := c.s.Member(on[0]).Claim(id); !open && r.Holds && (r.Failure != "" || !c.before.Undelivered(id, on[0])) {
+				c.beginHalt(v.ID, c.undelivered(on[0]))
+			}
+			halted[v.ID] = true
+		}
+	}
 	for _, r := range c.Halts {
 		v := c.s.Agreed().ServiceOf(r.Name)
 		if !r.Now().Away() || halted[r.Name] || v != nil && slices.ContainsFunc(v.Parts, c.s.Agreed().IsReplicated) {
@@ -47,6 +58,10 @@ func (c *recorder) followUnserved() {
 		}
 		c.beginHalt(r.Name, end)
 	}
+}
+
+func (c *recorder) undelivered(node string) cluster.Span {
+	return cluster.Span{From: c.time, State: cluster.SpanUnplanned, Why: "the network did not deliver it to " + node}
 }
 
 // outageBehind returns the outage of the resource that the running address v serves, if it has one.

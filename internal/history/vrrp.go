@@ -33,6 +33,8 @@ func (c *recorder) unanswered(v *cluster.Service, node string) *cluster.Span {
 	switch {
 	case m == nil || c.s.Vacates(node, v.ID) || c.restartOf(v) != nil || served != nil && slices.ContainsFunc(served.Parts, stops):
 		return &cluster.Span{State: cluster.SpanPlanned, Why: node + " handed it over"}
+	case m.Claim(v.ID).Holds && c.s.Undelivered(v.ID, node):
+		return new(c.undelivered(node))
 	case m.HoldsAddress(v.ID):
 		return &cluster.Span{State: cluster.SpanUnplanned, Why: "its service did not work on " + node}
 	}

@@ -69,7 +69,7 @@ func (m *Model) unhealthy(v *cluster.Service, nodes ...string) string {
 	}
 	for _, node := range nodes {
 		for _, v := range services {
-			for _, e := range m.fitness.Faults(v, node).Only(fitness.Validate, fitness.Start, fitness.Check, fitness.Probe, fitness.Files) {
+			for _, e := range m.fitness.Faults(v, node).Only(fitness.Validate, fitness.Start, fitness.Check, fitness.Claim, fitness.Probe, fitness.Files) {
 				if !e.Latent && !m.Redefined[e.Resource] {
 					return node + " is unfit: " + e.Text
 				}

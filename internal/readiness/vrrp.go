@@ -97,6 +97,13 @@ func (m *Model) takeover(v *cluster.Service, to []string) Effect {
 	if wait := m.announceTime(v); wait > 0 {
 		stages = append(stages, Stage{Name: "start", Takes: wait, Basis: Configured})
 	}
+	var claim time.Duration
+	for i := range m.State.Members {
+		claim = max(claim, m.State.Members[i].Claim(v.ID).Took)
+	}
+	if claim > 0 { // announcements do not matter then
+		stages = append(stages[:1], Stage{Name: "start", Takes: claim, Basis: Measured})
+	}
 	setStages(&e, stages)
 	return e
 }

@@ -19,7 +19,7 @@ func (d *database) addConnection(x *client.Database) (virtualIP *Primitive) {
 	config := &d.State.Config
 	port := cmp.Or(config.Param(d.Primitive.Configured, "port"), builtin.Postgres.Parameter("port").Default)
 	for _, ip := range config.VirtualIPs() {
-		if address, _, _ := strings.Cut(ip.Address, "/"); ip.Serves == d.Primitive.Service {
+		if address, _, _ := strings.Cut(ip.Address, "/"); ip.Address != "" && ip.Serves == d.Primitive.Service {
 			x.Connection = fmt.Sprintf("host=%s port=%s %s", address, port, libpqTimeouts)
 			return d.View.Primitive(ip.ID)
 		}

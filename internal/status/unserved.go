@@ -27,6 +27,9 @@ func (v *View) markUnservedAddresses() {
 				p.Unserved, p.brief = v.faultBehind(ip, served)
 			}
 		}
+		if p := v.Primitive(ip.ID); ip.Claimed && p != nil && p.Up() && p.Unserved == "" {
+			p.Unserved = v.Undelivered(ip.ID)
+		}
 	}
 	for _, p := range v.Primitives {
 		if p.Unserved != "" {
@@ -34,6 +37,15 @@ func (v *View) markUnservedAddresses() {
 			x.State, x.Unserved = client.ServiceDown, cmp.Or(x.Unserved, p.Unserved)
 		}
 	}
+}
+
+// Undelivered names the holders of a virtual IP if none of them has claimed it, or returns "".
+func (v *View) Undelivered(id string) string {
+	on := v.Service(id).On
+	if len(on) == 0 || slices.ContainsFunc(on, func(node string) bool { return !v.Quorate && node != v.Node || !v.State.Undelivered(id, node) }) {
+		return ""
+	}
+	return id + " is on " + strings.Join(on, ", ") + ", but is not claimed: clients may not reach it"
 }
 
 // faultBehind returns what is wrong with the service behind a running virtual IP, or "".

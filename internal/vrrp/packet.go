@@ -109,8 +109,8 @@ func Parse(b []byte, e Envelope) (Advert, error) {
 		return Advert{}, errors.New("it is truncated")
 	case !checksumValid(a.Version, b, e):
 		return Advert{}, errors.New("its checksum is wrong")
-	case end == headerSize || a.Interval == 0:
-		return Advert{}, errors.New("it has no address or no interval")
+	case a.Interval == 0:
+		return Advert{}, errors.New("it has no interval")
 	case a.Version == 2 && b[4] > authPassword:
 		return Advert{}, errors.New("it uses AH authentication, which is not supported")
 	case a.Version == 2 && b[4] == authPassword:
@@ -131,7 +131,7 @@ var ErrOtherRouter = errors.New("it belongs to another virtual router with the s
 func (a Advert) Mismatch(theirs Advert) error {
 	common := func(addr netip.Addr) bool { return slices.Contains(a.Addresses, addr) }
 	switch {
-	case theirs.ID != a.ID || !slices.ContainsFunc(theirs.Addresses, common):
+	case theirs.ID != a.ID || len(a.Addresses)+len(theirs.Addresses) > 0 && !slices.ContainsFunc(theirs.Addresses, common):
 		return ErrOtherRouter
 	case theirs.Version != a.Version:
 		return fmt.Errorf("its version is %d, not %d", theirs.Version, a.Version)

@@ -67,7 +67,6 @@ func TestParseChecks(t *testing.T) {
 		{edited(2, 0, 0x41), via4, "version"},
 		{edited(3, 0, 0x21), via6, "version"},
 		{edited(2, 3, 2), via4, "truncated"},
-		{edited(2, 3, 0), via4, "no address"},
 		{edited(2, 5, 0), via4, "no interval"},
 		{edited(0, 4, 2), via4, "AH"},
 		{nil, via4, "truncated"},
@@ -90,6 +89,7 @@ func TestMismatch(t *testing.T) {
 		{0, func(a *Advert) { a.Password = "" }, "password"},
 		{0, func(a *Advert) { a.Version = 3 }, "version"},
 		{0, func(a *Advert) { a.ID++ }, "another virtual router"},
+		{0, func(a *Advert) { a.Addresses = nil }, "another virtual router"},
 		{0, func(a *Advert) { a.Addresses = []netip.Addr{vip4.Next()} }, "another virtual router"},
 	} {
 		ours := samples[c.sample].advert

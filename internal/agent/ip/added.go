@@ -69,5 +69,6 @@ func (a *Agent) forget(resource string) {
 func (a *Agent) Repair() (int, error) {
 	addresses, err := a.added.Repair()
 	speakers, speakersErr := a.speaking.Repair()
-	return addresses + speakers, errors.Join(err, speakersErr)
+	claims, claimsErr := a.claims.Repair()
+	return addresses + speakers + claims, errors.Join(err, speakersErr, claimsErr)
 }

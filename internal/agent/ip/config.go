@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"linuxha/internal/agent/plugin"
+	"linuxha/internal/claim"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/settings"
@@ -16,14 +17,16 @@ import (
 
 // config is what the parameters of ha:ip say.
 type config struct {
-	addr      netip.Addr
-	bits      int    // prefix length; -1: that of the interface's network
-	link      string // "": the interface whose network contains addr
+	addr      netip.Addr // invalid: commands alone redirect the clients
+	bits      int        // prefix length; -1: that of the interface's network
+	link      string     // "": the interface whose network contains addr
 	label     string
 	preferred bool          // IPv6: new connections of the host may come from it
 	interval  time.Duration // between announcements; 0 none
 	vrrp      bool          // a speaker decides when the address is here
 	balanced  bool
+	routed    bool // a router delivers it, and may answer ARP for any address
+	claim     claim.Config
 	rate      int // of ARP frames a second, at most; 0 any
 }
 
@@ -62,13 +65,18 @@ func parseConfig(params []cluster.NVPair) (config, error) {
 			return config{}, plugin.BadParam(p.Name, "%w", err)
 		}
 	}
+	claimed, bad, err := claim.Parse(params)
+	if err != nil {
+		return config{}, plugin.BadParam(bad, "%w", err)
+	}
+	c.claim, c.routed = claimed, claimed.Claim != "" || !c.addr.IsValid()
 	forVRRP := slices.IndexFunc(params, func(p cluster.NVPair) bool { return strings.HasPrefix(p.Name, "vrrp_") })
 	switch {
 	case !c.vrrp && forVRRP >= 0:
 		return config{}, plugin.BadParam(params[forVRRP].Name, `it has no effect without takeover = "vrrp"`)
 	case c.vrrp && c.link == "lo":
 		return config{}, plugin.BadParam("link", "VRRP cannot announce an address on lo")
-	case !c.addr.IsValid():
+	case !c.addr.IsValid() && !c.vrrp && c.claim.Claim == "":
 		return config{}, plugin.MissingParam("address")
 	case c.label != "" && c.addr.Is6():
 		return config{}, plugin.BadParam("label", "only IPv4 addresses have labels")
@@ -82,7 +90,7 @@ func parseConfig(params []cluster.NVPair) (config, error) {
 // its own.
 func addressOf(params []cluster.NVPair) (netip.Prefix, bool) {
 	c, err := parseConfig(params)
-	if err != nil || c.vrrp { // a speaker may never have added it
+	if err != nil || c.vrrp || !c.addr.IsValid() { // a speaker may never have added it
 		return netip.Prefix{}, false
 	}
 	if c.bits < 0 {

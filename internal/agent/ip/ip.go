@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"linuxha/internal/agent/ip/claimer"
 	"linuxha/internal/agent/ip/speaker"
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/agent/records"
@@ -54,6 +55,7 @@ type Agent struct {
 	limit limiter
 	grace time.Duration // for a lost carrier
 
+	claims   *claimer.Set
 	speakers *speaker.Set
 	speaking *records.Store[speaking] // by resource
 
@@ -87,6 +89,12 @@ func New(o Options) (*Agent, error) {
 	if a.speaking, err = openSpeaking(o); err != nil {
 		return nil, fmt.Errorf("read which VRRP speakers were started: %w", err)
 	}
+	if o.Host.Found == nil {
+		o.Host.Found = func() {}
+	}
+	if a.claims, err = claimer.Open(claimer.Options{Node: o.Host.Node, Run: o.Run + "-claims", Boot: o.Boot, Changed: o.Host.Found, Log: o.Log}); err != nil {
+		return nil, fmt.Errorf("read which addresses were claimed: %w", err)
+	}
 	a.speakers = speaker.NewSet(o.Host)
 	a.watch()
 	a.resumeSpeakers()
@@ -96,6 +104,7 @@ func New(o Options) (*Agent, error) {
 // Close ends watching and announcing; the addresses stay, unless a VRRP peer takes them.
 func (a *Agent) Close() {
 	a.closeSpeakers()
+	a.claims.Close()
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.closed {
@@ -112,6 +121,7 @@ func (a *Agent) Close() {
 // Run performs one operation. Of its Result, the identity and times are the caller's.
 func (a *Agent) Run(ctx context.Context, op event.Operation) event.Result {
 	if op.Action == "stop" { // whatever the parameters have become
+		a.claims.Release(cluster.ConfiguredID(op.Name))
 		return a.stop(ctx, op)
 	}
 	c, err := parseConfig(op.Params)
@@ -121,6 +131,14 @@ func (a *Agent) Run(ctx context.Context, op event.Operation) event.Result {
 	if c.vrrp {
 		return a.runSpeaker(op, c)
 	}
+	if c.routed {
+		return a.runClaimed(ctx, op, c)
+	}
+	return a.runLocal(ctx, op, c)
+}
+
+// runLocal performs an operation on this host's interfaces.
+func (a *Agent) runLocal(ctx context.Context, op event.Operation, c config) event.Result {
 	switch op.Action {
 	case "start":
 		return a.start(ctx, op, c)

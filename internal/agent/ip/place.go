@@ -19,6 +19,7 @@ type place struct {
 	flags  uint32           // IFF_*
 	prefix netip.Prefix
 	peer   *net.IPNet // at the other end, if the address was added with one
+	routed bool       // see config
 	failed bool       // the kernel found the address in use elsewhere
 }
 
@@ -41,7 +42,7 @@ func (p *place) hasNeighbours() bool {
 }
 
 // canAsk reports whether the link supports the check for a duplicate address.
-func (p *place) canAsk() bool { return p.hasNeighbours() && len(p.mac) == len(broadcast) }
+func (p *place) canAsk() bool { return !p.routed && p.hasNeighbours() && len(p.mac) == len(broadcast) }
 
 func (p *place) link() netlink.Link {
 	return &netlink.Device{LinkAttrs: netlink.LinkAttrs{Index: p.index, Name: p.name}}
@@ -111,7 +112,7 @@ func find(c config, mine added) (*place, error) {
 		}
 		if m := meaning(l, c, mine); m > best {
 			best, found = m, placeOn(l, prefix)
-			found.peer, found.failed = a.Peer, a.Flags&unix.IFA_F_DADFAILED != 0
+			found.routed, found.peer, found.failed = c.routed, a.Peer, a.Flags&unix.IFA_F_DADFAILED != 0
 		}
 	}
 	return found, nil
@@ -120,6 +121,9 @@ func find(c config, mine added) (*place, error) {
 // choose returns where to put the address: the configured link, or that whose
 // network contains it. isService tells of the cluster's own addresses.
 func choose(c config, isService func(netip.Addr) bool) (*place, error) {
+	if c.routed {
+		return chooseRouted(c, isService)
+	}
 	if c.link != "" {
 		l, err := netlink.LinkByName(c.link)
 		if err != nil {
@@ -157,6 +161,9 @@ func (a *Agent) InterfaceFor(address netip.Addr, configured string) (string, err
 		return configured, nil
 	}
 	p, err := network(config{addr: address}, a.isService)
+	if p == nil && err == nil && a.claims.Has(address) {
+		p, _ = chooseRouted(config{addr: address}, a.isService) // without a default route there is none
+	}
 	if p == nil {
 		return "", err
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/vishvananda/netlink"
 
 	"linuxha/internal/agent/balancer"
+	"linuxha/internal/agent/ip/claimer"
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
@@ -44,13 +45,16 @@ func (a *Agent) Prepare(_ context.Context, op event.Operation) []cluster.AgentPr
 	if err != nil {
 		return plugin.Invalid(err)
 	}
-	var problems []cluster.AgentProblem
+	problems := claimer.Prepare(c.claim)
 	if c.balanced {
 		link, _ := a.InterfaceFor(c.addr, c.link) // checkLink reports that there is none
 		problems = balancer.Prepare(c.addr, link)
 	}
 	if c.vrrp {
 		return append(a.prepareSpeaker(op, c), problems...)
+	}
+	if !c.addr.IsValid() {
+		return problems
 	}
 	return slices.Concat(a.checkOwn(c), a.checkLink(c), problems)
 }
@@ -83,7 +87,7 @@ func (a *Agent) checkLink(c config) []cluster.AgentProblem {
 		if _, err := netlink.LinkByName(c.link); isMissing(err) {
 			return lacks("link", "there is no interface "+c.link, "")
 		}
-	} else if p, err := network(c, a.isService); p == nil && err == nil {
+	} else if p, err := network(c, a.isService); p == nil && err == nil && !c.routed {
 		return lacks("address", fmt.Sprintf("no interface has a network that contains %s", c.addr), `name the interface: link = "eth0"`)
 	}
 	if p, problem := a.serving(c); problem != "" && (p == nil || !a.carriesClusterLink(p)) {

@@ -3,10 +3,13 @@ package ip
 import (
 	"errors"
 	"fmt"
+	"net/netip"
 	"slices"
 	"strings"
 
 	"github.com/vishvananda/netlink"
+
+	"linuxha/internal/agent/ip/claimer"
 )
 
 // router is the addresses of a virtual router, for its speaker. Each is recorded, watched and
@@ -14,13 +17,18 @@ import (
 type router struct {
 	agent    *Agent
 	resource string
+	first    config // of the parameter address, even if that is not set
 	configs  []config
 }
 
 func (r *router) name(c config) string { return r.resource + " " + c.addr.String() }
 
 func (r *router) Locate() (link string, err error) {
-	for _, c := range slices.Backward(r.configs) {
+	configs := r.configs
+	if len(configs) == 0 {
+		configs = []config{r.first}
+	}
+	for _, c := range slices.Backward(configs) {
 		p, problem := r.agent.serving(c)
 		if problem != "" {
 			return "", errors.New(problem)
@@ -44,8 +52,8 @@ func (r *router) intruder() string {
 	return ""
 }
 
-func (r *router) Others() ([]netlink.Addr, error) {
-	all, err := addresses(r.configs[0].addr)
+func (r *router) Others(like netip.Addr) ([]netlink.Addr, error) {
+	all, err := addresses(like)
 	return slices.DeleteFunc(all, func(entry netlink.Addr) bool {
 		prefix, ok := prefixOf(entry.IPNet)
 		return !ok || r.agent.isService(prefix.Addr())
@@ -58,8 +66,11 @@ func (r *router) Add() error {
 			return fmt.Errorf("add %v: %w", c.addr, err)
 		}
 	}
+	r.agent.claims.Hold(r.resource, r.first.claim, claimer.Tenure{Permitted: func() bool { return r.agent.speakers.Holds(r.resource) }})
 	return nil
 }
+
+func (r *router) CannotClaim() bool { return r.agent.claims.Unfit(r.resource) }
 
 func (r *router) add(c config) error {
 	a, name := r.agent, r.name(c)
@@ -95,6 +106,7 @@ func (a *Agent) heldWithOtherLifetime(name string, c config) bool {
 
 func (r *router) Announce() {
 	a := r.agent
+	a.claims.Doubt(r.resource)
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	for _, c := range r.configs {
@@ -106,6 +118,7 @@ func (r *router) Announce() {
 
 // Remove removes the configured addresses, and those that were added under other parameters.
 func (r *router) Remove() error {
+	r.agent.claims.Release(r.resource)
 	var errs []error
 	for _, c := range r.configs {
 		_, err := r.agent.removeAll(r.name(c), c)

@@ -11,16 +11,16 @@ import (
 
 // Vacant returns the interface that would take a new address, or why the address cannot be used:
 // this host has it, has no working interface for it, or hears another host answer for it.
-func (a *Agent) Vacant(ctx context.Context, address string) (link, problem string) {
-	c := config{bits: -1}
+func (a *Agent) Vacant(ctx context.Context, address string, claimed bool) (link, problem string) {
+	c := config{bits: -1, routed: claimed}
 	if err := c.setAddress(address); err != nil {
 		return "", err.Error()
 	}
 	if p, _ := find(c, added{}); p != nil {
 		return "", fmt.Sprintf("address %v is in use on %s; choose a free one, or remove it there first", c.addr, p.name)
 	}
-	if p, err := network(c, a.isService); p == nil && err == nil {
-		return "", fmt.Sprintf("no interface has a network that contains %v; choose an address in one of this host's networks", c.addr)
+	if p, err := network(c, a.isService); p == nil && err == nil && !claimed {
+		return "", fmt.Sprintf("no interface has a network that contains %v; choose an address in one of this host's networks or, in a cloud, add --claim", c.addr)
 	}
 	p, problem := a.serving(c)
 	if problem != "" {
@@ -29,7 +29,7 @@ func (a *Agent) Vacant(ctx context.Context, address string) (link, problem strin
 	if problem := reserved(c.addr, p); problem != "" {
 		return "", problem
 	}
-	if p.hasNeighbours() && len(p.mac) == len(broadcast) {
+	if p.canAsk() {
 		owner, _ := a.duplicate(ctx, p, c) // its start asks again
 		problem = inUse(owner, p, c)
 	}

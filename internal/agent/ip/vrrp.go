@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/netip"
 	"slices"
 
 	"linuxha/internal/agent/ip/speaker"
@@ -34,8 +35,13 @@ func openSpeaking(o Options) (*records.Store[speaking], error) {
 // parseRouter reads the parameters of a speaker, and returns its addresses too.
 func (a *Agent) parseRouter(op event.Operation, c config) (speaker.Config, *router, error) {
 	id := cluster.ConfiguredID(op.Name)
-	s, err := speaker.Parse(id, c.addr, op.Params)
-	r := &router{agent: a, resource: id, configs: []config{c}}
+	r, primary := &router{agent: a, resource: id, first: c, configs: []config{c}}, c.addr
+	if !primary.IsValid() {
+		if r.configs, primary = nil, netip.IPv4Unspecified(); !slices.ContainsFunc(a.linkAddresses(), netip.Addr.Is4) {
+			primary = netip.IPv6Unspecified()
+		}
+	}
+	s, err := speaker.Parse(id, primary, op.Params)
 	for _, more := range s.More {
 		next := c
 		next.addr, next.bits, next.label = more.Addr, more.Bits, more.Label
@@ -166,6 +172,9 @@ func (a *Agent) prepareSpeaker(op event.Operation, c config) (problems []cluster
 		if p, _ := a.serving(c); p != nil && reserved(c.addr, p) != "" {
 			problems = append(problems, cluster.AgentProblem{Parameter: "address", Text: reserved(c.addr, p), Hint: "choose a free address"})
 		}
+	}
+	if len(r.configs) == 0 {
+		problems = a.checkLink(c)
 	}
 	if problem := r.intruder(); problem != "" && len(problems) == 0 {
 		problems = append(problems, cluster.AgentProblem{Parameter: "address", Text: problem, Remark: true})

@@ -108,6 +108,8 @@ type Host struct {
 	Replicated func(name string)
 	// Holds reports that a VRRP speaker has taken or given up its address, for the status. It does not block for long.
 	Holds func(event.AddressHeld)
+	// Found has a change in the commands of a virtual IP reported. It does not block, and may be nil.
+	Found func()
 	// Announced reports when a start first told the network of the resource.
 	Announced func(resource string, at time.Time)
 	Log       *slog.Logger

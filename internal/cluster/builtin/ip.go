@@ -25,8 +25,15 @@ var IP = declare(Description{
 			"A stop removes the address from any interface, even if it was present before the cluster took it over. The host's own addresses are refused and never removed: those of cluster links, those assigned by DHCP or autoconfiguration, " +
 			"and the first address of an interface in each network (a /32 or /128 only if it is the first of all). The agent enables promote_secondaries on the interface, so that a stop leaves the network's other addresses in place.",
 		Parameters: append([]cluster.AgentParameter{
-			{Name: "address", Type: "address", Required: true, Unique: true, Short: "The address, with or without prefix length",
-				Long: "For example 10.0.0.100/24 or 2001:db8::100/64. The default prefix length is that of the host's own address in that network."},
+			{Name: "address", Type: "address", Unique: true, Short: "The address, with or without prefix length",
+				Long: "For example 10.0.0.100/24 or 2001:db8::100/64. The default prefix length is that of the host's own address in that network. " +
+					"It is required unless claim or a notify command redirects the clients, and the hosts need no further address."},
+			{Name: cluster.ClaimParam, Type: "string", Short: "Command that makes the network deliver the address to this node, as in a cloud",
+				Long: "It runs as root after a takeover, with HA_ADDRESS, HA_NODE and HA_RESOURCE, and is repeated until it succeeds. An address outside the host's networks goes on the interface of the default route, always as a /32 or /128."},
+			{Name: "verify", Type: "string", Reloadable: true, Short: "Command that asks where the network delivers the address",
+				Long: "It exits with 0 for this node, with 10 for elsewhere, and with any other code if it cannot tell. Without it, a claim is repeated once after claim_timeout."},
+			{Name: "claim_timeout", Type: "second", Default: "30s", Reloadable: true, Short: "Time limit of claim and verify, from 1s to 10m"},
+			{Name: "verify_interval", Type: "second", Default: "10s", Reloadable: true, Short: "Time between two runs of verify on the holder, from 1s to 10m"},
 			{Name: "link", Type: "interface", Short: "Network interface",
 				Long: "By default the interface that is up and whose network contains the address; never lo. For real servers behind an LVS director, set link = \"lo\"; the address is then not announced."},
 			{Name: "serves", Type: "string", Reloadable: true, Short: "The resource, group or clone that clients reach at this address",

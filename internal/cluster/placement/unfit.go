@@ -34,7 +34,7 @@ func unfitBans(s *cluster.State, table *fitness.Table, now time.Time) (present, 
 					if m.FailCount(cluster.Counter{Instance: e.Resource, Operation: "start"}) != cluster.Infinity { // which excludes the node
 						starts = append(starts, ban)
 					}
-				case (e.Source == fitness.Gateway || e.Source == fitness.Probe) && !isAnchored(s, m, e.Resource):
+				case (e.Source == fitness.Gateway || e.Source == fitness.Probe || e.Source == fitness.Claim) && !isAnchored(s, m, e.Resource):
 					network = append(network, ban)
 				}
 			}

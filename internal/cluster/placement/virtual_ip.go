@@ -31,6 +31,7 @@ func placeVirtualIPs(s *cluster.State, c *cluster.Config) {
 		}
 		prefer(s, c, ip.ID, "reaches-gateway", gatewayScore, func(m *cluster.Member) bool { return !m.LostGateway(ip.ID) })
 		prefer(s, c, ip.ID, "reaches-peers", peersScore, func(m *cluster.Member) bool { return !s.LostPeers(m, ip.ID) })
+		leaveFailedClaims(s, c, ip)
 		served := s.Agreed().ServiceOf(ip.Serves)
 		if served == nil {
 			placeReadAddress(s, c, ip.ID)

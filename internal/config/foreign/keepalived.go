@@ -112,6 +112,7 @@ func (h *host) convert(parsed *keepalived.Config) []*router {
 	for _, s := range h.named(top, "vrrp_sync_group") {
 		h.syncGroup(s, routers, defaults)
 	}
+	routers = slices.DeleteFunc(routers, h.checkAddressless)
 	for _, r := range routers {
 		h.track(r, r.source, r.ignoresWeights, defaults)
 		h.finish(r)

@@ -39,6 +39,9 @@ type router struct {
 
 // is reports whether two hosts' instances are the same virtual router. Their names may differ.
 func (r *router) is(other *router) bool {
+	if len(r.addresses) == 0 {
+		return r.params["vrrp_id"] == other.params["vrrp_id"] && len(other.addresses) == 0 && r.is6() == other.is6()
+	}
 	return r.params["vrrp_id"] == other.params["vrrp_id"] &&
 		slices.ContainsFunc(other.addresses, func(a vip) bool { return a.Addr() == r.addresses[0].Addr() })
 }
@@ -49,14 +52,11 @@ func (h *host) instance(s *keepalived.Statement, d defaults) *router {
 	id := h.integer(s.Block, "virtual_router_id", 1, 255, 0)
 	r.params = map[string]string{"takeover": builtin.TakeoverVRRP, "vrrp_id": strconv.Itoa(id)}
 	h.addresses(r, cmp.Or(r.link, d.link))
-	switch {
-	case len(r.addresses) == 0 && h.flag(s.Block, "no_virtual_ipaddress", false):
-		h.reject(s, "vrrp_instance %q has no address, and ha has no virtual router without one", r.name)
-		return nil
-	case len(r.addresses) == 0:
-		h.mistake(s.Position.String(), "vrrp_instance %q has no address in virtual_ipaddress", r.name)
-		return nil
-	case id == 0:
+	if len(r.addresses) == 0 {
+		h.flag(s.Block, "no_virtual_ipaddress", false) // it only confirms that
+		r.params["link"], r.params["vrrp_link"] = r.link, ""
+	}
+	if id == 0 {
 		h.reject(s, "vrrp_instance %q has no virtual_router_id", r.name)
 		return nil
 	}
@@ -64,8 +64,8 @@ func (h *host) instance(s *keepalived.Statement, d defaults) *router {
 	if strict {
 		h.differs(s, "in strict mode keepalived ignores the password and may drop packets to the address; ha sends no password either, but accepts the packets")
 	}
-	h.protocol(r, d, strict)
 	h.transport(r, d)
+	h.protocol(r, d, strict)
 	h.election(r)
 	if refresh := h.integer(s.Block, "garp_master_refresh", 0, day, d.refresh); refresh > 0 {
 		r.params["announce_interval"] = duration(float64(refresh))
@@ -82,11 +82,11 @@ func duration(seconds float64) string {
 func (h *host) protocol(r *router, d defaults, strict bool) {
 	b := r.source.Block
 	version := h.integer(b, "version", 2, 3, d.version)
-	if r.addresses[0].Addr().Is6() {
+	if r.is6() {
 		version = 3
 	}
 	r.params["vrrp_version"] = strconv.Itoa(version)
-	if h.flag(b, "v3_checksum_as_v2", d.bareChecksum) && version == 3 && r.addresses[0].Addr().Is4() {
+	if h.flag(b, "v3_checksum_as_v2", d.bareChecksum) && version == 3 && !r.is6() {
 		r.params["vrrp_checksum"] = "rfc9568"
 	}
 	// keepalived rounds to what the version can advertise.
@@ -125,12 +125,12 @@ func (h *host) transport(r *router, d defaults) {
 			continue
 		}
 		if len(peer.Words) > 1 {
-			h.leftOut(peer, "the words after the peer %s are not converted; ha accepts only advertisements with a TTL of 255", peer.Words[0])
+			h.leftOut(peer, "the words after the peer %s are not converted; ha has no TTL settings", peer.Words[0])
 		}
 		r.peers = append(r.peers, peer.Words[0])
 	}
 	group := d.group4
-	if r.addresses[0].Addr().Is6() {
+	if r.is6() {
 		group = d.group6
 	}
 	if group = cmp.Or(h.ip(b, "mcast_dst_ip"), group, "multicast"); len(r.peers) == 0 {
@@ -177,7 +177,10 @@ func (h *host) addresses(r *router, link string) {
 			a, ok := h.vip(s, link)
 			advertised := texts == &more
 			switch {
-			case !ok, !advertised && len(r.addresses) == 0:
+			case !ok:
+				continue
+			case !advertised && len(r.addresses) == 0:
+				h.leftOut(s, "%v needs an address in virtual_ipaddress to move with", a.Addr())
 				continue
 			case len(r.addresses) == 0:
 				r.params["address"], r.params["link"], r.params["label"] = a.String(), a.link, a.label

@@ -87,7 +87,8 @@ var conversions = []struct {
 	{"not converted", instance("use_vmac\nsmtp_alert\npriorty 5\nrouter_id a\nauthentication { x }\ndebug { y }\npriority 5 state BACKUP") + "virtual_server 10.0.0.7 80 { a }", nil,
 		[]string{"left out main:5: use_vmac", "left out main:6: smtp_alert", `left out main:7: "priorty"`, `left out main:8: "router_id"`, "left out main:9: the line is not", `left out main:10: "y"`,
 			`left out main:11: there are extra words after "priority"`, "left out main:13: virtual_server"}},
-	{"nothing to convert", "vrrp_instance a {\nno_virtual_ipaddress\n}", []string{"!resource"}, []string{`left out main:1: vrrp_instance "a" has no address`, "left out main: there is no vrrp_instance"}},
+	{"only a notify script", "vrrp_instance a {\ninterface eth1\nvirtual_router_id 1\nstate MASTER\nnotify_master /bin/move\n}", []string{"!address", `"/bin/move"`, `"eth1"`}, nil},
+	{"nothing to convert", "vrrp_instance a {\nvirtual_router_id 1\nno_virtual_ipaddress\n}", []string{"!resource"}, []string{`left out main:1: vrrp_instance "a" has no address`, "left out main: there is no vrrp_instance"}},
 	{"only includes", "include conf.d/*.conf", []string{`resource "shop"`}, []string{`left out /etc/keepalived/conf.d/a.conf:6: "odd"`}},
 	{"conditionals", instance("@alpha priority 150\n@beta priority 50"), []string{"alpha=150"}, []string{`left out main:6: the file has lines for the config ID "beta"`}},
 }

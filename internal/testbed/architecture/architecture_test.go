@@ -34,7 +34,7 @@ var mayImport = map[string][]string{
 	"statetest":    {"cluster", "config"},
 	"tier":         {}, // tells which tests run when
 	"mutation":     {}, // only tests may import it
-	"config":       {"cluster", "settings", "replication", "tiebreaker"},
+	"config":       {"claim", "cluster", "settings", "replication", "tiebreaker"},
 	"document":     {}, // reads files, knows nothing of what is in them
 	"panics":       {},
 	"replay":       {},
@@ -51,12 +51,13 @@ var mayImport = map[string][]string{
 	"balance":      {},
 	"fitness":      {"cluster", "reach"},
 	"recovery":     {"fitness", "cluster"},
+	"claim":        {"cluster", "settings"},
 	"reach":        {"cluster"},
 	"quorum":       {},
 	"replication":  {},
 	"tiebreaker":   {},
 	"dbmodel":      {"replication"},
-	"agent":        {"platform", "recovery", "balance", "cadence", "cluster", "core", "driver", "settings", "protect", "vrrp", "replication"},
+	"agent":        {"claim", "platform", "recovery", "balance", "cadence", "cluster", "core", "driver", "settings", "protect", "vrrp", "replication"},
 	"driver":       {"balance", "cluster", "core", "protect", "tiebreaker"},
 	"tickle":       {"cadence", "cluster", "driver"},
 	"diskinit":     {"client", "driver", "tiebreaker"},
@@ -84,7 +85,7 @@ var mayImport = map[string][]string{
 	"adoption": {"fitness", "reach", "client", "cluster", "config", "readiness", "settings"},
 	// The API serves these.
 	"api":    {"fitness", "logs", "ops", "page", "forecast", "health", "status", "client", "cluster", "config", "core", "readiness", "history", "protect", "redact", "tiebreaker"},
-	"daemon": {"healthport", "tickle", "sites", "files", "fitness", "recovery", "reach", "panics", "ops", "cadence", "forecast", "health", "status", "agent", "alert", "metrics", "api", "client", "cluster", "config", "core", "driver", "pacemaker", "scheduler", "settings", "protect", "redact", "spare", "tiebreaker"},
+	"daemon": {"claim", "healthport", "tickle", "sites", "files", "fitness", "recovery", "reach", "panics", "ops", "cadence", "forecast", "health", "status", "agent", "alert", "metrics", "api", "client", "cluster", "config", "core", "driver", "pacemaker", "scheduler", "settings", "protect", "redact", "spare", "tiebreaker"},
 	// The API checks and compares configurations.
 	"lab": {"client", "tier"},                                      // a client of the clusters that it forms
 	"top": {"client", "cluster", "health", "readiness", "history"}, // shows what the API answers
@@ -111,7 +112,7 @@ var rooms = map[string][]string{
 
 // deterministic packages get time and seeds with their events: no goroutine,
 // clock, randomness or I/O of their own.
-var deterministic = []string{"fitness", "recovery", "reach", "quorum", "adoption", "settings", "cluster", "history", "config", "scheduler", "core", "status", "health", "ops", "vrrp", "balance", "replication", "tiebreaker"}
+var deterministic = []string{"claim", "fitness", "recovery", "reach", "quorum", "adoption", "settings", "cluster", "history", "config", "scheduler", "core", "status", "health", "ops", "vrrp", "balance", "replication", "tiebreaker"}
 
 // forbidden imports of deterministic packages, with everything below them.
 var forbidden = []string{

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"net/netip"
 	"syscall"
 	"time"
 
@@ -33,16 +34,17 @@ func (d Direction) out() bool { return d != In }
 
 // request is what a command asks of the supervisor: one JSON line a connection.
 type request struct {
-	Op         string    `json:"op"`
-	Host       string    `json:"host,omitempty"`
-	Link       int       `json:"link,omitempty"`       // 0: every link of the host
-	Direction  Direction `json:"direction,omitempty"`  // of cut and loss
-	Peer       string    `json:"peer,omitempty"`       // cut only between Host and Peer
-	Unplug     bool      `json:"unplug,omitempty"`     // cut takes the carrier away too
-	Tiebreaker bool      `json:"tiebreaker,omitempty"` // cut the path to the tie-breaker instead
-	Disk       int       `json:"disk,omitempty"`       // and only to this one of its disks
-	Percent    float64   `json:"percent,omitempty"`    // of loss, 0 to 100
-	Fault      Fault     `json:"fault,omitzero"`
+	Op         string     `json:"op"`
+	Host       string     `json:"host,omitempty"`
+	Link       int        `json:"link,omitempty"`       // 0: every link of the host
+	Direction  Direction  `json:"direction,omitempty"`  // of cut and loss
+	Peer       string     `json:"peer,omitempty"`       // cut only between Host and Peer
+	Unplug     bool       `json:"unplug,omitempty"`     // cut takes the carrier away too
+	Tiebreaker bool       `json:"tiebreaker,omitempty"` // cut the path to the tie-breaker instead
+	Disk       int        `json:"disk,omitempty"`       // and only to this one of its disks
+	Percent    float64    `json:"percent,omitempty"`    // of loss, 0 to 100
+	Address    netip.Addr `json:"address,omitzero"`     // of opClaim and opVerify
+	Fault      Fault      `json:"fault,omitzero"`
 }
 
 // The operations. The power socket, which hosts see, takes only the first group.
@@ -72,7 +74,7 @@ var powerOps = []string{opPowerOn, opPowerOff, opReboot, opPowerStatus, opList, 
 // reply answers a request.
 type reply struct {
 	Error  string   `json:"error,omitempty"`
-	On     bool     `json:"on,omitempty"`    // of opPowerStatus
+	On     bool     `json:"on,omitempty"`    // of opPowerStatus and opVerify
 	Hosts  []string `json:"hosts,omitempty"` // of opList
 	Status *Status  `json:"status,omitempty"`
 }

@@ -1,6 +1,7 @@
 package lab
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 )
@@ -55,7 +56,7 @@ func (k FaultKind) DefaultNumber() int { return faultNumbers[k].standard }
 // Validate checks the time, the number and the direction.
 func (f Fault) Validate() error {
 	switch n := faultNumbers[f.Kind]; {
-	case (f.Kind == SlowDisk || f.Kind == CarrierLoss) && (f.Time <= 0 || f.Time > MaxFaultTime):
+	case (f.Kind == SlowDisk || f.Kind == CarrierLoss || f.Kind == SlowClaim || f.Kind == LateClaim) && (f.Time <= 0 || f.Time > MaxFaultTime):
 		return fmt.Errorf("%s of %v: want a time above 0 and up to %v", f.Kind, f.Time, MaxFaultTime)
 	case f.Number != 0 && (f.Number < n.least || f.Number > n.most):
 		return fmt.Errorf("%s with %d: want %d to %d", f.Kind, f.Number, n.least, n.most)
@@ -88,6 +89,12 @@ func (h *host) inject(f Fault) error {
 		f.Number = f.Kind.DefaultNumber()
 	}
 	switch f.Kind {
+	case SlowClaim, LateClaim, FailedClaim:
+		if !h.lab.spec.Routed {
+			return errNotRouted
+		}
+		h.claimFault.Store(&f)
+		return nil
 	case MTUHole:
 		return h.rewire(f.Link, func(_ int, c *cable) { c.mtu = f.Number })
 	case BlockedTCP:
@@ -133,6 +140,7 @@ func (h *host) loseCarrier(link int, long time.Duration) error {
 // heal ends every fault of the host.
 func (h *host) heal() error {
 	h.deviceFailed.Store(false)
+	h.claimFault.Store(nil)
 	h.io.heal()
 	if err := h.rewire(everyCable, func(_ int, c *cable) { *c = cable{deafTo: map[string][6]byte{}} }); err != nil {
 		return err
@@ -154,7 +162,7 @@ func (h *host) faults() (list []string) {
 		list = append(list, fmt.Sprintf("shared disk %d cut", disk))
 	}
 	disk, log, _ := h.io.get()
-	active := []Fault{disk, log}
+	active := []Fault{disk, log, *cmp.Or(h.claimFault.Load(), &Fault{})}
 	for _, l := range h.loads {
 		active = append(active, l.Fault)
 	}

@@ -38,8 +38,9 @@ type host struct {
 	loads   []load
 
 	fenced       atomic.Int32 // how often the fence device has switched it off or reset it
-	deviceFailed atomic.Bool  // see Lab.FailFence
-	blackout     atomic.Bool  // see Lab.Blackout
+	claimFault   atomic.Pointer[Fault]
+	deviceFailed atomic.Bool // see Lab.FailFence
+	blackout     atomic.Bool // see Lab.Blackout
 	io           ioFaults
 }
 
@@ -263,6 +264,11 @@ func (h *host) bringUp(m *machine) error {
 	m.wiring, err = plugIn(h.hostID, m.init.Process.Pid, h.lab.nextNamespace())
 	if err != nil {
 		return err
+	}
+	if h.lab.spec.Routed && h.Links > 0 {
+		if err := m.wiring.isolate(); err != nil {
+			return err
+		}
 	}
 	if h.lab.spec.Gateway && h.Links > 0 {
 		if err := m.wiring.addDefaultRoute(); err != nil {

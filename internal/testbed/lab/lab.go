@@ -69,6 +69,7 @@ func Faces() map[string]func(args []string) int {
 		faceInit:         initMain,
 		faceConsole:      consoleMain,
 		FenceProgram:     fenceMain,
+		CloudProgram:     cloudMain,
 		faceProbe:        probeMain,
 		ServerProgram:    serverMain,
 		faceHolders:      holdersMain,
@@ -118,6 +119,8 @@ type Spec struct {
 	BootTime time.Duration `json:"boot_time,omitempty"`
 	// Gateway: the hosts have a default route to GatewayAddress, which answers ARP and ping.
 	Gateway bool `json:"gateway,omitempty"`
+	// Routed: link 1 models the network of a cloud; see routed.go. It implies Gateway.
+	Routed bool `json:"routed,omitempty"`
 	// HostFaults prepares the nodes for faults of their disk, log, CPU and memory. Each
 	// sync then takes a detour through the supervisor, and each node has its own copy of ha.
 	HostFaults bool `json:"host_faults,omitempty"`
@@ -146,6 +149,8 @@ func (s Spec) Validate() error {
 		return fmt.Errorf("--fence-time %v: want 0 to %v", s.FenceTime, MaxFenceTime)
 	case s.BootTime < 0 || s.BootTime > MaxBootTime:
 		return fmt.Errorf("--boot-time %v: want 0 to %v", s.BootTime, MaxBootTime)
+	case s.Routed && s.Kernel != "":
+		return errors.New("hosts with a kernel of their own get no default route: use --kernel or --routed")
 	case s.Gateway && s.Kernel != "":
 		return errors.New("hosts with a kernel of their own get no default route: use --kernel or --gateway")
 	case s.HostFaults && s.Kernel != "":

@@ -275,6 +275,7 @@ func (m *mounter) install(spec initSpec, dir hostDirectory) {
 		m.replace("/usr/sbin/ha", "")
 		m.link("/usr/sbin/"+FenceProgram, "ha")
 		m.link("/usr/sbin/"+ServerProgram, "ha")
+		m.link("/usr/sbin/"+CloudProgram, "ha")
 		m.link("/usr/sbin/"+LedgerProgram, "ha")
 		m.makeDirs(agentDirectory)
 		m.link(agentDirectory+"/"+faceGuest, "/usr/sbin/ha")

@@ -29,6 +29,7 @@ type supervisor struct {
 	hosts        []*host
 	disks        *diskArray   // has none without DiskStore
 	namespaces   atomic.Int32 // numbers given to network namespaces
+	provider     provider
 	down         chan struct{}
 	downOnce     sync.Once
 	downErr      error
@@ -126,8 +127,13 @@ func newSupervisor(dir directory) (*supervisor, []*net.UnixListener, error) {
 	if err := createSwitch(hostID{Links: s.spec.Links, StoreLink: s.spec.Tiebreaker != ""}.links()); err != nil {
 		return nil, nil, err
 	}
-	if s.spec.Gateway {
+	if s.spec.Gateway = s.spec.Gateway || s.spec.Routed; s.spec.Gateway {
 		if err := createGateway(); err != nil {
+			return nil, nil, err
+		}
+	}
+	if s.spec.Routed {
+		if err := routeOnlyTo(s.spec.hosts()); err != nil {
 			return nil, nil, err
 		}
 	}
@@ -215,7 +221,9 @@ func (s *supervisor) answer(conn net.Conn, powerOnly bool) {
 	}
 	var answer reply
 	var err error
-	if powerOnly {
+	if r.Op == opClaim || r.Op == opVerify {
+		answer, err = s.callProvider(r)
+	} else if powerOnly {
 		answer, err = s.device(r)
 	} else {
 		answer, err = s.handle(r)
@@ -349,6 +357,9 @@ func (s *supervisor) cut(h *host, r request) error {
 	}
 	if peer == h {
 		return fmt.Errorf("%s cannot be cut from itself", h.Name)
+	}
+	if s.spec.Routed && r.Link <= 1 {
+		return errors.New("on the routed link 1 a host hears only the gateway: omit --peer, or name another --link")
 	}
 	deafen := func(h, to *host) error {
 		return h.rewire(r.Link, func(link int, c *cable) { c.deafTo[to.Name] = to.mac(link) })

@@ -33,6 +33,9 @@ type Config struct {
 	More []cluster.Companion
 
 	advert       vrrp.Advert // without a priority
+	primary      netip.Addr  // or its stand-in
+	addressless  bool
+	routed       bool
 	serves       string
 	balanced     bool             // the host may serve connections without holding the address
 	priorities   map[string]uint8 // by node; "": all others; nil: by the order of the nodes
@@ -49,14 +52,20 @@ type Config struct {
 	notify       notifications
 }
 
-// Parse reads the parameters of a resource whose parameter "address" is primary.
+// Parse reads the parameters of a resource whose parameter "address" is primary. Without that
+// parameter, primary is the unspecified address of the cluster links' family.
 func Parse(resource string, primary netip.Addr, params []cluster.NVPair) (Config, error) {
 	values := map[string]string{}
 	for _, p := range params {
 		values[p.Name] = p.Value
 	}
+	addressless := primary.IsUnspecified()
+	if addressless {
+		primary = standIn(resource, primary, values["vrrp_peers"]+" "+values["vrrp_source"])
+	}
 	last := primary.As16()[15]
 	c := Config{Resource: resource, serves: values["serves"], balanced: values[cluster.BalanceParam] != "", group: values[cluster.SyncGroupParam], link: values["vrrp_link"],
+		primary: primary, addressless: addressless, routed: addressless || values[cluster.ClaimParam] != "",
 		advert: vrrp.Advert{Version: 3, ID: cmp.Or(last, 255), Addresses: []netip.Addr{primary}}}
 	for _, field := range []struct {
 		name string
@@ -82,16 +91,25 @@ func Parse(resource string, primary netip.Addr, params []cluster.NVPair) (Config
 			return Config{}, plugin.BadParam(field.name, "%w", err)
 		}
 	}
+	if c.routed && !c.foreign && c.sources != nil {
+		return Config{}, plugin.BadParam("vrrp_source", "this address advertises on a cluster link; to use other sources, list them in vrrp_peers")
+	}
+	if addressless && c.foreign {
+		c.advert.Addresses = nil // as keepalived sends it
+	}
 	var err error
 	c.notify, err = parseNotifications(resource, values)
 	return c, err
 }
 
-func (c *Config) is4() bool { return c.advert.Addresses[0].Is4() }
+func (c *Config) is4() bool { return c.primary.Is4() }
 
 // addresses returns all that move, advertised or not.
 func (c *Config) addresses() []netip.Addr {
-	all := []netip.Addr{c.advert.Addresses[0]}
+	if c.addressless {
+		return nil
+	}
+	all := []netip.Addr{c.primary}
 	for _, a := range c.More {
 		all = append(all, a.Addr)
 	}
@@ -172,6 +190,7 @@ func (c *Config) setPeers(text string) (err error) {
 	text = cmp.Or(strings.TrimSpace(text), "members")
 	c.foreign = text != "members"
 	switch group, _ := netip.ParseAddr(text); {
+	case text == "members" && c.routed:
 	case text == "members":
 		c.multicast = members
 	case text == "multicast":

@@ -110,6 +110,10 @@ func TestRoutes(t *testing.T) {
 	}
 }
 
+type claimable struct{ Addresses }
+
+func (claimable) CannotClaim() bool { return false }
+
 func TestFitness(t *testing.T) {
 	const absent, unhealthy, healthy = plugin.Absent, plugin.Unhealthy, plugin.Healthy
 	for _, c := range []struct {
@@ -134,7 +138,7 @@ func TestFitness(t *testing.T) {
 		config.serves = "web"
 		known := slices.Clone(members)
 		known[1].Heard = !c.alone
-		s := speaker{config: config, members: known, host: plugin.Host{
+		s := speaker{addresses: claimable{}, config: config, members: known, host: plugin.Host{
 			Health:      func(id string) plugin.Health { return map[string]plugin.Health{"web": c.service, "site": c.own}[id] },
 			GatewayLost: func(string) bool { return c.noGateway }, Members: func() []plugin.Member { return known },
 		}}

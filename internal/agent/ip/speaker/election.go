@@ -82,7 +82,7 @@ func (e *election) join(s *speaker, holding bool) {
 	e.update(func() {
 		at, _ := slices.BinarySearchFunc(e.speakers, s, func(a, b *speaker) int {
 			return cmp.Or(cmp.Compare(a.config.advert.ID, b.config.advert.ID),
-				bytes.Compare(a.config.advert.Addresses[0].AsSlice(), b.config.advert.Addresses[0].AsSlice()))
+				bytes.Compare(a.config.primary.AsSlice(), b.config.primary.AsSlice()))
 		})
 		e.speakers = slices.Insert(e.speakers, at, s)
 		e.group.Insert(gate.Now(), at, &s.router)

@@ -119,7 +119,7 @@ func (k *keeper) follow(changed bool) {
 			k.survey()
 			return
 		}
-	case !want.Holds && want.state == vrrp.Master && k.s.gate != nil:
+	case !want.Holds && want.state == vrrp.Master && (k.s.gate != nil || want.config.addressless):
 		// It claims again after a stall, and the gate hides the addresses meanwhile.
 	case !want.Holds && k.present:
 		if err := k.remove(); err != nil {

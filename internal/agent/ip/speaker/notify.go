@@ -61,13 +61,15 @@ type notification struct {
 	parameter string
 	words     []string
 	user      string
+	state     vrrp.State
+	line      int // of the parameter
 }
 
 // at returns the commands for a state, in keepalived's order and with its arguments.
 func (n notifications) at(state vrrp.State, priority uint8) (due []notification) {
 	add := func(parameter string, arguments ...string) {
-		for _, words := range n.commands[parameter] {
-			due = append(due, notification{parameter, slices.Concat(words, arguments), n.user})
+		for line, words := range n.commands[parameter] {
+			due = append(due, notification{parameter, slices.Concat(words, arguments), n.user, state, line})
 		}
 	}
 	add("vrrp_notify_" + strings.ToLower(string(state)))
@@ -103,12 +105,13 @@ type notifier struct {
 	log   *slog.Logger
 }
 
-func newNotifier(log *slog.Logger) *notifier {
+func newNotifier(log *slog.Logger, ended func(notification, error)) *notifier {
 	n := &notifier{queue: make(chan notification, notifyBacklog), done: make(chan struct{}), log: log}
 	go func() {
 		defer close(n.done)
 		for command := range n.queue {
-			if err := command.run(); err != nil {
+			err := command.run()
+			if ended(command, err); err != nil {
 				log.Warn("a VRRP notify command failed", "parameter", command.parameter, "error", err)
 			}
 		}

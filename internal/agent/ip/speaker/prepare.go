@@ -1,6 +1,7 @@
 package speaker
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"os/exec"
@@ -24,12 +25,14 @@ func (set *Set) Prepare(c Config, addresses Addresses) (problems []cluster.Agent
 	remark := func(parameter, format string, args ...any) {
 		problems = append(problems, cluster.AgentProblem{Parameter: parameter, Text: fmt.Sprintf(format, args...), Remark: true})
 	}
-	if err := gate.Check(); err != nil {
+	if err := gate.Check(); err != nil && !c.addressless {
 		remark("takeover", "the VRRP gate cannot be loaded: %v; %s", err, withoutGate)
 	}
 	members := set.host.Members()
 	if _, err := addresses.Locate(); err == nil {
-		if _, err := c.findRoute(addresses, set.host.Node, members); err != nil {
+		if _, err := c.findRoute(addresses, set.host.Node, members); errors.Is(err, errNoClusterLink) {
+			problems = append(problems, cluster.AgentProblem{Parameter: "takeover", Text: err.Error()})
+		} else if err != nil {
 			remark("takeover", "this node cannot hold the address: %v", err)
 		}
 	}

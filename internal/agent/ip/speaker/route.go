@@ -47,6 +47,9 @@ func (c *Config) findRoute(addresses Addresses, node string, members []plugin.Me
 	if err != nil {
 		return route{}, err
 	}
+	if c.routed && !c.foreign {
+		return c.routeToMembers(link, own, node, members)
+	}
 	r, ok := c.chooseRoute(link, own, node, members)
 	if !ok {
 		return route{}, fmt.Errorf("interface %s has no address to send VRRP advertisements from; add one, or set vrrp_link", name)
@@ -71,7 +74,7 @@ func workingLink(name string) (int, error) {
 
 // ownAddresses returns the possible sources of advertisements, oldest first.
 func (c *Config) ownAddresses(addresses Addresses) (own []local, err error) {
-	all, err := addresses.Others()
+	all, err := addresses.Others(c.primary)
 	if !c.is4() {
 		slices.Reverse(all)
 	}

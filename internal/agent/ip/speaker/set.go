@@ -31,12 +31,14 @@ const (
 type Addresses interface {
 	// Locate returns the interface of the first address, or why one of them cannot be served.
 	Locate() (string, error)
-	// Others lists the host's addresses of the first one's family, without virtual IPs.
-	Others() ([]netlink.Addr, error)
+	// Others lists the host's addresses of one family, without virtual IPs.
+	Others(like netip.Addr) ([]netlink.Addr, error)
 	// Add adds and announces those that are missing.
 	Add() error
 	Announce()
 	Remove() error
+	// CannotClaim reports, without blocking, whether the claim command keeps failing on this host.
+	CannotClaim() bool
 }
 
 // Set is the speakers of one daemon. Calls for the same resource must not overlap.
@@ -47,6 +49,7 @@ type Set struct {
 	mu       sync.Mutex
 	speakers map[string]*speaker  // by resource
 	groups   map[string]*election // by vrrp_group
+	failed   []failedNotification // oldest first; they outlast their speakers
 }
 
 // NewSet returns a set without speakers.
@@ -71,9 +74,11 @@ func (set *Set) Start(c Config, addresses Addresses, holding bool) error {
 	s := &speaker{host: set.host, log: set.host.Log.With("resource", c.Resource), election: set.electionOf(c), socket: socket, config: c, addresses: addresses,
 		virtual: c.addresses(), condition: "starting"}
 	s.router.Interval = c.advert.Interval
-	s.keeper = &keeper{s: s, notifier: newNotifier(s.log),
+	s.keeper = &keeper{s: s, notifier: newNotifier(s.log, set.recorderFor(c.Resource)),
 		starting: time.After(startGrace), work: make(chan struct{}, 1), halt: make(chan struct{}), ended: make(chan struct{})}
-	s.loadGate()
+	if !c.addressless {
+		s.loadGate()
+	}
 	if holding {
 		s.grace, s.guarded, s.keeper.present, s.keeper.notified = gate.Now()+plugin.ProbeGrace, true, true, vrrp.Master
 	}
@@ -122,6 +127,17 @@ func (set *Set) get(resource string) *speaker {
 
 // Runs reports whether a resource has a speaker.
 func (set *Set) Runs(resource string) bool { return set.get(resource) != nil }
+
+// Holds reports whether a resource's speaker is the elected holder at this moment.
+func (set *Set) Holds(resource string) bool {
+	s := set.get(resource)
+	if s == nil {
+		return false
+	}
+	s.election.mu.Lock()
+	defer s.election.mu.Unlock()
+	return s.router.HoldsUntil() > gate.Now()
+}
 
 // Reload applies the reloadable parameters to a running speaker.
 func (set *Set) Reload(c Config, addresses Addresses) {

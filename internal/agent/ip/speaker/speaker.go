@@ -102,6 +102,8 @@ func (s *speaker) fitness() (vrrp.Fitness, string) {
 		return s.config.unhealthy, s.config.serves + " is not healthy"
 	case own != plugin.Healthy:
 		return s.config.unhealthy, "the virtual IP is starting, or one of its checks fails"
+	case s.addresses.CannotClaim():
+		return vrrp.Degraded, "its claim has failed"
 	case noGateway:
 		return vrrp.Degraded, "the gateway does not answer"
 	}
@@ -128,14 +130,15 @@ func (s *speaker) listen() {
 		if p.From == s.route.source || !s.route.source.IsValid() {
 			continue
 		}
-		if p.From.Is6() && slices.Contains(s.config.peers, p.From) {
+		forwarded := s.mayForward(p.From)
+		if forwarded || p.From.Is6() && slices.Contains(s.config.peers, p.From) {
 			p.TTL = vrrp.TTL // keepalived 2.2 sends IPv6 unicast with the system's default hop limit
 		}
 		advert, err := vrrp.Parse(p.payload, p.Envelope)
 		if err == nil {
 			err = s.config.advert.Mismatch(advert)
 		}
-		if err == nil {
+		if err == nil && !forwarded {
 			err = s.config.admits(s.route, p)
 		}
 		switch {

@@ -1,0 +1,74 @@
+package adoption
+
+import (
+	"cmp"
+	"fmt"
+	"net/netip"
+	"slices"
+	"strings"
+
+	"linuxha/internal/cluster"
+)
+
+// addressParams returns the parameters of the virtual IP that come straight from the request.
+func (r Request) addressParams() []cluster.NVPair {
+	params := []cluster.NVPair{{Name: "address", Value: r.Address}, {Name: cluster.ClaimParam, Value: r.Claim}, {Name: "verify", Value: r.Verify}}
+	return slices.DeleteFunc(params, func(p cluster.NVPair) bool { return p.Value == "" })
+}
+
+// Front names where the clients arrive.
+func (r Request) Front() string {
+	if r.HealthPort != 0 {
+		return "the load balancer's target address"
+	}
+	address, _, _ := strings.Cut(r.Address, "/")
+	return cmp.Or(address, "the claimed address")
+}
+
+func (r Request) checkHealthPort(hosts []Host) error {
+	for _, h := range hosts {
+		if slices.ContainsFunc(h.Listens, func(l netip.AddrPort) bool { return l.Port() == r.HealthPort }) {
+			return fmt.Errorf("%s listens on port %d on %s; --health-port needs an unused port, such as 62500", r.Unit, r.HealthPort, h.Name)
+		}
+	}
+	return nil
+}
+
+// describeFront returns the sentence about how clients find the service.
+func (r Request) describeFront(h Host) string {
+	switch {
+	case r.HealthPort != 0:
+		return fmt.Sprintf("Have your load balancer request http://NODE:%d/ from every node, and use those that return 200.", r.HealthPort)
+	case r.Claim == "":
+		return fmt.Sprintf("%s is free on %s.", r.Address, h.Interface)
+	case r.Address == "":
+		return "No address is added to the hosts. The claim command redirects the clients now, and after each takeover."
+	}
+	return fmt.Sprintf("%s goes on %s, and the claim command redirects it now, and after each takeover.", r.Address, h.Interface)
+}
+
+// Success describes a good outcome, and what to do next.
+func (p *Proposal) Success(r Request, o Outcome) string {
+	undo := fmt.Sprintf("'ha unprotect %s' undoes this.", r.Unit)
+	serves, drilled := "serves "+r.Front(), p.Address
+	if r.HealthPort != 0 {
+		if serves, drilled = "runs it", p.Service; r.Stateless {
+			return fmt.Sprintf("%s is protected: it is healthy on %s, and port %d reports that.\n%s", r.Unit, strings.Join(append([]string{o.Holder}, o.Backups...), " and "), r.HealthPort, undo)
+		}
+	}
+	return fmt.Sprintf("%s is protected: %s %s, and %s can take over.\n'ha drill %s' tests a failover; %s", r.Unit, o.Holder, serves, strings.Join(o.Backups, " or "), drilled, undo)
+}
+
+// judgeClaims overrides an outcome with what the nodes report about their commands.
+func (p *Proposal) judgeClaims(s *cluster.State, o *Outcome) {
+	for i := range s.Members {
+		switch m, r := &s.Members[i], s.Members[i].Claim(p.Address); {
+		case r.Holds && r.Failure != "":
+			o.Problem = fmt.Sprintf("%s cannot claim the address: %s; its output is in 'journalctl -u ha' there", m.Name, r.Failure)
+		case r.Holds && !r.Delivered:
+			o.Problem, o.Claiming = m.Name+" has not claimed the address yet", true
+		case r.Unverified != "":
+			o.Warnings = append(o.Warnings, fmt.Sprintf("on %s: %s", m.Name, r.Unverified))
+		}
+	}
+}

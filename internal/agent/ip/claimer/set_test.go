@@ -1,0 +1,53 @@
+package claimer
+
+import (
+	"log/slog"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"linuxha/internal/claim"
+)
+
+func TestExecute(t *testing.T) {
+	for line, want := range map[string]claim.Result{
+		`sh -c 'test "$HA_ADDRESS $HA_NODE $HA_RESOURCE" = "192.0.2.1 alpha ip" -a -n "$HOME"'`: {},
+		"sh -c 'exit 10'":            {Elsewhere: true},
+		"sh -c 'echo secret; false'": {Error: "exited with 1"},
+		"sh -c 'sleep 600 & wait'":   {Error: "timed out after 100ms"},
+	} {
+		c := claim.Config{Address: "192.0.2.1", Verify: line, Timeout: time.Minute}
+		if strings.Contains(line, "sleep") {
+			c.Timeout = 100 * time.Millisecond
+		}
+		if got, output := execute(t.Context(), c, claim.Verify, "alpha", "ip"); got != want || strings.Contains(line, "secret") != (output == "secret") {
+			t.Errorf("%s: %+v, with the output %q", line, got, output)
+		}
+	}
+}
+
+func TestATenureNeedsPermissionAndOutlastsTheDaemon(t *testing.T) {
+	o := Options{Run: t.TempDir(), Boot: "1", Changed: func() {}, Log: slog.New(slog.DiscardHandler)}
+	open := func() *Set {
+		s, err := Open(o)
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(s.Close)
+		return s
+	}
+	s := open()
+	var asked atomic.Int32
+	s.Hold("ip", claim.Config{Claim: "true", Timeout: time.Minute}, Tenure{Permitted: func() bool { return asked.Add(1) > 1 }})
+	if s.Await(t.Context(), "ip"); asked.Load() != 2 || !s.Reports()["ip"].Delivered {
+		t.Fatalf("after %d questions: %+v", asked.Load(), s.Reports())
+	}
+	s.Close()
+	if s = open(); !s.Holds("ip") {
+		t.Fatal("the next daemon does not know the tenure")
+	}
+	if s.Release("ip"); open().Holds("ip") {
+		t.Fatal("the tenure has outlasted a stop")
+	}
+}
