@@ -18,6 +18,8 @@ type HostQuestion struct {
 	Unit *UnitQuestion `json:"unit,omitempty"`
 	Log  *LogQuestion  `json:"log,omitempty"`
 
+	Handover *HandoverQuestion `json:"handover,omitempty"`
+
 	Tiebreaker *TiebreakerStore `json:"tiebreaker,omitempty"` // a store that the node is to test
 	SBD        bool             `json:"sbd,omitempty"`        // asks whether sbd runs there
 	Reload     string           `json:"reload,omitempty"`     // a database resource whose server is to read its files again
@@ -40,6 +42,8 @@ type HostView struct {
 	Reloaded   *Reloaded         `json:"reloaded,omitempty"`
 	Files      map[string]string `json:"files,omitempty"` // of a report, by name
 	Error      *Refusal          `json:"error,omitempty"` // why it does not answer
+
+	Handover *HandoverView `json:"handover,omitempty"`
 
 	// AddressLost: it has no quorum, and its host no longer has one of Addresses.
 	AddressLost bool `json:"address_lost,omitempty"`

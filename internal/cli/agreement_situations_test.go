@@ -7,6 +7,7 @@ import (
 	"syscall"
 	"time"
 
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/health"
@@ -368,6 +369,13 @@ var situations = []situation{
 	}, grade: warning, problems: "cannot-start", alerts: "cannot-start", site: "degraded here", primary: true},
 	{name: "a container's new image is being pulled", cause: func(w *world) { newImage(w, "") }, grade: warning, problems: "image-pulling", site: "ok here", primary: true},
 	{name: "a container's new image cannot be pulled", cause: failedPull, grade: warning, problems: "update-incomplete", alerts: "update-incomplete", site: "ok here", primary: true},
+	{name: "Pacemaker manages the same unit", cause: func(w *world) {
+		w.host.Managers.Conflicts = []cluster.AgentProblem{{Resource: "b", Code: client.OtherManagerRuns, Text: "Pacemaker is running", Hint: "stop it"}}
+		w.report(w.hostFacts())
+	}, grade: critical, problems: "other-manager", alerts: "other-manager", site: "degraded here", primary: true, unready: true},
+	{name: "a migration was interrupted", cause: func(w *world) { w.host.Managers.Unfinished = "loading" },
+		grade: critical, problems: "migrate-unfinished", site: "degraded here", primary: true, unready: true},
+	{name: "a migration was undone", cause: func(w *world) { w.host.Managers.HandedBack = true }, grade: critical, problems: "migrate-undone", site: "ok here", primary: true},
 	{name: "a spare runs a second copy", cause: stray, grade: critical, problems: "stray-instance", alerts: "stray-instance", site: "degraded here", primary: true, unready: true},
 	{name: "a spare runs a service that is stopped on request", cause: func(w *world) {
 		w.extend(`members = ["a", "b", "c"]`, `meta = { target_role = "stopped" }`)

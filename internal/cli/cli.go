@@ -260,6 +260,7 @@ var commands = []command{
 	{"restore", newRestore},
 	{"simulate", newSimulate},
 	{"import", newImport},
+	{"migrate", newMigrate},
 	{"cluster", newCluster},
 	{"node", newNode},
 	{"resource", newResource},

@@ -13,7 +13,7 @@ const exitCodes = `Exit codes: 0 success; 1 failed or refused; 2 invalid command
 
 // sections say under which heading the help lists a command.
 var sections = []struct{ title, commands string }{
-	{"Set up a cluster:", "init join token link import tiebreaker witness daemon"},
+	{"Set up a cluster:", "init join token link import migrate tiebreaker witness daemon"},
 	{"Configure services:", "protect unprotect plan apply config files agent"},
 	{"Inspect:", "status top web ready events availability explain report"},
 	{"Operate:", "resource postgres node maintenance cluster ticket fence quorum drill"},

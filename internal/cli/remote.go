@@ -23,7 +23,7 @@ func connect() *client.Client {
 // refuseRemote keeps commands that work on this host's files from mixing those up with another cluster.
 func refuseRemote(cmd *cobra.Command, _ []string) error {
 	switch cmd.CommandPath() {
-	case "ha init", "ha join", "ha token", "ha tiebreaker init", "ha witness serve", "ha witness add", "ha witness list", "ha witness remove":
+	case "ha init", "ha join", "ha token", "ha migrate check", "ha migrate start", "ha migrate back", "ha tiebreaker init", "ha witness serve", "ha witness add", "ha witness list", "ha witness remove":
 		if os.Getenv("HA_SERVER") != "" {
 			return usage("'%s' works only on the local host: unset HA_SERVER", cmd.CommandPath())
 		}

@@ -64,7 +64,7 @@ func (d *Daemon) checkHere(ctx context.Context, uses []cluster.AgentUse) (a clus
 	if len(uses) > 0 && uses[0].Validate {
 		return cluster.HostAnswer{Index: l.validateAndReport(ctx, uses)}, nil
 	}
-	problems := l.runner.Check(ctx, uses)
+	problems := d.withConflicts(l.runner.Check(ctx, uses), uses)
 	state, _ := d.State()
 	if slices.ContainsFunc(problems, func(p cluster.AgentProblem) bool { return config.PreventsStart(&state.Config, p) }) {
 		wake(l.inspectNow) // or 'ha status' could show it minutes after 'ha ready'

@@ -68,6 +68,7 @@ type Daemon struct {
 	files       *files.Keeper
 	metrics     http.Handler
 	strangers   strangers
+	managers    otherManagers
 	moves       moves
 	view        view
 	attributes  attributes

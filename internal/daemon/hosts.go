@@ -101,6 +101,8 @@ func (d *Daemon) answerHost(ctx context.Context, q client.HostQuestion) *client.
 		v.Log, err = d.readLog(ctx, q.Log)
 	case q.Unit != nil:
 		v.Unit, err = d.answerUnit(ctx, q.By, q.Unit)
+	case q.Handover != nil:
+		v.Handover, err = d.answerHandover(ctx, q.By, q.Handover)
 	case q.Tiebreaker != nil:
 		v.Tiebreaker = d.testStore(ctx, q.Tiebreaker)
 	case q.Reload != "":

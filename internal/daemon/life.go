@@ -195,6 +195,7 @@ func (l *life) run(ctx context.Context, restarted bool) (_ *event.Exit, err erro
 	go l.takeRebootTurns()
 	go l.watchSpare()
 	go l.watchFiles()
+	go l.watchManagers()
 	go l.readDefinitions()
 	go l.keepImages()
 	go l.raiseFalseReport()

@@ -28,6 +28,9 @@ func (d *Daemon) hostFacts() *health.Host {
 		l.addHostFacts(h)
 	}
 	h.UnboundPorts = d.healthPorts.Failures()
+	if found := d.managers.facts.Load(); found != nil {
+		h.Managers = *found
+	}
 	var disk syscall.Statfs_t
 	if err := syscall.Statfs(d.root.path("var/lib/ha"), &disk); err == nil {
 		h.DiskFree, h.DiskSize = disk.Bavail*uint64(disk.Bsize), disk.Blocks*uint64(disk.Bsize)

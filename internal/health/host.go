@@ -40,6 +40,7 @@ type Host struct {
 	OwnAddresses   []OwnAddress
 	UnboundPorts   map[uint16]error // the health ports that are not open
 	Strays         []Stray
+	Managers       Managers
 	SilentGateways []string // of virtual IPs: lost here, and reached by no other node
 	Unrouted       bool     // the default route of a virtual IP has vanished, and no other node has one
 	CannotStart    []Obstacle

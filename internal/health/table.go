@@ -74,6 +74,14 @@ var table = []kind{
 	{code: "history-incomplete", severity: warning, find: findSkippedHistory,
 		meaning: "Because of a bug, an entry of the last 24 hours is missing from the availability history. No decision depends on it.", action: "Report the bug with the file from `ha report`."},
 
+	// Other cluster managers.
+	{code: "other-manager", severity: critical, flags: shared | stableText | unready, onHost: findOtherManagers,
+		meaning: "Pacemaker, Patroni or keepalived is running, and manages a resource of this cluster too. A warning if it only starts at boot.", action: "[Disable it](../start/pacemaker.md#two-managers)."},
+	{code: "migrate-unfinished", severity: critical, flags: unready | allServices, onHost: findUnfinishedHandover,
+		meaning: "`ha migrate` is running, or was interrupted.", action: "[Finish or undo it](../start/pacemaker.md#interruptions)."},
+	{code: "migrate-undone", severity: critical, onHost: findHandedBack,
+		meaning: "`ha migrate` has handed the services back to Pacemaker.", action: "Migrate again, or disable `ha`."},
+
 	// Databases.
 	{code: "database-blocked", severity: outage, delay: failover, find: findBlockedDatabases,
 		meaning: "No copy of a [database](../concepts/postgresql.md) can be promoted without a possible loss, or it cannot be created.", action: "[Bring back the node that it names](../concepts/postgresql.md#when-no-replica-can-be-promoted)."},

@@ -60,6 +60,9 @@ func (k Checker) Admit(r *client.Request) error {
 		if wrong, _ := k.Check(cfg, false); len(wrong) > 0 {
 			return Invalid(wrong)
 		}
+		if wrong := k.admitDeadlines(c.Config); wrong != nil {
+			return Invalid(wrong)
+		}
 		if gone := Removals(k.State, cfg); len(gone) > 0 && !r.AllowRemoval {
 			return refusal(cluster.RefusedUnsafe, "this removes %s; set AllowRemoval if that is intended", strings.Join(gone, " and "))
 		}
@@ -125,8 +128,8 @@ func (k Checker) Check(cfg *cluster.Config, remarked bool) (wrong, remarks []con
 			take(p, false)
 		}
 	}
-	uses := config.Uses(cfg)
-	changed := config.Changed(uses, config.Uses(&state.Config))
+	all := config.Uses(cfg)
+	uses, changed := all, config.Changed(all, config.Uses(&state.Config))
 	if !remarked {
 		uses = config.WithAllVMs(changed, uses)
 	}
@@ -135,7 +138,9 @@ func (k Checker) Check(cfg *cluster.Config, remarked bool) (wrong, remarks []con
 	for i := range uses {
 		uses[i].New = state.Config.FindResource(uses[i].Resource) == nil
 	}
-	for _, p := range k.Ask(cfg, uses) {
+	found := k.Ask(cfg, uses)
+	wrong = append(wrong, k.contested(cfg, all, changed, found)...)
+	for _, p := range found {
 		if slices.ContainsFunc(wrong, func(w config.Problem) bool { return w.At == p.At && w.Member == p.Member }) {
 			continue // nodes say again what was seen without them
 		}

@@ -82,10 +82,12 @@ var mayImport = map[string][]string{
 	// What a request comes to in a state.
 	"ops":      {"fitness", "client", "cluster", "config", "core", "redact", "scheduler", "settings", "replication", "status", "tiebreaker"},
 	"sites":    {"agent", "client", "cluster", "protect", "settings"},
+	"managers": {"agent", "client", "cluster", "config", "pacemaker"},
+	"migrate":  {"client", "cluster", "config", "managers", "pacemaker", "protect", "scheduler", "settings"},
 	"adoption": {"fitness", "reach", "client", "cluster", "config", "readiness", "settings"},
 	// The API serves these.
 	"api":    {"fitness", "logs", "ops", "page", "forecast", "health", "status", "client", "cluster", "config", "core", "readiness", "history", "protect", "redact", "tiebreaker"},
-	"daemon": {"claim", "healthport", "tickle", "sites", "files", "fitness", "recovery", "reach", "panics", "ops", "cadence", "forecast", "health", "status", "agent", "alert", "metrics", "api", "client", "cluster", "config", "core", "driver", "pacemaker", "scheduler", "settings", "protect", "redact", "spare", "tiebreaker"},
+	"daemon": {"managers", "migrate", "claim", "healthport", "tickle", "sites", "files", "fitness", "recovery", "reach", "panics", "ops", "cadence", "forecast", "health", "status", "agent", "alert", "metrics", "api", "client", "cluster", "config", "core", "driver", "pacemaker", "scheduler", "settings", "protect", "redact", "spare", "tiebreaker"},
 	// The API checks and compares configurations.
 	"lab": {"client", "tier"},                                      // a client of the clusters that it forms
 	"top": {"client", "cluster", "health", "readiness", "history"}, // shows what the API answers
@@ -101,7 +103,7 @@ var mayImport = map[string][]string{
 	"crm": {"client", "cluster", "config", "document", "pacemaker", "scheduler", "settings", "quorum"},
 	// The command line is a client of the API; what else it names are the other
 	// faces of the binary (daemon, lab, agents, helper commands), and reading files.
-	"cli": {"healthport", "platform", "fitness", "witness", "diskinit", "adoption", "ops", "page", "health", "status", "agent", "conformance", "metrics", "api", "client", "cluster", "config", "crm", "daemon", "document", "install", "lab", "bench", "chaos", "pacemaker", "readiness", "scheduler", "settings", "sim", "history", "top", "upgrade", "logqueue", "protect", "redact", "tiebreaker", "quorum"},
+	"cli": {"migrate", "healthport", "platform", "fitness", "witness", "diskinit", "adoption", "ops", "page", "health", "status", "agent", "conformance", "metrics", "api", "client", "cluster", "config", "crm", "daemon", "document", "install", "lab", "bench", "chaos", "pacemaker", "readiness", "scheduler", "settings", "sim", "history", "top", "upgrade", "logqueue", "protect", "redact", "tiebreaker", "quorum"},
 }
 
 // rooms are the sub-packages that a package consists of, in the order in which a reader

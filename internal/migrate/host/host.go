@@ -1,0 +1,176 @@
+// Package host is a node's part in 'ha migrate': it stores the progress, and starts and stops
+// Pacemaker. Each action checks its own precondition, so no order of requests stops a service or
+// lets two managers act.
+package host
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+
+	"linuxha/client"
+	"linuxha/internal/cluster"
+)
+
+// The actions of a client.HandoverQuestion. Look and Survey change nothing.
+const (
+	Look            = "look"
+	Survey          = "survey"
+	Save            = "save"
+	StartCorosync   = "start-corosync"
+	StartPacemaker  = "start-pacemaker"
+	PausePacemaker  = "pause-pacemaker"
+	StopPacemaker   = "stop-pacemaker"
+	Mask            = "mask"
+	ReturnUnits     = "return-units"
+	ResumePacemaker = "resume-pacemaker"
+	Retire          = "retire"
+)
+
+const pacemakerUnit, corosyncUnit = "pacemaker.service", "corosync.service"
+
+// Node is what the actions need of the daemon.
+type Node interface {
+	Current() *cluster.State
+	Load() (client.HandoverRecord, error)
+	Store(client.HandoverRecord) error
+}
+
+// Host runs one action at a time: that of a killed command may still be in progress.
+type Host struct{ mu sync.Mutex }
+
+// Answer carries out one action.
+func (h *Host) Answer(ctx context.Context, n Node, q *client.HandoverQuestion) (v *client.HandoverView, err error) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	v = &client.HandoverView{}
+	if v.Record, err = n.Load(); err != nil {
+		return nil, err
+	}
+	switch {
+	case q.Do == Look:
+		v.Paused = storedPaused()
+		return v, nil
+	case q.Do == Survey:
+		return v, survey(ctx, n.Current().Members, v)
+	case q.Do == Save && q.Record.Serial > v.Record.Serial:
+		return v, n.Store(q.Record)
+	case q.Do == Save, q.Record.Serial != v.Record.Serial:
+		return nil, ErrSuperseded
+	case v.Record.Serial == 0:
+		return nil, errors.New("no migration has begun")
+	}
+	return v, act(context.WithoutCancel(ctx), q.Do, Parked(&n.Current().Config))
+}
+
+// ErrSuperseded ends the older of two commands.
+var ErrSuperseded = errors.New("another 'ha migrate' command has taken over")
+
+func act(ctx context.Context, action string, parked bool) error {
+	switch action {
+	case StartCorosync:
+		return start(ctx, corosyncUnit, parked)
+	case StartPacemaker:
+		return start(ctx, pacemakerUnit, parked)
+	case PausePacemaker:
+		_, err := Run(ctx, "crm_attribute", "--type", "crm_config", "--name", "maintenance-mode", "--update", "true")
+		return err
+	case StopPacemaker:
+		return stopPacemaker(ctx)
+	case Mask:
+		return mask(ctx)
+	case ReturnUnits:
+		return moveDropIns(ctx, ours, pacemakers)
+	case ResumePacemaker, Retire:
+		if !parked {
+			return errors.New("ha still manages services or fences nodes")
+		}
+		if action == Retire {
+			return systemctl(ctx, "disable", "--now", "--no-block", "ha.service")
+		}
+		_, err := Run(ctx, "crm_attribute", "--type", "crm_config", "--name", "maintenance-mode", "--delete")
+		return err
+	}
+	return fmt.Errorf("unknown action %.40q; install the same version of ha on all nodes", action)
+}
+
+func start(ctx context.Context, unit string, parked bool) error {
+	if state, err := property(ctx, unit, "ActiveState"); err != nil || state == "active" {
+		return err
+	}
+	if !parked && !storedPaused() {
+		return errors.New("the stored CIB is missing or not in maintenance mode, so Pacemaker cannot be started safely")
+	}
+	if err := errors.Join(systemctl(ctx, "unmask", unit), syncUnits()); err != nil {
+		return err
+	}
+	return systemctl(ctx, "start", unit)
+}
+
+func stopPacemaker(ctx context.Context) error {
+	if !mayRun(ctx, pacemakerUnit) {
+		return nil
+	}
+	if !storedPaused() {
+		return errors.New("the maintenance of Pacemaker was ended, so stopping it would stop the services")
+	}
+	return systemctl(ctx, "stop", pacemakerUnit)
+}
+
+// mask leaves the units enabled or disabled as they were, so unmasking restores them. It stops them
+// first: a masked unit loses KillMode=process, and its stop would kill what the agents have started.
+func mask(ctx context.Context) error {
+	if err := stopPacemaker(ctx); err != nil { // the host may have rebooted
+		return err
+	}
+	if err := systemctl(ctx, "stop", corosyncUnit); err != nil && mayRun(ctx, corosyncUnit) { // it may be uninstalled
+		return err
+	}
+	if err := systemctl(ctx, "enable", "ha.service"); err != nil { // going back has disabled it
+		return err
+	}
+	if err := systemctl(ctx, "mask", pacemakerUnit, corosyncUnit); err != nil {
+		return err
+	}
+	return errors.Join(syncUnits(), moveDropIns(ctx, pacemakers, ours))
+}
+
+// syncUnits makes a change of the masks survive a power cut.
+func syncUnits() error {
+	dir, err := os.Open("/etc/systemd/system")
+	if err != nil {
+		return err
+	}
+	return errors.Join(dir.Sync(), dir.Close())
+}
+
+// dropIn is the file by which a manager keeps systemd from restarting a unit, or stopping it before
+// the manager at a shutdown. Pacemaker writes it only when it starts the unit.
+type dropIn struct{ file, order string }
+
+var (
+	ours       = dropIn{"50-linux-ha.conf", "Before=ha.service"}
+	pacemakers = dropIn{"50-pacemaker.conf", "Before=" + pacemakerUnit}
+)
+
+func moveDropIns(ctx context.Context, from, to dropIn) error {
+	files, _ := filepath.Glob("/run/systemd/system/*.d/" + from.file)
+	for _, file := range files {
+		text, err := os.ReadFile(file)
+		if err == nil {
+			err = os.WriteFile(filepath.Join(filepath.Dir(file), to.file), []byte(strings.ReplaceAll(string(text), from.order, to.order)), 0o644)
+		}
+		if err == nil {
+			err = os.Remove(file)
+		}
+		if err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
+	}
+	return systemctl(ctx, "daemon-reload")
+}

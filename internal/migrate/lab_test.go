@@ -1,0 +1,169 @@
+package migrate
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"linuxha/internal/migrate/steps"
+	"linuxha/internal/testbed/tier"
+)
+
+// The one difference is the short dc-deadtime.
+const start, back = "ha migrate start --yes --accept-differences", "ha migrate back --yes"
+
+func (s *site) migrate() {
+	s.Helper()
+	s.expect(start, 0, "ha manages the services.")
+	s.sh("host1", "ha wait")
+	s.everywhere(`[ $(systemctl is-enabled pacemaker) = masked ]; [ -z "$(pidof corosync; find /run/systemd/system -name 50-pacemaker.conf)" ]`)
+}
+
+func (s *site) migrateBack() {
+	s.Helper()
+	s.expect(back, 0, "Pacemaker manages the services.")
+	s.sh("host1", "crm_resource --wait")
+	for _, node := range s.lab.Nodes() {
+		s.await(node, `[ "$(echo $(systemctl is-active ha; systemctl is-enabled ha pacemaker))" = "inactive disabled enabled" ]`)
+	}
+}
+
+func (s *site) awaitNodes() {
+	s.Helper()
+	for _, node := range s.lab.Nodes() {
+		s.await(node, "ha wait --timeout 5s")
+	}
+}
+
+// The failover under ha makes the records in Pacemaker's stored CIB stale.
+func TestMigrateAndBack(t *testing.T) {
+	tier.Release(t)
+	t.Parallel()
+	for name, w := range map[string]workload{"nginx": nginx, "pgsql": pgsql} {
+		for _, nodes := range []int{2, 3} {
+			t.Run(fmt.Sprint(name, nodes), func(t *testing.T) {
+				s := newSite(t, nodes, w)
+				s.undisturbed(s.migrate)
+				s.await("host1", "ha ready")
+				s.failOver()
+				s.awaitNodes()
+				s.sh("host1", "ha resource cleanup")
+				s.awaitService()
+				s.undisturbed(s.migrateBack)
+				s.awaitService()
+				s.failOver()
+			})
+		}
+	}
+}
+
+func TestMigrateRefusesAndUndoes(t *testing.T) {
+	tier.Release(t)
+	s := newSite(t, 2, nginx)
+	s.undisturbed(func() {
+		s.expect(back, 1, "nothing to undo")
+		s.expect("ha migrate start --yes", 1, "dc_deadtime", "nothing was changed")
+		s.sh("host1", "crm_attribute --name dc-deadtime --delete")
+		s.expect("ha migrate check", 0, "5 of 5 situations")
+		s.sh("host1", "crm_attribute --name dc-deadtime --update 5s")
+		s.expect("cibadmin --query | ha import --name web - >/tmp/c.hcl 2>/dev/null; ha apply --yes /tmp/c.hcl", 2, "Pacemaker is running, and also manages the unit nginx.service")
+
+		// Pacemaker does not monitor the spare, so only ha's probes find the second copy.
+		spare := map[string]string{"host1": "host2", "host2": "host1"}[s.holder()]
+		s.sh(spare, "systemctl start nginx")
+		s.expect(start, 1, "only ha sees nginx running on "+spare, "Pacemaker manages the services again")
+		s.expect("ha status", 0, "Pacemaker manages the services again")
+		s.expect("ha maintenance off", 2, "Pacemaker is running")
+		s.expect("ha maintenance on --for 10m", 2, "Pacemaker is running")
+		s.sh(spare, "systemctl stop nginx")
+		s.migrate()
+
+		s.sh(spare, "systemctl unmask pacemaker corosync")
+		s.await("host1", "ha status | grep 'Pacemaker starts at boot'")
+		s.sh(spare, "systemctl start pacemaker")
+		s.await("host1", "ha check | grep 'CRITICAL.*Pacemaker is running'")
+		s.expect("ha ready", 3, "Pacemaker is running")
+
+		s.sh("host1", "ha config set --yes resource.nginx.meta.migration_threshold=7")
+		s.expect(back, 1, "resource nginx was changed", "nothing was changed")
+		s.await(spare, "crm_resource --resource site --meta --set-parameter target-role --parameter-value Stopped")
+		s.expect(back+" --accept-differences", 1, "Pacemaker would stop", "ha manages the services again")
+		s.await("host1", "ha ready")
+	})
+}
+
+// interrupt kills a command as it begins a step, and checks what that leaves.
+func (s *site) interrupt(command string, step steps.Step) {
+	s.Helper()
+	s.expect(fmt.Sprintf(`coproc { exec %s 2>&1; }; pid=$!; sed -u '/%s/q' <&${COPROC[0]}; kill -KILL $pid; wait $pid`, command, step), 137)
+	s.checkManagers()
+}
+
+func (s *site) checkManagers() {
+	s.Helper()
+	pacemaker := s.everywhere(`crm_attribute --quiet --query --name maintenance-mode --default false 2>/dev/null || true`)
+	if cfg := s.sh("host1", "ha config show --json"); slices.Contains(pacemaker, "false") && strings.Contains(cfg, "nginx") && !strings.Contains(cfg, "maintenance-mode") {
+		s.Fatal("both managers are active")
+	}
+	for _, node := range s.lab.Nodes() {
+		s.await(node, `ha status | grep "'ha migrate start' gives the services to ha"`)
+	}
+}
+
+// powerCycle tolerates that a fencing starts the host first.
+func (s *site) powerCycle(node string) {
+	s.Helper()
+	s.must(s.lab.Crash(node))
+	_ = s.lab.Start(node)
+	s.awaitNodes()
+	s.checkManagers()
+}
+
+func TestMigrateInterrupted(t *testing.T) {
+	tier.Release(t)
+	t.Parallel()
+	forward := []steps.Step{steps.AwaitHA, steps.StartPacemaker, steps.PausePacemaker, steps.Load, steps.VerifyHA, steps.StopPacemaker, steps.ResumeHA}
+	backward := []steps.Step{steps.PauseHA, steps.StartPacemaker, steps.HandBack, steps.VerifyPacemaker, steps.ParkHA, steps.ResumePacemaker}
+	each := func(s *site, command string, all []steps.Step, reboot bool) {
+		for _, step := range all {
+			if s.interrupt(command, step); reboot {
+				s.powerCycle(map[string]string{"host1": "host2", "host2": "host1"}[s.holder()])
+			}
+		}
+	}
+	for name, rebootsAtStart := range map[string]bool{"spare reboots during start": true, "spare reboots during back": false} {
+		t.Run(name, func(t *testing.T) {
+			s := newSite(t, 2, nginx)
+			s.undisturbed(func() {
+				each(s, start, forward, rebootsAtStart)
+				s.migrate()
+				each(s, back, backward, !rebootsAtStart)
+				s.migrateBack()
+			})
+		})
+	}
+	t.Run("holder reboots", func(t *testing.T) {
+		s := newSite(t, 3, nginx)
+		s.interrupt(start, steps.VerifyHA)
+		s.powerCycle(s.holder())
+		s.expect(start, 1, "ha would start", "Pacemaker manages the services again")
+		s.awaitService()
+		s.interrupt(start, steps.StopPacemaker)
+		s.powerCycle(s.holder())
+		s.migrate()
+		s.awaitService()
+		s.undisturbed(func() {
+			s.migrateBack()
+			s.everywhere("systemctl start ha")
+			s.awaitNodes()
+
+			// An administrator finishes by hand. The stale CIB must not be imported again.
+			s.interrupt(start, steps.VerifyHA)
+			s.everywhere("systemctl stop pacemaker")
+			s.sh("host1", "ha maintenance off; ha config set --yes resource.nginx.meta.priority=77")
+			s.migrate()
+			s.everywhere("systemctl is-enabled ha; ha config show | grep 'priority.*77'")
+		})
+	})
+}
