@@ -23,9 +23,9 @@ func newClusterReboot() *cobra.Command {
 nodes that serve come last. The cluster continues by itself if this command ends or its host reboots.
 
 With --update, each drained host first runs its own /etc/ha/hooks/update as root, with the output in
-/var/log/ha-update.log. An example is /usr/share/doc/linux-ha/contrib/hooks/update-apt.
+/var/lib/ha/update.log. An example is /usr/share/doc/linux-ha/contrib/hooks/update-apt.
 
-The first problem halts the reboot and ends the drain; the exit code is then 3. It is 0 at the end,
+The first problem halts the rolling reboot; the exit code is then 3. It is 0 at the end,
 or when the host that answers this command goes down for its reboot.`,
 		Example: `  ha cluster reboot --dry-run
   ha cluster reboot --update --if-needed --yes
@@ -34,7 +34,7 @@ or when the host that answers this command goes down for its reboot.`,
 	}
 	f, flags, order := addOrderFlags(cmd), cmd.Flags(), client.Order{Do: "reboot"}
 	flags.BoolVar(&order.Update, "update", false, "run each host's update hook after its drain")
-	flags.BoolVar(&order.IfNeeded, "if-needed", false, "reboot only the hosts that have /run/reboot-required")
+	flags.BoolVar(&order.IfNeeded, "if-needed", false, "reboot only the hosts that have /run/reboot-required or /run/reboot-needed")
 	flags.DurationVar(&order.For, "step-timeout", cluster.RebootLimit, "halt if one step, such as an update or a reboot, takes longer")
 	resume := flags.Bool("resume", false, "continue a rolling reboot that has halted")
 	cancel := flags.Bool("cancel", false, "end the rolling reboot and its drain")
@@ -77,14 +77,14 @@ func rebootPlan(o client.Order, r client.Result) string {
 	}
 	lines := []string{"one node at a time, in this order: " + nodes}
 	if o.IfNeeded && !o.Update {
-		lines = append(lines, "  skip it unless it has /run/reboot-required")
+		lines = append(lines, "  skip it unless it has /run/reboot-required or /run/reboot-needed")
 	}
 	lines = append(lines, "  move its services to other nodes")
 	if o.Update {
 		lines = append(lines, "  run its /etc/ha/hooks/update")
 	}
 	if lines = append(lines, "  reboot it"); o.IfNeeded && o.Update {
-		lines[len(lines)-1] += " if it has /run/reboot-required"
+		lines[len(lines)-1] += " if it has /run/reboot-required or /run/reboot-needed"
 	}
 	lines = append(lines, "  wait until it is fit")
 	for _, text := range r.SlotWarnings {
@@ -101,7 +101,7 @@ func cancelReboot(f orderFlags) error {
 	if _, err := give(f.cmd.Context(), order); err != nil {
 		return err
 	}
-	return rebootOutcome{"cancelled", "the rolling reboot was cancelled; an update or a reboot that has begun is not interrupted"}.print(f)
+	return rebootOutcome{"cancelled", "the rolling reboot was cancelled; an update or a reboot that has begun goes on, and its node stays drained until that ends"}.print(f)
 }
 
 // rebootOutcome is how far a rolling reboot has come when the command ends.
@@ -154,7 +154,7 @@ func awaitReboot(ctx context.Context, out io.Writer, limit time.Duration, id, in
 	err = waitStatus(ctx, limit, func(s *client.Status) bool {
 		switch x := s.Reboot; {
 		case s.Index < index:
-		case x == nil || x.ID != id:
+		case x == nil || x.ID != id || x.Cancelled:
 			return true
 		case !x.Active():
 			outcome = rebootOutcome{"halted", x.HaltText()}

@@ -24,6 +24,10 @@ type Reboot struct {
 
 	// Drained: it has set the transient standby of Node, which ends with the boot at the latest.
 	Drained bool `json:"drained,omitempty"`
+	// Unfinished: the update of Node has begun and has not succeeded, so the node is unfit.
+	Unfinished bool `json:"unfinished,omitempty"`
+	// Cancelled: it has halted, and ends with its drain.
+	Cancelled bool `json:"cancelled,omitempty"`
 	// The rest is as it was before the drain.
 	Boot   string   `json:"boot,omitempty"`
 	Voters int      `json:"voters,omitempty"`
@@ -56,7 +60,7 @@ const (
 
 // rebootSteps lists the steps that may follow each one.
 var rebootSteps = map[RebootStep][]RebootStep{
-	RebootChecking:   {RebootDraining, RebootDone},
+	RebootChecking:   {RebootDraining, RebootVerifying, RebootDone},
 	RebootDraining:   {RebootUpdating, RebootRebooting, RebootVerifying},
 	RebootUpdating:   {RebootRechecking},
 	RebootRechecking: {RebootRebooting, RebootVerifying},
@@ -83,6 +87,17 @@ type RebootChange struct {
 
 // Active reports whether x, which may be nil, is under way.
 func (x *Reboot) Active() bool { return x != nil && x.Halted == "" }
+
+// AwaitsHook reports whether x, which may be nil, has halted but keeps its drain for a running hook.
+func (x *Reboot) AwaitsHook() bool { return x != nil && x.Halted != "" && x.Drained }
+
+// UnfitNode returns the node whose update is unfinished, or "". x may be nil.
+func (x *Reboot) UnfitNode() string {
+	if x == nil || !x.Unfinished {
+		return ""
+	}
+	return x.Node
+}
 
 // Progress describes the step: "draining beta (2 of 3)".
 func (x *Reboot) Progress() string {
@@ -111,17 +126,17 @@ func (a *applier) reboot(c *RebootChange) *Rejection {
 	case x == nil:
 		return reject(RefusedConflict, "no rolling reboot is under way or halted")
 	case c.Cancel:
-		a.endDrain(a.editReboot())
-		a.s.Reboot = nil
-		a.event(Event{Kind: "node", Text: c.By + " cancels the rolling reboot"})
+		a.cancelReboot(c.By)
 	case c.Resume:
 		return a.resumeReboot(c.By)
+	case x.AwaitsHook() && c.Serial == x.Serial && c.Halt != "":
+		a.haltReboot(c.Halt)
 	case !x.Active() || c.Serial != x.Serial:
 		return reject(RefusedConflict, "that step of the rolling reboot has ended")
 	case c.Halt != "":
 		a.haltReboot(c.Halt)
 	case a.time.After(x.Until): // also after a power failure: no host may reboot days later
-		a.haltReboot(a.s.rebootTimeout())
+		a.interruptReboot(a.s.rebootTimeout())
 	case c.Step == "":
 		a.editReboot().Waits = Shortened(c.Waits)
 	case !slices.Contains(rebootSteps[x.Step], c.Step) || a.s.Member(x.Node) == nil:
@@ -154,10 +169,19 @@ func (a *applier) beginReboot(p RebootPlan, by string) *Rejection {
 	return nil
 }
 
+func (a *applier) cancelReboot(by string) {
+	a.editReboot().Cancelled = true
+	a.event(Event{Kind: "node", Text: by + " cancels the rolling reboot"})
+	a.interruptReboot("it was cancelled, and ends with the update hook")
+}
+
 // resumeReboot repeats the turn from its start, unless the node has had its reboot.
 func (a *applier) resumeReboot(by string) *Rejection {
 	if a.s.Reboot.Active() {
 		return reject(RefusedConflict, "the rolling reboot has not halted: %s", a.s.Reboot.Progress())
+	}
+	if a.s.Reboot.AwaitsHook() {
+		return reject(RefusedConflict, "the update hook still runs on %s: wait for it, or end it there", a.s.Reboot.Node)
 	}
 	x := a.editReboot()
 	x.Halted, x.Voters = "", a.s.VoterCount()
@@ -183,12 +207,14 @@ func (a *applier) advanceReboot(x *Reboot, c *RebootChange) {
 		if x.Boot, x.Voters, x.Drained = boot, a.s.VoterCount(), !a.s.Standby(x.Node); x.Drained {
 			a.attribute(&AttributeChange{Node: x.Node, Name: string(HoldStandby), Value: "true"})
 		}
+	case RebootUpdating, RebootRechecking:
+		x.Unfinished = c.Step == RebootUpdating
 	case RebootVerifying:
 		a.endDrain(x)
 	case RebootDone:
 		if x.Boot == "" || x.Boot == boot {
 			x.Skipped = append(slices.Clip(x.Skipped), x.Node)
-			a.event(Event{Kind: "node", Node: x.Node, Text: "rolling reboot: " + x.Node + " needs no reboot"})
+			a.event(Event{Kind: "node", Node: x.Node, Text: "rolling reboot: " + x.Node + " is not rebooted: it has neither /run/reboot-required nor /run/reboot-needed"})
 		}
 		a.nextRebootTurn(x)
 		return
@@ -207,7 +233,7 @@ func (a *applier) nextRebootTurn(x *Reboot) {
 	x.Nodes = slices.DeleteFunc(slices.Clone(x.Nodes), removed)
 	x.Skipped = slices.DeleteFunc(slices.Clone(x.Skipped), removed)
 	if rest = slices.DeleteFunc(slices.Clone(rest), removed); len(rest) > 0 {
-		x.Node, x.Boot, x.Fit = rest[0], "", nil
+		x.Node, x.Boot, x.Fit, x.Unfinished = rest[0], "", nil, false
 		a.setRebootStep(x, RebootChecking)
 		return
 	}
@@ -227,8 +253,21 @@ func (a *applier) endDrain(x *Reboot) {
 
 // haltReboot also ends the drain: a halt may go unnoticed for days, and the node may be the only spare.
 func (a *applier) haltReboot(why string) {
+	a.endDrain(a.editReboot())
+	a.interruptReboot(why)
+}
+
+// interruptReboot halts it when nothing needs the node. The drain then outlasts a running hook, so
+// that no service starts from half-installed packages.
+func (a *applier) interruptReboot(why string) {
 	x := a.editReboot()
-	a.endDrain(x)
+	if x.Step != RebootUpdating {
+		a.endDrain(x)
+	}
+	if x.Cancelled && !x.Drained {
+		a.s.Reboot = nil
+		return
+	}
 	x.Halted, x.Waits = Shortened(why), ""
 	a.event(Event{Kind: "node", Node: x.Node, Severity: "warning", Text: x.HaltText()})
 }
@@ -252,7 +291,7 @@ func (s *State) rebootTimeout() string {
 // followReboot halts a rolling reboot if an entry has taken away what it relies on.
 func (a *applier) followReboot() {
 	x := a.s.Reboot
-	if !x.Active() {
+	if !x.Active() && !x.AwaitsHook() {
 		return
 	}
 	gone := slices.IndexFunc(a.s.Members, func(m Member) bool {

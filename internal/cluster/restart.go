@@ -231,7 +231,9 @@ func (m *Member) unsureOf(r *Resource) bool {
 		slices.ContainsFunc(m.Arriving, func(x Arrival) bool { return r.Contains(ConfiguredID(x.Resource)) })
 }
 
-// SameRestarts reports whether two states ask the same of the scheduler by their restarts and rollouts.
+// SameRestarts reports whether two states ask the same of the scheduler by their restarts, rollouts
+// and rolling reboots.
 func SameRestarts(a, b *State) bool {
-	return sameRollouts(a, b) && slices.EqualFunc(a.Restarts, b.Restarts, func(x, y Restart) bool { return x.is(y) && x.Step == y.Step && x.Node == y.Node })
+	return sameRollouts(a, b) && a.Reboot.UnfitNode() == b.Reboot.UnfitNode() &&
+		slices.EqualFunc(a.Restarts, b.Restarts, func(x, y Restart) bool { return x.is(y) && x.Step == y.Step && x.Node == y.Node })
 }

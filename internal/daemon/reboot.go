@@ -20,7 +20,7 @@ type rebootStep struct {
 	host   reboot.Host
 	serial uint64
 
-	validated bool
+	validated time.Time // when validate was requested
 	last      ops.RebootDecision
 	since     time.Time // of last
 	quorate   time.Time // when this node last had quorum
@@ -36,7 +36,7 @@ func (l *life) takeRebootTurns() {
 		changed := l.d.Changed()
 		state, local := l.d.State()
 		x := state.Reboot
-		if !x.Active() || x.Node != local.Node || x.Step == cluster.RebootRebooting && x.Serial == requested {
+		if !x.Active() && !x.AwaitsHook() || x.Node != local.Node || x.Step == cluster.RebootRebooting && x.Serial == requested {
 			select {
 			case <-ctx.Done():
 			case <-changed:
@@ -69,15 +69,17 @@ func (r *rebootStep) withoutQuorum(ctx context.Context, s *cluster.State) {
 // advance commits what is due. If it has begun the reboot, it returns the serial of that step.
 func (r *rebootStep) advance(ctx context.Context, s *cluster.State) (requested uint64) {
 	d, x := r.l.d, s.Reboot
-	if !r.validated {
-		forecast.Validate(ctx, d, "")
-		r.validated = true
+	if r.validated.IsZero() {
+		r.validated = time.Now()
+		forecast.Validate(ctx, d, "") // it does not wait for slow commands
 		return 0
 	}
+	host := r.runHost(ctx, x)
+	host.Validating = !r.l.validator.Refresh(r.validated) || len(r.l.validationChanges(s.Member(x.Node))) > 0
 	next := ops.DecideReboot(ops.Env{
 		State: s, Now: time.Now(), Caller: ops.Caller{Role: cluster.Admin}, Schedule: d.Foresee,
 		Unable: func(next *cluster.State) ([]string, error) { return d.forecaster.Unable(ctx, next) },
-	}, r.runHost(ctx, x))
+	}, host)
 	if next.Step != r.last.Step || next.After != r.last.After {
 		r.last, r.since = next, time.Now()
 	}
@@ -103,6 +105,12 @@ func (r *rebootStep) advance(ctx context.Context, s *cluster.State) (requested u
 
 // runHost does the host's part of the step.
 func (r *rebootStep) runHost(ctx context.Context, x *cluster.Reboot) (h ops.RebootHost) {
+	if x.AwaitsHook() { // no hook may begin after a halt
+		if h.Updating = r.host.Updating(); !h.Updating {
+			forecast.Validate(ctx, r.l.d, "")
+		}
+		return h
+	}
 	var err error
 	switch x.Step {
 	case cluster.RebootChecking, cluster.RebootRechecking:

@@ -26,6 +26,11 @@ func (t *Table) Faults(v *cluster.Service, node string) (f Fitness) {
 		if set := t.missed[place{id, node}]; set != "" {
 			f = append(f, t.missedFault(id, set))
 		}
+		if t.s.Reboot.UnfitNode() == node && id == v.Parts[0] {
+			e := fault(Update, id, "its update is unfinished; see 'ha status'")
+			e.Advisory = true // the checks judge what already runs there
+			f = append(f, e)
+		}
 		if why := t.copyFault(m, id); why != "" {
 			e := fault(Copy, id, "its copy of %s %s", id, why)
 			e.Advisory = true // the rules of replication decide where the primary is

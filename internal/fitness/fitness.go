@@ -32,6 +32,7 @@ const (
 	Probe    Source = "ports"
 	Copy     Source = "data"
 	Files    Source = "files"
+	Update   Source = "update"
 )
 
 // AboutStart reports whether a source tells only whether a start would succeed.

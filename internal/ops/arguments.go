@@ -53,7 +53,7 @@ func argumentsOf(o *client.Order) []given {
 		{force, o.Force, "Ban the resource even if it then stops"},
 		{ifSafe, o.IfSafe, "Refuse if a service would be left down"},
 		{withUpdate, o.Update, "Run each host's update hook before its reboot"},
-		{ifNeeded, o.IfNeeded, "Reboot only the hosts that have `/run/reboot-required`"},
+		{ifNeeded, o.IfNeeded, "Reboot only the hosts that have `/run/reboot-required` or `/run/reboot-needed`"},
 		{off, o.Off, "Power the node off instead of rebooting it"},
 		{tokenHash, o.TokenHash != "", "The hash of a join token, which `ha token` creates on a node; or the SHA-256, in hex, of a token that gets a role"},
 		{right, o.Right != nil, "A permission, as for `POST /v1/access/rights`. To revoke, only its `name` and optionally its `kind`."},

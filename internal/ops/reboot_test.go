@@ -1,6 +1,7 @@
 package ops
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -11,7 +12,10 @@ import (
 
 // rebootWorld has begun a rolling reboot. It is b's turn.
 func rebootWorld(t *testing.T, o client.Order) *world {
-	w := newWorld(t, cluster.Format, "")
+	return newWorld(t, cluster.Format, "").beginReboot(o)
+}
+
+func (w *world) beginReboot(o client.Order) *world {
 	w.s.Member("a").Incarnation.Boot, w.s.Member("b").Incarnation.Boot = "first", "first"
 	o.Do = "reboot"
 	w.give(o)
@@ -21,9 +25,13 @@ func rebootWorld(t *testing.T, o client.Order) *world {
 // turn commits the next decision, and checks the state after it.
 func (w *world) turn(host RebootHost, want string) {
 	w.Helper()
-	env, _ := w.env()
-	w.must(cluster.Command{Reboot: new(DecideReboot(env, host).RebootChange)})
+	w.must(cluster.Command{Reboot: new(w.decision(host).RebootChange)})
 	w.rebootShows(want)
+}
+
+func (w *world) decision(host RebootHost) RebootDecision {
+	env, _ := w.env()
+	return DecideReboot(env, host)
 }
 
 func (w *world) rebootShows(want string) {
@@ -76,9 +84,8 @@ func TestWhatEndsAnUpdate(t *testing.T) {
 		"halted: no hook":        func(w *world) { w.turn(RebootHost{Problem: "no hook"}, "") },
 		"standby of b was ended": func(w *world) { w.give(client.Order{Do: "online", Node: "b"}) },
 		"cluster was stopped":    func(w *world) { w.give(client.Order{Do: "cluster-stop"}) },
-		"anna cancels":           func(w *world) { w.give(client.Order{Do: "reboot-cancel"}) },
+		"anna cancels":           func(w *world) { w.turn(RebootHost{}, ""); w.give(client.Order{Do: "reboot-cancel"}) },
 		"halted: a was lost":     func(w *world) { w.s.Member("a").State = cluster.NodeLost; w.must() },
-		"halted: after 15m":      func(w *world) { w.now = w.now.Add(time.Hour); w.turn(RebootHost{}, "") },
 		"halted: web is down":    func(w *world) { w.result("a", "web", "start", 1); w.turn(RebootHost{Updating: true}, "") },
 	} {
 		t.Run(want, func(t *testing.T) {
@@ -117,4 +124,123 @@ func TestRefusedReboots(t *testing.T) {
 	w.refused(reboot, cluster.RefusedUnsafe, "no node could run web")
 	w.s.Member("b").State = cluster.NodeOffline
 	w.refused(reboot, cluster.RefusedUnsafe, "b is offline")
+}
+
+func TestADrainOutlastsARunningHook(t *testing.T) {
+	for name, end := range map[string]func(*world){
+		"the hook ends": func(w *world) { w.turn(RebootHost{}, "") },
+		"an outage":     func(w *world) { w.result("a", "web", "start", 1); w.turn(RebootHost{Updating: true}, "") },
+		"a lost node":   func(w *world) { w.s.Member("a").State = cluster.NodeLost; w.must() },
+		"online":        func(w *world) { w.give(client.Order{Do: "online", Node: "b"}) },
+	} {
+		for _, cancel := range []bool{false, true} {
+			w := rebootWorld(t, client.Order{Update: true})
+			if w.drainB("updating b"); cancel {
+				w.give(client.Order{Do: "reboot-cancel"})
+			} else {
+				w.now = w.now.Add(time.Hour)
+				w.must(Due(w.s, w.now)...)
+			}
+			if d := w.decision(RebootHost{Updating: true}); w.s.Reboot.Active() || !w.s.Standby("b") || d.Halt != "" || d.Step != "" {
+				t.Fatalf("while the hook runs: %+v, %+v", w.s.Reboot, d)
+			}
+			if w.commit(cluster.Command{Reboot: &cluster.RebootChange{Serial: w.s.Reboot.Serial, Step: cluster.RebootRechecking}}) == nil {
+				t.Error("a late report was accepted")
+			}
+			w.refused(client.Order{Do: "reboot-resume"}, client.RefusedConflict, "still runs on b")
+			if end(w); w.s.Standby("b") || w.s.Reboot.Active() || (w.s.Reboot == nil) != cancel {
+				t.Errorf("%s, cancelled %t: %+v", name, cancel, w.s.Reboot)
+			}
+		}
+	}
+}
+
+func TestAFailedUpdateMakesANodeTheLastResort(t *testing.T) {
+	w := rebootWorld(t, client.Order{Update: true})
+	w.drainB("updating b")
+	cfg := w.s.Config
+	cfg.Locations = []cluster.Location{{ID: "home", Resource: "web", Node: "b", Score: "100000"}}
+	w.must(cluster.Command{Config: &cluster.ConfigChange{Base: w.s.Revision, Config: cfg}})
+	expect := func(node string) {
+		t.Helper()
+		env, _ := w.env()
+		if plan, err := env.Schedule(w.s); err != nil || !slices.Contains(plannedOn(plan, "web"), node) {
+			t.Errorf("web is not planned on %s (%v)", node, err)
+		}
+	}
+	w.turn(RebootHost{Problem: "exited with 100"}, "halted")
+	expect("a")
+	w.attribute("a", "standby", "true")
+	expect("b")
+	w.attribute("a", "standby", "false")
+	w.give(client.Order{Do: "reboot-resume"})
+	expect("a")
+	before := w.s
+	if w.give(client.Order{Do: "reboot-cancel"}); cluster.SameRestarts(before, w.s) {
+		t.Error("the leader would not plan again")
+	}
+	expect("b")
+}
+
+func TestAnOutageHaltsADrain(t *testing.T) {
+	for want, cause := range map[string]func(*world){
+		"site is down":              func(w *world) { w.result("b", "nginx", "stop", cluster.CodeOK) },
+		"dbs could not be promoted": func(w *world) { w.result("b", "db", "promote", 1) },
+		"dbs is down, and no other": func(w *world) { w.attribute("b", "master-db", "-INFINITY") },
+		"web is down, and no other": func(w *world) { w.attribute("b", "fail-count-web#monitor_10000", "INFINITY") },
+	} {
+		t.Run(want, func(t *testing.T) {
+			w := siteWorld(t, "").beginReboot(client.Order{IfNeeded: true})
+			w.turn(RebootHost{}, "checking a")
+			w.turn(RebootHost{Needed: true}, "draining a")
+			for _, id := range []string{"web", "db", "nginx"} {
+				w.result("a", id, "stop", cluster.CodeOK)
+			}
+			w.turn(RebootHost{}, "draining a") // the usual gap of a move
+			cause(w)
+			w.turn(RebootHost{}, "halted: "+want)
+		})
+	}
+}
+
+// siteWorld also has a stateless clone on both nodes.
+func siteWorld(t *testing.T, options string) *world {
+	w := newWorld(t, cluster.Format, `resource "nginx" { agent = "ocf:test:web" }
+clone "site" {
+  resource = "nginx"
+  meta     = { stateless = true }
+  `+options+"\n}")
+	w.result("a", "nginx", "monitor", cluster.CodeOK)
+	w.result("b", "nginx", "monitor", cluster.CodeOK)
+	return w
+}
+
+func TestARebootWaitsForLoadBalancers(t *testing.T) {
+	for options, want := range map[string]time.Duration{"": reportTime, "health_port = 8008": balancerTime} {
+		w := siteWorld(t, options).beginReboot(client.Order{})
+		w.s.Reboot.Step = cluster.RebootVerifying
+		if d := w.decision(RebootHost{}); d.Step != cluster.RebootDone || d.After != want {
+			t.Errorf("%q: %+v, want it done after %v", options, d, want)
+		}
+	}
+}
+
+func TestARebootWaitsForValidate(t *testing.T) {
+	w := rebootWorld(t, client.Order{Update: true, IfNeeded: true})
+	w.drainB("updating b")
+	w.turn(RebootHost{}, "rechecking b")
+	w.turn(RebootHost{Validating: true, Needed: true}, "rechecking b (1 of 2) validate is running")
+	w.turn(RebootHost{}, "verifying b")
+	w.result("b", "db", "start", cluster.CodeOK)
+	w.turn(RebootHost{Validating: true}, "verifying b (1 of 2) validate is running")
+	w.turn(RebootHost{}, "checking a")
+}
+
+func TestARebootByHandIsVerified(t *testing.T) {
+	w := rebootWorld(t, client.Order{IfNeeded: true})
+	w.turn(RebootHost{Needed: true}, "draining b")
+	w.turn(RebootHost{Problem: "stuck"}, "halted")
+	w.s.Member("b").Incarnation.Boot = "second"
+	w.give(client.Order{Do: "reboot-resume"})
+	w.turn(RebootHost{}, "verifying b")
 }

@@ -11,9 +11,10 @@ import (
 
 // RebootHost is what the node whose turn it is knows of its own host.
 type RebootHost struct {
-	Problem  string // why it cannot be updated or rebooted
-	Updating bool   // an update hook is running
-	Needed   bool   // it asks for a reboot
+	Problem    string // why it cannot be updated or rebooted
+	Updating   bool   // an update hook is running
+	Needed     bool   // it asks for a reboot
+	Validating bool   // the state lacks a result of validate from this step
 }
 
 // RebootDecision is a report to commit once the same decision has held for a time.
@@ -27,6 +28,10 @@ const (
 	reportTime = 2 * time.Second
 	// handoverTime lets a stateless service outlast the switchover of a database behind it.
 	handoverTime = 10 * time.Second
+	// electionTime is how long a plan may lack a primary while the replicas report their positions.
+	electionTime = 30 * time.Second
+	// balancerTime lets an external load balancer take a node back. It may need five probes, 30 s apart.
+	balancerTime = 3 * time.Minute
 	// unsafeTime is how long a turn waits for a cluster that should be safe already.
 	unsafeTime = time.Minute
 )
@@ -47,6 +52,10 @@ type turn struct {
 func (t turn) decide() RebootDecision {
 	rebooted := t.State.Member(t.Node).Incarnation.Boot != t.Boot
 	switch {
+	case t.AwaitsHook() && t.host.Updating:
+		return haltAfter(0, firstOutage(t.Env)) // no report unless a service is down
+	case t.AwaitsHook():
+		return haltAfter(0, "the update hook has ended after its time limit")
 	case t.host.Problem != "":
 		return haltAfter(0, t.host.Problem)
 	case t.Step == cluster.RebootChecking:
@@ -66,6 +75,8 @@ func (t turn) decide() RebootDecision {
 		return waitBecause("the update hook is running")
 	case t.Step == cluster.RebootUpdating:
 		return stepAfter(0, cluster.RebootRechecking)
+	case t.host.Validating:
+		return waitBecause("validate is running")
 	}
 	if why := t.unfit(fitness.Validate); why != "" {
 		return haltAfter(0, why)
@@ -81,6 +92,9 @@ func (t turn) check() RebootDecision {
 	case t.host.Updating:
 		return waitBecause("an earlier update hook is still running")
 	case t.IfNeeded && !t.Update && !t.host.Needed:
+		if t.Boot != "" { // it was drained before a halt, and probably rebooted by hand
+			return stepAfter(0, cluster.RebootVerifying)
+		}
 		return stepAfter(0, cluster.RebootDone)
 	}
 	if why := t.unsafe(); why != "" {
@@ -99,10 +113,17 @@ func (t turn) drain() RebootDecision {
 	if id := t.failedTakeover(); id != "" {
 		return haltAfter(0, id+" did not start on another node")
 	}
-	for _, id := range outages(t.State, t.Now) {
+	down := outages(t.State, t.Now)
+	if i := slices.IndexFunc(down, t.failedPromotion); i >= 0 {
+		return haltAfter(0, down[i]+" could not be promoted on another node")
+	}
+	for _, id := range down {
 		if t.State.Agreed().Stateless(id) { // it has no start to wait for
 			return haltAfter(handoverTime, id+" is down")
 		}
+	}
+	if i := slices.IndexFunc(down, t.lacksTarget); i >= 0 {
+		return haltAfter(electionTime, down[i]+" is down, and no other node takes it over")
 	}
 	if why := t.stillNeeded(); why != "" {
 		return waitBecause(why)
@@ -121,6 +142,9 @@ func (t turn) rebootIfNeeded() cluster.RebootStep {
 }
 
 func (t turn) verify() RebootDecision {
+	if t.host.Validating {
+		return waitBecause("validate is running")
+	}
 	if why := cmp.Or(t.unfit(), unsettled(t.Env)); why != "" {
 		return waitBecause(why)
 	}
@@ -131,7 +155,12 @@ func (t turn) verify() RebootDecision {
 	for _, v := range t.State.Agreed().Services() {
 		parts = append(parts, v.Parts...)
 	}
-	return stepAfter(max(reportTime, t.State.SettleTime(parts, t.Limit/2)), cluster.RebootDone)
+	d := stepAfter(max(reportTime, t.State.SettleTime(parts, t.Limit/2)), cluster.RebootDone)
+	if len(t.State.Config.HealthPorts()) > 0 && t.Node != t.Nodes[len(t.Nodes)-1] {
+		d.After = max(d.After, min(balancerTime, t.Limit/2))
+		d.Waits = "load balancers get " + d.After.String() + " to take " + t.Node + " back"
+	}
+	return d
 }
 
 // unsafe returns why the node must not be drained now, or "".
@@ -189,6 +218,25 @@ func (t turn) failedTakeover() string {
 		}
 	}
 	return ""
+}
+
+// failedPromotion reports whether a promotion of a service has failed during this step.
+func (t turn) failedPromotion(service string) bool {
+	began := t.Until.Add(-t.Limit).Truncate(time.Second) // a failure's time is in whole seconds
+	return slices.ContainsFunc(t.State.Agreed().ServiceOf(service).Parts, func(id string) bool {
+		return slices.ContainsFunc(t.State.Members, func(m cluster.Member) bool {
+			return !m.LastFailure(cluster.Counter{Instance: id, Operation: "promote"}).Before(began)
+		})
+	})
+}
+
+// lacksTarget reports whether the plan has no node, or no primary, for a part of a service.
+func (t turn) lacksTarget(service string) bool {
+	v := t.State.Agreed().ServiceOf(service)
+	plan, err := t.Schedule(t.State)
+	return err != nil || slices.ContainsFunc(v.Parts, func(id string) bool {
+		return !slices.ContainsFunc(plan.Placements, func(p cluster.Placement) bool { return p.Resource == id && placed(p, v.Promotable) })
+	})
 }
 
 func stepAfter(d time.Duration, step cluster.RebootStep) RebootDecision {

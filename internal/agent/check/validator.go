@@ -51,6 +51,7 @@ type Validator struct {
 type validationRun struct {
 	Validation
 	result cluster.Validation // of the newest that has ended
+	asOf   time.Time          // when that one began
 	began  time.Time
 	done   chan struct{} // nil once it has ended
 }
@@ -103,6 +104,22 @@ func (v *Validator) Renew(ctx context.Context, id string, since time.Time) {
 	}
 }
 
+// Refresh reports whether all results are from runs that began no earlier than since. It starts the
+// runs that this needs, and does not wait for them.
+func (v *Validator) Refresh(since time.Time) (fresh bool) {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	fresh = true
+	for id, r := range v.runs {
+		if r.asOf.Before(since) {
+			if fresh = false; r.done == nil {
+				v.start(id, r)
+			}
+		}
+	}
+	return fresh
+}
+
 // Results returns the newest result of each resource. It is zero until the first run has ended.
 func (v *Validator) Results() map[string]cluster.Validation {
 	v.mu.Lock()
@@ -139,7 +156,7 @@ func (v *Validator) start(id string, r *validationRun) {
 func (v *Validator) publish(id string, r *validationRun, result cluster.Validation, output string) {
 	v.mu.Lock()
 	changed := r.result != result
-	r.result = result
+	r.result, r.asOf = result, r.began
 	v.mu.Unlock()
 	if changed {
 		// The output may quote a secret, so only this host's log gets it.

@@ -13,7 +13,7 @@ import (
 
 const (
 	hookFile   = "etc/ha/hooks/update"
-	logFile    = "var/log/ha-update.log"
+	logFile    = "var/lib/ha/update.log" // on Ubuntu, group syslog can plant files in /var/log
 	recordFile = "run/ha/update.json"
 	statusFile = "run/ha/update.status"
 )
@@ -38,16 +38,36 @@ func (h Host) CheckHook() error {
 	if err := spawn.CheckProgram(hook); err != nil {
 		return fmt.Errorf("no usable update hook: %w; see 'ha cluster reboot --help'", err)
 	}
-	for _, path := range []string{hook, filepath.Dir(hook)} {
-		info, err := os.Stat(path)
-		if err != nil {
-			return err
-		}
-		if info.Mode()&0o022 != 0 || int(info.Sys().(*syscall.Stat_t).Uid) != os.Geteuid() {
-			return fmt.Errorf("%s must belong to root, and be writable only by root", path)
-		}
+	_, err := h.resolveTrusted(hook)
+	return err
+}
+
+// resolveTrusted follows a path as the kernel does, and fails if another user could change any step
+// of it. Checking only its end would let the owner of a link on the way choose among root's programs.
+func (h Host) resolveTrusted(path string) (string, error) {
+	dir, name := filepath.Split(strings.TrimRight(path, "/"))
+	if dir == "" || dir+name == h.Root {
+		return path, nil
 	}
-	return nil
+	dir, err := h.resolveTrusted(dir)
+	if err != nil {
+		return "", err
+	}
+	path = filepath.Join(dir, name)
+	if target, err := os.Readlink(path); err == nil {
+		if !filepath.IsAbs(target) {
+			target = dir + "/" + target // Join would drop a link before ".."
+		}
+		return h.resolveTrusted(target)
+	}
+	info, err := os.Lstat(path)
+	if err != nil {
+		return "", err
+	}
+	if info.Mode()&0o022 != 0 || int(info.Sys().(*syscall.Stat_t).Uid) != os.Geteuid() {
+		return "", fmt.Errorf("for the update hook, %s must belong to root, and be writable only by root", path)
+	}
+	return path, nil
 }
 
 // Updating reports whether a hook may be running.
@@ -94,7 +114,7 @@ func (h Host) startHook(run uint64) error {
 	if err := os.WriteFile(h.path(statusFile), nil, 0o600); err != nil {
 		return err
 	}
-	log, err := os.OpenFile(h.path(logFile), os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
+	log, err := os.OpenFile(h.path(logFile), os.O_WRONLY|os.O_CREATE|os.O_APPEND|syscall.O_NOFOLLOW, 0o600)
 	if err != nil {
 		return err
 	}

@@ -8,6 +8,8 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 	"time"
 
 	"linuxha/internal/agent/said"
@@ -22,20 +24,37 @@ type Host struct {
 
 func (h Host) path(name string) string { return filepath.Join(h.Root, name) }
 
-// Needed reports whether an update has asked for a reboot.
+// Needed reports whether an update has asked for a reboot, as on Debian or on SUSE.
 func (h Host) Needed() bool {
-	_, err := os.Stat(h.path("run/reboot-required"))
-	return err == nil
+	return slices.ContainsFunc([]string{"run/reboot-required", "run/reboot-needed"}, func(name string) bool {
+		_, err := os.Stat(h.path(name))
+		return err == nil
+	})
 }
 
 // Check returns why the host cannot reboot, or would not rejoin afterwards.
 func (h Host) Check(ctx context.Context) error {
-	return h.systemctl(ctx, "ha.service would not start at boot; run 'systemctl enable ha'", "is-enabled", "ha.service")
+	out, err := h.systemctl(ctx, notEnabled, "is-enabled", "ha.service")
+	if err != nil {
+		return err
+	}
+	return checkEnabled(out)
+}
+
+const notEnabled = "ha.service would not start at boot; run 'systemctl enable ha'"
+
+// checkEnabled reads the output of is-enabled, which also succeeds for enabled-runtime and static.
+func checkEnabled(out string) error {
+	if !slices.Contains(strings.Split(out, "\n"), "enabled") {
+		return fmt.Errorf("%s (it is %.40q)", notEnabled, strings.TrimSpace(out))
+	}
+	return nil
 }
 
 // Reboot begins a graceful reboot.
 func (h Host) Reboot(ctx context.Context) error {
-	return h.systemctl(ctx, "'systemctl reboot' has failed", "reboot")
+	_, err := h.systemctl(ctx, "'systemctl reboot' has failed", "reboot")
+	return err
 }
 
 // owned refuses a node that shares its machine with others, as in tests.
@@ -49,16 +68,17 @@ func (h Host) owned() error {
 	return nil
 }
 
-func (h Host) systemctl(ctx context.Context, failure string, args ...string) error {
+func (h Host) systemctl(ctx context.Context, failure string, args ...string) (string, error) {
 	if err := h.owned(); err != nil {
-		return err
+		return "", err
 	}
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
 	cmd := protect.Command(ctx, "systemctl", args...)
 	cmd.Env = append(cmd.Environ(), "SYSTEMCTL_SKIP_AUTO_SOFT_REBOOT=1") // a soft reboot keeps the kernel and the boot ID
-	if out, err := cmd.CombinedOutput(); err != nil {
-		return fmt.Errorf("%s (%s)", failure, said.Why(err.Error(), string(out)))
+	out, err := cmd.CombinedOutput()
+	if err != nil {
+		return "", fmt.Errorf("%s (%s)", failure, said.Why(err.Error(), string(out)))
 	}
-	return nil
+	return string(out), nil
 }

@@ -76,3 +76,37 @@ func TestUnusableHooks(t *testing.T) {
 	must(t, os.Remove(h.path(hookFile)))
 	fails(t, finish(h, 1), "no usable update hook")
 }
+
+func TestEveryStepToALinkedHookIsChecked(t *testing.T) {
+	h := hostWithHook(t, "")
+	must(t, os.MkdirAll(h.path("home/bin"), 0o755))
+	must(t, os.MkdirAll(h.path("opt/bin"), 0o755))
+	must(t, os.Rename(h.path(hookFile), h.path("opt/bin/update")))
+	must(t, os.Symlink("../../opt/bin/update", h.path("home/bin/link")))
+	must(t, os.Symlink(h.path("home/bin/link"), h.path(hookFile)))
+	must(t, finish(h, 1))
+	for _, dir := range []string{"etc", "home", "opt"} {
+		must(t, os.Chmod(h.path(dir), 0o775))
+		fails(t, finish(h, 2), dir+" must belong to root")
+		must(t, os.Chmod(h.path(dir), 0o755))
+	}
+}
+
+func TestTheLogIsNotWrittenThroughALink(t *testing.T) {
+	h := hostWithHook(t, "")
+	must(t, os.Symlink(h.path("other"), h.path(logFile)))
+	fails(t, finish(h, 1), "symbolic links")
+}
+
+func TestZypperAsksForAReboot(t *testing.T) {
+	h := hostWithHook(t, "touch run/reboot-needed")
+	if must(t, finish(h, 1)); !h.Needed() {
+		t.Error("no reboot is needed")
+	}
+}
+
+func TestOnlyAnEnabledUnitStartsAtBoot(t *testing.T) {
+	must(t, checkEnabled("enabled\n"))
+	fails(t, checkEnabled("enabled-runtime\n"), "systemctl enable ha")
+	fails(t, checkEnabled("static\n"), "systemctl enable ha")
+}

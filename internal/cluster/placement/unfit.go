@@ -25,7 +25,7 @@ func unfitBans(s *cluster.State, table *fitness.Table, now time.Time) (present, 
 				case e.Source == fitness.Prepare:
 					ban.Cause = cluster.BanUnprepared
 					fallthrough
-				case e.Source == fitness.Validate, e.Source == fitness.Files && !m.MayRun(e.Resource):
+				case e.Source == fitness.Validate, e.Source == fitness.Update, e.Source == fitness.Files && !m.MayRun(e.Resource):
 					present = append(present, ban)
 				case e.Source == fitness.Start && (s.Agreed().StartFailureFatal || m.HistoryOf(e.Resource).StartedUnhealthy()):
 					if ban.Until = e.Failed.Add(cluster.FailureBan); m.HistoryOf(e.Resource).StartedUnhealthy() {

@@ -100,7 +100,7 @@ func rebootPair(t *testing.T) (r rebooter, spare, holder string) {
 }
 
 func TestRebootIfNeeded(t *testing.T) {
-	tier.CI(t)
+	tier.Release(t)
 	t.Parallel()
 	r, spare, holder := rebootPair(t)
 	r.types(spare, "touch /run/reboot-required")
@@ -120,6 +120,7 @@ func TestRebootHaltsAndResumes(t *testing.T) {
 	r.prints(holder, resume, "exited with 100", "exit 3")
 	r.until(spare, "systemctl is-active nginx")
 	r.prints(holder, "ha status", "has halted while updating "+spare)
+	r.prints(holder, "ha ready", "its update is unfinished")
 	r.hook("echo wrong >/etc/nginx/conf.d/new.conf")
 	r.prints(holder, resume, "validate fails", "exit 3")
 	r.types(lab.Client, askSite)
@@ -131,7 +132,7 @@ func TestRebootHaltsAndResumes(t *testing.T) {
 	r.completes(spare, "2 of 2")
 	r.rebooted("host1", "host2")
 	for _, host := range r.lab.Nodes() {
-		r.types(host, "[ $(grep -c upgraded /var/log/ha-update.log) = 1 ]; systemctl is-active nginx")
+		r.types(host, "[ $(grep -c upgraded /var/lib/ha/update.log) = 1 ]; systemctl is-active nginx")
 	}
 	r.types(lab.Client, askSite)
 }
@@ -175,7 +176,7 @@ func TestRebootHookForApt(t *testing.T) {
 func TestRebootNeverStrandsAPair(t *testing.T) {
 	tier.Release(t)
 	t.Parallel()
-	for step, hook := range map[string]string{"updating": "sleep 600", "rebooting": "true"} {
+	for step, hook := range map[string]string{"updating": "sleep 600", "cancelled": "sleep 600", "rebooting": "true"} {
 		t.Run(step, func(t *testing.T) {
 			r, spare, holder := rebootPair(t)
 			r.hook(hook)
@@ -183,8 +184,11 @@ func TestRebootNeverStrandsAPair(t *testing.T) {
 			if step == "rebooting" {
 				r.types(holder, "ha wait "+spare+" offline")
 			} else {
-				r.until(spare, "ls /var/log/ha-update.log")
+				r.until(spare, "ls /var/lib/ha/update.log")
 				r.prints(holder, "ha status", "rolling reboot: updating "+spare)
+			}
+			if step == "cancelled" {
+				r.prints(holder, "ha cluster reboot --cancel; ha status", spare+" stays in standby")
 			}
 			if err := r.lab.Crash(holder); err != nil {
 				t.Fatal(err)
