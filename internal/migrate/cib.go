@@ -71,11 +71,11 @@ func (s *snapshot) idle(ctx context.Context, nodes []string) error {
 	if i < 0 || !s.Status.Quorate {
 		return errors.New("there is no DC with quorum in Pacemaker")
 	}
-	state, err := host.Run(ctx, "crmadmin", "--timeout=10000ms", "--status="+s.Status.Nodes[i].Name)
+	state, err := host.ControllerState(ctx, s.Status.Nodes[i].Name)
 	if err != nil {
 		return err
 	}
-	if !strings.Contains(state, "S_IDLE") {
+	if state != "S_IDLE" {
 		return errors.New("a transition of Pacemaker is in progress")
 	}
 	pending, err := s.simulate(ctx)

@@ -125,7 +125,10 @@ func (r *run) resumeHA() error {
 	return err
 }
 
-func (r *run) stopPacemaker() error { return r.everywhere(host.StopPacemaker, host.Mask) }
+// stopPacemaker settles twice: for a rebooted host to join, and for the DC to probe it.
+func (r *run) stopPacemaker() error {
+	return r.everywhere(host.Settle, host.Settle, host.StopPacemaker, host.Mask)
+}
 
 func (r *run) startPacemaker() error {
 	if err := r.everywhere(host.StartCorosync, host.StartPacemaker); err != nil {

@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+	"time"
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
@@ -25,6 +26,7 @@ const (
 	StartCorosync   = "start-corosync"
 	StartPacemaker  = "start-pacemaker"
 	PausePacemaker  = "pause-pacemaker"
+	Settle          = "settle"
 	StopPacemaker   = "stop-pacemaker"
 	Mask            = "mask"
 	ReturnUnits     = "return-units"
@@ -80,6 +82,9 @@ func act(ctx context.Context, action string, parked bool) error {
 	case PausePacemaker:
 		_, err := Run(ctx, "crm_attribute", "--type", "crm_config", "--name", "maintenance-mode", "--update", "true")
 		return err
+	case Settle:
+		settle(ctx)
+		return nil
 	case StopPacemaker:
 		return stopPacemaker(ctx)
 	case Mask:
@@ -110,6 +115,22 @@ func start(ctx context.Context, unit string, parked bool) error {
 		return err
 	}
 	return systemctl(ctx, "start", unit)
+}
+
+// settle gives a running Pacemaker time to join and, as the DC, to finish its transition. A stop in
+// between is safe but slow: the DC waits for the timeouts of probes on a node that has left.
+func settle(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, time.Minute)
+	defer cancel()
+	for ; ctx.Err() == nil && mayRun(ctx, pacemakerUnit); time.Sleep(500 * time.Millisecond) {
+		name, err := Run(ctx, "crm_node", "--name")
+		if err != nil {
+			continue
+		}
+		if state, _ := ControllerState(ctx, strings.TrimSpace(name)); state == "S_IDLE" || state == "S_NOT_DC" {
+			return
+		}
+	}
 }
 
 func stopPacemaker(ctx context.Context) error {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -41,6 +42,12 @@ func Run(ctx context.Context, name string, args ...string) (string, error) {
 		return "", fmt.Errorf("%s: %w: %.300q", name, err, strings.Join(strings.Fields(stderr.String()), " "))
 	}
 	return string(out), nil
+}
+
+// ControllerState returns the state of Pacemaker's controller on a node, such as S_IDLE.
+func ControllerState(ctx context.Context, node string) (string, error) {
+	out, err := Run(ctx, "crmadmin", "--timeout=10000ms", "--status="+node)
+	return regexp.MustCompile(`\bS_[A-Z_]+`).FindString(out), err
 }
 
 func systemctl(ctx context.Context, args ...string) error {
