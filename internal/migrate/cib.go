@@ -12,6 +12,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/migrate/host"
 	"linuxha/internal/pacemaker"
+	"linuxha/internal/settings"
 )
 
 // snapshot is the live CIB at one moment.
@@ -43,7 +44,7 @@ func (s *snapshot) resumed() (*snapshot, error) {
 		return nil, err
 	}
 	for _, e := range slices.Collect(tree.At("configuration", "crm_config").All()) {
-		if e.Get("name") == "maintenance-mode" {
+		if e.Get("name") == settings.MaintenanceMode.Name {
 			e.Remove()
 		}
 	}

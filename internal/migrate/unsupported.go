@@ -3,16 +3,16 @@ package migrate
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
-	"linuxha/internal/settings"
 )
 
 // unsupported returns the parts of a CIB that cannot change their manager while they run.
 func unsupported(s *snapshot) (out []string) {
 	cfg := &s.Config
-	if s.Status.HaveWatchdog || settings.IsTrue(cluster.Value(cfg.Options, "have-watchdog")) {
+	if s.Status.HaveWatchdog || cfg.At(time.Now()).Cluster().HaveWatchdog {
 		out = append(out, "the cluster uses sbd, which holds the watchdog")
 	}
 	for _, t := range s.Status.Tickets {

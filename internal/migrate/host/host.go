@@ -16,6 +16,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/settings"
 )
 
 // The actions of a client.HandoverQuestion. Look and Survey change nothing.
@@ -80,7 +81,7 @@ func act(ctx context.Context, action string, parked bool) error {
 	case StartPacemaker:
 		return start(ctx, pacemakerUnit, parked)
 	case PausePacemaker:
-		_, err := Run(ctx, "crm_attribute", "--type", "crm_config", "--name", "maintenance-mode", "--update", "true")
+		_, err := Run(ctx, "crm_attribute", "--type", "crm_config", "--name", settings.MaintenanceMode.Name, "--update", "true")
 		return err
 	case Settle:
 		settle(ctx)
@@ -98,7 +99,7 @@ func act(ctx context.Context, action string, parked bool) error {
 		if action == Retire {
 			return systemctl(ctx, "disable", "--now", "--no-block", "ha.service")
 		}
-		_, err := Run(ctx, "crm_attribute", "--type", "crm_config", "--name", "maintenance-mode", "--delete")
+		_, err := Run(ctx, "crm_attribute", "--type", "crm_config", "--name", settings.MaintenanceMode.Name, "--delete")
 		return err
 	}
 	return fmt.Errorf("unknown action %.40q; install the same version of ha on all nodes", action)
