@@ -154,6 +154,7 @@ func New(o Options) (*Core, error) {
 		return c, nil
 	}
 	c.detector = heartbeat.New(o.Node, c.self.Counter, c.times())
+	c.detector.Undamped = c.gateNeedsLink
 	c.executor = executor.New(c.self)
 	c.executor.Follow(c.now, c.state.Agreed())
 	c.replicas = replica.New(c.self)

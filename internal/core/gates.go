@@ -66,6 +66,18 @@ func (c *Core) restartClosesGate() bool {
 	return revocation.PrimaryGate(c.state, c.self.Node) != nil && c.quorate() && (!c.disksWork() || c.diskOf(c.self.Node).Stalled())
 }
 
+// gateNeedsLink reports whether this node or a peer is a primary that serves only with a lease.
+// Holding back a link that has flapped would close its gate.
+func (c *Core) gateNeedsLink(peer string) bool {
+	return revocation.PrimaryGate(c.state, peer) != nil || revocation.PrimaryGate(c.state, c.self.Node) != nil
+}
+
+// mayBeDeposed reports whether an operation demotes a primary behind a closed gate. A clean shutdown
+// would wait for replicas in vain, and archive WAL that a successor may have abandoned.
+func (c *Core) mayBeDeposed(op *event.Operation) bool {
+	return op.Action == "demote" && op.Order == 0 && slices.Contains(c.closedGates(), op.Name)
+}
+
 // inMinority reports whether the others may be about to revoke this node's databases. Silence proves
 // nothing to a daemon that has just started, or between two voters before one has the tie-breaker.
 func (c *Core) inMinority() bool {

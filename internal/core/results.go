@@ -23,6 +23,7 @@ type sentResults struct {
 func (c *Core) takeExecutor() {
 	out := c.executor.Take()
 	for _, op := range out.Operations {
+		op.Abrupt = op.Abrupt || c.mayBeDeposed(&op)
 		c.replicas.Pass(c.now.Mono, op)
 	}
 	c.takeReplicas()

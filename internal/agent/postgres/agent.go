@@ -86,11 +86,11 @@ func (a *Agent) Run(ctx context.Context, op event.Operation) event.Result {
 		defer cancel()
 	}
 	in := a.instance(op.Name)
+	if op.Abrupt {
+		in.skipCheckpoint()
+	}
 	switch op.Action {
 	case "stop":
-		if op.Abrupt {
-			in.skipCheckpoint()
-		}
 		return resultOf(ctx, in.endInTime(ctx, in.stop))
 	case "demote":
 		return resultOf(ctx, in.endInTime(ctx, in.demote))

@@ -147,7 +147,7 @@ type Operation struct {
 	// SkipDuplicateCheck: the former owner has just withdrawn the address, is confirmed off
 	// or revoked. Whether somebody else has it is asked after the start.
 	SkipDuplicateCheck bool `json:"skip_duplicate_check,omitempty"`
-	// Abrupt: a stop need not save anything, because the resource was revoked from this node.
+	// Abrupt: a stop or demotion saves nothing, because the resource was or may have been revoked.
 	Abrupt bool `json:"abrupt,omitempty"`
 
 	Order uint64 `json:"order,omitempty"` // number of the order that it carries out; 0: the executor's own wish

@@ -25,6 +25,9 @@ func (t Times) loopStall() time.Duration { return t.Stall/2 + t.Dead }
 // Detector decides by heartbeats who is reachable. Times passed in are on the
 // monotonic clock and never go back.
 type Detector struct {
+	// Undamped, if set, reports whether the links to a peer count again at once, however often they fail.
+	Undamped func(peer string) bool
+
 	self    string
 	counter uint64 // of our own incarnation
 	times   Times
@@ -281,7 +284,7 @@ func (d *Detector) judge(now time.Duration, x *peer) {
 		if !x.links[i].heard {
 			continue
 		}
-		d.judgeLink(now, &x.links[i])
+		d.judgeLink(now, x.name, &x.links[i])
 		any = any || x.links[i].up
 	}
 	reason := ""
@@ -364,7 +367,7 @@ func (d *Detector) lasted(now time.Duration, x *peer) time.Duration {
 	return now - x.since
 }
 
-func (d *Detector) judgeLink(now time.Duration, l *link) {
+func (d *Detector) judgeLink(now time.Duration, peer string, l *link) {
 	live := l.heard && l.hearsUs && now-l.heardAt < d.times.Dead
 	if l.up && !live {
 		l.failures = append(l.failures, now)
@@ -372,7 +375,7 @@ func (d *Detector) judgeLink(now time.Duration, l *link) {
 			l.failures = l.failures[1:]
 		}
 		if len(l.failures) == flapFailures && now-l.failures[0] < flapWindow*d.times.Dead {
-			l.held = true
+			l.held = d.Undamped == nil || !d.Undamped(peer)
 		}
 	}
 	if l.held && now-l.failures[len(l.failures)-1] >= flapWindow*d.times.Dead {

@@ -431,6 +431,36 @@ func TestPausesThatCostNoFailover(t *testing.T) {
 	})
 }
 
+// TestRepeatedShortFaultsKeepTheGateOpen: any other node's links would be held back after the third.
+func TestRepeatedShortFaultsKeepTheGateOpen(t *testing.T) {
+	for _, leads := range []bool{true, false} {
+		play(t, leasing(sealing(3)), func(s *stage) {
+			n := s.dbPrimary()
+			if s.leadFrom(n); !leads {
+				s.leadFrom(s.next(n))
+			}
+			closed := func() bool { return !s.host(n).gateIsOpen() || !s.db.record.IsOpen() }
+			for long := 0.9; long < 1.65; long += 0.1 {
+				s.host(n).pause(seconds(long), false)
+				s.never(4, "a pause closes the gate", closed)
+			}
+			for range 4 {
+				s.after(1200*time.Millisecond, s.partition(n))
+				s.never(4, "a partition closes the gate", closed)
+			}
+		})
+	}
+}
+
+func TestAPartitionedPrimaryEndsAbruptly(t *testing.T) {
+	play(t, sealing(3), func(s *stage) {
+		abrupt := false
+		s.onOperation = func(_ *Host, op *event.Operation) { abrupt = abrupt || op.Action == "demote" && op.Abrupt }
+		s.isolate(s.dbPrimary())
+		s.await(40, "it is demoted without a checkpoint", func() bool { return abrupt })
+	})
+}
+
 // TestRevocationSeeds runs random worlds with promote_after. HA_SIM_SEEDS and HA_SIM_FIRST change which.
 func TestRevocationSeeds(t *testing.T) {
 	seeds, _ := strconv.Atoi(os.Getenv("HA_SIM_SEEDS"))
