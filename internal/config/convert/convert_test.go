@@ -86,7 +86,7 @@ func TestTheMeaningIsKeptOrReported(t *testing.T) {
 		"stopped template": {cib{resources: `<template id="t" class="stonith" type="fence_wti">` + stopped + `</template><primitive id="old" template="t"/>`}, `!"old"`, ""},
 		"stopped by rule":  {cib{resources: device("fence_wti", strings.Replace(stopped, "<nvpair", rule, 1))}, "fence_wti", "a rule sets"},
 		"half a level": {cib{resources: device("fence_wti", stopped), more: `<fencing-topology><fencing-level id="f" target="a" index="1" devices="pdu,old"/></fencing-topology>`},
-			"!fencing_level", "cannot succeed"},
+			"!pdu", "cannot succeed"},
 		"ban from its target": {banned("#uname", "eq", "a"), "fence_wti", ""},
 		"ban from a caller":   {banned("#uname", "eq", "b"), "fence_wti", "call it from b"},
 		"ban from all":        {banned("#uname", "ne", "z"), "!fence_wti", "no node may run it"},

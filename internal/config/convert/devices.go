@@ -30,8 +30,9 @@ func (c *converter) disabledDevices() {
 			c.remark(config.Differs, at, "a location rule decides which nodes may call it; under ha, every node may")
 		case len(banned) > 0 && len(banned) == len(c.nodes()):
 			disabled[r.ID] = true
-			c.remark(config.LeftOut, at, "no node may run it, so Pacemaker never fences with it, but ha would")
+			c.remark(config.LeftOut, at, "no node may run it, so Pacemaker never fences with it")
 		default:
+			banned = slices.DeleteFunc(banned, func(node string) bool { return c.cfg.Bans(r.ID, node) }) // ha honours those
 			canFence := fencesafety.CanFence(c.cfg, nil, r, nil)
 			isTarget := func(node string) bool { can, _ := canFence(node); return can }
 			if len(banned) > 1 || len(banned) == 1 && !isTarget(banned[0]) { // a ban from its own target is customary
@@ -40,9 +41,9 @@ func (c *converter) disabledDevices() {
 		}
 	}
 	if len(disabled) > 0 {
+		c.removeLevels(disabled)
 		_, remarks := prune.Resources(c.cfg, func(r *cluster.Resource) bool { return disabled[r.ID] }, "a disabled fence device")
 		c.remarks = append(c.remarks, remarks...)
-		c.removeLevels(disabled)
 	}
 }
 
@@ -58,15 +59,24 @@ func (c *converter) hasConditionalRole(p path) bool {
 }
 
 // removeLevels removes whole levels, since each needs all of its devices: one of two PDUs cuts no power.
+// It also disables the other devices of such a level, unless a remaining one has them.
 func (c *converter) removeLevels(disabled prune.Set) {
+	var partners []string
 	c.cfg.FencingLevels = prune.Filter(c.cfg.FencingLevels, func(l *cluster.FencingLevel) bool {
 		if !slices.ContainsFunc(l.Devices, disabled.Has) {
 			return true
 		}
-		c.remark(config.LeftOut, "fencing_level "+l.Target+l.Pattern+l.Attribute,
-			"level %d has a disabled device, so it cannot succeed; if the node has no other level, any one of its devices now counts as enough", l.Index)
+		partners = append(partners, l.Devices...)
+		c.remark(config.ToMend, "fencing_level "+l.Target+l.Pattern+l.Attribute,
+			"level %d has a disabled device, so it cannot succeed, and is omitted; make sure that the node has another level, or any one of its devices counts as enough", l.Index)
 		return false
 	})
+	for _, id := range partners {
+		if !disabled[id] && !slices.ContainsFunc(c.cfg.FencingLevels, func(l cluster.FencingLevel) bool { return slices.Contains(l.Devices, id) }) {
+			disabled[id] = true
+			c.remark(config.LeftOut, "fence_device "+id, "it is in a level with a disabled device, and must not fence alone")
+		}
+	}
 }
 
 // device converts or reports the settings that the two fencers read differently.

@@ -32,7 +32,7 @@ func input(text string, beside map[string]string) Input {
 type result struct {
 	text    string
 	reports []string // the remarks that make the exit code 1
-	notes   string   // the others
+	notes   string   // the others, and those on the scripts that these tests do not supply
 }
 
 // convert also checks that the language accepts the result.
@@ -48,7 +48,7 @@ func convert(t *testing.T, in Input) result {
 	}
 	r := result{text: strings.Join(strings.Fields(string(text)), " ")}
 	for _, remark := range remarks {
-		if line := fmt.Sprintf("%s %s: %s", remark.Kind, remark.At, remark.Text); remark.Kind == config.SpelledOut {
+		if line := fmt.Sprintf("%s %s: %s", remark.Kind, remark.At, remark.Text); remark.Kind == config.SpelledOut || strings.HasPrefix(remark.Text, "it cannot be read here") {
 			r.notes += line + "\n"
 		} else {
 			r.reports = append(r.reports, line)

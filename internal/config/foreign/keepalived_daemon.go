@@ -37,11 +37,23 @@ func (h *host) reportDaemonUse(s *keepalived.Statement, argv []string) {
 		h.remark(config.ToMend, at, "%s stops or queries keepalived, which no longer moves the address; exit with 1 instead to give the address up", where)
 	case where != "":
 		h.remark(config.ToMend, at, "%s stops or queries keepalived, which will not be running; to give the address up, use a check that exits with 1", where)
-	case path.IsAbs(argv[0]):
-		if _, err := h.readScript(argv[0]); err != nil {
-			h.remark(config.SpelledOut, argv[0], "it cannot be read here; make sure that it does not stop or query keepalived")
+	default:
+		kind := config.SpelledOut
+		if s.Words[0] == "script" { // the failover depends on it
+			kind = config.ToDo
+		}
+		for i, word := range strings.Fields(line) {
+			if i == 0 && path.IsAbs(word) || hasScriptSuffix(word) {
+				if _, err := h.readScript(word); err != nil {
+					h.remark(kind, word, "it cannot be read here; make sure that it does not stop or query keepalived")
+				}
+			}
 		}
 	}
+}
+
+func hasScriptSuffix(file string) bool {
+	return slices.Contains([]string{".sh", ".py", ".pl"}, path.Ext(file))
 }
 
 // findDaemonUse searches a command line and the scripts that it leads to. It returns only the place,
@@ -59,7 +71,7 @@ func (h *host) findDaemonUse(program, line string) string {
 	}
 	for i := 0; i < len(files); i++ {
 		text, _ := h.readScript(files[i])
-		if files[i] != program && !strings.HasPrefix(text, "#!") && !slices.Contains([]string{".sh", ".py", ".pl"}, path.Ext(files[i])) {
+		if files[i] != program && !strings.HasPrefix(text, "#!") && !hasScriptSuffix(files[i]) {
 			continue // a log or another data file
 		}
 		for n, line := range strings.Split(text, "\n") {

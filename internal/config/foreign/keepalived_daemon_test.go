@@ -1,6 +1,9 @@
 package foreign
 
-import "testing"
+import (
+	"strings"
+	"testing"
+)
 
 func TestScriptsThatNeedKeepalivedAreReported(t *testing.T) {
 	const check = "vrrp_script well { script \"/bin/sh /etc/keepalived/check.sh\" } "
@@ -22,6 +25,9 @@ func TestScriptsThatNeedKeepalivedAreReported(t *testing.T) {
 		if r := convert(t, input(check+instance("track_script { well }"), files)); (r.reports != nil) != needs {
 			t.Errorf("%s: %q", line, r.reports)
 		}
+	}
+	if r := convert(t, input(check+instance("track_script { well }"), nil)); !strings.Contains(r.notes, "to do /etc/keepalived/check.sh") {
+		t.Errorf("a missing script: %s", r.notes)
 	}
 	convert(t, input(instance(`notify_fault "/bin/systemctl restart keepalived"`), nil)).reported(t, "to mend main:5: the command stops")
 }

@@ -128,7 +128,7 @@ func (h *host) replication(dynamic section) {
 	}
 	h.remark(config.SpelledOut, "postgres "+h.block.name, `promote_after = "lease" fails over without a fence device, as Patroni does; two nodes need a witness or a tie-breaker in place of etcd`)
 	ttl := cmp.Or(dynamic.text("ttl"), "30")
-	h.remark(config.SpelledOut, "ttl", `a failover begins after a few seconds instead of %s s; if hosts can pause, write detection = "patient" in the cluster block`, ttl)
+	h.remark(config.ToDo, "ttl", `a pause of a few seconds now causes a failover; to wait as long as Patroni, write detection = { interval = "1s", dead_time = %q } in the cluster block`, ttl+"s")
 }
 
 // slotOf returns the name of the slot that Patroni keeps for a member.

@@ -2,6 +2,7 @@ package patroni
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -33,7 +34,7 @@ func input(local, dynamic string) Input {
 	}
 }
 
-// check expects a part of the text, which "!" negates, and a report; without one, the import is complete.
+// check expects a part of the text, which "!" negates, and a report; without one, only the ttl is reported.
 func check(t *testing.T, in Input, part, report string) {
 	t.Helper()
 	text, remarks, err := Convert(in)
@@ -43,6 +44,13 @@ func check(t *testing.T, in Input, part, report string) {
 	if want, not := strings.CutPrefix(part, "!"); strings.Contains(strings.Join(strings.Fields(text), " "), want) == not {
 		t.Errorf("want %s in:\n%s", part, text)
 	}
+	ttl := slices.IndexFunc(remarks, func(r config.Remark) bool {
+		return r.Kind == config.ToDo && strings.Contains(r.Text, `dead_time = "30s"`)
+	})
+	if ttl < 0 {
+		t.Fatalf("the ttl is not reported: %v", remarks)
+	}
+	remarks = slices.Delete(remarks, ttl, ttl+1)
 	if said := fmt.Sprint(remarks); config.Incomplete(remarks) != (report != "") || !strings.Contains(said, report) || strings.Contains(text+said, "SECRET") {
 		t.Errorf("want the report %q, and no password:\n%s%s", report, text, said)
 	}
