@@ -3,7 +3,6 @@ package status
 import (
 	"cmp"
 	"fmt"
-	"net"
 	"strings"
 
 	"linuxha/client"
@@ -26,7 +25,7 @@ func (d *database) addConnection(x *client.Database) (virtualIP *Primitive) {
 	}
 	var servers []string
 	for _, node := range d.context.Nodes {
-		servers = append(servers, net.JoinHostPort(node, port))
+		servers = append(servers, node+":"+port)
 	}
 	x.Connection = fmt.Sprintf("host=%s port=%s target_session_attrs=read-write %s", strings.Join(d.context.Nodes, ","), port, libpqTimeouts)
 	x.JDBC = "jdbc:postgresql://" + strings.Join(servers, ",") + "/DATABASE?targetServerType=primary&connectTimeout=2&tcpKeepAlive=true"

@@ -1,13 +1,6 @@
 package patroni
 
-import (
-	"fmt"
-	"strconv"
-	"strings"
-
-	"github.com/hashicorp/hcl/v2/hclwrite"
-	"github.com/zclconf/go-cty/cty"
-)
+import "linuxha/internal/config"
 
 // block is a postgres block. It is printed here, because it may have placeholders that config refuses.
 type block struct {
@@ -20,63 +13,33 @@ type block struct {
 	settings                    map[string]string
 }
 
-// attribute has the expression "" if it is not set.
-type attribute struct{ name, expression string }
-
 func (b *block) attributes() []attribute {
 	return []attribute{
-		{"adopt", single(b.adopt)}, {"data", single(b.data)}, {"bin", single(b.bin)},
-		{"port", single(b.port)}, {"health_port", single(b.healthPort)}, {"promote_after", single("lease")},
-		{"synchronous", single(b.synchronous)}, {"synchronous_min", single(b.synchronousMin)},
-		{"max_wal_kept", single(b.maxWALKept)}, {"client_ca", single(b.clientCA)},
-		{"never_primary", list(b.neverPrimary)}, {"slots", list(b.slots)},
-		{"hba", list(b.hba)}, {"ident", list(b.ident)}, {"settings", object(b.settings)},
+		{"adopt", b.adopt}, {"data", b.data}, {"bin", b.bin},
+		{"port", b.port}, {"health_port", b.healthPort}, {"promote_after", "lease"},
+		{"synchronous", b.synchronous}, {"synchronous_min", b.synchronousMin},
+		{"max_wal_kept", b.maxWALKept}, {"client_ca", b.clientCA},
+		{"never_primary", b.neverPrimary}, {"slots", b.slots},
+		{"hba", b.hba}, {"ident", b.ident}, {"settings", b.settings},
 	}
+}
+
+type attribute struct {
+	name  string
+	value any
 }
 
 func (b *block) text() string {
-	var text strings.Builder
-	fmt.Fprintf(&text, "postgres %q {\n", b.name)
+	w := config.NewBlockWriter("postgres", b.name)
 	for _, a := range b.attributes() {
-		if a.expression != "" {
-			fmt.Fprintf(&text, "%s = %s\n", a.name, a.expression)
+		switch value := a.value.(type) {
+		case string:
+			w.Value(a.name, value)
+		case []string:
+			w.List(a.name, value)
+		case map[string]string:
+			w.Object(a.name, value)
 		}
 	}
-	return string(hclwrite.Format([]byte(text.String() + "}\n")))
-}
-
-func value(text string) cty.Value {
-	if n, err := strconv.Atoi(text); err == nil && strconv.Itoa(n) == text {
-		return cty.NumberIntVal(int64(n))
-	}
-	return cty.StringVal(text)
-}
-
-func single(text string) string {
-	if text == "" {
-		return ""
-	}
-	return string(hclwrite.TokensForValue(value(text)).Bytes())
-}
-
-func list(items []string) string {
-	if len(items) == 0 {
-		return ""
-	}
-	var lines strings.Builder
-	for _, item := range items {
-		lines.WriteString(single(item) + ",\n")
-	}
-	return "[\n" + lines.String() + "]"
-}
-
-func object(entries map[string]string) string {
-	if len(entries) == 0 {
-		return ""
-	}
-	values := map[string]cty.Value{}
-	for name, text := range entries {
-		values[name] = value(text)
-	}
-	return string(hclwrite.TokensForValue(cty.ObjectVal(values)).Bytes())
+	return w.End()
 }

@@ -67,7 +67,7 @@ func (h *host) compare(peer *host) {
 	}
 	theirs := peer.block.attributes()
 	for i, own := range h.block.attributes() {
-		if own != theirs[i] {
+		if fmt.Sprintf("%q", own.value) != fmt.Sprintf("%q", theirs[i].value) {
 			h.remark(config.Differs, peer.file, "it has another value for %s; all nodes get that of %s", own.name, h.file)
 		}
 	}
