@@ -19,6 +19,7 @@ type view struct {
 	mu      sync.Mutex
 	state   *cluster.State
 	local   *event.Local
+	localAt time.Time
 	changed chan struct{}
 
 	deriving sync.Mutex // guards derived; the loop never takes it
@@ -40,7 +41,7 @@ func (v *view) forget() {
 }
 
 func (v *view) setState(s *cluster.State) { v.set(func() { v.state = s }) }
-func (v *view) setLocal(l *event.Local)   { v.set(func() { v.local = l }) }
+func (v *view) setLocal(l *event.Local)   { v.set(func() { v.local, v.localAt = l, time.Now() }) }
 
 func (v *view) set(change func()) {
 	v.mu.Lock()
@@ -55,7 +56,19 @@ func (v *view) set(change func()) {
 func (d *Daemon) State() (*cluster.State, *event.Local) {
 	d.view.mu.Lock()
 	defer d.view.mu.Unlock()
-	return d.view.state, d.view.local
+	return d.view.state, aged(d.view.state, d.view.local, time.Since(d.view.localAt))
+}
+
+// aged corrects the view of a loop that has stalled beyond its lease. Nothing may fence this node, so
+// its health checks and claims have to end by themselves, as its gates do.
+func aged(s *cluster.State, local *event.Local, age time.Duration) *event.Local {
+	const refresh = 2 * time.Second // a running loop replaces its view well within this
+	if !local.Quorate || age < refresh || len(s.Agreed().Revocable()) == 0 || age < refresh+s.Lease() {
+		return local
+	}
+	stale := *local
+	stale.Quorate, stale.ClosedGates = false, s.Agreed().Revocable()
+	return &stale
 }
 
 // View returns the status of State. The caller's goroutine derives it, so the loop must not call it.
