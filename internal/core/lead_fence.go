@@ -215,7 +215,7 @@ func (c *Core) mustFence(m *cluster.Member) bool {
 	if c.state.LossIsFinal(m) {
 		return !hasRebooted(m.Incarnation, v) && !c.returns(m, v)
 	}
-	return !v.Reachable && !c.asks(m) && c.fencingIsDue(m, v)
+	return !v.Reachable && !c.asks(m) && !c.restarts(m.Name) && c.fencingIsDue(m, v)
 }
 
 func (c *Core) fencingByID(id uint64) *cluster.Fencing {

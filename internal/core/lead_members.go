@@ -188,7 +188,7 @@ func (c *Core) reviewSameLife(m *cluster.Member, v heartbeat.View) {
 // reviewSilent looks at a member that should be heard and is not.
 func (c *Core) reviewSilent(m *cluster.Member, v heartbeat.View) {
 	now := c.now.Mono
-	if c.detector.InDoubt(now) || c.restarts(m.Name) || v.New || c.tooSoon(&v) {
+	if c.detector.InDoubt(now) || c.restarts(m.Name) && !c.outlastsGate(m, v) || v.New || c.tooSoon(&v) {
 		return
 	}
 	if c.inFirstGrace(m) {

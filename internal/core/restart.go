@@ -28,12 +28,18 @@ func (c *Core) leaves(from cluster.Incarnation, l *event.Leave) {
 	delete(c.graces, from.Node)
 	if l.Restart {
 		wait := restartGrace
-		if g := revocation.PrimaryGate(c.state, from.Node); g != nil && c.state.HoldsOnlyRevocable(c.state.Member(from.Node)) {
-			wait = min(wait, g.Expiry()) // from then on it serves no client
+		if g := revocation.PrimaryGate(c.state, from.Node); g != nil && c.raft.Pair() && c.state.HoldsOnlyRevocable(c.state.Member(from.Node)) {
+			wait = min(wait, g.Expiry()) // a pair cannot revoke before it has decided on the whole node
 		}
 		c.graces[from.Node] = grace{from, c.now.Mono + wait}
 		c.trace("the daemon of %s restarts", from.Node)
 	}
+}
+
+// outlastsGate reports whether a restarting primary serves no client any more, and can be replaced.
+func (c *Core) outlastsGate(m *cluster.Member, v heartbeat.View) bool {
+	g := revocation.PrimaryGate(c.state, m.Name)
+	return g != nil && !c.raft.Pair() && c.now.Mono-v.HeardAt >= g.Expiry() && c.state.NeedsFencing(g.Resource, m.Name) == ""
 }
 
 // heardAnew takes the first heartbeat of an incarnation.

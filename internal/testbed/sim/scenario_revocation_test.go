@@ -202,6 +202,21 @@ func TestARestartThatNeverEnds(t *testing.T) {
 	})
 }
 
+// TestASlowRestartBesideAService (S2): the database does not wait for it, and the fencing does.
+func TestASlowRestartBesideAService(t *testing.T) {
+	play(t, withService(withBMC(sealing(3))), func(s *stage) {
+		n, boots := s.dbPrimary(), s.boots()
+		s.serveBeside(n)
+		s.host(n).stopped = true
+		s.host(n).daemonStep(event.Stopping{Restart: true})
+		s.awaitSuccessor(6)
+		s.pass(12)
+		s.begin(n)
+		s.awaitReturn()
+		s.noShots(boots, n)
+	})
+}
+
 // TestARestartWaitsForTheDisks (S2): without a commit, the next daemon would get no lease.
 func TestARestartWaitsForTheDisks(t *testing.T) {
 	play(t, sealing(3), func(s *stage) {
