@@ -113,7 +113,7 @@ func enums() map[reflect.Type][]string {
 		reflect.TypeFor[client.DatabaseState]():   {"serving", "waiting", "creating", "promoting", "blocked", "stopped", "unknown"},
 		reflect.TypeFor[client.TiebreakerState](): {"ready", "taken", "unreachable", "invalid", "unknown", "inactive", "unused"},
 		reflect.TypeFor[client.CopyState](): {
-			"primary", "streaming", "connecting", "sealed", "starting", "creating", "restoring", "superseded", "rewinding", "rebuilding",
+			"primary", "streaming", "connecting", "revoked", "sealed", "starting", "creating", "restoring", "superseded", "rewinding", "rebuilding",
 			"empty", "unusable", "full", "stopped", "offline", "unknown",
 		},
 	}
