@@ -22,7 +22,7 @@ func TestCheckParameters(t *testing.T) {
 	if err := Web.Check(cluster.NVPair{Name: "port", Value: "http"}); err == nil {
 		t.Error("bad port passes")
 	}
-	if missing := ip.Missing([]cluster.NVPair{{Name: "link", Value: "eth0"}}); !slices.Equal(missing, []string{"address"}) {
+	if missing := Process.Missing([]cluster.NVPair{{Name: "user", Value: "nobody"}}); !slices.Equal(missing, []string{"command"}) {
 		t.Errorf("missing %v", missing)
 	}
 }
