@@ -12,6 +12,7 @@ import (
 	"linuxha/internal/health"
 	"linuxha/internal/healthport"
 	"linuxha/internal/readiness"
+	"linuxha/internal/replication"
 )
 
 // gatedDatabase adds the database orders with a value of promote_after, and loads its gates.
@@ -107,6 +108,16 @@ func TestPromoteAfterWithoutAGate(t *testing.T) {
 	}
 }
 
+func TestPromoteAfterDuringTheFirstCopy(t *testing.T) {
+	w := unfencedWorld(t, "sealing", "")
+	r := w.state.Replicated("orders-server")
+	r.Sets = []replication.Set{{Serial: 4}}
+	w.record(r)
+	if e := w.ifLost("orders", "alpha"); e.Outcome != readiness.Waits || e.Mend != nil || !strings.Contains(e.Why, "wait until") {
+		t.Errorf("got %+v", e)
+	}
+}
+
 func TestPromoteAfterOverridesNoQuorum(t *testing.T) {
 	w := unfencedWorld(t, "sealing", "")
 	w.text = strings.Replace(w.text, "{}", `{ no_quorum = "freeze" }`, 1)
@@ -156,7 +167,7 @@ func TestPromoteAfterClosesTheHealthPort(t *testing.T) {
 		expect("in a minority", inMinority)
 		w.local.Minority, w.local.ClosedGates = false, []string{"orders-server"}
 		expect("behind a closed gate", 503)
-		w.shows("its server is cut off from the network")
+		w.shows("its server is cut off from the network", "unless quorum returns: orders")
 		w.local.ClosedGates, w.local.Contact = nil, -1
 		w.peer("beta").Reachable, w.peer("gamma").Reachable = false, false
 		expect("after a restart in a minority", 503)

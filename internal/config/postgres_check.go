@@ -100,15 +100,19 @@ func checkRevocation(at, id string, running, next *cluster.State) []Problem {
 
 func checkPolicy(at string, p replication.Policy) []Problem {
 	replicas := len(slices.DeleteFunc(slices.Clone(p.Nodes), func(node string) bool { return slices.Contains(p.NeverPrimary, node) })) - 1
+	few := "no replica"
+	if replicas > 0 {
+		few = fmt.Sprintf("only %d of the replicas", replicas)
+	}
 	switch {
 	case replicas < 0:
 		return []Problem{{At: at, Text: "no member of the cluster may be the primary", Hint: "check nodes and never_primary; a witness keeps no copy"}}
 	case replicas < p.SynchronousMin:
 		return []Problem{{At: at, Member: ParamMember(cluster.SynchronousMinParam), Hint: "lower synchronous_min, or add a node",
-			Text: fmt.Sprintf("every commit would wait: only %d of the replicas can confirm it", replicas)}}
+			Text: "every commit would wait: " + few + " can confirm it"}}
 	case replicas < p.Synchronous:
 		return []Problem{{At: at, Member: ParamMember(cluster.SynchronousParam), Remark: true,
-			Text: fmt.Sprintf("only %d of the replicas can confirm commits, and synchronous is %d", replicas, p.Synchronous)}}
+			Text: fmt.Sprintf("%s can confirm commits, and synchronous is %d", few, p.Synchronous)}}
 	}
 	return nil
 }

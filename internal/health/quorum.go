@@ -49,16 +49,16 @@ func findNoQuorum(f *facts) []problem {
 	if f.needsNoQuorum() {
 		return []problem{f.withoutQuorum()}
 	}
-	text := f.Node + " has no quorum"
+	text := f.Node + " has no quorum" + f.impendingStop() + ": "
 	if down := f.givenUp(); down != nil {
-		text += ", and " + subject(down, "no longer serves", "no longer serve") + " here"
+		text += subject(down, "no longer serves", "no longer serve") + " here, and "
 	}
-	text += f.impendingStop() + ": nothing new is started here"
+	text += "nothing new is started here"
 	if f.State.Agreed().HasStateless() {
 		text += " except stateless services"
 	}
 	if !f.AsOf.IsZero() && len(f.Nodes) > 1 {
-		text += ", and the other nodes are shown as of " + f.AsOf.Format(time.DateTime)
+		text += "; the other nodes are shown as of " + f.AsOf.Format(time.DateTime)
 	}
 	return []problem{{text: text, hint: f.quorumHint()}}
 }

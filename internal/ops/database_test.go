@@ -118,7 +118,8 @@ func TestChecksOfDatabases(t *testing.T) {
 		`postgres "pg" { synchronous = 2 }`:                                                "remark: only 1 of the replicas can confirm",
 		"postgres \"pg\" {}\npostgres \"x\" {}":                                            "error: pg-server has port 5432 on a too",
 		"postgres \"pg\" { nodes = [\"a\"] }\npostgres \"x\" { nodes = [\"b\"] }":          "remark: a new",
-		"postgres \"pg\" {\nsynchronous_min = 1\nnever_primary = [\"b\"]\n}":               "error: every commit would wait",
+		"postgres \"pg\" {\nsynchronous_min = 1\nnever_primary = [\"b\"]\n}":               "error: every commit would wait: no replica can",
+		`postgres "pg" { nodes = ["a"] }`:                                                  "remark: no replica can confirm commits",
 		`postgres "pg" { nodes = ["A", "b"] }`:                                             "error: node names are case-sensitive here",
 	} {
 		cfg, err := config.Parse(config.Source{Name: "site.hcl", Text: []byte(text)})

@@ -132,6 +132,8 @@ func (r *recovery) lose(l loss) {
 		block := r.m.agreed.BlockOf(r.m.agreed.ServiceOf(at.Resource))
 		switch f := r.hit(at, r.detect); {
 		case !f.away, r.m.agreed.Stateless(at.Resource), r.revoked[block] != nil:
+		case l.unknown != "" && r.m.awaitsReplica(block, l.node):
+			f.waits, f.mend = "no replica is certain to have all commits of "+l.node+" yet; wait until 'ha status' shows one that confirms them", nil
 		case l.unknown != "":
 			f.waits, f.mend = l.unknown+r.whyNotRevoked(block), mendFencing
 		case l.cut && !r.m.State.CutBy(at.Resource):

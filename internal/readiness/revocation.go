@@ -87,6 +87,16 @@ func (r *recovery) revoke() {
 	}
 }
 
+// awaitsReplica reports whether the primary of a database with promote_after is on a node, and has
+// no successor until a replica has caught up. A fence device would not help.
+func (m *Model) awaitsReplica(id, node string) bool {
+	if id == "" || !m.State.IsPrimary(id, node) {
+		return false
+	}
+	c := m.State.ReplicationContext(id)
+	return c.Policy.Synchronous > 0 && !m.State.Replicated(id).HasSuccessor(c)
+}
+
 // whyNotRevoked continues the reason for which a database with promote_after waits for a lost node.
 func (r *recovery) whyNotRevoked(id string) string {
 	for i := 0; id != "" && i < len(r.lost); i++ {
