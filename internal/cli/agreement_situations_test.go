@@ -226,7 +226,7 @@ var situations = []situation{
 	{name: "a spare has lost its default route", cause: func(w *world) { w.attribute("beta", "#no-gateway-a", cluster.NoRoute) },
 		grade: critical, problems: "no-gateway", alerts: "no-gateway", site: "ok here", primary: true},
 	{name: "a spare's port is closed", cause: func(w *world) { w.closePort(false) },
-		grade: warning, problems: "port-closed", alerts: "port-closed", site: "ok here", primary: true},
+		grade: warning, problems: "port-closed", alerts: "port-closed", site: "ok here", primary: true, unready: true},
 	{name: "a virtual IP is unreachable", cause: func(w *world) { w.closePort(true) },
 		grade: critical, problems: "address-unreachable", alerts: "address-unreachable", site: "ok here", primary: true, unready: true},
 	{name: "a claim fails", cause: func(w *world) { w.claim(cluster.ClaimReport{Delivered: true, Failure: "claim exited with 1"}) },

@@ -120,6 +120,7 @@ func agree(c *Config, format int) *Agreed {
 	}
 	a.placedAddresses = a.findPlacedAddresses(c)
 	a.findEndpoints()
+	a.findHealthEndpoints()
 	a.findBlocks()
 	a.findClaims()
 	return a.Agreed

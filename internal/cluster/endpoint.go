@@ -9,13 +9,15 @@ import (
 	"linuxha/internal/settings"
 )
 
-// Endpoint is a virtual IP with the TCP ports of the service behind it. Package reach probes it.
+// Endpoint is a virtual IP with the TCP ports of the service behind it, or a health port.
+// Package reach probes it.
 type Endpoint struct {
 	ID, Link    string
 	Address     netip.Addr
 	Ports       []uint16
 	Own, Served *Service // the same if the address is a member of a group
 	Balanced    bool
+	HealthPort  bool // it has no Address, and is open on every node, wherever Served runs
 	Managed     bool // all of Served is, and none of it is in maintenance
 	Index       int  // in Endpoints
 }
@@ -23,6 +25,9 @@ type Endpoint struct {
 // ProbeAttribute begins the transient attributes of package reach that a cleanup deletes. The id of
 // a virtual IP and "#" follow.
 const ProbeAttribute = PrivateAttribute + "#probe-"
+
+// DefaultLinkPort is the port of a member's link that names none.
+const DefaultLinkPort = 694
 
 // DefaultPorts has the built-in agents that listen on their parameter "port".
 var DefaultPorts = map[Agent]string{PostgresAgent: "5432", {Class: "ha", Type: "web"}: "80"}

@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"cmp"
+	"fmt"
 	"net/netip"
 )
 
@@ -14,6 +15,21 @@ func (c *Config) HealthPorts() map[uint16]string {
 		}
 	})
 	return ports
+}
+
+// findHealthEndpoints adds the health ports to the endpoints. Their ids have a suffix that
+// ConfiguredID removes, since a virtual IP may have a health port too.
+func (a *agreement) findHealthEndpoints() {
+	a.config.EachPath(func(path []*Resource) {
+		r := path[len(path)-1]
+		if r.HealthPort == 0 || a.format < FormatHealthPort {
+			return
+		}
+		if v := a.ServiceOf(r.ID); v != nil && !v.Stopped && len(v.Parts) > 0 && a.resources[r.ID].probed {
+			e := &Endpoint{ID: fmt.Sprint(r.ID, ":", r.HealthPort), Ports: []uint16{r.HealthPort}, Own: v, Served: v, HealthPort: true, Index: len(a.endpoints)}
+			a.endpoints, a.endpointsOf[v.ID] = append(a.endpoints, e), append(a.endpointsOf[v.ID], e)
+		}
+	})
 }
 
 // ServedPorts returns the TCP ports that a primitive is known to listen on: that of its built-in

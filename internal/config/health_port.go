@@ -1,6 +1,7 @@
 package config
 
 import (
+	"fmt"
 	"net/netip"
 	"strconv"
 
@@ -45,7 +46,9 @@ func (v *validator) healthPorts() {
 	})
 	for _, e := range cluster.Agree(v.cfg).Endpoints() {
 		for _, port := range e.Ports {
-			users[port] = e.Served.ID
+			if !e.HealthPort {
+				users[port] = e.Served.ID
+			}
 		}
 	}
 	v.cfg.EachPath(func(path []*cluster.Resource) {
@@ -61,4 +64,22 @@ func (v *validator) healthPorts() {
 		}
 		users[r.HealthPort] = r.ID
 	})
+}
+
+// linkPorts refuses a health port on which a member listens for the cluster.
+func (c *memberCheck) linkPorts() {
+	ports := c.cfg.HealthPorts()
+	for _, m := range c.members {
+		for _, link := range m.Links {
+			port := uint16(cluster.DefaultLinkPort)
+			if a, err := netip.ParseAddrPort(link); err == nil {
+				port = a.Port()
+			}
+			if id := ports[port]; id != "" {
+				delete(ports, port)
+				c.problems = append(c.problems, Problem{At: title(c.cfg.FindResource(id)), Member: healthPortAttr,
+					Text: fmt.Sprintf("health_port %d is the cluster's own port on %s", port, m.Name), Hint: "choose a free port, such as 8008"})
+			}
+		}
+	}
 }

@@ -55,3 +55,18 @@ func TestBadHealthPorts(t *testing.T) {
 		}
 	}
 }
+
+func TestHealthPortIsNotTheClustersPort(t *testing.T) {
+	for _, c := range []struct {
+		port, link string
+		problems   int
+	}{{"694", "10.0.0.1", 1}, {"694", "10.0.0.1:700", 0}, {"700", "[fd00::1]:700", 1}, {"8008", "fd00::1", 0}} {
+		cfg, err := Parse(Source{Name: "x.hcl", Text: []byte(`postgres "db" { health_port = ` + c.port + ` }`)})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := CheckMembers(cfg, []cluster.Member{{Name: "a", Links: []string{c.link, c.link}}}); len(got) != c.problems {
+			t.Errorf("%+v: got %v", c, got)
+		}
+	}
+}

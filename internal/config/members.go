@@ -12,7 +12,7 @@ import (
 )
 
 // CheckMembers checks what cfg says of nodes against the members of the cluster: names
-// of nodes that do not exist, and addresses that are the members' own.
+// of nodes that do not exist, and addresses and ports that are the members' own.
 func CheckMembers(cfg *cluster.Config, members []cluster.Member) []Problem {
 	c := &memberCheck{cfg: cfg, members: members}
 	for _, m := range members {
@@ -25,6 +25,7 @@ func CheckMembers(cfg *cluster.Config, members []cluster.Member) []Problem {
 	owner := linkOwners(members)
 	c.ownAddresses(owner)
 	c.tiebreakerHost(owner)
+	c.linkPorts()
 	return c.problems
 }
 

@@ -60,7 +60,16 @@ func (l *life) observeDrill(ctx context.Context, id uint64) {
 	}
 }
 
-// failDrill ends a drill after which an address is unreachable, and reverses its move. The probes
+// checkDrillTarget fails a drill towards this node if load balancers cannot find the service here.
+func (l *life) checkDrillTarget(ctx context.Context, state *cluster.State) {
+	if d := state.OpenDrill(); d != nil && d.To == l.d.settings.Node {
+		if r := reach.HealthPortsAfter(state, d); r.Verdict == reach.Closed {
+			l.commit(ctx, failDrill(d, "on "+d.To+", health "+r.Text)...)
+		}
+	}
+}
+
+// failDrill ends a drill after which a port is unreachable, and reverses its move. The probes
 // return a VRRP address.
 func failDrill(d *cluster.Drill, finding string) []cluster.Command {
 	commands := []cluster.Command{{Drill: &cluster.Drill{ID: d.ID, Error: finding + ", although it did before the drill"}}}

@@ -64,6 +64,7 @@ func (p *probing) round(ctx context.Context) {
 	if before == nil {
 		return
 	}
+	p.l.checkDrillTarget(ctx, before)
 	rounds := p.scan(before)
 	state := p.state()
 	if state == nil || state.ReconfiguredSince(before) {
@@ -137,6 +138,12 @@ func (p *probing) scan(state *cluster.State) (rounds []reach.Round) {
 }
 
 func (l *life) sourceFor(e *cluster.Endpoint) (syn.Source, error) {
+	if e.HealthPort { // the load balancer's network is unknown
+		if own := l.d.local[0].Addr(); own.IsGlobalUnicast() {
+			return syn.Source{Address: own}, nil
+		}
+		return syn.Source{}, nil
+	}
 	name, err := l.runner.InterfaceFor(e.Address, e.Link)
 	if err != nil {
 		return syn.Source{}, err

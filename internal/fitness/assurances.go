@@ -54,7 +54,7 @@ func (t *Table) assurances(v *cluster.Service, m *cluster.Member) (f Fitness) {
 			add(Claim, id, fmt.Sprintf("the claim of %s (%s)", id, cmp.Or(r.Unverified, "only a takeover or drill tests it")))
 		}
 	}
-	if len(t.addresses[v]) > 0 {
+	if t.hasPorts(v) {
 		switch r := reach.Node(t.s, v, m.Name); r.Verdict {
 		case reach.Open:
 			add(Probe, t.front(v), "")

@@ -45,7 +45,7 @@ func (t *Table) Faults(v *cluster.Service, node string) (f Fitness) {
 			f = append(f, fault(Claim, id, "it could not claim %s: %s", id, m.Claim(id).Failure))
 		}
 	}
-	if len(t.addresses[v]) > 0 {
+	if t.hasPorts(v) {
 		if r := reach.Node(t.s, v, node); r.Verdict == reach.Closed {
 			f = append(f, Evidence{Source: Probe, Resource: t.front(v), Verdict: Unfit, Text: r.Text, Advisory: !r.Diverts})
 		}

@@ -136,6 +136,11 @@ func (t *Table) parts(v *cluster.Service) []string {
 	return parts
 }
 
+// hasPorts reports whether clients find a service by a virtual IP or a probed health port.
+func (t *Table) hasPorts(v *cluster.Service) bool {
+	return len(t.addresses[v]) > 0 || slices.ContainsFunc(t.s.Agreed().EndpointsOf(v), func(e *cluster.Endpoint) bool { return e.HealthPort })
+}
+
 // front returns the primitive at which clients arrive.
 func (t *Table) front(v *cluster.Service) string {
 	if len(t.addresses[v]) > 0 {

@@ -11,6 +11,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/reach"
 	"linuxha/internal/readiness"
 	"linuxha/internal/status"
 )
@@ -59,6 +60,9 @@ func planDrill(facts readiness.Facts, q client.DrillRequest) (*client.DrillPlan,
 	d, effects, afterwards, err := model.Drill(v, q.Fence)
 	if err != nil {
 		return nil, refusal(cluster.RefusedUnsafe, "no drill of %s: %v", v.ID, err)
+	}
+	if r := reach.HealthPortsAfter(state, &d); r.Verdict == reach.Closed {
+		return nil, refusal(cluster.RefusedUnsafe, "no drill of %s: on %s, health %s; see 'ha status'", v.ID, d.To, r.Text)
 	}
 	if err := addObserver(state, &d); err != nil {
 		return nil, err

@@ -9,7 +9,7 @@ import (
 )
 
 func ifIntended(e *cluster.Endpoint) string {
-	return fmt.Sprintf("; if the nodes are meant to have no access, run 'ha resource cleanup %s'", e.ID)
+	return fmt.Sprintf("; if the nodes are meant to have no access, run 'ha resource cleanup %s'", cluster.ConfiguredID(e.ID))
 }
 
 // probedEndpoints returns none without quorum, when the reports are no longer renewed.
@@ -44,9 +44,13 @@ func findUnreachablePorts(f *facts) (out []problem) {
 				return nil
 			}
 			seen[object] = true
+			hint := "check the firewall of " + m.Name + ", and the addresses that the service listens on"
+			if e.HealthPort {
+				hint = "load balancers need this health_port: check the firewall of " + m.Name
+			}
 			return []problem{{
 				object: object, resource: e.Served.Parts[0], text: fmt.Sprintf("clients may not reach %s: %s", object, r.Text),
-				hint: "check the firewall of " + m.Name + ", and the addresses that the service listens on" + ifIntended(e),
+				hint: hint + ifIntended(e),
 			}}
 		})...)
 	}

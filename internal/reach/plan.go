@@ -32,10 +32,14 @@ func Probes(s *cluster.State, e *cluster.Endpoint, self string) (probes []Probe)
 	if at < 0 || !counts(s, e, &s.Members[at]) {
 		return nil
 	}
+	family := e.Address
+	if e.HealthPort {
+		family = Source(e, &s.Members[at])
+	}
 	for step, targets := 1, 0; step < len(s.Members) && targets < targetsEach; step++ {
 		m := &s.Members[(at+step)%len(s.Members)]
 		own := Source(e, m)
-		if m.State != cluster.NodeOnline || own.BitLen() != e.Address.BitLen() {
+		if m.State != cluster.NodeOnline || !own.IsValid() || own.BitLen() != family.BitLen() {
 			continue
 		}
 		if counts(s, e, m) { // otherwise it does not probe those after it

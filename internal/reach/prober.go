@@ -150,7 +150,7 @@ func (t *tally) outcome(p Probe, was outcome) outcome {
 		h = t.Ask(p.Node)
 		t.hosts[p.Node] = h
 	}
-	if h == nil || slices.Contains(h.Busy, p.To.Port()) || p.running && !h.Runs {
+	if h == nil || slices.Contains(h.Busy, p.To.Port()) || p.running && !h.Runs && !t.Endpoint.HealthPort {
 		return was
 	}
 	if t.after.strikes[p] = t.before.strikes[p] + 1; t.after.strikes[p] < failAfter {
@@ -202,7 +202,7 @@ func (t *tally) divert() (closedNodes string) {
 		mayLeave := own.Verdict == Closed || drilled
 		r.Divert = r.Divert && mayLeave
 		// It takes two rounds: a fault between two nodes shows, and ends, on one of them first.
-		t.after.divertible[node] = mayLeave && e.Served.Stateless && anotherPasses(t.s, e, m)
+		t.after.divertible[node] = mayLeave && e.Served.Stateless && !e.HealthPort && anotherPasses(t.s, e, m)
 		switch {
 		case r.Divert || !t.after.divertible[node] || !t.before.divertible[node]:
 		case diverted(others) || !receives(t.s, e, m): // this moves no traffic

@@ -63,6 +63,19 @@ func At(s *cluster.State, e *cluster.Endpoint, m *cluster.Member) Result {
 	return r
 }
 
+// HealthPortsAfter returns the worst result of the health ports of a drill's services, on its target.
+func HealthPortsAfter(s *cluster.State, d *cluster.Drill) (worst Result) {
+	m := s.Member(d.To)
+	for _, e := range s.Agreed().Endpoints() {
+		if m != nil && e.HealthPort && (e.Served.ID == d.Service || slices.Contains(d.With, e.Served.ID)) {
+			if r := At(s, e, m); r.Verdict > worst.Verdict {
+				worst = r
+			}
+		}
+	}
+	return worst
+}
+
 // WorkingPorts returns the ports that have answered at a virtual IP, on any holder.
 func WorkingPorts(s *cluster.State, e *cluster.Endpoint) []uint16 {
 	worked := recall(s, e).Worked
@@ -101,7 +114,7 @@ func EndpointOf(s *cluster.State, id string) *cluster.Endpoint {
 
 // Holder returns the only member on which a virtual IP serves, or nil.
 func Holder(s *cluster.State, e *cluster.Endpoint) *cluster.Member {
-	if on := s.Facts.Service(e.Own).On; len(on) == 1 {
+	if on := s.Facts.Service(e.Own).On; len(on) == 1 && !e.HealthPort {
 		return s.Member(on[0])
 	}
 	return nil
@@ -115,9 +128,9 @@ func tenure(s *cluster.State, e *cluster.Endpoint, m *cluster.Member) int64 {
 	return s.Facts.Service(e.Own).Since.UnixMicro()
 }
 
-// runs reports whether the service is expected to accept connections on m.
+// runs reports whether the ports are expected to accept connections on m.
 func runs(s *cluster.State, e *cluster.Endpoint, m *cluster.Member) bool {
-	return e.Managed && s.ServesAll(m, e.Served.Parts) && !s.InMode(m.Name, cluster.HoldMaintenance)
+	return e.HealthPort || e.Managed && s.ServesAll(m, e.Served.Parts) && !s.InMode(m.Name, cluster.HoldMaintenance)
 }
 
 // receives reports whether m is expected to answer at the virtual IP.
@@ -202,6 +215,8 @@ func unprobeable(s *cluster.State, e *cluster.Endpoint, m *cluster.Member) strin
 		return fmt.Sprintf("only the first %d virtual IPs are probed", MaxAddresses)
 	case m.State != cluster.NodeOnline || s.IsWitness(m):
 		return m.Name + " is not probed while it cannot run resources"
+	case m.Attribute(sourcePrefix+e.ID) == noSource && e.HealthPort:
+		return m.Name + " has no routable address on link 1"
 	case m.Attribute(sourcePrefix+e.ID) == noSource:
 		return fmt.Sprintf("%s has no working address of its own on the network of %v", m.Name, e.Address)
 	case !slices.ContainsFunc(s.Members, mayProbe):

@@ -300,3 +300,32 @@ func TestRoundsAreBounded(t *testing.T) {
 		t.Errorf("%d are probed", len(seen))
 	}
 }
+
+func TestHealthPort(t *testing.T) {
+	for _, refusal := range []Answer{NoAnswer, Reset} {
+		w := newWorld(t, "a", "b")
+		withoutAddress, _, _ := strings.Cut(site, `resource "ip"`)
+		text := strings.Replace(withoutAddress, "meta =", "health_port = 8008\nmeta =", 1)
+		w.configure(text)
+		w.found("b", "nginx", cluster.CodeNotRunning)
+		for node := range w.hosts {
+			w.hosts[node], w.faults[node] = &Host{Listeners: []netip.AddrPort{netip.MustParseAddrPort("0.0.0.0:8008")}}, refusal
+		}
+		w.expect(6, "unprobed: unverified unverified")
+		delete(w.faults, "a")
+		w.expect(6, "unprobed: open closed")
+		for to, want := range map[string]Verdict{"a": Open, "b": Closed} {
+			if got := HealthPortsAfter(w.s, &cluster.Drill{Service: "web", To: to}); got.Verdict != want {
+				t.Errorf("a drill to %s: %+v", to, got)
+			}
+		}
+		w.faults["a"] = refusal
+		w.expect(6, "unprobed: closed closed")
+		w.apply(cluster.Command{Forget: &cluster.HistoryForget{Resource: "web", Failcount: true, Requested: "root"}})
+		w.expect(6, "unprobed: unverified unverified")
+		clear(w.faults)
+		w.expect(1, "unprobed: open open")
+		w.configure(strings.Replace(text, "stateless = true", "stateless = true, peer_probes = false", 1))
+		w.expect(1, "unprobed: unprobed unprobed")
+	}
+}

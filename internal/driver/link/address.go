@@ -3,11 +3,13 @@ package link
 import (
 	"fmt"
 	"net/netip"
+
+	"linuxha/internal/cluster"
 )
 
 // DefaultPort is registered for this use (ha-cluster): UDP for heartbeats, TCP
 // for everything else.
-const DefaultPort = 694
+const DefaultPort = cluster.DefaultLinkPort
 
 // ParseAddress reads a node's address on a link: ADDR, or ADDR:PORT where the
 // port is not the default ([ADDR]:PORT for IPv6).

@@ -10,7 +10,7 @@ import (
 
 // Source is where probes leave this host.
 type Source struct {
-	Interface int // index
+	Interface int // index; with 0 the routes decide
 	Address   netip.Addr
 }
 

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net"
 	"net/http"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -86,6 +87,31 @@ func TestHealthPortOfADatabaseOutlastsReloads(t *testing.T) {
 	})
 }
 
+func TestHealthPortBehindAFirewall(t *testing.T) {
+	tier.Release(t)
+	d := unfencedOn(t, threePlainHosts, "sealing")
+	d.form()
+	d.must(d.lab.Apply(t.Context(), d.base+"postgres \"db\" {\nhealth_port = 8008\npromote_after = \"sealing\"\n}\n"))
+	d.sees("ha status | grep -c 'streaming  *yes'", "2")
+	d.sees("ha ready >/dev/null && echo passes", "passes")
+	spares := strings.Fields(d.types("host1", `ha status | awk '$2 == "streaming" { print $1 }'`))
+	for _, node := range spares {
+		d.types(node, "nft 'add table inet f; add chain inet f i { type filter hook input priority 0; }; add rule inet f i iif != lo tcp dport 8008 drop'")
+	}
+	d.refused("host1", "ha drill db --yes", "port 8008 does not answer") // it begins before the probes have failed
+	for _, node := range spares {
+		d.sees("ha status", "clients may not reach db on "+node)
+	}
+	d.sees("ha status | grep -c 'streaming  *yes'", "2")
+	d.sees("ha drill db --yes 2>&1 | grep 'no drill'", "port 8008 does not answer")
+	d.refused("host1", "ha check", "8008")
+	d.refused("host1", "ha ready", "8008")
+	for _, node := range spares {
+		d.types(node, "nft delete table inet f")
+	}
+	d.sees("ha status | grep -c 'may not reach'", "0")
+}
+
 func TestHealthPortOfAStatelessClone(t *testing.T) {
 	tier.Release(t)
 	a := admin{trial{t: t, lab: labtest.UpWithSystemd(t, lab.Spec{Nodes: 2, Links: 1, NoFenceDevice: true})}}
@@ -110,8 +136,11 @@ clone "site" {
 		a.restartDaemons("systemctl reload ha")
 		a.restartDaemons("systemctl restart ha")
 	})
-	configure(694)
-	a.sees("ha status", "host2 cannot open health_port 694 of site: address already in use")
+	for _, node := range a.lab.Nodes() {
+		a.types(node, "systemd-run --socket-property=ListenStream=8010 true")
+	}
+	configure(8010)
+	a.sees("ha status", "host2 cannot open health_port 8010 of site: address already in use")
 	a.sees("ha ready", "cannot open health_port")
 	a.sees("ss -Hltn 'sport = 8008' | wc -l", "0")
 	configure(8009)
