@@ -46,6 +46,8 @@ func (e *Engine) adopt() {
 	for _, o := range e.under(func(*order) bool { return true }) {
 		if s := take(o.to, &o.sent.Operation); s != nil {
 			o.action = s.ID
+		} else if o.unsent {
+			e.drop(o, "the new plan does not want it")
 		}
 	}
 	for i := range e.deeds {

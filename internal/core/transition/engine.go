@@ -217,6 +217,10 @@ func (e *Engine) gone(i cluster.Incarnation) bool {
 func (e *Engine) Tick(now event.Time) {
 	e.now = now
 	for _, o := range e.under(func(o *order) bool { return now.Mono >= min(o.limit, o.again) }) {
+		if o.unsent && (o.action == 0 || e.walk == nil || e.walk.aborted != "") {
+			e.drop(o, "its plan was given up")
+			continue
+		}
 		if now.Mono < o.limit {
 			e.sendAgain(o)
 			continue

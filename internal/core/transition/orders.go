@@ -20,6 +20,7 @@ type order struct {
 	again  time.Duration
 	wait   time.Duration
 	limit  time.Duration // by then the node should have answered
+	unsent bool          // it waits for its start delay, and can still be withdrawn
 }
 
 const (
@@ -174,6 +175,7 @@ func (e *Engine) order(now event.Time, s *step, m *cluster.Member, grant uint64)
 	w.keys[op.TransitionKey] = true
 	if delay := op.StartDelay(); delay > 0 && op.Interval == 0 { // Tick sends it, as after a lost message
 		o.again, o.limit = now.Mono+delay, o.limit+delay
+		o.unsent = o.changes() && op.Action != "migrate_to" && op.Action != "migrate_from"
 	} else {
 		e.send(o)
 	}
@@ -204,7 +206,7 @@ func (e *Engine) send(o *order) {
 }
 
 func (e *Engine) sendAgain(o *order) {
-	o.wait = min(2*o.wait, resendLimit)
+	o.wait, o.unsent = min(2*o.wait, resendLimit), false
 	o.again = e.now.Mono + o.wait
 	e.send(o)
 }
@@ -212,7 +214,7 @@ func (e *Engine) sendAgain(o *order) {
 // Decorate adds what is in flight to the status that is scheduled from: what has
 // begun is to be awaited, not repeated elsewhere.
 func (e *Engine) Decorate(st *cluster.Status) {
-	for _, o := range e.under(func(o *order) bool { return !e.state.Member(o.to.Node).Revoked(o.sent.Operation.Name) }) {
+	for _, o := range e.under(func(o *order) bool { return !o.unsent && !e.state.Member(o.to.Node).Revoked(o.sent.Operation.Name) }) {
 		pend(st, o.to.Node, &o.sent.Operation)
 	}
 	// A node may still be stopping what it gave up without quorum.
