@@ -14,7 +14,7 @@ func TestConversion(t *testing.T) {
 	const four = "nodelist {\n node { name: a }\n node { name: b }\n node { name: c }\n node { name: d }\n}\n"
 	for _, c := range []struct {
 		text    string
-		deadMS  time.Duration
+		deadMS  int
 		differs bool
 	}{
 		{"totem {}", 3000, false},
@@ -33,7 +33,7 @@ func TestConversion(t *testing.T) {
 			t.Fatal(err)
 		}
 		cfg := &cluster.Config{Name: "web"}
-		if remarks := s.Convert(cfg); cfg.Detection.DeadTime != c.deadMS*time.Millisecond || config.Incomplete(remarks) != c.differs {
+		if remarks := s.Convert(cfg); cfg.Detection.DeadTime != time.Duration(c.deadMS)*time.Millisecond || config.Incomplete(remarks) != c.differs {
 			t.Errorf("%q: %v, %v", c.text, cfg.Detection, remarks)
 		}
 	}
