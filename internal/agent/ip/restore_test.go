@@ -2,6 +2,7 @@ package ip
 
 import (
 	"context"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -14,9 +15,10 @@ import (
 func TestRemovedAddressIsRestored(t *testing.T) {
 	for address, own := range map[string]string{"10.9.0.100/24": "10.9.0.1/24", "fd09::100/64": "fd09::1/64"} {
 		t.Run(address, func(t *testing.T) {
-			w, granted := newWorld(t), true
+			w := newWorld(t)
+			var withdrawn atomic.Bool
 			w.agent.grace = 0
-			w.agent.o.Host.Granted = func(event.Operation) bool { return granted }
+			w.agent.o.Host.Granted = func(event.Operation) bool { return !withdrawn.Load() }
 			remove := func(address string) *netlink.Addr {
 				addr, err := netlink.ParseAddr(address)
 				must(t, err)
@@ -42,9 +44,9 @@ func TestRemovedAddressIsRestored(t *testing.T) {
 
 			w.expect("start", address, cluster.CodeOK)
 			remove(address)
-			granted = false
+			withdrawn.Store(true)
 			monitor("without the grant", false)
-			granted = true
+			withdrawn.Store(false)
 			monitor("after it was reported as stopped", false)
 
 			w.expect("start", address, cluster.CodeOK)
