@@ -9,7 +9,7 @@ import (
 )
 
 // revokeRetry is the least time between two stops of a revoked resource. Each failure costs a new plan.
-const revokeRetry = 10 * time.Second
+const revokeRetry = 2 * time.Second
 
 // Revoke stops the named resources, again and again until that succeeds, and starts none of them
 // (SAFETY.md 17). Each call replaces the list. Other resources are not affected.
