@@ -161,7 +161,7 @@ func TestContainerRecovers(t *testing.T) {
 			}
 
 			if name == "systemd" {
-				c.on("host1", "ha resource cleanup shop; ha wait; kill -9 $(systemctl show -P MainPID ha) $(pgrep -x conmon) $(pgrep -x httpd)")
+				c.on("host1", "ha resource cleanup shop; ha wait; kill -9 $(systemctl show -P MainPID ha) $(pgrep -x conmon) $(pgrep -xo httpd)")
 				c.await("host1", "ha events | grep -c 'conmon, which'", "2")
 				c.await("host1", "ha wait && "+askShop, "one")
 			}
