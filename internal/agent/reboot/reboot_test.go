@@ -62,7 +62,7 @@ func TestTheHookRunsOncePerStep(t *testing.T) {
 }
 
 func TestAKilledHookDoesNotInheritASuccess(t *testing.T) {
-	h := hostWithHook(t, "[ ! -e ran ] || kill -9 $PPID; touch ran")
+	h := hostWithHook(t, "mkdir ran || kill -9 $PPID $$") // itself too, so nothing outlives the test
 	must(t, finish(h, 1))
 	fails(t, finish(h, 2), "was killed")
 }
