@@ -204,9 +204,13 @@ func (w *World) falseResources(v *status.View) (wrong []string) {
 	return wrong
 }
 
-// serving reports whether clients are served: all members run, and of a database a primary.
+// serving reports whether clients are served: all members run, and of a database a primary that
+// commits. The same goes for the database behind an address.
 // Nothing monitors a node in maintenance, so there the status counts as true. It ignores the hosts in except.
 func (w *World) serving(v *status.View, x *client.ServiceStatus, except ...string) bool {
+	if x.ID == databaseAddress && w.commitsWait() {
+		return false
+	}
 	return !slices.ContainsFunc(x.Members, func(id string) bool {
 		roles := w.roles(v, id)
 		maps.DeleteFunc(roles, func(host string, _ bool) bool { n := v.Member(host); return n != nil && n.Maintenance })
