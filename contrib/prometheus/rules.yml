@@ -45,10 +45,15 @@ groups:
         labels: {severity: critical}
         annotations: {summary: "{{ $labels.resource }} runs on more than one node"}
       - alert: HANodeNotFenced
-        expr: max by (job, node) (ha_node_state{state="unclean"} == 1 and on (job, instance) ha_quorate == 1)
+        expr: max by (job, node) (ha_node_state{state="unclean"} == 1 and on (job, instance) ha_quorate == 1 unless on (job, instance, node) ha_node_bypassed == 1)
         for: 1m
         labels: {severity: critical}
         annotations: {summary: "{{ $labels.node }} is lost and not fenced, so its services that need fencing are not recovered"}
+      - alert: HANodeLost
+        expr: max by (job, node) (ha_node_bypassed == 1 and on (job, instance) ha_quorate == 1)
+        for: 1m
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.node }} is lost; no service waits for its fencing"}
       - alert: HAFenceDeviceFails
         expr: max by (job, device) (ha_fence_device_up == 0 and on (job, instance) ha_quorate == 1)
         for: 2m

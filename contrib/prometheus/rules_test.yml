@@ -16,6 +16,17 @@ tests:
         exp_samples:
           - {labels: '{alertname="HANoQuorum"}', value: 1}
           - {labels: '{alertname="HANodeNotFenced",node="c"}', value: 1}
+  - name: a lost node that no service waits for is only a warning
+    interval: 1m
+    input_series:
+      - {series: 'ha_quorate{job="c",instance="a"}', values: 1+0x9}
+      - {series: 'ha_node_state{job="c",instance="a",node="c",state="unclean"}', values: 1+0x9}
+      - {series: 'ha_node_bypassed{job="c",instance="a",node="c"}', values: 1+0x9}
+    promql_expr_test:
+      - expr: count by (alertname, node) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+        exp_samples:
+          - {labels: '{alertname="HANodeLost",node="c"}', value: 1}
   - name: what was stopped on purpose is not down, and a clone has many owners
     interval: 1m
     input_series:
