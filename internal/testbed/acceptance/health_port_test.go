@@ -106,10 +106,11 @@ func TestHealthPortBehindAFirewall(t *testing.T) {
 	d.sees("ha drill db --yes 2>&1 | grep 'no drill'", "port 8008 does not answer")
 	d.refused("host1", "ha check", "8008")
 	d.refused("host1", "ha ready", "8008")
-	for _, node := range spares {
-		d.types(node, "nft delete table inet f")
-	}
-	d.sees("ha status | grep -c 'may not reach'", "0")
+
+	d.types(spares[1], "nft delete table inet f")
+	d.sees("ha status | grep -c 'may not reach db on "+spares[1]+"'", "0")
+	d.must(d.lab.Crash(strings.TrimSpace(d.types("host1", `ha status | awk '$2 == "primary," { print $1 }'`))))
+	d.awaitStatus(spares[1], "^ *"+spares[1]+" +primary") // by name, the other would be first
 }
 
 func TestHealthPortOfAStatelessClone(t *testing.T) {

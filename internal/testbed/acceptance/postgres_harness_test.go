@@ -215,6 +215,7 @@ func (d *database) survive(m mishap) time.Duration {
 		d.t.Fatalf("%s: %v", m.name, err)
 	}
 	d.awaitWrites()
+	recovered := time.Now()
 	if m.repair != nil {
 		if err := m.repair(d, primary, replica); err != nil {
 			d.t.Fatalf("after %s: %v", m.name, err)
@@ -227,7 +228,8 @@ func (d *database) survive(m mishap) time.Duration {
 	}
 	d.checkCopies()
 	gap := d.writes.longestGap(begin).length()
-	d.t.Logf("%s %s: primary %s, then %s; longest gap %.2f s; healthy after %.1f s", begin.Format(time.TimeOnly), m.name, primary, after, gap.Seconds(), took.Seconds())
+	d.t.Logf("%s %s: primary %s, then %s; longest gap %.2f s, and %.2f s during the repair; healthy after %.1f s, the repair took %.1f s",
+		begin.Format(time.TimeOnly), m.name, primary, after, gap.Seconds(), d.writes.longestGap(recovered).length().Seconds(), took.Seconds(), begin.Add(took).Sub(recovered).Seconds())
 	return gap
 }
 
