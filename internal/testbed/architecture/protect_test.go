@@ -15,6 +15,7 @@ func TestTheDaemonStartsProgramsUnprotected(t *testing.T) {
 	direct := regexp.MustCompile(`\b(exec\.Command(Context)?|os\.StartProcess)\(`)
 	exempt := []string{
 		"agent/spawn/spawn.go",              // calls protect.Release
+		"agent/spawn/tether.go",             // its guard must outlive the daemon
 		"agent/postgres/disktest/worker.go", // a busy CPU must not look like a hung disk
 		"daemon/restart.go",                 // checks the successor, which must also work on a busy host
 		"daemon/service.go",                 // runs in the command line

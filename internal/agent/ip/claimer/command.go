@@ -6,9 +6,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"runtime"
 	"strings"
-	"syscall"
 	"time"
 
 	"linuxha/internal/agent/plugin"
@@ -40,12 +38,10 @@ func wordsOf(c claim.Config, command claim.Command) []string {
 	return words
 }
 
-// execute runs a command. Its whole process group is killed when ctx or the timeout ends.
+// execute runs a command. Its whole process group is killed when ctx, the timeout or the daemon ends.
 func execute(ctx context.Context, c claim.Config, command claim.Command, node, resource string) (claim.Result, string) {
 	ctx, cancel := context.WithTimeout(ctx, c.Timeout)
 	defer cancel()
-	runtime.LockOSThread() // Pdeathsig follows the thread
-	defer runtime.UnlockOSThread()
 	var output tail
 	words := wordsOf(c, command)
 	root, _ := spawn.LookUpAccount("root", "") // for HOME, where providers' tools keep their credentials
@@ -53,9 +49,7 @@ func execute(ctx context.Context, c claim.Config, command claim.Command, node, r
 		cmd := protect.Command(ctx, words[0], words[1:]...)
 		cmd.Env = append([]string{"PATH=" + os.Getenv("PATH"), "HA_ADDRESS=" + c.Address, "HA_NODE=" + node, "HA_RESOURCE=" + resource}, root.Environment...)
 		cmd.Dir, cmd.Stdout, cmd.Stderr, cmd.WaitDelay = "/", &output, &output, time.Second
-		cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Pdeathsig: syscall.SIGKILL} // no timeout would end it after a crash
-		cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
-		return cmd.Run()
+		return spawn.RunTethered(cmd)
 	})
 	exit, ran := errors.AsType[*exec.ExitError](err)
 	switch {
