@@ -22,3 +22,13 @@ func Search(boot string, name func(string) bool, args func([]string) bool) []ID 
 	}
 	return found
 }
+
+// Children returns the living children of any process.
+func Children(parent int) (pids []int) {
+	for pid, s := range processes(func(int) bool { return true }) {
+		if s.parent == parent && !s.dead() {
+			pids = append(pids, pid)
+		}
+	}
+	return pids
+}
