@@ -34,6 +34,13 @@ func TestAPostgresBlockPassesItsClaimOn(t *testing.T) {
 	}
 }
 
+func TestAClaimedReadAddressNeedsAnAddress(t *testing.T) {
+	_, err := Parse(Source{Name: "db.hcl", Text: []byte("postgres \"db\" {\nclaim = \"c\"\nread_address = \"10.0.0.2\"\n}\n")})
+	if err == nil || !strings.Contains(err.Error(), "read_address needs address") || !strings.Contains(err.Error(), "db.hcl:3") {
+		t.Error(err)
+	}
+}
+
 func TestOnlyAdminsSeeTheCommands(t *testing.T) {
 	for _, name := range []string{"claim", "verify"} {
 		if !cluster.MayBeSecret(cluster.NVPair{Name: name, Value: "/bin/plain"}) {

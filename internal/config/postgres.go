@@ -36,7 +36,7 @@ type postgresBlock struct {
 // expand returns the resources and constraints that the block stands for.
 func (b *postgresBlock) expand() *cluster.Config {
 	cfg := &cluster.Config{Resources: []cluster.Resource{b.clone()}}
-	if b.address != "" || b.claim != nil && b.readAddress == "" {
+	if b.address != "" || b.claim != nil {
 		cfg.Resources = append(cfg.Resources, b.virtualIP(b.name+addressSuffix, b.address, cluster.NVPair{Name: cluster.ServesParam, Value: b.name}))
 	}
 	if id := b.name + readAddressSuffix; b.readAddress != "" {

@@ -83,6 +83,9 @@ func (c *body) postgresValue(attr string) string {
 
 // checkPostgres reports what the checks of the expanded resources would miss.
 func (c *body) checkPostgres(b *postgresBlock) {
+	if b.claim != nil && b.readAddress != "" && b.address == "" {
+		c.errorf(c.where[c.at+".read_address"], "add address; the commands tell the two apart by $HA_ADDRESS", "%s: with claim, read_address needs address", c.at)
+	}
 	if c.has("nodes") && len(b.nodes) == 0 {
 		c.errorf(c.where[c.at+".nodes"], "omit nodes to use all nodes", "%s: nodes is empty", c.at)
 	}
