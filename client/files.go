@@ -21,7 +21,7 @@ type FilesRequest struct {
 	Set    string      `json:"set,omitempty"`
 	Paths  []string    `json:"paths,omitempty"` // a diff without contents, in place of Set
 	DryRun bool        `json:"dry_run,omitempty"`
-	Force  bool        `json:"force,omitempty"`  // overwrite the nodes' own edits
+	Force  bool        `json:"force,omitempty"`  // overwrite the nodes' own edits, and ignore maintenance
 	Expect string      `json:"expect,omitempty"` // the digest of a plan; any other plan is refused
 }
 
@@ -41,6 +41,7 @@ type FilesPlan struct {
 	Version uint64      `json:"version,omitempty"` // the new one; 0: there is nothing to push
 	Digest  string      `json:"digest,omitempty"`
 	Nodes   []NodeFiles `json:"nodes"`
+	Warning string      `json:"warning,omitempty"`
 }
 
 // NodeFiles is one node's part of a plan.

@@ -219,6 +219,11 @@ var situations = []situation{
 		w.attribute("beta", "#private-#files-conf", `{"digest": "2", "difference": {"node": "alpha", "count": 1, "paths": ["/etc/a/b"]}}`)
 	},
 		grade: warning, problems: "files-differ", alerts: "files-differ", site: "degraded here", primary: true},
+	{name: "a push is not loaded", cause: func(w *world) {
+		w.add("files \"conf\" {\n paths = [\"/etc/a\"]\n resource = \"a\"\n}")
+		w.attribute("alpha", "#private-#files-conf", `{"stale": ["a"]}`)
+	},
+		grade: warning, problems: "files-not-loaded", alerts: "files-not-loaded", site: "degraded here", primary: true},
 	{name: "a data disk is slow", cause: func(w *world) { w.attribute("alpha", "#check-a", "warning a write to /srv has taken more than 3s") },
 		grade: warning, problems: "storage", alerts: "storage", site: "degraded here", primary: true},
 	{name: "a spare has lost the gateway", cause: func(w *world) { w.attribute("beta", "#no-gateway-a", "10.0.0.254") },

@@ -109,7 +109,7 @@ func withFilesChange(action client.FilesAction, cmd *cobra.Command) *cobra.Comma
 	asJSON := addJSON(cmd)
 	yes := cmd.Flags().BoolP("yes", "y", false, "do not ask")
 	dryRun := cmd.Flags().Bool("dry-run", false, "only list the changes")
-	force := cmd.Flags().Bool("force", false, "overwrite files that were edited on a node since the last push")
+	force := cmd.Flags().Bool("force", false, "overwrite files that were edited on a node since the last push, and ignore maintenance")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		r := client.FilesRequest{Action: action, Set: args[0], Force: *force, DryRun: *dryRun || !*yes}
 		plan, err := changeFiles(cmd, r, *asJSON)
@@ -185,6 +185,9 @@ func printFilesPlan(out io.Writer, action client.FilesAction, plan *client.Files
 		if n.Omitted > 0 {
 			fmt.Fprintf(out, "  and %d more\n", n.Omitted)
 		}
+	}
+	if plan.Warning != "" {
+		fmt.Fprintln(out, s.warn("warning: "+plan.Warning))
 	}
 }
 

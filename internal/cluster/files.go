@@ -118,6 +118,7 @@ type FilesSeen struct {
 	Digest     string          `json:"digest,omitempty"` // "": the scan has failed
 	Edited     bool            `json:"edited,omitempty"` // since the last push
 	Error      string          `json:"error,omitempty"`  // why it cannot scan, or catch up
+	Stale      []string        `json:"stale,omitempty"`  // primitives that were neither reloaded nor started since the last push
 	Difference FilesDifference `json:"difference,omitzero"`
 }
 

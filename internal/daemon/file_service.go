@@ -1,6 +1,7 @@
 package daemon
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -9,6 +10,7 @@ import (
 
 	"linuxha/internal/agent/check"
 	"linuxha/internal/cluster"
+	"linuxha/internal/files"
 )
 
 const (
@@ -59,27 +61,29 @@ func (f fileService) Validate(ctx context.Context, resource string) (note string
 	return note, nil
 }
 
-func (f fileService) Reload(ctx context.Context, resource string) (note string, err error) {
+func (f fileService) Reload(ctx context.Context, resource string) (result files.Reloaded, err error) {
 	l := f.d.life.Load()
 	if l == nil {
-		return "", errRestarting
+		return result, errRestarting
 	}
 	ctx, cancel := context.WithTimeout(ctx, reloadTime)
 	defer cancel()
 	state, primitives := f.primitives(resource)
+	self := state.Member(f.d.settings.Node)
 	for _, r := range primitives {
 		agent, _ := state.Config.FenceParams(r)
 		reloaded, err := l.runner.ReloadUnit(ctx, agent)
+		starting := agent.Class != "systemd" && self != nil && self.MayRun(r.ID) // a unit that starts is reloaded
 		switch active, _ := l.checks.Runs(r.ID); {
 		case err != nil:
-			return "", err
-		case reloaded && note == "":
-			note = "reloaded"
-		case !reloaded && active && agent != cluster.VirtualIPAgent:
-			note = fmt.Sprintf("not reloaded (%s has no reload; run 'ha resource restart %[1]s')", r.ID)
+			return result, err
+		case reloaded:
+			result.Any = true
+		case (active || starting) && agent != cluster.VirtualIPAgent:
+			result.Stale = append(result.Stale, r.ID)
 		}
 	}
-	return note, nil
+	return result, nil
 }
 
 // Checks leaves out those that fail already, since a dead backend must not block a new certificate.
@@ -128,7 +132,7 @@ func (f fileService) healthyElsewhere(id string) bool {
 }
 
 func awaitChecks(ctx context.Context, checks []func() (reason string)) error {
-	var reason string
+	var first, reason string // later ones may only show the cluster's reaction to the first
 	for range reloadAttempts {
 		select {
 		case <-ctx.Done():
@@ -138,8 +142,9 @@ func awaitChecks(ctx context.Context, checks []func() (reason string)) error {
 		if !slices.ContainsFunc(checks, func(try func() string) bool { reason = try(); return reason != "" }) {
 			return nil
 		}
+		first = cmp.Or(first, reason)
 	}
-	return errors.New("a check fails with the new files: " + reason)
+	return errors.New("a check fails with the new files: " + first)
 }
 
 // Load counts the resource and its virtual IPs.

@@ -3,11 +3,14 @@ package files
 import (
 	"cmp"
 	"context"
+	"crypto/x509"
+	"encoding/pem"
 	"errors"
 	"fmt"
 	"path"
 	"slices"
 	"strings"
+	"time"
 	"unicode/utf8"
 
 	"linuxha/client"
@@ -67,9 +70,21 @@ func addTexts(c *client.FileChange, e tree.Entry, from, to peer) {
 	after, toErr := to.call(show)
 	if err := cmp.Or(fromErr, toErr); err != nil {
 		c.Detail = strings.TrimPrefix(c.Detail+", not shown: "+err.Error(), ", ")
+	} else if was, is := expiry(before.Text), expiry(after.Text); was != "" && is != "" && was != is {
+		c.Detail = strings.TrimPrefix(c.Detail+", certificate expires "+was+" -> "+is, ", ")
 	} else {
 		c.Old, c.New = before.Text, after.Text
 	}
+}
+
+// expiry returns that of the certificate with which a text begins, or "".
+func expiry(text string) string {
+	if block, _ := pem.Decode([]byte(text)); block != nil && strings.HasPrefix(text, "-----") {
+		if c, err := x509.ParseCertificate(block.Bytes); err == nil {
+			return c.NotAfter.Format(time.RFC3339)
+		}
+	}
+	return ""
 }
 
 // publicText returns a small text file that every user of its host may read, unless it looks like a key.

@@ -27,7 +27,7 @@ import (
 // others than admins. A note tells what was done, and may be empty.
 type Service interface {
 	Validate(ctx context.Context, resource string) (note string, err error)
-	Reload(ctx context.Context, resource string) (note string, err error)
+	Reload(ctx context.Context, resource string) (Reloaded, error)
 	// Checks returns a function that repeats the health checks that pass now. If the node has the
 	// new files already, they may be why a check fails, so that counts too while another node is healthy.
 	Checks(ctx context.Context, resource string, hasNewFiles bool) func() (note string, err error)
@@ -160,6 +160,7 @@ func (k *Keeper) Hold(ctx context.Context, primitive string) (release func(), er
 		} else if state.Config.ReadsFiles(primitive, *block) {
 			if err = s.gate.take(ctx); err == nil {
 				held = append(held, s.gate)
+				s.started(primitive)
 				if undoErr := k.settleLocked(ctx, s); undoErr != nil && s.needsUndo() {
 					err = undoErr
 				}

@@ -26,6 +26,7 @@ type push struct {
 	target  tree.Tree
 	source  string // the node that has the target's contents
 	version cluster.FilesVersion
+	harmed  bool // the sender's own service has failed with the new files
 }
 
 // Push installs this node's files, or for a rollback the previous version, on all reachable nodes.
@@ -46,7 +47,7 @@ func (k *Keeper) Push(ctx context.Context, r client.FilesRequest, tell func(clie
 	if !needed || r.DryRun {
 		return none, nil
 	}
-	err = p.distribute()
+	err = p.distribute(ctx)
 	if p.finish(err == nil); err != nil {
 		return none, fmt.Errorf("the %s failed on %w", r.Action, err)
 	}
@@ -128,7 +129,7 @@ func (p *push) choosePrevious() error {
 		}
 	}
 	if best.Tree.Entries == nil {
-		return errors.New("no reachable node has a previous version")
+		return errors.New("no reachable node has a previous version; to undo edits here, push from a node that has the right files")
 	}
 	// Like a push, a rollback never empties a path.
 	previous := tree.Tree{Scope: best.Tree.Scope}
@@ -160,10 +161,30 @@ func (p *push) plan() (needed bool, refusal error) {
 		return false, errors.New("the files have changed since they were listed; try again")
 	}
 	if needed {
-		plan.Version = p.version.Number
+		plan.Version, refusal = p.version.Number, errors.Join(refusal, p.checkMaintenance())
+		plan.Warning = p.warnOfNoSpare()
 	}
 	p.tell(client.FilesUpdate{Plan: plan})
 	return needed, refusal
+}
+
+func (p *push) warnOfNoSpare() string {
+	resource := p.own.block.Resource
+	running := slices.DeleteFunc(slices.Clone(p.members), func(m *member) bool { return p.own.Service.Load(resource, m.node) == 0 })
+	if len(running) != 1 {
+		return ""
+	}
+	return fmt.Sprintf("only %s runs %s, so no spare can try these files first", running[0].node, resource)
+}
+
+// checkMaintenance refuses the whole push: leaving a node out would make it unfit, and move its clients.
+func (p *push) checkMaintenance() error {
+	for _, m := range p.members {
+		if what := inMaintenance(p.own.State(), p.own.block, m.node); what != "" && !p.Force {
+			return fmt.Errorf("%s is in maintenance; end that first, or use --force to install and reload anyway", what)
+		}
+	}
+	return nil
 }
 
 // firstEdit returns a path at which a node's own edit would be lost, or "".
@@ -177,12 +198,12 @@ func firstEdit(n client.NodeFiles) string {
 func (p *push) step(m *member, text string) { p.tell(client.FilesUpdate{Node: m.node, Step: text}) }
 
 // distribute ends with the commit that decides the push.
-func (p *push) distribute() error {
+func (p *push) distribute(ctx context.Context) error {
 	p.step(p.self, fmt.Sprintf("storing version %d", p.version.Number))
 	if _, err := p.self.ask(message{Op: opStage, Version: p.version, Source: p.source}); err != nil {
 		return err
 	}
-	// Among equals the sender is last, because its files cannot be restored.
+	// Among equals the sender is last, because a failure there displaces its edits.
 	order, load := append(p.others(), p.self), map[*member]int{}
 	for _, m := range order {
 		load[m] = p.own.Service.Load(p.own.block.Resource, m.node)
@@ -198,6 +219,7 @@ func (p *push) distribute() error {
 		m.touched = true
 		answer, err := m.ask(message{Op: opInstall})
 		if err != nil {
+			p.harmed = m == p.self && p.own.loaded && ctx.Err() == nil
 			return err
 		}
 		p.step(m, answer.Text)
@@ -224,11 +246,47 @@ func (p *push) finish(committed bool) {
 		case m.touched && m.changes > 0:
 			p.step(m, "restored")
 		case m == p.self && p.Action == client.FilesPush:
-			undo := "run 'ha files rollback " + p.Set + " --force' here"
-			if p.own.base.Version.Number == 0 {
-				undo = "push from another node"
-			}
-			p.step(m, "keeps the new files; correct them and push again, or "+undo)
+			p.step(m, p.settleSender())
 		}
 	}
+}
+
+// settleSender leaves the sender's edits in place after a failure, unless they have broken its service.
+func (p *push) settleSender() (outcome string) {
+	const keeps = "keeps the new files; correct them and push again, or "
+	switch {
+	case p.own.base.Version.Number == 0:
+		return keeps + "push from another node"
+	case !p.harmed || !p.own.report().Edited:
+		return keeps + "run 'ha files rollback " + p.Set + " --force' here"
+	}
+	if err := p.own.revert(context.Background(), p.Set); err != nil {
+		return "cannot return to the last push: " + err.Error()
+	}
+	return fmt.Sprintf("restored version %d; your edits are saved in %s", p.own.base.Version.Number, p.own.set.path(editsDir))
+}
+
+// revert returns this node alone to the last push. It commits before the reload and runs no check,
+// so that a service that is still recovering cannot bring the broken files back.
+func (k *Keeper) revert(ctx context.Context, id string) (err error) {
+	s, err := k.open(ctx, id)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, s.close()) }()
+	if _, err := s.plan(s.base.Current); err != nil {
+		return err
+	}
+	if err := s.stage(ctx, s.base.Version, k.Node); err != nil {
+		return err
+	}
+	if _, err := s.replaceAndValidate(ctx); err != nil {
+		return err
+	}
+	s.reloaded.Stale = s.set.stale()
+	if err := s.commit(); err != nil {
+		return err
+	}
+	_, err = k.Service.Reload(ctx, s.block.Resource)
+	return err
 }

@@ -2,11 +2,16 @@ package files
 
 import (
 	"context"
+	"crypto/ed25519"
+	"crypto/rand"
+	"crypto/x509"
+	"encoding/pem"
 	"fmt"
 	"os"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
@@ -344,5 +349,76 @@ func TestLinksAboveAPath(t *testing.T) {
 	a.sh("echo v2 >main")
 	if r.fails(a.push(), "other users can replace"); b.main() != "v1" {
 		t.Errorf("b has %s", b.main())
+	}
+}
+
+func TestMaintenanceRefusesAPush(t *testing.T) {
+	t.Parallel()
+	r, a, b, _ := newRig(t)
+	r.state.Config.Resources[0].Meta = []cluster.AttrSet{{Pairs: []cluster.NVPair{{Name: "maintenance", Value: "true"}}}}
+	a.sh("echo v1 >main")
+	if r.fails(a.push(), "web is in maintenance"); b.main() != "v0" || r.reloads != nil {
+		t.Errorf("b has %s; reloads: %v", b.main(), r.reloads)
+	}
+	r.must(a.force())
+	r.have(a.listing(), b)
+	r.must(a.push()) // it has nothing to do
+	r.fails(a.rollback(), "web is in maintenance")
+}
+
+func TestAResourceWithoutAReloadIsReportedUntilItStarts(t *testing.T) {
+	t.Parallel()
+	r, a, b, _ := newRig(t)
+	expect := func(want ...string) {
+		t.Helper()
+		if r.watch(); !slices.Equal(r.state.Member("b").Files("site").Stale, want) {
+			t.Fatalf("b reports %+v, want %v", r.state.Member("b").Files("site"), want)
+		}
+	}
+	b.down, b.stale = true, []string{"web"}
+	r.must(a.push())
+	b.down = false
+	expect("web")
+	r.hosts["b"] = r.boot("b", b.Root)
+	expect("web")
+	release, err := r.hosts["b"].Hold(t.Context(), "web")
+	r.must(err)
+	release()
+	expect()
+}
+
+func TestDiffShowsWhenCertificatesExpire(t *testing.T) {
+	t.Parallel()
+	r, a, b, _ := newRig(t)
+	key := ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))
+	for year, h := range map[int]*host{2031: a, 2030: b} {
+		c := &x509.Certificate{NotAfter: time.Date(year, 1, 1, 0, 0, 0, 0, time.UTC)}
+		der, err := x509.CreateCertificate(rand.Reader, c, c, key.Public(), key)
+		r.must(err)
+		r.must(os.WriteFile(h.Root+"/etc/site/main", pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}), 0o644))
+	}
+	plan, err := a.Diff(t.Context(), client.FilesRequest{Set: "site"})
+	if r.must(err); !strings.Contains(fmt.Sprint(plan), "expires 2030-01-01T00:00:00Z -> 2031-") {
+		t.Error(plan)
+	}
+}
+
+func TestASenderThatItsEditsBreakReturnsToTheLastPush(t *testing.T) {
+	t.Parallel()
+	r, a, b, c := newRig(t)
+	a.sh("echo v1 >main")
+	r.must(a.push())
+	pushed := a.listing()
+	a.load = 1
+	a.sh("echo unhealthy-on-a >main; echo key >new")
+	plan, err := a.request(t.Context(), client.FilesRequest{Action: client.FilesPush})
+	r.fails(err, "failed on a")
+	r.have(pushed, a, b, c)
+	saved := a.sh("cat ../../store/files/site/edits/*/etc/site/*")
+	if saved != "unhealthy-on-a\nkey" || r.reloads[len(r.reloads)-1] != "a:v1" || !strings.Contains(plan.Warning, "only a runs web") {
+		t.Errorf("saved %q; reloads %v; warning %q", saved, r.reloads, plan.Warning)
+	}
+	if r.must(a.rollback()); a.main() != "v0" {
+		t.Errorf("the previous version has %s", a.main())
 	}
 }

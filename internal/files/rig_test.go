@@ -30,9 +30,10 @@ type rig struct {
 // host is also its own Service, which rejects the word "invalid-on-NODE" in /etc/site/main.
 type host struct {
 	*Keeper
-	rig  *rig
-	down bool
-	load int
+	rig   *rig
+	down  bool
+	load  int
+	stale []string
 }
 
 func newRig(t testing.TB) (r *rig, a, b, c *host) {
@@ -177,9 +178,9 @@ func (h *host) Checks(context.Context, string, bool) func() (string, error) {
 	return func() (string, error) { return h.reject("unhealthy") }
 }
 
-func (h *host) Reload(context.Context, string) (string, error) {
+func (h *host) Reload(context.Context, string) (Reloaded, error) {
 	h.rig.mu.Lock()
 	defer h.rig.mu.Unlock()
 	h.rig.reloads = append(h.rig.reloads, h.Node+":"+h.main())
-	return "", nil
+	return Reloaded{Stale: h.stale}, nil
 }

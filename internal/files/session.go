@@ -33,6 +33,7 @@ type session struct {
 	next         *record
 	swap         *tree.Swap
 	loaded       bool // the service was told to load the new files
+	reloaded     Reloaded
 }
 
 func (k *Keeper) open(ctx context.Context, id string) (_ *session, err error) {
@@ -123,9 +124,10 @@ func (s *session) install(ctx context.Context) (string, error) {
 	}
 	for _, step := range []func() (string, error){
 		func() (string, error) { return s.replaceAndValidate(ctx) },
-		func() (string, error) {
+		func() (_ string, err error) {
 			s.loaded = true
-			return s.Service.Reload(ctx, s.block.Resource)
+			s.reloaded, err = s.Service.Reload(ctx, s.block.Resource)
+			return s.reloaded.note(), err
 		},
 		check,
 	} {
@@ -168,6 +170,9 @@ func (s *session) commit() error {
 	}
 	s.base, s.found = s.next, s.want
 	s.set.record.Store(s.next)
+	if err := s.set.setStale(s.reloaded.Stale); err != nil {
+		s.Log.Warn("cannot record which resources need a restart after a push", "resources", s.reloaded.Stale, "error", err)
+	}
 	s.publish(s.set, s.report())
 	return nil
 }
@@ -186,5 +191,6 @@ func (s *session) close() error {
 func (s *session) report() (r cluster.FilesReport) {
 	r.Version, r.Missed = s.base.Version, s.missed.Compare(s.base.Version) > 0
 	r.Digest, r.Edited = s.found.Digest(), !slices.Equal(s.found.Entries, s.unedited().Entries)
+	r.Stale = s.set.stale()
 	return r
 }

@@ -25,6 +25,7 @@ const (
 	installingFile = "installing" // the same file, while it has to be undone if nextFile exists
 	missedFile     = "missed"     // the newest version that another node is known to have had
 	contentsDir    = "contents"   // files, named by their sums
+	staleDir       = "stale"      // an entry for each primitive that runs with the files from before a push
 	partial        = ".partial"
 )
 

@@ -43,18 +43,26 @@ type outlook struct {
 	maintenance bool
 }
 
-func (k *Keeper) outlook(state *cluster.State, block cluster.FileSet) outlook {
-	o, options := outlook{block: block}, state.Config.At(time.Now())
-	o.maintenance = options.Cluster().Maintenance
-	if path := cluster.PathTo(state.Config.Resources, block.Resource); len(path) > 0 && options.Resource(path).Maintenance {
-		o.maintenance = true
+// inMaintenance names what is in maintenance and concerns a node's copy of a set, or returns "".
+func inMaintenance(state *cluster.State, block cluster.FileSet, node string) string {
+	options, path := state.Config.At(time.Now()), cluster.PathTo(state.Config.Resources, block.Resource)
+	switch m := state.Member(node); {
+	case options.Cluster().Maintenance:
+		return "the cluster"
+	case len(path) > 0 && options.Resource(path).Maintenance:
+		return block.Resource
+	case m != nil && state.InMaintenance(m.Incarnation):
+		return node
 	}
+	return ""
+}
+
+func (k *Keeper) outlook(state *cluster.State, block cluster.FileSet) outlook {
+	o := outlook{block: block, maintenance: inMaintenance(state, block, k.Node) != ""}
 	for i := range state.Members {
 		m := &state.Members[i]
 		r, online := m.Files(block.ID), m.State == cluster.NodeOnline
-		if order := r.Version.Compare(o.newest); m.Name == k.Node {
-			o.maintenance = o.maintenance || state.InMaintenance(m.Incarnation)
-		} else if order > 0 || order == 0 && online {
+		if order := r.Version.Compare(o.newest); m.Name != k.Node && (order > 0 || order == 0 && online) {
 			o.newest, o.source = r.Version, m.Name
 		}
 		if o.reference == "" && online && r.Digest != "" {

@@ -62,3 +62,16 @@ func findDifferentFiles(f *facts) []problem {
 		return text, fmt.Sprintf("see 'ha files diff %s', then run 'ha files push %[1]s' on %s", id, sender)
 	})
 }
+
+func findUnloadedFiles(f *facts) []problem {
+	return f.eachFilesReport(func(id, node string, r cluster.FilesReport, _ bool) (text, hint string) {
+		i := slices.IndexFunc(r.Stale, func(primitive string) bool {
+			return f.State.Member(node).MayRun(primitive) && f.State.Config.ReadsFiles(primitive, *f.State.Config.FileSet(id))
+		})
+		if i < 0 {
+			return "", ""
+		}
+		return fmt.Sprintf("%s on %s has not loaded the last push of the files %s, because it has no reload", r.Stale[i], node, id),
+			fmt.Sprintf("run 'ha resource restart %s'", r.Stale[i])
+	})
+}

@@ -174,6 +174,8 @@ var table = []kind{
 		meaning: "A node lacks the last [push of a files block](../operate/files.md), and is unfit until it has caught up.", action: "Wait, or fix the cause that it names."},
 	{code: "files-differ", severity: warning, delay: failover, find: findDifferentFiles,
 		meaning: "The [files of a files block](../operate/files.md) differ between nodes, or a node cannot read them.", action: "Run `ha files diff`, then `ha files push` on the node that has the right files."},
+	{code: "files-not-loaded", severity: warning, delay: failover, find: findUnloadedFiles,
+		meaning: "A resource without a reload has been running since before the last [push of its files](../operate/files.md).", action: "Run `ha resource restart`. If it reads changed files by itself, remove `resource` from the block."},
 	{code: "storage", severity: warning, find: findStorageWarnings,
 		meaning: "The write of a [`path` check](../concepts/checks.md#data-disks) has taken more than 3 s, or the file system is full.", action: "Check the file system and its disks."},
 	{code: "not-promoted", severity: critical, find: findUnpromoted,

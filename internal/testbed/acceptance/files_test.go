@@ -51,17 +51,21 @@ const (
 // because nginx closes idle connections at a reload, and wrk does not retry as browsers do.
 func protectedNginx(t *testing.T) (f filesLab, holder, spare string) {
 	Need(t, "nginx-light", "curl")
-	f = filesLab{labtest.UpWithSystemd(t, lab.Spec{Nodes: 2, Links: 1}), t}
-	for _, host := range f.Nodes() {
-		f.run(host, `mkdir -p /var/log/nginx /srv/www; cd /etc/nginx; echo "# $(hostname)" >conf.d/local.conf
+	return protectedPair(t, "nginx", `mkdir -p /var/log/nginx /srv/www; cd /etc/nginx; echo "# $(hostname)" >conf.d/local.conf
 echo 'server { listen 80; root /srv/www; access_log off; keepalive_timeout 0;
 location = / { return 200; }
 location /word { return 200 one; }
-}' >sites-available/default; systemctl start nginx`)
+}' >sites-available/default`, "excluded: /etc/nginx/conf.d/local.conf")
+}
+
+func protectedPair(t *testing.T, unit, configure string, want ...string) (f filesLab, holder, spare string) {
+	f = filesLab{labtest.UpWithSystemd(t, lab.Spec{Nodes: 2, Links: 1}), t}
+	for _, host := range f.Nodes() {
+		f.run(host, configure+"; systemctl start "+unit)
 	}
 	f.run("host1", "ha init --name web --link 10.77.1.1")
 	f.run("host2", "ha join 10.77.1.1 --token TOKEN")
-	f.run("host1", "ha protect nginx --address 10.77.1.100 --takeover vrrp --yes", `files "nginx"`, "excluded: /etc/nginx/conf.d/local.conf")
+	f.run("host1", "ha protect "+unit+" --address 10.77.1.100 --takeover vrrp --yes", append(want, `files "`+unit+`"`)...)
 	if f.run("host1", holdsAddress+" || echo spare") != "" {
 		return f, "host2", "host1"
 	}
@@ -92,7 +96,71 @@ func TestFilesPushUnderTraffic(t *testing.T) {
 		t.Error(traffic.Report)
 	}
 	f.await(holder, filesSettled)
-	f.run(holder, holdsAddress+"; ha events", "has installed version 2")
+	f.await(holder, "ha events | grep 'has installed version 2'")
+	f.run(holder, holdsAddress)
+}
+
+// nginx closes idle connections at a reload, so this client is one that repeats such a request.
+func TestFilesPushWithKeepAliveToNginx(t *testing.T) {
+	tier.Release(t)
+	f, holder, spare := protectedNginx(t)
+	f.run(holder, editSite("keepalive_timeout 0", "keepalive_timeout 60")+"ha files push nginx --yes")
+	f.run(lab.Client, `cd /run; (until [ -e enough ]; do curl -s -w ' %{http_code} %{num_connects}\n' '10.77.1.100/word?[1-900]' || echo failed; done; touch ended) &>answers &`)
+	f.await(lab.Client, "grep -q 'one 200 0' /run/answers")
+	f.run(holder, editSite("one", "two")+"ha files push nginx --yes; for i in 1 2 3 4; do ha files rollback nginx --yes; done")
+	f.await(lab.Client, "touch /run/enough; [ -e /run/ended ]")
+	f.run(lab.Client, "sort /run/answers | uniq -c; ! grep -v ' 200 ' /run/answers", "two 200 0")
+
+	f.rejectsATakenPort(holder, spare, "nginx", "echo 'server { listen 8081; }' >/etc/nginx/conf.d/new.conf")
+}
+
+func TestFilesPushWithKeepAliveToHAProxy(t *testing.T) {
+	tier.Release(t)
+	Need(t, "haproxy", "wrk", "curl")
+	f, holder, spare := protectedPair(t, "haproxy", `echo 'frontend site
+mode http
+bind :80
+timeout client 60s
+option idle-close-on-response
+http-request return content-type text/plain string one' >/etc/haproxy/haproxy.cfg`)
+	traffic, err := f.UnderTraffic(t.Context(), netip.MustParseAddr("10.77.1.100"), true, func() error {
+		f.run(holder, "sed -i s/one/two/ /etc/haproxy/haproxy.cfg; ha files push haproxy --yes; "+bothWords, "twotwo")
+		f.run(holder, "ha files rollback haproxy --yes; "+bothWords, "oneone")
+		return nil
+	})
+	if t.Log(traffic.Report); err != nil || traffic.Failed > 0 || traffic.Requests == 0 {
+		t.Errorf("%d requests failed: %v", traffic.Failed, err)
+	}
+
+	f.rejectsATakenPort(holder, spare, "haproxy", "echo bind :8081 >>/etc/haproxy/haproxy.cfg")
+}
+
+// rejectsATakenPort pushes an edit that is valid, but that the spare's server cannot load.
+func (f filesLab) rejectsATakenPort(holder, spare, unit, listenOn8081 string) {
+	f.run(spare, "systemd-run --socket-property ListenStream=0.0.0.0:8081 true")
+	f.run(holder, listenOn8081+"; ! ha files push --yes "+unit, "failed on "+spare, spare+": restored")
+	f.run(lab.Client, bothWords)
+}
+
+func TestFilesOfAResourceWithoutAReload(t *testing.T) {
+	tier.Release(t)
+	Need(t)
+	f := filesLab{labtest.Up(t, lab.Spec{Nodes: 2, Links: 1}), t}
+	f.must(f.Form(t.Context(), "patient"))
+	f.must(f.Apply(t.Context(), f.BaseConfig("patient")+`resource "app" {
+  agent  = "ha:process"
+  params = { command = "/bin/sleep 1d" }
+}
+files "app" {
+  paths    = ["/etc/app.conf"]
+  resource = "app"
+}`))
+	f.await("host1", "ha wait")
+	f.run("host1", "echo 1 >/etc/app.conf; ha maintenance on; ! ha files push app --yes", "the cluster is in maintenance")
+	f.run("host1", "ha maintenance off; ha files push app --yes", "not reloaded")
+	f.await("host2", "ha status | grep -A1 'has not loaded'")
+	f.run("host2", "ha resource restart app")
+	f.await("host2", "! ha status | grep -q 'has not loaded'")
 }
 
 func TestFilesFaults(t *testing.T) {
@@ -104,12 +172,10 @@ func TestFilesFaults(t *testing.T) {
 	f.run(holder, holdsAddress+"; curl -fsS 10.77.1.100; "+editSite("500;", "200;"))
 	f.await(holder, filesSettled)
 
-	// A spare that has broken itself does not pass that on at the second attempt.
-	f.run(spare, editSite("200;", "500;"))
-	for range 2 {
-		f.run(spare, "! ha files push nginx --yes", "failed on "+spare)
-	}
-	f.run(holder, "ha files push nginx --yes --force")
+	// A spare that has broken itself does not pass that on.
+	f.run(spare, editSite("200;", "500;")+"systemctl reload nginx")
+	f.await(spare, "! curl -fs localhost")
+	f.run(spare, "! ha files push nginx --yes", "failed on "+spare, spare+": restored version 1")
 	f.await(holder, filesSettled)
 
 	// The sender loses power while the receiver runs the new files.
@@ -124,11 +190,20 @@ func TestFilesFaults(t *testing.T) {
 	f.must(f.Start(holder))
 	f.await(spare, "ha status | grep 'cannot catch up.*was edited there'")
 	f.run(spare, "ha status; ha ready || true", "it has missed a push")
-	f.run(holder, "! ha files push nginx --yes --force", "has missed version 3")
+	f.run(holder, "! ha files push nginx --yes --force", "has missed version 2")
 	f.run(spare, holdsAddress+"; ha files push nginx --yes --force")
 	f.await(spare, bothWords+" | grep threethree")
 	f.await(spare, "ha ready >/dev/null")
 	f.run(spare, "ha unprotect nginx --yes; ha files diff || true", "no files block")
+}
+
+func TestFilesPushWithoutASpare(t *testing.T) {
+	tier.Release(t)
+	f, holder, spare := protectedNginx(t)
+	f.run(holder, "ha files push nginx --yes; ha node standby "+spare+"; ha wait")
+	f.run(holder, editSite("200;", "404;")+"time ! ha files push nginx --yes", "no spare can try", holder+": restored version 1")
+	f.await(lab.Client, "date +%T.%1N; curl -fsS 10.77.1.100")
+	f.run(holder, "ha events | tail; ha files diff; grep -r 404 /var/lib/ha/files/nginx/edits")
 }
 
 func TestCertbot(t *testing.T) {
@@ -185,7 +260,7 @@ echo '{"pebble": {"listenAddress": ":14000", "certificate": "/etc/pebble.pem", "
 // Hosts with their own kernel lose what they have not synced.
 func TestFilesPowerCuts(t *testing.T) {
 	tier.Release(t)
-	Need(t)
+	Need(t, "strace")
 	f := filesLab{labtest.Up(t, lab.Spec{Nodes: 2, Links: 1, Kernel: labtest.Kernel(t)}), t}
 	f.must(f.Form(t.Context(), "patient"))
 	f.must(f.Apply(t.Context(), `cluster "`+f.Spec.Name+`" { detection = "patient" }
@@ -195,6 +270,22 @@ files "site" { paths = ["/srv/set"] }`))
 	}
 	const words = "echo $(cat /srv/set/[0-9]* | cut -d' ' -f1 | sort | uniq -c) $(ls -A /srv/set | grep -v [0-9])."
 	f.run("host1", write("old")+"ha files push site --yes | tail -4")
+	for _, victim := range []string{"host2", "host1"} {
+		// strace holds the receiver at the rename of one file. The sync makes the mix survive the cut.
+		f.run("host2", `strace -f -o /run/renames -P new150 -e trace=/^rename -e inject=/^rename:signal=STOP -p $(pgrep -f '[h]a daemon') &>/run/strace &`)
+		f.await("host2", "grep -q attached /run/strace")
+		f.run("host1", write("new")+"ha files push site --yes &>/dev/null &")
+		f.await("host2", "grep -q 'stopped by' /run/renames")
+		f.run("host2", "sync; "+words+" | grep '[0-9] new [0-9]* old'")
+		f.must(f.Crash(victim))
+		if victim == "host1" {
+			f.run("host2", `d=$(pgrep -f '[h]a daemon'); kill -9 $(awk '/TracerPid/ { print $2 }' /proc/$d/status); kill -CONT $d`)
+		}
+		f.must(f.Start(victim))
+		f.await("host2", words+" | grep -x '300 old old.'")
+		f.run("host1", words, "300 new new old.")
+		f.await("host1", "ha files push site --dry-run | grep '301 changes'")
+	}
 	for _, point := range []string{"-e /srv/set/.ha-files-site/new1", "-e /var/lib/ha/files/site/installing"} {
 		// The stopped daemon holds the step until the power is cut.
 		f.run("host2", `d=$(pgrep -f '[h]a daemon'); (until [ `+point+` ]; do :; done; kill -STOP $d; touch /run/reached) &>/dev/null &`)
