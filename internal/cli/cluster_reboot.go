@@ -37,7 +37,7 @@ or when the host that answers this command goes down for its reboot.`,
 	flags.BoolVar(&order.IfNeeded, "if-needed", false, "reboot only the hosts that have /run/reboot-required or /run/reboot-needed")
 	flags.DurationVar(&order.For, "step-timeout", cluster.RebootLimit, "halt if one step, such as an update or a reboot, takes longer")
 	resume := flags.Bool("resume", false, "continue a rolling reboot that has halted")
-	cancel := flags.Bool("cancel", false, "end the rolling reboot and its drain")
+	cancel := flags.Bool("cancel", false, "end the rolling reboot; an update or a reboot that has begun goes on")
 	yes := flags.BoolP("yes", "y", false, "do not ask for confirmation")
 	wait := flags.Duration("wait", 24*time.Hour, "how long to follow the progress; 0: do not wait")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {

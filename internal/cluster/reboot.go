@@ -307,6 +307,6 @@ func (a *applier) followReboot() {
 	case x.Preparing() && m.Incarnation.Boot != x.Boot:
 		a.haltReboot(x.Node + " has rebooted unexpectedly")
 	case x.Preparing() && !a.s.Standby(x.Node):
-		a.haltReboot("the standby of " + x.Node + " was ended")
+		a.haltReboot("the standby of " + x.Node + " was ended, by a command or because it lost quorum")
 	}
 }

@@ -133,7 +133,7 @@ export function describe(order) {
     'reboot-cancel': {
       title: 'Cancel the rolling reboot',
       command: 'cluster reboot --cancel',
-      means: 'Its drain ends. An update or a reboot that has begun is not interrupted.',
+      means: 'An update or a reboot that has begun goes on, and its node stays drained until that ends.',
       admin: true,
     },
     'ticket-grant': {
