@@ -35,7 +35,7 @@ func (h Host) lastRun() (r record) {
 // CheckHook returns why the update hook cannot be run.
 func (h Host) CheckHook() error {
 	hook := h.path(hookFile)
-	if err := spawn.CheckProgram(hook); err != nil {
+	if err := spawn.CheckDirect(hook); err != nil {
 		return fmt.Errorf("no usable update hook: %w; see 'ha cluster reboot --help'", err)
 	}
 	_, err := h.resolveTrusted(hook)

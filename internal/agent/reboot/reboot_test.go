@@ -71,6 +71,8 @@ func TestUnusableHooks(t *testing.T) {
 	h := hostWithHook(t, "")
 	must(t, os.Chmod(h.path(hookFile), 0o775))
 	fails(t, finish(h, 1), "writable only by root")
+	must(t, os.WriteFile(h.path(hookFile), []byte("\ufeff#!/bin/sh -e\nfalse\ntrue"), 0))
+	fails(t, finish(h, 1), "byte order mark")
 	must(t, os.Chmod(h.path(hookFile), 0o644))
 	fails(t, finish(h, 1), "no usable update hook")
 	must(t, os.Remove(h.path(hookFile)))

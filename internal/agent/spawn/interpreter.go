@@ -14,18 +14,10 @@ import (
 // checkInterpreter says why the script at path cannot be run, if so: the kernel's
 // answer, that there is no such file, would come too late and from the shell.
 func checkInterpreter(path string) error {
-	file, err := os.Open(path)
-	if err != nil {
-		return nil // it may be run without being read
-	}
-	defer file.Close()
-	head := make([]byte, 256) // as much as the kernel reads
-	n, _ := file.Read(head)
-	line, isScript := bytes.CutPrefix(head[:n], []byte("#!"))
+	line, isScript := bytes.CutPrefix(firstLine(path), []byte("#!"))
 	if !isScript {
 		return nil
 	}
-	line, _, _ = bytes.Cut(line, []byte("\n"))
 	words := strings.Fields(string(line))
 	if len(words) == 0 {
 		return nil
@@ -42,4 +34,30 @@ func checkInterpreter(path string) error {
 		}
 	}
 	return nil
+}
+
+// CheckDirect is CheckProgram for one that no shell is to run in place of its own interpreter.
+func CheckDirect(path string) error {
+	if err := CheckProgram(path); err != nil {
+		return err
+	}
+	switch line := firstLine(path); {
+	case line == nil, bytes.HasPrefix(line, []byte("\x7fELF")):
+	case !bytes.HasPrefix(line, []byte("#!")) || bytes.Contains(line, []byte("\r")):
+		return fmt.Errorf("%s must begin with #!, without a byte order mark or Windows line endings", path)
+	}
+	return nil
+}
+
+// firstLine returns nil for a file that cannot be read, and may run all the same.
+func firstLine(path string) []byte {
+	file, err := os.Open(path)
+	if err != nil {
+		return nil
+	}
+	defer file.Close()
+	head := make([]byte, 256) // as much as the kernel reads
+	n, _ := file.Read(head)
+	line, _, _ := bytes.Cut(head[:n], []byte("\n"))
+	return line
 }

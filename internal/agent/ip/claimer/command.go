@@ -70,8 +70,12 @@ func Prepare(c claim.Config) (problems []cluster.AgentProblem) {
 		if len(words) == 0 {
 			continue
 		}
-		if _, err := exec.LookPath(words[0]); err != nil {
+		if path, err := exec.LookPath(words[0]); err != nil || spawn.CheckDirect(path) != nil {
 			p := cluster.AgentProblem{Parameter: string(command), Text: fmt.Sprintf("the program of %s is missing or not executable", command), Hint: "install it on every node"}
+			if err == nil { // the reason has the path, which only admins may see
+				p.Text = fmt.Sprintf("the script of %s has no usable #! line", command)
+				p.Hint = "install its interpreter, and save it without a byte order mark or Windows line endings"
+			}
 			if p.Remark = command == claim.Verify; !p.Remark {
 				p.Lacks = plugin.SourceOf(words[0])
 			}

@@ -2,6 +2,7 @@ package claimer
 
 import (
 	"log/slog"
+	"os"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -49,5 +50,17 @@ func TestATenureNeedsPermissionAndOutlastsTheDaemon(t *testing.T) {
 	}
 	if s.Release("ip"); open().Holds("ip") {
 		t.Fatal("the tenure has outlasted a stop")
+	}
+}
+
+func TestPrepareFindsScriptsThatCannotRun(t *testing.T) {
+	script := t.TempDir() + "/claim"
+	for text, want := range map[string]int{"#!/bin/sh\n": 0, "#!/bin/sh -e\r\n": 1, "\ufeff#!/bin/sh\n": 1, "#!/missing\n": 1, "true\n": 1, "": 1} {
+		if err := os.WriteFile(script, []byte(text), 0o700); err != nil {
+			t.Fatal(err)
+		}
+		if got := Prepare(claim.Config{Claim: script, Verify: "true"}); len(got) != want {
+			t.Errorf("%q: %v", text, got)
+		}
 	}
 }
