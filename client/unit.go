@@ -31,7 +31,8 @@ type UnitFacts struct {
 	Check     *Check           `json:"check,omitempty"`   // one that passes now; Sites has more
 	Sites     []Site           `json:"sites,omitempty"`
 
-	ConfigDirectory string `json:"config_directory,omitempty"` // of a known server
+	ConfigDirectory  string   `json:"config_directory,omitempty"`  // of a known server
+	CertificateFiles []string `json:"certificate_files,omitempty"` // and keys, which its configuration names
 
 	Validate     string        `json:"validate,omitempty"` // the command that tests its configuration, if it is a known server
 	ValidateTook time.Duration `json:"validate_took,omitempty"`

@@ -126,6 +126,8 @@ func (r Request) describeChecks(sites []site, checks []cluster.Check) []string {
 	effect := "A failed check moves the address."
 	if !r.Stateless {
 		effect = "A failed check is reported."
+	} else if r.HealthPort != 0 {
+		effect = "A failed check makes the node's health port return 503."
 	}
 	switch {
 	case !checks[0].Restarts():

@@ -38,7 +38,7 @@ func (r Request) checkHealthPort(hosts []Host) error {
 func (r Request) describeFront(h Host) string {
 	switch {
 	case r.HealthPort != 0:
-		return fmt.Sprintf("Have your load balancer request http://NODE:%d/ from every node, and use those that return 200.", r.HealthPort)
+		return fmt.Sprintf("Have your load balancer request http://NODE:%d/ from every node, and use those that return 200.\nFirewalls must open port %[1]d to it, and to the other nodes.", r.HealthPort)
 	case r.Claim == "":
 		return fmt.Sprintf("%s is free on %s.", r.Address, h.Interface)
 	case r.Address == "":

@@ -17,6 +17,8 @@ const mostExcluded = 50
 // differ already: those are probably meant to. Whatever prevents that is only a warning.
 func (p *Proposal) AddFiles(hosts []Host, running *cluster.Config, compare func(dir string) (*client.FilesPlan, error)) {
 	dir, id := hosts[0].ConfigDirectory, p.Resources[0]
+	sets := slices.Clone(running.Files)
+	defer func() { p.warnOfCertificates(hosts[0].CertificateFiles, sets) }()
 	if dir == "" {
 		return
 	}
@@ -35,11 +37,28 @@ func (p *Proposal) AddFiles(hosts []Host, running *cluster.Config, compare func(
 		p.warn("the nodes will not compare %s: %v; add a files block with 'ha config edit'", dir, err)
 		return
 	}
+	sets = append(sets, set)
 	p.Text += "\n" + string(config.Format(&cluster.Config{Files: []cluster.FileSet{set}}))
 	p.Summary = append(p.Summary, fmt.Sprintf("The nodes compare %s. After an edit, 'ha files push %s' copies it to the others.", dir, id))
 	if len(set.Exclude) > 0 {
 		p.Summary = append(p.Summary, "These differ already, and are excluded: "+strings.Join(set.Exclude, ", "))
 	}
+}
+
+// warnOfCertificates does not add them: their directory may hold the host's other keys, or belong to certbot.
+func (p *Proposal) warnOfCertificates(names []string, sets []cluster.FileSet) {
+	const mostNamed = 4
+	outside := slices.DeleteFunc(slices.Clone(names), func(name string) bool {
+		return slices.ContainsFunc(sets, func(set cluster.FileSet) bool { return set.Covers(name) })
+	})
+	if len(outside) == 0 {
+		return
+	}
+	list := strings.Trim(fmt.Sprintf("%q", outside[:min(len(outside), mostNamed)]), "[]")
+	if len(outside) > mostNamed {
+		list += fmt.Sprintf(" and %d more", len(outside)-mostNamed)
+	}
+	p.warn("a renewed certificate would stay on one node, because no files block covers %s; add them to one with 'ha config edit', or see the manual's certbot recipe", list)
 }
 
 // differing returns the outermost paths that differ.

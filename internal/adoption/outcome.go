@@ -94,6 +94,9 @@ func whyUnfit(s *cluster.State, m *cluster.Member, service, address *cluster.Ser
 	}
 	for _, v := range []*cluster.Service{service, address} {
 		if f := fitness.In(s).Of(v, m.Name); f.Unfit() {
+			if f.Only(fitness.Probe).Reason() == f.Reason() {
+				return f.Reason() + "; check its firewall"
+			}
 			return f.Reason()
 		}
 		if v.Stateless && !s.ServesAll(m, v.Parts) {

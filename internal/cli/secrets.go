@@ -26,7 +26,7 @@ func printable(cmd *cobra.Command, cfg *cluster.Config) (*cluster.Config, error)
 	}
 	changed, err := keepPrivate(cmd)
 	if changed {
-		fmt.Fprintf(cmd.ErrOrStderr(), "the file contains passwords, and is now readable only by its owner; %s\n", better)
+		fmt.Fprintf(cmd.ErrOrStderr(), "the output file contains passwords, and is now readable only by its owner; %s\n", better)
 	}
 	return cfg, err
 }

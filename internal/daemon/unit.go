@@ -60,7 +60,7 @@ func (d *Daemon) answerUnit(ctx context.Context, by string, q *client.UnitQuesti
 	}
 	if server := sites.Recognize(s.Command); server != nil {
 		began := time.Now()
-		if survey.Hosts, err = server.VirtualHosts(ctx, survey.Nodes); err != nil {
+		if survey.Hosts, facts.CertificateFiles, err = server.VirtualHosts(ctx, survey.Nodes); err != nil {
 			facts.Invalid = err.Error()
 		}
 		survey.Web, facts.Validate, facts.ValidateTook = true, server.Validate(), time.Since(began)

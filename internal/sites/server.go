@@ -22,6 +22,7 @@ type Server struct {
 	test    []string // the arguments that test the configuration
 	list    []string // those that also print what read needs
 	read    func(output string, nodes []string) []VirtualHost
+	text    func(output string) string // of the configuration
 }
 
 // Recognize returns nil for any other program.
@@ -34,14 +35,13 @@ func Recognize(c systemd.Command) *Server {
 	}
 	switch filepath.Base(c.Words[0]) {
 	case "nginx", "openresty":
-		return &Server{with("cpeg"), []string{"-t", "-q"}, []string{"-T"}, nginxHosts}
+		return &Server{with("cpeg"), []string{"-t", "-q"}, []string{"-T"}, nginxHosts, func(dump string) string { return dump }}
 	case "apachectl", "apache2ctl", "apache2", "httpd", "start_apache2":
-		return &Server{with("fdDCc"), []string{"-t"}, []string{"-t", "-D", "DUMP_VHOSTS"}, apacheHosts}
+		return &Server{with("fdDCc"), []string{"-t"}, []string{"-t", "-D", "DUMP_VHOSTS"}, apacheHosts, apacheText}
 	case "haproxy":
-		read := func(_ string, nodes []string) []VirtualHost {
-			return haproxyHosts(haproxyText(options(c.Words[1:], "f")), nodes)
-		}
-		return &Server{with("fC"), []string{"-c"}, []string{"-c"}, read}
+		text := func(string) string { return haproxyText(options(c.Words[1:], "f")) }
+		read := func(_ string, nodes []string) []VirtualHost { return haproxyHosts(text(""), nodes) }
+		return &Server{with("fC"), []string{"-c"}, []string{"-c"}, read, text}
 	}
 	return nil
 }
@@ -65,14 +65,14 @@ func (s *Server) Validate() string {
 	return settings.QuoteIfNeeded(slices.Concat(s.command, s.test)...)
 }
 
-// VirtualHosts tests the server's configuration, and returns the sites in it.
-func (s *Server) VirtualHosts(ctx context.Context, nodes []string) ([]VirtualHost, error) {
+// VirtualHosts tests the server's configuration, and returns the sites and certificate files in it.
+func (s *Server) VirtualHosts(ctx context.Context, nodes []string) (_ []VirtualHost, certificates []string, _ error) {
 	var complaints bytes.Buffer
 	cmd := protect.Command(ctx, s.command[0], slices.Concat(s.command[1:], s.list)...)
 	cmd.Dir, cmd.Stderr, cmd.WaitDelay = "/", &complaints, time.Second
 	out, err := cmd.Output()
 	if err != nil {
-		return nil, fmt.Errorf("%w: %.400q", err, strings.Join(strings.Fields(complaints.String()), " "))
+		return nil, nil, fmt.Errorf("%w: %.400q", err, strings.Join(strings.Fields(complaints.String()), " "))
 	}
-	return s.read(string(out), nodes), nil
+	return s.read(string(out), nodes), certificateFiles(s.text(string(out))), nil
 }

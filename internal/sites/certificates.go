@@ -1,0 +1,43 @@
+package sites
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+var (
+	configComment   = regexp.MustCompile(`(?m)(^|[\s;])#.*`)
+	certificatePath = regexp.MustCompile(`(?i)\b(?:ssl_certificate(?:_key)?|SSLCertificate(?:Key|Chain)?File|crt(?:-base|-list)?)\s+("/[^"]*"|'/[^']*'|/[^\s;]+)`)
+	apacheHostFile  = regexp.MustCompile(`\((/.*):\d+\)`)
+)
+
+// certificateFiles returns the certificates and keys that a configuration names by absolute paths.
+// It follows links, because a push does not.
+func certificateFiles(config string) (paths []string) {
+	for _, match := range certificatePath.FindAllStringSubmatch(configComment.ReplaceAllString(config, "$1"), -1) {
+		path := strings.Trim(match[1], `"'`)
+		if target, err := filepath.EvalSymlinks(path); err == nil {
+			path = target
+		}
+		paths = append(paths, path)
+	}
+	slices.Sort(paths)
+	return slices.Compact(paths)
+}
+
+// apacheText returns the files that define the virtual hosts of a dump.
+func apacheText(dump string) string {
+	var all strings.Builder
+	read := map[string]bool{}
+	for _, match := range apacheHostFile.FindAllStringSubmatch(dump, -1) {
+		if !read[match[1]] {
+			read[match[1]] = true
+			text, _ := os.ReadFile(match[1]) // Apache has just read it
+			all.Write(append(text, '\n'))
+		}
+	}
+	return all.String()
+}
