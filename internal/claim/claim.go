@@ -61,6 +61,7 @@ type Schedule struct {
 
 	partitioned        bool
 	doubtful           bool // verify has not run since a doubt
+	answered           bool // the last verify could tell where the address is
 	takingOver         bool
 	unconfirmed        bool // a claim has succeeded, and verify has not seen its effect
 	failures, unknowns int  // in a row, of claim and verify
@@ -84,7 +85,7 @@ func (s *Schedule) Resume(now time.Time) {
 
 // Release ends a tenure. The driver discards the command that is running.
 func (s *Schedule) Release() {
-	*s = Schedule{Config: s.Config, Memory: s.Memory, unknowns: s.unknowns, partitioned: s.partitioned}
+	*s = Schedule{Config: s.Config, Memory: s.Memory, unknowns: s.unknowns, answered: s.answered, partitioned: s.partitioned}
 	if s.Holds, s.Delivered = false, false; !s.Unfit {
 		s.Failure = ""
 	}
@@ -127,7 +128,7 @@ func (s *Schedule) Forgive() {
 // Reconfigure applies new parameters.
 func (s *Schedule) Reconfigure(c Config) {
 	if c.Verify != s.Config.Verify {
-		s.Unverified, s.unknowns = "", 0
+		s.Unverified, s.unknowns, s.answered = "", 0, false
 		if s.Holds && !s.Delivered {
 			s.claimAt = s.missing
 		}
@@ -138,6 +139,9 @@ func (s *Schedule) Reconfigure(c Config) {
 	s.Displaced = s.Displaced && c.Address == s.Config.Address
 	s.Config, s.verifyAt = c, time.Time{}
 }
+
+// AwaitsVerify reports whether verify has yet to show that this node can reach the provider.
+func (s *Schedule) AwaitsVerify() bool { return s.Config.Verify != "" && !s.answered }
 
 // Next returns the next command and its time, or "".
 func (s *Schedule) Next(now time.Time) (Command, time.Time) {
@@ -239,7 +243,7 @@ func (s *Schedule) verified(now time.Time, r Result) {
 // noteAccess records whether the provider answers. A claim that failed while verify did is forgiven
 // once verify works again.
 func (s *Schedule) noteAccess(now time.Time, r Result) {
-	if r.Error != "" {
+	if s.answered = r.Error == ""; !s.answered {
 		if s.unknowns++; s.unknowns > 1 {
 			s.Unverified = "verify " + r.Error
 		}

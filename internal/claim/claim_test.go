@@ -176,3 +176,15 @@ func TestAHolderStaysUnlessTheAddressIsKnownToBeElsewhere(t *testing.T) {
 	w.pass(100)
 	w.expect(t, "a boot during an outage moves nothing", !w.a.Unfit && w.a.Failure != "")
 }
+
+func TestASpareAwaitsAnAnswerOfVerify(t *testing.T) {
+	w := newWorld("verify")
+	w.expect(t, "before the first run", w.b.AwaitsVerify() && !newWorld("").b.AwaitsVerify())
+	w.down = true
+	w.pass(1)
+	w.expect(t, "after a single failure", w.b.AwaitsVerify())
+	w.down = false
+	w.pass(11)
+	w.b.Release()
+	w.expect(t, "not after an answer", !w.b.AwaitsVerify())
+}

@@ -2,6 +2,7 @@ package daemon
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"linuxha/internal/agent/reboot"
@@ -76,6 +77,7 @@ func (r *rebootStep) advance(ctx context.Context, s *cluster.State) (requested u
 	}
 	host := r.runHost(ctx, x)
 	host.Validating = !r.l.validator.Refresh(r.validated) || len(r.l.validationChanges(s.Member(x.Node))) > 0
+	host.AwaitsVerify = slices.ContainsFunc(s.Agreed().ClaimedAddresses(), r.l.runner.Addresses().Claims().AwaitsVerify)
 	next := ops.DecideReboot(ops.Env{
 		State: s, Now: time.Now(), Caller: ops.Caller{Role: cluster.Admin}, Schedule: d.Foresee,
 		Unable: func(next *cluster.State) ([]string, error) { return d.forecaster.Unable(ctx, next) },

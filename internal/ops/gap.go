@@ -49,7 +49,7 @@ func restartsWithoutGap(c *Change) error {
 // now, as just after 'ha node online', or returns "". A plan counts on its start, which can be slow or fail.
 func (c *Change) gap(node string) (string, error) {
 	s := c.env.State
-	if s.Member(node) == nil || !slices.ContainsFunc(s.Agreed().Services(), hasInstances) {
+	if s.Member(node) == nil || !slices.ContainsFunc(s.Agreed().Services(), hasInstances) && len(s.Agreed().ClaimedAddresses()) == 0 {
 		return "", nil
 	}
 	_, after, err := c.outcome()
@@ -61,7 +61,7 @@ func (c *Change) gap(node string) (string, error) {
 		return "", err
 	}
 	d := departure{s, fitness.In(s), node, before, after, c.Restarts()}
-	return cmp.Or(d.lastInstance(), d.unservedAddress()), nil
+	return cmp.Or(d.lastInstance(), d.unservedAddress(), d.unclaimableAddress()), nil
 }
 
 func hasInstances(v *cluster.Service) bool { return v.Kind == cluster.Clone || v.VRRP }
@@ -116,6 +116,21 @@ func (d departure) unservedAddress() string {
 			return fmt.Sprintf("%s would move to %s, which is not ready to serve %s", ip.ID, strings.Join(holders, " or "), served.ID)
 		case balanced && !d.leaves(ip.ID) && !slices.ContainsFunc(peers, reached):
 			return fmt.Sprintf("the balancer of %s reaches no other instance of %s", ip.ID, served.ID)
+		}
+	}
+	return ""
+}
+
+// unclaimableAddress finds a virtual IP whose next holder may have no access to the provider.
+func (d departure) unclaimableAddress() string {
+	for _, id := range d.s.Agreed().ClaimedAddresses() {
+		if d.s.Undelivered(id, d.node) || !d.leaves(id) {
+			continue
+		}
+		for _, node := range d.others(plannedOn(d.after, id)) {
+			if m := d.s.Member(node); m != nil && m.Claim(id).Unverified != "" {
+				return fmt.Sprintf("%s would move to %s, which may be unable to claim it (%s)", id, node, m.Claim(id).Unverified)
+			}
 		}
 	}
 	return ""

@@ -248,3 +248,21 @@ func TestATimeRuleDoesNotPreventASafeStandby(t *testing.T) {
 	w.now = w.now.Add(12 * time.Hour)
 	w.refused(safe, cluster.RefusedUnsafe, "web should run, but is down")
 }
+
+func TestGuardsDoNotCountOnASpareWhoseVerifyFails(t *testing.T) {
+	w := newWorld(t, cluster.Format, `resource "ip" {
+  agent  = "ha:ip"
+  params = { claim = "c", verify = "v" }
+}`)
+	report := func(node string, r cluster.ClaimReport) {
+		w.must(w.s.Member(node).SetClaims(map[string]cluster.ClaimReport{"ip": r})...)
+	}
+	w.result("a", "ip", "monitor", cluster.CodeOK)
+	report("a", cluster.ClaimReport{Holds: true, Delivered: true})
+	report("b", cluster.ClaimReport{Unverified: "verify exited with 1"})
+	safe := client.Order{Do: "standby", Node: "a", IfSafe: true}
+	w.refused(safe, cluster.RefusedUnsafe, "may be unable to claim it")
+	w.refused(client.Order{Do: "reboot"}, cluster.RefusedUnsafe, "may be unable to claim it")
+	report("b", cluster.ClaimReport{})
+	w.give(safe)
+}

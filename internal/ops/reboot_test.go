@@ -71,6 +71,7 @@ func TestALateHostIsNotRebootedAgain(t *testing.T) {
 	w.give(client.Order{Do: "reboot-resume"})
 	w.turn(RebootHost{}, "verifying b (1 of 2) db has yet to start")
 	w.result("b", "db", "start", cluster.CodeOK)
+	w.turn(RebootHost{AwaitsVerify: true}, "has not succeeded on b")
 	w.turn(RebootHost{}, "checking a (2 of 2)")
 
 	w.turn(RebootHost{}, "draining a")
@@ -219,6 +220,11 @@ func TestARebootWaitsForLoadBalancers(t *testing.T) {
 	for options, want := range map[string]time.Duration{"": reportTime, "health_port = 8008": balancerTime} {
 		w := siteWorld(t, options).beginReboot(client.Order{})
 		w.s.Reboot.Step = cluster.RebootVerifying
+		if options != "" {
+			w.turn(RebootHost{}, "port 8008 is yet to be probed")
+			e := w.s.Agreed().Endpoints()[0]
+			w.attribute("a", cluster.ProbeAttribute+e.ID+"#"+e.Address.String()+"#b", `{"boot": "first", "own": {"8008": 5}}`) // open
+		}
 		if d := w.decision(RebootHost{}); d.Step != cluster.RebootDone || d.After != want {
 			t.Errorf("%q: %+v, want it done after %v", options, d, want)
 		}

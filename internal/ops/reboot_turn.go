@@ -7,14 +7,16 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/fitness"
+	"linuxha/internal/reach"
 )
 
 // RebootHost is what the node whose turn it is knows of its own host.
 type RebootHost struct {
-	Problem    string // why it cannot be updated or rebooted
-	Updating   bool   // an update hook is running
-	Needed     bool   // it asks for a reboot
-	Validating bool   // the state lacks a result of validate from this step
+	Problem      string // why it cannot be updated or rebooted
+	Updating     bool   // an update hook is running
+	Needed       bool   // it asks for a reboot
+	Validating   bool   // the state lacks a result of validate from this step
+	AwaitsVerify bool   // the verify command of a virtual IP has not run yet, or has failed
 }
 
 // RebootDecision is a report to commit once the same decision has held for a time.
@@ -145,8 +147,11 @@ func (t turn) verify() RebootDecision {
 	if t.host.Validating {
 		return waitBecause("validate is running")
 	}
-	if why := cmp.Or(t.unfit(), unsettled(t.Env)); why != "" {
+	if why := cmp.Or(t.unfit(), unsettled(t.Env), t.unprobed()); why != "" {
 		return waitBecause(why)
+	}
+	if t.host.AwaitsVerify {
+		return waitBecause("the verify command of a virtual IP has not succeeded on " + t.Node)
 	}
 	if t.State.VoterCount() < t.Voters {
 		return waitBecause(t.Node + " does not vote yet")
@@ -161,6 +166,17 @@ func (t turn) verify() RebootDecision {
 		d.Waits = "load balancers get " + d.After.String() + " to take " + t.Node + " back"
 	}
 	return d
+}
+
+// unprobed names a port of the node that has no result yet. A reboot may have changed its firewall.
+func (t turn) unprobed() string {
+	m := t.State.Member(t.Node)
+	for _, e := range t.State.Agreed().Endpoints() {
+		if r := reach.At(t.State, e, m); r.Verdict == reach.Pending && t.State.ServesAll(m, e.Served.Parts) {
+			return r.Text
+		}
+	}
+	return ""
 }
 
 // unsafe returns why the node must not be drained now, or "".

@@ -86,13 +86,17 @@ const askSite = "curl -fsm1 http://10.77.1.100/"
 
 // rebootPair is the README's cluster: two hosts without fencing.
 func rebootPair(t *testing.T) (r rebooter, spare, holder string) {
+	return rebootPairOn(t, lab.Spec{Nodes: 2, Links: 1}, "")
+}
+
+func rebootPairOn(t *testing.T, spec lab.Spec, flags string) (r rebooter, spare, holder string) {
 	Need(t, "nginx-light", "curl")
-	l := labtest.UpWithSystemd(t, lab.Spec{Nodes: 2, Links: 1})
+	l := labtest.UpWithSystemd(t, spec)
 	r = newRebooter(&admin{trial{t: t, lab: l}})
 	const nginx = "mkdir -p /var/log/nginx; systemctl start nginx; "
 	r.types("host1", nginx+"ha init --name web --link 10.77.1.1")
 	r.types("host2", withToken(t, l, nginx+"ha join 10.77.1.1 --token TOKEN"))
-	r.types("host1", "ha protect nginx --address 10.77.1.100 --takeover vrrp --yes; ha wait")
+	r.types("host1", "ha protect nginx --address 10.77.1.100 --takeover vrrp --yes "+flags+"; ha wait")
 	if strings.Contains(r.types("host1", "ip address"), "10.77.1.100") {
 		return r, "host2", "host1"
 	}
@@ -150,6 +154,22 @@ func TestRebootOfAHostThatDoesNotReturn(t *testing.T) {
 	r.prints(holder, "ha cluster reboot --cancel", "was cancelled")
 	r.types(lab.Client, askSite)
 	r.rebooted(spare)
+}
+
+// The update breaks the provider's tool on the spare.
+func TestRebootHaltsBeforeASpareThatCannotClaim(t *testing.T) {
+	tier.Release(t)
+	t.Parallel()
+	const tool = `"sh -c '[ ! -e /etc/broken ] && ha-lab-cloud `
+	r, spare, holder := rebootPairOn(t, lab.Spec{Nodes: 2, Links: 1, Routed: true}, "--claim "+tool+`claim'" --verify `+tool+`verify'"`)
+	r.hook("touch /etc/broken")
+	r.types(holder, "ha cluster reboot --update --yes --step-timeout 40s --wait 0")
+	r.until(holder, "ha status | grep 'cannot tell where'")
+	r.until(holder, "ha status | grep halted")
+	r.prints(holder, "ha status", "halted while verifying "+spare, "verify command")
+	r.prints(holder, "ha cluster reboot --cancel; ha cluster reboot --dry-run", "may be unable to claim it")
+	r.rebooted(spare)
+	r.types(lab.Client, askSite)
 }
 
 // The only source of packages is a directory on the lab host.

@@ -80,7 +80,7 @@ var mayImport = map[string][]string{
 	"health":   {"recovery", "reach", "client", "cluster", "config", "core", "readiness", "status", "replication", "tiebreaker", "quorum"},
 	"forecast": {"reach", "panics", "client", "cluster", "config", "core", "readiness", "status", "tiebreaker"},
 	// What a request comes to in a state.
-	"ops":      {"fitness", "client", "cluster", "config", "core", "redact", "scheduler", "settings", "replication", "status", "tiebreaker"},
+	"ops":      {"fitness", "reach", "client", "cluster", "config", "core", "redact", "scheduler", "settings", "replication", "status", "tiebreaker"},
 	"sites":    {"agent", "client", "cluster", "protect", "settings"},
 	"managers": {"agent", "client", "cluster", "config", "pacemaker"},
 	"migrate":  {"client", "cluster", "config", "managers", "pacemaker", "protect", "scheduler", "settings"},

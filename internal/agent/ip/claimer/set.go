@@ -190,6 +190,13 @@ func (s *Set) Unfit(id string) bool {
 	return unfit == true
 }
 
+// AwaitsVerify is that of a virtual IP's schedule.
+func (s *Set) AwaitsVerify(id string) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.workers[id] != nil && s.workers[id].AwaitsVerify()
+}
+
 // Has reports whether an address is one that is claimed.
 func (s *Set) Has(address netip.Addr) bool {
 	s.mu.Lock()
