@@ -74,7 +74,7 @@ type daemon struct {
 	core     *core.Core
 	next     bool // it is of the next version
 	beat     *event.Heartbeat
-	fencings []cluster.Fencing // that were open when its present term began
+	fencings []cluster.Fencing // that began before its present term
 	sequence uint64
 	lastBeat time.Duration
 	began    time.Duration

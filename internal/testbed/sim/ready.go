@@ -94,7 +94,7 @@ func (h *Host) ready() {
 		d.local = r.Local
 		d.self = r.Local.Incarnation
 		if r.Local.Term > d.terms && d.state != nil {
-			d.fencings = slices.DeleteFunc(slices.Clone(d.state.Fencings), func(f cluster.Fencing) bool { return !f.Open() })
+			d.fencings = slices.Clone(d.state.Fencings)
 		}
 		d.terms = max(d.terms, r.Local.Term)
 		w.net.linksChanged(h)
