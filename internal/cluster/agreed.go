@@ -34,8 +34,9 @@ type agreedResource struct {
 	// These as they are under no condition.
 	managed  bool // and not in maintenance, unless with its node
 	priority int
-	probed   bool // by its peers
-	unfences bool // a fence device: nodes need its "on" before they may run what requires that
+	probed   bool          // by its peers
+	drain    time.Duration // of its health port
+	unfences bool          // a fence device: nodes need its "on" before they may run what requires that
 
 	service *Service // that it belongs to
 }
@@ -131,7 +132,7 @@ func (a *agreement) add(path []*Resource) {
 	r := path[len(path)-1]
 	if _, known := a.resources[r.ID]; !known {
 		says := a.Resource(path)
-		x := agreedResource{Ownership: says.Ownership, priority: says.Priority, probed: says.PeerProbes, unfences: says.ProvidesUnfencing, service: a.serve(path, says)}
+		x := agreedResource{Ownership: says.Ownership, priority: says.Priority, probed: says.PeerProbes, drain: says.HealthPortDrain, unfences: says.ProvidesUnfencing, service: a.serve(path, says)}
 		x.managed = says.Managed && !says.Maintenance && !a.maintenance
 		if a.format < FormatOwnership {
 			x.Ownership = a.ownedByFormat1(path)

@@ -9,18 +9,21 @@ import (
 	"linuxha/internal/settings"
 )
 
-// Endpoint is a virtual IP with the TCP ports of the service behind it, or a health port.
-// Package reach probes it.
+// Endpoint is a virtual IP with the TCP ports of the service behind it, a health port, or the ports
+// of a service behind an external load balancer. Package reach probes it.
 type Endpoint struct {
 	ID, Link    string
 	Address     netip.Addr
 	Ports       []uint16
 	Own, Served *Service // the same if the address is a member of a group
 	Balanced    bool
-	HealthPort  bool // it has no Address, and is open on every node, wherever Served runs
+	HealthPort  bool // it is open on every node, wherever Served runs
 	Managed     bool // all of Served is, and none of it is in maintenance
 	Index       int  // in Endpoints
 }
+
+// Direct reports whether e has no virtual IP, and is used at the nodes' own addresses.
+func (e *Endpoint) Direct() bool { return !e.Address.IsValid() }
 
 // ProbeAttribute begins the transient attributes of package reach that a cleanup deletes. The id of
 // a virtual IP and "#" follow.
@@ -61,19 +64,24 @@ func (a *agreement) findEndpoints() {
 			!slices.Contains(own.Parts, ip.ID) || !a.resources[ip.ID].probed {
 			continue
 		}
-		e := &Endpoint{ID: ip.ID, Link: ip.Link, Address: prefix.Addr(), Own: own, Served: a.ServiceOf(ip.Serves), Balanced: ip.Balance != "", Index: len(a.endpoints)}
+		e := &Endpoint{ID: ip.ID, Link: ip.Link, Address: prefix.Addr(), Own: own, Served: a.ServiceOf(ip.Serves), Balanced: ip.Balance != ""}
 		if e.Served == nil && own.Kind == Primitive {
 			e.Served = colocated[own]
 		}
 		e.Served = cmp.Or(e.Served, own)
-		e.Managed = !slices.ContainsFunc(e.Served.Parts, func(id string) bool { return !a.resources[id].managed })
-		if e.Ports = a.portsOf(e, ip.Balance); len(e.Ports) == 0 || e.Served.Stopped || !a.resources[e.Served.ID].probed {
-			continue
-		}
-		a.endpoints = append(a.endpoints, e)
-		for _, v := range slices.Compact([]*Service{own, e.Served}) {
-			a.endpointsOf[v.ID] = append(a.endpointsOf[v.ID], e)
-		}
+		e.Ports = a.portsOf(e, ip.Balance)
+		a.addEndpoint(e)
+	}
+}
+
+func (a *agreement) addEndpoint(e *Endpoint) {
+	if len(e.Ports) == 0 || e.Served.Stopped || !a.resources[e.Served.ID].probed {
+		return
+	}
+	e.Managed = !slices.ContainsFunc(e.Served.Parts, func(id string) bool { return !a.resources[id].managed })
+	e.Index, a.endpoints = len(a.endpoints), append(a.endpoints, e)
+	for _, v := range slices.Compact([]*Service{e.Own, e.Served}) {
+		a.endpointsOf[v.ID] = append(a.endpointsOf[v.ID], e)
 	}
 }
 

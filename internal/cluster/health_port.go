@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"net/netip"
+	"time"
 )
 
 // HealthPorts returns the resource, group or clone that each health_port answers for.
@@ -17,19 +18,37 @@ func (c *Config) HealthPorts() map[uint16]string {
 	return ports
 }
 
-// findHealthEndpoints adds the health ports to the endpoints. Their ids have a suffix that
-// ConfiguredID removes, since a virtual IP may have a health port too.
+// findHealthEndpoints adds the health ports to the endpoints, and the ports of their services if no
+// virtual IP has those. The ids have a suffix that ConfiguredID removes, since a virtual IP may have
+// a health port too.
 func (a *agreement) findHealthEndpoints() {
 	a.config.EachPath(func(path []*Resource) {
 		r := path[len(path)-1]
-		if r.HealthPort == 0 || a.format < FormatHealthPort {
+		v := a.ServiceOf(r.ID)
+		if r.HealthPort == 0 || a.format < FormatHealthPort || v == nil || len(v.Parts) == 0 || !a.resources[r.ID].probed {
 			return
 		}
-		if v := a.ServiceOf(r.ID); v != nil && !v.Stopped && len(v.Parts) > 0 && a.resources[r.ID].probed {
-			e := &Endpoint{ID: fmt.Sprint(r.ID, ":", r.HealthPort), Ports: []uint16{r.HealthPort}, Own: v, Served: v, HealthPort: true, Index: len(a.endpoints)}
-			a.endpoints, a.endpointsOf[v.ID] = append(a.endpoints, e), append(a.endpointsOf[v.ID], e)
+		if len(a.endpointsOf[v.ID]) == 0 {
+			e := &Endpoint{ID: r.ID + ":0", Own: v, Served: v}
+			e.Ports = a.portsOf(e, "")
+			a.addEndpoint(e)
 		}
+		a.addEndpoint(&Endpoint{ID: fmt.Sprint(r.ID, ":", r.HealthPort), Ports: []uint16{r.HealthPort}, Own: v, Served: v, HealthPort: true})
 	})
+}
+
+// HealthPortDrain returns how long an instance of a plain clone keeps serving before a planned stop,
+// while its health port sends load balancers away. Other services have no second instance to send them to.
+func (s *State) HealthPortDrain(v *Service) (drain time.Duration) {
+	if v == nil || !v.IsPlainClone() || v.Stopped || s.Stop != nil {
+		return 0
+	}
+	for _, id := range s.Config.HealthPorts() {
+		if s.Agreed().ServiceOf(id) == v {
+			drain = max(drain, s.Agreed().resources[id].drain)
+		}
+	}
+	return drain
 }
 
 // ServedPorts returns the TCP ports that a primitive is known to listen on: that of its built-in

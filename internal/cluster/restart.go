@@ -52,7 +52,7 @@ func (s *State) RestartStepLimit(id string, limit time.Duration) time.Duration {
 			limit += s.Config.VMTimeout(s.Config.FindResource(vm), "stop")
 		}
 	}
-	var drain time.Duration
+	drain := s.HealthPortDrain(s.Agreed().ServiceOf(id))
 	for _, b := range s.Balancers() {
 		if s.Agreed().ServiceOf(b.Serves) == s.Agreed().ServiceOf(id) {
 			drain = max(drain, b.Drain)

@@ -109,12 +109,16 @@ func (b *balancing) keep() {
 }
 
 // run starts an operation. The planned stop of a healthy, balanced instance first waits for its
-// connections; the stop's timeout begins after that.
+// connections, and for external load balancers; the stop's timeout begins after that.
 func (b *balancing) run(op event.Operation) {
 	l := b.l
 	state, _ := l.d.State()
 	served := state.Agreed().ServiceOf(op.Resource)
-	if served == nil || !slices.ContainsFunc(b.balancers(state), func(c cluster.Balancer) bool { return c.Serves == served.ID }) {
+	var notice time.Duration
+	if op.Action == "stop" {
+		notice = state.HealthPortDrain(served)
+	}
+	if served == nil || notice <= 0 && !slices.ContainsFunc(b.balancers(state), func(c cluster.Balancer) bool { return c.Serves == served.ID }) {
 		l.runner.Run(op)
 		return
 	}
@@ -134,13 +138,22 @@ func (b *balancing) run(op event.Operation) {
 			ctx, cancel := l.context()
 			defer cancel()
 			if b.isPlanned(op) {
+				noticed := time.Now().Add(notice) // a health port returns 503 from the order on
 				b.Drain(ctx, served.ID, mayWait)
+				for time.Now().Before(noticed) && ctx.Err() == nil && mayWait() && b.servesElsewhere(served) {
+					time.Sleep(balancer.Poll)
+				}
 			}
 			l.do(func() { l.runner.Run(op) })
 		}()
 	default:
 		l.runner.Run(op)
 	}
+}
+
+func (b *balancing) servesElsewhere(v *cluster.Service) bool {
+	state, local := b.l.d.State()
+	return slices.ContainsFunc(state.Facts.Service(v).On, func(node string) bool { return node != local.Node })
 }
 
 // isPlanned reports whether an administrator has asked for a stop. The leader can order it before

@@ -138,7 +138,7 @@ func (p *probing) scan(state *cluster.State) (rounds []reach.Round) {
 }
 
 func (l *life) sourceFor(e *cluster.Endpoint) (syn.Source, error) {
-	if e.HealthPort { // the load balancer's network is unknown
+	if e.Direct() { // the load balancer's network is unknown
 		if own := l.d.local[0].Addr(); own.IsGlobalUnicast() {
 			return syn.Source{Address: own}, nil
 		}

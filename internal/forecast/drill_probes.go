@@ -29,7 +29,7 @@ func (f *Forecaster) awaitProbes(ctx context.Context, id string) {
 	for end := time.Now().Add(5 * reach.Interval); ctx.Err() == nil && time.Now().Before(end); time.Sleep(100 * time.Millisecond) {
 		s, local := f.daemon.State()
 		pending := func(e *cluster.Endpoint) bool {
-			if e.HealthPort {
+			if e.Direct() {
 				return slices.ContainsFunc(s.Members, func(m cluster.Member) bool { return reach.At(s, e, &m).Verdict == reach.Pending })
 			}
 			return e.Managed && reach.Holder(s, e) != nil && reach.Address(s, e.ID).Verdict == reach.Pending

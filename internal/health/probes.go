@@ -9,6 +9,9 @@ import (
 )
 
 func ifIntended(e *cluster.Endpoint) string {
+	if e.HealthPort {
+		return "; if the nodes are meant to have no access, set meta = { peer_probes = false }"
+	}
 	return fmt.Sprintf("; if the nodes are meant to have no access, run 'ha resource cleanup %s'", cluster.ConfiguredID(e.ID))
 }
 

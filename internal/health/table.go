@@ -145,7 +145,7 @@ var table = []kind{
 	{code: "address-unreachable", severity: critical, flags: unready, find: findUnreachableAddresses,
 		meaning: "A port of a virtual IP does not answer the [probes](../concepts/fitness.md#probes-from-peers) of other nodes, although it used to, or answers at a node's own address.", action: "[Check the firewall and the network](../operate/troubleshooting.md#a-port-or-a-virtual-ip-does-not-answer)."},
 	{code: "port-closed", severity: warning, flags: unready, find: findUnreachablePorts,
-		meaning: "A service's port on a node does not answer the [probes](../concepts/fitness.md#probes-from-peers) of other nodes, although it used to, or does on another node.", action: "[Check that node's firewall](../operate/troubleshooting.md#a-port-or-a-virtual-ip-does-not-answer)."},
+		meaning: "A service's port on a node does not answer the [probes](../concepts/fitness.md#probes-from-peers) of other nodes, although it used to, does on another node, or is a health port.", action: "[Check that node's firewall](../operate/troubleshooting.md#a-port-or-a-virtual-ip-does-not-answer)."},
 	{code: "health-port", severity: critical, flags: shared | stableText | unready, onHost: findUnboundPorts,
 		meaning: "A node cannot open a [health port](../concepts/health-port.md), so load balancers cannot tell whether it serves.", action: "Stop the program that has the port, or choose another one."},
 	{code: "balancer-broken", severity: warning, find: findBrokenBalancers,

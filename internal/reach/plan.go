@@ -33,7 +33,7 @@ func Probes(s *cluster.State, e *cluster.Endpoint, self string) (probes []Probe)
 		return nil
 	}
 	family := e.Address
-	if e.HealthPort {
+	if e.Direct() {
 		family = Source(e, &s.Members[at])
 	}
 	for step, targets := 1, 0; step < len(s.Members) && targets < targetsEach; step++ {

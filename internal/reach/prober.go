@@ -175,10 +175,11 @@ func (t *tally) outcome(p Probe, was outcome) outcome {
 // shouldWork reports whether the port of a failed probe works elsewhere, or used to. A reset shows
 // only an open firewall, so it counts only for a port that is meant for the network. An answer at the
 // virtual IP says nothing about the nodes' own addresses, which a firewall need not admit.
+// A health port is new to every firewall, so its silence is a fault from the start.
 func (t *tally) shouldWork(p Probe, listens bool) bool {
 	worked := t.memory.Worked[p.To.Port()]
 	public := listens && (p.running || worked&atVirtual != 0)
-	return worked&atOwn != 0 || p.virtual && worked&atVirtual != 0 || worked&byReset != 0 && public && t.Answers[p] == NoAnswer
+	return t.Endpoint.HealthPort || worked&atOwn != 0 || p.virtual && worked&atVirtual != 0 || worked&byReset != 0 && public && t.Answers[p] == NoAnswer
 }
 
 // divert decides which nodes lose their traffic, and returns the value of the attribute replanPrefix.
@@ -205,7 +206,7 @@ func (t *tally) divert() (closedNodes string) {
 		t.after.divertible[node] = mayLeave && e.Served.Stateless && !e.HealthPort && anotherPasses(t.s, e, m)
 		switch {
 		case r.Divert || !t.after.divertible[node] || !t.before.divertible[node]:
-		case diverted(others) || !receives(t.s, e, m): // this moves no traffic
+		case diverted(others) || !e.Direct() && !receives(t.s, e, m): // this moves no traffic
 			r.Divert = true
 		case drilled, t.Now.Sub(time.Unix(t.memory.Diverted, 0)).Abs() >= divertPause:
 			r.Divert, t.memory.Diverted = true, t.Now.Unix()

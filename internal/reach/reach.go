@@ -63,11 +63,11 @@ func At(s *cluster.State, e *cluster.Endpoint, m *cluster.Member) Result {
 	return r
 }
 
-// HealthPortsAfter returns the worst result of the health ports of a drill's services, on its target.
+// HealthPortsAfter returns the worst result of the ports that load balancers need on a drill's target.
 func HealthPortsAfter(s *cluster.State, d *cluster.Drill) (worst Result) {
 	m := s.Member(d.To)
 	for _, e := range s.Agreed().Endpoints() {
-		if m != nil && e.HealthPort && (e.Served.ID == d.Service || slices.Contains(d.With, e.Served.ID)) {
+		if m != nil && e.Direct() && (e.Served.ID == d.Service || slices.Contains(d.With, e.Served.ID)) {
 			if r := At(s, e, m); r.Verdict > worst.Verdict {
 				worst = r
 			}
@@ -114,7 +114,7 @@ func EndpointOf(s *cluster.State, id string) *cluster.Endpoint {
 
 // Holder returns the only member on which a virtual IP serves, or nil.
 func Holder(s *cluster.State, e *cluster.Endpoint) *cluster.Member {
-	if on := s.Facts.Service(e.Own).On; len(on) == 1 && !e.HealthPort {
+	if on := s.Facts.Service(e.Own).On; len(on) == 1 && !e.Direct() {
 		return s.Member(on[0])
 	}
 	return nil
@@ -215,7 +215,7 @@ func unprobeable(s *cluster.State, e *cluster.Endpoint, m *cluster.Member) strin
 		return fmt.Sprintf("only the first %d virtual IPs are probed", MaxAddresses)
 	case m.State != cluster.NodeOnline || s.IsWitness(m):
 		return m.Name + " is not probed while it cannot run resources"
-	case m.Attribute(sourcePrefix+e.ID) == noSource && e.HealthPort:
+	case m.Attribute(sourcePrefix+e.ID) == noSource && e.Direct():
 		return m.Name + " has no routable address on link 1"
 	case m.Attribute(sourcePrefix+e.ID) == noSource:
 		return fmt.Sprintf("%s has no working address of its own on the network of %v", m.Name, e.Address)

@@ -306,12 +306,12 @@ func TestHealthPort(t *testing.T) {
 		w := newWorld(t, "a", "b")
 		withoutAddress, _, _ := strings.Cut(site, `resource "ip"`)
 		text := strings.Replace(withoutAddress, "meta =", "health_port = 8008\nmeta =", 1)
-		w.configure(text)
+		w.configure(strings.Replace(text, "check {", "# check {", 1))
 		w.found("b", "nginx", cluster.CodeNotRunning)
 		for node := range w.hosts {
 			w.hosts[node], w.faults[node] = &Host{Listeners: []netip.AddrPort{netip.MustParseAddrPort("0.0.0.0:8008")}}, refusal
 		}
-		w.expect(6, "unprobed: unverified unverified")
+		w.expect(6, "unprobed: closed closed")
 		delete(w.faults, "a")
 		w.expect(6, "unprobed: open closed")
 		for to, want := range map[string]Verdict{"a": Open, "b": Closed} {
@@ -319,13 +319,24 @@ func TestHealthPort(t *testing.T) {
 				t.Errorf("a drill to %s: %+v", to, got)
 			}
 		}
-		w.faults["a"] = refusal
-		w.expect(6, "unprobed: closed closed")
-		w.apply(cluster.Command{Forget: &cluster.HistoryForget{Resource: "web", Failcount: true, Requested: "root"}})
-		w.expect(6, "unprobed: unverified unverified")
 		clear(w.faults)
 		w.expect(1, "unprobed: open open")
 		w.configure(strings.Replace(text, "stateless = true", "stateless = true, peer_probes = false", 1))
 		w.expect(1, "unprobed: unprobed unprobed")
 	}
+}
+
+func TestPortsBehindALoadBalancer(t *testing.T) {
+	w := newWorld(t, "a", "b")
+	withoutAddress, _, _ := strings.Cut(site, `resource "ip"`)
+	w.configure(strings.Replace(withoutAddress, "meta =", "health_port = 8008\nmeta =", 1))
+	w.expect(3, "unprobed: open open")
+	w.faults["10.0.0.2:443"] = NoAnswer
+	w.expect(6, "unprobed: open closed!")
+	w.faults["10.0.0.1:443"] = NoAnswer
+	w.expect(6, "unprobed: closed closed")
+	delete(w.faults, "10.0.0.2:443")
+	w.expect(6, "unprobed: closed open")
+	w.now = w.now.Add(divertPause)
+	w.expect(1, "unprobed: closed! open")
 }

@@ -103,6 +103,8 @@ var (
 		Meaning: "The instances of this clone keep no data and are independent of each other, so they run and restart without quorum or fencing."})
 	peerProbes = newFlag(MetaAttributes, true, Option{Name: "peer-probes", Fixed: true, By: Core,
 		Meaning: "Other nodes probe the ports of this service or virtual IP over the clients' network."})
+	healthPortDrain = newSpan(MetaAttributes, 15*time.Second, Option{Name: "health-port-drain", Fixed: true, By: Core,
+		Meaning: "Before its planned stop, an instance of a clone keeps serving for this long while its health port returns 503."})
 	Promotable = newFlag(MetaAttributes, false, Option{Name: "promotable", By: Scheduler,
 		Meaning: "Instances can be promoted, such as the primary of a database."})
 	PromotedMax = newNumber(MetaAttributes, 1, 0, Option{Name: "promoted-max", Also: []string{"master-max"}, Fixed: true, Safest: "1", By: Both,
@@ -144,6 +146,7 @@ type Resource struct {
 	Target             Role // RoleUnknown: nothing is said
 	Managed            bool
 	PeerProbes         bool
+	HealthPortDrain    time.Duration
 	Maintenance        bool
 	MigrationThreshold int // Infinity: never; 0: never
 	ThresholdGiven     bool
@@ -201,6 +204,7 @@ func ReadResource(v Values, sort Sort) *Resource {
 		CloneMax: CloneMax.of(v), CloneNodeMax: CloneNodeMax.of(v), CloneMin: cloneMin.of(v),
 		Interleave: interleave.of(v), Ordered: Ordered.of(v), Collocated: collocated.of(v), Notify: notify.of(v),
 		Promotable: Promotable.of(v), Stateless: Stateless.of(v), PromotedNodeMax: promotedNodeMax.of(v), PeerProbes: peerProbes.of(v),
+		HealthPortDrain: healthPortDrain.of(v),
 
 		RemoteNode: v[RemoteNode.Name], Container: v[Container.Name], AttributeTarget: v[attributeTarget.Name],
 	}

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"linuxha/internal/cluster"
 	"linuxha/internal/fitness"
 )
 
@@ -35,8 +36,8 @@ func (v *View) Here(q Question) Answer {
 	if d := v.Database(q.Resource); why == "" && d != nil && q.MaxLag != nil {
 		why = v.lagsBeyond(d, v.Node, *q.MaxLag)
 	}
-	if service := v.State.Agreed().ServiceOf(q.Resource); why == "" && len(v.State.Config.Files) > 0 && v.Current() && service != nil && service.IsPlainClone() {
-		if f := fitness.In(v.State).Faults(service, v.Node).Only(fitness.Files); f.Diverts() {
+	if service := v.State.Agreed().ServiceOf(q.Resource); why == "" && v.Current() && service != nil && service.IsPlainClone() && v.mayDivert(service) {
+		if f := fitness.In(v.State).Faults(service, v.Node).Only(fitness.Files, fitness.Probe); f.Diverts() {
 			why = f.Reason()
 		}
 	}
@@ -44,6 +45,11 @@ func (v *View) Here(q Question) Answer {
 		return Answer{OK: true, Text: q.Resource + " runs " + where}
 	}
 	return Answer{Text: q.Resource + " runs " + where + ", but " + why, Provisional: v.startsUp() || why == lagUnknown && !v.outdated()}
+}
+
+// mayDivert saves most checks the fitness table, whose cost grows with the configuration.
+func (v *View) mayDivert(service *cluster.Service) bool {
+	return len(v.State.Config.Files) > 0 || len(v.State.Agreed().EndpointsOf(service)) > 0
 }
 
 // startsUp reports whether the answering daemon does not yet know what its predecessor knew.

@@ -113,14 +113,7 @@ func TestHealthPortBehindAFirewall(t *testing.T) {
 	d.awaitStatus(spares[1], "^ *"+spares[1]+" +primary") // by name, the other would be first
 }
 
-func TestHealthPortOfAStatelessClone(t *testing.T) {
-	tier.Release(t)
-	a := admin{trial{t: t, lab: labtest.UpWithSystemd(t, lab.Spec{Nodes: 2, Links: 1, NoFenceDevice: true})}}
-	if err := a.lab.Form(t.Context(), "patient"); err != nil {
-		t.Fatal(err)
-	}
-	configure := func(port int) {
-		a.apply(fmt.Sprintf(`
+const siteWithHealthPort = `
 resource "web" {
   agent  = "ha:web"
   params = { content = "hello" }
@@ -130,7 +123,16 @@ clone "site" {
   health_port = %d
   meta        = { stateless = true }
 }
-`, port))
+`
+
+func TestHealthPortOfAStatelessClone(t *testing.T) {
+	tier.Release(t)
+	a := admin{trial{t: t, lab: labtest.UpWithSystemd(t, lab.Spec{Nodes: 2, Links: 1, NoFenceDevice: true})}}
+	if err := a.lab.Form(t.Context(), "patient"); err != nil {
+		t.Fatal(err)
+	}
+	configure := func(port int) {
+		a.apply(fmt.Sprintf(siteWithHealthPort, port))
 	}
 	configure(8008)
 	a.keepsAnswering([]healthCheck{{"host1", ":8008/", 200}, {"host2", ":8008/", 200}}, func() {
@@ -153,4 +155,28 @@ clone "site" {
 		a.types("host1", "systemctl restart ha")
 		a.sees("ha status", "no quorum")
 	})
+}
+
+// HAProxy, with its default check intervals and no retries, avoids a node before that stops serving.
+func TestHealthPortDrainsAndDiverts(t *testing.T) {
+	tier.Release(t)
+	Need(t, "haproxy")
+	a := admin{trial{t: t, lab: labtest.Up(t, lab.Spec{Nodes: 2, Links: 1, NoFenceDevice: true})}}
+	if err := a.lab.Form(t.Context(), "patient"); err != nil {
+		t.Fatal(err)
+	}
+	a.apply(fmt.Sprintf(siteWithHealthPort, 8008))
+	a.types("host1", `printf '%s\n' 'listen site' 'bind :8080' 'retries 0' 'option httpchk' \
+		'server a host1:80 check port 8008' 'server b host2:80 check port 8008' >/run/site.cfg`)
+	labtest.Serve(t, a.lab, "host1", "/usr/sbin/haproxy", "-q", "-f", "/run/site.cfg")
+	a.keepsAnswering([]healthCheck{{"host1", ":8080/", 200}}, func() {
+		a.types("host1", "ha node standby host2; ha node online host2; ha resource restart site")
+	})
+
+	a.types("host2", "nft 'add table inet f; add chain inet f i { type filter hook input priority 0; }; add rule inet f i iif != lo tcp dport 80 drop'")
+	a.sees("ha status", "clients may not reach site on host2: port 80")
+	a.sees("curl -s host2:8008", "Service Unavailable")
+	a.sees("curl -s host1:8008", "OK")
+	a.types("host2", "nft delete table inet f")
+	a.sees("curl -s host2:8008", "OK")
 }
