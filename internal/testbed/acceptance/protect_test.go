@@ -63,8 +63,9 @@ func TestProtectHTTPS(t *testing.T) {
 		both("mkdir -p /var/log/nginx /var/log/apache2 /var/lib/haproxy; " + issue + ",DNS:b.test; " + configure + "; systemctl start " + unit)
 		process := "systemctl show --property MainPID --property DropInPaths " + unit
 		before := both(process)
-		if out := run("host1", protect+unit, "validate", "https://a.test/ returns 200", "https://b.test/ returns 200", "a redirect", "is protected"); strings.Contains(out, "warning") {
-			t.Errorf("a success has warnings:\n%s", out)
+		if out := run("host1", protect+unit, "validate", "https://a.test/ returns 200", "https://b.test/ returns 200", "a redirect", "is protected",
+			`no files block covers "/etc/site.pem";`); strings.Count(out, "warning") > 1 {
+			t.Errorf("a success has other warnings:\n%s", out)
 		}
 		holder, spare := "host1", "host2"
 		if holds(spare) {
