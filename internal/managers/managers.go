@@ -23,9 +23,13 @@ type Conflict struct {
 	What     string // the shared thing, such as "the address 10.0.0.1"
 	Running  bool   // otherwise the manager starts at the next boot
 	Remedy   string
+	Unread   string // the configuration that could not be read; the conflict is then only possible
 }
 
 func (c Conflict) String() string {
+	if c.Unread != "" {
+		return fmt.Sprintf("%s is running or starts at boot, and may also manage %s: cannot read %s", c.Manager, c.What, c.Unread)
+	}
 	if c.Running {
 		return fmt.Sprintf("%s is running, and also manages %s", c.Manager, c.What)
 	}
@@ -35,7 +39,9 @@ func (c Conflict) String() string {
 // Problem returns the conflict as a remark on a configuration.
 func (c Conflict) Problem() cluster.AgentProblem {
 	p := cluster.AgentProblem{Resource: c.Resource, Text: c.String(), Hint: c.Remedy, Remark: true}
-	if c.Running {
+	if c.Unread != "" {
+		p.Hint = "make its configuration readable, or " + c.Remedy
+	} else if c.Running {
 		p.Code = client.OtherManagerRuns
 	}
 	return p
@@ -46,8 +52,12 @@ type manager struct {
 	name, remedy string
 	running      bool
 	claims       []claim
-	speaksVRRP   bool // so it can share an address with ha's speakers
+	unread       string // its configuration, if that cannot be read
+	only         string // the kind of claims that it can have; "": all
+	speaksVRRP   bool   // so it can share an address with ha's speakers
 }
+
+func (m manager) mayClaim(c claim) bool { return m.unread != "" && (m.only == "" || m.only == c.kind) }
 
 // Host is where to look.
 type Host struct {
@@ -82,8 +92,9 @@ func commands(users []string, names ...string) (lines [][]string) {
 			u, err := user.Lookup(name)
 			return err == nil && strings.Contains(string(status), "\nUid:\t"+u.Uid+"\t")
 		}) {
-			line, _ := os.ReadFile(dir + "/cmdline")
-			lines = append(lines, strings.Split(string(line), "\x00"))
+			if line, _ := os.ReadFile(dir + "/cmdline"); len(line) > 0 { // otherwise it has ended
+				lines = append(lines, strings.Split(string(line), "\x00"))
+			}
 		}
 	}
 	return lines
@@ -109,8 +120,11 @@ func (h Host) Find(uses []cluster.AgentUse) (found []Conflict) {
 			if m.speaksVRRP && u.Agent == cluster.VirtualIPAgent && param(u, "takeover") == "vrrp" {
 				continue
 			}
-			if c, shared := overlap(claimsOf(u), m.claims); shared {
-				found = append(found, Conflict{u.Resource, m.name, c.kind + " " + c.name, m.running, m.remedy})
+			ours := claimsOf(u)
+			if c, shared := overlap(ours, m.claims); shared {
+				found = append(found, Conflict{u.Resource, m.name, c.kind + " " + c.name, m.running, m.remedy, ""})
+			} else if i := slices.IndexFunc(ours, m.mayClaim); i >= 0 {
+				found = append(found, Conflict{u.Resource, m.name, ours[i].kind + " " + ours[i].name, m.running, m.remedy, m.unread})
 			}
 		}
 	}

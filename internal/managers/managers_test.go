@@ -37,11 +37,14 @@ func TestOnlyTrustedUsersCount(t *testing.T) {
 
 func TestFind(t *testing.T) {
 	const patroni = "python3 /usr/bin/patroni /etc/patroni/15-main.yml"
-	for _, c := range []struct{ use, process, enabled, masked, want string }{
+	for _, c := range []struct{ use, process, enabled, masked, damaged, want string }{
 		{use: "systemd:nginx"},
 		{use: "systemd:nginx", process: "pacemakerd", want: "Pacemaker is running, and also manages the unit nginx.service"},
 		{use: "systemd:nginx", enabled: "pacemaker", want: "Pacemaker starts at boot, and would also manage the unit nginx.service"},
 		{use: "systemd:nginx", enabled: "pacemaker", masked: "pacemaker"},
+		{use: "systemd:nginx", process: "pacemakerd -$"},
+		{use: "ha:ip address=10.0.0.1/24", process: "keepalived -t"},
+		{use: "ha:postgres", process: "patroni --version"},
 		{use: "systemd:haproxy", process: "pacemakerd"},
 		{use: "ocf:heartbeat:Dummy", process: "pacemakerd", want: "the resource x"},
 		{use: "ha:ip address=fd00::1/64 takeover=vrrp", process: "pacemakerd", want: "the address fd00::1"},
@@ -55,6 +58,14 @@ func TestFind(t *testing.T) {
 		{use: "ha:postgres adopt=alpha", process: "python3 /usr/bin/patronictl /etc/patroni/15-main.yml"},
 		{use: "ha:postgres adopt=alpha version=16", process: patroni},
 		{use: "ha:postgres", process: patroni},
+		{use: "systemd:nginx", damaged: StoredCIB},
+		{use: "systemd:nginx", process: "pacemakerd", damaged: StoredCIB, want: "may also manage the unit nginx.service: cannot read " + StoredCIB},
+		{use: "ha:ip address=10.0.0.1/24", process: "keepalived", damaged: keepalivedConf, want: "cannot read"},
+		{use: "ha:ip address=10.0.0.1/24", process: "keepalived --use-file=/gone", want: "cannot read /gone"},
+		{use: "ha:ip address=10.0.0.1/24", process: "keepalived -f /etc/keepalived/conf.d/a.conf", damaged: keepalivedConf, want: "and also manages"},
+		{use: "systemd:nginx", process: "keepalived", damaged: keepalivedConf},
+		{use: "ha:postgres", process: patroni, damaged: "/etc/patroni/15-main.yml", want: "cannot read data_dir"},
+		{use: "ha:postgres", process: "python3 /usr/bin/pip install patroni"},
 	} {
 		root := t.TempDir()
 		must := func(err error) {
@@ -67,6 +78,9 @@ func TestFind(t *testing.T) {
 			return root + path
 		}
 		for path, text := range files {
+			if path == c.damaged {
+				text = "a {\n"
+			}
 			must(os.WriteFile(create(path), []byte(text), 0o600))
 		}
 		if c.enabled != "" {
