@@ -225,6 +225,9 @@ func (s *server) plan(w http.ResponseWriter, r *http.Request) {
 	wrong, remarks := s.checker(r.Context(), state).Check(&cfg, c.Role == cluster.Admin)
 	wrong, remarks = slices.Concat(ops.TooNew(state, &cfg), pins.Wrong, wrong), append(pins.Remarks, remarks...)
 	if bad := ops.Invalid(wrong); bad != nil {
+		if c.Role == cluster.Admin {
+			bad.Problems = append(wrong, ops.Related(wrong, remarks)...)
+		}
 		refuseOrder(w, bad)
 		return
 	}

@@ -137,7 +137,7 @@ func planDocument(ctx context.Context, path string, doc *config.Document, runnin
 	}
 	p, err := connect().Plan(ctx, cfg)
 	if bad, ok := errors.AsType[*client.Invalid](err); ok {
-		return nil, unusable(path, located(doc, bad.Problems))
+		return nil, refusedPlan(path, doc, bad.Problems)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("plan %s: %w", path, err)
@@ -150,6 +150,24 @@ func planDocument(ctx context.Context, path string, doc *config.Document, runnin
 	}
 	p.Remarks = nil // they are among the warnings, with their places
 	return out, nil
+}
+
+// refusedPlan lists the errors in a file, and then the warnings that came with them.
+func refusedPlan(path string, doc *config.Document, problems []config.Problem) error {
+	var wrong []config.Problem
+	var warnings strings.Builder
+	for _, p := range problems {
+		if p.Remark {
+			printWarnings(&warnings, []*config.Error{doc.Locate(p)})
+		} else {
+			wrong = append(wrong, p)
+		}
+	}
+	err := unusable(path, located(doc, wrong))
+	if warnings.Len() == 0 {
+		return err
+	}
+	return &ExitError{Code: ExitUsage, Err: fmt.Errorf("%w\n%s", err, strings.TrimSpace(warnings.String()))}
 }
 
 // located puts problems to their places in a file.

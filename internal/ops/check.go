@@ -27,6 +27,15 @@ func Invalid(wrong []config.Problem) *client.Invalid {
 	return &client.Invalid{Refusal: &client.Refusal{Kind: cluster.RefusedInvalid, Text: strings.Join(lines, "\n")}, Problems: wrong}
 }
 
+// Related returns the remarks on the objects that are wrong. Fixing those may begin a downtime, as
+// for a database to adopt, so their remarks must not wait for a valid plan.
+func Related(wrong, remarks []config.Problem) []config.Problem {
+	return slices.DeleteFunc(slices.Clone(remarks), func(r config.Problem) bool {
+		r.Remark = false
+		return slices.Contains(wrong, r) || !slices.ContainsFunc(wrong, func(w config.Problem) bool { return w.At == r.At })
+	})
+}
+
 // Checker checks configurations against a state.
 type Checker struct {
 	State *cluster.State
@@ -139,9 +148,10 @@ func (k Checker) Check(cfg *cluster.Config, remarked bool) (wrong, remarks []con
 		uses[i].New = state.Config.FindResource(uses[i].Resource) == nil
 	}
 	found := k.Ask(cfg, uses)
+	seen := wrong
 	wrong = append(wrong, k.contested(cfg, all, changed, found)...)
 	for _, p := range found {
-		if slices.ContainsFunc(wrong, func(w config.Problem) bool { return w.At == p.At && w.Member == p.Member }) {
+		if slices.ContainsFunc(seen, func(w config.Problem) bool { return w.At == p.At && w.Member == p.Member }) {
 			continue // nodes say again what was seen without them
 		}
 		take(p, !slices.ContainsFunc(changed, func(u config.Use) bool { return u.At == p.At }))

@@ -50,7 +50,7 @@ func (a *Agent) prepare(ctx context.Context, op event.Operation) []cluster.Agent
 		return problems
 	}
 	if rivals := db.rivals(); rivals != nil {
-		return refuse(rivals...)
+		return append(refuse(rivals...), db.previewBesideServer(ctx)...)
 	}
 	if replaces {
 		return db.checkReplacement(ctx)
@@ -139,7 +139,7 @@ func (db database) checkData(ctx context.Context) []cluster.AgentProblem {
 	case c.Data == replication.Unusable && (started || c.Label.Copy != 0): // the status shows it; other changes must stay possible
 		return remark(c.Problem, "")
 	case c.Data == replication.Unusable:
-		return refuse(cluster.AgentProblem{Text: c.Problem})
+		return append(refuse(cluster.AgentProblem{Text: c.Problem}), db.previewBesideServer(ctx)...)
 	case started || c.Label.Copy != 0 && db.Dir.ClaimedBy() == db.config.Name:
 		return nil
 	case c.Data != replication.Present && db.config.Adopt == node && db.Dir.ClaimedBy() == "":
@@ -158,6 +158,19 @@ func (db database) checkData(ctx context.Context) []cluster.AgentProblem {
 		return problems
 	}
 	return db.previewAdoption(ctx)
+}
+
+// previewBesideServer checks data to adopt while its old server still runs, so that the findings come
+// before the downtime. It only reads the data directory.
+func (db database) previewBesideServer(ctx context.Context) []cluster.AgentProblem {
+	if db.config.Adopt != db.agent.host.Node || db.Dir.ClaimedBy() != "" || db.Dir.Postmaster().PID == 0 {
+		return nil
+	}
+	c := db.Dir.Examine()
+	if c.Data != replication.Present || c.Version != db.Version {
+		return nil
+	}
+	return append(db.checkAdoptable(ctx, c), db.previewAdoption(ctx)...)
 }
 
 // checkAdoptable reports why a complete database cannot become the cluster's.
