@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -25,14 +26,14 @@ func newImport() *cobra.Command {
 		Long: "Convert a Pacemaker CIB (XML from 'cibadmin --query'; - is standard input), a keepalived.conf, a patroni.yml, or Heartbeat's haresources\n" +
 			"or ha.cf, and print a configuration for 'ha apply'. Differences from the original are listed on standard error:\n" +
 			"  left out      the setting has no equivalent, and is omitted\n" +
-			"  to mend       the setting is converted, but is rejected or does not work until you fix it\n" +
+			"  to fix        the setting is converted, but is rejected or does not work until you fix it ('to mend' in JSON)\n" +
 			"  differs       the setting is converted, but behaves differently or is not supported\n" +
 			"  to do         keeping the behaviour needs a command, or a change outside the configuration\n" +
 			"  no effect     the setting is kept, but tunes a part of Pacemaker that ha does not have\n" +
 			"  spelled out   a default of the old software, or an assumption of the import, is written explicitly\n" +
 			"  handed over   an agent's record of which replica is current; only the first 'ha apply' uses it, so import just before that\n" +
 			"The CIB's status, its history and the options that Pacemaker sets itself (such as dc-version) are not imported.\n" +
-			"Nothing is changed, and no cluster is needed. The exit code is 1 if 'left out', 'to mend', 'differs' or 'to do' has an entry.\n" +
+			"Nothing is changed, and no cluster is needed. The exit code is 1 if 'left out', 'to fix', 'differs' or 'to do' has an entry.\n" +
 			"The file may be compressed (.bz2, .gz, .xz), and may contain other text around the CIB.\n\n" +
 			"Before you apply the result, join all hosts under the node names that they have in the CIB.\n\n" +
 			"sbd (external/sbd, fence_sbd or diskless) becomes a watchdog and, with two nodes, a tie-breaker on sbd's disks. The CIB often\n" +
@@ -129,7 +130,7 @@ func importCIB(file, text string, o importOptions, shown func(*cluster.Config) (
 		name = "cluster"
 		x.Remarks = append(x.Remarks, config.Remark{Kind: config.SpelledOut, At: "cluster " + name, Text: "the CIB names no cluster; specify it with --name"})
 	}
-	var files convert.Options
+	files := convert.Options{Disabled: &cluster.Config{}}
 	if files.SBD, err = readFlagFile(o.sbd, "sbd's settings", sbd.ParseSettings); err != nil {
 		return nil, err
 	}
@@ -141,9 +142,23 @@ func importCIB(file, text string, o importOptions, shown func(*cluster.Config) (
 	if err != nil {
 		return nil, err
 	}
+	disabled, err := shown(files.Disabled)
+	if err != nil {
+		return nil, err
+	}
 	adopted, remarks := config.Adopt(cfg, name)
-	x.Configuration, x.Remarks = string(adopted), append(x.Remarks, remarks...)
+	x.Configuration, x.Remarks = string(adopted)+commentedDevices(disabled), append(x.Remarks, remarks...)
 	return x, nil
+}
+
+// commentedDevices keeps the definitions of fence devices in the one form in which ha never uses them.
+func commentedDevices(cfg *cluster.Config) (text string) {
+	for _, o := range config.Objects(cfg) {
+		if o.Kind == "fence_device" {
+			text += "\n# Pacemaker does not fence with this device. ha does if you uncomment it.\n# " + strings.ReplaceAll(strings.TrimSpace(o.Text), "\n", "\n# ") + "\n"
+		}
+	}
+	return text
 }
 
 // readFlagFile reads the file of a flag, and returns nil if none is named.
@@ -184,6 +199,9 @@ func readImported(file string) (string, error) {
 func printRemarks(out io.Writer, remarks []config.Remark) {
 	for _, kind := range []config.RemarkKind{config.ToMend, config.LeftOut, config.Differs, config.ToDo, config.HandedOver, config.NoEffect, config.SpelledOut, config.Step} {
 		title := kind
+		if kind == config.ToMend { // its value in JSON is released
+			title = "to fix"
+		}
 		for _, r := range remarks {
 			if r.Kind != kind {
 				continue

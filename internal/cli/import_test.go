@@ -53,7 +53,7 @@ func TestImport(t *testing.T) {
 				t.Errorf("exit code %d, want %d", code, tt.code)
 			}
 			_, err := config.Parse(config.Source{Name: tt.name, Text: []byte(text)})
-			if strings.Contains(remarks, "to mend") != (err != nil) {
+			if strings.Contains(remarks, "to fix") != (err != nil) {
 				t.Errorf("reading it back: %v; the remarks are\n%s", err, remarks)
 			}
 			golden(t, filepath.Join("import", tt.name+".txt"), text+"--- standard error\n"+remarks)
@@ -233,4 +233,13 @@ func TestImportPatroni(t *testing.T) {
 			t.Errorf("%q: exit code %d, %q; want %q", args, code, talk, want)
 		}
 	}
+}
+
+func TestImportOfFenceDevicesThatMustNotFence(t *testing.T) {
+	text, remarks, code := runImport("testdata/import/devices.xml")
+	cfg, err := config.Parse(config.Source{Name: "imported", Text: []byte(text)})
+	if err != nil || cfg.FindResource("retired") != nil || code != ExitFailure {
+		t.Errorf("want exit code 1 for the fixed plug, and no device retired: exit code %d, %v", code, err)
+	}
+	golden(t, "import/devices.txt", text+"--- standard error\n"+remarks)
 }

@@ -15,10 +15,12 @@ import (
 	"linuxha/internal/settings"
 )
 
-// Options are the files beside the CIB. Each may be nil.
+// Options are the files beside the CIB, and a second result. Each may be nil.
 type Options struct {
 	SBD      *sbd.Settings
 	Corosync *corosync.Settings
+	// Disabled receives the fence devices that are removed because Pacemaker does not use them.
+	Disabled *cluster.Config
 }
 
 type converter struct {
@@ -34,7 +36,7 @@ func (c *converter) remark(kind config.RemarkKind, at, format string, args ...an
 func CIB(cfg *cluster.Config, status *cluster.Status, o Options) []config.Remark {
 	c := &converter{cfg: cfg}
 	c.resolveParams()
-	c.disabledDevices()
+	c.disabledDevices(o.Disabled)
 	c.remarks = slices.Concat(c.remarks, sbd.Convert(cfg, o.SBD), guests.Convert(cfg, status))
 	c.detection(o.Corosync)
 	c.quorumPolicy()

@@ -57,6 +57,10 @@ func ticket(state string) cib {
 	return cib{resources: service("Dummy", ""), constraints: `<rsc_ticket id="t" rsc="my-app" ticket="east"/>`, status: "<tickets><ticket_state " + state + "/></tickets>"}
 }
 
+func transient(pair, resources string) cib {
+	return cib{resources: resources, status: `<node_state id="1" uname="a"><transient_attributes id="1">` + set("instance_attributes", "s", pair) + `</transient_attributes></node_state>`}
+}
+
 func TestTheMeaningIsKeptOrReported(t *testing.T) {
 	stopped := meta("target-role=Stopped")
 	const rule = `<rule id="r" score="0"><date_expression id="e" operation="gt" start="2020-01-01"/></rule><nvpair`
@@ -111,7 +115,14 @@ func TestTheMeaningIsKeptOrReported(t *testing.T) {
 		"granted ticket": {ticket(`id="east" granted="true" standby="true"`), "", "ha ticket standby east; ha ticket grant east"},
 		"revoked ticket": {ticket(`id="east" granted="false"`), "", ""},
 		"unused ticket":  {ticket(`id="west" granted="true"`), "", ""},
-		"standby":        {cib{status: `<node_state id="1" uname="a"><transient_attributes id="1">` + param("standby=on") + `</transient_attributes></node_state>`}, "", "ha node standby a"},
+		"standby":        {transient("standby=on", ""), "", "ha node standby a"},
+
+		"attribute by hand": {transient("ready=yes", service("ping", "")), "", "--node=a --name=ready --update=yes"},
+		"health by hand":    {transient("#health-fan=red", service("HealthCPU", "")), "", "#health-fan"},
+		"secret attribute":  {transient("password=x", ""), "", "--update=VALUE"},
+		"agent's attribute": {transient("my-app-status=PRI", service("pgsql", "")), "", ""},
+		"renamed attribute": {transient("uplink=1", service("ping", param("name=uplink"))), "", ""},
+		"fail count":        {transient("fail-count-x#start_0=1", ""), "", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			text, remarks := c.convert(t)

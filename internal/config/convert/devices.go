@@ -13,7 +13,7 @@ import (
 )
 
 // disabledDevices removes the devices that Pacemaker's fencer does not offer. ha uses every configured one.
-func (c *converter) disabledDevices() {
+func (c *converter) disabledDevices(removed *cluster.Config) {
 	options, disabled := c.cfg.At(time.Time{}), prune.Set{}
 	for _, p := range c.primitives() {
 		if !c.agent(p).IsFence() {
@@ -25,7 +25,7 @@ func (c *converter) disabledDevices() {
 			c.remark(config.Differs, at, "a rule sets its target-role; ha fences with it even while it is stopped")
 		case options.Resource(p).Target == settings.RoleStopped:
 			disabled[r.ID] = true
-			c.remark(config.SpelledOut, at, "it is disabled, so it is omitted: ha would fence even with a stopped device")
+			c.remark(config.SpelledOut, at, "it is disabled, so it is not configured: ha would fence even with a stopped device")
 		case !certain:
 			c.remark(config.Differs, at, "a location rule decides which nodes may call it; under ha, every node may")
 		case len(banned) > 0 && len(banned) == len(c.nodes()):
@@ -42,8 +42,25 @@ func (c *converter) disabledDevices() {
 	}
 	if len(disabled) > 0 {
 		c.removeLevels(disabled)
+		if removed != nil {
+			c.copyDevices(disabled, removed)
+		}
 		_, remarks := prune.Resources(c.cfg, func(r *cluster.Resource) bool { return disabled[r.ID] }, "a disabled fence device")
 		c.remarks = append(c.remarks, remarks...)
+	}
+}
+
+// copyDevices converts devices so that they need no template or parent.
+func (c *converter) copyDevices(ids prune.Set, to *cluster.Config) {
+	quiet := &converter{cfg: to} // their remarks concern nothing that is applied
+	for _, p := range c.primitives() {
+		if id := p.primitive().ID; ids[id] {
+			agent, params := c.cfg.FenceParams(p.primitive())
+			device := cluster.Resource{ID: id, Kind: cluster.Primitive, Agent: agent, Params: []cluster.AttrSet{{Pairs: slices.Clone(params)}}}
+			quiet.secrets(path{&device})
+			quiet.action(&device, "")
+			to.Resources = append(to.Resources, device)
+		}
 	}
 }
 

@@ -22,6 +22,7 @@ func (c *converter) status(status *cluster.Status) {
 		}
 	}
 	for _, n := range status.Nodes {
+		c.transientAttributes(n)
 		for _, mode := range []string{config.Standby, config.Maintenance} {
 			if settings.IsTrue(cluster.Value(n.Attributes, mode)) {
 				c.remark(config.ToDo, "node "+n.Name, "it is in %s until its next reboot; to keep that, run 'ha node %[1]s %s' before the apply", mode, config.ShellWord(n.Name))

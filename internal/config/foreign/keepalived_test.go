@@ -29,6 +29,7 @@ var conversions = []struct {
 }{
 	{"defaults", instance(""), []string{`resource "site" { agent = "ha:ip" params = { address = "10.0.0.7/24" link = "eth0" takeover = "vrrp" vrrp_id = 7 vrrp_version = 2 ` +
 		`vrrp_interval = "1s" vrrp_priority = "99 alpha=100" vrrp_preempt = true vrrp_peers = "multicast" } }`}, nil},
+	{"no address", "vrrp_instance site {\nstate MASTER\ninterface eth0\nvirtual_router_id 7\nnotify_master /bin/well\n}", []string{`vrrp_notify_master = "/bin/well"`, "!address"}, nil},
 	{"version 2", instance("advert_int 1.6\nauthentication {\nauth_type PASS\nauth_pass 123456789\n}"), []string{`vrrp_interval = "2s"`, `vrrp_password = 12345678 `}, nil},
 	{"version 3", instance("advert_int 0.123\nauthentication {\nauth_type PASS\nauth_pass x\n}") + "global_defs {\nvrrp_version 3\nvrrp_mcast_group4 224.0.0.19\nvrrp_garp_master_refresh 20\n}",
 		[]string{`vrrp_version = 3 vrrp_interval = "120ms"`, "!password", `vrrp_peers = "224.0.0.19"`, `announce_interval = "20s"`}, nil},

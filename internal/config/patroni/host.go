@@ -109,6 +109,9 @@ func (h *host) server(local, shared section) {
 	}
 	for _, key := range []string{"create_replica_methods", "create_replica_method"} {
 		s := first(key, local, shared)
+		if _, isMap := s.values[key].(map[string]any); isMap { // Patroni goes through its keys
+			s.values[key] = []any{strings.Join(s.section(key).keys(), "\n")}
+		}
 		for _, method := range s.list(key) {
 			if first(method, local, shared).take(method); method != "basebackup" && method != "pg_clonecluster" {
 				h.remark(config.LeftOut, s.at(key), "replicas are always copied from the primary with pg_basebackup")

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"linuxha/internal/config"
 )
@@ -58,7 +59,8 @@ func Convert(in Input) (string, []config.Remark, error) {
 // compare takes over another host's remarks, and reports the values that it does not share.
 func (h *host) compare(peer *host) {
 	for _, r := range peer.remarks {
-		if r.Kind != config.SpelledOut {
+		own := config.Remark{Kind: r.Kind, At: strings.Replace(r.At, peer.file+": bootstrap.", h.file+": bootstrap.", 1), Text: r.Text}
+		if r.Kind != config.SpelledOut && !slices.Contains(h.remarks, own) {
 			h.remark(r.Kind, r.At, "%s", r.Text)
 		}
 	}

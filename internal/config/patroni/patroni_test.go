@@ -63,7 +63,7 @@ func TestKeys(t *testing.T) {
 		{"", "  parameters: {wal_level: hot_standby, jit: false, archive_mode: yes, seq_page_cost: 1.5}", `archive_mode = "on" jit = "off" seq_page_cost = "1.5" wal_level = "replica"`, ""},
 		{"", "  parameters: {max_wal_senders: 10, hot_standby: on, fsync: true, wal_keep_segments: 8, unix_socket_directories: /run/pg}", "!settings", ""},
 		{"", "  parameters: {log_line_prefix: '${a} \"%m', auto_explain.log_format: json}", `"$${a} \"%m"`, ""},
-		{"", "  parameters: {archive_command: 'push -p SECRET2', app.token: SECRET3, app.login: SECRET}", "!settings", ""},
+		{"", "  parameters: {archive_command: 'push -p SECRET2', app.token: SECRET3, app.login: SECRET, app.settings.jwt: SECRET4}", "!settings", ""},
 		{"", "  parameters: {ssl_ca_file: ca.pem, max_slot_wal_keep_size: 20GB}", `max_wal_kept = "20GB" client_ca = "/srv/orders/ca.pem"`, ""},
 		{"", "  parameters: {synchronous_commit: off}", "!settings", "synchronous_commit must be"},
 		{"", "synchronous_node_count: 2\nsynchronous_mode_strict: true", "synchronous = 2 synchronous_min = 1", ""},
@@ -80,6 +80,8 @@ func TestKeys(t *testing.T) {
 		{"consul: {register_service: true}", "", "", "Consul"},
 		{"tags: {nofailover: true, nosync: false}", "", `never_primary = [ "db-a", "db-b", ]`, ""},
 		{"tags: {noloadbalance: true}", "", "!never_primary", "load balancer"},
+		{"  parameters: {log_file_mode: 0600}", "", `log_file_mode = "0600"`, ""},
+		{"  create_replica_methods: {pgbackrest: {keep_data: true}}", "", "", "pg_basebackup"},
 		{"news: SECRET", "", "", "a.yml: news"},
 	} {
 		t.Run(c.local+c.dynamic, func(t *testing.T) { check(t, input(c.local, c.dynamic), c.part, c.report) })

@@ -1,9 +1,11 @@
 package patroni
 
 import (
+	"fmt"
 	"path"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"linuxha/internal/cluster"
@@ -40,6 +42,10 @@ func (h *host) settings(local, shared section) {
 func (h *host) setting(at, name, value string) {
 	fixed, isFixed := builtin.PostgresFixed(builtin.OldestPostgres)[name]
 	switch {
+	case name == "log_file_mode" || name == "unix_socket_permissions": // YAML has made a number of the octal digits
+		if mode, err := strconv.ParseUint(value, 0, 16); err == nil {
+			value = fmt.Sprintf("%#o", mode)
+		}
 	case name == "wal_level" && value == "hot_standby":
 		value = "replica"
 	case (isFixed || name == "archive_mode" || name == "synchronous_commit") && isOn(value):
@@ -74,6 +80,9 @@ func (h *host) setting(at, name, value string) {
 // mayHavePassword errs on the safe side, since an omitted setting keeps its value.
 func (h *host) mayHavePassword(name, value string) bool {
 	_, ofExtension, _ := strings.Cut(name, ".")
+	if ofExtension != "" && !regexp.MustCompile(`^(-?[\d.]+ ?[a-zA-Z]{0,3}|on|off|true|false|all|top|none|json|text)$`).MatchString(value) {
+		return true // applications keep keys under any name
+	}
 	return strings.HasSuffix(name, "_command") || ofExtension != "" && cluster.MayBeSecret(cluster.NVPair{Name: ofExtension, Value: value}) ||
 		slices.Contains(h.passwords, value)
 }

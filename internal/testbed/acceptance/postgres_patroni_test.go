@@ -43,6 +43,7 @@ func (d *database) leavePatroni() {
 	stop, dropSlot := "cd /; "+commands[0], "cd /; "+commands[1]
 
 	d.form()
+	d.planBesidePatroni(primary, block)
 	d.types(primary, patronictl+"pause --wait")
 	for _, node := range d.copies { // these hosts have no systemd
 		d.types(node, `pid=$(pgrep -of '^\S*python\S* \S*/patroni '); kill $pid; tail --pid $pid -f /dev/null`)
@@ -68,6 +69,17 @@ func (d *database) leavePatroni() {
 	d.checkIntegrity()
 }
 
+// planBesidePatroni checks that the plan has its findings before the downtime, and that the apply waits for it.
+func (d *database) planBesidePatroni(primary, block string) {
+	const psql = "cd /; runuser -u postgres -- psql -c "
+	d.must(d.lab.WriteFile(d.t.Context(), primary, "/root/early.hcl", d.base+block))
+	d.types(primary, psql+"'create unlogged table cache ()'")
+	d.refused(primary, "ha plan /root/early.hcl", "Patroni is running", "has unlogged tables", "is adopted with the settings")
+	d.types(primary, psql+"'drop table cache' -c checkpoint")
+	d.t.Log(d.run(primary, "ha plan /root/early.hcl"))
+	d.refused(primary, "ha apply --yes /root/early.hcl", "nothing was changed")
+}
+
 func (d *database) importPatroni(primary string, replicas []string) (block, remarks string) {
 	command := patronictl + "show-config | ha import /etc/patroni.yml --dynamic - --primary " + primary
 	for _, node := range replicas {
@@ -77,7 +89,7 @@ func (d *database) importPatroni(primary string, replicas []string) (block, rema
 	remarks = d.types(primary, command+" >/root/db.hcl || [ $? = 1 ]")
 	block = d.types(primary, "cat /root/db.hcl")
 	d.t.Log(block, remarks)
-	if strings.Contains(block+remarks, "-PASSWORD") || strings.Contains(remarks, "to mend") || !strings.Contains(block, "7MB") {
+	if strings.Contains(block+remarks, "-PASSWORD") || strings.Contains(remarks, "to fix") || !strings.Contains(block, "7MB") {
 		d.t.Fatal("want a valid block with the edited setting, and no password")
 	}
 	return block, remarks
