@@ -37,8 +37,8 @@ func newMigrateCheck() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "check", Short: "Compare ha with the running Pacemaker, and change nothing", Example: "  ha migrate check", Args: cobra.NoArgs,
 		Long: `Import the live CIB and corosync.conf, and have every node check the result. Compare each node's fence
-devices, and both schedulers' decisions: now, with each node lost, and with each resource failed.
-The exit code is 3 if 'ha migrate start' would refuse.`,
+devices, and both schedulers' decisions: now, with each node lost, with each resource failed, and in
+Pacemaker's recent transitions. The exit code is 3 if 'ha migrate start' would refuse.`,
 	}
 	asJSON := addJSON(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
@@ -135,6 +135,6 @@ func printMigrateReport(out io.Writer, r *migrate.Report) {
 	list("differences (fix them, or use --accept-differences):", r.Differences)
 	list("notes:", r.Notes)
 	if r.Compared > 0 {
-		fmt.Fprintf(out, "compared with Pacemaker: the fence devices, and the decisions in %d of %d situations\n", r.Compared, r.Compared+r.NotCompared)
+		fmt.Fprintf(out, "compared with Pacemaker: the fence devices, and the decisions in %d of %d situations and %d past transitions\n", r.Compared, r.Compared+r.NotCompared, r.Past)
 	}
 }

@@ -31,18 +31,31 @@ func (l *life) watchManagers() {
 	var due time.Time
 	var revision uint64
 	for {
-		if state, _ := l.d.State(); state.Revision != revision || time.Now().After(due) {
+		changed := l.d.Changed()
+		state, _ := l.d.State()
+		if state.Revision != revision || time.Now().After(due) {
 			began := time.Now()
 			l.d.findManagers()
 			revision, due = state.Revision, began.Add(min(max(sparePause, spareRest*time.Since(began)), maxSparePause)-tellPause/2)
+			if l.d.migrates() {
+				if err := l.d.managers.handover.NoteActivity(handoverNode{l.d}, state); err != nil {
+					l.d.log.Warn("cannot record that ha manages the services", "error", err)
+				}
+			}
+		}
+		if !l.d.migrates() { // only then does a short end of the maintenance matter
+			changed = nil
 		}
 		select {
+		case <-changed:
 		case <-l.ended:
 			return
 		case <-cadence.Next(tellPause):
 		}
 	}
 }
+
+func (d *Daemon) migrates() bool { return d.managers.facts.Load().Unfinished != "" }
 
 func (d *Daemon) findManagers() {
 	d.managers.looking.Lock()

@@ -27,6 +27,7 @@ type Report struct {
 	// Compared and NotCompared count the situations that both schedulers were given, or not.
 	Compared    int `json:"compared"`
 	NotCompared int `json:"not_compared,omitempty"`
+	Past        int `json:"past"` // the compared inputs that Pacemaker has saved
 }
 
 // Refusals returns the findings that forbid a migration.
@@ -75,7 +76,11 @@ func (m *Migration) Check(ctx context.Context) (*Report, error) {
 	if err != nil {
 		return nil, err
 	}
+	m.record.AtBoot = nil
 	for i, v := range views {
+		if v.AtBoot {
+			m.record.AtBoot = append(m.record.AtBoot, m.nodes[i])
+		}
 		for _, text := range v.Obstacles {
 			r.Unsupported = append(r.Unsupported, m.nodes[i]+": "+text)
 		}
@@ -91,7 +96,10 @@ func (m *Migration) Check(ctx context.Context) (*Report, error) {
 	if err := m.plan(ctx, r, cfg); err != nil {
 		return nil, err
 	}
-	r.Differences = slices.Concat(r.Differences, failCounts(&s.Status), compareFencing(cfg, state.Members, views))
+	r.Differences = slices.Concat(r.Differences, failCounts(&s.Status, "crm_resource --cleanup"), compareFencing(cfg, state.Members, views))
+	for i, v := range views {
+		r.comparePast(ctx, m.nodes[i], v.Inputs, cfg)
+	}
 	return r, r.compareDecisions(ctx, s, cfg)
 }
 
@@ -166,7 +174,9 @@ func (m *Migration) plan(ctx context.Context, r *Report, cfg *cluster.Config) er
 	p, err := m.api.Plan(ctx, withMaintenance(cfg, true))
 	if invalid, is := errors.AsType[*client.Invalid](err); is {
 		for _, problem := range invalid.Problems {
-			r.Obstacles = append(r.Obstacles, problem.String())
+			if !problem.Remark {
+				r.Obstacles = append(r.Obstacles, problem.String())
+			}
 		}
 		return nil
 	} else if err != nil {
@@ -186,12 +196,12 @@ func withMaintenance(cfg *cluster.Config, on bool) *cluster.Config {
 	return cfg
 }
 
-func failCounts(status *cluster.Status) (out []string) {
+func failCounts(status *cluster.Status, cleanup string) (out []string) {
 	for _, n := range status.Nodes {
 		for _, p := range pairs(n.Attributes) {
 			if name, is := strings.CutPrefix(p.Name, "fail-count-"); is && p.Value != "0" {
 				resource, _, _ := strings.Cut(name, "#")
-				out = append(out, fmt.Sprintf("%s has failed on %s, and fail counts are not handed over; 'crm_resource --cleanup' clears them", resource, n.Name))
+				out = append(out, fmt.Sprintf("%s has failed on %s, and fail counts are not handed over; fix the cause, and run '%s'", resource, n.Name, cleanup))
 			}
 		}
 	}
@@ -231,6 +241,13 @@ func (m *Migration) checkBack(ctx context.Context) (*Report, error) {
 	r := &Report{Differences: changedBlocks(m.record.Blocks, blocks(m.running))}
 	if r.Differences != nil {
 		r.Notes = []string{fmt.Sprintf("Pacemaker resumes with its configuration from before the migration; 'ha config diff %d' shows what it lacks", m.record.Revision)}
+	}
+	if !m.Phase().Unfinished() {
+		state, err := m.api.State(ctx)
+		if err != nil {
+			return nil, err
+		}
+		r.Differences = append(r.Differences, failCounts(quorateStatus(state), "ha resource cleanup")...)
 	}
 	if host.Paused(m.running) && !m.Phase().Unfinished() {
 		r.Obstacles = []string{"ha is in maintenance, so its status may be outdated; run 'ha maintenance off' first"}

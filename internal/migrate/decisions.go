@@ -1,6 +1,7 @@
 package migrate
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -39,9 +40,9 @@ func disruptions(actions []action) (out []string) {
 	return slices.Compact(out)
 }
 
-// decide returns what ha's scheduler would do.
+// decide returns what ha's scheduler would do. Like crm_simulate, it uses the time of a saved input.
 func decide(cfg *cluster.Config, status *cluster.Status) (actions []action, err error) {
-	plan, _, err := scheduler.Decide(cfg, status, time.Now(), scheduler.Options{})
+	plan, _, err := scheduler.Decide(cfg, status, cmp.Or(status.ExecutionDate, time.Now()), scheduler.Options{})
 	if err != nil {
 		return nil, err
 	}
@@ -98,9 +99,27 @@ type scenario struct {
 	inject func() (*cluster.Status, error)
 }
 
+func unchanged(status *cluster.Status) scenario {
+	return scenario{"now", nil, func() (*cluster.Status, error) { return status, nil }}
+}
+
+// compare describes how the two schedulers' decisions differ, or returns "".
+func (x scenario) compare(ctx context.Context, s *snapshot, cfg *cluster.Config) (string, error) {
+	theirs, err := s.simulate(ctx, x.flags...)
+	if err != nil {
+		return "", err
+	}
+	status, err := x.inject()
+	if err != nil {
+		return "", err
+	}
+	ours, err := decide(cfg, status)
+	return strings.Join(contrast("would", disruptions(theirs), disruptions(ours)), "; "), err
+}
+
 // scenarios are the present, the loss of each node, and the failure of each monitored instance.
 func scenarios(cfg *cluster.Config, status *cluster.Status) []scenario {
-	all := []scenario{{"now", nil, func() (*cluster.Status, error) { return status, nil }}}
+	all := []scenario{unchanged(status)}
 	for _, n := range status.Nodes {
 		all = append(all, scenario{"if " + n.Name + " is lost", []string{"--node-fail=" + n.Name},
 			func() (*cluster.Status, error) { return rehearsal.FailNode(status, n.Name) }})
@@ -125,20 +144,11 @@ func (r *Report) compareDecisions(ctx context.Context, s *snapshot, converted *c
 	all := scenarios(cfg, &s.Status)
 	r.Compared, r.NotCompared = min(len(all), maxScenarios), max(len(all)-maxScenarios, 0)
 	for _, x := range all[:r.Compared] {
-		theirs, err := s.simulate(ctx, x.flags...)
+		differs, err := x.compare(ctx, s, cfg)
 		if err != nil {
 			return fmt.Errorf("%s: %w", x.name, err)
-		}
-		status, err := x.inject()
-		if err != nil {
-			return fmt.Errorf("%s: %w", x.name, err)
-		}
-		ours, err := decide(cfg, status)
-		if err != nil {
-			return fmt.Errorf("%s: %w", x.name, err)
-		}
-		if differs := contrast("would", disruptions(theirs), disruptions(ours)); differs != nil {
-			r.Differences = append(r.Differences, x.name+": "+strings.Join(differs, "; "))
+		} else if differs != "" {
+			r.Differences = append(r.Differences, x.name+": "+differs)
 		}
 	}
 	return nil

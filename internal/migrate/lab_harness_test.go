@@ -40,7 +40,7 @@ const installPacemaker = `cp -rs --remove-destination /opt/ha-lab-peers/usr /
 	getent passwd hacluster || useradd --system --gid haclient hacluster
 	rm -rf /var/lib/pacemaker /var/lib/corosync
 	install -d /var/lib/corosync /etc/corosync
-	install -d -o hacluster -g haclient /var/log/pacemaker /var/lib/pacemaker /var/lib/pacemaker/cib
+	install -d -o hacluster -g haclient /var/log/pacemaker /var/lib/pacemaker /var/lib/pacemaker/cib /var/lib/pacemaker/pengine
 	install -o hacluster -g haclient -m 600 /tmp/cib.xml /var/lib/pacemaker/cib
 	cp /tmp/corosync.conf /etc/corosync
 	systemctl enable corosync pacemaker`

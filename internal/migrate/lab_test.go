@@ -23,7 +23,7 @@ func (s *site) migrate() {
 func (s *site) migrateBack() {
 	s.Helper()
 	s.expect(back, 0, "Pacemaker manages the services.")
-	s.sh("host1", "crm_resource --wait")
+	s.sh("host1", `[ $(systemctl is-active ha) = inactive ]; crm_resource --wait`)
 	for _, node := range s.lab.Nodes() {
 		s.await(node, `[ "$(echo $(systemctl is-active ha; systemctl is-enabled ha pacemaker))" = "inactive disabled enabled" ]`)
 	}
@@ -50,6 +50,7 @@ func TestMigrateAndBack(t *testing.T) {
 				s.awaitNodes()
 				s.sh("host1", "ha resource cleanup")
 				s.awaitService()
+				s.sh("host2", "systemctl unmask pacemaker; systemctl disable pacemaker") // as the hint of other-manager says
 				s.undisturbed(s.migrateBack)
 				s.awaitService()
 				s.failOver()
@@ -66,6 +67,8 @@ func TestMigrateRefusesAndUndoes(t *testing.T) {
 		s.expect("ha migrate start --yes", 1, "dc_deadtime", "nothing was changed")
 		s.sh("host1", "crm_attribute --name dc-deadtime --delete")
 		s.expect("ha migrate check", 0, "5 of 5 situations")
+		s.sh("host2", "echo BZh9 >/var/lib/pacemaker/pengine/pe-input-999.bz2")
+		s.expect("ha migrate check | grep -e ' [1-9][0-9]* past' -e 999", 0, "past transitions", "pe-input-999.bz2 on host2: not compared")
 		s.sh("host1", "crm_attribute --name dc-deadtime --update 5s")
 		s.expect("cibadmin --query | ha import --name web - >/tmp/c.hcl 2>/dev/null; ha apply --yes /tmp/c.hcl", 2, "Pacemaker is running, and also manages the unit nginx.service")
 
@@ -91,6 +94,8 @@ func TestMigrateRefusesAndUndoes(t *testing.T) {
 		s.expect(back+" --accept-differences", 1, "Pacemaker would stop", "ha manages the services again")
 		s.await("host1", "ha ready")
 	})
+	s.sh(s.holder(), "systemctl stop nginx")
+	s.await("host1", back+" 2>&1 | grep 'nginx has failed on'")
 }
 
 // interrupt kills a command as it begins a step, and checks what that leaves.
@@ -143,7 +148,21 @@ func TestMigrateInterrupted(t *testing.T) {
 			})
 		})
 	}
-	t.Run("holder reboots", func(t *testing.T) {
+	t.Run("holder reboots during back", func(t *testing.T) {
+		s := newSite(t, 2, nginx)
+		s.migrate()
+		s.interrupt(back, steps.HandBack)
+		s.powerCycle(s.holder())
+		s.expect(back, 1, "Pacemaker would start", "ha manages the services again")
+		s.awaitService()
+		s.awaitNodes()
+		s.interrupt(back, steps.ParkHA)
+		s.powerCycle(s.holder())
+		s.migrateBack()
+		s.awaitService()
+		s.holder()
+	})
+	t.Run("holder reboots during start", func(t *testing.T) {
 		s := newSite(t, 3, nginx)
 		s.interrupt(start, steps.VerifyHA)
 		s.powerCycle(s.holder())
@@ -166,4 +185,48 @@ func TestMigrateInterrupted(t *testing.T) {
 			s.everywhere("systemctl is-enabled ha; ha config show | grep 'priority.*77'")
 		})
 	})
+}
+
+// After an interruption, an administrator lets a manager act, and puts it in maintenance again.
+// Either command must then use that manager's records, which an attribute stands for.
+func TestMigrateAfterAManagerWasResumedByHand(t *testing.T) {
+	tier.Release(t)
+	t.Parallel()
+	const record, haTools = "crm_attribute --node host1 --name data-status ", "PATH=/run/ha/sbin:$PATH; "
+	finish := func(s *site, command string) {
+		if command == "start" {
+			s.migrate()
+			s.expect(haTools+record+"--query", 0, "value=current")
+		} else {
+			s.migrateBack()
+			s.expect(record+"--query", 0, "value=current")
+		}
+	}
+	for _, command := range []string{"start", "back"} {
+		t.Run("ha, then "+command, func(t *testing.T) {
+			s := newSite(t, 2, nginx)
+			s.sh("host1", record+"--update stale")
+			s.undisturbed(func() {
+				s.interrupt(start, steps.VerifyHA)
+				s.everywhere("systemctl stop pacemaker")
+				s.sh("host1", haTools+"ha maintenance off; "+record+"--update current; ha maintenance on")
+				finish(s, command)
+			})
+		})
+		t.Run("Pacemaker, then "+command, func(t *testing.T) {
+			s := newSite(t, 2, nginx)
+			s.sh("host1", record+"--update stale")
+			s.undisturbed(func() {
+				s.migrate()
+				s.interrupt(back, steps.VerifyPacemaker)
+				s.sh("host1", "crm_attribute --name maintenance-mode --delete; "+record+"--update current; crm_resource --wait")
+				s.await("host1", "grep -q current /var/lib/pacemaker/cib/cib.xml")
+				s.sh("host1", "crm_attribute --name maintenance-mode --update true")
+				for _, node := range s.lab.Nodes() {
+					s.await(node, "grep -q maintenance-mode /var/lib/pacemaker/cib/cib.xml")
+				}
+				finish(s, command)
+			})
+		})
+	}
 }

@@ -49,9 +49,12 @@ func Open(ctx context.Context, api *client.Client) (*Migration, error) {
 		return nil, err
 	}
 	m.running = &running.Config
-	unfinished := slices.ContainsFunc(views, func(v *client.HandoverView) bool { return steps.Phase(v.Record.Phase).Unfinished() })
-	if unfinished && len(m.running.Resources) > 0 && !host.Paused(m.running) {
-		m.record.Phase = string(steps.Switching) // ha was resumed, perhaps by hand, so the CIB is stale
+	if slices.ContainsFunc(views, func(v *client.HandoverView) bool { return steps.Phase(v.Record.Phase).Unfinished() }) {
+		actual, err := actualPhase(m.record, views...)
+		if err != nil {
+			return nil, err
+		}
+		m.record.Phase = string(actual)
 	}
 	return m, nil
 }
@@ -84,7 +87,8 @@ func (m *Migration) Run(ctx context.Context, goal steps.Phase, o Options) error 
 	if errs = errors.Join(errs, err); errs != nil {
 		return fmt.Errorf("%w\nPacemaker manages the services; run 'systemctl disable --now ha' on every node", errs)
 	}
-	return nil
+	_, err = host.Run(ctx, "systemctl", "stop", "ha.service") // waits: the status of a stopping cluster would alarm the user
+	return err
 }
 
 func (m *Migration) ask(ctx context.Context, node, action string) (*client.HandoverView, error) {

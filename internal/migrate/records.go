@@ -10,6 +10,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
+	"linuxha/internal/config/convert"
 	"linuxha/internal/settings"
 )
 
@@ -23,13 +24,6 @@ func pairs(sets []cluster.AttrSet) (out []cluster.NVPair) {
 	return out
 }
 
-// internal reports whether a node attribute is a manager's own bookkeeping.
-func internal(name string) bool {
-	return strings.HasPrefix(name, "#") && !strings.HasPrefix(name, "#health") ||
-		strings.HasPrefix(name, "fail-count-") || strings.HasPrefix(name, "last-failure-") ||
-		slices.Contains([]string{"", "shutdown", "terminate", "probe_complete"}, name)
-}
-
 // updates returns the changes that turn the attributes have into want. An empty value is a deletion.
 func updates(have, want []cluster.NVPair) (out []cluster.NVPair) {
 	old, next := map[string]string{}, map[string]string{}
@@ -40,7 +34,7 @@ func updates(have, want []cluster.NVPair) (out []cluster.NVPair) {
 		next[p.Name] = p.Value
 	}
 	for _, name := range slices.Sorted(maps.Keys(next)) {
-		if next[name] != old[name] && !internal(name) {
+		if next[name] != old[name] && !convert.Bookkeeping(name) {
 			out = append(out, cluster.NVPair{Name: name, Value: next[name]})
 		}
 	}

@@ -26,10 +26,16 @@ type run struct {
 
 // Enter writes to the nodes in a fixed order, so the first node decides between two commands.
 func (r *run) Enter(p steps.Phase) error {
-	if _, err := r.askAll(r.ctx, host.Look); err != nil { // or the nodes would report different phases
+	views, err := r.askAll(r.ctx, host.Look)
+	if err != nil { // or the nodes would report different phases
+		return err
+	}
+	if err := r.checkRecord(views...); err != nil {
 		return err
 	}
 	before := r.record
+	ha, pacemaker := activities(before, views)
+	r.record.SinceRevision, r.record.SinceEpoch, r.record.Managed = ha.Version, pacemaker.Version, 0
 	r.record.Serial, r.record.Phase = r.record.Serial+1, string(p)
 	for _, node := range r.nodes {
 		if _, err := r.ask(r.ctx, node, host.Save); err != nil {
@@ -40,13 +46,14 @@ func (r *run) Enter(p steps.Phase) error {
 	return nil
 }
 
-// current fails if a newer command has begun. It precedes every write that follows a wait.
+// current fails if a newer command has begun, or the other manager has acted. It precedes every
+// write that follows a wait.
 func (r *run) current() error {
 	v, err := r.ask(r.ctx, r.nodes[0], host.Look)
-	if err == nil && v.Record.Serial != r.record.Serial {
-		return host.ErrSuperseded
+	if err != nil {
+		return err
 	}
-	return err
+	return r.checkRecord(v)
 }
 
 func (r *run) Do(step steps.Step) error {
@@ -158,6 +165,13 @@ func (r *run) resumePacemaker() error {
 	if err := r.everywhere(host.ReturnUnits); err != nil {
 		return err
 	}
+	for _, node := range r.nodes {
+		if slices.Contains(r.record.AtBoot, node) { // it may have been disabled since
+			if _, err := r.ask(r.ctx, node, host.EnablePacemaker); err != nil {
+				return err
+			}
+		}
+	}
 	if _, err := r.ask(r.ctx, r.local, host.ResumePacemaker); err != nil {
 		return err
 	}
@@ -202,7 +216,10 @@ func (r *run) load() error {
 	}
 	r.record.Blocks = blocks(cfg)
 	r.record.Revision, err = r.configure(state.Revision, withMaintenance(cfg, true), "imported from Pacemaker", toHA(&s.Status, state)...)
-	return err
+	if err != nil {
+		return err
+	}
+	return r.Enter(steps.Loading) // 'back' needs the blocks even if the migration is finished by hand
 }
 
 func (r *run) configure(base uint64, cfg *cluster.Config, note string, more ...cluster.Command) (revision uint64, err error) {
@@ -229,7 +246,7 @@ func (r *run) parkHA() error {
 
 func (r *run) handBack() error {
 	s, err := r.awaitPacemaker(r.ctx, patiently)
-	if err != nil || !host.Paused(&s.Config) { // it was resumed by hand, so its own records are the newer ones
+	if err != nil {
 		return err
 	}
 	state, err := r.state()

@@ -31,6 +31,7 @@ const (
 	StopPacemaker   = "stop-pacemaker"
 	Mask            = "mask"
 	ReturnUnits     = "return-units"
+	EnablePacemaker = "enable-pacemaker"
 	ResumePacemaker = "resume-pacemaker"
 	Retire          = "retire"
 )
@@ -57,7 +58,7 @@ func (h *Host) Answer(ctx context.Context, n Node, q *client.HandoverQuestion) (
 	}
 	switch {
 	case q.Do == Look:
-		v.Paused = storedPaused()
+		look(ctx, n.Current(), v)
 		return v, nil
 	case q.Do == Survey:
 		return v, survey(ctx, n.Current().Members, v)
@@ -92,6 +93,8 @@ func act(ctx context.Context, action string, parked bool) error {
 		return mask(ctx)
 	case ReturnUnits:
 		return moveDropIns(ctx, ours, pacemakers)
+	case EnablePacemaker: // it requires Corosync
+		return systemctl(ctx, "enable", pacemakerUnit)
 	case ResumePacemaker, Retire:
 		if !parked {
 			return errors.New("ha still manages services or fences nodes")

@@ -5,6 +5,8 @@ import (
 	"encoding/xml"
 	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
 	"strings"
 
 	"linuxha/client"
@@ -31,6 +33,8 @@ func survey(ctx context.Context, members []cluster.Member, v *client.HandoverVie
 	if mode, _ := property(ctx, pacemakerUnit, "KillMode"); mode != "process" && mode != "none" {
 		v.Obstacles = append(v.Obstacles, fmt.Sprintf("%s has KillMode=%s, so its stop would kill the services", pacemakerUnit, mode))
 	}
+	enabled, _ := property(ctx, pacemakerUnit, "UnitFileState")
+	v.AtBoot = enabled == "enabled"
 	for _, name := range companions {
 		if managers.Runs(name[:min(len(name), 15)]) {
 			v.Obstacles = append(v.Obstacles, name+" is running")
@@ -45,7 +49,7 @@ func survey(ctx context.Context, members []cluster.Member, v *client.HandoverVie
 			v.Obstacles = append(v.Obstacles, unit+" would be stopped together with Pacemaker and Corosync")
 		}
 	}
-	v.Devices = map[string][]string{}
+	v.Inputs, v.Devices = schedulerInputs(), map[string][]string{}
 	for _, m := range members {
 		if v.Devices[m.Name], err = fenceDevices(ctx, m.Name); err != nil {
 			return err
@@ -65,4 +69,20 @@ func fenceDevices(ctx context.Context, target string) (ids []string, err error) 
 	}
 	err = xml.Unmarshal([]byte(out), &result)
 	return result.Devices, err
+}
+
+// The limits of the saved inputs in one answer.
+const maxInputs, maxInputBytes = 50, 512 << 10
+
+// schedulerInputs returns the newest pe-input, pe-warn and pe-error files, still compressed.
+func schedulerInputs() map[string][]byte {
+	inputs, size := map[string][]byte{}, 0
+	for _, file := range newestFirst("/var/lib/pacemaker/pengine/pe-*.bz2") {
+		data, _ := os.ReadFile(file) // the comparison reports an empty one
+		if size += len(data); size > maxInputBytes || len(inputs) == maxInputs {
+			break
+		}
+		inputs[filepath.Base(file)] = data
+	}
+	return inputs
 }

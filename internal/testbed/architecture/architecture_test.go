@@ -83,7 +83,7 @@ var mayImport = map[string][]string{
 	"ops":      {"fitness", "reach", "client", "cluster", "config", "core", "redact", "scheduler", "settings", "replication", "status", "tiebreaker"},
 	"sites":    {"agent", "client", "cluster", "protect", "settings"},
 	"managers": {"agent", "client", "cluster", "config", "pacemaker"},
-	"migrate":  {"client", "cluster", "config", "managers", "pacemaker", "protect", "scheduler", "settings"},
+	"migrate":  {"client", "cluster", "config", "document", "managers", "pacemaker", "protect", "scheduler", "settings"},
 	"adoption": {"fitness", "reach", "client", "cluster", "config", "readiness", "settings"},
 	// The API serves these.
 	"api":    {"fitness", "logs", "ops", "page", "forecast", "health", "status", "client", "cluster", "config", "core", "readiness", "history", "protect", "redact", "tiebreaker"},
