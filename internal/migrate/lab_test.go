@@ -2,9 +2,11 @@ package migrate
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"linuxha/internal/migrate/steps"
 	"linuxha/internal/testbed/tier"
@@ -228,5 +230,44 @@ func TestMigrateAfterAManagerWasResumedByHand(t *testing.T) {
 				finish(s, command)
 			})
 		})
+	}
+}
+
+// The holder and its fence device lose power. The test runs the commands that the refusal prints.
+func TestMigrateWithALostHost(t *testing.T) {
+	tier.Release(t)
+	t.Parallel()
+	for _, nodes := range []int{2, 3} {
+		for phase, step := range map[steps.Phase]steps.Step{steps.Loading: steps.VerifyHA, steps.Switching: steps.StopPacemaker} {
+			t.Run(fmt.Sprint(phase, nodes), func(t *testing.T) {
+				s := newSite(t, nodes, nginx)
+				s.sh("host1", "crm_resource --resource site --move --node host2 || true; crm_resource --wait; crm_resource --resource site --clear")
+				s.interrupt(start, step)
+				lost := s.holder()
+				s.must(s.lab.Blackout(lost))
+				s.await("host1", "ha status | grep 'fencing.*failed'")
+				advice, _ := s.try("host1", start)
+				s.Log(advice)
+				for _, line := range regexp.MustCompile(`(here|on each node): +(.*)`).FindAllStringSubmatch(advice, -1) {
+					for _, node := range s.lab.Nodes() {
+						if node == "host1" || node != lost && line[1] != "here" {
+							s.await(node, "timeout 125 "+strings.NewReplacer("HOST", lost, "fence confirm", "fence confirm --yes", "quorum force", "quorum force --yes").Replace(line[2]))
+						}
+					}
+				}
+				s.awaitService()
+				s.Logf("%.0f s: the service is back", time.Since(s.began).Seconds())
+				s.must(s.lab.Start(lost))
+				s.await(lost, "systemctl is-active ha")
+				s.undisturbed(func() {
+					s.everywhere("systemctl start ha")
+					if s.awaitNodes(); phase.WithHA() {
+						s.migrate()
+					} else {
+						s.migrateBack()
+					}
+				})
+			})
+		}
 	}
 }

@@ -35,28 +35,59 @@ func Open(ctx context.Context, api *client.Client) (*Migration, error) {
 	for _, n := range status.Nodes {
 		m.nodes = append(m.nodes, n.Name)
 	}
-	views, err := m.askAll(ctx, host.Look)
-	if err != nil {
-		return nil, fmt.Errorf("a migration needs ha to run on all nodes: %w", err)
+	views, unreachable := m.askAll(ctx, host.Look)
+	if err := m.readProgress(slices.DeleteFunc(views, func(v *client.HandoverView) bool { return v == nil })); err != nil {
+		return nil, errors.Join(unreachable, err)
 	}
-	for _, v := range views {
-		if v.Record.Serial > m.record.Serial {
-			m.record = v.Record
-		}
+	if unreachable != nil {
+		return nil, fmt.Errorf("a migration needs ha to run on all nodes: %w%s", unreachable, byHand(m.Phase(), status.Quorate))
 	}
 	running, err := api.Config(ctx)
 	if err != nil {
 		return nil, err
 	}
 	m.running = &running.Config
-	if slices.ContainsFunc(views, func(v *client.HandoverView) bool { return steps.Phase(v.Record.Phase).Unfinished() }) {
-		actual, err := actualPhase(m.record, views...)
-		if err != nil {
-			return nil, err
-		}
-		m.record.Phase = string(actual)
-	}
 	return m, nil
+}
+
+func (m *Migration) readProgress(views []*client.HandoverView) error {
+	for _, v := range views {
+		if v.Record.Serial > m.record.Serial {
+			m.record = v.Record
+		}
+	}
+	if !slices.ContainsFunc(views, func(v *client.HandoverView) bool { return steps.Phase(v.Record.Phase).Unfinished() }) {
+		return nil
+	}
+	actual, err := actualPhase(m.record, views...)
+	m.record.Phase = string(actual)
+	return err
+}
+
+// byHand says how to resume the manager with the current records while a host is lost. The
+// confirmation comes first, because ha does not stop while a fencing is open.
+func byHand(p steps.Phase, quorate bool) string {
+	confirm := "ha fence confirm HOST    # unless it has been fenced"
+	if !quorate {
+		confirm = "ha quorum force"
+	}
+	first := `
+If the host does not return soon, make sure that it is off, and run:
+  here:          ` + confirm
+	switch {
+	case !p.Unfinished():
+		return ""
+	case p.WithHA():
+		return first + `
+  on each node:  systemctl stop pacemaker
+  here:          ha maintenance off
+Once the host is back, run 'ha migrate start'.`
+	}
+	return first + `
+  on each node:  systemctl disable --now ha
+  here:          crm_attribute --name maintenance-mode --delete
+  here:          stonith_admin --confirm HOST
+Once the host is back, run 'systemctl start ha' on each node, and 'ha migrate back'.`
 }
 
 // Phase returns the progress.
