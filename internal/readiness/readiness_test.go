@@ -252,6 +252,17 @@ func TestADrillFencesByWatchdog(t *testing.T) {
 	}
 }
 
+func TestAStandbyHasAnEffectOnAVRRPAddress(t *testing.T) {
+	for node, want := range map[string]Outcome{"n1": Moves, "n2": Fewer} {
+		f := started(factsOf(t, 2, vrrp))
+		f.State = f.State.WithConfig(factsOf(t, 2, vrrp+fmt.Sprintf("node %q { standby = true }", node)).State.Config)
+		f.Holders, f.Proposed = map[string][]string{"web": {"n1"}}, true
+		if e := (&Scenario{Effects: New(f).Pending}).On("web"); e == nil || e.Outcome != want {
+			t.Errorf("standby of %s: got %+v, want %s", node, e, want)
+		}
+	}
+}
+
 // 'ha protect' chooses the takeover of the next service by these paths.
 func TestWatchdogsAreListedBesideStatelessServices(t *testing.T) {
 	f := factsOf(t, 2, vrrp)

@@ -230,6 +230,8 @@ func (r *recovery) effects() (out []Effect) {
 			setStages(&e, r.stages(v, f))
 		case len(to)+len(copiesLeft) < len(on)+len(copies):
 			e.Outcome = Fewer
+		case v.VRRP && r.m.Proposed && len(r.m.instances(v, r.up)) < len(r.m.instances(v, r.m.up)):
+			e.Outcome = Fewer // a preview warns of each stop that no effect explains
 		case len(without(on, to...)) == 0:
 			continue
 		}
