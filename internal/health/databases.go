@@ -89,7 +89,10 @@ func findWaitingCommits(f *facts) (out []problem) {
 		if f.active() && d.State == client.DatabaseWaiting {
 			p := problem{
 				object: d.ID, resource: d.Resource, text: d.ID + " is not writable: " + d.Why,
-				hint: "check the servers and their logs; the primary does not continue with fewer replicas than synchronous_min",
+				hint: "check the servers and their logs",
+			}
+			if f.State.ReplicationContext(d.Resource).SynchronousMin > 0 {
+				p.hint += "; the primary does not continue with fewer replicas than synchronous_min"
 			}
 			switch writes := f.Primitive(d.Resource).Writes; {
 			case writes == replication.WritesLackRoom:
