@@ -258,11 +258,42 @@ func TestADatabaseAndItsAddressHaveOneForecast(t *testing.T) {
 	}
 }
 
+func TestAnAddressHasTheOutageOfItsDatabaseServer(t *testing.T) {
+	w := newWorld(t, "alpha", "beta")
+	w.database("", "beta")
+	model := readiness.New(readiness.Facts{State: w.state, Now: time.Now(), Leader: "alpha"})
+	var services []readiness.Service
+	for _, v := range w.state.Agreed().Services() {
+		services = append(services, readiness.Service{ID: v.ID})
+	}
+	const fault = "process:orders-server"
+	for _, s := range append(model.Assess(services, false).Singles, model.WhatIf(fault)) {
+		db, address := s.On("orders"), s.On("orders-address")
+		if s.Faults[0] == fault && (db == nil || address == nil || db.Outage == 0 || db.Outage != address.Outage) {
+			t.Errorf("the database has %+v, and its address %+v", db, address)
+		}
+	}
+}
+
 func TestReadAddressIsOnACopyThatIsUpToDate(t *testing.T) {
 	for confirming, want := range map[string]string{"beta": "beta", "gamma": "gamma", "": "alpha"} {
 		w := newWorld(t, "alpha", "beta", "gamma")
 		w.database(`read_address = "10.0.0.10/24"`, strings.Fields(confirming)...)
 		w.settle()
 		w.shows("orders-read-address started " + want)
+	}
+}
+
+func TestADatabaseHintNamesSynchronousMinOnlyIfItIsSet(t *testing.T) {
+	for _, lines := range []string{"", "synchronous_min = 1"} {
+		w := newWorld(t, "alpha", "beta")
+		w.database(lines, "beta")
+		w.local.Replicas[0].Report.Stalled = true
+		w.shows("check the servers and their logs")
+		var out bytes.Buffer
+		printStatus(&out, style{}, health.Of(w.View(), nil).Status())
+		if strings.Contains(out.String(), "synchronous_min") != (lines != "") {
+			t.Errorf("with %q:\n%s", lines, &out)
+		}
 	}
 }

@@ -67,7 +67,7 @@ func (m *Model) joinDatabases(s *Scenario) {
 			continue
 		}
 		switch own, its := s.On(db.ID), s.On(address.ID); {
-		case own != nil && own.Outcome.Lasting():
+		case own != nil && (own.Outcome.Lasting() || address.Kind != cluster.Group && outlasts(own, its)):
 			if on, _ := m.Serving(address); len(on) > 0 {
 				share(s, *own, db, address)
 			}
@@ -76,6 +76,14 @@ func (m *Model) joinDatabases(s *Scenario) {
 			share(s, *its, db, address)
 		}
 	}
+}
+
+// outlasts reports whether the outage of e is longer than that of other, which may be nil.
+func outlasts(e, other *Effect) bool {
+	if other == nil {
+		return e.Outage > 0
+	}
+	return !other.Outcome.Lasting() && e.Outage > other.Outage
 }
 
 // share replaces the effects of a scenario on some services by e.

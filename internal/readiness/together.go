@@ -33,6 +33,7 @@ func (m *Model) plainRestarts(limit int) map[Fault]Scenario {
 		for _, id := range f.processes {
 			fault := Fault(ProcessFault + ":" + id)
 			s := Scenario{Faults: []Fault{fault}, Text: fault.Text(), Quorate: true, Effects: effects[circleOf(id)]}
+			m.joinDatabases(&s)
 			if sum(&s); !slices.ContainsFunc(s.Effects, func(e Effect) bool { return e.Outcome != Restarts }) {
 				out[fault] = s
 			}
