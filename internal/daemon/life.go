@@ -363,7 +363,7 @@ func (l *life) watchCarriers() {
 	for ctx.Err() == nil {
 		err := carrier.Watch(ctx, addresses, func(i int, up bool) {
 			if !up {
-				l.d.log.Warn("a link has no carrier, or its address is gone", "link", i, "address", addresses[i].String())
+				l.d.log.Warn("a link has no carrier, or its address is gone", "link", i+1, "address", addresses[i].String())
 			} else {
 				l.links.SendNow()
 			}

@@ -179,7 +179,7 @@ func (l *Links) take(i int, datagram []byte, from func() netip.AddrPort) {
 		}
 		// Once is worth a line; a flood is not worth a full disk.
 		if count := l.refused.Add(1); count&(count-1) == 0 {
-			l.options.Log.Warn("heartbeat refused", "link", i, "from", from().String(), "reason", err, "refused", count)
+			l.options.Log.Warn("heartbeat refused", "link", i+1, "from", from().String(), "reason", err, "refused", count)
 		}
 		return
 	}

@@ -190,13 +190,13 @@ func (p *peer) run() {
 		}
 		anew()
 		pause, avoid = firstPause, -1
-		p.streams.options.Log.Debug("stream to peer", "peer", p.name, "link", conn.link)
+		p.streams.options.Log.Debug("stream to peer", "peer", p.name, "link", conn.link+1)
 		err = p.use(conn)
 		if errors.Is(err, errStalled) || errors.Is(err, errMoved) {
 			avoid = conn.link
 		}
 		if !errors.Is(err, errEnded) {
-			p.streams.options.Log.Debug("stream to peer ended", "peer", p.name, "link", conn.link, "reason", err)
+			p.streams.options.Log.Debug("stream to peer ended", "peer", p.name, "link", conn.link+1, "reason", err)
 		}
 	}
 }
