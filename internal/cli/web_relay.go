@@ -34,12 +34,24 @@ func labEntrance(ctx context.Context, name string, asked client.SignIn) (*entran
 			said = cmp.Or(strings.TrimSpace(strings.TrimPrefix(stderr, "ha: ")), err.Error())
 			continue
 		}
-		for i, name := range l.Nodes() {
-			e.nodes = append(e.nodes, client.Node{Name: name, Addresses: []string{lab.Address(i+1, 1).String()}})
+		if e.nodes, err = labNodes(ctx, l, node); err != nil {
+			said = err.Error()
+			continue
 		}
 		return e, json.Unmarshal([]byte(stdout), &e.Code)
 	}
 	return nil, fmt.Errorf("cannot sign in to any node of lab %s: %s", name, said)
+}
+
+// labNodes asks a host for the nodes of its cluster, whose names need not be those of the hosts.
+func labNodes(ctx context.Context, l *lab.Lab, host string) ([]client.Node, error) {
+	stdout, stderr, err := l.Output(ctx, host, "ha", "status", "--json")
+	if err != nil {
+		return nil, fmt.Errorf("read the status of %s: %w: %s", host, err, strings.TrimSpace(stderr))
+	}
+	var status client.Status
+	err = json.Unmarshal([]byte(stdout), &status)
+	return status.Nodes, err
 }
 
 // listen takes a port on the loopback address only: what passes there is not encrypted.
