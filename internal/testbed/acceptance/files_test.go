@@ -257,34 +257,43 @@ echo '{"pebble": {"listenAddress": ":14000", "certificate": "/etc/pebble.pem", "
 	f.run(spare, "ha files diff")
 }
 
+// stopAtChmod has the kernel stop some threads at the moment when a directory's attributes change.
+// The calls are F_SETSIG with SIGSTOP, F_NOTIFY with DN_ATTRIB, and F_SETOWN_EX.
+const stopAtChmod = `$dir = shift; for $thread (@ARGV) {
+	open(my $f, "<", $dir) or die; push @open, $f; $owner = pack("ii", 0, $thread);
+	fcntl($f, 10, 19) && fcntl($f, 1026, 32) or die; fcntl($f, 15, $owner);
+} warn "armed"; sleep`
+
 // Hosts with their own kernel lose what they have not synced.
 func TestFilesPowerCuts(t *testing.T) {
 	tier.Release(t)
-	Need(t, "strace")
+	Need(t)
 	f := filesLab{labtest.Up(t, lab.Spec{Nodes: 2, Links: 1, Kernel: labtest.Kernel(t)}), t}
 	f.must(f.Form(t.Context(), "patient"))
 	f.must(f.Apply(t.Context(), `cluster "`+f.Spec.Name+`" { detection = "patient" }
 files "site" { paths = ["/srv/set"] }`))
 	write := func(word string) string {
-		return "mkdir -p /srv/set/" + word + "; for i in $(seq 300); do echo " + word + " $i >/srv/set/$i; done; sync; "
+		return "mkdir -p /srv/set/10d /srv/set/" + word + "; for i in $(seq 300); do echo " + word + " $i >/srv/set/$i; done; sync; "
 	}
-	const words = "echo $(cat /srv/set/[0-9]* | cut -d' ' -f1 | sort | uniq -c) $(ls -A /srv/set | grep -v [0-9])."
+	const daemon = "$(pgrep -f '[h]a daemon')"
+	const words = "echo $(cat /srv/set/*[0-9] | cut -d' ' -f1 | sort | uniq -c) $(ls -A /srv/set | grep -v [0-9])."
 	f.run("host1", write("old")+"ha files push site --yes | tail -4")
 	for _, victim := range []string{"host2", "host1"} {
-		// strace holds the receiver at the rename of one file. The sync makes the mix survive the cut.
-		f.run("host2", `strace -f -o /run/renames -P new150 -e trace=/^rename -e inject=/^rename:signal=STOP -p $(pgrep -f '[h]a daemon') &>/run/strace &`)
-		f.await("host2", "grep -q attached /run/strace")
+		// The installation reaches 10d after a few files. The sync makes that mix survive the cut.
+		f.run("host1", "chmod 750 /srv/set/10d")
+		f.run("host2", "perl -e '"+stopAtChmod+"' /srv/set/10d $(ls /proc/"+daemon+"/task) &>/run/trap &")
+		f.await("host2", "grep -s armed /run/trap")
 		f.run("host1", write("new")+"ha files push site --yes &>/dev/null &")
-		f.await("host2", "grep -q 'stopped by' /run/renames")
+		f.await("host2", "grep stopped /proc/"+daemon+"/status")
 		f.run("host2", "sync; "+words+" | grep '[0-9] new [0-9]* old'")
 		f.must(f.Crash(victim))
 		if victim == "host1" {
-			f.run("host2", `d=$(pgrep -f '[h]a daemon'); kill -9 $(awk '/TracerPid/ { print $2 }' /proc/$d/status); kill -CONT $d`)
+			f.run("host2", "kill -CONT "+daemon)
 		}
 		f.must(f.Start(victim))
 		f.await("host2", words+" | grep -x '300 old old.'")
 		f.run("host1", words, "300 new new old.")
-		f.await("host1", "ha files push site --dry-run | grep '301 changes'")
+		f.await("host1", "ha files push site --dry-run | grep '302 changes'")
 	}
 	for _, point := range []string{"-e /srv/set/.ha-files-site/new1", "-e /var/lib/ha/files/site/installing"} {
 		// The stopped daemon holds the step until the power is cut.
