@@ -263,10 +263,14 @@ func (p *push) settleSender() (outcome string) {
 	if err := p.own.revert(context.Background(), p.Set); err != nil {
 		return "cannot return to the last push: " + err.Error()
 	}
-	return fmt.Sprintf("restored version %d; your edits are saved in %s", p.own.base.Version.Number, p.own.set.path(editsDir))
+	outcome = fmt.Sprintf("restored version %d; your edits are saved in %s", p.own.base.Version.Number, p.own.set.path(editsDir))
+	if _, err := p.own.Service.Reload(context.Background(), p.own.block.Resource); err != nil {
+		outcome += "; " + err.Error()
+	}
+	return outcome
 }
 
-// revert returns this node alone to the last push. It commits before the reload and runs no check,
+// revert returns this node alone to the last push. It commits without a reload or a check,
 // so that a service that is still recovering cannot bring the broken files back.
 func (k *Keeper) revert(ctx context.Context, id string) (err error) {
 	s, err := k.open(ctx, id)
@@ -284,9 +288,5 @@ func (k *Keeper) revert(ctx context.Context, id string) (err error) {
 		return err
 	}
 	s.reloaded.Stale = s.set.stale()
-	if err := s.commit(); err != nil {
-		return err
-	}
-	_, err = k.Service.Reload(ctx, s.block.Resource)
-	return err
+	return s.commit()
 }

@@ -32,7 +32,7 @@ func (a *Agent) ReloadIfActive(ctx context.Context, name string) (reloaded bool,
 		return false, err
 	}
 	before, began := workers(properties), time.Now()
-	if result := a.job(ctx, "reload", unit, (*dbus.Conn).ReloadUnitContext); result.Code != cluster.CodeOK {
+	if result := a.job(ctx, "reload", unit, queueReload); result.Code != cluster.CodeOK {
 		return false, errors.New(result.Reason)
 	}
 	if len(before) > 0 {
@@ -40,6 +40,11 @@ func (a *Agent) ReloadIfActive(ctx context.Context, name string) (reloaded bool,
 		err = a.awaitNewWorker(ctx, unit, before, workerWait+3*time.Since(began))
 	}
 	return err == nil, err
+}
+
+// queueReload never replaces another job, which may be the cluster's own stop.
+func queueReload(conn *dbus.Conn, ctx context.Context, unit, _ string, done chan<- string) (int, error) {
+	return conn.ReloadUnitContext(ctx, unit, "fail", done)
 }
 
 // workers returns those of a unit that runs one of forkingServers.
