@@ -205,10 +205,10 @@ func (w *World) falseResources(v *status.View) (wrong []string) {
 }
 
 // serving reports whether clients are served: all members run, and of a database a primary that
-// commits. The same goes for the database behind an address.
+// commits. An address is down with its database.
 // Nothing monitors a node in maintenance, so there the status counts as true. It ignores the hosts in except.
 func (w *World) serving(v *status.View, x *client.ServiceStatus, except ...string) bool {
-	if x.ID == databaseAddress && w.commitsWait() {
+	if x.ID == databaseAddress && w.commitsWait() && v.Service(databaseName).State == client.ServiceDown {
 		return false
 	}
 	return !slices.ContainsFunc(x.Members, func(id string) bool {
