@@ -342,3 +342,14 @@ func (a *applier) conflicting(instance, node string) []Incarnation {
 	}
 	return nil
 }
+
+// HeldBy lists what m has to stop before it is offline: its instances, and what was revoked from it.
+func (s *State) HeldBy(m *Member) []string {
+	held := m.revokedParts()
+	for i := range s.Grants {
+		if g := &s.Grants[i]; g.HeldBy(m.Name) && !slices.Contains(held, g.Instance) {
+			held = append(held, g.Instance)
+		}
+	}
+	return held
+}

@@ -115,7 +115,7 @@ func (a *applier) sameLife(m *Member, c *NodeChange) *Rejection {
 		allowed = m.State == NodeOnline || m.State == NodeJoining || m.State == NodeLeaving
 	case NodeOffline:
 		if m.State == NodeLeaving || m.State == NodeJoining && m.Reported {
-			if slices.ContainsFunc(a.s.Grants, func(g Grant) bool { return g.HeldBy(m.Name) }) {
+			if len(a.s.HeldBy(m)) > 0 {
 				return reject(RefusedUnsafe, "%s still holds resources: it cannot be offline", m.Name)
 			}
 			allowed = true

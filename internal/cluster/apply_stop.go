@@ -108,6 +108,8 @@ func (s *State) Unstopped(detaching ...string) string {
 		case m.Off(), keeps[m.Name]:
 		case m.State == NodeJoining, !m.Reported:
 			return fmt.Sprintf("%s has not reported its resources yet", m.Name)
+		case len(m.revokedParts()) > 0:
+			return fmt.Sprintf("the revoked %s has not stopped on %s", m.revokedParts()[0], m.Name)
 		case len(m.Arriving) > 0, len(m.Unsure) > 0:
 			return fmt.Sprintf("it is not known yet what runs on %s", m.Name)
 		}

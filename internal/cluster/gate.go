@@ -82,6 +82,16 @@ func (m *Member) Revoked(part string) bool {
 	return g != nil && g.State == GateRevoked
 }
 
+// revokedParts returns what m may still run without a grant.
+func (m *Member) revokedParts() (parts []string) {
+	for _, g := range m.Gates {
+		if g.State == GateRevoked {
+			parts = append(parts, g.Parts...)
+		}
+	}
+	return parts
+}
+
 // BarredGates returns the replicated resources whose gates no lease of m opens.
 func (m *Member) BarredGates() (ids []string) {
 	for i := range m.Gates {

@@ -2,7 +2,6 @@ package core
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -33,7 +32,7 @@ func (c *Core) offline(m *cluster.Member) {
 		return
 	}
 	why := ""
-	switch held := c.heldBy(m.Name); {
+	switch held := c.state.HeldBy(m); {
 	case len(held) > 0 && !detaches:
 		if c.now.Mono < d.look {
 			return
@@ -81,7 +80,7 @@ func (c *Core) detaches(m *cluster.Member) bool {
 // without which no majority is left waits a moment more: perhaps all are asked to stop.
 func (c *Core) mayLeave(m *cluster.Member) bool {
 	d := c.lead.departures[m.Name]
-	return d.of == m.Incarnation && (len(c.heldBy(m.Name)) == 0 || c.detaches(m)) && (c.now.Mono-d.since >= allAsked || c.majorityStays())
+	return d.of == m.Incarnation && (len(c.state.HeldBy(m)) == 0 || c.detaches(m)) && (c.now.Mono-d.since >= allAsked || c.majorityStays())
 }
 
 // majorityStays tells whether those who are up, and were not asked to stop, are a majority
@@ -101,16 +100,4 @@ func (c *Core) majorityStays() bool {
 		}
 	}
 	return quorum.Reached(stay, voted) || up <= 1
-}
-
-// heldBy lists the instances that a node was granted.
-func (c *Core) heldBy(name string) []string {
-	var held []string
-	for i := range c.state.Grants {
-		g := &c.state.Grants[i]
-		if slices.ContainsFunc(g.Holders, func(h cluster.Incarnation) bool { return h.Node == name }) && !slices.Contains(held, g.Instance) {
-			held = append(held, g.Instance)
-		}
-	}
-	return held
 }

@@ -270,6 +270,35 @@ func TestARevokedPrimaryIsSlowToStop(t *testing.T) {
 	})
 }
 
+// TestARevokedNodeIsShutDown (S4): it holds no grant of the address, but still has the address.
+func TestARevokedNodeIsShutDown(t *testing.T) {
+	for _, whole := range []bool{true, false} {
+		play(t, sealing(3), func(s *stage) {
+			old := s.dbPrimary()
+			h := s.host(old)
+			s.isolate(old)
+			s.awaitSuccessor(2)
+			s.onOperation = func(on *Host, op *event.Operation) {
+				if on == h && op.Action == "stop" && op.Name == databaseAddress {
+					s.onOperation = nil
+					s.holdNext("stop", h)
+				}
+			}
+			s.heal(old)
+			s.await(5, "only the address is left", func() bool { return s.onOperation == nil && h.agents.active[databaseName] == nil })
+			s.pass(1)
+			if whole {
+				s.stopCluster(s.dbPrimary())
+			} else {
+				s.leave(old)
+			}
+			s.never(5, "its daemon ends", s.ended(old))
+			s.release(h, "stop")
+			s.await(10, "its daemon ends", s.ended(old))
+		})
+	}
+}
+
 // TestARevokedNodeLosesItsRecords (S4): only probes can tell its next daemon what to stop.
 func TestARevokedNodeLosesItsRecords(t *testing.T) {
 	play(t, sealing(3), func(s *stage) {
