@@ -26,7 +26,7 @@ type push struct {
 	target  tree.Tree
 	source  string // the node that has the target's contents
 	version cluster.FilesVersion
-	harmed  bool // the sender's own service has failed with the new files
+	harmed  bool // the sender's own service fails its checks with the new files
 }
 
 // Push installs this node's files, or for a rollback the previous version, on all reachable nodes.
@@ -219,7 +219,7 @@ func (p *push) distribute(ctx context.Context) error {
 		m.touched = true
 		answer, err := m.ask(message{Op: opInstall})
 		if err != nil {
-			p.harmed = m == p.self && p.own.loaded && ctx.Err() == nil
+			p.harmed = m == p.self && p.own.checked && ctx.Err() == nil
 			return err
 		}
 		p.step(m, answer.Text)
@@ -264,8 +264,10 @@ func (p *push) settleSender() (outcome string) {
 		return "cannot return to the last push: " + err.Error()
 	}
 	outcome = fmt.Sprintf("restored version %d; your edits are saved in %s", p.own.base.Version.Number, p.own.set.path(editsDir))
-	if _, err := p.own.Service.Reload(context.Background(), p.own.block.Resource); err != nil {
+	if r, err := p.own.Service.Reload(context.Background(), p.own.block.Resource); err != nil {
 		outcome += "; " + err.Error()
+	} else if len(r.Stale) > 0 {
+		outcome += "; " + r.note()
 	}
 	return outcome
 }

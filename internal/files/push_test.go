@@ -410,6 +410,10 @@ func TestASenderThatItsEditsBreakReturnsToTheLastPush(t *testing.T) {
 	r.must(a.push())
 	pushed := a.listing()
 	a.load = 1
+	a.sh("echo unloadable-on-a >main")
+	if r.fails(a.push(), "failed on a"); a.main() != "unloadable-on-a" {
+		t.Error("an edit that the service never loaded was reverted")
+	}
 	a.sh("echo unhealthy-on-a >main; echo key >new")
 	plan, err := a.request(t.Context(), client.FilesRequest{Action: client.FilesPush})
 	r.fails(err, "failed on a")

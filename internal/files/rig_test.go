@@ -182,5 +182,6 @@ func (h *host) Reload(context.Context, string) (Reloaded, error) {
 	h.rig.mu.Lock()
 	defer h.rig.mu.Unlock()
 	h.rig.reloads = append(h.rig.reloads, h.Node+":"+h.main())
-	return Reloaded{Stale: h.stale}, nil
+	_, err := h.reject("unloadable")
+	return Reloaded{Stale: h.stale}, err
 }

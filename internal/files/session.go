@@ -33,6 +33,7 @@ type session struct {
 	next         *record
 	swap         *tree.Swap
 	loaded       bool // the service was told to load the new files
+	checked      bool // it has accepted that, and its checks have begun
 	reloaded     Reloaded
 }
 
@@ -127,6 +128,7 @@ func (s *session) install(ctx context.Context) (string, error) {
 		func() (_ string, err error) {
 			s.loaded = true
 			s.reloaded, err = s.Service.Reload(ctx, s.block.Resource)
+			s.checked = err == nil
 			return s.reloaded.note(), err
 		},
 		check,
