@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"linuxha/internal/healthport"
+	"linuxha/internal/reach"
 )
 
 // viewFrom makes another node the answering one.
@@ -61,5 +62,17 @@ func TestHealthPortIgnoresAnElection(t *testing.T) {
 		if got := healthport.Judge(w.View(), "orders", target); got.Code != 200 {
 			t.Errorf("%s on %s: %+v", target, node, got)
 		}
+	}
+}
+
+// Outdated files send clients away only if they can reach a node that has the current ones.
+func TestOneHealthPortStaysUp(t *testing.T) {
+	w := newWorld(t, "alpha", "beta", "gamma")
+	w.closePort(false)
+	site := reach.EndpointOf(w.state, "ip").Served
+	w.add("files \"conf\" {\n paths = [\"/etc/a\"]\n resource = \"" + site.ID + "\"\n}")
+	w.attribute("gamma", "#files-conf", `{"version": {"number": 1, "nodes": ["gamma"]}}`)
+	if got := healthport.Judge(w.View(), site.ID, "/"); got.Code != 200 {
+		t.Errorf("on alpha: %+v", got)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/reach"
 )
 
 type place struct{ primitive, node string }
@@ -23,11 +24,12 @@ func missedPushes(s *cluster.State) map[place]string {
 	return missed
 }
 
-// missedFault takes traffic away only while a healthy instance has the current files.
+// missedFault takes traffic away only while a healthy, reachable instance has the current files.
 func (t *Table) missedFault(id, set string) Evidence {
 	e := fault(Files, id, "it has missed a push of the files %s", set)
 	e.Advisory = !slices.ContainsFunc(t.s.Members, func(m cluster.Member) bool {
-		return m.State == cluster.NodeOnline && t.missed[place{id, m.Name}] == "" && t.runs(&m, id) && !t.s.Finding(&m, id).Withdrawn()
+		return m.State == cluster.NodeOnline && t.missed[place{id, m.Name}] == "" && t.runs(&m, id) && !t.s.Finding(&m, id).Withdrawn() &&
+			reach.Node(t.s, t.s.Agreed().ServiceOf(id), m.Name).Verdict != reach.Closed
 	})
 	return e
 }
