@@ -16,6 +16,7 @@ import (
 type (
 	State      = cluster.State
 	Config     = cluster.Config
+	AttrSet    = cluster.AttrSet
 	Check      = cluster.Check
 	Event      = cluster.Event
 	Fencing    = cluster.Fencing

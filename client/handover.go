@@ -19,6 +19,14 @@ type HandoverRecord struct {
 	SinceRevision uint64 `json:"since_revision,omitempty"`
 	SinceEpoch    uint64 `json:"since_epoch,omitempty"`
 	Managed       uint64 `json:"managed,omitempty"` // a later revision at which this node saw ha out of maintenance
+	// Parked has an entry for each time that ha's fencing and alerts were turned off, until they are restored.
+	Parked []ParkedSettings `json:"parked,omitempty"`
+}
+
+// ParkedSettings identifies the settings that ha had before it made way for Pacemaker.
+type ParkedSettings struct {
+	Revision uint64    `json:"revision"`          // for the blocks, which may hold secrets
+	Options  []AttrSet `json:"options,omitempty"` // the history lacks those that commands have set
 }
 
 // ManagerActivity is what a node knows of the maintenance of Pacemaker or ha.

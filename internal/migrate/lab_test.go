@@ -204,6 +204,20 @@ func TestMigrateAfterAManagerWasResumedByHand(t *testing.T) {
 			s.expect(record+"--query", 0, "value=current")
 		}
 	}
+	t.Run("parked ha, then start", func(t *testing.T) {
+		s := newSite(t, 2, nginx)
+		s.sh("host1", `cibadmin --modify --scope configuration --xml-text '<configuration><alerts><alert id="pager" path="/bin/true"/></alerts></configuration>'`)
+		s.undisturbed(func() {
+			s.migrate()
+			const show = "ha config show | grep -v '^#'"
+			s.expect(show+" | tee /tmp/before.hcl", 0, "pager")
+			s.interrupt(back, steps.ResumePacemaker)
+			s.everywhere("systemctl stop pacemaker")
+			s.sh("host1", show+" | grep 'fencing *= false'; ha maintenance off; ha maintenance on")
+			s.migrate()
+			s.expect(show+" | diff /tmp/before.hcl -", 0)
+		})
+	})
 	for _, command := range []string{"start", "back"} {
 		t.Run("ha, then "+command, func(t *testing.T) {
 			s := newSite(t, 2, nginx)

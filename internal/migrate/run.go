@@ -11,10 +11,8 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/placement"
-	"linuxha/internal/config"
 	"linuxha/internal/migrate/host"
 	"linuxha/internal/migrate/steps"
-	"linuxha/internal/settings"
 )
 
 // run is the real steps.World.
@@ -128,6 +126,9 @@ func (r *run) awaitHA() error {
 func (r *run) pauseHA() error { return r.order("maintenance") }
 
 func (r *run) resumeHA() error {
+	if err := r.unparkHA(); err != nil {
+		return err
+	}
 	_, err := r.api.Order(r.ctx, client.Order{Do: "maintenance-off"})
 	return err
 }
@@ -219,6 +220,7 @@ func (r *run) load() error {
 	if err != nil {
 		return err
 	}
+	r.record.Parked = nil
 	return r.Enter(steps.Loading) // 'back' needs the blocks even if the migration is finished by hand
 }
 
@@ -228,20 +230,6 @@ func (r *run) configure(base uint64, cfg *cluster.Config, note string, more ...c
 	}
 	change := cluster.Command{Config: &cluster.ConfigChange{Base: base, Config: *cfg, Note: note}}
 	return r.api.Request(r.ctx, client.Request{AllowRemoval: true, Commands: append(more, change)})
-}
-
-// parkHA keeps the resources, because ha would have to stop removed ones. It drops all options, some
-// of which act even in maintenance.
-func (r *run) parkHA() error {
-	state, err := r.state()
-	if err != nil || len(state.Config.Resources) == 0 {
-		return err
-	}
-	cfg := config.Editable(&state.Config)
-	cfg.Options, cfg.Alerts, cfg.Watchdog, cfg.Tiebreaker = nil, nil, nil, nil
-	config.SetOption(cfg, settings.Fencing.Name, cluster.NVPair{Value: "false"})
-	_, err = r.configure(0, withMaintenance(cfg, true), "handed back to Pacemaker")
-	return err
 }
 
 func (r *run) handBack() error {
