@@ -47,14 +47,14 @@ func (w *World) watchStatus() {
 }
 
 // summary changes whenever a host, a daemon or a service starts or ends, a node's view of the others
-// changes, an operation history is erased, or the faults end.
+// changes, a data disk hangs, an operation history is erased, or the faults end.
 func (w *World) summary() (d digest) {
 	d.numbers(flag01(w.healed), flag01(w.commitsWait()))
 	for _, what := range []string{"operation start", "operation stop", "operation promote", "operation demote", "migrated", "service died", "storage cut", "address changed hands"} {
 		d.numbers(uint64(w.stats[what]))
 	}
 	for _, h := range w.hosts {
-		d.numbers(uint64(h.life), uint64(h.boots), uint64(h.awake), uint64(len(h.agents.unnoticed)))
+		d.numbers(uint64(h.life), uint64(h.boots), uint64(h.awake), uint64(len(h.agents.unnoticed)), flag01(h.agents.diskHangs))
 		if !h.answers() {
 			continue
 		}
