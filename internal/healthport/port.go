@@ -15,6 +15,7 @@ import (
 
 const (
 	maxConnections = 64 // per port
+	maxTargets     = 64 // whose last reply is kept
 	maxRequest     = 8 << 10
 	requestTime    = 5 * time.Second
 	lastRequest    = 100 * time.Millisecond // for a connection that is open when its port closes
@@ -30,7 +31,8 @@ type port struct {
 	working  sync.WaitGroup
 
 	mu   sync.Mutex
-	open []net.Conn // the oldest first
+	open []net.Conn       // the oldest first
+	last map[string]Reply // by target
 }
 
 func (p *port) serve() {
@@ -85,7 +87,7 @@ func (p *port) answer(conn net.Conn) {
 	}
 	reply := Reply{Code: http.StatusBadRequest, Hint: "send GET, HEAD or OPTIONS in plain HTTP"}
 	if complete && slices.Contains([]string{http.MethodGet, http.MethodHead, http.MethodOptions}, request[0]) {
-		reply = p.judge(request[1])
+		reply = p.reply(request[1])
 	}
 	body := strings.TrimSuffix(http.StatusText(reply.Code)+": "+reply.Hint, ": ") + "\n"
 	head := fmt.Sprintf("HTTP/1.1 %d %s\r\nContent-Type: text/plain\r\nContent-Length: %d\r\nCache-Control: no-store\r\nConnection: close\r\n\r\n",
@@ -94,6 +96,26 @@ func (p *port) answer(conn net.Conn) {
 		body = ""
 	}
 	_, _ = io.WriteString(conn, head+body) // a client that has left needs no answer
+}
+
+// reply repeats its last answer if the port closes before a provisional one has settled, as when a
+// leader hands over for a reload.
+func (p *port) reply(target string) Reply {
+	reply := p.judge(target)
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	select {
+	case <-p.closing:
+		if last, known := p.last[target]; known && reply.Provisional {
+			return last
+		}
+	default:
+		if p.last == nil || len(p.last) == maxTargets {
+			p.last = map[string]Reply{}
+		}
+		p.last[target] = reply
+	}
+	return reply
 }
 
 // stop accepts no more connections. The open ones are answered when p.working is done.

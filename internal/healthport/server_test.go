@@ -111,3 +111,20 @@ func TestAPortInUseIsReportedUntilItIsFree(t *testing.T) {
 		t.Errorf("when it is free: %v", s.Failures())
 	}
 }
+
+func TestAClosingPortRepeatsWhatItCannotSettle(t *testing.T) {
+	next := Reply{Code: 200}
+	p := &port{closing: make(chan struct{}), judge: func(string) Reply { return next }}
+	p.reply("/replica")
+	close(p.closing)
+	for _, c := range []struct {
+		target      string
+		provisional bool
+		want        int
+	}{{"/replica", true, 200}, {"/replica", false, 503}, {"/primary", true, 503}} {
+		next = Reply{Code: 503, Provisional: c.provisional}
+		if got := p.reply(c.target); got.Code != c.want {
+			t.Errorf("%+v: got %d", c, got.Code)
+		}
+	}
+}
