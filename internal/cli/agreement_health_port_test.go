@@ -1,9 +1,11 @@
 package cli
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
+	"linuxha/internal/core/event"
 	"linuxha/internal/healthport"
 	"linuxha/internal/reach"
 )
@@ -74,5 +76,18 @@ func TestOneHealthPortStaysUp(t *testing.T) {
 	w.attribute("gamma", "#files-conf", `{"version": {"number": 1, "nodes": ["gamma"]}}`)
 	if got := healthport.Judge(w.View(), site.ID, "/"); got.Code != 200 {
 		t.Errorf("on alpha: %+v", got)
+	}
+}
+
+func TestHealthPortWaitsForTheFirstInspection(t *testing.T) {
+	w := newWorld(t, "alpha", "beta", "gamma")
+	w.database("", "beta")
+	w.viewFrom("beta")
+	w.local.Replicas = slices.DeleteFunc(slices.Clone(w.local.Replicas), func(r event.Replica) bool { return r.Node == "beta" })
+	for i := range w.local.Replicas {
+		w.local.Replicas[i].Report.Streams = nil
+	}
+	if got := healthport.Judge(w.View(), "orders", "/replica?lag=1"); got.Code != 503 || !got.Provisional {
+		t.Errorf("got %+v", got)
 	}
 }

@@ -17,11 +17,15 @@ func (v *View) lagsBeyond(d *client.Database, node string, limit uint64) string 
 	if v.outdated() || written == 0 {
 		return lagUnknown
 	}
-	lag := written - min(written, v.replicaOn(d, node).Report.Position.Offset)
+	received := v.replicaOn(d, node).Report.Position.Offset
+	lag, known := written-min(written, received), received != 0
 	for _, c := range d.Copies {
 		if c.Node == node && c.State == client.CopyStreaming { // the primary has read both positions at once
-			lag = c.Lag
+			lag, known = c.Lag, true
 		}
+	}
+	if !known { // a new daemon has yet to inspect its copy
+		return lagUnknown
 	}
 	if lag > limit {
 		return "it is " + Size(lag) + " behind"
