@@ -26,7 +26,6 @@ type push struct {
 	target  tree.Tree
 	source  string // the node that has the target's contents
 	version cluster.FilesVersion
-	harmed  bool // the sender's own service fails its checks with the new files
 }
 
 // Push installs this node's files, or for a rollback the previous version, on all reachable nodes.
@@ -219,7 +218,6 @@ func (p *push) distribute(ctx context.Context) error {
 		m.touched = true
 		answer, err := m.ask(message{Op: opInstall})
 		if err != nil {
-			p.harmed = m == p.self && p.own.checked && ctx.Err() == nil
 			return err
 		}
 		p.step(m, answer.Text)
@@ -257,7 +255,7 @@ func (p *push) settleSender() (outcome string) {
 	switch {
 	case p.own.base.Version.Number == 0:
 		return keeps + "push from another node"
-	case !p.harmed || !p.own.report().Edited:
+	case !p.own.harmed || !p.own.report().Edited:
 		return keeps + "run 'ha files rollback " + p.Set + " --force' here"
 	}
 	if err := p.own.revert(context.Background(), p.Set); err != nil {

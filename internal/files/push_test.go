@@ -425,4 +425,8 @@ func TestASenderThatItsEditsBreakReturnsToTheLastPush(t *testing.T) {
 	if r.must(a.rollback()); a.main() != "v0" {
 		t.Errorf("the previous version has %s", a.main())
 	}
+	a.sh("echo unloadable-on-a unhealthy-on-a >main")
+	if r.fails(a.push(), "failed on a"); a.main() != "v0" {
+		t.Error("an edit whose reload ended the service was kept")
+	}
 }

@@ -7,6 +7,7 @@ import (
 	"net"
 	"os"
 	"os/exec"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -165,7 +166,7 @@ func (h *host) main() string {
 }
 
 func (h *host) reject(word string) (string, error) {
-	if h.main() == word+"-on-"+h.Node {
+	if slices.Contains(strings.Fields(h.main()), word+"-on-"+h.Node) {
 		return "", errors.New(word + "\nsecret output")
 	}
 	return "", nil

@@ -33,7 +33,7 @@ type session struct {
 	next         *record
 	swap         *tree.Swap
 	loaded       bool // the service was told to load the new files
-	checked      bool // it has accepted that, and its checks have begun
+	harmed       bool // it has failed its checks since
 	reloaded     Reloaded
 }
 
@@ -119,27 +119,20 @@ func (s *session) storeContents(ctx context.Context, source string) error {
 // install puts the staged version to use, and tells what that took.
 func (s *session) install(ctx context.Context) (string, error) {
 	check := s.Service.Checks(ctx, s.block.Resource, len(s.swap.Changes) == 0)
-	var notes []string
-	if len(s.swap.Changes) > 0 {
-		notes = []string{"installed"}
+	validated, err := s.replaceAndValidate(ctx)
+	if err := cmp.Or(ctx.Err(), err); err != nil {
+		return "", err
 	}
-	for _, step := range []func() (string, error){
-		func() (string, error) { return s.replaceAndValidate(ctx) },
-		func() (_ string, err error) {
-			s.loaded = true
-			s.reloaded, err = s.Service.Reload(ctx, s.block.Resource)
-			s.checked = err == nil
-			return s.reloaded.note(), err
-		},
-		check,
-	} {
-		note, err := step()
-		if err := cmp.Or(ctx.Err(), err); err != nil {
-			return "", err
-		}
-		if note != "" {
-			notes = append(notes, note)
-		}
+	s.loaded = true
+	s.reloaded, err = s.Service.Reload(ctx, s.block.Resource)
+	checked, harm := check() // also after a failed reload, which may have ended the server
+	s.harmed = harm != nil && ctx.Err() == nil
+	if err := cmp.Or(ctx.Err(), err, harm); err != nil {
+		return "", err
+	}
+	notes := slices.DeleteFunc([]string{validated, s.reloaded.note(), checked}, func(note string) bool { return note == "" })
+	if len(s.swap.Changes) > 0 {
+		notes = slices.Insert(notes, 0, "installed")
 	}
 	return cmp.Or(strings.Join(notes, ", "), "unchanged"), nil
 }
