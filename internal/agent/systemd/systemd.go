@@ -111,7 +111,7 @@ func (a *Agent) Run(ctx context.Context, op event.Operation) event.Result {
 	case "monitor":
 		return a.monitor(ctx, op, unit)
 	case "reload", "reload-agent":
-		return a.job(ctx, "reload", unit, (*dbus.Conn).ReloadUnitContext)
+		return a.job(ctx, "reload", unit, queueReload)
 	}
 	return event.Result{Code: cluster.CodeUnimplemented, Reason: "systemd units have no action " + op.Action}
 }
