@@ -167,7 +167,7 @@ func KeepAgentRecords(running, cfg *cluster.Config) []AgentRecord {
 		MarkLocations(next, func(l *cluster.Location) bool { return isDRBDFence(*l) })
 	}
 	*cfg = *next
-	return append(records, keepProperties(running, cfg)...)
+	return append(records, KeepProperties(running, cfg)...)
 }
 
 // offerRecord adds a file's record to the cluster's. isNew says whether its resource comes with the file.

@@ -50,8 +50,8 @@ func takeProperties(options []cluster.AttrSet) (rest []cluster.AttrSet, records 
 	return pruned(options, func(p cluster.NVPair) bool { return isAgentProperty(p.Name) }), records
 }
 
-// keepProperties is KeepAgentRecords for the cluster options.
-func keepProperties(running, cfg *cluster.Config) []AgentRecord {
+// KeepProperties is KeepAgentRecords for the cluster options.
+func KeepProperties(running, cfg *cluster.Config) []AgentRecord {
 	_, records := takeProperties(running.Options)
 	options, offered := takeProperties(cfg.Options)
 	for _, r := range offered {

@@ -13,11 +13,12 @@ import (
 )
 
 // parked keeps the resources, because ha would have to stop removed ones. It drops all options, some
-// of which act even in maintenance.
-func parked(cfg *cluster.Config) *cluster.Config {
-	cfg = config.Editable(cfg)
+// of which act even in maintenance, but not the records that agents keep among them.
+func parked(now *cluster.Config) *cluster.Config {
+	cfg := config.Editable(now)
 	cfg.Options, cfg.Alerts, cfg.Watchdog, cfg.Tiebreaker = nil, nil, nil, nil
 	config.SetOption(cfg, settings.Fencing.Name, cluster.NVPair{Value: "false"})
+	config.KeepProperties(now, cfg)
 	return withMaintenance(cfg, true)
 }
 
@@ -45,6 +46,7 @@ func unparked(now, before *cluster.Config) *cluster.Config {
 			}
 		}
 	}
+	config.KeepProperties(now, cfg)
 	return cfg
 }
 
@@ -82,7 +84,7 @@ func (r *run) unparkHA() error {
 		cfg = unparked(cfg, before)
 	}
 	if _, err := r.configure(state.Revision, cfg, "restored the fencing and alerts"); err != nil {
-		return err
+		return fmt.Errorf("cannot restore the fencing and alerts of ha: %w; correct its configuration and repeat the command, or run 'ha migrate back'", err)
 	}
 	r.record.Parked = nil
 	return nil

@@ -30,3 +30,13 @@ func TestUnparkedRestoresSettingsAndKeepsLaterChanges(t *testing.T) {
 		}
 	}
 }
+
+func TestParkingKeepsTheRecordsOfAgentsInTheirSet(t *testing.T) {
+	record := cluster.NVPair{ID: cluster.ByAgent, Name: "db_REPL_INFO", Value: "alpha"}
+	cfg := &cluster.Config{Options: []cluster.AttrSet{{ID: "mysql_replication", Pairs: []cluster.NVPair{record}}}}
+	for _, got := range []*cluster.Config{parked(cfg), unparked(parked(cfg), &cluster.Config{})} {
+		if r := config.KeepProperties(got, &cluster.Config{}); len(r) != 1 || r[0].Set != "mysql_replication" || r[0].Value != "alpha" {
+			t.Errorf("the records are %+v", r)
+		}
+	}
+}
