@@ -99,7 +99,7 @@ func (l *life) isUnreachable(state *cluster.State, v *cluster.Service) bool {
 		f = &ownFitness{state, map[*cluster.Service]bool{}}
 		table := fitness.In(state)
 		for _, v := range state.Agreed().Services() {
-			if v.IsPlainClone() && table.Faults(v, l.d.settings.Node).Only(fitness.Probe, fitness.Files).Diverts() {
+			if table.Diversion(v, l.d.settings.Node) != "" {
 				f.unreachable[v] = true
 			}
 		}

@@ -36,10 +36,8 @@ func (v *View) Here(q Question) Answer {
 	if d := v.Database(q.Resource); why == "" && d != nil && q.MaxLag != nil {
 		why = v.lagsBeyond(d, v.Node, *q.MaxLag)
 	}
-	if service := v.State.Agreed().ServiceOf(q.Resource); why == "" && v.Current() && service != nil && service.IsPlainClone() && v.mayDivert(service) {
-		if f := fitness.In(v.State).Faults(service, v.Node).Only(fitness.Files, fitness.Probe); f.Diverts() {
-			why = f.Reason()
-		}
+	if service := v.State.Agreed().ServiceOf(q.Resource); why == "" && v.Current() && service != nil && v.mayDivert(service) {
+		why = fitness.In(v.State).Diversion(service, v.Node)
 	}
 	if why == "" {
 		return Answer{OK: true, Text: q.Resource + " runs " + where}
@@ -49,7 +47,7 @@ func (v *View) Here(q Question) Answer {
 
 // mayDivert saves most checks the fitness table, whose cost grows with the configuration.
 func (v *View) mayDivert(service *cluster.Service) bool {
-	return len(v.State.Config.Files) > 0 || len(v.State.Agreed().EndpointsOf(service)) > 0
+	return service.IsPlainClone() && (len(v.State.Config.Files) > 0 || len(v.State.Agreed().EndpointsOf(service)) > 0)
 }
 
 // startsUp reports whether the answering daemon does not yet know what its predecessor knew.
