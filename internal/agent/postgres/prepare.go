@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -17,6 +18,7 @@ import (
 	"linuxha/internal/agent/spawn"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/driver/gate"
 	"linuxha/internal/replication"
 )
 
@@ -55,7 +57,19 @@ func (a *Agent) prepare(ctx context.Context, op event.Operation) []cluster.Agent
 	if replaces {
 		return db.checkReplacement(ctx)
 	}
-	return append(db.checkData(ctx), db.checkWALDirectory()...)
+	return slices.Concat(db.checkData(ctx), db.checkWALDirectory(), db.checkGate())
+}
+
+// checkGate only warns: the database runs without a gate, and a fence device may cover the node.
+func (db database) checkGate() []cluster.AgentProblem {
+	if db.config.PromoteAfter == cluster.AfterFencing {
+		return nil
+	}
+	if err := gate.Check(); err != nil {
+		return []cluster.AgentProblem{{Parameter: cluster.PromoteAfterParam, Remark: true,
+			Text: fmt.Sprintf("the gate cannot be loaded: %v; a failover from this node would wait for its fencing", err)}}
+	}
+	return nil
 }
 
 // refuse makes problems count even if the other nodes have none: creation waits for every node.

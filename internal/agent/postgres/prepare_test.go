@@ -5,9 +5,12 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"syscall"
 	"testing"
+
+	"golang.org/x/sys/unix"
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/replication"
@@ -46,6 +49,14 @@ func TestPrepare(t *testing.T) {
 		remark  bool
 	}{
 		{"an empty host", func(*node) {}, "", false},
+		{"no gate", func(n *node) {
+			n.params["promote_after"] = "sealing"
+			runtime.LockOSThread() // capabilities belong to a thread, which now ends with the test
+			header, sets := unix.CapUserHeader{Version: unix.LINUX_CAPABILITY_VERSION_3}, [2]unix.CapUserData{}
+			n.f.must(unix.Capget(&header, &sets[0]))
+			sets[0].Effective &^= 1<<unix.CAP_SYS_ADMIN | 1<<unix.CAP_NET_ADMIN
+			n.f.must(unix.Capset(&header, &sets[0]))
+		}, "the gate cannot be loaded", true},
 		{"no programs", func(n *node) { delete(n.params, "bin") }, "is not installed", false},
 		{"wrong programs", func(n *node) { n.params["bin"] = n.dir }, "there is no", false},
 		{"no user", func(n *node) { n.params["user"] = "no-such-user" }, "no-such-user", false},

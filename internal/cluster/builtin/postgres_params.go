@@ -41,6 +41,7 @@ type PostgresParams struct {
 	Environment []string // NAME=value, sorted
 
 	DiscardUnlogged bool
+	PromoteAfter    cluster.PromoteAfter
 
 	MaxLag, DiskTimeout time.Duration
 	Slots               []string
@@ -97,7 +98,8 @@ func ParsePostgres(values map[string]string) (PostgresParams, map[string]error) 
 	if p.SynchronousMin > p.Synchronous && bad["synchronous"] == nil {
 		bad["synchronous_min"] = fmt.Errorf("%d is more than synchronous, which is %d", p.SynchronousMin, p.Synchronous)
 	}
-	if after := cluster.PromoteAfter(text(cluster.PromoteAfterParam)); after != cluster.AfterFencing && after != cluster.AfterSealing && after != cluster.AfterLease {
+	p.PromoteAfter = cluster.PromoteAfter(text(cluster.PromoteAfterParam))
+	if after := p.PromoteAfter; after != cluster.AfterFencing && after != cluster.AfterSealing && after != cluster.AfterLease {
 		bad[cluster.PromoteAfterParam] = fmt.Errorf("%.40q is not one of fencing, sealing and lease", after)
 	}
 	if !isWALSize(p.MaxWALKept) {
