@@ -191,7 +191,7 @@ func (n *node) open() {
 func (n *node) close() {
 	if n.f.Failed() {
 		log, _ := os.ReadFile(filepath.Join(n.host.Run, serverDirectory, resource+".log"))
-		n.f.Logf("log of %s:\n%s", n.name, log[max(0, len(log)-2500):])
+		fmt.Fprintf(n.f.Output(), "log of %s:\n%s", n.name, log[max(0, len(log)-2500):])
 	}
 	op := n.op("stop")
 	op.Timeout = time.Second
