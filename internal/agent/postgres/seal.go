@@ -95,7 +95,7 @@ func (db database) awaitReady(ctx context.Context, until time.Time) error {
 
 // replay is the state of a replica's startup process, which replays the WAL.
 type replay struct {
-	pid                int // 0: the server is a primary
+	pid                int // 0: the server is a primary, though the process may take a moment to exit
 	wait               string
 	receiver, paused   bool
 	received, replayed uint64
@@ -112,7 +112,7 @@ func (r replay) blocked() bool {
 }
 
 func readReplay(ctx context.Context, s *session.Session) (replay, error) {
-	row, err := s.Row(ctx, `select max(pid) filter (where backend_type = 'startup'), max(wait_event) filter (where backend_type = 'startup'),
+	row, err := s.Row(ctx, `select max(pid) filter (where backend_type = 'startup' and pg_is_in_recovery()), max(wait_event) filter (where backend_type = 'startup'),
 		bool_or(backend_type = 'walreceiver'), case when pg_is_in_recovery() then pg_is_wal_replay_paused() end,
 		pg_last_wal_receive_lsn() - '0/0', pg_last_wal_replay_lsn() - '0/0', current_setting('primary_conninfo') from pg_stat_get_activity(null)`)
 	if err != nil {
