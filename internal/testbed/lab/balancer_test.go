@@ -162,9 +162,10 @@ func TestBalancerKeepsARetransmittedSYN(t *testing.T) {
 	s.configure("vrrp", lab.BalanceParams)
 	s.servedBy(allThree...)
 	const clients = 40
+	client := s.sh(lab.Client, fmt.Sprintf(`ip route get %v | grep -oP 'src \K\S+'`, s.addr)) // the nodes' probes send SYNs too
 	halfOpen := func() (count int) {
 		for _, host := range allThree {
-			count += strings.Count(s.sh(host, "ss -Htn state syn-recv sport :80"), ":80")
+			count += strings.Count(s.sh(host, "ss -Htn state syn-recv sport :80 dst "+client), ":80")
 		}
 		return count
 	}
