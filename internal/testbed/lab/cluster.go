@@ -201,7 +201,7 @@ func Describe(s *client.Status) string {
 		parts = append(parts, n.Name+" "+n.State)
 	}
 	if s.Tiebreaker != nil {
-		parts = append(parts, fmt.Sprintf("the tie-breaker lists %v", Listed(s)))
+		parts = append(parts, fmt.Sprintf("the tie-breaker is %s and lists %v (error: %q)", s.Tiebreaker.State, Listed(s), s.Tiebreaker.Error))
 	}
 	for _, id := range primitives(s.Resources) {
 		parts = append(parts, fmt.Sprintf("%s on %q", id, PlaceOf(s, id)))
