@@ -132,7 +132,9 @@ func (p *probing) scan(state *cluster.State) (rounds []reach.Round) {
 	}
 	p.failing = err != nil
 	for i, reply := range replies {
-		record[i](answerOf[reply])
+		if reply != syn.Local { // this node has taken the address over, and the state lags
+			record[i](answerOf[reply])
+		}
 	}
 	return rounds
 }

@@ -24,6 +24,7 @@ const (
 	Accepted
 	Reset
 	NotSent // this host has no route, or its firewall forbids it
+	Local   // this host has answered, because it has the address on that interface
 )
 
 // Target is a port to test.
@@ -57,24 +58,34 @@ func (s *Scanner) Close() {
 
 // Scan returns the reply of each target. It repeats a SYN that has none after half of the limit.
 func (s *Scanner) Scan(targets []Target, limit time.Duration) ([]Reply, error) {
-	s.receive(func(flow, Reply) {}) // late replies to an earlier scan
-	return s.exchange(targets, 2, limit/2)
+	s.receive(func(flow, Reply, bool) {}) // late replies to an earlier scan
+	replies, local, err := s.exchange(targets, 2, limit/2)
+	for _, i := range local {
+		replies[i] = Local
+	}
+	return replies, err
 }
 
-// Sample is Scan for a rapid series with the same targets. It sends once, and counts late replies.
+// Sample is Scan for a rapid series with the same targets. It sends once, and counts late replies
+// and those of this host.
 func (s *Scanner) Sample(targets []Target, limit time.Duration) ([]Reply, error) {
-	return s.exchange(targets, 1, limit)
+	replies, _, err := s.exchange(targets, 1, limit)
+	return replies, err
 }
 
-func (s *Scanner) exchange(targets []Target, tries int, wait time.Duration) ([]Reply, error) {
+// exchange also returns the indexes of the replies that came from this host.
+func (s *Scanner) exchange(targets []Target, tries int, wait time.Duration) (replies []Reply, local []int, err error) {
 	flows, err := s.flows(targets)
 	if err != nil {
 		s.Close()
-		return nil, fmt.Errorf("open the sockets for probes: %w", err)
+		return nil, nil, fmt.Errorf("open the sockets for probes: %w", err)
 	}
-	replies := make([]Reply, len(targets))
-	take := func(f flow, r Reply) {
+	replies = make([]Reply, len(targets))
+	take := func(f flow, r Reply, loopback bool) {
 		if i := slices.Index(flows, f); i >= 0 {
+			if loopback {
+				local = append(local, i)
+			}
 			if replies[i] = r; r == Accepted {
 				_ = s.send(targets[i], f, s.sequence+1, flagRST) // without it the server's entry expires
 			}
@@ -93,7 +104,7 @@ func (s *Scanner) exchange(targets []Target, tries int, wait time.Duration) ([]R
 			s.receive(take)
 		}
 	}
-	return replies, nil
+	return replies, local, nil
 }
 
 // flows gives targets with the same destination different source ports.
@@ -191,17 +202,18 @@ func (s *Scanner) await(limit time.Duration) {
 }
 
 // receive reads the replies that have arrived.
-func (s *Scanner) receive(take func(flow, Reply)) {
+func (s *Scanner) receive(take func(f flow, r Reply, loopback bool)) {
 	const most = 4096 // a flood must not hold the caller
 	var buffer [maxHeaders]byte
 	for _, f := range s.families {
 		for range most {
-			n, err := unix.Read(f.in, buffer[:])
+			n, sender, err := unix.Recvfrom(f.in, buffer[:], 0)
 			if err != nil {
 				break
 			}
 			if from, reply := parse(buffer[:n]); reply != None {
-				take(from, reply)
+				link, ok := sender.(*unix.SockaddrLinklayer)
+				take(from, reply, ok && link.Hatype == unix.ARPHRD_LOOPBACK)
 			}
 		}
 	}

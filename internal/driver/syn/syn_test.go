@@ -43,11 +43,12 @@ func TestScan(t *testing.T) {
 		if err != nil || from.Address != at("1") {
 			t.Fatal(from, err)
 		}
+		nettest.Run(t, add("+102/ dev front")) // as after a takeover
 		to := func(host string, port uint16, via string) Target {
 			return Target{from, netip.AddrPortFrom(at(host), port), at(via), host != via}
 		}
-		targets := []Target{to("2", 80, "2"), to("2", 81, "2"), to("100", 80, "100"), to("100", 81, "100"), to("101", 80, "2"), to("101", 80, "3")}
-		want := []Reply{Accepted, Reset, Accepted, Reset, Accepted, None}
+		targets := []Target{to("2", 80, "2"), to("2", 81, "2"), to("100", 80, "100"), to("100", 81, "100"), to("101", 80, "2"), to("101", 80, "3"), to("102", 81, "102")}
+		want := []Reply{Accepted, Reset, Accepted, Reset, Accepted, None, Local}
 		var got []Reply
 		for try := 0; !slices.Equal(got, want); try++ {
 			if got, err = s.Scan(targets, 200*time.Millisecond); err != nil || try == 50 {
