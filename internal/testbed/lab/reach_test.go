@@ -87,6 +87,32 @@ func TestVRRPProbesAndDrills(t *testing.T) {
 	}
 }
 
+// With slow detection, the state names the former holder for several rounds of probes.
+func TestVRRPHolderDoesNotProbeItself(t *testing.T) {
+	tier.Release(t)
+	labtest.NeedPrograms(t, "nft")
+	t.Parallel()
+	f := upFront(t, lab.Spec{Nodes: 2, Links: 1}, 2, 1, front4)
+	hosts := []string{"host1", "host2"}
+	for _, host := range hosts {
+		f.firewall(host, fmt.Sprintf("tcp dport %d drop", lab.ServiceTarget.Port()))
+	}
+	must(t, f.lab.Apply(t.Context(), "cluster \"front\" {\nfencing = false\ndetection = \"patient\"\n}\n"+lab.FrontConfig(lab.CheckedServer, front4, "")))
+	f.shows("ha ready", "has never answered")
+	first := f.heldAmong(front4, hosts)
+	must(t, f.lab.Pause(first))
+	f.heldAmong(front4, []string{otherOf(first)})
+	labtest.Eventually(t, time.Minute, "the survivor has no quorum", func() bool {
+		s, err := f.lab.StatusOn(t.Context(), otherOf(first))
+		return err == nil && !s.Quorate
+	})
+	must(t, f.lab.Resume(first))
+	f.shows("ha status", "2 of 2 nodes online")
+	labtest.Holds(t, 20*time.Second, "the port is not expected to work", func() bool {
+		return !strings.Contains(f.sh("host1", "ha status || true"), "does not answer")
+	})
+}
+
 func TestAFailedDrillMovesBackWithoutVRRP(t *testing.T) {
 	tier.Release(t)
 	labtest.NeedPrograms(t, "nft")
