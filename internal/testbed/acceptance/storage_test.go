@@ -99,10 +99,13 @@ func TestDRBDStaleCopy(t *testing.T) {
 
 	must(l.Heal(""))
 	must(l.Start("host1"))
-	r.awaitRedundancy()
-	_, err = l.Await(t.Context(), patience, "host1 serves its copy", func(s *client.Status) bool { return lab.PlaceOf(s, "data") == "host1" })
+	primary := r.awaitRedundancy() // host2, if its resync has ended before the promotion
+	_, err = l.Await(t.Context(), patience, primary+" serves its copy", func(s *client.Status) bool { return lab.PlaceOf(s, "data") == primary })
 	must(err)
-	if got := on("host2", `ha resource move --wait 4m data host2 >&2; cat /srv/data/file`); got != "newest\n" {
+	if primary != "host2" {
+		on("host2", `ha resource move --wait 4m data host2`)
+	}
+	if got := on("host2", `cat /srv/data/file`); got != "newest\n" {
 		t.Errorf("host2 has %q", got)
 	}
 }
