@@ -137,11 +137,8 @@ func (h *Host) replicate(call event.ReplicaCall) {
 // modelled reports whether a service is the model database.
 func (a *agents) modelled(name string) bool { return a.h.w.db != nil && name == databaseName }
 
-// followServer notes that a seal has ended a primary, or has started a server that had died.
+// followServer notes that a seal has ended a primary.
 func (a *agents) followServer() {
-	if a.active[databaseName] == nil && a.h.server().Inspect().Role != replication.Down {
-		a.activate(event.Operation{Name: databaseName, Resource: databaseName})
-	}
 	if p := a.active[databaseName]; p != nil && p.promoted && !a.h.server().IsPrimary() {
 		p.promoted = false
 		a.h.w.truth.Demote(a.h.name, p.service)
