@@ -18,7 +18,8 @@ type agents struct {
 	runs   []*agentRun                // begun, and not yet told to a daemon
 	record map[string]event.Operation // what was last begun to make each active, until it was stopped
 
-	diskHangs bool // that of the model database
+	diskHangs   bool // that of the model database
+	replicaDied bool // like ha:postgres, the agent does not restart it before the next start, demote or stop
 
 	lost    bool            // records of this boot are gone
 	ordered map[string]bool // what was run by order in this boot
@@ -464,6 +465,7 @@ func (a *agents) dieSilently(name string) {
 		a.unnoticed[name] = true
 	}
 	if a.modelled(name) {
+		a.replicaDied = !a.h.server().IsPrimary()
 		a.h.server().Stop()
 	}
 	a.deactivate(name)

@@ -120,6 +120,8 @@ func (h *Host) replicate(call event.ReplicaCall) {
 	h.inLife(w.between(time.Millisecond, 10*time.Millisecond), func() {
 		if call.Order != nil && (w.db.stuck == h || h.agents.diskHangs) {
 			answer.OrderError = "it does not respond"
+		} else if call.Order != nil && call.Order.Kind == replication.Seal && h.agents.replicaDied {
+			answer.OrderError = "the server has ended"
 		} else if call.Order != nil {
 			if err := h.server().Execute(*call.Order); err != nil {
 				answer.OrderError = err.Error()
@@ -137,8 +139,11 @@ func (h *Host) replicate(call event.ReplicaCall) {
 // modelled reports whether a service is the model database.
 func (a *agents) modelled(name string) bool { return a.h.w.db != nil && name == databaseName }
 
-// followServer notes that a seal has ended a primary.
+// followServer notes that a seal has ended a primary, or has started a server that had died.
 func (a *agents) followServer() {
+	if a.active[databaseName] == nil && a.h.server().Inspect().Role != replication.Down {
+		a.activate(event.Operation{Name: databaseName, Resource: databaseName})
+	}
 	if p := a.active[databaseName]; p != nil && p.promoted && !a.h.server().IsPrimary() {
 		p.promoted = false
 		a.h.w.truth.Demote(a.h.name, p.service)
@@ -149,6 +154,8 @@ func (a *agents) followServer() {
 // nothing, since the first seal starts the server.
 func (a *agents) operateServer(op event.Operation) error {
 	switch s := a.h.server(); op.Action {
+	case "start":
+		a.replicaDied = false
 	case "promote":
 		if a.active[op.Name] != nil {
 			return s.Execute(*op.Promotion)
@@ -158,6 +165,7 @@ func (a *agents) operateServer(op event.Operation) error {
 			s.Stop()
 		}
 		s.Shutdown()
+		a.replicaDied = false
 	}
 	return nil
 }

@@ -122,3 +122,20 @@ func TestEmptiedReplicaIsRebuilt(t *testing.T) {
 		s.awaitCommits(15, epoch)
 	})
 }
+
+// TestADeadServerKeepsItsGrant: in a crash loop, no restart is planned. Quorum is lost between the
+// demotion and the stop, and a seal starts the server.
+func TestADeadServerKeepsItsGrant(t *testing.T) {
+	play(t, replicated(2), func(s *stage) {
+		for range 4 {
+			epoch := s.db.record.Epoch
+			s.host(s.dbPrimary()).agents.die(databaseName)
+			s.awaitCommits(15, epoch)
+			s.pass(3)
+		}
+		epoch, primary := s.db.record.Epoch, s.dbPrimary()
+		s.when(stepReplicates, 0, 2, func(*Host) { s.World.crash(s.host(s.next(primary)), 5*time.Second) })
+		s.host(primary).agents.die(databaseName)
+		s.awaitCommits(60, epoch)
+	})
+}
