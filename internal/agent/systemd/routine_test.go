@@ -2,9 +2,11 @@ package systemd
 
 import (
 	"context"
+	"fmt"
 	"os"
 	"os/exec"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -93,6 +95,19 @@ func testRemainingProcesses(t *testing.T) {
 
 	h.expect("parent", "start", cluster.CodeOK)
 	h.expect("parent", "stop", cluster.CodeOK)
+}
+
+func testEndAfterReload(t *testing.T) {
+	h := newHost(t, map[string]string{"ending.service": "[Service]\nExecStart=/bin/sleep 600\n"})
+	for command, want := range map[string]string{"stop": "<nil>", "kill --signal KILL": "has failed"} {
+		h.expect("ending", "start", cluster.CodeOK)
+		var ending sync.WaitGroup
+		ending.Go(func() { h.systemctl(strings.Fields(command + " ending")...) })
+		if found, err := h.agent.awaitNewWorker(t.Context(), "ending.service", nil, 30*time.Second); found || !strings.Contains(fmt.Sprint(err), want) {
+			t.Errorf("%s: %v, %v; want %s", command, found, err, want)
+		}
+		ending.Wait()
+	}
 }
 
 func testReexec(t *testing.T) {

@@ -275,6 +275,7 @@ func testUnits(t *testing.T) {
 	t.Run("journal", testJournal)
 	t.Run("timeouts", testTimeouts)
 	t.Run("remaining processes", testRemainingProcesses)
+	t.Run("end after a reload", testEndAfterReload)
 	t.Run("daemon-reexec", testReexec)
 	t.Run("D-Bus restart", testBusRestart)
 }
