@@ -35,11 +35,11 @@ func (a *Agent) ReloadIfActive(ctx context.Context, name string) (reloaded bool,
 	if result := a.job(ctx, "reload", unit, queueReload); result.Code != cluster.CodeOK {
 		return false, errors.New(result.Reason)
 	}
-	if len(before) == 0 {
-		return true, nil
+	if len(before) > 0 {
+		// The job has parsed the configuration too, so its duration allows for a large one.
+		err = a.awaitNewWorker(ctx, unit, before, workerWait+3*time.Since(began))
 	}
-	// The job has parsed the configuration too, so its duration allows for a large one.
-	return a.awaitNewWorker(ctx, unit, before, workerWait+3*time.Since(began))
+	return err == nil, err
 }
 
 // queueReload never replaces another job, which may be the cluster's own stop.
@@ -58,24 +58,23 @@ func workers(properties map[string]any) []int {
 }
 
 // awaitNewWorker waits until it has seen a new worker twice, since one that fails exits at once.
-// A unit that is stopped meanwhile has rejected nothing, and its next start must not wait for this.
-func (a *Agent) awaitNewWorker(ctx context.Context, unit string, before []int, limit time.Duration) (found bool, err error) {
+func (a *Agent) awaitNewWorker(ctx context.Context, unit string, before []int, limit time.Duration) error {
 	seen := map[int]bool{}
 	for range limit / workerPoll {
 		properties, err := a.properties(ctx, unit)
-		switch state := properties["ActiveState"]; {
-		case err != nil, state == "inactive":
-			return false, err
-		case state == "failed":
-			return false, fmt.Errorf("%s has failed after the reload; see its error log there", unit)
+		if err != nil {
+			return err
+		}
+		if state, _ := properties["ActiveState"].(string); down(state) { // its next start waits for the push
+			return fmt.Errorf("%s has stopped during the reload; see 'ha events' and its error log there", unit)
 		}
 		for _, pid := range workers(properties) {
 			if seen[pid] {
-				return true, nil
+				return nil
 			}
 			seen[pid] = !slices.Contains(before, pid)
 		}
 		time.Sleep(workerPoll)
 	}
-	return false, fmt.Errorf("%s has rejected the reload: it has started no new worker; see its error log there (is a new port in use?)", unit)
+	return fmt.Errorf("%s has rejected the reload: it has started no new worker; see its error log there (is a new port in use?)", unit)
 }

@@ -99,12 +99,12 @@ func testRemainingProcesses(t *testing.T) {
 
 func testEndAfterReload(t *testing.T) {
 	h := newHost(t, map[string]string{"ending.service": "[Service]\nExecStart=/bin/sleep 600\n"})
-	for command, want := range map[string]string{"stop": "<nil>", "kill --signal KILL": "has failed"} {
+	for _, command := range []string{"stop", "kill --signal TERM", "kill --signal KILL"} {
 		h.expect("ending", "start", cluster.CodeOK)
 		var ending sync.WaitGroup
 		ending.Go(func() { h.systemctl(strings.Fields(command + " ending")...) })
-		if found, err := h.agent.awaitNewWorker(t.Context(), "ending.service", nil, 30*time.Second); found || !strings.Contains(fmt.Sprint(err), want) {
-			t.Errorf("%s: %v, %v; want %s", command, found, err, want)
+		if err := h.agent.awaitNewWorker(t.Context(), "ending.service", nil, 30*time.Second); !strings.Contains(fmt.Sprint(err), "has stopped") {
+			t.Errorf("%s: %v", command, err)
 		}
 		ending.Wait()
 	}
