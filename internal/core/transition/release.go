@@ -195,11 +195,11 @@ func (e *Engine) releaseUnused() {
 	}
 }
 
-// mayBeRelaunched reports whether a database server was last seen by its recurring monitor. Even if
+// mayBeRelaunched reports whether a managed database server was last seen by its recurring monitor. Even if
 // it has died, the instance is not stopped yet, and a seal would start the server again.
 func (e *Engine) mayBeRelaunched(m *cluster.Member, g *cluster.Grant) bool {
 	h := m.HistoryOf(g.Resource)
-	return e.state.Agreed().IsReplicated(g.Resource) && h != nil && h.Newest() != nil && h.Newest().IntervalMS > 0
+	return e.state.Steers(m.Name, g.Resource) && h != nil && h.Newest() != nil && h.Newest().IntervalMS > 0
 }
 
 // wanted tells whether the walk will use h's part in g.

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -137,5 +138,19 @@ func TestADeadServerKeepsItsGrant(t *testing.T) {
 		s.when(stepReplicates, 0, 2, func(*Host) { s.World.crash(s.host(s.next(primary)), 5*time.Second) })
 		s.host(primary).agents.die(databaseName)
 		s.awaitCommits(60, epoch)
+	})
+}
+
+// TestAServerStoppedByHandLosesItsGrant: no stop follows while it is unmanaged, and the grant would block a shutdown.
+func TestAServerStoppedByHandLosesItsGrant(t *testing.T) {
+	play(t, replicated(3), func(s *stage) {
+		replica, c := s.host(s.next(s.dbPrimary())), s.shape.config()
+		clone := &c.Resources[slices.IndexFunc(c.Resources, func(r cluster.Resource) bool { return r.Kind == cluster.Clone })]
+		clone.Meta = append(clone.Meta, attributes("by-hand", "is-managed", "false")...)
+		s.wish(1, apply(c))
+		s.pass(2)
+		replica.agents.die(databaseName)
+		s.await(30, "the grant ends", func() bool { return s.agreedState().GrantFor(databaseName, replica.name) == nil })
+		s.wish(1, apply(s.shape.config()))
 	})
 }
