@@ -230,7 +230,7 @@ func (k *Keeper) settleLocked(ctx context.Context, s *set) error {
 		return err
 	}
 	if s.abandoned.Store(false); reloadErr != nil {
-		return fmt.Errorf("the files are restored, but %w", reloadErr)
+		return fmt.Errorf("restored the files, but %w", reloadErr)
 	}
 	return nil
 }
