@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"linuxha/internal/migrate/steps"
+	"linuxha/internal/testbed/lab/labtest"
 	"linuxha/internal/testbed/tier"
 )
 
@@ -118,10 +119,19 @@ func (s *site) checkManagers() {
 	}
 }
 
-// powerCycle tolerates that a fencing starts the host first.
+// powerCycle leaves the host off until Pacemaker has handled the crash, or a late fencing could hit
+// the next command. That fencing may start the host first.
 func (s *site) powerCycle(node string) {
 	s.Helper()
 	s.must(s.lab.Crash(node))
+	survivor := s.lab.Nodes()[slices.IndexFunc(s.lab.Nodes(), func(n string) bool { return n != node })]
+	handled := "! systemctl is-active pacemaker || { ! crm_node --partition | grep " + node + " && crm_resource --wait --timeout 5s; }"
+	labtest.Eventually(s.T, 2*time.Minute, "Pacemaker handles the crash", func() bool {
+		time.Sleep(time.Second)
+		_, off := s.try(node, "true")
+		_, pending := s.try(survivor, handled)
+		return off == nil || pending == nil
+	})
 	_ = s.lab.Start(node)
 	s.awaitNodes()
 	s.checkManagers()
