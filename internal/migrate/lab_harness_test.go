@@ -119,7 +119,8 @@ func (s *site) sh(node, script string) string {
 
 func (s *site) fail(node, script, out string) {
 	s.Helper()
-	status, _ := s.try("host1", "set +e; ha status; ha events | tail -n 20; crm_mon -1Arf; tail /var/log/postgresql/ha.log")
+	status, _ := s.try("host1", "set +e; ha status; ha events | tail -n 20; crm_mon -1Arfc; crm_simulate -LR; tail /var/log/postgresql/ha.log; "+
+		"grep -E 'notice:|warning:|error:' /var/log/pacemaker/pacemaker.log | tail -n 80")
 	s.Fatalf("%s: %s\n%s\n\n%s", node, script, out, status)
 }
 
