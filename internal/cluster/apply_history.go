@@ -97,6 +97,9 @@ func (a *applier) report(c *Report) *Rejection {
 	}
 	// Grants of this boot pass on to what is active; the others end.
 	active := func(g *Grant) bool {
+		if a.s.FormatInUse() >= FormatDeadServers && a.s.MayRelaunch(m, g.Resource) {
+			return true
+		}
 		return m.MayReceive(g.Instance) || slices.Contains(unsure, a.s.historyName(g.Instance)) || slices.ContainsFunc(c.Running, func(r Running) bool {
 			return r.Instance == g.Instance || !a.s.Exclusive(g.Instance) && ConfiguredID(r.Instance) == g.Resource
 		})

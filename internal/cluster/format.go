@@ -76,6 +76,7 @@ const (
 	FormatDatabaseCare    = 17 // nodes report the faults of their copies; the options in newPostgresParams
 	FormatRevocation      = 17 // gates, and failover without fencing
 	FormatAdoption        = 17 // a restored or upgraded copy can replace a database
+	FormatDeadServers     = 17 // a report does not end the grant of a database server that has died
 	FormatGuestDisks      = 17 // a guest starts from the images that it used last
 )
 

@@ -138,6 +138,16 @@ func (s *State) replicaPresence(m *Member, id string) replication.Presence {
 	return replication.Idle
 }
 
+// MayRelaunch reports whether a managed database server was last seen by its recurring monitor. Even
+// if it has died, the instance is not stopped yet, and a seal would start the server again.
+func (s *State) MayRelaunch(m *Member, id string) bool {
+	if !s.Steers(m.Name, id) {
+		return false
+	}
+	h := m.HistoryOf(id)
+	return h != nil && h.Newest() != nil && h.Newest().IntervalMS > 0
+}
+
 // Steers reports whether the cluster may give orders to a node's copy of a replicated resource.
 // It may not in maintenance, or while the resource is unmanaged.
 func (s *State) Steers(node, id string) bool {

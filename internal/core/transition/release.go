@@ -181,7 +181,7 @@ func (e *Engine) releaseUnused() {
 			if m == nil || m.Incarnation != h || !m.Reported || m.State != cluster.NodeOnline && m.State != cluster.NodeLeaving {
 				continue
 			}
-			runs := m.MayRun(g.Instance) || e.mayBeRelaunched(m, g)
+			runs := m.MayRun(g.Instance) || e.state.MayRelaunch(m, g.Resource)
 			if runs && g.Role != cluster.GrantPromoted || !e.hasAllOf(m) || busy.under(e, h.Node, g) || e.wanted(g, h) {
 				continue
 			}
@@ -193,13 +193,6 @@ func (e *Engine) releaseUnused() {
 			}
 		}
 	}
-}
-
-// mayBeRelaunched reports whether a managed database server was last seen by its recurring monitor. Even if
-// it has died, the instance is not stopped yet, and a seal would start the server again.
-func (e *Engine) mayBeRelaunched(m *cluster.Member, g *cluster.Grant) bool {
-	h := m.HistoryOf(g.Resource)
-	return e.state.Steers(m.Name, g.Resource) && h != nil && h.Newest() != nil && h.Newest().IntervalMS > 0
 }
 
 // wanted tells whether the walk will use h's part in g.

@@ -141,6 +141,25 @@ func TestADeadServerKeepsItsGrant(t *testing.T) {
 	})
 }
 
+// TestAReportKeepsTheGrantOfADeadServer: the primary dies while its node is lost, and cannot be fenced.
+func TestAReportKeepsTheGrantOfADeadServer(t *testing.T) {
+	world := replicated(3)
+	world.Fencing = false
+	play(t, world, func(s *stage) {
+		epoch, primary := s.db.record.Epoch, s.dbPrimary()
+		s.isolate(primary)
+		s.host(primary).agents.die(databaseName)
+		s.pass(2)
+		s.heal(primary)
+		s.onOperation = func(h *Host, op *event.Operation) {
+			if op.Action == "demote" && s.agreedState().GrantFor(databaseName, h.name) == nil {
+				t.Errorf("%v: a seal may follow this demotion, but %s has no grant", s, h.name)
+			}
+		}
+		s.awaitCommits(60, epoch)
+	})
+}
+
 // TestAServerStoppedByHandLosesItsGrant: no stop follows while it is unmanaged, and the grant would block a shutdown.
 func TestAServerStoppedByHandLosesItsGrant(t *testing.T) {
 	play(t, replicated(3), func(s *stage) {
