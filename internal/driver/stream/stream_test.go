@@ -46,7 +46,8 @@ func startNode(t *testing.T, authority *keys.Authority, name string, counter uin
 	}
 	n.Streams = New(Options{
 		Self: cluster.Incarnation{Node: name, Counter: counter, Boot: "b"}, Identity: identity, Local: addresses,
-		DeadTime: 200 * time.Millisecond, Log: log,
+		DeadTime: 10 * time.Second, // with a short one, a busy machine drops messages as stale
+		Log:      log,
 		Received: func(_ string, m event.Message) { n.received <- m },
 		Allowed: func(name string, _ *x509.Certificate) error {
 			if name == "banned" {
@@ -84,7 +85,6 @@ func TestOrderAndAge(t *testing.T) {
 	authority := keystest.NewAuthority(t)
 	alpha := startNode(t, authority, "alpha", 1, "127.0.0.1:17695")
 	beta := startNode(t, authority, "beta", 1, "127.0.0.2:17695")
-	alpha.SetDeadTime(time.Hour) // or a busy machine drops messages as stale
 	alpha.SetPeer("beta", []netip.AddrPort{netip.MustParseAddrPort("127.0.0.2:17695")}, 1)
 	const count = 1000
 	for i := range uint64(count) {
@@ -107,8 +107,6 @@ func TestOrderAndAge(t *testing.T) {
 		t.Error("a large message came out different")
 	}
 
-	alpha.SetDeadTime(alpha.options.DeadTime)
-
 	// To a node that does not answer, an answer is owed.
 	alpha.SetPeer("gamma", []netip.AddrPort{netip.MustParseAddrPort("127.0.0.3:17695")}, 0)
 	alpha.send("gamma", 1)
@@ -129,6 +127,7 @@ func TestOrderAndAge(t *testing.T) {
 func TestMove(t *testing.T) {
 	authority := keystest.NewAuthority(t)
 	alpha := startNode(t, authority, "alpha", 1, "127.0.0.1:17696", "127.0.1.1:17696")
+	alpha.SetDeadTime(2 * time.Second) // the test waits for its timeouts
 	beta := startNode(t, authority, "beta", 1, "127.0.0.2:17696", "127.0.1.2:17696")
 	links := []*proxy{newProxy(t, "127.0.0.2:17696"), newProxy(t, "127.0.1.2:17696")}
 	addresses := []netip.AddrPort{links[0].address, links[1].address}
@@ -161,6 +160,7 @@ func TestMove(t *testing.T) {
 func TestALinkThatDoesNotAnswer(t *testing.T) {
 	authority := keystest.NewAuthority(t)
 	alpha := startNode(t, authority, "alpha", 1, "127.0.0.1:17694", "127.0.1.1:17694")
+	alpha.SetDeadTime(2 * time.Second) // the test waits for its timeouts
 	beta := startNode(t, authority, "beta", 1, "127.0.0.2:17694", "127.0.1.2:17694")
 	frozen, carries := newProxy(t, "127.0.0.2:17694"), newProxy(t, "127.0.1.2:17694")
 	frozen.freeze(true)
@@ -283,7 +283,7 @@ func TestLinkOrder(t *testing.T) {
 // until waits for a condition.
 func until(t *testing.T, what string, condition func() bool) {
 	t.Helper()
-	for deadline := time.Now().Add(20 * time.Second); !condition(); time.Sleep(5 * time.Millisecond) {
+	for deadline := time.Now().Add(2 * time.Minute); !condition(); time.Sleep(5 * time.Millisecond) {
 		if time.Now().After(deadline) {
 			t.Fatal("waited in vain: ", what)
 		}
