@@ -17,12 +17,12 @@ type Truth struct {
 	active    map[string][]Activity // by service, in the order of their begin
 	prints    map[string]map[uint64]print
 	newest    Agreed
-	branches  map[string]branch   // by lineage: where it came from
-	child     map[string]string   // lineage: the one that branched from it
-	applied   map[string]uint64   // lineage: newest index that anyone has shown
-	confirmed map[Holder]bool     // boots that were held for off
-	voters    map[string][]string // by node: whom it goes by
-	orders    map[string]order    // by the service that waits
+	branches  map[string]branch // by lineage: where it came from
+	child     map[string]string // lineage: the one that branched from it
+	applied   map[string]uint64 // lineage: newest index that anyone has shown
+	confirmed map[Holder]bool   // boots that were held for off
+	voters    []string          // of the newest configuration
+	orders    map[string]order  // by the service that waits
 	done      map[order]done
 	debts     []debt
 
@@ -108,7 +108,7 @@ type Holder struct{ Host, Boot string }
 func New() *Truth {
 	return &Truth{
 		hosts: map[string]*host{}, services: map[string]Service{}, active: map[string][]Activity{}, prints: map[string]map[uint64]print{},
-		branches: map[string]branch{}, child: map[string]string{}, applied: map[string]uint64{}, confirmed: map[Holder]bool{}, voters: map[string][]string{},
+		branches: map[string]branch{}, child: map[string]string{}, applied: map[string]uint64{}, confirmed: map[Holder]bool{},
 		orders: map[string]order{}, done: map[order]done{},
 	}
 }
@@ -373,8 +373,8 @@ func (t *Truth) Fencing(at time.Duration, node string, hosts []string, limit int
 // beside one other, and there are never two: a pair could do nothing without it. One
 // that was left alone needs another one that it can make way for.
 func (t *Truth) Votes(at time.Duration, node string, stay, leave []string) {
-	former := t.voters[node]
-	t.voters[node] = slices.Concat(stay, leave)
+	former := t.voters
+	t.voters = slices.Concat(stay, leave)
 	if len(former) == 1 && t.hosts[former[0]].witness && len(stay)+len(leave) == 2 {
 		return
 	}
