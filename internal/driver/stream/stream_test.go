@@ -85,6 +85,7 @@ func TestOrderAndAge(t *testing.T) {
 	authority := keystest.NewAuthority(t)
 	alpha := startNode(t, authority, "alpha", 1, "127.0.0.1:17695")
 	beta := startNode(t, authority, "beta", 1, "127.0.0.2:17695")
+	alpha.SetDeadTime(time.Hour) // the large message must not become stale
 	alpha.SetPeer("beta", []netip.AddrPort{netip.MustParseAddrPort("127.0.0.2:17695")}, 1)
 	const count = 1000
 	for i := range uint64(count) {
@@ -106,6 +107,8 @@ func TestOrderAndAge(t *testing.T) {
 	if got := <-beta.received; !bytes.Equal(got.Raft, big.Raft) {
 		t.Error("a large message came out different")
 	}
+
+	alpha.SetDeadTime(alpha.options.DeadTime)
 
 	// To a node that does not answer, an answer is owed.
 	alpha.SetPeer("gamma", []netip.AddrPort{netip.MustParseAddrPort("127.0.0.3:17695")}, 0)
