@@ -369,7 +369,7 @@ func (t *Truth) Fencing(at time.Duration, node string, hosts []string, limit int
 	}
 }
 
-// Votes: a node goes by new voters, of whom some leave. A witness never votes
+// Votes: a node is the first to apply new voters, of whom some leave. A witness never votes
 // beside one other, and there are never two: a pair could do nothing without it. One
 // that was left alone needs another one that it can make way for.
 func (t *Truth) Votes(at time.Duration, node string, stay, leave []string) {
