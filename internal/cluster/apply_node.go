@@ -18,6 +18,12 @@ func (i Incarnation) Same(other Incarnation) bool {
 // unless it is Cut or Detached.
 func (m *Member) Off() bool { return m.State == NodeOffline || m.State == NodeFenced }
 
+// Unseen reports whether the log does not follow what a member runs. That lasts until its report,
+// except in a restart of its daemon, which keeps the history.
+func (m *Member) Unseen() bool {
+	return m.Cut || m.State == NodeLost || m.Off() || m.State == NodeJoining && len(m.History) == 0
+}
+
 // HasLeft is the reason of a node that is offline since its daemon was told to end.
 const HasLeft = "left"
 

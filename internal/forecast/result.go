@@ -100,7 +100,7 @@ func convert(s *cluster.State, services []client.ServiceStatus) []readiness.Serv
 			y.On = nil
 		}
 		for _, node := range x.MaybeOn { // the cluster counts on what it has not given up
-			if m := s.Member(node); m.State != cluster.NodeLost && !m.Cut && !m.Off() && !failedOn(m, x.Members) {
+			if m := s.Member(node); !m.Unseen() && !failedOn(m, x.Members) {
 				y.On = append(y.On, node)
 			}
 		}

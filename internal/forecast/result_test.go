@@ -9,13 +9,22 @@ import (
 )
 
 func TestAServiceThatMayRunOnANode(t *testing.T) {
-	for state, serving := range map[cluster.NodeState]bool{
-		cluster.NodeJoining: true, cluster.NodeLost: false, cluster.NodeOffline: false, cluster.NodeFenced: false,
+	history := []cluster.ResourceHistory{{ID: "web"}}
+	for name, tt := range map[string]struct {
+		state   cluster.NodeState
+		history []cluster.ResourceHistory
+		serving bool
+	}{
+		"restarting its daemon": {cluster.NodeJoining, history, true},
+		"joining after a boot":  {cluster.NodeJoining, nil, false},
+		"lost":                  {cluster.NodeLost, history, false},
+		"offline":               {cluster.NodeOffline, nil, false},
+		"fenced":                {cluster.NodeFenced, nil, false},
 	} {
-		s := &cluster.State{Members: []cluster.Member{{Name: "a", State: state}}}
+		s := &cluster.State{Members: []cluster.Member{{Name: "a", State: tt.state, History: tt.history}}}
 		got := convert(s, []client.ServiceStatus{{ID: "web", State: client.ServiceUnknown, Wanted: true, MaybeOn: []string{"a"}}})
-		if (got[0].State == readiness.Serving) != serving {
-			t.Errorf("on a node that is %s, it is %s", state, got[0].State)
+		if (got[0].State == readiness.Serving) != tt.serving {
+			t.Errorf("on a node that is %s, it is %s", name, got[0].State)
 		}
 	}
 }

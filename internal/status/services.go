@@ -71,7 +71,7 @@ func (v *View) services() (out []client.ServiceStatus) {
 // lost or cut off keeps its stateless services, and one that is off starts them when it boots.
 func mayServeUnseen(s *cluster.State) (nodes []string) {
 	for i := range s.Members {
-		if m := &s.Members[i]; (m.Cut || m.State == cluster.NodeLost || m.Off()) && !s.IsWitness(m) {
+		if m := &s.Members[i]; m.Unseen() && !s.IsWitness(m) {
 			nodes = append(nodes, m.Name)
 		}
 	}

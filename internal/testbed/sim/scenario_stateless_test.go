@@ -646,3 +646,29 @@ func TestAnAbsentNodeMayServeBesideALostOne(t *testing.T) {
 		s.heal(2)
 	})
 }
+
+// Until a node has reported, the log lacks what it started without quorum.
+func TestAJoiningNodeMayServe(t *testing.T) {
+	play(t, site(3), func(s *stage) {
+		for _, node := range []string{"n1", "n3"} {
+			s.wish(1, event.Request{Commands: []cluster.Command{{Attribute: &cluster.AttributeChange{Node: node, Name: "standby", Value: "on"}}}})
+		}
+		s.stopInOrder(2)
+		s.await(60, "n2 has left", s.ended(2))
+		s.isolate(2)
+		s.begin(2)
+		s.await(60, "n2 serves without quorum", s.servesSite(2))
+		s.restart(2, time.Second)
+		s.holdNext("monitor", s.host(2))
+		s.heal(2)
+		s.await(10, "n2 is admitted", func() bool { return s.member(2).State == cluster.NodeJoining })
+		s.pass(1)
+		if got := s.host(1).view().Service(siteName); got.State != client.ServiceUnknown || !slices.Equal(got.MaybeOn, []string{"n2"}) {
+			s.t.Errorf("%v: the site is %s and may run on %v, want unknown and n2", s, got.State, got.MaybeOn)
+		}
+		s.agent = nil
+		for s.host(2).running("monitor") != nil {
+			s.release(s.host(2), "monitor")
+		}
+	})
+}
