@@ -47,10 +47,13 @@ func TestBenchmarkOfPostgres(t *testing.T) {
 		d := newPatroni(t, plainPatroni)
 		d.startPgbench()
 		boots := func(m mishap) mishap {
-			m.repair = func(d *database, _, _ string) error { return d.bootPatroni() }
+			repair := m.repair
+			m.repair = func(d *database, primary, replica string) error {
+				return errors.Join(repair(d, primary, replica), d.bootPatroni())
+			}
 			return m
 		}
-		d.measure([]mishap{boots(primaryCrashes), partition(lab.Both), primaryKilled, {name: switchover.name, moves: true, inject: func(d *database, primary, _ string) error {
+		d.measure([]mishap{boots(primaryCrashes), boots(untilReboot(partition(lab.Both))), primaryKilled, {name: switchover.name, moves: true, inject: func(d *database, primary, _ string) error {
 			return d.run(primary, patroniShell+"patronictl -c /etc/patroni.yml switchover --force --master "+primary)
 		}}, boots(replicaCrashes)})
 	})
@@ -99,14 +102,15 @@ postgresql:
     replication: {username: replicator, password: REPLICATION-PASSWORD}
 `
 
-// patroniBoot does what the packages' units would. Its arguments are the same.
+// patroniBoot does what the packages' units would. Its arguments are the same. Patroni exits with 1
+// if etcd is not ready, and is then started again.
 const patroniBoot = patroniShell + `[ ! -e /run/booted ] || exit 0
 touch /run/booted; install -d -o postgres /run/postgresql
 setsid etcd --name %[1]s --data-dir /var/lib/etcd-db --enable-grpc-gateway \
 	--listen-peer-urls http://%[2]s:2380 --initial-advertise-peer-urls http://%[2]s:2380 \
 	--listen-client-urls http://%[2]s:2379 --advertise-client-urls http://%[2]s:2379 \
 	--initial-cluster host1=http://10.77.1.1:2380,host2=http://10.77.1.2:2380,host3=http://10.77.1.3:2380 </dev/null >>/var/log/etcd.log 2>&1 &
-setsid runuser -u postgres -- env PATH="$PATH" patroni /etc/patroni.yml </dev/null >>/var/log/patroni.log 2>&1 &`
+setsid runuser -u postgres -- env PATH="$PATH" sh -c 'while patroni /etc/patroni.yml; [ $? = 1 ]; do sleep 1; done' </dev/null >>/var/log/patroni.log 2>&1 &`
 
 func (d *database) bootPatroni() error {
 	err := powerOn(d, "", "")

@@ -239,7 +239,7 @@ func (d *database) explain() {
 		return
 	}
 	for _, node := range d.lab.Nodes() {
-		said, err := shell(context.Background(), d.lab, node, `set +e; exec 2>&1; timeout 5 ha status; tail -n 40 /dev/null /run/ha/postgres*/db-server.log; true`)
+		said, err := shell(context.Background(), d.lab, node, `set +e; exec 2>&1; timeout 5 ha status; tail -n 40 /dev/null /run/ha/postgres*/db-server.log $(ls /var/log/patroni.log 2>/dev/null); true`)
 		d.t.Logf("%s (%v):\n%s", node, err, said)
 	}
 }
