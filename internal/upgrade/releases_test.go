@@ -28,6 +28,7 @@ var releases = []release{
 	{"0.3.0", "4da76b5", 5},
 	{"0.4.0", "029015a", 6},
 	{"0.5.0", "37c86c3d", 16},
+	{"0.6.0", "8a799f64", 17},
 }
 
 func TestFromEachRelease(t *testing.T) {

@@ -30,7 +30,8 @@ type step struct {
 }
 
 func TestReleasedLogsGiveTheSameState(t *testing.T) {
-	for _, release := range []string{"0.4", "0.5"} {
+	digests := map[string]func(cluster.State) string{"0.4": digestBeforeFacts, "0.5": digestBeforeFacts, "0.6": digest}
+	for release, digest := range digests {
 		t.Run(release, func(t *testing.T) {
 			states, steps := map[string]*cluster.State{}, 0
 			for recording := json.NewDecoder(open(t, release+".jsonl.xz")); recording.More(); steps++ {
@@ -76,8 +77,14 @@ func TestAReleasedSnapshotGivesTheSameAvailability(t *testing.T) {
 	}
 }
 
-// digest covers the state without its events and history, and the facts that Apply reads.
+// digest covers the state without its events and history.
 func digest(s cluster.State) string {
+	s.Events, s.Chronicle = nil, cluster.Chronicle{}
+	return hash(s)
+}
+
+// digestBeforeFacts is for releases that stored no facts. It covers only those that Apply reads.
+func digestBeforeFacts(s cluster.State) string {
 	serving := map[string]any{}
 	for _, f := range s.Facts.Services {
 		serving[f.Name] = f.On
@@ -86,7 +93,11 @@ func digest(s cluster.State) string {
 		serving[""] = []any{d.ID, d.To}
 	}
 	s.Events, s.Chronicle, s.Facts = nil, cluster.Chronicle{}, cluster.Facts{}
-	data, _ := json.Marshal([]any{s, serving})
+	return hash([]any{s, serving})
+}
+
+func hash(v any) string {
+	data, _ := json.Marshal(v)
 	return fmt.Sprintf("%.6x", sha256.Sum256(data))
 }
 
