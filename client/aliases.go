@@ -2,11 +2,11 @@ package client
 
 import (
 	"linuxha/internal/cluster"
-	"linuxha/internal/config/finding"
-	"linuxha/internal/core/request"
-	"linuxha/internal/history/timeline"
-	"linuxha/internal/readiness/report"
-	"linuxha/internal/tiebreaker"
+	"linuxha/internal/cluster/finding"
+	"linuxha/internal/cluster/history/timeline"
+	"linuxha/internal/cluster/report"
+	"linuxha/internal/cluster/request"
+	"linuxha/internal/cluster/tiebreaker"
 )
 
 // Another module cannot import internal packages, so every type of theirs that this package

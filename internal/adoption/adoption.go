@@ -13,9 +13,9 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/config"
 	"linuxha/internal/readiness"
-	"linuxha/internal/settings"
 )
 
 // Takeover is how the address changes hands.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"linuxha/client"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 type site = client.Site

@@ -17,8 +17,8 @@ import (
 	"linuxha/internal/agent/systemd"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/core/event"
-	"linuxha/internal/settings"
 )
 
 // maxReading bounds how many agents are asked for their metadata at once: some need a

@@ -19,8 +19,8 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/history"
 	"linuxha/internal/core/event"
-	"linuxha/internal/history"
 )
 
 func must(t *testing.T, err error) {

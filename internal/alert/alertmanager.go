@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // Alertmanager forgets an alert that is not repeated, and all of them when it restarts.

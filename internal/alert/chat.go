@@ -7,7 +7,7 @@ import (
 	"regexp"
 	"strings"
 
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // Messages quote agents and users, so each chat service gets them in a form in which nothing is

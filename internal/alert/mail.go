@@ -21,7 +21,7 @@ import (
 	"unicode/utf8"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // sendMail hands a message to a mail server.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 func TestMailSubjectIsFolded(t *testing.T) {

@@ -13,8 +13,8 @@ import (
 	"unicode"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/redact"
-	"linuxha/internal/settings"
 )
 
 // Kinds of messages that never are in the outbox.

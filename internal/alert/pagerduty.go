@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // postPagerDuty sends one event to the Events API v2. A problem's resolution has the key of

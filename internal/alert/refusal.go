@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // maxRetryAfter bounds how long a server can make its messages wait.

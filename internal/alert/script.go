@@ -13,8 +13,8 @@ import (
 	"syscall"
 	"time"
 
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/protect"
-	"linuxha/internal/settings"
 )
 
 // interfaceVersion is the release of Pacemaker whose variables scripts get.

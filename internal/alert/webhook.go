@@ -8,7 +8,7 @@ import (
 	"net/http"
 	"net/url"
 
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // post sends body as JSON.

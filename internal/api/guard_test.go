@@ -16,9 +16,9 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/history"
 	"linuxha/internal/config"
 	"linuxha/internal/core/event"
-	"linuxha/internal/history"
 	"linuxha/internal/status"
 )
 

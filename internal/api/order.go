@@ -10,13 +10,13 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/tiebreaker"
 	"linuxha/internal/config"
 	"linuxha/internal/core/event"
 	"linuxha/internal/forecast"
 	"linuxha/internal/health"
 	"linuxha/internal/ops"
 	"linuxha/internal/readiness"
-	"linuxha/internal/tiebreaker"
 )
 
 func (s *server) operations(w http.ResponseWriter, _ *http.Request) {

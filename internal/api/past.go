@@ -6,7 +6,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
-	"linuxha/internal/history/timeline"
+	"linuxha/internal/cluster/history/timeline"
 )
 
 // AvailabilityWindow is over how long availability is told unless somebody says otherwise.

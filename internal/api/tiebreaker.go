@@ -7,9 +7,9 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/tiebreaker"
 	"linuxha/internal/ops"
 	"linuxha/internal/status"
-	"linuxha/internal/tiebreaker"
 )
 
 func (s *server) testTiebreaker(w http.ResponseWriter, r *http.Request) {

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/tiebreaker"
+	"linuxha/internal/cluster/tiebreaker"
 )
 
 // The active store has its own copy of the credentials, which may differ from the configured ones.

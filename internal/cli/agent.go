@@ -14,8 +14,8 @@ import (
 	"linuxha/internal/agent"
 	"linuxha/internal/agent/fence"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/config"
-	"linuxha/internal/settings"
 )
 
 func newAgent() *cobra.Command {

@@ -11,10 +11,10 @@ import (
 	"linuxha/client"
 	"linuxha/internal/api"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/replication"
 	"linuxha/internal/core/event"
 	"linuxha/internal/health"
 	"linuxha/internal/readiness"
-	"linuxha/internal/replication"
 )
 
 var (

@@ -8,11 +8,11 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/replication"
 	"linuxha/internal/config"
 	"linuxha/internal/health"
 	"linuxha/internal/healthport"
 	"linuxha/internal/readiness"
-	"linuxha/internal/replication"
 )
 
 // gatedDatabase adds the database orders with a value of promote_after, and loads its gates.

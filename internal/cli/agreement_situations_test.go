@@ -9,9 +9,9 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/replication"
 	"linuxha/internal/core/event"
 	"linuxha/internal/health"
-	"linuxha/internal/replication"
 )
 
 func ban(resource, node string) string {

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/tiebreaker"
+	"linuxha/internal/cluster/tiebreaker"
 )
 
 var (

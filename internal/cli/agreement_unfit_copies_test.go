@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"linuxha/internal/api"
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 // copyFinds adds a database, and findings to one of its copies.

@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/history/timeline"
+	"linuxha/internal/cluster/history/timeline"
 	"linuxha/internal/readiness"
 )
 

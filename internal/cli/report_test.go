@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/tiebreaker"
+	"linuxha/internal/cluster/tiebreaker"
 )
 
 // Guesses of a fence device's password could be tried against the digest of its parameters.

@@ -17,15 +17,14 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/fencesafety"
 	"linuxha/internal/cluster/placement"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/config"
 	"linuxha/internal/document"
 	"linuxha/internal/ops"
 	"linuxha/internal/pacemaker"
-	"linuxha/internal/quorum"
 	"linuxha/internal/scheduler"
 	"linuxha/internal/scheduler/drawing"
 	"linuxha/internal/scheduler/rehearsal"
-	"linuxha/internal/settings"
 )
 
 func newSimulate() *cobra.Command {
@@ -303,7 +302,7 @@ func (s *simulation) applySafetyRules() {
 	device := agreed.Fencing && fencesafety.Usable(s.config, nil)
 	left := slices.DeleteFunc(slices.Clone(s.voters), func(v string) bool { return slices.Contains(s.lost, v) || slices.Contains(s.absent, v) })
 	switch {
-	case !s.status.Quorate, quorum.Reached(len(left), len(s.voters)):
+	case !s.status.Quorate, cluster.IsMajority(len(left), len(s.voters)):
 	case len(s.voters) == 2 && len(left) == 1 && device: // fencing the other one is the vote of a pair
 	default:
 		s.status.Quorate = false

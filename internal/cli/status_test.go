@@ -12,10 +12,10 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/history"
 	"linuxha/internal/config"
 	"linuxha/internal/core/event"
 	"linuxha/internal/health"
-	"linuxha/internal/history"
 	"linuxha/internal/status"
 )
 

@@ -2,8 +2,8 @@ package cluster_test
 
 import (
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/history"
 	"linuxha/internal/cluster/placement"
-	"linuxha/internal/history"
 )
 
 func init() {

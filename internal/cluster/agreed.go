@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"time"
 
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // Agreed is what the configuration says where all nodes have to agree at any moment:

@@ -3,7 +3,7 @@ package cluster
 import (
 	"testing"
 
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // clone returns a configuration with a clone "c" of the agent's instances "i".

@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // Alert says who is told of what, and by which agent.

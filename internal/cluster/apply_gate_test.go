@@ -3,7 +3,7 @@ package cluster
 import (
 	"testing"
 
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 func promotingAfter(after PromoteAfter, params ...NVPair) Command {

@@ -3,7 +3,7 @@ package cluster
 import (
 	"testing"
 
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 func (w *databaseWorld) halted(node, why string) Command {

@@ -3,7 +3,7 @@ package cluster
 import (
 	"time"
 
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // removed keeps how each resource is stopped that a change has removed from the

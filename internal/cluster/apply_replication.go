@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 // ReplicationChange changes the record of a replicated resource (FormatReplication).

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 // databaseWorld has the replicated resource pg on the nodes a and b.

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // The parameters of ha:ip that configure its balancer.

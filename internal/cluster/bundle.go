@@ -4,7 +4,7 @@ import (
 	"strconv"
 	"strings"
 
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // ReplicaCount returns the number of containers.

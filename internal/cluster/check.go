@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // Check is a health check, which the daemon runs beside an active resource.

@@ -10,8 +10,8 @@ package cluster
 import (
 	"time"
 
-	"linuxha/internal/settings"
-	"linuxha/internal/tiebreaker"
+	"linuxha/internal/cluster/settings"
+	"linuxha/internal/cluster/tiebreaker"
 )
 
 // Config is everything that an administrator can say. It covers all that a

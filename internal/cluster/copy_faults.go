@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"strings"
 
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 // A node reports the faults of its copies in transient attributes, which only placement reads.

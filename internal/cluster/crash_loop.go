@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // A crash loop begins with loopFailures failures on one node within loopWindow. It continues for as

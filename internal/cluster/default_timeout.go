@@ -3,7 +3,7 @@ package cluster
 import (
 	"time"
 
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // DefaultTimeout is how long an action may take if the configuration sets no timeout. The

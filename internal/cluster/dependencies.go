@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"strings"
 
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // Dependency says that the primitive Then starts after First, and stops before it.

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // DeviceState is what the cluster has learnt of a fence device by asking it:

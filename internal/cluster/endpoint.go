@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // Endpoint is a virtual IP with the TCP ports of the service behind it, a health port, or the ports

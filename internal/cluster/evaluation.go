@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // Evaluation reads the options of a configuration as they are at one moment.

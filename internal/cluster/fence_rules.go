@@ -5,8 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"linuxha/internal/quorum"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // These rules of fencing are shared by the core, which follows them, and by forecasts of what it would do.
@@ -17,7 +16,7 @@ func (s *State) FenceLimit() int {
 	if n := s.Agreed().FenceLimit; n > 0 {
 		return n
 	}
-	return max(1, quorum.Tolerated(len(s.Members)))
+	return max(1, FailuresTolerated(len(s.Members)))
 }
 
 // CountsAsFenced tells whether a member counts towards FenceLimit: it is being fenced, that has

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // FenceDevice is what the manager of fencing reads from a device's parameters;

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 // The format that introduced each feature. A feature has no effect until its format is in use.

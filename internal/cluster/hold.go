@@ -3,7 +3,7 @@ package cluster
 import (
 	"slices"
 
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // HoldKind is a way in which people keep the cluster from doing what it would.

@@ -3,7 +3,7 @@ package cluster
 import (
 	"slices"
 
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 // mayTakeOver reports whether a node's instance of a resource may ever do the work of another one.

@@ -3,7 +3,7 @@ package cluster
 import (
 	"time"
 
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // Monitor is a recurring monitor operation.

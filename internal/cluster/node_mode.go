@@ -1,6 +1,6 @@
 package cluster
 
-import "linuxha/internal/settings"
+import "linuxha/internal/cluster/settings"
 
 // InMode reports whether a node is in standby or in maintenance. As in the scheduler, a transient
 // attribute overrides the configuration.

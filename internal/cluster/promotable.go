@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"time"
 
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 // This file says which copies of a replicated resource can be promoted.

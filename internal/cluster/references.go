@@ -3,7 +3,7 @@ package cluster
 import (
 	"slices"
 
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // References finds what elements of a configuration stand for that refer to

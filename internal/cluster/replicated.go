@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 // This file says what package replication is told about the cluster. A replicated resource is a

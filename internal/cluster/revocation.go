@@ -4,8 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"linuxha/internal/quorum"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // This file says when a database continues without the fencing of a node (SAFETY.md 17).
@@ -95,7 +94,7 @@ func (s *State) votersBeside(m *Member) (all, up int) {
 
 func (s *State) commitsWithout(m *Member) bool {
 	all, up := s.votersBeside(m)
-	return quorum.Reached(up, all) || up > 0 && s.Tiebreaker != nil
+	return IsMajority(up, all) || up > 0 && s.Tiebreaker != nil
 }
 
 // leaseExpires reports whether m cannot take itself for one of two voters, who need no lease (SAFETY.md 8).

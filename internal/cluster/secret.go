@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"linuxha/internal/tiebreaker"
+	"linuxha/internal/cluster/tiebreaker"
 )
 
 // HiddenValue is shown in place of a secret.

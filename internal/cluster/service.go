@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // Service is a resource at the top of the configuration, as its clients see it: it serves, or

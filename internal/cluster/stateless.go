@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // This file decides which resources are stateless (SAFETY.md 14).

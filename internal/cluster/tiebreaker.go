@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"linuxha/internal/tiebreaker"
+	"linuxha/internal/cluster/tiebreaker"
 )
 
 // Tiebreaker is the active tie-breaker: the record that decides which of two nodes may continue

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // Transient attributes with these prefixes are held back: the cluster decides nothing by

@@ -3,7 +3,7 @@ package cluster
 import (
 	"slices"
 
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // IsGuest tells whether the resource is a guest that is to be a node.

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"time"
 
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // This file has the defaults that ha:vm has in place of the usual ones. They are never stored.

@@ -9,7 +9,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/fencesafety"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // Adopt returns the text of a configuration that was written for Pacemaker, under

@@ -5,7 +5,7 @@ import (
 	"strconv"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 func (a *adopter) constraints(c *cluster.Config) {

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 func (a *adopter) resource(from *cluster.Resource) cluster.Resource {

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // sets adopts the blocks of one parent. Names are checked against known, unless

@@ -14,7 +14,7 @@ import (
 	"github.com/hashicorp/hcl/v2"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/config/finding"
+	"linuxha/internal/cluster/finding"
 )
 
 // MaxSource bounds the text of one configuration file, in bytes.

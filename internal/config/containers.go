@@ -8,7 +8,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // checkContainers checks the values that are known here. The nodes check those from files.

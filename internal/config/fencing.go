@@ -8,7 +8,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/fencesafety"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // fenceDevice reads a fence device: a primitive of class stonith whose hosts

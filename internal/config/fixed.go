@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // OnCondition lists options that stand under a condition, though all nodes have to agree

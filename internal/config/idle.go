@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // CheckZones names the nodes whose local time differs, by what they say that it is

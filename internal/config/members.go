@@ -8,7 +8,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // CheckMembers checks what cfg says of nodes against the members of the cluster: names

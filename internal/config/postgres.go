@@ -7,7 +7,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // A postgres block is short for a promotable clone of ha:postgres, its virtual IPs and their

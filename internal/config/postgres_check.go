@@ -9,7 +9,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 // CheckDatabases checks the databases of cfg against the cluster's members, and remarks on those

@@ -4,7 +4,7 @@ import (
 	"regexp"
 	"slices"
 
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // RemarkKind says what became of something when a configuration was adopted.

@@ -9,7 +9,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 var (

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // ruleGrammar is the text form of rules, as the reference prints it.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // stateless checks what safety rule 14 relies on: stateless resources need nothing that requires

@@ -9,8 +9,8 @@ import (
 	"github.com/hashicorp/hcl/v2"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/settings"
-	"linuxha/internal/tiebreaker"
+	"linuxha/internal/cluster/settings"
+	"linuxha/internal/cluster/tiebreaker"
 )
 
 // TiebreakerAt is the Problem.At of the tiebreaker block.

@@ -12,8 +12,8 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/fencesafety"
-	"linuxha/internal/settings"
-	"linuxha/internal/tiebreaker"
+	"linuxha/internal/cluster/settings"
+	"linuxha/internal/cluster/tiebreaker"
 )
 
 // MaxStoreTimeout is the longest timeout of a tie-breaker.

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/tiebreaker"
+	"linuxha/internal/cluster/tiebreaker"
 )
 
 func withTiebreaker(t *testing.T, body string) *cluster.Config {

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // unacted is a kind of thing that a configuration may say and the cluster keeps,

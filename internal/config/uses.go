@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // Use is a use of an agent, by a resource or fence device of a configuration.

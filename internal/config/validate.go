@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // validator collects problems and what references may name.

@@ -2,7 +2,7 @@ package config
 
 import (
 	"linuxha/internal/cluster"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 func (v *validator) constraints() {

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // vms refuses the settings under which a guest could run twice on its disks, or not shut down.

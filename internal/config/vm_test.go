@@ -8,8 +8,8 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/placement"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/config"
-	"linuxha/internal/settings"
 )
 
 // guest returns the resource mail with more parameters and more in its block, and further blocks.

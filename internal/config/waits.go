@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // implicitOrder is in place of an order where a resource's own kind makes it wait.

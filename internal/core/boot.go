@@ -9,7 +9,6 @@ import (
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/fencing"
 	"linuxha/internal/core/heartbeat"
-	"linuxha/internal/quorum"
 )
 
 const (
@@ -111,7 +110,7 @@ func (c *Core) makeSure() {
 			}
 		}
 	}
-	b.many = quorum.Reached(met, voted)
+	b.many = cluster.IsMajority(met, voted)
 	b.awaited = b.awaited[:0:0]
 	for _, m := range silent {
 		if why := c.awaits(m); why != "" {

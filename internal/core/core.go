@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/history"
+	"linuxha/internal/cluster/tiebreaker"
 	"linuxha/internal/core/autonomy"
 	"linuxha/internal/core/bulletin"
 	"linuxha/internal/core/consensus"
@@ -24,8 +26,6 @@ import (
 	"linuxha/internal/core/replica"
 	"linuxha/internal/core/suspicion"
 	"linuxha/internal/core/transition"
-	"linuxha/internal/history"
-	"linuxha/internal/tiebreaker"
 )
 
 // Options are what a Core starts from.

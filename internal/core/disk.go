@@ -11,10 +11,10 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/history"
 	"linuxha/internal/core/consensus"
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/heartbeat"
-	"linuxha/internal/history"
 )
 
 const (

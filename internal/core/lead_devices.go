@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/fencing"
-	"linuxha/internal/settings"
 )
 
 // learning marks the ids of calls that ask a device about itself.

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/quorum"
 )
 
 // departure is a leaving member that the transition is done with.
@@ -99,5 +98,5 @@ func (c *Core) majorityStays() bool {
 			}
 		}
 	}
-	return quorum.Reached(stay, voted) || up <= 1
+	return cluster.IsMajority(stay, voted) || up <= 1
 }

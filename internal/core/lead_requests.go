@@ -6,7 +6,6 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/fencing"
-	"linuxha/internal/quorum"
 )
 
 // proposed takes the request of a peer that was sent to this leader in its own term.
@@ -160,7 +159,7 @@ func (c *Core) mayGrow(name string) *event.Refusal {
 			}
 		}
 	}
-	if !quorum.Reached(len(away), voted) {
+	if !cluster.IsMajority(len(away), voted) {
 		return nil
 	}
 	return refuse(cluster.RefusedUnsafe, "most nodes are offline (%s) and would not know of %s: bring them back first, or remove those that are gone permanently: ha node remove %s",

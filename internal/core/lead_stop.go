@@ -8,7 +8,6 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/membership"
-	"linuxha/internal/quorum"
 )
 
 // The stop of the whole cluster (SAFETY.md 7): everything stops, and the voters stay as they
@@ -111,7 +110,7 @@ func (c *Core) votesAreBack() bool {
 		}
 	}
 	add := membership.Target(voters+len(left)) - voters
-	for add > 0 && !quorum.Reached(heard, voters+add) {
+	for add > 0 && !cluster.IsMajority(heard, voters+add) {
 		add--
 	}
 	if add <= 0 {

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/tiebreaker"
+	"linuxha/internal/cluster/tiebreaker"
 )
 
 // mayCreateRecord tells whether this node would activate a new record (T6). A sole voter does not

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/tiebreaker"
 	"linuxha/internal/core/event"
-	"linuxha/internal/tiebreaker"
 )
 
 // refreshAges is how often this node's view is handed out though only ages have changed.

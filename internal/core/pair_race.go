@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/replication"
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/suspicion"
-	"linuxha/internal/replication"
 )
 
 // Two voters that have lost each other may both fence. This file decides when it is this node's

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/tiebreaker"
 	"linuxha/internal/core/event"
-	"linuxha/internal/tiebreaker"
 )
 
 // tiebreaking connects package tiebreaker to the core (SAFETY.md 16).

@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"strings"
 
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/pacemaker"
-	"linuxha/internal/settings"
 )
 
 // attributeWish is what crm_attribute is asked for.

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/quorum"
 )
 
 // address is a link's address as corosync has it: without the port.
@@ -111,7 +110,7 @@ func quorumtool(c *call) error {
 			flags = "Quorate"
 		}
 		fmt.Fprintf(c.out, "Votequorum information\n----------------------\nExpected votes:   %d\nHighest expected: %d\nTotal votes:      %d\nQuorum:           %d %s\nFlags:            %s\n\n",
-			expected, expected, total, quorum.Majority(expected), map[bool]string{false: "Activity blocked"}[s.seen.Quorate], flags)
+			expected, expected, total, cluster.Majority(expected), map[bool]string{false: "Activity blocked"}[s.seen.Quorate], flags)
 	}
 	fmt.Fprintf(c.out, "Membership information\n----------------------\n%10s %10s    Qdevice Name\n", "Nodeid", "Votes")
 	for _, m := range here {

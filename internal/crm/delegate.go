@@ -5,7 +5,7 @@ import (
 	"os"
 	"os/exec"
 
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // delegate answers by a command of ha itself, and ends with code if that fails.

@@ -10,8 +10,8 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/pacemaker"
-	"linuxha/internal/settings"
 )
 
 // stonithAdmin fences nodes, and tells of fence devices and of what was fenced.

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/pacemaker"
 	"linuxha/internal/scheduler"
-	"linuxha/internal/settings"
 )
 
 // monitor is what crm_mon is to show, and the picture that it shows it of.

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/scheduler"
-	"linuxha/internal/settings"
 )
 
 // outline is a text of lists in lists.

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/pacemaker"
 	"linuxha/internal/scheduler"
-	"linuxha/internal/settings"
 )
 
 // element returns an element without those attributes whose value is "".

@@ -8,9 +8,9 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/placement"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/pacemaker"
 	"linuxha/internal/scheduler"
-	"linuxha/internal/settings"
 )
 
 // picture is what crm_mon and crm_resource show: configuration and status, and what both say.

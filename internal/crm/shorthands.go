@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"linuxha/client"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/pacemaker"
-	"linuxha/internal/settings"
 )
 
 func now() time.Time { return time.Now() }

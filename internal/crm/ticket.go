@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/pacemaker"
-	"linuxha/internal/settings"
 )
 
 // crmTicket tells of tickets, and grants and revokes them.

@@ -5,8 +5,8 @@ import (
 	"regexp"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/pacemaker"
-	"linuxha/internal/settings"
 )
 
 // attrdUpdater reads and changes transient attributes of nodes.

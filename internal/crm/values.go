@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"slices"
 
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/pacemaker"
-	"linuxha/internal/settings"
 )
 
 // checkNewValues refuses a change that gives an option a value which the cluster would ignore.

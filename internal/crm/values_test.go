@@ -3,8 +3,8 @@ package crm
 import (
 	"testing"
 
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/config"
-	"linuxha/internal/settings"
 )
 
 func TestInvalidValuesAreRefused(t *testing.T) {

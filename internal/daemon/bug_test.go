@@ -12,7 +12,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/testbed/tier"
 )
 
@@ -23,7 +23,7 @@ func buildWithBugs(t *testing.T) string {
 	for path, x := range map[string]struct{ function, config string }{
 		"../scheduler/read/input.go":     {"\nfunc New(", "config"},
 		"../cluster/placement/status.go": {"\nfunc Status(", "s.Config"},
-		"../history/history.go":          {"\nfunc Follow(", "step.After.Config"},
+		"../cluster/history/history.go":  {"\nfunc Follow(", "step.After.Config"},
 	} {
 		source, err := os.ReadFile(path)
 		head, rest, found := strings.Cut(string(source), x.function)

@@ -12,9 +12,9 @@ import (
 
 	"linuxha/internal/agent"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/core/event"
 	"linuxha/internal/health"
-	"linuxha/internal/settings"
 )
 
 // outside is a daemon without a state that it may use. It asks the members to let it in

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/panics"
 	"linuxha/internal/cluster/placement"
 	"linuxha/internal/core/event"
-	"linuxha/internal/panics"
 	"linuxha/internal/scheduler"
 )
 

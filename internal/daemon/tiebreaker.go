@@ -4,9 +4,9 @@ import (
 	"context"
 
 	"linuxha/client"
+	"linuxha/internal/cluster/tiebreaker"
 	"linuxha/internal/core/event"
 	"linuxha/internal/driver/register/caller"
-	"linuxha/internal/tiebreaker"
 )
 
 // callTiebreaker carries out the core's request off the loop.

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"linuxha/client"
+	"linuxha/internal/cluster/tiebreaker"
 	"linuxha/internal/driver/register/disk"
-	"linuxha/internal/tiebreaker"
 )
 
 // WatchTime is longer than a running cluster leaves its record unwritten.

@@ -12,8 +12,8 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/tiebreaker"
 	"linuxha/internal/driver/register/disk"
-	"linuxha/internal/tiebreaker"
 )
 
 // nodes is a cluster of alpha and beta. Only beta's response varies.

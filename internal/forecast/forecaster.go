@@ -12,8 +12,8 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/panics"
 	"linuxha/internal/core/event"
-	"linuxha/internal/panics"
 	"linuxha/internal/readiness"
 	"linuxha/internal/status"
 )

@@ -4,8 +4,8 @@ import (
 	"testing"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/tiebreaker"
 	"linuxha/internal/readiness"
-	"linuxha/internal/tiebreaker"
 )
 
 func TestAPreviewCompletesTheChangeOfTheTiebreaker(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"linuxha/client"
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 // findInCopies returns a function that finds one problem for each copy with findings of the kinds.

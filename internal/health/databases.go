@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"linuxha/client"
+	"linuxha/internal/cluster/replication"
 	"linuxha/internal/readiness"
-	"linuxha/internal/replication"
 	"linuxha/internal/status"
 )
 

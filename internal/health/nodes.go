@@ -11,7 +11,6 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/fencing"
-	"linuxha/internal/quorum"
 	"linuxha/internal/readiness"
 	"linuxha/internal/status"
 )
@@ -217,9 +216,9 @@ func (f *facts) ifStallLasts(node string) string {
 	voters := len(all)
 	writing := slices.DeleteFunc(all, func(name string) bool { peer := f.Peer(name); return !peer.Reachable || peer.Disk.Stalled() })
 	switch {
-	case quorum.Reached(len(writing), voters) && f.Member(node).Witness:
+	case cluster.IsMajority(len(writing), voters) && f.Member(node).Witness:
 		return "it runs no services, but its vote is missing while the stall lasts"
-	case quorum.Reached(len(writing), voters):
+	case cluster.IsMajority(len(writing), voters):
 		return "if the stall lasts, the services of " + node + " move to other nodes that can run them"
 	case voters == 2 && len(writing) == 1 && f.Member(node).Voter && fencing.TakesOverFromStalled(f.State, writing[0], node):
 		return fmt.Sprintf("if the stall lasts, %s fences %s and takes over its services", writing[0], node)

@@ -9,7 +9,6 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
-	"linuxha/internal/quorum"
 	"linuxha/internal/readiness"
 	"linuxha/internal/status"
 )
@@ -151,7 +150,7 @@ func (f *facts) quorumHint() string {
 		return "bring back " + missing[0] + ": it may have continued alone while this node was down, so this node does not fence it; if that is impossible, see 'ha quorum force --help'"
 	}
 	whom := strings.Join(missing, " or ")
-	if needed := quorum.Missing(voters-len(missing), voters); needed > 1 {
+	if needed := cluster.VotesMissing(voters-len(missing), voters); needed > 1 {
 		whom = fmt.Sprintf("%d of the voters %s", needed, strings.Join(missing, ", "))
 	}
 	return "bring back " + whom + "; if that is impossible, see 'ha quorum force --help'"

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 // The codes that other code refers to. All others appear only in the table.

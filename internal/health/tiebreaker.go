@@ -7,9 +7,9 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/tiebreaker"
 	"linuxha/internal/core/fencing"
 	"linuxha/internal/readiness"
-	"linuxha/internal/tiebreaker"
 )
 
 var testTiebreaker = command("ha tiebreaker test")

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"linuxha/client"
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 func findCopiesThatCannotServe(f *facts) []problem {

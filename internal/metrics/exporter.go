@@ -11,9 +11,8 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
-	"linuxha/internal/quorum"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/redact"
-	"linuxha/internal/settings"
 )
 
 // exporter adds the metrics of ha_cluster_exporter 1.4, for the panels and rules that people have.
@@ -103,7 +102,7 @@ func (s *scrape) corosync() {
 	voters, silent := s.view.Voters()
 	all, heard := len(voters), len(voters)-len(silent)
 	votes := s.gauge("ha_cluster_corosync_quorum_votes", "The expected votes, the reachable votes, and the votes needed for quorum.", "type")
-	for name, n := range map[string]int{"expected_votes": all, "highest_expected": all, "total_votes": heard, "quorum": quorum.Majority(all)} {
+	for name, n := range map[string]int{"expected_votes": all, "highest_expected": all, "total_votes": heard, "quorum": cluster.Majority(all)} {
 		votes(float64(n), name)
 	}
 	member := s.gauge("ha_cluster_corosync_member_votes", "The votes of each reachable node.", "node_id", "node", "local")

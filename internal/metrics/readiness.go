@@ -6,7 +6,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/history/timeline"
+	"linuxha/internal/cluster/history/timeline"
 	"linuxha/internal/readiness"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strconv"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 func (s *scrape) resources() {

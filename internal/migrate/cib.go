@@ -10,9 +10,9 @@ import (
 	"strings"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/migrate/host"
 	"linuxha/internal/pacemaker"
-	"linuxha/internal/settings"
 )
 
 // snapshot is the live CIB at one moment.

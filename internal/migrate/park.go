@@ -8,8 +8,8 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/config"
-	"linuxha/internal/settings"
 )
 
 // parked keeps the resources, because ha would have to stop removed ones. It drops all options, some

@@ -4,8 +4,8 @@ import (
 	"testing"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/config"
-	"linuxha/internal/settings"
 )
 
 func TestUnparkedRestoresSettingsAndKeepsLaterChanges(t *testing.T) {

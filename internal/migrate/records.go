@@ -9,9 +9,9 @@ import (
 	"strings"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/config"
 	"linuxha/internal/config/convert"
-	"linuxha/internal/settings"
 )
 
 // pairs returns the values that depend on no rule.

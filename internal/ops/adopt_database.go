@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/replication"
 	"linuxha/internal/config"
-	"linuxha/internal/replication"
 )
 
 // adoptDatabase replaces a stopped database with the data on one node, and starts it.

@@ -11,8 +11,8 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/fencesafety"
+	"linuxha/internal/cluster/tiebreaker"
 	"linuxha/internal/config"
-	"linuxha/internal/tiebreaker"
 )
 
 // Invalid is the refusal for what is wrong with a configuration, nil if nothing is.

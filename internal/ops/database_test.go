@@ -7,8 +7,8 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/replication"
 	"linuxha/internal/config"
-	"linuxha/internal/replication"
 )
 
 func at(offset uint64) replication.Position { return replication.Position{Timeline: 2, Offset: offset} }

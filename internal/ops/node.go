@@ -6,10 +6,10 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/config"
 	"linuxha/internal/core/fencing"
 	"linuxha/internal/fitness"
-	"linuxha/internal/settings"
 )
 
 // setHold begins or ends an override. One that begins again without a deadline loses the old one.

@@ -9,9 +9,9 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/config"
 	"linuxha/internal/redact"
-	"linuxha/internal/settings"
 )
 
 // LimitToOperator refuses a request of log commands that is more than an operator may send. It

@@ -7,9 +7,9 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/config"
 	"linuxha/internal/fitness"
-	"linuxha/internal/settings"
 )
 
 func move(c *Change) error {

@@ -6,7 +6,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 // warnOfSlots names the replication slots whose consumers could not continue after the order.

@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"linuxha/client"
+	"linuxha/internal/cluster/replication"
 	"linuxha/internal/core/event"
-	"linuxha/internal/replication"
 )
 
 func TestSwitchoverNamesTheSlotsThatItLeaves(t *testing.T) {

@@ -7,9 +7,9 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/placement"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/config"
 	"linuxha/internal/scheduler"
-	"linuxha/internal/settings"
 )
 
 // outages returns the services that are down although they should run.

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 func TestOnlyTheConfigurationExcusesAnOutage(t *testing.T) {

@@ -6,8 +6,8 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/replication"
 	"linuxha/internal/config"
-	"linuxha/internal/replication"
 )
 
 // operation is one thing that an administrator can ask of the cluster.

@@ -7,8 +7,8 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/tiebreaker"
 	"linuxha/internal/config"
-	"linuxha/internal/tiebreaker"
 )
 
 // RequireOneStore fails the tests of nodes that reach another store than the first one does. Each

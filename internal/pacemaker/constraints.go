@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 const constrainable = kindResource | kindTemplate | kindTag

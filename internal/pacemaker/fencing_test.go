@@ -10,10 +10,10 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/config"
 	"linuxha/internal/core/fencing"
 	"linuxha/internal/pacemaker"
-	"linuxha/internal/settings"
 )
 
 // fencingCIB has devices and levels as administrators of Pacemaker write them.

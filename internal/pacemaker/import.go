@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // CIB is what one document says.

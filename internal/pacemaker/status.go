@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // The status section has no fixed schema: daemons of all releases wrote into

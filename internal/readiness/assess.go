@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/quorum"
 )
 
 const (
@@ -119,7 +118,7 @@ func (m *Model) judge(r *Report) {
 
 func (m *Model) quorum(r *Report) Quorum {
 	q := Quorum{Voters: len(m.voters()), Present: len(m.votersAmong(m.present))}
-	q.MayFail = max(0, q.Present-quorum.Majority(q.Voters))
+	q.MayFail = max(0, q.Present-cluster.Majority(q.Voters))
 	switch {
 	case q.Voters == 2 && !slices.ContainsFunc(r.Singles, func(s Scenario) bool { return s.Faults[0].Kind() == NodeFault && !s.Quorate }):
 		q.MayFail, q.Text = 1, "one may fail: the other fences it and continues alone"

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/replication"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/replication"
+	"linuxha/internal/cluster/settings"
 )
 
 // loseDatabases applies the replication rules, which the scheduler sees only as today's scores: a

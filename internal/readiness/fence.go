@@ -10,7 +10,6 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/fencesafety"
 	"linuxha/internal/core/fencing"
-	"linuxha/internal/quorum"
 )
 
 // usualFencing is about what the management board of a server takes to cut its power.
@@ -182,7 +181,7 @@ func (m *Model) cannotReset(node string, others []string) string {
 	switch left := m.votersAmong(others); {
 	case !m.State.WatchdogFences(m.State.Member(node), cluster.FenceReboot):
 		return cmp.Or(fencing.Distrust(m.State, node), "it has no fence device")
-	case quorum.Reached(len(left), len(m.voters())):
+	case cluster.IsMajority(len(left), len(m.voters())):
 		return ""
 	case len(left) == 1 && m.State.Tiebreaker != nil:
 		return m.CannotTake[left[0]]

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/report"
 	"linuxha/internal/fitness"
-	"linuxha/internal/readiness/report"
 )
 
 // settleWithoutUnfitSpares is settle, and adds the unfit spares to Unable. Unless a standby forces the

@@ -11,7 +11,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
-	"linuxha/internal/history/timeline"
+	"linuxha/internal/cluster/history/timeline"
 	"linuxha/internal/readiness"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"

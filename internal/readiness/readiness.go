@@ -3,7 +3,7 @@
 // that does not know: who keeps quorum, who can be fenced, and how long things have taken.
 package readiness
 
-import "linuxha/internal/readiness/report"
+import "linuxha/internal/cluster/report"
 
 // The results; see package report.
 type (

@@ -9,10 +9,9 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/core/fencing"
 	"linuxha/internal/core/suspicion"
-	"linuxha/internal/quorum"
-	"linuxha/internal/settings"
 )
 
 // WhatIf returns what would follow if all of faults happened at once.
@@ -86,7 +85,7 @@ func (m *Model) votersAmong(nodes []string) []string {
 func (m *Model) majority(alive []string, f *failure) (best []string) {
 	for _, leader := range m.votersAmong(alive) {
 		heard := m.reach(leader, alive, f)
-		if quorum.Reached(len(m.votersAmong(heard)), len(m.voters())) && (len(heard) > len(best) || len(heard) == len(best) && leader == m.Leader) {
+		if cluster.IsMajority(len(m.votersAmong(heard)), len(m.voters())) && (len(heard) > len(best) || len(heard) == len(best) && leader == m.Leader) {
 			best = heard
 		}
 		if len(best) == len(alive) {

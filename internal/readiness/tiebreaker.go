@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/tiebreaker"
+	"linuxha/internal/cluster/tiebreaker"
 )
 
 var mendTiebreaker = &Mend{Command: "ha tiebreaker test"}

@@ -8,8 +8,8 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/fitness"
-	"linuxha/internal/settings"
 )
 
 // holder returns the node that has a VRRP address by up: the present holder if it is still fit, else the

@@ -12,7 +12,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
-	"linuxha/internal/tiebreaker"
+	"linuxha/internal/cluster/tiebreaker"
 )
 
 // Metadata returns what an agent declares about itself, or nil if that is not known.

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/panics"
+	"linuxha/internal/cluster/panics"
 	"linuxha/internal/scheduler/act"
 	"linuxha/internal/scheduler/model"
 	"linuxha/internal/scheduler/place"

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/scheduler/model"
 	"linuxha/internal/scheduler/read"
-	"linuxha/internal/settings"
 )
 
 // Survey is all that configuration and status say of nodes and resources at one moment,

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"linuxha/internal/agent/systemd"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/protect"
-	"linuxha/internal/settings"
 )
 
 // Server is nginx, Apache or HAProxy, as a unit starts it.

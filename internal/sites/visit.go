@@ -14,7 +14,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/agent/check"
 	"linuxha/internal/cluster"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 const (

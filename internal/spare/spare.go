@@ -10,11 +10,11 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/panics"
 	"linuxha/internal/cluster/placement"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/config"
-	"linuxha/internal/panics"
 	"linuxha/internal/scheduler"
-	"linuxha/internal/settings"
 )
 
 // Agents is the node's agent runner.

@@ -3,7 +3,7 @@ package status
 import (
 	"fmt"
 
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 // LossText says what a forced promotion gives up. It follows "which" or "this".

@@ -10,7 +10,6 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/fencing"
-	"linuxha/internal/quorum"
 )
 
 // NodeState returns Pacemaker's term for the state of a member.
@@ -74,7 +73,7 @@ func (v *View) Voters() (all, silent []string) {
 // HearsMajority reports whether the answering node reaches enough voters for a quorum.
 func (v *View) HearsMajority() bool {
 	all, silent := v.Voters()
-	return quorum.Reached(len(all)-len(silent), len(all))
+	return cluster.IsMajority(len(all)-len(silent), len(all))
 }
 
 // StalledDisks returns the members whose state disk is stalled or has failed.

@@ -7,8 +7,8 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
-	"linuxha/internal/replication"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/replication"
+	"linuxha/internal/cluster/settings"
 )
 
 // Primitive is a resource with an agent: its state, and what is wanted of it.

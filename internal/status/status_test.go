@@ -10,9 +10,9 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/history"
 	"linuxha/internal/config"
 	"linuxha/internal/core/event"
-	"linuxha/internal/history"
 )
 
 var noon = time.Date(2026, 3, 2, 12, 0, 0, 0, time.UTC)

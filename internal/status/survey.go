@@ -4,10 +4,10 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/panics"
 	"linuxha/internal/cluster/placement"
-	"linuxha/internal/panics"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/scheduler"
-	"linuxha/internal/settings"
 )
 
 // survey is what the scheduler reads from attributes and operation histories. Status does not

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // allowedByTickets reports what the tickets that are not granted leave to the last resource of a

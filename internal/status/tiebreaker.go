@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"linuxha/client"
-	"linuxha/internal/tiebreaker"
+	"linuxha/internal/cluster/tiebreaker"
 )
 
 // tiebreaker returns nil if none is configured or active.

@@ -7,7 +7,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 // markUnservedAddresses marks the virtual IPs as down that run, but whose clients get no answer.

@@ -7,7 +7,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
-	"linuxha/internal/history"
+	"linuxha/internal/cluster/history"
 )
 
 func misplacedAddress(t *testing.T) *example {

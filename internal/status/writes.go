@@ -3,7 +3,7 @@ package status
 import (
 	"slices"
 
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 // Serves reports whether a primitive is up and of use to clients: a database takes commits, and a

@@ -8,7 +8,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
-	"linuxha/internal/history/timeline"
+	"linuxha/internal/cluster/history/timeline"
 )
 
 const (

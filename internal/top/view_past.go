@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/history/timeline"
+	"linuxha/internal/cluster/history/timeline"
 )
 
 func (m *model) eventCells(e *cluster.Event) []line {

@@ -7,8 +7,8 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/tiebreaker"
 	"linuxha/internal/config"
-	"linuxha/internal/tiebreaker"
 )
 
 func TestCheck(t *testing.T) {

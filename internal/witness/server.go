@@ -15,8 +15,8 @@ import (
 
 	bolt "go.etcd.io/bbolt"
 
+	"linuxha/internal/cluster/tiebreaker"
 	"linuxha/internal/driver/keys"
-	"linuxha/internal/tiebreaker"
 )
 
 const (

@@ -16,12 +16,12 @@ import (
 	"testing"
 	"time"
 
+	"linuxha/internal/cluster/tiebreaker"
 	"linuxha/internal/driver/register"
 	"linuxha/internal/driver/register/httpstore"
 	"linuxha/internal/driver/register/registertest"
 	"linuxha/internal/testbed/lab/labtest"
 	"linuxha/internal/testbed/tier"
-	"linuxha/internal/tiebreaker"
 )
 
 func TestMain(m *testing.M) { os.Exit(labtest.Run(m)) }

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // tlsConfig verifies as much of the certificate of the server called name as the check asks for.

@@ -15,8 +15,8 @@ import (
 	"golang.org/x/sys/unix"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/protect"
-	"linuxha/internal/settings"
 )
 
 const (

@@ -19,8 +19,8 @@ import (
 
 	"linuxha/internal/agent/spawn"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/protect"
-	"linuxha/internal/settings"
 )
 
 // Prober runs single probes.

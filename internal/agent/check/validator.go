@@ -13,7 +13,7 @@ import (
 
 	"linuxha/internal/agent/spawn"
 	"linuxha/internal/cluster"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // The times of a validate command.

@@ -16,8 +16,8 @@ import (
 	"linuxha/internal/agent/spawn"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/core/event"
-	"linuxha/internal/settings"
 )
 
 // nameOf returns podman's name for an instance. No two instances get the same one.

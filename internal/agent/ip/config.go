@@ -12,7 +12,7 @@ import (
 	"linuxha/internal/claim"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // config is what the parameters of ha:ip say.

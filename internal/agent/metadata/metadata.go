@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // MaxSize bounds what is read, in bytes.

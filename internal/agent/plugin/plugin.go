@@ -11,8 +11,8 @@ import (
 
 	"linuxha/internal/agent/spawn"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/replication"
 	"linuxha/internal/core/event"
-	"linuxha/internal/replication"
 )
 
 // Agent manages all resources of one built-in type on this node. Its methods are called

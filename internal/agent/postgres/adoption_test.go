@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 	"linuxha/internal/testbed/tier"
 )
 

@@ -22,8 +22,8 @@ import (
 	"linuxha/internal/agent/records"
 	"linuxha/internal/agent/spawn"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/replication"
 	"linuxha/internal/core/event"
-	"linuxha/internal/replication"
 )
 
 // The subdirectories of the run directory.

@@ -8,8 +8,8 @@ import (
 	"linuxha/internal/agent/postgres/archive"
 	"linuxha/internal/agent/postgres/session"
 	"linuxha/internal/agent/process"
+	"linuxha/internal/cluster/replication"
 	"linuxha/internal/protect"
-	"linuxha/internal/replication"
 )
 
 // keepArchive is the chore that keeps the WAL archive complete.

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/replication"
 	"linuxha/internal/core/event"
-	"linuxha/internal/replication"
 	"linuxha/internal/testbed/tier"
 )
 

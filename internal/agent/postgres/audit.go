@@ -17,7 +17,7 @@ import (
 	"linuxha/internal/agent/postgres/conf"
 	"linuxha/internal/agent/postgres/session"
 	"linuxha/internal/cluster/builtin"
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 // A server that cannot use a reloaded file only logs that. So each monitor compares what is configured with

@@ -10,7 +10,7 @@ import (
 	"linuxha/internal/agent/postgres/archive"
 	"linuxha/internal/agent/postgres/datadir"
 	"linuxha/internal/agent/postgres/serverlog"
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 // choreInterval is a little less than the time between two inspections of an idle copy.

@@ -7,7 +7,7 @@ import (
 
 	"linuxha/internal/agent/postgres/certs"
 	"linuxha/internal/agent/postgres/conf"
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 // clientCAHeading ends the cluster's part of conf.ClientRootsFile.

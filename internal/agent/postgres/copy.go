@@ -13,7 +13,7 @@ import (
 	"linuxha/internal/agent/postgres/datadir"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 // stage stops the server, and prepares the directories for a new copy.

@@ -10,7 +10,7 @@ import (
 
 	"linuxha/internal/agent/postgres/conf"
 	"linuxha/internal/agent/postgres/layout"
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 // debian returns the entry that Debian's tools have for the data directory.

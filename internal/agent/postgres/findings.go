@@ -7,7 +7,7 @@ import (
 	"sync"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 // mostFindings bounds those of one topic, because every node receives the report several times a second.

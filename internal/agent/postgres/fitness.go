@@ -14,7 +14,7 @@ import (
 
 	"linuxha/internal/agent/postgres/datadir"
 	"linuxha/internal/agent/postgres/survey"
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 const (

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 	"linuxha/internal/testbed/tier"
 )
 

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"linuxha/internal/agent/postgres/session"
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 // A primary whose disk is full yields to a member of its set that has room. A replica shows its primary

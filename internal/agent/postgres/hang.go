@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"linuxha/internal/agent/postgres/datadir"
+	"linuxha/internal/cluster/replication"
 	"linuxha/internal/core/event"
-	"linuxha/internal/replication"
 )
 
 // A call that touches a hung disk may never return. The agent abandons it, so that reports and

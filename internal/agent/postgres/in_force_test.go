@@ -23,7 +23,7 @@ import (
 	"linuxha/internal/agent/postgres/certs"
 	"linuxha/internal/agent/postgres/conf"
 	"linuxha/internal/cluster"
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 	"linuxha/internal/testbed/tier"
 )
 

@@ -10,7 +10,7 @@ import (
 	"linuxha/internal/agent/postgres/conf"
 	"linuxha/internal/agent/postgres/datadir"
 	"linuxha/internal/agent/postgres/session"
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 const (

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"linuxha/internal/agent/postgres/session"
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 // inspectSettings adds the settings that are not in force, and what else needs an administrator.

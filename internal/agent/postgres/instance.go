@@ -21,8 +21,8 @@ import (
 	"linuxha/internal/agent/spawn"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
+	"linuxha/internal/cluster/replication"
 	"linuxha/internal/core/event"
-	"linuxha/internal/replication"
 )
 
 // state is on file while an instance is started, so that a restarted daemon does not disturb it.

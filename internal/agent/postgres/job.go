@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"linuxha/internal/agent/spawn"
+	"linuxha/internal/cluster/replication"
 	"linuxha/internal/protect"
-	"linuxha/internal/replication"
 )
 
 // The pause between a job's failure and its repetition doubles, because each burdens the primary.

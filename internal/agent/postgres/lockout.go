@@ -6,7 +6,7 @@ import (
 
 	"linuxha/internal/agent/postgres/conf"
 	"linuxha/internal/agent/postgres/session"
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 // The statement that lets the agent into a replica again arrives in the WAL. So a replica that refuses

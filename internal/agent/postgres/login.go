@@ -9,7 +9,7 @@ import (
 
 	"linuxha/internal/agent/postgres/conf"
 	"linuxha/internal/agent/postgres/session"
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 // way is a way to log in as a superuser. One statement can close any of them on all nodes.

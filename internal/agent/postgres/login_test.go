@@ -11,7 +11,7 @@ import (
 
 	"linuxha/internal/agent/postgres/session"
 	"linuxha/internal/cluster"
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 	"linuxha/internal/testbed/tier"
 )
 

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"linuxha/internal/agent/postgres/datadir"
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 // A replica that starts accepts no connection until its WAL lists all open transactions, which it does

@@ -7,7 +7,7 @@ import (
 
 	"linuxha/internal/agent/postgres/conf"
 	"linuxha/internal/agent/postgres/session"
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 // originPatience is how long a job waits for an answer from the primary.

@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 const (

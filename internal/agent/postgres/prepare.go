@@ -17,9 +17,9 @@ import (
 	"linuxha/internal/agent/postgres/layout"
 	"linuxha/internal/agent/spawn"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/replication"
 	"linuxha/internal/core/event"
 	"linuxha/internal/driver/gate"
-	"linuxha/internal/replication"
 )
 
 // Prepare reports what would keep this node from holding a copy of the database.

@@ -13,7 +13,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 	"linuxha/internal/testbed/tier"
 )
 

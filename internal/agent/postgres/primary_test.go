@@ -9,8 +9,8 @@ import (
 	"linuxha/internal/agent/postgres/session"
 	"linuxha/internal/agent/spawn"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/replication"
 	"linuxha/internal/core/event"
-	"linuxha/internal/replication"
 	"linuxha/internal/testbed/tier"
 )
 

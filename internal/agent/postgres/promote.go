@@ -7,7 +7,7 @@ import (
 	"linuxha/internal/agent/postgres/conf"
 	"linuxha/internal/agent/postgres/datadir"
 	"linuxha/internal/agent/postgres/session"
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 // promote carries out the order Promote.

@@ -9,7 +9,7 @@ import (
 
 	"linuxha/internal/agent/logtail"
 	"linuxha/internal/cluster"
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 	"linuxha/internal/testbed/tier"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	"linuxha/internal/agent/postgres/datadir"
 	"linuxha/internal/cluster"
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 // How long replay may stand still before that is reported, and before a seal restarts the server.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"linuxha/internal/agent/postgres/session"
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 // require puts a set in force on the primary (rule 5). WAL senders release the commits that wait, each

@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"strings"
 
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 // pg_rewind outlasts the daemon. The next one finds partial data and orders a rebuild, which then finishes

@@ -12,8 +12,8 @@ import (
 	"linuxha/internal/agent/postgres/datadir"
 	"linuxha/internal/agent/postgres/session"
 	"linuxha/internal/agent/postgres/slots"
-	"linuxha/internal/replication"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/replication"
+	"linuxha/internal/cluster/settings"
 )
 
 // slotKeeper maintains the slots of other programs. Its rounds are a chore, since they write to disk

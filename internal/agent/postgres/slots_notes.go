@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"linuxha/internal/agent/postgres/slots"
-	"linuxha/internal/replication"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/replication"
+	"linuxha/internal/cluster/settings"
 )
 
 // slotNote is a file with names of slots. It is beside the data, so it outlasts a rewind or rebuild.

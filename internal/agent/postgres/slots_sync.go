@@ -10,7 +10,7 @@ import (
 	"linuxha/internal/agent/postgres/conf"
 	"linuxha/internal/agent/postgres/session"
 	"linuxha/internal/agent/postgres/slots"
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 // The major versions that introduced logical slots on replicas, and their synchronisation.

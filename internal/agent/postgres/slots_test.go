@@ -12,8 +12,8 @@ import (
 	"testing"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/replication"
 	"linuxha/internal/core/event"
-	"linuxha/internal/replication"
 	"linuxha/internal/testbed/tier"
 )
 

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"linuxha/internal/agent/postgres/datadir"
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 // strandedAfter is how long a replica makes no progress before its source is asked for the reason.

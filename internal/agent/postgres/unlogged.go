@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"linuxha/internal/agent/postgres/datadir"
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 const unloggedHint = "to keep their rows, run ALTER TABLE ... SET LOGGED first; to accept the loss, set discard_unlogged = true"

@@ -12,8 +12,8 @@ import (
 	"linuxha/internal/agent/postgres/session"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
+	"linuxha/internal/cluster/replication"
 	"linuxha/internal/core/event"
-	"linuxha/internal/replication"
 )
 
 // A running server may have a hung disk, or refuse the agent. Both are reported. A primary fails for

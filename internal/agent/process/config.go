@@ -16,7 +16,7 @@ import (
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/agent/spawn"
 	"linuxha/internal/cluster"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // config is what the parameters of ha:process say.

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // Command is how systemd starts a service.

@@ -15,8 +15,8 @@ import (
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/core/event"
-	"linuxha/internal/settings"
 )
 
 const (

@@ -6,7 +6,7 @@ import (
 
 	"github.com/digitalocean/go-libvirt"
 
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // jobStats is what libvirt reports of a migration that is under way.

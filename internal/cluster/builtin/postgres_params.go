@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // The major versions of PostgreSQL that ha:postgres supports.

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // VM describes ha:vm.

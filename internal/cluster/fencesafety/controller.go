@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // bmcAgents switch the machine behind the address that they are given, whatever the plug.

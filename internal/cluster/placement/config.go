@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // moveScore is what a move adds to where it leads: more than people write, but a

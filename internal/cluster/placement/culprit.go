@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // blockInsteadOfFencing gives the scheduler a definition of r, which has cost a node, that costs no

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/fitness"
-	"linuxha/internal/settings"
 )
 
 // The promotion scores that stand for a copy's fitness.

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // withRestarts makes the scheduler stop what is in its first step, and start it where it ran:

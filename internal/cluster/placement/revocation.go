@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // withoutBypassed shows as stopped what no plan has to wait for on m (SAFETY.md 17). What the log is

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // adaptStateless turns each VRRP address of c into an anonymous clone, and frees all stateless

@@ -5,8 +5,8 @@ import (
 	"strconv"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/fitness"
-	"linuxha/internal/settings"
 )
 
 // The scores of the nodes that a virtual IP prefers. They outweigh any usual stickiness or

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // bannedFrom returns the nodes on which Pacemaker's fencer lacks a device: those with a negative

@@ -8,11 +8,11 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/config"
 	"linuxha/internal/config/corosync"
 	"linuxha/internal/config/guests"
 	"linuxha/internal/config/sbd"
-	"linuxha/internal/settings"
 )
 
 // Options are the files beside the CIB, and a second result. Each may be nil.

@@ -7,9 +7,9 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/fencesafety"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/config"
 	"linuxha/internal/config/prune"
-	"linuxha/internal/settings"
 )
 
 // disabledDevices removes the devices that Pacemaker's fencer does not offer. ha uses every configured one.

@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/config"
-	"linuxha/internal/settings"
 )
 
 // status reports the decisions of administrators that Pacemaker keeps outside its configuration.

@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"strings"
 
+	"linuxha/internal/cluster/settings"
+	"linuxha/internal/cluster/tiebreaker"
 	"linuxha/internal/config"
-	"linuxha/internal/settings"
-	"linuxha/internal/tiebreaker"
 )
 
 // Advice says what to do with a corosync.conf that is imported without a CIB.

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/config"
-	"linuxha/internal/settings"
 )
 
 // harmlessInHacf are the directives of ha.cf that tune Heartbeat's own logs, processes and messages.

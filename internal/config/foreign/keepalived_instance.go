@@ -12,9 +12,9 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/config"
 	"linuxha/internal/config/foreign/keepalived"
-	"linuxha/internal/settings"
 )
 
 // router is a vrrp_instance of one host.

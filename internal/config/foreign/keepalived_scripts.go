@@ -10,9 +10,9 @@ import (
 	"unicode/utf8"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/config"
 	"linuxha/internal/config/foreign/keepalived"
-	"linuxha/internal/settings"
 )
 
 // ScriptUser runs keepalived's scripts by default, on a host that has this user.

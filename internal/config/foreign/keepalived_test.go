@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/config"
-	"linuxha/internal/settings"
 	"linuxha/internal/testbed/recordedtest"
 )
 

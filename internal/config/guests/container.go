@@ -9,8 +9,8 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/config"
-	"linuxha/internal/settings"
 )
 
 // container is what the replicas of a bundle have in common.

@@ -4,9 +4,9 @@ import (
 	"strings"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/config"
 	"linuxha/internal/config/prune"
-	"linuxha/internal/settings"
 )
 
 // remoteAttribute marks the former remote nodes for rules, since all members have the same #kind.

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/config"
-	"linuxha/internal/settings"
 )
 
 // guestNodes converts the guest nodes that Pacemaker only monitored.

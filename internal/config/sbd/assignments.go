@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // assignment is one NAME=VALUE of a settings file.

@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"linuxha/internal/cluster/fencesafety"
+	"linuxha/internal/cluster/settings"
+	"linuxha/internal/cluster/tiebreaker"
 	"linuxha/internal/config"
-	"linuxha/internal/settings"
-	"linuxha/internal/tiebreaker"
 )
 
 // Patterns of device paths. Compiling them here would slow every start of the binary.

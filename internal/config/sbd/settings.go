@@ -10,8 +10,8 @@ import (
 	"time"
 	"unicode"
 
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/config"
-	"linuxha/internal/settings"
 )
 
 // Settings is what sbd's settings file specifies. The zero value stands for a missing file.

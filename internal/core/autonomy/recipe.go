@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/core/event"
-	"linuxha/internal/settings"
 )
 
 // recipe is what the configuration asks of one stateless primitive on this node.

@@ -14,7 +14,7 @@ import (
 	"go.etcd.io/raft/v3/tracker"
 	"google.golang.org/protobuf/proto"
 
-	"linuxha/internal/quorum"
+	"linuxha/internal/cluster"
 )
 
 const (
@@ -256,7 +256,7 @@ func (n *Node) HasQuorum(has func(id uint64) bool) bool {
 				count++
 			}
 		}
-		return len(ids) == 0 || quorum.Reached(count, len(ids))
+		return len(ids) == 0 || cluster.IsMajority(count, len(ids))
 	}
 	return len(n.conf.GetVoters()) > 0 && majority(n.conf.GetVoters()) && majority(n.conf.GetVotersOutgoing())
 }

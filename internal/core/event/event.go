@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/request"
 	"linuxha/internal/core/heartbeat"
-	"linuxha/internal/core/request"
 )
 
 // Time is one moment on the three clocks that the core knows.

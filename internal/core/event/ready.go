@@ -6,11 +6,11 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/panics"
+	"linuxha/internal/cluster/replication"
+	"linuxha/internal/cluster/tiebreaker"
 	"linuxha/internal/core/heartbeat"
 	"linuxha/internal/core/standby"
-	"linuxha/internal/panics"
-	"linuxha/internal/replication"
-	"linuxha/internal/tiebreaker"
 )
 
 // Ready is what the core wants done. The driver may do everything in it at once

@@ -1,6 +1,6 @@
 package event
 
-import "linuxha/internal/replication"
+import "linuxha/internal/cluster/replication"
 
 // ReplicaCall has an agent carry out an order for this node's copy of a replicated resource, and
 // then inspect it. Ready.Cancels may name its ID. It is answered by ReplicaInspected in any case.

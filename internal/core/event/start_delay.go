@@ -3,7 +3,7 @@ package event
 import (
 	"time"
 
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // StartDelay is the configured wait before o, or before the first run of a recurring monitor.

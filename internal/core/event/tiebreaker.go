@@ -1,6 +1,6 @@
 package event
 
-import "linuxha/internal/tiebreaker"
+import "linuxha/internal/cluster/tiebreaker"
 
 // TiebreakerAnswered is the result of Ready.Tiebreaker.
 type TiebreakerAnswered tiebreaker.Answer

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"linuxha/internal/tiebreaker"
+	"linuxha/internal/cluster/tiebreaker"
 )
 
 // MaxLinks is how many links two nodes may share.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"linuxha/internal/quorum"
+	"linuxha/internal/cluster"
 )
 
 // MaxVoters is the largest number of voters.
@@ -93,7 +93,7 @@ func Voters(candidates []Candidate) []uint64 {
 	}
 	chosen = keepMajority(seat(chosen), candidates)
 	chosen = seat(slices.DeleteFunc(chosen, func(x Candidate) bool { return x.Witness })) // those who stay count, too
-	if !quorum.Reached(heardOf(chosen), len(chosen)) && len(chosen) > 0 {
+	if !cluster.IsMajority(heardOf(chosen), len(chosen)) && len(chosen) > 0 {
 		// They could not decide by themselves: that would come into force when the world
 		// is another one, and perhaps with voters that are gone for good.
 		chosen = slices.DeleteFunc(slices.Clone(candidates), func(x Candidate) bool { return !x.Voter })
@@ -153,7 +153,7 @@ func keepMajority(chosen, candidates []Candidate) []Candidate {
 	leaving := slices.Clone(candidates)
 	slices.SortFunc(leaving, func(a, b Candidate) int { return strings.Compare(a.Name, b.Name) })
 	for _, x := range leaving {
-		if quorum.Reached(heard, len(chosen)) {
+		if cluster.IsMajority(heard, len(chosen)) {
 			break
 		}
 		if x.Voter && x.resigns() && x.Heard && !x.Off {

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 // reportFaults tells placement why this node's copy could not serve, and whether it lags. Only a

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 // reportHalt tells the availability history when this node's primary stops or resumes taking commits.

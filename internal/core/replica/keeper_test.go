@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/replication"
 	"linuxha/internal/core/event"
-	"linuxha/internal/replication"
 )
 
 // rig is node b, whose copy of pg belongs to a closed epoch.

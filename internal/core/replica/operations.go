@@ -4,8 +4,8 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/replication"
 	"linuxha/internal/core/event"
-	"linuxha/internal/replication"
 )
 
 // epochWait is how long a promotion waits until this node has applied its grant.

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/core/fencing"
-	"linuxha/internal/settings"
 )
 
 // Contender is one of two voters, as both of them know it from the committed state.

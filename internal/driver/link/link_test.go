@@ -14,10 +14,10 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"linuxha/internal/cluster/tiebreaker"
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/heartbeat"
 	"linuxha/internal/driver/keys"
-	"linuxha/internal/tiebreaker"
 )
 
 func example() heartbeat.Packet {

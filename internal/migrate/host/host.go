@@ -16,7 +16,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // The actions of a client.HandoverQuestion. Look and Survey change nothing.

@@ -3,8 +3,8 @@ package act
 import (
 	"strings"
 
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/scheduler/model"
-	"linuxha/internal/settings"
 )
 
 // flagsFor gives the properties of an action as a relation with something on n

@@ -2,8 +2,8 @@ package act
 
 import (
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/scheduler/model"
-	"linuxha/internal/settings"
 )
 
 // effect is one kind of relation being applied, with the properties of the

@@ -3,8 +3,8 @@ package act
 import (
 	"slices"
 
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/scheduler/model"
-	"linuxha/internal/settings"
 )
 
 // holdDependentsOfFailures keeps a resource from starting after a start or promotion that has failed.

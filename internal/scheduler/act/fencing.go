@@ -1,8 +1,8 @@
 package act
 
 import (
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/scheduler/model"
-	"linuxha/internal/settings"
 )
 
 // fenceAndShutdown creates the fencing and shutdown actions (SCHEDULER.md 27).

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/scheduler/model"
-	"linuxha/internal/settings"
 )
 
 // notifyOfHandover keeps every instance informed although a promotion may pass its start

@@ -4,8 +4,8 @@ import (
 	"strings"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/scheduler/model"
-	"linuxha/internal/settings"
 )
 
 // notifications are the points and actions around one task of a clone

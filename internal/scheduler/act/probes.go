@@ -2,8 +2,8 @@ package act
 
 import (
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/scheduler/model"
-	"linuxha/internal/settings"
 )
 
 // createProbes asks every node for the state of every resource that is unknown

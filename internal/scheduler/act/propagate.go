@@ -2,8 +2,8 @@ package act
 
 import (
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/scheduler/model"
-	"linuxha/internal/settings"
 )
 
 // evaluateOrders binds orderings to actions, in order of their creation, and

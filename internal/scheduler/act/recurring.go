@@ -1,8 +1,8 @@
 package act
 
 import (
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/scheduler/model"
-	"linuxha/internal/settings"
 )
 
 // recurringActions schedules, keeps and cancels the recurring monitors of r

@@ -1,8 +1,8 @@
 package act
 
 import (
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/scheduler/model"
-	"linuxha/internal/settings"
 )
 
 // orderRemoteActions relates actions on remote and guest nodes to their

@@ -2,7 +2,7 @@ package model
 
 import (
 	"linuxha/internal/cluster"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // Tasks of actions. Points use further names (running, stopped, ...).

@@ -1,7 +1,7 @@
 package model
 
 import (
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // NewAction returns the action with this identity, creating it if need be.

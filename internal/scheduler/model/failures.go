@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // FailCount is the number of failures of r on n, those of resources inside it

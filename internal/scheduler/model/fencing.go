@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // CanFence tells whether n can be fenced (SCHEDULER.md 27).

@@ -3,7 +3,7 @@ package model
 import (
 	"strings"
 
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // Location gives scores on nodes to one resource (SCHEDULER.md 10).

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // Node is one machine, remote node, guest or bundle container, with its state

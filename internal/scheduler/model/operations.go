@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // EvaluateOperations fills r.ops (SCHEDULER.md 6).

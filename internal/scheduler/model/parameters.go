@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // parameters are the agent parameters of a resource, by name, as evaluated for a node.

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // Resource is one configured resource, or one instance of it. Collectives have

@@ -3,7 +3,7 @@ package model
 import (
 	"strconv"
 
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // Score is a preference, clamped to ±infinity (SCHEDULER.md 1).

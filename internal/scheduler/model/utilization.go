@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // Utilization: nodes have capacities, primitives use them up (SCHEDULER.md 16).

@@ -3,8 +3,8 @@ package place
 import (
 	"strings"
 
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/scheduler/model"
-	"linuxha/internal/settings"
 )
 
 // How a colocation with a placed primary changes the scores of its dependent

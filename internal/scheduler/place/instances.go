@@ -1,8 +1,8 @@
 package place
 
 import (
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/scheduler/model"
-	"linuxha/internal/settings"
 )
 
 // Distribution of the instances of clones, and of a bundle's containers, over

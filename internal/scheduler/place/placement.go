@@ -2,8 +2,8 @@
 package place
 
 import (
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/scheduler/model"
-	"linuxha/internal/settings"
 )
 
 // Placement is a run while places are found, with what only that remembers.

@@ -4,8 +4,8 @@ import (
 	"sort"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/scheduler/model"
-	"linuxha/internal/settings"
 )
 
 // Which instances of a promotable clone are promoted (SCHEDULER.md 14).

@@ -3,8 +3,8 @@ package place
 import (
 	"slices"
 
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/scheduler/model"
-	"linuxha/internal/settings"
 )
 
 // notePromotionBar remembers the first constraint that has made an instance's

@@ -3,8 +3,8 @@ package place
 import (
 	"sort"
 
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/scheduler/model"
-	"linuxha/internal/settings"
 )
 
 // sortByUtilization sorts resources before placement: priority; score on the

@@ -3,8 +3,8 @@ package read
 import (
 	"slices"
 
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/scheduler/model"
-	"linuxha/internal/settings"
 )
 
 // builtinOrders adds the orderings inside and around every resource

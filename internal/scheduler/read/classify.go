@@ -2,8 +2,8 @@ package read
 
 import (
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/scheduler/model"
-	"linuxha/internal/settings"
 )
 
 // historyReader walks one node's history of one resource.

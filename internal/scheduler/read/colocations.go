@@ -3,8 +3,8 @@ package read
 import (
 	"cmp"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/scheduler/model"
-	"linuxha/internal/settings"
 )
 
 // readColocations reads the configured colocation constraints.

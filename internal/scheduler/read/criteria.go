@@ -5,8 +5,8 @@ import (
 	"strings"
 	"time"
 
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/scheduler/model"
-	"linuxha/internal/settings"
 )
 
 // applyNodeCriteria applies to every resource what decides by itself where it

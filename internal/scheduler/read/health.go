@@ -4,8 +4,8 @@ import (
 	"sort"
 	"strings"
 
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/scheduler/model"
-	"linuxha/internal/settings"
 )
 
 // applyHealth turns node health into location scores of every top-level

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/scheduler/model"
-	"linuxha/internal/settings"
 )
 
 // readResourceHistory turns one node's history of one resource into the state

@@ -2,8 +2,8 @@ package read
 
 import (
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/scheduler/model"
-	"linuxha/internal/settings"
 )
 
 // What recorded migrations say of the two nodes (SCHEDULER.md 21, "From history").

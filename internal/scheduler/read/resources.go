@@ -5,8 +5,8 @@ import (
 	"sort"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/scheduler/model"
-	"linuxha/internal/settings"
 )
 
 // readResources creates the resources with their instances and the resources

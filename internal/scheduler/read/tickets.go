@@ -2,8 +2,8 @@ package read
 
 import (
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/scheduler/model"
-	"linuxha/internal/settings"
 )
 
 // readTickets reads the ticket constraints and applies what missing tickets

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 )
 
 // knowNames are the packages that may know options by name: besides the one that has
@@ -26,7 +26,7 @@ func TestOptionsAreReadInOnePlace(t *testing.T) {
 			continue
 		}
 		for _, name := range optionsIn(t, path, text) {
-			t.Errorf("%s has the name of the option %q: let internal/settings read it", path, name)
+			t.Errorf("%s has the name of the option %q: let internal/cluster/settings read it", path, name)
 		}
 	}
 	if len(files) == 0 {

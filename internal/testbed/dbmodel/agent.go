@@ -6,7 +6,7 @@ import (
 	"maps"
 	"slices"
 
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 // Inspect returns what an agent would report.

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 // Cluster runs drivers on a model database, with the least that package replication asks of its

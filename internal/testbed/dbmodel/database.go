@@ -12,7 +12,7 @@ import (
 	"maps"
 	"slices"
 
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 // Database is all copies of one database, and the truth about what its clients were told.

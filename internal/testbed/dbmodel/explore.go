@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 // Seeds is the number of runs that the tests make by default.

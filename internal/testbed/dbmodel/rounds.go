@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 // roundTime is how far the clock advances in a round.

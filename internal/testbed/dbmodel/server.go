@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 // Server is one node's data directory, and the server process and job that may be using it.

@@ -3,7 +3,7 @@ package dbmodel
 import (
 	"slices"
 
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 // wal is a write-ahead log whose records are one byte long. A position identifies a record, since no

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"linuxha/internal/history/timeline"
+	"linuxha/internal/cluster/history/timeline"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
 	"linuxha/internal/testbed/tier"

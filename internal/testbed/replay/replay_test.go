@@ -16,8 +16,8 @@ import (
 	"github.com/ulikunitz/xz"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/history"
-	"linuxha/internal/history/timeline"
+	"linuxha/internal/cluster/history"
+	"linuxha/internal/cluster/history/timeline"
 )
 
 // step is one recorded call of State.Apply. From and To name states.

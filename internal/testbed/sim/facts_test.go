@@ -10,9 +10,9 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/history"
 	"linuxha/internal/core/event"
 	"linuxha/internal/health"
-	"linuxha/internal/history"
 	"linuxha/internal/testbed/tier"
 )
 

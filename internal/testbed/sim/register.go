@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"linuxha/internal/cluster/tiebreaker"
 	"linuxha/internal/core/event"
-	"linuxha/internal/tiebreaker"
 )
 
 // register is the store of a world's tie-breaker. As with an ETag, the version of its record is

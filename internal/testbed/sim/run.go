@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/history"
 	"linuxha/internal/core"
 	"linuxha/internal/core/event"
-	"linuxha/internal/history"
 	"linuxha/internal/testbed/sim/truth"
 )
 

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/core/event"
-	"linuxha/internal/settings"
 )
 
 // People's word stands until they end it (SAFETY.md 12).

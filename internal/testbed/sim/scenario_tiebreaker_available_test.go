@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/tiebreaker"
 	"linuxha/internal/core/event"
-	"linuxha/internal/tiebreaker"
 )
 
 // These scenarios test that a tie-breaker keeps services available. See scenario_tiebreaker_test.go.

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/tiebreaker"
 	"linuxha/internal/core/event"
-	"linuxha/internal/tiebreaker"
 )
 
 // These scenarios test the rules T1 to T7 of SAFETY.md 16. In all of them n1 serves at first.

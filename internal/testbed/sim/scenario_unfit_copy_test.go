@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 var noLocale = []replication.Finding{{Kind: replication.CannotServe, Text: "a locale is missing"}}

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/tiebreaker"
 	"linuxha/internal/testbed/sim/truth"
-	"linuxha/internal/tiebreaker"
 )
 
 // Shape is what a world consists of.

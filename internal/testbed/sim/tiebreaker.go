@@ -4,7 +4,7 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"linuxha/internal/tiebreaker"
+	"linuxha/internal/cluster/tiebreaker"
 )
 
 // withTiebreaker turns a world into one of two nodes with a tie-breaker. Most have watchdogs, and

@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/history"
 	"linuxha/internal/core/event"
-	"linuxha/internal/history"
 	"linuxha/internal/testbed/sim/truth"
 )
 

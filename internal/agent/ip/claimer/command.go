@@ -14,8 +14,8 @@ import (
 	"linuxha/internal/agent/spawn"
 	"linuxha/internal/claim"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/protect"
-	"linuxha/internal/settings"
 )
 
 // maxOutput is how much of the end of a command's output is logged.

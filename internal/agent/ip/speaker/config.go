@@ -12,7 +12,7 @@ import (
 
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/cluster"
-	"linuxha/internal/settings"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/vrrp"
 )
 

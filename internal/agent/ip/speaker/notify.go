@@ -14,8 +14,8 @@ import (
 
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/agent/spawn"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/protect"
-	"linuxha/internal/settings"
 	"linuxha/internal/vrrp"
 )
 

@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 // mostSpans bounds a list in the report, which every node receives several times a second.

@@ -20,7 +20,7 @@ import (
 	"time"
 
 	"linuxha/internal/agent/postgres/datadir"
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 // The files in the agent's directory.

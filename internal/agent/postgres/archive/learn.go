@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"linuxha/internal/agent/postgres/datadir"
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 // learn brings the ledger to the newest primary's history, and adds what has been archived.

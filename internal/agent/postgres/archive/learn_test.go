@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"linuxha/internal/agent/postgres/datadir"
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 func TestASuccessorKnowsTheBacklog(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 	"math"
 	"slices"
 
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 // spans is a set of offsets. Its members are sorted, and do not touch. No method changes its receiver.

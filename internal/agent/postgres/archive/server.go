@@ -11,7 +11,7 @@ import (
 	"linuxha/internal/agent/postgres/conf"
 	"linuxha/internal/agent/postgres/datadir"
 	"linuxha/internal/agent/postgres/session"
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 // slot keeps the WAL that is not archived, on every copy.

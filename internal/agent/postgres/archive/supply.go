@@ -11,7 +11,7 @@ import (
 	"syscall"
 	"time"
 
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 const (

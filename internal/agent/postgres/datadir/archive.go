@@ -5,7 +5,7 @@ import (
 	"errors"
 	"os"
 
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 // A recovery to the latest timeline asks the archive for one history file after another, and stops at

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"syscall"
 
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 const (

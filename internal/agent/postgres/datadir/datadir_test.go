@@ -11,7 +11,7 @@ import (
 	"testing"
 	"testing/fstest"
 
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 func TestRecordEnd(t *testing.T) {

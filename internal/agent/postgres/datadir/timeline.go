@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 // placeholder is the history file of a timeline that this copy has not been on. PostgreSQL promotes

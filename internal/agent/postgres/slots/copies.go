@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 // Pending returns the primary's slots that should be usable on this replica, and are not.

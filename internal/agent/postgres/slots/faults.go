@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 // What a slot may hold back before it is a fault.

@@ -11,7 +11,7 @@ import (
 	"slices"
 	"strings"
 
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 // Slot is a row of pg_replication_slots.

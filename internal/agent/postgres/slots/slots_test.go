@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 const stream = "ha_e2_c3"

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 // A report has the texts of a few findings of each kind, and the digests of some more.

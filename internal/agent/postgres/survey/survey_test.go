@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 func TestSharedFaultsHideNoOther(t *testing.T) {

@@ -12,10 +12,10 @@ import (
 	"strings"
 	"sync"
 
+	"linuxha/internal/cluster/tiebreaker"
 	"linuxha/internal/driver/register"
 	"linuxha/internal/driver/register/disk"
 	"linuxha/internal/driver/register/httpstore"
-	"linuxha/internal/tiebreaker"
 )
 
 // Caller keeps the disks of the last request open, because their register remembers its writes.

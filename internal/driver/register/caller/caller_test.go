@@ -15,10 +15,10 @@ import (
 	"testing"
 	"time"
 
+	"linuxha/internal/cluster/tiebreaker"
 	"linuxha/internal/driver/register"
 	"linuxha/internal/driver/register/disk"
 	"linuxha/internal/driver/register/httpstore"
-	"linuxha/internal/tiebreaker"
 )
 
 func must(t *testing.T, err error) {

@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"time"
 
-	"linuxha/internal/tiebreaker"
+	"linuxha/internal/cluster/tiebreaker"
 )
 
 // Findings are what Probe learns about a store, besides whether it works.

@@ -10,7 +10,7 @@ import (
 	"hash/crc32"
 	"unsafe"
 
-	"linuxha/internal/tiebreaker"
+	"linuxha/internal/cluster/tiebreaker"
 )
 
 // The layout is described in PROTOCOL.md. Block 0 is the header. Each slot has a ring of promises

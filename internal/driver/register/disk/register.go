@@ -11,8 +11,8 @@ import (
 	"sync"
 	"time"
 
+	"linuxha/internal/cluster/tiebreaker"
 	"linuxha/internal/driver/register"
-	"linuxha/internal/tiebreaker"
 )
 
 // Register is one node's access to a set of disks. At most one Register may swap in each slot.

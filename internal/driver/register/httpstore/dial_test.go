@@ -12,9 +12,9 @@ import (
 
 	"golang.org/x/net/dns/dnsmessage"
 
+	"linuxha/internal/cluster/tiebreaker"
 	"linuxha/internal/driver/register"
 	"linuxha/internal/testbed/lab/labtest"
-	"linuxha/internal/tiebreaker"
 )
 
 // nameServer answers all lookups of the process with the addresses 127.0.0.N that hosts returns.

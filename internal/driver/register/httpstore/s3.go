@@ -14,8 +14,8 @@ import (
 	"strings"
 	"time"
 
+	"linuxha/internal/cluster/tiebreaker"
 	"linuxha/internal/driver/register"
-	"linuxha/internal/tiebreaker"
 )
 
 // OpenS3 returns a client of a bucket. It reads none of the files that s names: the secret must be

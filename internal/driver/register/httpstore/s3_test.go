@@ -13,8 +13,8 @@ import (
 	"testing"
 	"time"
 
+	"linuxha/internal/cluster/tiebreaker"
 	"linuxha/internal/driver/register"
-	"linuxha/internal/tiebreaker"
 )
 
 // The example "GET Object" of Amazon's documentation of Signature Version 4.

@@ -8,13 +8,13 @@ import (
 	"testing"
 	"time"
 
+	"linuxha/internal/cluster/tiebreaker"
 	"linuxha/internal/config"
 	"linuxha/internal/driver/register"
 	"linuxha/internal/driver/register/registertest"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
 	"linuxha/internal/testbed/tier"
-	"linuxha/internal/tiebreaker"
 )
 
 const storeVariable = "HA_TEST_S3"

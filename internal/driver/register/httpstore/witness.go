@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"linuxha/internal/cluster/tiebreaker"
 	"linuxha/internal/driver/keys"
-	"linuxha/internal/tiebreaker"
 )
 
 // OpenWitness returns a client of a witness server. The token must be in w, not in a file.

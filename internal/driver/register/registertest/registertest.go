@@ -9,8 +9,8 @@ import (
 	"sync"
 	"testing"
 
+	"linuxha/internal/cluster/tiebreaker"
 	"linuxha/internal/driver/register"
-	"linuxha/internal/tiebreaker"
 )
 
 // Name is the record that the contract test uses.

@@ -6,7 +6,7 @@ package history
 
 import (
 	"linuxha/internal/cluster"
-	"linuxha/internal/panics"
+	"linuxha/internal/cluster/panics"
 	"time"
 )
 

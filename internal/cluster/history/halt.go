@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 // A halt is a time in which a database has a primary that takes no commits, or a

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 func TestFailoverGoesToTheCopyThatHasEveryCommit(t *testing.T) {

@@ -3,7 +3,7 @@ package replication_test
 import (
 	"testing"
 
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 func TestStuckReplicaLeavesTheSetIfOthersConfirm(t *testing.T) {

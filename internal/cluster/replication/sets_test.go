@@ -4,7 +4,7 @@ import (
 	"errors"
 	"testing"
 
-	"linuxha/internal/replication"
+	"linuxha/internal/cluster/replication"
 )
 
 func TestReplicaCrashCostsNoCommit(t *testing.T) {
