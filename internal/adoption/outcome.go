@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/fitness"
-	"linuxha/internal/reach"
+	"linuxha/internal/policy/fitness"
+	"linuxha/internal/policy/portprobe"
 	"linuxha/internal/readiness"
 )
 
@@ -57,7 +57,7 @@ func (p *Proposal) judge(s *cluster.State) (o Outcome) {
 		if s.IsWitness(m) {
 			continue
 		}
-		o.Pending = o.Pending || reach.Node(s, address, m.Name).Verdict == reach.Pending
+		o.Pending = o.Pending || portprobe.Node(s, address, m.Name).Verdict == portprobe.Pending
 		switch why := whyUnfit(s, m, service, address); {
 		case m.Name != o.Holder && why == "":
 			o.Backups = append(o.Backups, m.Name)
@@ -73,13 +73,13 @@ func (p *Proposal) judge(s *cluster.State) (o Outcome) {
 	if p.unfenced != nil && p.Takeover == Fence {
 		o.Warnings = append(o.Warnings, "the cluster cannot fence "+readiness.List(p.unfenced)+", so a failover after a crash waits for 'ha fence confirm'")
 	}
-	switch probed := reach.Address(s, p.Address); probed.Verdict {
-	case reach.Closed:
+	switch probed := portprobe.Address(s, p.Address); probed.Verdict {
+	case portprobe.Closed:
 		o.Problem = probed.Text + "; check the firewalls, and that the network lets an address move between hosts; a cloud network needs a working --claim"
-	case reach.Pending:
+	case portprobe.Pending:
 		o.Pending = true
 		fallthrough
-	case reach.Unverified:
+	case portprobe.Unverified:
 		o.Warnings = append(o.Warnings, "the virtual IP is not verified: "+probed.Text+"; test it from a client")
 	}
 	if o.Backups == nil {

@@ -12,10 +12,10 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/placement"
 	"linuxha/internal/config"
 	"linuxha/internal/core/event"
 	"linuxha/internal/forecast"
+	"linuxha/internal/policy/placement"
 	"linuxha/internal/scheduler"
 	"linuxha/internal/status"
 )

@@ -9,7 +9,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
-	"linuxha/internal/fitness"
+	"linuxha/internal/policy/fitness"
 )
 
 func (s *server) pending(w http.ResponseWriter, r *http.Request) {

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/placement"
+	"linuxha/internal/policy/placement"
 )
 
 // guests runs mail and wiki on beta.

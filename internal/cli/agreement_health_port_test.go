@@ -7,7 +7,7 @@ import (
 
 	"linuxha/internal/core/event"
 	"linuxha/internal/healthport"
-	"linuxha/internal/reach"
+	"linuxha/internal/policy/portprobe"
 )
 
 // viewFrom makes another node the answering one.
@@ -71,7 +71,7 @@ func TestHealthPortIgnoresAnElection(t *testing.T) {
 func TestOneHealthPortStaysUp(t *testing.T) {
 	w := newWorld(t, "alpha", "beta", "gamma")
 	w.closePort(false)
-	site := reach.EndpointOf(w.state, "ip").Served
+	site := portprobe.EndpointOf(w.state, "ip").Served
 	w.add("files \"conf\" {\n paths = [\"/etc/a\"]\n resource = \"" + site.ID + "\"\n}")
 	w.attribute("gamma", "#files-conf", `{"version": {"number": 1, "nodes": ["gamma"]}}`)
 	if got := healthport.Judge(w.View(), site.ID, "/"); got.Code != 200 {

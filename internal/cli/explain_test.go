@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"linuxha/client"
-	"linuxha/internal/cluster/placement"
 	"linuxha/internal/health"
+	"linuxha/internal/policy/placement"
 	"linuxha/internal/scheduler"
 	"linuxha/internal/status"
 )

@@ -8,7 +8,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/placement"
+	"linuxha/internal/policy/placement"
 )
 
 // After a restart of its daemon, or ten minutes, only the fail count tells of a node's failed start.

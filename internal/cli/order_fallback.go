@@ -7,8 +7,8 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/placement"
 	"linuxha/internal/ops"
+	"linuxha/internal/policy/placement"
 	"linuxha/internal/scheduler"
 )
 

@@ -12,9 +12,9 @@ import (
 	"linuxha/client"
 	"linuxha/internal/api"
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/placement"
 	"linuxha/internal/config"
 	"linuxha/internal/core/event"
+	"linuxha/internal/policy/placement"
 	"linuxha/internal/scheduler"
 )
 

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"linuxha/internal/fitness"
+	"linuxha/internal/policy/fitness"
 	"linuxha/internal/readiness"
 )
 

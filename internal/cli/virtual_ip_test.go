@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/placement"
+	"linuxha/internal/policy/placement"
 )
 
 // TestAnAddressLeavesANodeWithoutGateway, whatever it serves.

@@ -3,7 +3,7 @@ package cluster_test
 import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/history"
-	"linuxha/internal/cluster/placement"
+	"linuxha/internal/policy/placement"
 )
 
 func init() {

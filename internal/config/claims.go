@@ -3,8 +3,8 @@ package config
 import (
 	"slices"
 
-	"linuxha/internal/claim"
 	"linuxha/internal/cluster"
+	"linuxha/internal/policy/claim"
 )
 
 // claims validates the claim of a virtual IP, and what one without an address may have.

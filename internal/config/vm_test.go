@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/placement"
 	"linuxha/internal/cluster/settings"
 	"linuxha/internal/config"
+	"linuxha/internal/policy/placement"
 )
 
 // guest returns the resource mail with more parameters and more in its block, and further blocks.

@@ -5,12 +5,12 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/placement"
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/fencing"
 	"linuxha/internal/core/revocation"
 	"linuxha/internal/core/suspicion"
 	"linuxha/internal/core/transition"
+	"linuxha/internal/policy/placement"
 )
 
 // scheduling is the leader's loop from State to Plan to transition.

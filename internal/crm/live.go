@@ -13,8 +13,8 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/placement"
 	"linuxha/internal/pacemaker"
+	"linuxha/internal/policy/placement"
 )
 
 // liveCIB writes what a node knows as a CIB.

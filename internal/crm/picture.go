@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/placement"
 	"linuxha/internal/cluster/settings"
 	"linuxha/internal/pacemaker"
+	"linuxha/internal/policy/placement"
 	"linuxha/internal/scheduler"
 )
 

@@ -11,9 +11,9 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/placement"
 	"linuxha/internal/core/event"
 	"linuxha/internal/forecast"
+	"linuxha/internal/policy/placement"
 	"linuxha/internal/scheduler"
 )
 

@@ -21,9 +21,9 @@ import (
 func buildWithBugs(t *testing.T) string {
 	dir, replace := t.TempDir(), map[string]string{}
 	for path, x := range map[string]struct{ function, config string }{
-		"../scheduler/read/input.go":     {"\nfunc New(", "config"},
-		"../cluster/placement/status.go": {"\nfunc Status(", "s.Config"},
-		"../cluster/history/history.go":  {"\nfunc Follow(", "step.After.Config"},
+		"../scheduler/read/input.go":    {"\nfunc New(", "config"},
+		"../policy/placement/status.go": {"\nfunc Status(", "s.Config"},
+		"../cluster/history/history.go": {"\nfunc Follow(", "step.After.Config"},
 	} {
 		source, err := os.ReadFile(path)
 		head, rest, found := strings.Cut(string(source), x.function)

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"linuxha/internal/claim"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/policy/claim"
 )
 
 // followClaims passes the configuration, and what the other nodes do, to the claims of virtual IPs.

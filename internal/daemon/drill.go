@@ -8,7 +8,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/driver/syn"
-	"linuxha/internal/reach"
+	"linuxha/internal/policy/portprobe"
 )
 
 // samplePause is the resolution of a drill's measurement.
@@ -44,17 +44,17 @@ func (l *life) observeDrill(ctx context.Context, id uint64) {
 		if d == nil || d.ID != id {
 			return
 		}
-		var worst reach.Result
+		var worst portprobe.Result
 		for _, address := range d.Addresses {
-			if r := reach.Address(state, address); r.Verdict > worst.Verdict {
+			if r := portprobe.Address(state, address); r.Verdict > worst.Verdict {
 				worst = r
 			}
 		}
 		switch {
-		case worst.Verdict == reach.Closed:
+		case worst.Verdict == portprobe.Closed:
 			l.commit(ctx, failDrill(d, worst.Text)...)
 		case d.Observed || len(d.Addresses) == 0:
-		case meter.sample(state, d.Addresses[0]) && !d.Recovered.IsZero() && worst.Verdict != reach.Pending:
+		case meter.sample(state, d.Addresses[0]) && !d.Recovered.IsZero() && worst.Verdict != portprobe.Pending:
 			l.commit(ctx, cluster.Command{Drill: &cluster.Drill{ID: id, Observed: true, Outage: meter.down}})
 		}
 	}
@@ -63,7 +63,7 @@ func (l *life) observeDrill(ctx context.Context, id uint64) {
 // checkDrillTarget fails a drill towards this node if load balancers cannot find the service here.
 func (l *life) checkDrillTarget(ctx context.Context, state *cluster.State) {
 	if d := state.OpenDrill(); d != nil && d.To == l.d.settings.Node {
-		if r := reach.HealthPortsAfter(state, d); r.Verdict == reach.Closed {
+		if r := portprobe.HealthPortsAfter(state, d); r.Verdict == portprobe.Closed {
 			l.commit(ctx, failDrill(d, "on "+d.To+", health "+r.Text)...)
 		}
 	}
@@ -90,9 +90,9 @@ type downtimeMeter struct {
 
 // sample reports whether the address answers now.
 func (m *downtimeMeter) sample(state *cluster.State, id string) bool {
-	if e := reach.EndpointOf(state, id); e != nil && m.targets == nil {
+	if e := portprobe.EndpointOf(state, id); e != nil && m.targets == nil {
 		if source, _ := m.l.sourceFor(e); source.Address.IsValid() { // the next sample tries again
-			for _, port := range reach.WorkingPorts(state, e) {
+			for _, port := range portprobe.WorkingPorts(state, e) {
 				m.targets = append(m.targets, syn.Target{From: source, To: netip.AddrPortFrom(e.Address, port), Via: e.Address, OneHop: e.Balanced})
 			}
 		}

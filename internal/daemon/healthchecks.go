@@ -11,7 +11,7 @@ import (
 	"linuxha/internal/cadence"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
-	"linuxha/internal/fitness"
+	"linuxha/internal/policy/fitness"
 	"linuxha/internal/spare"
 )
 

@@ -29,7 +29,7 @@ import (
 	"linuxha/internal/driver/stream"
 	"linuxha/internal/driver/survey"
 	"linuxha/internal/driver/watchdog"
-	"linuxha/internal/recovery"
+	"linuxha/internal/policy/fitness"
 	"linuxha/internal/spare"
 	"linuxha/internal/tickle"
 )
@@ -63,7 +63,7 @@ type life struct {
 	checks       *check.Supervisor
 	validator    *check.Validator
 	fitness      atomic.Pointer[ownFitness]
-	episodes     atomic.Pointer[recovery.Episodes]
+	episodes     atomic.Pointer[fitness.Episodes]
 	balancing    *balancing
 	configured   atomic.Pointer[configuredChecks]
 	gateways     survey.Gateways
@@ -130,7 +130,7 @@ func (d *Daemon) newLife(c event.Machine) *life {
 		inspectNow: make(chan struct{}, 1), tellNow: make(chan struct{}, 1),
 	}
 	l.tickler, l.gates = d.newTickler(), l.newGates()
-	l.episodes.Store(&recovery.Episodes{})
+	l.episodes.Store(&fitness.Episodes{})
 	l.validator = check.NewValidator(l.noteFinding, d.log)
 	l.checks, l.tiebreaker, l.relay = l.newSupervisor(), caller.New(), l.newRelay()
 	return l

@@ -7,8 +7,8 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/panics"
-	"linuxha/internal/cluster/placement"
 	"linuxha/internal/core/event"
+	"linuxha/internal/policy/placement"
 	"linuxha/internal/scheduler"
 )
 

@@ -13,7 +13,7 @@ import (
 	"linuxha/internal/driver/sockets"
 	"linuxha/internal/driver/stream"
 	"linuxha/internal/driver/syn"
-	"linuxha/internal/reach"
+	"linuxha/internal/policy/portprobe"
 )
 
 const (
@@ -23,12 +23,12 @@ const (
 	sourcePause = 10 * time.Second
 )
 
-var answerOf = [...]reach.Answer{syn.None: reach.NoAnswer, syn.Accepted: reach.Accepted, syn.Reset: reach.Reset, syn.NotSent: reach.NotSent}
+var answerOf = [...]portprobe.Answer{syn.None: portprobe.NoAnswer, syn.Accepted: portprobe.Accepted, syn.Reset: portprobe.Reset, syn.NotSent: portprobe.NotSent}
 
 // probing sends this node's probes to its peers, and reports the changes.
 type probing struct {
 	l       *life
-	prober  reach.Prober
+	prober  portprobe.Prober
 	scanner syn.Scanner
 	sources map[*cluster.Endpoint]syn.Source
 	located time.Time
@@ -38,13 +38,13 @@ type probing struct {
 func (l *life) probePeers() {
 	ctx, cancel := l.context()
 	defer cancel()
-	p := &probing{l: l, prober: reach.Prober{Node: l.d.settings.Node}}
+	p := &probing{l: l, prober: portprobe.Prober{Node: l.d.settings.Node}}
 	defer p.scanner.Close()
 	for {
 		select {
 		case <-l.ended:
 			return
-		case <-cadence.Next(reach.Interval):
+		case <-cadence.Next(portprobe.Interval):
 			p.round(ctx)
 		}
 	}
@@ -72,7 +72,7 @@ func (p *probing) round(ctx context.Context) {
 	}
 	changes := p.prober.Obsolete(state)
 	for _, r := range rounds {
-		r.Now, r.Ask = time.Now(), func(node string) *reach.Host { return p.ask(ctx, state.Member(node), r) }
+		r.Now, r.Ask = time.Now(), func(node string) *portprobe.Host { return p.ask(ctx, state.Member(node), r) }
 		changes = append(changes, p.prober.Record(state, r)...)
 	}
 	if len(changes) == 0 {
@@ -96,12 +96,12 @@ func (l *life) commit(ctx context.Context, commands ...cluster.Command) {
 }
 
 // scan probes the endpoints that are due, all at once.
-func (p *probing) scan(state *cluster.State) (rounds []reach.Round) {
+func (p *probing) scan(state *cluster.State) (rounds []portprobe.Round) {
 	if time.Since(p.located) > sourcePause {
 		p.sources, p.located = map[*cluster.Endpoint]syn.Source{}, time.Now()
 	}
 	var targets []syn.Target
-	var record []func(reach.Answer)
+	var record []func(portprobe.Answer)
 	for _, e := range p.prober.Next(state) {
 		if !p.sources[e].Address.IsValid() {
 			source, err := p.l.sourceFor(e)
@@ -111,13 +111,13 @@ func (p *probing) scan(state *cluster.State) (rounds []reach.Round) {
 			}
 			p.sources[e] = source
 		}
-		r := reach.Round{Endpoint: e, Source: p.sources[e].Address, Answers: map[reach.Probe]reach.Answer{}}
+		r := portprobe.Round{Endpoint: e, Source: p.sources[e].Address, Answers: map[portprobe.Probe]portprobe.Answer{}}
 		if rounds = append(rounds, r); !r.Source.IsValid() {
 			continue
 		}
-		for _, x := range reach.Probes(state, e, p.prober.Node) {
+		for _, x := range portprobe.Probes(state, e, p.prober.Node) {
 			targets = append(targets, syn.Target{From: p.sources[e], To: x.To, Via: x.Via, OneHop: e.Balanced})
-			record = append(record, func(a reach.Answer) { r.Answers[x] = a })
+			record = append(record, func(a portprobe.Answer) { r.Answers[x] = a })
 		}
 	}
 	if len(targets) == 0 {
@@ -158,7 +158,7 @@ func (l *life) sourceFor(e *cluster.Endpoint) (syn.Source, error) {
 }
 
 // ask returns what a node says about a failed probe, unless the cause is this node's own interface.
-func (p *probing) ask(ctx context.Context, m *cluster.Member, r reach.Round) *reach.Host {
+func (p *probing) ask(ctx context.Context, m *cluster.Member, r portprobe.Round) *portprobe.Host {
 	if source, err := p.l.sourceFor(r.Endpoint); err != nil || source != p.sources[r.Endpoint] {
 		p.located = time.Time{}
 		return nil
@@ -174,17 +174,17 @@ func (p *probing) ask(ctx context.Context, m *cluster.Member, r reach.Round) *re
 
 // describeHost answers a peer whose probe of an endpoint has failed. It returns nil if that peer
 // has used an address that this node no longer has.
-func (l *life) describeHost(id string) *reach.Host {
+func (l *life) describeHost(id string) *portprobe.Host {
 	state, local := l.d.State()
-	e, self := reach.EndpointOf(state, id), state.Member(local.Node)
+	e, self := portprobe.EndpointOf(state, id), state.Member(local.Node)
 	if e == nil || self == nil {
 		return nil
 	}
 	source, err := l.sourceFor(e)
-	if err != nil || source.Address != reach.Source(e, self) {
+	if err != nil || source.Address != portprobe.Source(e, self) {
 		return nil
 	}
-	h := &reach.Host{}
+	h := &portprobe.Host{}
 	h.Listeners, err = sockets.Listeners(func(s sockets.Socket) bool {
 		probed := slices.Contains(e.Ports, s.Local.Port())
 		if probed && s.Full {

@@ -11,7 +11,7 @@ import (
 	"linuxha/internal/agent/check"
 	"linuxha/internal/cluster"
 	"linuxha/internal/driver/stream"
-	"linuxha/internal/reach"
+	"linuxha/internal/policy/portprobe"
 )
 
 // reachQuestion asks another node whether it reaches what this one does not.
@@ -23,9 +23,9 @@ type reachQuestion struct {
 }
 
 type reachAnswer struct {
-	Gateways []string    `json:"gateways,omitempty"`
-	Disks    bool        `json:"disks,omitempty"`
-	Host     *reach.Host `json:"host,omitempty"`
+	Gateways []string        `json:"gateways,omitempty"`
+	Disks    bool            `json:"disks,omitempty"`
+	Host     *portprobe.Host `json:"host,omitempty"`
 }
 
 const (

@@ -12,7 +12,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
 	"linuxha/internal/forecast"
-	"linuxha/internal/recovery"
+	"linuxha/internal/policy/fitness"
 )
 
 // validateWait is how long a request or a recovery waits for validate. After that, the former result stands.
@@ -87,11 +87,11 @@ func (l *life) validateAndReport(ctx context.Context, uses []cluster.AgentUse) (
 }
 
 // decideRecovery runs validate before it allows a restart: here, and if it fails, on the other nodes.
-func (l *life) decideRecovery(ctx context.Context, f recovery.Failure) recovery.Decision {
+func (l *life) decideRecovery(ctx context.Context, f fitness.Failure) fitness.Decision {
 	invalid := func() bool { return l.validator.Results()[f.Resource].State == cluster.ValidationFailed }
-	decide := func() recovery.Decision {
+	decide := func() fitness.Decision {
 		state, local := l.d.State()
-		return recovery.Decide(recovery.Situation{
+		return fitness.DecideRecovery(fitness.Situation{
 			Failure: f, State: state, Now: time.Now(), Node: local.Node, Quorate: local.Quorate, Unwritable: local.Unwritable, Invalid: invalid(), Episodes: l.episodes.Load().Next(state, time.Now()),
 			Holders: func(address string) []string { return l.d.View().Holders(address) },
 		})

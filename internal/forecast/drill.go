@@ -11,7 +11,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
-	"linuxha/internal/reach"
+	"linuxha/internal/policy/portprobe"
 	"linuxha/internal/readiness"
 	"linuxha/internal/status"
 )
@@ -61,7 +61,7 @@ func planDrill(facts readiness.Facts, q client.DrillRequest) (*client.DrillPlan,
 	if err != nil {
 		return nil, refusal(cluster.RefusedUnsafe, "no drill of %s: %v", v.ID, err)
 	}
-	if r := reach.HealthPortsAfter(state, &d); r.Verdict == reach.Closed {
+	if r := portprobe.HealthPortsAfter(state, &d); r.Verdict == portprobe.Closed {
 		return nil, refusal(cluster.RefusedUnsafe, "no drill of %s: on %s, health %s; see 'ha status'", v.ID, d.To, r.Text)
 	}
 	if err := addObserver(state, &d); err != nil {

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/reach"
+	"linuxha/internal/policy/portprobe"
 )
 
 // drilled returns the service that a drill of a resource moves. A clone that runs on several nodes
@@ -26,13 +26,13 @@ func drilled(s *cluster.State, id string) *cluster.Service {
 // awaitProbes waits for the first probes of a service that has just started or moved. Without them
 // the drill would not know that its address answered before.
 func (f *Forecaster) awaitProbes(ctx context.Context, id string) {
-	for end := time.Now().Add(5 * reach.Interval); ctx.Err() == nil && time.Now().Before(end); time.Sleep(100 * time.Millisecond) {
+	for end := time.Now().Add(5 * portprobe.Interval); ctx.Err() == nil && time.Now().Before(end); time.Sleep(100 * time.Millisecond) {
 		s, local := f.daemon.State()
 		pending := func(e *cluster.Endpoint) bool {
 			if e.Direct() {
-				return slices.ContainsFunc(s.Members, func(m cluster.Member) bool { return reach.At(s, e, &m).Verdict == reach.Pending })
+				return slices.ContainsFunc(s.Members, func(m cluster.Member) bool { return portprobe.At(s, e, &m).Verdict == portprobe.Pending })
 			}
-			return e.Managed && reach.Holder(s, e) != nil && reach.Address(s, e.ID).Verdict == reach.Pending
+			return e.Managed && portprobe.Holder(s, e) != nil && portprobe.Address(s, e.ID).Verdict == portprobe.Pending
 		}
 		if !local.Quorate || s.OpenDrill() != nil || !slices.ContainsFunc(s.Agreed().EndpointsOf(s.Agreed().ServiceOf(id)), pending) {
 			return
@@ -45,11 +45,11 @@ func (f *Forecaster) awaitProbes(ctx context.Context, id string) {
 func addObserver(s *cluster.State, d *cluster.Drill) error {
 	for _, id := range append([]string{d.Service}, d.With...) {
 		for _, e := range s.Agreed().EndpointsOf(s.Agreed().ServiceOf(id)) {
-			r := reach.Address(s, e.ID)
-			if r.Verdict == reach.Closed {
+			r := portprobe.Address(s, e.ID)
+			if r.Verdict == portprobe.Closed {
 				return refusal(cluster.RefusedConflict, "no drill of %s: %s; see 'ha status'", d.Service, r.Text)
 			}
-			if len(r.Answering) == 0 || len(d.Addresses) == reach.PerRound || slices.Contains(d.Addresses, e.ID) {
+			if len(r.Answering) == 0 || len(d.Addresses) == portprobe.PerRound || slices.Contains(d.Addresses, e.ID) {
 				continue
 			}
 			for _, node := range r.AnsweredTo {

@@ -7,8 +7,8 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/policy/fitness"
 	"linuxha/internal/readiness"
-	"linuxha/internal/recovery"
 )
 
 // eachFinding calls visit for the findings about instances that are active or starting.
@@ -46,8 +46,8 @@ func (f *facts) notRestarted(id, node string) string {
 	if !slices.ContainsFunc(f.State.Config.ChecksOf(f.State.Config.FindResource(id)), func(c cluster.Check) bool { return c.OnFail == "" }) {
 		return ""
 	}
-	return recovery.Decide(recovery.Situation{
-		Failure: recovery.Failure{Resource: id}, State: f.State, Now: f.Time, Node: node, Quorate: f.Quorate, Unwritable: f.Local.Unwritable, Holders: f.Holders,
+	return fitness.DecideRecovery(fitness.Situation{
+		Failure: fitness.Failure{Resource: id}, State: f.State, Now: f.Time, Node: node, Quorate: f.Quorate, Unwritable: f.Local.Unwritable, Holders: f.Holders,
 		Invalid: f.State.Member(node).Validation(id).State == cluster.ValidationFailed,
 	}).Leave
 }

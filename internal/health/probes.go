@@ -5,7 +5,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
-	"linuxha/internal/reach"
+	"linuxha/internal/policy/portprobe"
 )
 
 func ifIntended(e *cluster.Endpoint) string {
@@ -25,8 +25,8 @@ func (f *facts) probedEndpoints() []*cluster.Endpoint {
 
 func findUnreachableAddresses(f *facts) (out []problem) {
 	for _, e := range f.probedEndpoints() {
-		if r := reach.Address(f.State, e.ID); r.Verdict == reach.Closed {
-			holder := reach.Holder(f.State, e).Name
+		if r := portprobe.Address(f.State, e.ID); r.Verdict == portprobe.Closed {
+			holder := portprobe.Holder(f.State, e).Name
 			out = append(out, problem{
 				object: e.ID, resource: e.ID, text: fmt.Sprintf("%s is unreachable on %s: %s", e.ID, holder, r.Text),
 				hint: fmt.Sprintf("check the firewall of %s, that the service listens on %v, and that the network delivers that address to %[1]s", holder, e.Address) + ifIntended(e),
@@ -41,9 +41,9 @@ func findUnreachablePorts(f *facts) (out []problem) {
 	s, seen := f.State, map[string]bool{}
 	for _, e := range f.probedEndpoints() {
 		out = append(out, f.eachNode(func(m *cluster.Member, _ *client.Node) []problem {
-			r, object := reach.At(s, e, m), e.Served.ID+" on "+m.Name
-			if r.Verdict != reach.Closed || seen[object] || s.Vacates(m.Name, e.Served.Parts[0]) ||
-				reach.Holder(s, e) == m && reach.Address(s, e.ID).Verdict == reach.Closed {
+			r, object := portprobe.At(s, e, m), e.Served.ID+" on "+m.Name
+			if r.Verdict != portprobe.Closed || seen[object] || s.Vacates(m.Name, e.Served.Parts[0]) ||
+				portprobe.Holder(s, e) == m && portprobe.Address(s, e.ID).Verdict == portprobe.Closed {
 				return nil
 			}
 			seen[object] = true

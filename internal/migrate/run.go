@@ -10,9 +10,9 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/placement"
 	"linuxha/internal/migrate/host"
 	"linuxha/internal/migrate/steps"
+	"linuxha/internal/policy/placement"
 )
 
 // run is the real steps.World.

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/fitness"
+	"linuxha/internal/policy/fitness"
 )
 
 // leavesNoGap refuses an order that takes clients off a node before another one can serve them.

@@ -9,7 +9,7 @@ import (
 	"linuxha/internal/cluster/settings"
 	"linuxha/internal/config"
 	"linuxha/internal/core/fencing"
-	"linuxha/internal/fitness"
+	"linuxha/internal/policy/fitness"
 )
 
 // setHold begins or ends an override. One that begins again without a deadline loses the old one.

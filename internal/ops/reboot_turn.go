@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/fitness"
-	"linuxha/internal/reach"
+	"linuxha/internal/policy/fitness"
+	"linuxha/internal/policy/portprobe"
 )
 
 // RebootHost is what the node whose turn it is knows of its own host.
@@ -172,7 +172,7 @@ func (t turn) verify() RebootDecision {
 func (t turn) unprobed() string {
 	m := t.State.Member(t.Node)
 	for _, e := range t.State.Agreed().Endpoints() {
-		if r := reach.At(t.State, e, m); r.Verdict == reach.Pending && t.State.ServesAll(m, e.Served.Parts) {
+		if r := portprobe.At(t.State, e, m); r.Verdict == portprobe.Pending && t.State.ServesAll(m, e.Served.Parts) {
 			return r.Text
 		}
 	}

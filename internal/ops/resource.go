@@ -9,7 +9,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/settings"
 	"linuxha/internal/config"
-	"linuxha/internal/fitness"
+	"linuxha/internal/policy/fitness"
 )
 
 func move(c *Change) error {

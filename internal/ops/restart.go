@@ -8,7 +8,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
-	"linuxha/internal/fitness"
+	"linuxha/internal/policy/fitness"
 )
 
 func restart(c *Change) error {

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/placement"
 	"linuxha/internal/cluster/settings"
 	"linuxha/internal/config"
+	"linuxha/internal/policy/placement"
 	"linuxha/internal/scheduler"
 )
 

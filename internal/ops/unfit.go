@@ -7,7 +7,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
-	"linuxha/internal/fitness"
+	"linuxha/internal/policy/fitness"
 )
 
 // planWithoutUnfitSpares returns the plan of the change if nothing starts on an unfit node. Guards go

@@ -10,8 +10,8 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/placement"
 	"linuxha/internal/config"
+	"linuxha/internal/policy/placement"
 	"linuxha/internal/scheduler"
 )
 

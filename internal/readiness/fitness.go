@@ -7,7 +7,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/report"
-	"linuxha/internal/fitness"
+	"linuxha/internal/policy/fitness"
 )
 
 // settleWithoutUnfitSpares is settle, and adds the unfit spares to Unable. Unless a standby forces the

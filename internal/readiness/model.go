@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/placement"
-	"linuxha/internal/fitness"
+	"linuxha/internal/policy/fitness"
+	"linuxha/internal/policy/placement"
 	"linuxha/internal/scheduler"
 )
 

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/placement"
+	"linuxha/internal/policy/placement"
 	"linuxha/internal/scheduler"
 	"linuxha/internal/scheduler/rehearsal"
 )

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/placement"
 	"linuxha/internal/core/suspicion"
+	"linuxha/internal/policy/placement"
 )
 
 // withGates returns a copy of a state in which edit has changed the members and their gates.

@@ -9,7 +9,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/cluster/settings"
-	"linuxha/internal/fitness"
+	"linuxha/internal/policy/fitness"
 )
 
 // holder returns the node that has a VRRP address by up: the present holder if it is still fit, else the

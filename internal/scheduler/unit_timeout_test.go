@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/placement"
 	"linuxha/internal/config"
 	"linuxha/internal/pacemaker"
+	"linuxha/internal/policy/placement"
 	"linuxha/internal/scheduler"
 )
 

@@ -11,9 +11,9 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/panics"
-	"linuxha/internal/cluster/placement"
 	"linuxha/internal/cluster/settings"
 	"linuxha/internal/config"
+	"linuxha/internal/policy/placement"
 	"linuxha/internal/scheduler"
 )
 

@@ -5,9 +5,9 @@ import (
 	"strings"
 
 	"linuxha/client"
-	"linuxha/internal/balance"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/policy/balance"
 )
 
 // Backend returns a member's part in the balancer of a virtual IP, as the local node acts on it: a

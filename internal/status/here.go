@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/fitness"
+	"linuxha/internal/policy/fitness"
 )
 
 // Question is what a load balancer asks the answering node about a resource, group or clone.

@@ -5,8 +5,8 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/panics"
-	"linuxha/internal/cluster/placement"
 	"linuxha/internal/cluster/settings"
+	"linuxha/internal/policy/placement"
 	"linuxha/internal/scheduler"
 )
 

@@ -10,10 +10,10 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/fencesafety"
-	"linuxha/internal/cluster/placement"
 	"linuxha/internal/core/fencing"
 	"linuxha/internal/health"
 	"linuxha/internal/ops"
+	"linuxha/internal/policy/placement"
 	"linuxha/internal/scheduler"
 )
 

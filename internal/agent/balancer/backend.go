@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"linuxha/internal/agent/plugin"
-	"linuxha/internal/balance"
 	"linuxha/internal/cluster"
 	"linuxha/internal/driver/nft"
+	"linuxha/internal/policy/balance"
 )
 
 const (

@@ -7,7 +7,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
-	"linuxha/internal/recovery"
+	"linuxha/internal/policy/fitness"
 )
 
 // Around performs an operation, and adds what the checks say to its result.
@@ -85,7 +85,7 @@ func (s *Supervisor) awaitPass(ctx context.Context, i *instance) (reason string)
 	for pause := time.Millisecond; ; pause = min(2*pause, 50*time.Millisecond) {
 		s.mu.Lock()
 		w := i.find(func(w *watch) bool { return w.Restarts() && !w.healthy() })
-		var timedOut *recovery.Failure
+		var timedOut *fitness.Failure
 		if w == nil {
 			i.backoff = 0
 		} else if ctx.Err() != nil || i.exit != "" && time.Since(began) >= i.backoff {

@@ -14,7 +14,7 @@ import (
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
-	"linuxha/internal/recovery"
+	"linuxha/internal/policy/fitness"
 )
 
 // Options connect a Supervisor to the daemon. All are required.
@@ -27,7 +27,7 @@ type Options struct {
 	// Vacated tells whether a resource is about to be stopped here.
 	Vacated func(resource string) bool
 	// Decide tells whether stopping an instance can help. It may run validate until ctx ends.
-	Decide func(ctx context.Context, f recovery.Failure) recovery.Decision
+	Decide func(ctx context.Context, f fitness.Failure) fitness.Decision
 
 	Notices func(event.ResourceNotice) // has a resource monitored at once
 	Changed func()                     // Findings has changed; it must not block

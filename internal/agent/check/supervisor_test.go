@@ -13,7 +13,7 @@ import (
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
-	"linuxha/internal/recovery"
+	"linuxha/internal/policy/fitness"
 )
 
 // site is a resource "web" whose real server answers with the status in code.
@@ -23,7 +23,7 @@ type site struct {
 	code            atomic.Int32
 	asked           atomic.Int32
 	checks          atomic.Pointer[[]cluster.Check]
-	decision        atomic.Pointer[recovery.Decision]
+	decision        atomic.Pointer[fitness.Decision]
 	vacated, paused atomic.Bool
 	notices         chan event.ResourceNotice
 }
@@ -45,8 +45,8 @@ func newSite(t *testing.T, c cluster.Check, reported cluster.Finding) *site {
 		},
 		Reported: func(string) cluster.Finding { return reported },
 		Vacated:  func(string) bool { return s.vacated.Load() },
-		Decide: func(context.Context, recovery.Failure) recovery.Decision {
-			return *cmp.Or(s.decision.Load(), &recovery.Decision{})
+		Decide: func(context.Context, fitness.Failure) fitness.Decision {
+			return *cmp.Or(s.decision.Load(), &fitness.Decision{})
 		},
 		Notices: func(n event.ResourceNotice) { s.notices <- n },
 		Changed: func() {}, Log: slog.New(slog.DiscardHandler),
@@ -218,7 +218,7 @@ func TestMaintenancePausesOnlyChecksThatPass(t *testing.T) {
 
 func TestAnInstanceThatIsLeftRunningIsWithdrawn(t *testing.T) {
 	s := newSite(t, cluster.Check{}, cluster.Finding{})
-	s.decision.Store(&recovery.Decision{Leave: "the cause is shared"})
+	s.decision.Store(&fitness.Decision{Leave: "the cause is shared"})
 	s.want("start", 0, 0)
 	s.code.Store(500)
 	probed := make(chan struct{})
@@ -231,7 +231,7 @@ func TestAnInstanceThatIsLeftRunningIsWithdrawn(t *testing.T) {
 	<-s.notices
 	s.want("watch", 0, cluster.CodeError)
 
-	s.decision.Store(&recovery.Decision{Leave: "a restart has not helped"})
+	s.decision.Store(&fitness.Decision{Leave: "a restart has not helped"})
 	s.want("stop", 0, 0)
 	ctx, timeOut := context.WithCancel(t.Context())
 	s.afterProbes(timeOut)

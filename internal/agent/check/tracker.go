@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/recovery"
+	"linuxha/internal/policy/fitness"
 )
 
 // verdict is the kind of an outcome.
@@ -30,7 +30,7 @@ type tracker struct {
 	finding       cluster.Finding
 	passes, fails int  // in a row
 	inherited     bool // the finding is not from this tracker's outcomes
-	recovery      recovery.Confirmation
+	recovery      fitness.Confirmation
 	insists       bool // on_fail is set explicitly
 	// unproven: it has not passed since a start, or not for long if it failed before that.
 	unproven bool
@@ -88,9 +88,9 @@ const quietStart = time.Second
 
 func (t *tracker) pass(now time.Time, o outcome) {
 	if t.finding.State == cluster.CheckFailed {
-		t.provenAt = now.Add(recovery.CuredAfter)
+		t.provenAt = now.Add(fitness.CuredAfter)
 	}
-	t.fails, t.unproven, t.recovery = 0, t.unproven && now.Before(t.provenAt), recovery.Confirmation{}
+	t.fails, t.unproven, t.recovery = 0, t.unproven && now.Before(t.provenAt), fitness.Confirmation{}
 	if t.passes++; t.finding.State == cluster.CheckFailed && !t.starting && t.passes < t.Rise {
 		return
 	}
@@ -117,8 +117,8 @@ func (t *tracker) failsMonitor() bool { return t.recovery.Confirmed }
 // needsDecision tells whether the check has failed often enough for a recovery that has not begun.
 func (t *tracker) needsDecision() bool { return t.Restarts() && t.fails >= t.Fall && !t.failsMonitor() }
 
-func (t *tracker) failure(resource string, now time.Time) recovery.Failure {
-	return recovery.Failure{Resource: resource, Futile: t.unproven && now.Sub(t.grace) < recovery.RetryAfter, Insists: t.insists}
+func (t *tracker) failure(resource string, now time.Time) fitness.Failure {
+	return fitness.Failure{Resource: resource, Futile: t.unproven && now.Sub(t.grace) < fitness.RetryAfter, Insists: t.insists}
 }
 
 // pause returns the time from the beginning of a probe to the next one.

@@ -10,10 +10,10 @@ import (
 	"github.com/vishvananda/netlink"
 
 	"linuxha/internal/agent/ip/claimer"
-	"linuxha/internal/claim"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/driver/gateway"
+	"linuxha/internal/policy/claim"
 )
 
 // A failed claim is never a failed operation. Recovery would remove an address that may be serving,

@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"linuxha/internal/agent/plugin"
-	"linuxha/internal/claim"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/cluster/settings"
+	"linuxha/internal/policy/claim"
 )
 
 // config is what the parameters of ha:ip say.

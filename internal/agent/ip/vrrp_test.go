@@ -19,7 +19,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/driver/gate"
-	"linuxha/internal/vrrp"
+	"linuxha/internal/policy/vrrp"
 )
 
 var vrrpParams = []cluster.NVPair{{Name: "takeover", Value: "vrrp"}, {Name: "vrrp_group", Value: "all"}, {Name: "vrrp_notify", Value: "true"}}

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/placement"
 	"linuxha/internal/config"
+	"linuxha/internal/policy/placement"
 	"linuxha/internal/scheduler"
 )
 

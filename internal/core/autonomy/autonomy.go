@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/placement"
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/standby"
+	"linuxha/internal/policy/placement"
 )
 
 // Instance is what the executor knows of a resource on this node.

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/placement"
 	"linuxha/internal/core/event"
+	"linuxha/internal/policy/placement"
 )
 
 // PendingWork finds out whether a leader would act on a service that is down. Only a plan shows that:

@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/placement"
 	"linuxha/internal/core/event"
+	"linuxha/internal/policy/placement"
 )
 
 // TestWhatIsUnderWayIsNotOrderedAgain: the next plan has the start in it as if it were

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/placement"
 	"linuxha/internal/core/event"
+	"linuxha/internal/policy/placement"
 )
 
 // stepState is how far an action of the plan has come.

@@ -18,7 +18,7 @@ import (
 	"github.com/vishvananda/netlink/nl"
 	"golang.org/x/sys/unix"
 
-	"linuxha/internal/balance"
+	"linuxha/internal/policy/balance"
 	"linuxha/internal/protect"
 )
 

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"linuxha/internal/balance"
+	"linuxha/internal/policy/balance"
 )
 
 const (

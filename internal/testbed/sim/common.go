@@ -6,7 +6,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
-	"linuxha/internal/recovery"
+	"linuxha/internal/policy/fitness"
 )
 
 // Faults that hit the stateless site on all hosts at once.
@@ -27,7 +27,7 @@ type siteCheck struct {
 	hangs    bool
 	fails    int
 	started  time.Duration // if it has not passed since; otherwise 0
-	recovery recovery.Confirmation
+	recovery fitness.Confirmation
 }
 
 // commonFaults draws them for every second world with a site.
@@ -86,8 +86,8 @@ func (h *Host) checkSite() {
 		return
 	default:
 		findings[siteName] = cluster.Finding{State: cluster.CheckFailed, Reason: "GET / timed out"}
-		p.check.recovery.Add(epoch.Add(w.now), recovery.Decide(recovery.Situation{
-			Failure: recovery.Failure{Resource: siteName, Futile: p.check.started > 0 && w.now-p.check.started < recovery.RetryAfter},
+		p.check.recovery.Add(epoch.Add(w.now), fitness.DecideRecovery(fitness.Situation{
+			Failure: fitness.Failure{Resource: siteName, Futile: p.check.started > 0 && w.now-p.check.started < fitness.RetryAfter},
 			State:   state, Now: h.clocks().Wall, Node: h.name, Quorate: local.Quorate, Unwritable: local.Unwritable, Holders: h.view().Holders,
 		}))
 		if p.check.recovery.Confirmed {

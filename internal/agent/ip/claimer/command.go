@@ -12,9 +12,9 @@ import (
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/agent/said"
 	"linuxha/internal/agent/spawn"
-	"linuxha/internal/claim"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/settings"
+	"linuxha/internal/policy/claim"
 	"linuxha/internal/protect"
 )
 

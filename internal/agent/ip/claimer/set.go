@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"linuxha/internal/agent/records"
-	"linuxha/internal/claim"
 	"linuxha/internal/cluster"
+	"linuxha/internal/policy/claim"
 )
 
 // Options configure a Set.

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"linuxha/internal/claim"
+	"linuxha/internal/policy/claim"
 )
 
 func TestExecute(t *testing.T) {

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"linuxha/internal/claim"
+	"linuxha/internal/policy/claim"
 )
 
 // permitPoll is how often a holder that may not act asks again.

@@ -9,7 +9,7 @@ import (
 
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/cluster"
-	"linuxha/internal/vrrp"
+	"linuxha/internal/policy/vrrp"
 )
 
 // parse takes parameters as "name=value;name=value", without their prefix.

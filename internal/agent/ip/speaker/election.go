@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"linuxha/internal/driver/gate"
-	"linuxha/internal/vrrp"
+	"linuxha/internal/policy/vrrp"
 )
 
 const (

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"linuxha/internal/core/event"
-	"linuxha/internal/vrrp"
+	"linuxha/internal/policy/vrrp"
 )
 
 const (

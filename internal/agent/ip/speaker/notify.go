@@ -15,8 +15,8 @@ import (
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/agent/spawn"
 	"linuxha/internal/cluster/settings"
+	"linuxha/internal/policy/vrrp"
 	"linuxha/internal/protect"
-	"linuxha/internal/vrrp"
 )
 
 const (

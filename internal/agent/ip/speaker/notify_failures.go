@@ -6,7 +6,7 @@ import (
 
 	"linuxha/internal/agent/spawn"
 	"linuxha/internal/cluster"
-	"linuxha/internal/vrrp"
+	"linuxha/internal/policy/vrrp"
 )
 
 // failedNotification stands until the same command succeeds for the same state, or a cleanup.

@@ -17,7 +17,7 @@ import (
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/core/event"
 	"linuxha/internal/driver/gate"
-	"linuxha/internal/vrrp"
+	"linuxha/internal/policy/vrrp"
 )
 
 const (

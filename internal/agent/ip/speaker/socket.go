@@ -9,7 +9,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"linuxha/internal/vrrp"
+	"linuxha/internal/policy/vrrp"
 )
 
 const (

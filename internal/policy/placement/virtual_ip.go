@@ -6,7 +6,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/settings"
-	"linuxha/internal/fitness"
+	"linuxha/internal/policy/fitness"
 )
 
 // The scores of the nodes that a virtual IP prefers. They outweigh any usual stickiness or

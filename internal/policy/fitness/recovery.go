@@ -1,6 +1,4 @@
-// Package recovery decides whether a failed health check may stop an instance: only if that can
-// help. Each node decides for its own instances, from the replicated state. It is pure.
-package recovery
+package fitness
 
 import (
 	"fmt"
@@ -8,8 +6,10 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/fitness"
 )
+
+// A failed health check stops an instance only if that can help. Each node decides that for its own
+// instances, from the replicated state.
 
 // Failure is a check that has failed often enough to count as a failed monitor.
 type Failure struct {
@@ -48,9 +48,9 @@ type Decision struct {
 	Tentative bool
 }
 
-// Decide applies the rules of docs/concepts/checks.md.
-func Decide(x Situation) Decision {
-	v, table, others := x.State.Agreed().ServiceOf(x.Resource), fitness.In(x.State), x.otherNodes()
+// DecideRecovery applies the rules of docs/concepts/checks.md.
+func DecideRecovery(x Situation) Decision {
+	v, table, others := x.State.Agreed().ServiceOf(x.Resource), In(x.State), x.otherNodes()
 	coordinated := v.IsPlainClone() && !x.Insists && x.State.Config.At(x.Now).RecoversByDefault(x.Resource)
 	var failing []*cluster.Member
 	healthy, spare := false, false
@@ -89,8 +89,8 @@ func Decide(x Situation) Decision {
 }
 
 // mayTakeOver reports whether the cluster would try m, and nothing shows now that it would fail there.
-func (x Situation) mayTakeOver(m *cluster.Member, faults fitness.Fitness) bool {
-	return !faults.Only(fitness.Prepare, fitness.Validate, fitness.Check).Unfit() && m.Validation(x.Resource).State != cluster.ValidationExcluded &&
+func (x Situation) mayTakeOver(m *cluster.Member, faults Fitness) bool {
+	return !faults.Only(Prepare, Validate, Check).Unfit() && m.Validation(x.Resource).State != cluster.ValidationExcluded &&
 		m.FailCount(cluster.Counter{Instance: x.Resource, Operation: "start"}) != cluster.Infinity
 }
 

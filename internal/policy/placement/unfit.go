@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/fitness"
+	"linuxha/internal/policy/fitness"
 )
 
 // unfitBans returns the bans for the present faults of nodes, and those for their failed starts.

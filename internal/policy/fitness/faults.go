@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/reach"
+	"linuxha/internal/policy/portprobe"
 )
 
 // Faults returns only the evidence against a node. That is all that a decision needs, and it is
@@ -46,7 +46,7 @@ func (t *Table) Faults(v *cluster.Service, node string) (f Fitness) {
 		}
 	}
 	if t.hasPorts(v) {
-		if r := reach.Node(t.s, v, node); r.Verdict == reach.Closed {
+		if r := portprobe.Node(t.s, v, node); r.Verdict == portprobe.Closed {
 			f = append(f, Evidence{Source: Probe, Resource: t.front(v), Verdict: Unfit, Text: r.Text, Advisory: !r.Diverts})
 		}
 	}

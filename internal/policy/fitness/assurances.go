@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/reach"
+	"linuxha/internal/policy/portprobe"
 )
 
 // assurances returns what each source that applies has verified on m, unless it has found a fault.
@@ -55,8 +55,8 @@ func (t *Table) assurances(v *cluster.Service, m *cluster.Member) (f Fitness) {
 		}
 	}
 	if t.hasPorts(v) {
-		switch r := reach.Node(t.s, v, m.Name); r.Verdict {
-		case reach.Open:
+		switch r := portprobe.Node(t.s, v, m.Name); r.Verdict {
+		case portprobe.Open:
 			add(Probe, t.front(v), "")
 		default:
 			add(Probe, t.front(v), fmt.Sprintf("its ports (%s)", cmp.Or(r.Text, "no peer has probed them")))

@@ -1,7 +1,7 @@
-// Package reach decides from the replicated state whether clients can reach a service's ports on a
+// Package portprobe decides from the replicated state whether clients can reach a service's ports on a
 // node and at its virtual IP. The evidence is probes that nodes send to each other. A Prober plans
 // those and turns their answers into transient attributes; it has no clock or I/O.
-package reach
+package portprobe
 
 import (
 	"cmp"

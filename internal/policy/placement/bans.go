@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/fitness"
+	"linuxha/internal/policy/fitness"
 )
 
 // softBans makes unfit nodes the last resort. The bans are in the reverse of the order in which they

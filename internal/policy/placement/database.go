@@ -7,7 +7,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/settings"
-	"linuxha/internal/fitness"
+	"linuxha/internal/policy/fitness"
 )
 
 // The promotion scores that stand for a copy's fitness.

@@ -3,7 +3,7 @@ package fitness_test
 import (
 	"testing"
 
-	"linuxha/internal/fitness"
+	"linuxha/internal/policy/fitness"
 	"linuxha/internal/testbed/statetest"
 )
 

@@ -1,4 +1,4 @@
-package recovery
+package fitness
 
 import (
 	"strings"
@@ -59,7 +59,7 @@ func TestWhichInstancesAreRestarted(t *testing.T) {
 		x.Episodes = x.Episodes.Next(x.State, x.Now)
 		got := ""
 		for _, node := range strings.Split(c.failing, "") {
-			if x.Resource, x.Node, x.Invalid = "web", node, strings.Contains(c.invalid, node); Decide(x).Leave == "" {
+			if x.Resource, x.Node, x.Invalid = "web", node, strings.Contains(c.invalid, node); DecideRecovery(x).Leave == "" {
 				got += node
 			}
 		}
@@ -92,8 +92,8 @@ func TestTheNextRestartWaitsForTheCureToLast(t *testing.T) {
 	passed := time.Unix(100, 0)
 	x.Episodes = x.Episodes.Next(statetest.Web(t, site, "ab", "a #check-web failed 429"), passed).Next(x.State, passed)
 	for after, want := range map[time.Duration]bool{CuredAfter / 2: false, CuredAfter: true} {
-		if x.Now = passed.Add(after); (Decide(x).Leave == "") != want {
-			t.Errorf("after %v: %+v", after, Decide(x))
+		if x.Now = passed.Add(after); (DecideRecovery(x).Leave == "") != want {
+			t.Errorf("after %v: %+v", after, DecideRecovery(x))
 		}
 	}
 }

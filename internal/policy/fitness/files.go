@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/reach"
+	"linuxha/internal/policy/portprobe"
 )
 
 type place struct{ primitive, node string }
@@ -29,7 +29,7 @@ func (t *Table) missedFault(id, set string) Evidence {
 	e := fault(Files, id, "it has missed a push of the files %s", set)
 	e.Advisory = !slices.ContainsFunc(t.s.Members, func(m cluster.Member) bool {
 		return m.State == cluster.NodeOnline && t.missed[place{id, m.Name}] == "" && t.runs(&m, id) && !t.s.Finding(&m, id).Withdrawn() &&
-			reach.Node(t.s, t.s.Agreed().ServiceOf(id), m.Name).Verdict != reach.Closed
+			portprobe.Node(t.s, t.s.Agreed().ServiceOf(id), m.Name).Verdict != portprobe.Closed
 	})
 	return e
 }
