@@ -15,7 +15,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/settings"
 	"linuxha/internal/config"
-	"linuxha/internal/readiness"
+	"linuxha/internal/view/readiness"
 )
 
 // Takeover is how the address changes hands.

@@ -8,7 +8,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/policy/fitness"
 	"linuxha/internal/policy/portprobe"
-	"linuxha/internal/readiness"
+	"linuxha/internal/view/readiness"
 )
 
 // Outcome is how far an applied proposal protects its unit.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/health"
+	"linuxha/internal/view/health"
 )
 
 const (

@@ -14,10 +14,10 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
-	"linuxha/internal/health"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
 	"linuxha/internal/testbed/tier"
+	"linuxha/internal/view/health"
 )
 
 func TestMain(m *testing.M) { os.Exit(labtest.Run(m)) }

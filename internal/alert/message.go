@@ -14,7 +14,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/settings"
-	"linuxha/internal/redact"
+	"linuxha/internal/view/redact"
 )
 
 // Kinds of messages that never are in the outbox.

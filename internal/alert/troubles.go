@@ -6,8 +6,8 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
-	"linuxha/internal/health"
-	"linuxha/internal/status"
+	"linuxha/internal/view/health"
+	"linuxha/internal/view/status"
 )
 
 // subject is what makes a trouble the same one while its text changes.

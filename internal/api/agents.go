@@ -8,7 +8,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
 	"linuxha/internal/forecast"
-	"linuxha/internal/status"
+	"linuxha/internal/view/status"
 )
 
 // NodeAnswer is what a node says of uses of agents, or why it does not answer.

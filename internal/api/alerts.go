@@ -10,7 +10,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/forecast"
-	"linuxha/internal/status"
+	"linuxha/internal/view/status"
 )
 
 // Monitored is what the server needs of the daemon for metrics and alerts.

@@ -14,7 +14,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
-	"linuxha/internal/redact"
+	"linuxha/internal/view/redact"
 )
 
 // Caller is who has sent a request, with the evidence for it.

@@ -16,8 +16,8 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
 	"linuxha/internal/core/event"
-	"linuxha/internal/redact"
-	"linuxha/internal/status"
+	"linuxha/internal/view/redact"
+	"linuxha/internal/view/status"
 )
 
 // running is a daemon with a state; it takes every request.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/redact"
+	"linuxha/internal/view/redact"
 )
 
 // discreet is the response writer of a caller who is not an admin. Every answer written to it

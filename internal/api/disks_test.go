@@ -10,9 +10,9 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/forecast"
-	"linuxha/internal/health"
-	"linuxha/internal/readiness"
-	"linuxha/internal/status"
+	"linuxha/internal/view/health"
+	"linuxha/internal/view/readiness"
+	"linuxha/internal/view/status"
 )
 
 var slowWrite = event.Disk{Writing: 3 * time.Second}

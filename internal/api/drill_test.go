@@ -8,7 +8,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/core/event"
 	"linuxha/internal/forecast"
-	"linuxha/internal/status"
+	"linuxha/internal/view/status"
 )
 
 type stalledPeer struct{ *running }

@@ -17,7 +17,7 @@ import (
 	"linuxha/internal/forecast"
 	"linuxha/internal/policy/placement"
 	"linuxha/internal/scheduler"
-	"linuxha/internal/status"
+	"linuxha/internal/view/status"
 )
 
 // foreseen is a daemon of three nodes, of which alpha runs web.

@@ -19,7 +19,7 @@ import (
 	"linuxha/internal/cluster/history"
 	"linuxha/internal/config"
 	"linuxha/internal/core/event"
-	"linuxha/internal/status"
+	"linuxha/internal/view/status"
 )
 
 // guarded is a cluster of one node behind the real server: requests are applied to its state.

@@ -8,7 +8,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
-	"linuxha/internal/redact"
+	"linuxha/internal/view/redact"
 )
 
 // newsTime is how long a question for news waits for some. Its answer is also the sign that

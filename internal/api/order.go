@@ -14,9 +14,9 @@ import (
 	"linuxha/internal/config"
 	"linuxha/internal/core/event"
 	"linuxha/internal/forecast"
-	"linuxha/internal/health"
 	"linuxha/internal/ops"
-	"linuxha/internal/readiness"
+	"linuxha/internal/view/health"
+	"linuxha/internal/view/readiness"
 )
 
 func (s *server) operations(w http.ResponseWriter, _ *http.Request) {

@@ -7,8 +7,8 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/forecast"
-	"linuxha/internal/health"
-	"linuxha/internal/readiness"
+	"linuxha/internal/view/health"
+	"linuxha/internal/view/readiness"
 )
 
 func (s *server) readiness(w http.ResponseWriter, r *http.Request) {

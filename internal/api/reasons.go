@@ -5,7 +5,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
-	"linuxha/internal/status"
+	"linuxha/internal/view/status"
 )
 
 // reasons tells why a resource, and all that it is made of, belongs where it does.

@@ -6,7 +6,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/history/timeline"
-	"linuxha/internal/readiness"
+	"linuxha/internal/view/readiness"
 )
 
 // route is one thing that the API answers. The server, its check of rights and the OpenAPI

@@ -17,11 +17,11 @@ import (
 	"linuxha/internal/api/admission"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
-	"linuxha/internal/health"
 	"linuxha/internal/ops"
 	"linuxha/internal/page"
-	"linuxha/internal/redact"
-	"linuxha/internal/status"
+	"linuxha/internal/view/health"
+	"linuxha/internal/view/redact"
+	"linuxha/internal/view/status"
 )
 
 // Daemon is what the server needs of the daemon.

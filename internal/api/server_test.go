@@ -10,7 +10,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
-	"linuxha/internal/status"
+	"linuxha/internal/view/status"
 )
 
 // starting is a daemon that knows nothing yet; only what a status needs is there.

@@ -6,7 +6,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
-	"linuxha/internal/status"
+	"linuxha/internal/view/status"
 )
 
 // situation answers with the state, or with ?history=0 without what ran where: agents

@@ -11,8 +11,8 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/forecast"
-	"linuxha/internal/health"
-	"linuxha/internal/status"
+	"linuxha/internal/view/health"
+	"linuxha/internal/view/status"
 )
 
 func TestStatusNamesTheCause(t *testing.T) {

@@ -9,7 +9,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/tiebreaker"
 	"linuxha/internal/ops"
-	"linuxha/internal/status"
+	"linuxha/internal/view/status"
 )
 
 func (s *server) testTiebreaker(w http.ResponseWriter, r *http.Request) {

@@ -7,8 +7,8 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
-	"linuxha/internal/health"
-	"linuxha/internal/redact"
+	"linuxha/internal/view/health"
+	"linuxha/internal/view/redact"
 )
 
 // watchedTime is for how long an unchanged status is shared; it contains the time.

@@ -10,9 +10,9 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/replication"
 	"linuxha/internal/config"
-	"linuxha/internal/health"
 	"linuxha/internal/healthport"
-	"linuxha/internal/readiness"
+	"linuxha/internal/view/health"
+	"linuxha/internal/view/readiness"
 )
 
 // gatedDatabase adds the database orders with a value of promote_after, and loads its gates.

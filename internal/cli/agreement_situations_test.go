@@ -11,7 +11,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/replication"
 	"linuxha/internal/core/event"
-	"linuxha/internal/health"
+	"linuxha/internal/view/health"
 )
 
 func ban(resource, node string) string {

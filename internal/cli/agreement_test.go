@@ -27,9 +27,9 @@ import (
 	"linuxha/internal/api"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
-	"linuxha/internal/health"
 	"linuxha/internal/ops"
 	"linuxha/internal/top"
+	"linuxha/internal/view/health"
 )
 
 // grade is how each output has to show a situation.

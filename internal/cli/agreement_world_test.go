@@ -16,12 +16,12 @@ import (
 	"linuxha/internal/config"
 	"linuxha/internal/core/event"
 	"linuxha/internal/forecast"
-	"linuxha/internal/health"
 	"linuxha/internal/metrics"
 	"linuxha/internal/policy/placement"
-	"linuxha/internal/redact"
 	"linuxha/internal/scheduler"
-	"linuxha/internal/status"
+	"linuxha/internal/view/health"
+	"linuxha/internal/view/redact"
+	"linuxha/internal/view/status"
 )
 
 // The group site and the primary of db prefer alpha, which answers all questions.

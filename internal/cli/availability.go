@@ -11,7 +11,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/history/timeline"
-	"linuxha/internal/readiness"
+	"linuxha/internal/view/readiness"
 )
 
 func newAvailability() *cobra.Command {

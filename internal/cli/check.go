@@ -13,7 +13,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
-	"linuxha/internal/health"
+	"linuxha/internal/view/health"
 )
 
 // The exit codes of a monitoring plug-in. They are not those of the other commands.

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"linuxha/client"
-	"linuxha/internal/health"
+	"linuxha/internal/view/health"
 )
 
 func TestCheckCountsNothingWithoutAState(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"linuxha/client"
-	"linuxha/internal/health"
+	"linuxha/internal/view/health"
 )
 
 func newCluster() *cobra.Command {

@@ -14,8 +14,8 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
-	"linuxha/internal/health"
-	"linuxha/internal/readiness"
+	"linuxha/internal/view/health"
+	"linuxha/internal/view/readiness"
 )
 
 func newDrill() *cobra.Command {

@@ -5,10 +5,10 @@ import (
 	"testing"
 
 	"linuxha/client"
-	"linuxha/internal/health"
 	"linuxha/internal/policy/placement"
 	"linuxha/internal/scheduler"
-	"linuxha/internal/status"
+	"linuxha/internal/view/health"
+	"linuxha/internal/view/status"
 )
 
 // TestExplain: what runs, and what is stopped because somebody said so.

@@ -8,7 +8,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
-	"linuxha/internal/health"
+	"linuxha/internal/view/health"
 )
 
 func newMaintenance() *cobra.Command {

@@ -15,7 +15,7 @@ import (
 	"linuxha/internal/adoption"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
-	"linuxha/internal/readiness"
+	"linuxha/internal/view/readiness"
 )
 
 // protectTime is how long 'ha protect' waits for the cluster: more than a unit's default start timeout.

@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"linuxha/client"
-	"linuxha/internal/health"
-	"linuxha/internal/readiness"
+	"linuxha/internal/view/health"
+	"linuxha/internal/view/readiness"
 )
 
 func newReady() *cobra.Command {

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"linuxha/internal/policy/fitness"
-	"linuxha/internal/readiness"
+	"linuxha/internal/view/readiness"
 )
 
 // spares shows what was verified on each spare node, and what was not. Nodes with the same

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"linuxha/client"
-	"linuxha/internal/readiness"
+	"linuxha/internal/view/readiness"
 )
 
 // readyText shows readiness to people.

@@ -13,8 +13,8 @@ import (
 	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/config"
 	"linuxha/internal/crm"
-	"linuxha/internal/health"
 	"linuxha/internal/ops"
+	"linuxha/internal/view/health"
 )
 
 // The reference pages are made from the code: a page that differs fails, and

@@ -23,7 +23,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
 	"linuxha/internal/daemon"
-	"linuxha/internal/redact"
+	"linuxha/internal/view/redact"
 )
 
 // reportTime is how long each part of a report may take.

@@ -10,7 +10,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
-	"linuxha/internal/health"
+	"linuxha/internal/view/health"
 )
 
 // Commands that change what runs where say what came of it, not what was ordered.

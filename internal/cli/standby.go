@@ -12,7 +12,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
-	"linuxha/internal/status"
+	"linuxha/internal/view/status"
 )
 
 func newStandby() *cobra.Command {

@@ -12,7 +12,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
-	"linuxha/internal/health"
+	"linuxha/internal/view/health"
 )
 
 func newStatus() *cobra.Command {

@@ -6,7 +6,7 @@ import (
 	"strconv"
 
 	"linuxha/client"
-	"linuxha/internal/status"
+	"linuxha/internal/view/status"
 )
 
 // printDatabases prints the state of each database, and a table of its copies.

@@ -8,8 +8,8 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
-	"linuxha/internal/health"
-	"linuxha/internal/status"
+	"linuxha/internal/view/health"
+	"linuxha/internal/view/status"
 )
 
 // A satellite that hears two of seven voters says how many it needs, and nothing of the other satellites.

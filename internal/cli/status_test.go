@@ -15,8 +15,8 @@ import (
 	"linuxha/internal/cluster/history"
 	"linuxha/internal/config"
 	"linuxha/internal/core/event"
-	"linuxha/internal/health"
-	"linuxha/internal/status"
+	"linuxha/internal/view/health"
+	"linuxha/internal/view/status"
 )
 
 var update = flag.Bool("update", false, "rewrite the golden files")

@@ -14,8 +14,8 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/heartbeat"
-	"linuxha/internal/health"
-	"linuxha/internal/status"
+	"linuxha/internal/view/health"
+	"linuxha/internal/view/status"
 )
 
 const siteConfig = `

@@ -11,7 +11,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/adoption"
 	"linuxha/internal/config"
-	"linuxha/internal/readiness"
+	"linuxha/internal/view/readiness"
 )
 
 func newUnprotect() *cobra.Command {

@@ -21,7 +21,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
 	"linuxha/internal/core/event"
-	"linuxha/internal/status"
+	"linuxha/internal/view/status"
 )
 
 // host is a daemon on alpha, the leader of alpha, beta and the lost gamma: real states

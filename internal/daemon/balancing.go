@@ -13,7 +13,7 @@ import (
 	"linuxha/internal/cadence"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
-	"linuxha/internal/status"
+	"linuxha/internal/view/status"
 )
 
 // applyLag is how long the stop of a healthy instance waits to learn that it is planned.

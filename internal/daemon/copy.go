@@ -15,7 +15,7 @@ import (
 	"linuxha/internal/cadence"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
-	"linuxha/internal/redact"
+	"linuxha/internal/view/redact"
 )
 
 // Each node keeps the last configuration that it knew as a file that people can read and

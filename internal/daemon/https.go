@@ -9,7 +9,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/driver/keys"
-	"linuxha/internal/health"
+	"linuxha/internal/view/health"
 )
 
 // Authority is the file with the CA certificates by which clients of the API recognise the nodes. Everybody may read it.

@@ -13,10 +13,10 @@ import (
 	"linuxha/internal/cadence"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
-	"linuxha/internal/health"
 	"linuxha/internal/managers"
 	"linuxha/internal/migrate/host"
 	"linuxha/internal/migrate/steps"
+	"linuxha/internal/view/health"
 )
 
 // otherManagers is what this host knows of Pacemaker, Patroni and keepalived.

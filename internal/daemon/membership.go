@@ -15,7 +15,7 @@ import (
 	"linuxha/internal/core/event"
 	"linuxha/internal/driver/keys"
 	"linuxha/internal/driver/stream"
-	"linuxha/internal/health"
+	"linuxha/internal/view/health"
 )
 
 // membershipAnswer tells a node how things stand. Only who has quorum knows who is a member.

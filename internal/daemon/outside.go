@@ -14,7 +14,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/settings"
 	"linuxha/internal/core/event"
-	"linuxha/internal/health"
+	"linuxha/internal/view/health"
 )
 
 // outside is a daemon without a state that it may use. It asks the members to let it in

@@ -5,7 +5,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
-	"linuxha/internal/health"
+	"linuxha/internal/view/health"
 )
 
 // ownAddresses returns the ha:ip resources whose address belongs to this host. A new one is

@@ -7,7 +7,7 @@ import (
 	"sync"
 
 	"linuxha/internal/config"
-	"linuxha/internal/redact"
+	"linuxha/internal/view/redact"
 )
 
 // recallSecrets reads the configuration history when the daemon starts, so that no request waits for

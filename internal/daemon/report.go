@@ -10,9 +10,9 @@ import (
 	"strings"
 	"time"
 
-	"linuxha/internal/health"
 	"linuxha/internal/protect"
-	"linuxha/internal/redact"
+	"linuxha/internal/view/health"
+	"linuxha/internal/view/redact"
 )
 
 // maxReportLog is how many bytes from the end of a log go into a report.

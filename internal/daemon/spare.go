@@ -6,8 +6,8 @@ import (
 
 	"linuxha/internal/cadence"
 	"linuxha/internal/cluster"
-	"linuxha/internal/health"
 	"linuxha/internal/spare"
+	"linuxha/internal/view/health"
 )
 
 const (

@@ -8,7 +8,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/standby"
-	"linuxha/internal/status"
+	"linuxha/internal/view/status"
 )
 
 // view is what readers see: the newest applied state and the node's own view of

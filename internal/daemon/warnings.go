@@ -10,7 +10,7 @@ import (
 	"linuxha/internal/cadence"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
-	"linuxha/internal/health"
+	"linuxha/internal/view/health"
 )
 
 // Warnings are the problems that only this daemon can see.

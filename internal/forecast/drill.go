@@ -12,8 +12,8 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/policy/portprobe"
-	"linuxha/internal/readiness"
-	"linuxha/internal/status"
+	"linuxha/internal/view/readiness"
+	"linuxha/internal/view/status"
 )
 
 // How long a drill watches its service after the takeover: by default, and at most.

@@ -14,8 +14,8 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/panics"
 	"linuxha/internal/core/event"
-	"linuxha/internal/readiness"
-	"linuxha/internal/status"
+	"linuxha/internal/view/readiness"
+	"linuxha/internal/view/status"
 )
 
 const (

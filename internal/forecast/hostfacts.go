@@ -11,7 +11,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
 	"linuxha/internal/core/event"
-	"linuxha/internal/readiness"
+	"linuxha/internal/view/readiness"
 )
 
 // HostTime is how long a daemon may take to tell what it hears and does.

@@ -6,7 +6,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
-	"linuxha/internal/readiness"
+	"linuxha/internal/view/readiness"
 )
 
 type answering struct {

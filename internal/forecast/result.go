@@ -7,8 +7,8 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
-	"linuxha/internal/readiness"
-	"linuxha/internal/status"
+	"linuxha/internal/view/readiness"
+	"linuxha/internal/view/status"
 )
 
 // Result is a forecast, with the services as they are now.

@@ -5,7 +5,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/tiebreaker"
-	"linuxha/internal/readiness"
+	"linuxha/internal/view/readiness"
 )
 
 func TestAPreviewCompletesTheChangeOfTheTiebreaker(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/membership"
-	"linuxha/internal/readiness"
+	"linuxha/internal/view/readiness"
 )
 
 // withVoters completes the change of voters that follows if a new configuration sets or removes vote = false.

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/readiness"
+	"linuxha/internal/view/readiness"
 )
 
 func TestAPreviewCompletesTheChangeOfVoters(t *testing.T) {

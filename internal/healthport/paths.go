@@ -7,7 +7,7 @@ import (
 	"net/url"
 	"strings"
 
-	"linuxha/internal/status"
+	"linuxha/internal/view/status"
 )
 
 // roles is a set of the kinds of instance that a path accepts.

@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"linuxha/internal/status"
+	"linuxha/internal/view/status"
 )
 
 // settleTime is how long a request waits for a provisional 503 to turn into a 200.

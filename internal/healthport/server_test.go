@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"linuxha/internal/status"
+	"linuxha/internal/view/status"
 )
 
 // emptyNode runs nothing, so its ports answer 503.

@@ -6,7 +6,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"linuxha/client"
-	"linuxha/internal/status"
+	"linuxha/internal/view/status"
 )
 
 func (s *scrape) daemon(v Vitals) {

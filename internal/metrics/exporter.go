@@ -12,7 +12,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/settings"
-	"linuxha/internal/redact"
+	"linuxha/internal/view/redact"
 )
 
 // exporter adds the metrics of ha_cluster_exporter 1.4, for the panels and rules that people have.

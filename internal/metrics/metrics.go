@@ -16,9 +16,9 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/forecast"
-	"linuxha/internal/health"
-	"linuxha/internal/redact"
-	"linuxha/internal/status"
+	"linuxha/internal/view/health"
+	"linuxha/internal/view/redact"
+	"linuxha/internal/view/status"
 )
 
 // Source is what metrics need of the daemon.

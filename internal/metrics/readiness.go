@@ -7,7 +7,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/history/timeline"
-	"linuxha/internal/readiness"
+	"linuxha/internal/view/readiness"
 )
 
 func (s *scrape) readiness(r readiness.Report) {

@@ -8,7 +8,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/replication"
-	"linuxha/internal/status"
+	"linuxha/internal/view/status"
 )
 
 // database returns the replicated primitive that the order's resource is or contains, or "".

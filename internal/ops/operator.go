@@ -11,7 +11,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/settings"
 	"linuxha/internal/config"
-	"linuxha/internal/redact"
+	"linuxha/internal/view/redact"
 )
 
 // LimitToOperator refuses a request of log commands that is more than an operator may send. It

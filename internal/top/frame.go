@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"linuxha/internal/health"
+	"linuxha/internal/view/health"
 )
 
 const (

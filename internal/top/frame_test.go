@@ -13,7 +13,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/history/timeline"
-	"linuxha/internal/readiness"
+	"linuxha/internal/view/readiness"
 )
 
 // example is a cluster in which every name and message holds text.

@@ -8,7 +8,7 @@ import (
 
 	"golang.org/x/text/width"
 
-	"linuxha/internal/readiness"
+	"linuxha/internal/view/readiness"
 )
 
 // look is how text is drawn: the parameters of an SGR sequence. None sets a background,

@@ -8,7 +8,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
-	"linuxha/internal/readiness"
+	"linuxha/internal/view/readiness"
 )
 
 // resourceList is the map: a row for each resource, and a column for each node if they fit.

@@ -5,7 +5,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
-	"linuxha/internal/readiness"
+	"linuxha/internal/view/readiness"
 )
 
 func (m *model) nodeList() list {

@@ -3,7 +3,7 @@ package top
 import (
 	"slices"
 
-	"linuxha/internal/readiness"
+	"linuxha/internal/view/readiness"
 )
 
 // report is the last readiness, empty if there is none or this node cannot know.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"linuxha/client"
-	"linuxha/internal/health"
+	"linuxha/internal/view/health"
 )
 
 // troubles returns the verdict and then the lesser troubles. A daemon that is busy or of

@@ -11,10 +11,10 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/fencesafety"
 	"linuxha/internal/core/fencing"
-	"linuxha/internal/health"
 	"linuxha/internal/ops"
 	"linuxha/internal/policy/placement"
 	"linuxha/internal/scheduler"
+	"linuxha/internal/view/health"
 )
 
 // Report is how far an upgrade has come, and whether the next node may have its turn.

@@ -12,12 +12,12 @@ import (
 	"strings"
 	"testing"
 
-	"linuxha/internal/health"
+	"linuxha/internal/view/health"
 )
 
 func TestProblemsAreDeclaredOnlyInHealth(t *testing.T) {
 	root := moduleRoot(t)
-	exempt := []string{filepath.Join(root, "internal/health"), filepath.Join(root, "internal/testbed")}
+	exempt := []string{filepath.Join(root, "internal/view/health"), filepath.Join(root, "internal/testbed")}
 	for _, dir := range []string{"client", "internal"} {
 		err := filepath.WalkDir(filepath.Join(root, dir), func(path string, _ fs.DirEntry, err error) error {
 			if slices.Contains(exempt, path) {
@@ -25,7 +25,7 @@ func TestProblemsAreDeclaredOnlyInHealth(t *testing.T) {
 			}
 			if err == nil && strings.HasSuffix(path, ".go") && !strings.HasSuffix(path, "_test.go") {
 				for _, use := range problemLiterals(t, path, nil) {
-					t.Errorf("%s; add a row or a constant to internal/health", use)
+					t.Errorf("%s; add a row or a constant to internal/view/health", use)
 				}
 			}
 			return err

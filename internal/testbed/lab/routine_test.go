@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"linuxha/client"
-	"linuxha/internal/health"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
 	"linuxha/internal/testbed/tier"
+	"linuxha/internal/view/health"
 )
 
 // TestRoutineWork: what happens to a healthy cluster of units in any month costs no host.

@@ -12,8 +12,8 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/history"
 	"linuxha/internal/core/event"
-	"linuxha/internal/health"
 	"linuxha/internal/testbed/tier"
+	"linuxha/internal/view/health"
 )
 
 // Decisions read facts, and never the events or the availability history.

@@ -12,7 +12,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
-	"linuxha/internal/readiness"
+	"linuxha/internal/view/readiness"
 )
 
 var forecasts = flag.Uint64("forecasts", 40, "in how many random worlds a forecast is compared with what happens")

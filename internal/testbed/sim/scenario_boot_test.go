@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"linuxha/internal/core/event"
-	"linuxha/internal/status"
+	"linuxha/internal/view/status"
 )
 
 // A boot ends every right to decide alone (SAFETY.md 7): scenarios in which people have made

@@ -7,8 +7,8 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/core/event"
-	"linuxha/internal/health"
-	"linuxha/internal/status"
+	"linuxha/internal/view/health"
+	"linuxha/internal/view/status"
 )
 
 // allShow reports whether something holds in the status of every daemon with quorum.

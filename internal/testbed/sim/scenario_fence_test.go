@@ -8,7 +8,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
-	"linuxha/internal/health"
+	"linuxha/internal/view/health"
 )
 
 // TestConfirmedWhileAFormerLeaderCalls: a leader is cut off while the device works on

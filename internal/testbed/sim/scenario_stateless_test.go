@@ -10,9 +10,9 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
-	"linuxha/internal/health"
-	"linuxha/internal/readiness"
 	"linuxha/internal/testbed/sim/truth"
+	"linuxha/internal/view/health"
+	"linuxha/internal/view/readiness"
 )
 
 // Stateless resources need no quorum (SAFETY.md 14).

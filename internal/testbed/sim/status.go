@@ -8,8 +8,8 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
-	"linuxha/internal/health"
-	"linuxha/internal/status"
+	"linuxha/internal/view/health"
+	"linuxha/internal/view/status"
 )
 
 // This file compares what each node reports with the simulated world. It only reads: it plans no

@@ -6,7 +6,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
-	"linuxha/internal/status"
+	"linuxha/internal/view/status"
 )
 
 // planned reports whether a primitive is down only for a start, move or restart that is under way

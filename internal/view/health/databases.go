@@ -8,8 +8,8 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster/replication"
-	"linuxha/internal/readiness"
-	"linuxha/internal/status"
+	"linuxha/internal/view/readiness"
+	"linuxha/internal/view/status"
 )
 
 // databaseBehind returns the database that a primitive is, or whose address it is; or nil.

@@ -9,8 +9,8 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
-	"linuxha/internal/readiness"
-	"linuxha/internal/status"
+	"linuxha/internal/view/readiness"
+	"linuxha/internal/view/status"
 )
 
 const stateDirectory = "/var/lib/ha"

@@ -8,7 +8,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
-	"linuxha/internal/readiness"
+	"linuxha/internal/view/readiness"
 )
 
 // Forecast is what failures would do. Its problems appear only in the verdict, because it is

@@ -8,7 +8,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/policy/fitness"
-	"linuxha/internal/readiness"
+	"linuxha/internal/view/readiness"
 )
 
 // eachFinding calls visit for the findings about instances that are active or starting.

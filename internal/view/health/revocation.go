@@ -7,7 +7,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/fencing"
-	"linuxha/internal/readiness"
+	"linuxha/internal/view/readiness"
 )
 
 // lostWithoutFencing returns the problem of a lost node whose fencing no service needs.

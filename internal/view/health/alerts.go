@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/status"
+	"linuxha/internal/view/status"
 )
 
 // Alert is a problem for the recipients of alerts.

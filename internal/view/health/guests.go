@@ -9,7 +9,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
-	"linuxha/internal/readiness"
+	"linuxha/internal/view/readiness"
 )
 
 func findPausedGuests(f *facts) (out []problem) {

@@ -10,7 +10,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/fencing"
 	"linuxha/internal/core/suspicion"
-	"linuxha/internal/readiness"
+	"linuxha/internal/view/readiness"
 )
 
 // lossStage is how far the cluster is with a node that may still run services. The problem of the

@@ -9,7 +9,7 @@ import (
 
 const referenceIntro = `# Problems
 
-Generated from the table in ~internal/health~ by ~go test ./internal/cli -run Reference -update~.
+Generated from the table in ~internal/view/health~ by ~go test ./internal/cli -run Reference -update~.
 
 Every output shows the same problems. The worst one decides the result:
 

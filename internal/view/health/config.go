@@ -7,7 +7,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
-	"linuxha/internal/readiness"
+	"linuxha/internal/view/readiness"
 )
 
 // findCircularOrders reports cycles that an older version has accepted.

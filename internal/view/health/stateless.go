@@ -6,8 +6,8 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
-	"linuxha/internal/readiness"
-	"linuxha/internal/status"
+	"linuxha/internal/view/readiness"
+	"linuxha/internal/view/status"
 )
 
 // elects reports whether speakers run for a VRRP address that has no known holder. The cluster has

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"linuxha/client"
-	"linuxha/internal/readiness"
+	"linuxha/internal/view/readiness"
 )
 
 // headline is a sentence about a service that other services can share.

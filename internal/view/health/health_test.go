@@ -8,7 +8,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
-	"linuxha/internal/status"
+	"linuxha/internal/view/status"
 )
 
 var quorate = &event.Local{Node: "a", Quorate: true}

@@ -9,7 +9,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/fencesafety"
 	"linuxha/internal/core/fencing"
-	"linuxha/internal/status"
+	"linuxha/internal/view/status"
 )
 
 var listDevices = command("ha fence devices")

@@ -6,7 +6,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
-	"linuxha/internal/status"
+	"linuxha/internal/view/status"
 )
 
 // Complete fills in the level and the problems of a status from a daemon of version 0.5 or older,

@@ -9,7 +9,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/tiebreaker"
 	"linuxha/internal/core/fencing"
-	"linuxha/internal/readiness"
+	"linuxha/internal/view/readiness"
 )
 
 var testTiebreaker = command("ha tiebreaker test")

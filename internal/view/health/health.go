@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"linuxha/client"
-	"linuxha/internal/status"
+	"linuxha/internal/view/status"
 )
 
 // severity decides the result of every output.

@@ -12,10 +12,10 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/history/timeline"
-	"linuxha/internal/readiness"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
 	"linuxha/internal/testbed/tier"
+	"linuxha/internal/view/readiness"
 )
 
 func TestMain(m *testing.M) { os.Exit(labtest.Run(m)) }
