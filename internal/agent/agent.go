@@ -22,11 +22,11 @@ import (
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/agent/records"
 	"linuxha/internal/agent/said"
-	"linuxha/internal/agent/spawn"
 	"linuxha/internal/agent/systemd"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/core/event"
+	"linuxha/internal/host/spawn"
 )
 
 // Options configure a Runner. Only Node, Run, Results and Fenced are required.

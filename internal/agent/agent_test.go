@@ -13,9 +13,9 @@ import (
 	"testing"
 	"time"
 
-	"linuxha/internal/agent/spawn"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/host/spawn"
 )
 
 // fixture is a Runner with agents of its own: shell scripts in a temporary OCF

@@ -14,9 +14,9 @@ import (
 
 	"linuxha/internal/agent/fence"
 	"linuxha/internal/agent/said"
-	"linuxha/internal/agent/spawn"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/host/spawn"
 )
 
 const (
@@ -165,7 +165,7 @@ func (r *Runner) runDeviceAgent(ctx context.Context, id string, rec *record, d *
 	}
 	// The variable tells the agents' library that somebody else keeps the time.
 	env := append(r.environ(), "PCMK_service=pacemaker-fenced")
-	return r.program(ctx, id, rec, spawn.Command{Args: []string{d.path}, Env: env, Dir: "/", Stdin: input})
+	return r.program(ctx, id, rec, spawn.Program{Args: []string{d.path}, Env: env, Dir: "/", Stdin: input})
 }
 
 // answer judges what became of the agent.

@@ -13,10 +13,10 @@ import (
 
 	"linuxha/internal/agent/ocf"
 	"linuxha/internal/agent/plugin"
-	"linuxha/internal/agent/spawn"
-	"linuxha/internal/cadence"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/host/cadence"
+	"linuxha/internal/host/spawn"
 )
 
 // Records may vanish: people empty /run/ha. While a daemon runs it writes them anew. A

@@ -17,7 +17,7 @@ import (
 	"linuxha/internal/agent/ocf"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
-	"linuxha/internal/protect"
+	"linuxha/internal/host/spawn"
 )
 
 // metadataTimeout bounds how long an agent may take to tell about itself.
@@ -137,14 +137,14 @@ func (r *Runner) metadataSource(agent cluster.Agent) (path string, read func(con
 	case "ocf":
 		path, err = ocf.Path(r.o.OCFRoot, agent)
 		read = func(ctx context.Context, path string) (*cluster.AgentMetadata, error) {
-			c := protect.Command(ctx, path, "meta-data")
+			c := spawn.Command(ctx, path, "meta-data")
 			c.Env = append(r.environ(), "OCF_ROOT="+r.o.OCFRoot)
 			return told(c, agent)
 		}
 	case "stonith":
 		path, err = fence.Path(r.o.FencePath, agent)
 		read = func(ctx context.Context, path string) (*cluster.AgentMetadata, error) {
-			c := protect.Command(ctx, path)
+			c := spawn.Command(ctx, path)
 			c.Env = append(r.environ(), "PCMK_service=pacemaker-fenced")
 			c.Stdin = strings.NewReader("action=metadata\n")
 			return told(c, agent)

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"linuxha/internal/agent/plugin"
-	"linuxha/internal/agent/spawn"
 	"linuxha/internal/cluster"
+	"linuxha/internal/host/spawn"
 )
 
 // adopt takes over what the previous daemon of this boot had in flight (SAFETY.md 4:

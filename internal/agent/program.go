@@ -10,9 +10,9 @@ import (
 
 	"linuxha/internal/agent/lsb"
 	"linuxha/internal/agent/ocf"
-	"linuxha/internal/agent/spawn"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/host/spawn"
 )
 
 // ending is what became of a program.
@@ -25,7 +25,7 @@ type ending struct {
 // program runs c to its end, or until ctx is done; then its whole session is
 // killed, except when the daemon stops: it goes on as an orphan. An error means
 // that nothing ran.
-func (r *Runner) program(ctx context.Context, id string, rec *record, c spawn.Command) (ending, error) {
+func (r *Runner) program(ctx context.Context, id string, rec *record, c spawn.Program) (ending, error) {
 	if rec.ended != nil {
 		return *rec.ended, nil
 	}
@@ -145,7 +145,7 @@ func (r *Runner) runOCF(ctx context.Context, op event.Operation, rec *record) ev
 	if err := os.MkdirAll(r.o.ResourceTemp, 0o755); err != nil {
 		return notRun(err)
 	}
-	e, err := r.program(ctx, op.ID, rec, spawn.Command{Args: args, Env: env, Dir: "/"})
+	e, err := r.program(ctx, op.ID, rec, spawn.Program{Args: args, Env: env, Dir: "/"})
 	if err != nil {
 		return closedBy(ctx, notRun(err))
 	}
@@ -171,7 +171,7 @@ func (r *Runner) runLSB(ctx context.Context, op event.Operation, rec *record) ev
 	if !ok {
 		return notSupported(op)
 	}
-	e, err := r.program(ctx, op.ID, rec, spawn.Command{Args: []string{path, argument}, Env: r.environ(), Dir: "/"})
+	e, err := r.program(ctx, op.ID, rec, spawn.Program{Args: []string{path, argument}, Env: r.environ(), Dir: "/"})
 	if err != nil {
 		return closedBy(ctx, notRun(err))
 	}

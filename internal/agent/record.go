@@ -11,8 +11,8 @@ import (
 	"golang.org/x/sys/unix"
 
 	"linuxha/internal/agent/records"
-	"linuxha/internal/agent/spawn"
 	"linuxha/internal/core/event"
+	"linuxha/internal/host/spawn"
 )
 
 // record is what is on file of an operation or fence call while it is in flight.

@@ -13,7 +13,7 @@ import (
 	"linuxha/internal/agent/said"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
-	"linuxha/internal/protect"
+	"linuxha/internal/host/spawn"
 )
 
 // validateTime bounds the validation of one resource.
@@ -83,7 +83,7 @@ func (r *Runner) validateAll(ctx context.Context, op event.Operation) *cluster.A
 		p.Text = err.Error()
 		return p
 	}
-	c := protect.Command(ctx, path, op.Action)
+	c := spawn.Command(ctx, path, op.Action)
 	if c.Env, err = ocf.Environment(host, op); err != nil {
 		p.Text = err.Error()
 		return p
@@ -120,7 +120,7 @@ func (r *Runner) validateDomain(ctx context.Context, op event.Operation) *cluste
 		if uri := paramOf(op, "hypervisor"); uri != "" {
 			args = slices.Insert(args, 0, "--connect="+uri)
 		}
-		c := protect.Command(ctx, "virsh", args...)
+		c := spawn.Command(ctx, "virsh", args...)
 		c.Env = append(r.environ(), "LC_ALL=C")
 		if output, err := outputOf(c); err != nil {
 			if ctx.Err() != nil {

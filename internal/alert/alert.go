@@ -12,9 +12,9 @@ import (
 	"sync"
 	"time"
 
-	"linuxha/internal/cadence"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/host/cadence"
 )
 
 // Node is what alerts need of the daemon.

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster/settings"
-	"linuxha/internal/protect"
+	"linuxha/internal/host/spawn"
 )
 
 // interfaceVersion is the release of Pacemaker whose variables scripts get.
@@ -41,7 +41,7 @@ func scriptEnvironment(ctx context.Context, tools, recipient string, params sett
 
 // timestamp leaves the work to date(1), by whose formats the option is defined.
 func timestamp(ctx context.Context, t time.Time, format string) string {
-	out, err := protect.Command(ctx, "date", "-d", fmt.Sprintf("@%d.%09d", t.Unix(), t.Nanosecond()), "+"+format).Output()
+	out, err := spawn.Command(ctx, "date", "-d", fmt.Sprintf("@%d.%09d", t.Unix(), t.Nanosecond()), "+"+format).Output()
 	if err != nil {
 		return t.Local().Format("15:04:05.000000")
 	}
@@ -52,7 +52,7 @@ func timestamp(ctx context.Context, t time.Time, format string) string {
 // since nobody knows what it has done before it failed.
 func runScript(ctx context.Context, path string, env []string) error {
 	var said beginning
-	cmd := protect.Command(ctx, path)
+	cmd := spawn.Command(ctx, path)
 	cmd.Env, cmd.Dir, cmd.Stdout, cmd.Stderr = env, "/", &said, &said
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Credential: scriptUser()}
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }

@@ -12,7 +12,7 @@ import (
 	"syscall"
 	"time"
 
-	"linuxha/internal/protect"
+	"linuxha/internal/host/spawn"
 )
 
 // Everybody may connect to the socket, so the connections of users other than root are
@@ -128,7 +128,7 @@ func directoryAccount(number string) account {
 	ctx, cancel := context.WithTimeout(context.Background(), directoryTime)
 	defer cancel()
 	names := func(flags string) []string {
-		out, _ := protect.Command(ctx, "id", flags, number).Output() // it fails if one group has no name, and prints the rest
+		out, _ := spawn.Command(ctx, "id", flags, number).Output() // it fails if one group has no name, and prints the rest
 		return strings.FieldsFunc(string(out), func(r rune) bool { return r == 0 })
 	}
 	if name := names("-unz"); len(name) == 1 {

@@ -19,7 +19,7 @@ import (
 	"linuxha/internal/api"
 	"linuxha/internal/cluster"
 	"linuxha/internal/daemon"
-	"linuxha/internal/document"
+	"linuxha/internal/host/document"
 	"linuxha/internal/ops"
 )
 

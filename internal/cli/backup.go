@@ -17,7 +17,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
 	"linuxha/internal/daemon"
-	"linuxha/internal/document"
+	"linuxha/internal/host/document"
 )
 
 // backupFormat is the newest form of a backup. Every later version reads the earlier ones.

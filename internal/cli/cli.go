@@ -19,7 +19,7 @@ import (
 	"linuxha/internal/agent/check"
 	"linuxha/internal/cluster"
 	"linuxha/internal/crm"
-	"linuxha/internal/protect"
+	"linuxha/internal/host/spawn"
 	"linuxha/internal/testbed/lab"
 )
 
@@ -51,7 +51,7 @@ func (e *ExitError) Unwrap() error { return e.Err }
 var faces = func() map[string]func(args []string) int {
 	all := lab.Faces()
 	maps.Copy(all, crm.Faces())
-	all[protect.Launcher] = protect.Launch
+	all[spawn.Launcher] = spawn.Launch
 	return all
 }()
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"linuxha/internal/config"
-	"linuxha/internal/document"
+	"linuxha/internal/host/document"
 )
 
 // loadConfig reads a file, or all *.hcl and *.hcl.json files of a directory in the

@@ -16,7 +16,7 @@ import (
 	"linuxha/internal/crm"
 	"linuxha/internal/daemon"
 	"linuxha/internal/healthport"
-	"linuxha/internal/protect"
+	"linuxha/internal/host/spawn"
 )
 
 func newDaemon() *cobra.Command {
@@ -69,7 +69,7 @@ func runDaemon(out io.Writer, verbose, leave bool) error {
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE) // a log reader that exits must not end the daemon
 	log, flushLog := newLog(out, verbose)
 	defer flushLog()
-	unprotected := protect.Self()
+	unprotected := spawn.ProtectSelf()
 	// HA_ROOT is for the tools that agents call.
 	if err := errors.Join(os.Setenv("HA_ROOT", rootDir), os.Unsetenv(leaveAgain)); err != nil {
 		return err
@@ -182,7 +182,7 @@ func (e *ending) again() error {
 		environment = append(environment, leaveAgain+"=1")
 	}
 	return e.daemon.HealthSockets().Exec(func(variable string) error {
-		return fmt.Errorf("restart: %w", protect.Exec(e.program, os.Args, append(environment, variable)))
+		return fmt.Errorf("restart: %w", spawn.Exec(e.program, os.Args, append(environment, variable)))
 	})
 }
 

@@ -15,7 +15,7 @@ import (
 	"linuxha/internal/config/corosync"
 	"linuxha/internal/config/patroni"
 	"linuxha/internal/config/sbd"
-	"linuxha/internal/document"
+	"linuxha/internal/host/document"
 	"linuxha/internal/pacemaker"
 )
 

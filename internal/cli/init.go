@@ -9,7 +9,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/daemon"
-	"linuxha/internal/platform"
+	"linuxha/internal/host/platform"
 )
 
 // nodeFlags are those that both init and join have.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/coreos/go-systemd/v22/journal"
 
-	"linuxha/internal/logqueue"
+	"linuxha/internal/host/logqueue"
 )
 
 const (

@@ -18,7 +18,7 @@ import (
 	"linuxha/internal/cluster/fencesafety"
 	"linuxha/internal/cluster/settings"
 	"linuxha/internal/config"
-	"linuxha/internal/document"
+	"linuxha/internal/host/document"
 	"linuxha/internal/ops"
 	"linuxha/internal/pacemaker"
 	"linuxha/internal/policy/placement"

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strconv"
 
-	"linuxha/internal/document"
+	"linuxha/internal/host/document"
 	"linuxha/internal/pacemaker"
 )
 

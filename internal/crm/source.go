@@ -9,7 +9,7 @@ import (
 	"strconv"
 
 	"linuxha/client"
-	"linuxha/internal/document"
+	"linuxha/internal/host/document"
 	"linuxha/internal/pacemaker"
 )
 

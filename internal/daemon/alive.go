@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"linuxha/internal/api"
-	"linuxha/internal/cadence"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/host/cadence"
 )
 
 // alivePause is how often a daemon leaves a sign of life on its disk. That is the time of a

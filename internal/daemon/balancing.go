@@ -10,9 +10,9 @@ import (
 
 	"linuxha/internal/agent/balancer"
 	"linuxha/internal/agent/plugin"
-	"linuxha/internal/cadence"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/host/cadence"
 	"linuxha/internal/view/status"
 )
 

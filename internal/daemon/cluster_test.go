@@ -20,7 +20,7 @@ import (
 	"linuxha/internal/cli"
 	"linuxha/internal/cluster"
 	"linuxha/internal/daemon"
-	"linuxha/internal/protect"
+	"linuxha/internal/host/spawn"
 )
 
 // asCommand in the environment makes the test binary the command line tool.
@@ -30,8 +30,8 @@ const asCommand = "HA_TEST_COMMAND"
 var program = os.Args[0]
 
 func TestMain(m *testing.M) {
-	if os.Args[0] == protect.Launcher {
-		os.Exit(protect.Launch(os.Args))
+	if os.Args[0] == spawn.Launcher {
+		os.Exit(spawn.Launch(os.Args))
 	}
 	if os.Getenv(asCommand) != "" {
 		os.Exit(cli.Main(append([]string{"ha"}, os.Args[1:]...)))

@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"linuxha/internal/agent"
-	"linuxha/internal/cadence"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
+	"linuxha/internal/host/cadence"
 	"linuxha/internal/view/redact"
 )
 

@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
-	"linuxha/internal/cadence"
 	"linuxha/internal/core/event"
+	"linuxha/internal/host/cadence"
 	"linuxha/internal/ops"
 )
 

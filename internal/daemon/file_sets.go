@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"linuxha/client"
-	"linuxha/internal/cadence"
 	"linuxha/internal/cluster"
 	"linuxha/internal/driver/stream"
 	"linuxha/internal/files"
+	"linuxha/internal/host/cadence"
 )
 
 func (r Root) fileSets() string { return r.path("var/lib/ha/files") }

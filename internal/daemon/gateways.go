@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"linuxha/internal/agent/plugin"
-	"linuxha/internal/cadence"
 	"linuxha/internal/cluster"
 	"linuxha/internal/driver/gateway"
 	"linuxha/internal/driver/survey"
+	"linuxha/internal/host/cadence"
 )
 
 // relocatePause is how often gateways that answer are looked up again in the routing tables.

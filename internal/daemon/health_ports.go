@@ -3,9 +3,9 @@ package daemon
 import (
 	"time"
 
-	"linuxha/internal/cadence"
 	"linuxha/internal/cluster"
 	"linuxha/internal/healthport"
+	"linuxha/internal/host/cadence"
 )
 
 // bindPause is the time between two attempts to open a health port.

@@ -8,9 +8,9 @@ import (
 
 	"linuxha/internal/agent/check"
 	"linuxha/internal/agent/plugin"
-	"linuxha/internal/cadence"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/host/cadence"
 	"linuxha/internal/policy/fitness"
 	"linuxha/internal/spare"
 )

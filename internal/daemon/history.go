@@ -6,10 +6,10 @@ import (
 	"slices"
 	"time"
 
-	"linuxha/internal/cadence"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/heartbeat"
+	"linuxha/internal/host/cadence"
 )
 
 // This file reports what the availability history cannot derive from the results of operations.

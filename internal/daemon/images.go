@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"linuxha/internal/agent"
-	"linuxha/internal/cadence"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
 	"linuxha/internal/core/event"
+	"linuxha/internal/host/cadence"
 )
 
 // imagePause is the least time between two rounds of keepImages.

@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"linuxha/client"
-	"linuxha/internal/cadence"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
+	"linuxha/internal/host/cadence"
 	"linuxha/internal/managers"
 	"linuxha/internal/migrate/host"
 	"linuxha/internal/migrate/steps"

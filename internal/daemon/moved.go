@@ -7,12 +7,12 @@ import (
 	"time"
 
 	"linuxha/client"
-	"linuxha/internal/cadence"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/heartbeat"
 	"linuxha/internal/driver/link"
 	"linuxha/internal/driver/stream"
+	"linuxha/internal/host/cadence"
 )
 
 // The log gets a node's new addresses from its report, for which the others must reach it first. A

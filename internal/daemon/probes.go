@@ -7,12 +7,12 @@ import (
 	"time"
 
 	"linuxha/internal/agent/plugin"
-	"linuxha/internal/cadence"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/driver/sockets"
 	"linuxha/internal/driver/stream"
 	"linuxha/internal/driver/syn"
+	"linuxha/internal/host/cadence"
 	"linuxha/internal/policy/portprobe"
 )
 

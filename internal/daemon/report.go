@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"linuxha/internal/protect"
+	"linuxha/internal/host/spawn"
 	"linuxha/internal/view/health"
 	"linuxha/internal/view/redact"
 )
@@ -50,7 +50,7 @@ func HostFiles(ctx context.Context, root Root, version string, since time.Time) 
 	if root == "" && exists("/run/systemd/system") {
 		ctx, cancel := context.WithTimeout(ctx, checkTime)
 		defer cancel()
-		out, err := protect.Command(ctx, "journalctl", "--unit", unitName, "--output", "short-iso-precise", "--lines", "20000", "--since", fmt.Sprint("@", since.Unix())).CombinedOutput()
+		out, err := spawn.Command(ctx, "journalctl", "--unit", unitName, "--output", "short-iso-precise", "--lines", "20000", "--since", fmt.Sprint("@", since.Unix())).CombinedOutput()
 		if err != nil {
 			out = fmt.Appendln(out, "journalctl:", err)
 		}

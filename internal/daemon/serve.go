@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"linuxha/internal/api"
-	"linuxha/internal/cadence"
+	"linuxha/internal/host/cadence"
 )
 
 // stopServing is how long answers under way get when the daemon ends.

@@ -12,10 +12,10 @@ import (
 	"sync"
 	"time"
 
-	"linuxha/internal/cadence"
 	"linuxha/internal/cluster"
 	"linuxha/internal/driver/keys"
 	"linuxha/internal/driver/stream"
+	"linuxha/internal/host/cadence"
 )
 
 // Two members share keys by telling each other their set; both keep the newer one. They know

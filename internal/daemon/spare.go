@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
-	"linuxha/internal/cadence"
 	"linuxha/internal/cluster"
+	"linuxha/internal/host/cadence"
 	"linuxha/internal/spare"
 	"linuxha/internal/view/health"
 )

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"linuxha/internal/agent"
-	"linuxha/internal/cadence"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/host/cadence"
 )
 
 // readDefinitions keeps up with the XML of the guests. A dead network file system delays it for

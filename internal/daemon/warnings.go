@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"linuxha/client"
-	"linuxha/internal/cadence"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/host/cadence"
 	"linuxha/internal/view/health"
 )
 

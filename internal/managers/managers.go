@@ -12,8 +12,8 @@ import (
 	"strings"
 
 	"linuxha/client"
-	"linuxha/internal/agent/spawn"
 	"linuxha/internal/cluster"
+	"linuxha/internal/host/spawn"
 )
 
 // Conflict is a resource that another manager controls too.

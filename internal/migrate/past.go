@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/document"
+	"linuxha/internal/host/document"
 	"linuxha/internal/migrate/host"
 	"linuxha/internal/pacemaker"
 )

@@ -13,7 +13,7 @@ import (
 
 	"linuxha/internal/agent/systemd"
 	"linuxha/internal/cluster/settings"
-	"linuxha/internal/protect"
+	"linuxha/internal/host/spawn"
 )
 
 // Server is nginx, Apache or HAProxy, as a unit starts it.
@@ -68,7 +68,7 @@ func (s *Server) Validate() string {
 // VirtualHosts tests the server's configuration, and returns the sites and certificate files in it.
 func (s *Server) VirtualHosts(ctx context.Context, nodes []string) (_ []VirtualHost, certificates []string, _ error) {
 	var complaints bytes.Buffer
-	cmd := protect.Command(ctx, s.command[0], slices.Concat(s.command[1:], s.list)...)
+	cmd := spawn.Command(ctx, s.command[0], slices.Concat(s.command[1:], s.list)...)
 	cmd.Dir, cmd.Stderr, cmd.WaitDelay = "/", &complaints, time.Second
 	out, err := cmd.Output()
 	if err != nil {

@@ -16,9 +16,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"linuxha/internal/cadence"
 	"linuxha/internal/cluster"
 	"linuxha/internal/driver/syn"
+	"linuxha/internal/host/cadence"
 )
 
 const (

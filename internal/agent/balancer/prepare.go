@@ -9,7 +9,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/driver/nft"
-	"linuxha/internal/platform"
+	"linuxha/internal/host/platform"
 )
 
 // Prepare reports what this host lacks to balance an address. link is "" if it is not known.

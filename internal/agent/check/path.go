@@ -16,7 +16,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/settings"
-	"linuxha/internal/protect"
+	"linuxha/internal/host/spawn"
 )
 
 const (
@@ -67,7 +67,7 @@ var errNotRun = errors.New("the check's process could not run")
 
 // helper runs Helper, and delivers nil, the errno of its I/O, or errNotRun.
 func helper(ctx context.Context, stdout *output, args ...string) <-chan error {
-	cmd := protect.Command(ctx, "/proc/self/exe", append([]string{Subcommand}, args...)...)
+	cmd := spawn.Command(ctx, "/proc/self/exe", append([]string{Subcommand}, args...)...)
 	cmd.Dir, cmd.Stdout = "/", stdout
 	done := make(chan error, 1)
 	go func() {

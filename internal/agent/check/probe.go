@@ -17,10 +17,9 @@ import (
 	"strings"
 	"syscall"
 
-	"linuxha/internal/agent/spawn"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/settings"
-	"linuxha/internal/protect"
+	"linuxha/internal/host/spawn"
 )
 
 // Prober runs single probes.
@@ -228,7 +227,7 @@ func command(ctx context.Context, c cluster.Check) (*exec.Cmd, error) {
 	if err != nil {
 		return nil, err
 	}
-	cmd := protect.Command(ctx, words[0], words[1:]...)
+	cmd := spawn.Command(ctx, words[0], words[1:]...)
 	cmd.Dir, cmd.Env = "/", append([]string{"PATH=" + os.Getenv("PATH")}, account.Environment...)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Credential: account.Credential}
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }

@@ -11,9 +11,9 @@ import (
 	"sync"
 	"time"
 
-	"linuxha/internal/agent/spawn"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/settings"
+	"linuxha/internal/host/spawn"
 )
 
 // The times of a validate command.

@@ -18,11 +18,11 @@ import (
 
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/agent/process"
-	"linuxha/internal/agent/spawn"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/core/event"
-	"linuxha/internal/platform"
+	"linuxha/internal/host/platform"
+	"linuxha/internal/host/spawn"
 )
 
 // Agent runs the operations of ha:container.

@@ -7,9 +7,9 @@ import (
 	"syscall"
 	"time"
 
-	"linuxha/internal/agent/spawn"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/host/spawn"
 )
 
 // followConmon has conmon watched from the first result that shows its container running, and names

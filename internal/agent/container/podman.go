@@ -19,9 +19,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"linuxha/internal/agent/spawn"
 	"linuxha/internal/cluster"
-	"linuxha/internal/protect"
+	"linuxha/internal/host/spawn"
 )
 
 // localTime bounds the commands that use no network.
@@ -48,7 +47,7 @@ func (p podman) usable() error {
 
 // output runs a command. Its error is podman's own message.
 func (p podman) output(ctx context.Context, l login, args ...string) ([]byte, error) {
-	cmd := protect.Command(ctx, p.program, args...)
+	cmd := spawn.Command(ctx, p.program, args...)
 	// podman would take these for a request to talk to systemd, or to another host.
 	cmd.Env = slices.DeleteFunc(os.Environ(), func(pair string) bool {
 		return strings.HasPrefix(pair, "NOTIFY_SOCKET=") || strings.HasPrefix(pair, "CONTAINER_HOST=")

@@ -13,11 +13,11 @@ import (
 	"strings"
 
 	"linuxha/internal/agent/plugin"
-	"linuxha/internal/agent/spawn"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/cluster/settings"
 	"linuxha/internal/core/event"
+	"linuxha/internal/host/spawn"
 )
 
 // nameOf returns podman's name for an instance. No two instances get the same one.

@@ -16,7 +16,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"linuxha/internal/cluster/builtin"
-	"linuxha/internal/protect"
+	"linuxha/internal/host/spawn"
 )
 
 // provideDirectory prepares that of a VOLUME inside a host's directory as podman does a new volume.
@@ -88,7 +88,7 @@ func seed(ctx context.Context, image *os.Root, source string, host *os.Root, nam
 		return err
 	}
 	defer to.Close()
-	cp := protect.Command(ctx, "cp", "-dR", "--preserve=mode,ownership,timestamps", "/proc/self/fd/3/.", "/proc/self/fd/4/") // no file capabilities
+	cp := spawn.Command(ctx, "cp", "-dR", "--preserve=mode,ownership,timestamps", "/proc/self/fd/3/.", "/proc/self/fd/4/") // no file capabilities
 	cp.ExtraFiles = []*os.File{from, to}
 	if out, err := cp.CombinedOutput(); err != nil {
 		return fmt.Errorf("copy the image's files: %w: %s", err, lastLine(string(out)))

@@ -9,8 +9,8 @@ import (
 	"path/filepath"
 	"strings"
 
-	"linuxha/internal/agent/spawn"
 	"linuxha/internal/cluster"
+	"linuxha/internal/host/spawn"
 )
 
 // Path finds the program of a fence agent in dirs.

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"linuxha/internal/agent/spawn"
 	"linuxha/internal/cluster"
+	"linuxha/internal/host/spawn"
 )
 
 // Path returns the script; the error says why there is none.

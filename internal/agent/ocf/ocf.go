@@ -9,9 +9,9 @@ import (
 	"strconv"
 	"strings"
 
-	"linuxha/internal/agent/spawn"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/host/spawn"
 )
 
 // featureSet is Pacemaker's crm_feature_set that agents may ask for: from 3.10

@@ -9,10 +9,10 @@ import (
 	"net/netip"
 	"time"
 
-	"linuxha/internal/agent/spawn"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/replication"
 	"linuxha/internal/core/event"
+	"linuxha/internal/host/spawn"
 )
 
 // Agent manages all resources of one built-in type on this node. Its methods are called

@@ -20,10 +20,10 @@ import (
 	"linuxha/internal/agent/postgres/layout"
 	"linuxha/internal/agent/process"
 	"linuxha/internal/agent/records"
-	"linuxha/internal/agent/spawn"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/replication"
 	"linuxha/internal/core/event"
+	"linuxha/internal/host/spawn"
 )
 
 // The subdirectories of the run directory.

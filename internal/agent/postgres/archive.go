@@ -9,7 +9,7 @@ import (
 	"linuxha/internal/agent/postgres/session"
 	"linuxha/internal/agent/process"
 	"linuxha/internal/cluster/replication"
-	"linuxha/internal/protect"
+	"linuxha/internal/host/spawn"
 )
 
 // keepArchive is the chore that keeps the WAL archive complete.
@@ -22,7 +22,7 @@ func (db database) keepArchive(ctx context.Context, report replication.Report) e
 
 // shell prepares a command line with the server's user, directory and environment.
 func (db database) shell(ctx context.Context, line string) *exec.Cmd {
-	cmd := protect.Command(ctx, "/bin/sh", "-c", line)
+	cmd := spawn.Command(ctx, "/bin/sh", "-c", line)
 	cmd.Dir, cmd.SysProcAttr = db.Dir.Path, &syscall.SysProcAttr{Credential: db.account.Credential}
 	cmd.Env = append(process.Environment(db.name, db.account), db.config.Environment...)
 	return cmd

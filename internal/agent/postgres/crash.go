@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"linuxha/internal/agent/spawn"
 	"linuxha/internal/core/event"
+	"linuxha/internal/host/spawn"
 )
 
 // logEntry is the first line of a message in the server's log.

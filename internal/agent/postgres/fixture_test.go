@@ -20,11 +20,11 @@ import (
 
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/agent/postgres/session"
-	"linuxha/internal/agent/spawn"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/cluster/replication"
 	"linuxha/internal/core/event"
+	"linuxha/internal/host/spawn"
 )
 
 const resource = "db-server"

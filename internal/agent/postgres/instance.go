@@ -18,11 +18,11 @@ import (
 	"linuxha/internal/agent/postgres/datadir"
 	"linuxha/internal/agent/postgres/layout"
 	"linuxha/internal/agent/postgres/session"
-	"linuxha/internal/agent/spawn"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/cluster/replication"
 	"linuxha/internal/core/event"
+	"linuxha/internal/host/spawn"
 )
 
 // state is on file while an instance is started, so that a restarted daemon does not disturb it.

@@ -12,9 +12,8 @@ import (
 	"syscall"
 	"time"
 
-	"linuxha/internal/agent/spawn"
 	"linuxha/internal/cluster/replication"
-	"linuxha/internal/protect"
+	"linuxha/internal/host/spawn"
 )
 
 // The pause between a job's failure and its repetition doubles, because each burdens the primary.
@@ -161,7 +160,7 @@ func (db database) runTask(ctx context.Context, task, program string, args ...st
 		return err
 	}
 	defer output.Close()
-	command := spawn.Command{Args: append([]string{db.Program(program)}, args...), Env: db.environment(), Dir: "/", Output: output, Credential: db.account.Credential}
+	command := spawn.Program{Args: append([]string{db.Program(program)}, args...), Env: db.environment(), Dir: "/", Output: output, Credential: db.account.Credential}
 	if program == "postgres" {
 		command.Env = db.serverEnvironment()
 	}
@@ -220,7 +219,7 @@ func (in *instance) endTool() error {
 
 // command prepares a program that changes nothing.
 func (db database) command(ctx context.Context, program string, args ...string) *exec.Cmd {
-	cmd := protect.Command(ctx, db.Program(program), args...)
+	cmd := spawn.Command(ctx, db.Program(program), args...)
 	cmd.Dir, cmd.Env, cmd.SysProcAttr = "/", db.environment(), &syscall.SysProcAttr{Credential: db.account.Credential}
 	return cmd
 }

@@ -15,11 +15,11 @@ import (
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/agent/postgres/datadir"
 	"linuxha/internal/agent/postgres/layout"
-	"linuxha/internal/agent/spawn"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/replication"
 	"linuxha/internal/core/event"
 	"linuxha/internal/driver/gate"
+	"linuxha/internal/host/spawn"
 )
 
 // Prepare reports what would keep this node from holding a copy of the database.

@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"linuxha/internal/agent/postgres/session"
-	"linuxha/internal/agent/spawn"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/replication"
 	"linuxha/internal/core/event"
+	"linuxha/internal/host/spawn"
 	"linuxha/internal/testbed/tier"
 )
 

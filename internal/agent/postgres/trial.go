@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
-	"linuxha/internal/agent/spawn"
 	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/core/event"
+	"linuxha/internal/host/spawn"
 )
 
 // Settings that a running server accepts may keep the next one from starting, on every node at once. So

@@ -14,9 +14,9 @@ import (
 	"golang.org/x/sys/unix"
 
 	"linuxha/internal/agent/plugin"
-	"linuxha/internal/agent/spawn"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/settings"
+	"linuxha/internal/host/spawn"
 )
 
 // config is what the parameters of ha:process say.

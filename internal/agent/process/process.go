@@ -16,10 +16,10 @@ import (
 
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/agent/records"
-	"linuxha/internal/agent/spawn"
-	"linuxha/internal/cadence"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/host/cadence"
+	"linuxha/internal/host/spawn"
 )
 
 // Options configure the agent.

@@ -16,10 +16,10 @@ import (
 	"time"
 
 	"linuxha/internal/agent/plugin"
-	"linuxha/internal/agent/spawn"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/core/event"
+	"linuxha/internal/host/spawn"
 )
 
 // TestMain is also a service for TestNotify.

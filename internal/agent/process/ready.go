@@ -9,8 +9,7 @@ import (
 	"syscall"
 	"time"
 
-	"linuxha/internal/agent/spawn"
-	"linuxha/internal/protect"
+	"linuxha/internal/host/spawn"
 )
 
 // awaitReady returns when the service serves, has ended, or ctx is done.
@@ -57,7 +56,7 @@ func (c *config) check(ctx context.Context) error {
 		return err
 	}
 	err = spawn.Retry(ctx, func() error {
-		cmd := protect.Command(ctx, program, c.readyCommand[1:]...)
+		cmd := spawn.Command(ctx, program, c.readyCommand[1:]...)
 		cmd.Dir, cmd.Env = c.directory, c.env("")
 		cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Credential: c.account.Credential}
 		cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }

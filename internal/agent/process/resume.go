@@ -6,8 +6,8 @@ import (
 	"os"
 	"syscall"
 
-	"linuxha/internal/agent/spawn"
 	"linuxha/internal/core/event"
+	"linuxha/internal/host/spawn"
 )
 
 // A start can span a reload of the daemon. A service sends READY=1 only once, so its socket

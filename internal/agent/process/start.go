@@ -11,9 +11,9 @@ import (
 	"strings"
 
 	"linuxha/internal/agent/plugin"
-	"linuxha/internal/agent/spawn"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/host/spawn"
 )
 
 // searchPath is where commands are looked for, and their PATH.
@@ -58,7 +58,7 @@ func (a *Agent) start(ctx context.Context, op event.Operation, c config) event.R
 	if c.log == "" {
 		rec.Log = log.Name()
 	}
-	command := spawn.Command{Args: append([]string{program}, c.args[1:]...), Env: env, Dir: c.directory, Output: log, Credential: c.account.Credential}
+	command := spawn.Program{Args: append([]string{program}, c.args[1:]...), Env: env, Dir: c.directory, Output: log, Credential: c.account.Credential}
 	command.Group = a.newGroup(op.Name)
 	err = spawn.Retry(ctx, func() (err error) {
 		p, err = spawn.Start(command, a.o.Boot, func(id spawn.ID) error {

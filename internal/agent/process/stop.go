@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"linuxha/internal/agent/plugin"
-	"linuxha/internal/agent/spawn"
 	"linuxha/internal/core/event"
+	"linuxha/internal/host/spawn"
 )
 
 // stop returns when nothing of the service is left.

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"syscall"
 
-	"linuxha/internal/agent/spawn"
+	"linuxha/internal/host/spawn"
 )
 
 const (
@@ -119,7 +119,7 @@ func (h Host) startHook(run uint64) error {
 		return err
 	}
 	defer log.Close()
-	_, err = spawn.Start(spawn.Command{
+	_, err = spawn.Start(spawn.Program{
 		Args: []string{"/bin/sh", "-c", `date "+--- %F %T"; "$0"; echo $? >"$1"`, h.path(hookFile), h.path(statusFile)},
 		Env:  []string{"PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "HOME=/root"},
 		Dir:  "/", Output: log,

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"linuxha/internal/agent/said"
-	"linuxha/internal/protect"
+	"linuxha/internal/host/spawn"
 )
 
 // Host is the machine of a node.
@@ -74,7 +74,7 @@ func (h Host) systemctl(ctx context.Context, failure string, args ...string) (st
 	}
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
-	cmd := protect.Command(ctx, "systemctl", args...)
+	cmd := spawn.Command(ctx, "systemctl", args...)
 	cmd.Env = append(cmd.Environ(), "SYSTEMCTL_SKIP_AUTO_SOFT_REBOOT=1") // a soft reboot keeps the kernel and the boot ID
 	out, err := cmd.CombinedOutput()
 	if err != nil {

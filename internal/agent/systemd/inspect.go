@@ -12,7 +12,7 @@ import (
 	"strings"
 
 	"linuxha/internal/driver/sockets"
-	"linuxha/internal/protect"
+	"linuxha/internal/host/spawn"
 )
 
 // State is what systemd and the kernel say of a unit.
@@ -67,7 +67,7 @@ func socketsOf(group string) map[string]bool {
 
 // systemctl enables or disables a unit. Unlike the bus, it includes an init script of the same name.
 func systemctl(ctx context.Context, verb, unit string) error {
-	if out, err := protect.Command(ctx, "systemctl", verb, "--", unit).CombinedOutput(); err != nil {
+	if out, err := spawn.Command(ctx, "systemctl", verb, "--", unit).CombinedOutput(); err != nil {
 		return fmt.Errorf("%s %s: %w: %.200q", verb, unit, err, strings.TrimSpace(string(out)))
 	}
 	return nil

@@ -11,7 +11,7 @@ import (
 
 	"linuxha/internal/agent/logtail"
 	"linuxha/internal/agent/said"
-	"linuxha/internal/protect"
+	"linuxha/internal/host/spawn"
 )
 
 // maxJournalLine bounds the length of a line, in bytes.
@@ -72,7 +72,7 @@ const afterCursor = "--after-cursor="
 func flushJournal(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()
-	_ = protect.Command(ctx, "journalctl", "--sync").Run()
+	_ = spawn.Command(ctx, "journalctl", "--sync").Run()
 }
 
 func timeOption(name string, t time.Time) string {
@@ -82,7 +82,7 @@ func timeOption(name string, t time.Time) string {
 // journalctl writes the entries of a unit that args select.
 func journalctl(ctx context.Context, name string, out io.Writer, args ...string) error {
 	var stderr bytes.Buffer
-	c := protect.Command(ctx, "journalctl", append(args, "--unit="+Unit(name), "--output=short-iso", "--no-hostname", "--all", "--quiet", "--no-pager")...)
+	c := spawn.Command(ctx, "journalctl", append(args, "--unit="+Unit(name), "--output=short-iso", "--no-hostname", "--all", "--quiet", "--no-pager")...)
 	c.Stdout, c.Stderr = out, &stderr
 	if err := c.Run(); err != nil {
 		return fmt.Errorf("read the journal of %s: %s", Unit(name), said.Why(err.Error(), stderr.String()))

@@ -10,9 +10,9 @@ import (
 	"strings"
 
 	"linuxha/internal/agent/plugin"
-	"linuxha/internal/agent/spawn"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/host/spawn"
 )
 
 var _ plugin.Finder = (*Agent)(nil)

@@ -11,8 +11,8 @@ import (
 
 	"github.com/coreos/go-systemd/v22/dbus"
 
-	"linuxha/internal/agent/spawn"
 	"linuxha/internal/cluster"
+	"linuxha/internal/host/spawn"
 )
 
 // forkingServers start new workers at each reload. Their units only send a signal, so systemd reports

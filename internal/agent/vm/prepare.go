@@ -14,7 +14,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/core/event"
-	"linuxha/internal/platform"
+	"linuxha/internal/host/platform"
 )
 
 // Prepare reports what would keep the guest from starting on this node.

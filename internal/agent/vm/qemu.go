@@ -10,9 +10,9 @@ import (
 	"syscall"
 	"time"
 
-	"linuxha/internal/agent/spawn"
 	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/core/event"
+	"linuxha/internal/host/spawn"
 )
 
 // qemu is the process of a guest.

@@ -20,10 +20,10 @@ import (
 
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/agent/records"
-	"linuxha/internal/agent/spawn"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/core/event"
+	"linuxha/internal/host/spawn"
 )
 
 // Agent runs the operations of ha:vm.

@@ -9,11 +9,11 @@ import (
 
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/agent/process"
-	"linuxha/internal/agent/spawn"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/cluster/settings"
 	"linuxha/internal/core/event"
+	"linuxha/internal/host/spawn"
 )
 
 // subcommand makes this binary the server.

@@ -13,10 +13,10 @@ import (
 
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/agent/process"
-	"linuxha/internal/agent/spawn"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/core/event"
+	"linuxha/internal/host/spawn"
 )
 
 // TestMain is also the server, as cmd/ha is.

@@ -18,8 +18,8 @@ import (
 	"github.com/vishvananda/netlink/nl"
 	"golang.org/x/sys/unix"
 
+	"linuxha/internal/host/spawn"
 	"linuxha/internal/policy/balance"
-	"linuxha/internal/protect"
 )
 
 // patience bounds one run of nft.
@@ -112,7 +112,7 @@ func run(script string, options ...string) error {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
-	cmd := protect.Command(ctx, program, append(options, "-f", "-")...)
+	cmd := spawn.Command(ctx, program, append(options, "-f", "-")...)
 	cmd.Stdin = strings.NewReader(script)
 	output, err := cmd.CombinedOutput()
 	if first, _, _ := strings.Cut(string(output), "\n"); err != nil && first != "" {

@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/host/spawn"
 	"linuxha/internal/managers"
 	"linuxha/internal/pacemaker"
-	"linuxha/internal/protect"
 )
 
 // ToolTime limits one run of a program.
@@ -33,7 +33,7 @@ func Run(ctx context.Context, name string, args ...string) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, ToolTime)
 	defer cancel()
 	var stderr bytes.Buffer
-	cmd := protect.Command(ctx, path, args...)
+	cmd := spawn.Command(ctx, path, args...)
 	// CIB_file, CIB_shadow and CIB_server would point the tools away from the running cluster.
 	cmd.Env = slices.DeleteFunc(cmd.Environ(), func(v string) bool { return strings.HasPrefix(v, "CIB_") })
 	cmd.Stderr = &stderr

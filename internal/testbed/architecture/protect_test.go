@@ -14,7 +14,7 @@ import (
 func TestTheDaemonStartsProgramsUnprotected(t *testing.T) {
 	direct := regexp.MustCompile(`\b(exec\.Command(Context)?|os\.StartProcess)\(`)
 	exempt := []string{
-		"agent/spawn/spawn.go",              // calls protect.Release
+		"agent/spawn/spawn.go",              // calls spawn.Release
 		"agent/spawn/tether.go",             // its guard must outlive the daemon
 		"agent/postgres/disktest/worker.go", // a busy CPU must not look like a hung disk
 		"daemon/restart.go",                 // checks the successor, which must also work on a busy host
@@ -30,7 +30,7 @@ func TestTheDaemonStartsProgramsUnprotected(t *testing.T) {
 			}
 			source, err := fs.ReadFile(internal, path)
 			if call := direct.Find(source); call != nil {
-				t.Errorf("internal/%s calls %s): use protect.Command", path, call)
+				t.Errorf("internal/%s calls %s): use spawn.Command", path, call)
 			}
 			return err
 		})

@@ -11,11 +11,10 @@ import (
 
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/agent/said"
-	"linuxha/internal/agent/spawn"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/settings"
+	"linuxha/internal/host/spawn"
 	"linuxha/internal/policy/claim"
-	"linuxha/internal/protect"
 )
 
 // maxOutput is how much of the end of a command's output is logged.
@@ -46,7 +45,7 @@ func execute(ctx context.Context, c claim.Config, command claim.Command, node, r
 	words := wordsOf(c, command)
 	root, _ := spawn.LookUpAccount("root", "") // for HOME, where providers' tools keep their credentials
 	err := spawn.Retry(ctx, func() error {
-		cmd := protect.Command(ctx, words[0], words[1:]...)
+		cmd := spawn.Command(ctx, words[0], words[1:]...)
 		cmd.Env = append([]string{"PATH=" + os.Getenv("PATH"), "HA_ADDRESS=" + c.Address, "HA_NODE=" + node, "HA_RESOURCE=" + resource}, root.Environment...)
 		cmd.Dir, cmd.Stdout, cmd.Stderr, cmd.WaitDelay = "/", &output, &output, time.Second
 		return spawn.RunTethered(cmd)

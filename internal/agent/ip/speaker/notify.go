@@ -13,10 +13,9 @@ import (
 	"time"
 
 	"linuxha/internal/agent/plugin"
-	"linuxha/internal/agent/spawn"
 	"linuxha/internal/cluster/settings"
+	"linuxha/internal/host/spawn"
 	"linuxha/internal/policy/vrrp"
-	"linuxha/internal/protect"
 )
 
 const (
@@ -91,7 +90,7 @@ func (n notification) run() error {
 	if err != nil {
 		return err
 	}
-	cmd := protect.Command(ctx, n.words[0], n.words[1:]...)
+	cmd := spawn.Command(ctx, n.words[0], n.words[1:]...)
 	cmd.Dir, cmd.Env = "/", append(as.Environment, "PATH="+os.Getenv("PATH"))
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Credential: as.Credential}
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"slices"
 
-	"linuxha/internal/agent/spawn"
 	"linuxha/internal/cluster"
+	"linuxha/internal/host/spawn"
 	"linuxha/internal/policy/vrrp"
 )
 

@@ -15,9 +15,8 @@ import (
 
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/agent/postgres/datadir"
-	"linuxha/internal/agent/spawn"
 	"linuxha/internal/cluster/builtin"
-	"linuxha/internal/protect"
+	"linuxha/internal/host/spawn"
 )
 
 // Host is a host's file system.
@@ -168,7 +167,7 @@ func versionOf(ctx context.Context, program string, owner datadir.Dir) (int, err
 	if version, ok := versions.Load(key); ok {
 		return version.(int), nil
 	}
-	cmd := protect.Command(ctx, program, "--version")
+	cmd := spawn.Command(ctx, program, "--version")
 	if cmd.Dir = "/"; owner.UID != os.Geteuid() { // the owner may be able to replace the program
 		cmd.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: uint32(owner.UID), Gid: uint32(owner.GID)}}
 	}

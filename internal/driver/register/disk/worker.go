@@ -14,7 +14,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"linuxha/internal/protect"
+	"linuxha/internal/host/spawn"
 )
 
 // Direct I/O cannot be interrupted, and a process with a thread in it can neither exit nor exec. So
@@ -40,7 +40,7 @@ func init() {
 		os.Exit(0)
 	case workerName:
 		signal.Ignore(syscall.SIGHUP, syscall.SIGINT, syscall.SIGTERM) // a daemon that is stopping still needs its disks
-		_ = protect.Self()                                             // the daemon reports what the kernel refuses
+		_ = spawn.ProtectSelf()                                        // the daemon reports what the kernel refuses
 		_ = os.WriteFile("/proc/self/comm", []byte(workerName), 0)     // or ps shows "exe"
 		serve(os.Args[1], os.Stdin)
 		os.Exit(0)

@@ -1,6 +1,4 @@
-// Package protect keeps the daemon running on a host that is short of CPU or memory, and
-// keeps the programs that the daemon starts from inheriting that protection.
-package protect
+package spawn
 
 import (
 	"errors"
@@ -13,6 +11,9 @@ import (
 
 	"golang.org/x/sys/unix"
 )
+
+// The daemon must keep running on a host that is short of CPU or memory. The programs that it starts
+// must not inherit that protection.
 
 const (
 	// niceness is the highest normal priority. Real time would let API clients starve the services.
@@ -28,8 +29,8 @@ const (
 // active is set once this process may have a priority that its children must not keep.
 var active atomic.Bool
 
-// Self protects this process as far as the kernel allows. It returns what was refused, on one line.
-func Self() error {
+// ProtectSelf protects this process as far as the kernel allows. It returns what was refused, on one line.
+func ProtectSelf() error {
 	active.Store(true)
 	runtime.GOMAXPROCS(processors)
 	var refused []string

@@ -13,14 +13,14 @@ import (
 	"time"
 )
 
-func command(t *testing.T, args ...string) (Command, *os.File) {
+func command(t *testing.T, args ...string) (Program, *os.File) {
 	t.Helper()
 	out, err := os.Create(filepath.Join(t.TempDir(), "out"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { out.Close() })
-	return Command{Args: args, Env: []string{"PATH=/usr/bin:/bin"}, Output: out}, out
+	return Program{Args: args, Env: []string{"PATH=/usr/bin:/bin"}, Output: out}, out
 }
 
 func boot(t *testing.T) string {
@@ -217,7 +217,7 @@ func BenchmarkStart(b *testing.B) {
 	}
 	defer out.Close()
 	for b.Loop() {
-		p, err := Start(Command{Args: []string{"/bin/true"}, Output: out}, "b", noRecord)
+		p, err := Start(Program{Args: []string{"/bin/true"}, Output: out}, "b", noRecord)
 		if err != nil {
 			b.Fatal(err)
 		}
@@ -232,7 +232,7 @@ func BenchmarkRest(b *testing.B) {
 		b.Fatal(err)
 	}
 	defer out.Close()
-	p, err := Start(Command{Args: []string{"/bin/true"}, Output: out}, "b", noRecord)
+	p, err := Start(Program{Args: []string{"/bin/true"}, Output: out}, "b", noRecord)
 	if err != nil {
 		b.Fatal(err)
 	}

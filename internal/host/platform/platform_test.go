@@ -27,7 +27,7 @@ func TestCheck(t *testing.T) {
 }
 
 func TestTheManualStatesEachMinimum(t *testing.T) {
-	page, err := os.ReadFile("../../docs/start/install.md")
+	page, err := os.ReadFile("../../../docs/start/install.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,4 +1,4 @@
-package protect
+package spawn
 
 import (
 	"fmt"
@@ -48,7 +48,7 @@ func isolated(t *testing.T, attr *syscall.SysProcAttr) bool {
 
 // protected calls Self, and skips the test if the kernel refuses what needs the capability.
 func protected(t *testing.T, capability string) {
-	if err := Self(); err != nil && strings.Contains(err.Error(), capability) {
+	if err := ProtectSelf(); err != nil && strings.Contains(err.Error(), capability) {
 		t.Skip(err)
 	}
 }
@@ -187,7 +187,7 @@ func TestAnUnprivilegedDaemonCarriesOn(t *testing.T) {
 	if !isolated(t, &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: 65534, Gid: 65534}}) {
 		return
 	}
-	if err := Self(); err == nil || !strings.Contains(err.Error(), "CAP_SYS_RESOURCE") {
+	if err := ProtectSelf(); err == nil || !strings.Contains(err.Error(), "CAP_SYS_RESOURCE") {
 		t.Errorf("refused: %v", err)
 	}
 	if err := Command(t.Context(), "true").Run(); err != nil {

@@ -16,8 +16,6 @@ import (
 	"syscall"
 
 	"golang.org/x/sys/unix"
-
-	"linuxha/internal/protect"
 )
 
 // ID names one process for ever (process ids are used again, the triple is not), and
@@ -32,8 +30,8 @@ type ID struct {
 // MaxStdin bounds what a program can be given on its standard input: a pipe's buffer.
 const MaxStdin = 60 << 10
 
-// Command is a program to start in a session of its own.
-type Command struct {
+// Program is a program to start in a session of its own.
+type Program struct {
 	Args       []string // Args[0] is the path of the program
 	Env        []string
 	Dir        string // "" is the daemon's
@@ -53,7 +51,7 @@ const shell = "/bin/sh"
 // Start starts c. Between the creation of the process and the begin of the
 // program it calls record; if that fails, nothing runs. The process is watched
 // until it ends: see Process.Done.
-func Start(c Command, boot string, record func(ID) error) (*Process, error) {
+func Start(c Program, boot string, record func(ID) error) (*Process, error) {
 	stdin, err := stdinFile(c.Stdin)
 	if err != nil {
 		return nil, fmt.Errorf("start %s: %w", c.Args[0], err)
@@ -88,7 +86,7 @@ func Start(c Command, boot string, record func(ID) error) (*Process, error) {
 		<-p.Done()
 		return nil, fmt.Errorf("start %s: record process %d: %w", c.Args[0], p.PID, err)
 	}
-	if err = protect.Release(p.PID); err == nil {
+	if err = Release(p.PID); err == nil {
 		_, err = io.WriteString(gateWrite, "\n")
 	}
 	if err != nil {
