@@ -10,7 +10,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/daemon"
-	"linuxha/internal/diskinit"
+	"linuxha/internal/driver/register/diskinit"
 )
 
 func newTiebreaker() *cobra.Command {

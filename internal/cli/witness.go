@@ -15,7 +15,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"linuxha/internal/cluster/tiebreaker"
-	"linuxha/internal/witness"
+	"linuxha/internal/driver/register/witness"
 )
 
 func newWitness() *cobra.Command {

@@ -28,10 +28,10 @@ import (
 	"linuxha/internal/driver/store"
 	"linuxha/internal/driver/stream"
 	"linuxha/internal/driver/survey"
+	"linuxha/internal/driver/tickle"
 	"linuxha/internal/driver/watchdog"
 	"linuxha/internal/policy/fitness"
 	"linuxha/internal/spare"
-	"linuxha/internal/tickle"
 )
 
 // life is one run of one core with its drivers.

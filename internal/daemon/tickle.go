@@ -7,7 +7,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/driver/stream"
-	"linuxha/internal/tickle"
+	"linuxha/internal/driver/tickle"
 )
 
 func (d *Daemon) newTickler() *tickle.Tickler {
