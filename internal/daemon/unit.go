@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"linuxha/client"
+	"linuxha/internal/agent/sites"
 	"linuxha/internal/agent/systemd"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
-	"linuxha/internal/sites"
 )
 
 // answerUnit inspects, claims or releases a systemd unit, for 'ha protect' and 'ha unprotect'.
