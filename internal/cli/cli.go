@@ -18,7 +18,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/agent/check"
 	"linuxha/internal/cluster"
-	"linuxha/internal/crm"
+	"linuxha/internal/compat/crm"
 	"linuxha/internal/host/spawn"
 	"linuxha/internal/testbed/lab"
 )

@@ -10,11 +10,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/compat/cib"
+	"linuxha/internal/compat/keepalived"
+	"linuxha/internal/compat/patroni"
 	"linuxha/internal/config"
-	"linuxha/internal/config/foreign"
-	"linuxha/internal/config/patroni"
 	"linuxha/internal/daemon"
-	"linuxha/internal/pacemaker"
 )
 
 func newConfig() *cobra.Command {
@@ -173,11 +173,11 @@ func unusable(path string, err error) error {
 
 // otherFormat says what a text is that is no configuration of ours, "" if it may be one.
 func otherFormat(text string) string {
-	if pacemaker.IsCIB(text) {
+	if cib.IsCIB(text) {
 		return "a CIB"
 	}
 	if patroni.Recognizes(text) {
 		return "a configuration of Patroni"
 	}
-	return foreign.Name(text)
+	return keepalived.Name(text)
 }

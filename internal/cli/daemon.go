@@ -13,7 +13,7 @@ import (
 	sd "github.com/coreos/go-systemd/v22/daemon"
 	"github.com/spf13/cobra"
 
-	"linuxha/internal/crm"
+	"linuxha/internal/compat/crm"
 	"linuxha/internal/daemon"
 	"linuxha/internal/healthport"
 	"linuxha/internal/host/spawn"

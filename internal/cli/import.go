@@ -10,13 +10,13 @@ import (
 	"github.com/spf13/cobra"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/compat/cib"
+	"linuxha/internal/compat/cibimport"
+	"linuxha/internal/compat/cibimport/sbd"
+	"linuxha/internal/compat/corosync"
+	"linuxha/internal/compat/patroni"
 	"linuxha/internal/config"
-	"linuxha/internal/config/convert"
-	"linuxha/internal/config/corosync"
-	"linuxha/internal/config/patroni"
-	"linuxha/internal/config/sbd"
 	"linuxha/internal/host/document"
-	"linuxha/internal/pacemaker"
 )
 
 func newImport() *cobra.Command {
@@ -101,7 +101,7 @@ func importFile(file string, o importOptions, shown func(*cluster.Config) (*clus
 	if err != nil {
 		return nil, err
 	}
-	switch isCIB := pacemaker.IsCIB(text); {
+	switch isCIB := cib.IsCIB(text); {
 	case !isCIB && o.sbd+o.corosync != "":
 		return nil, usage("%s is not a CIB, and --corosync or --sbd needs one; save it with 'cibadmin --query'", file)
 	case !isCIB && patroni.Recognizes(text):
@@ -117,28 +117,28 @@ func importFile(file string, o importOptions, shown func(*cluster.Config) (*clus
 }
 
 func importCIB(file, text string, o importOptions, shown func(*cluster.Config) (*cluster.Config, error)) (*imported, error) {
-	cib, err := pacemaker.Parse(text, pacemaker.Options{Lenient: true})
+	doc, err := cib.Parse(text, cib.Options{Lenient: true})
 	if err != nil {
 		return nil, usage("read %s as a CIB: %w", file, err)
 	}
 	x := &imported{Remarks: []config.Remark{}}
-	for _, w := range cib.Warnings {
+	for _, w := range doc.Warnings {
 		x.Remarks = append(x.Remarks, config.Remark{Kind: config.LeftOut, At: fmt.Sprintf("%s:%d:%d", file, w.Line, w.Column), Text: w.Text})
 	}
-	name := cmp.Or(o.name, cib.Config.Name)
+	name := cmp.Or(o.name, doc.Config.Name)
 	if name == "" {
 		name = "cluster"
 		x.Remarks = append(x.Remarks, config.Remark{Kind: config.SpelledOut, At: "cluster " + name, Text: "the CIB names no cluster; specify it with --name"})
 	}
-	files := convert.Options{Disabled: &cluster.Config{}}
+	files := cibimport.Options{Disabled: &cluster.Config{}}
 	if files.SBD, err = readFlagFile(o.sbd, "sbd's settings", sbd.ParseSettings); err != nil {
 		return nil, err
 	}
 	if files.Corosync, err = readFlagFile(o.corosync, "Corosync's settings", corosync.Parse); err != nil {
 		return nil, err
 	}
-	x.Remarks = append(x.Remarks, convert.CIB(&cib.Config, &cib.Status, files)...)
-	cfg, err := shown(&cib.Config)
+	x.Remarks = append(x.Remarks, cibimport.CIB(&doc.Config, &doc.Status, files)...)
+	cfg, err := shown(&doc.Config)
 	if err != nil {
 		return nil, err
 	}
@@ -188,7 +188,7 @@ func readImported(file string) (string, error) {
 		defer f.Close()
 		in = f
 	}
-	text, err := document.Read(in, pacemaker.MaxSize)
+	text, err := document.Read(in, cib.MaxSize)
 	if err != nil {
 		return "", usage("read %s: %w", file, err)
 	}

@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/compat/keepalived"
 	"linuxha/internal/config"
-	"linuxha/internal/config/foreign"
 	"linuxha/internal/daemon"
 )
 
@@ -19,18 +19,18 @@ func importForeign(file, text string, o importOptions, shown func(*cluster.Confi
 	if err != nil {
 		return nil, err
 	}
-	in := foreign.Input{File: main, Cluster: cmp.Or(o.name, "cluster"), Root: os.DirFS("/")}
+	in := keepalived.Input{File: main, Cluster: cmp.Or(o.name, "cluster"), Root: os.DirFS("/")}
 	in.HasUser = func(name string) bool {
 		_, err := user.Lookup(name)
 		return err == nil
 	}
-	in.Beside = func(name string) (foreign.File, error) {
+	in.Beside = func(name string) (keepalived.File, error) {
 		if file == "-" { // the working directory has nothing to do with it
-			return foreign.File{}, usage("standard input has no directory")
+			return keepalived.File{}, usage("standard input has no directory")
 		}
 		name = filepath.Join(filepath.Dir(file), name)
 		text, err := readImported(name)
-		return foreign.File{Name: name, Text: text}, err
+		return keepalived.File{Name: name, Text: text}, err
 	}
 	for _, peer := range o.peers {
 		node, peerFile, peerText, err := readPeer(peer, file, text)
@@ -44,7 +44,7 @@ func importForeign(file, text string, o importOptions, shown func(*cluster.Confi
 		f.Copied = node != peer
 		in.Peers = append(in.Peers, f)
 	}
-	cfg, remarks, err := foreign.Read(in)
+	cfg, remarks, err := keepalived.Read(in)
 	if err != nil {
 		return nil, usage("read %s: %w", file, err)
 	}
@@ -68,8 +68,8 @@ func readPeer(peer, mainFile, mainText string) (node, file, text string, err err
 }
 
 // hostFile describes the file of a host, which is given as NODE or NODE@ID.
-func hostFile(file, text, host string) (foreign.File, error) {
+func hostFile(file, text, host string) (keepalived.File, error) {
 	dir, err := filepath.Abs(filepath.Dir(file))
 	node, id, _ := strings.Cut(host, "@")
-	return foreign.File{Name: file, Text: text, Dir: dir, Node: node, ConfigID: id}, err
+	return keepalived.File{Name: file, Text: text, Dir: dir, Node: node, ConfigID: id}, err
 }

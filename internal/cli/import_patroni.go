@@ -3,7 +3,7 @@ package cli
 import (
 	"strings"
 
-	"linuxha/internal/config/patroni"
+	"linuxha/internal/compat/patroni"
 )
 
 func importPatroni(file, text string, o importOptions) (*imported, error) {

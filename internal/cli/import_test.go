@@ -42,7 +42,7 @@ func TestImport(t *testing.T) {
 		code       int
 	}{
 		{"shop", shop, ExitOK},
-		{"everything", "../pacemaker/testdata/everything.xml", ExitFailure},
+		{"everything", "../compat/cib/testdata/everything.xml", ExitFailure},
 		{"old", "testdata/import/old.xml", ExitFailure},
 		{"guests", "testdata/import/guests.xml", ExitFailure},
 	}

@@ -7,8 +7,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"linuxha/internal/migrate"
-	"linuxha/internal/migrate/steps"
+	"linuxha/internal/compat/migrate"
+	"linuxha/internal/compat/migrate/steps"
 )
 
 func newMigrate() *cobra.Command {

@@ -11,8 +11,8 @@ import (
 
 	"linuxha/internal/api"
 	"linuxha/internal/cluster/builtin"
+	"linuxha/internal/compat/crm"
 	"linuxha/internal/config"
-	"linuxha/internal/crm"
 	"linuxha/internal/ops"
 	"linuxha/internal/view/health"
 )

@@ -17,10 +17,10 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/fencesafety"
 	"linuxha/internal/cluster/settings"
+	"linuxha/internal/compat/cib"
 	"linuxha/internal/config"
 	"linuxha/internal/host/document"
 	"linuxha/internal/ops"
-	"linuxha/internal/pacemaker"
 	"linuxha/internal/policy/placement"
 	"linuxha/internal/scheduler"
 	"linuxha/internal/scheduler/drawing"
@@ -237,17 +237,17 @@ func (o *simulateOptions) readCluster(s *simulation, file, text string) error {
 	if o.status != "" {
 		return usage("--status is only for a configuration; %s contains its own status", file)
 	}
-	cib, err := pacemaker.Parse(text, pacemaker.Options{Lenient: true})
+	doc, err := cib.Parse(text, cib.Options{Lenient: true})
 	if err != nil {
 		return usage("read %s: %w", file, err)
 	}
-	s.config, s.status, s.voters = &cib.Config, &cib.Status, nil
+	s.config, s.status, s.voters = &doc.Config, &doc.Status, nil
 	for _, n := range s.status.Nodes {
 		if !n.Remote && !slices.Contains([]string{"", "offline", "0"}, n.Crmd) {
 			s.voters = append(s.voters, n.Name)
 		}
 	}
-	for _, w := range cib.Warnings {
+	for _, w := range doc.Warnings {
 		s.Warnings = append(s.Warnings, file+":"+w.String())
 	}
 	return nil
@@ -352,7 +352,7 @@ func readSituation(file string) (*cluster.State, error) {
 	}
 	defer f.Close()
 	state := &cluster.State{}
-	d := json.NewDecoder(io.LimitReader(f, pacemaker.MaxSize))
+	d := json.NewDecoder(io.LimitReader(f, cib.MaxSize))
 	d.DisallowUnknownFields()
 	if err := d.Decode(state); err != nil {
 		return nil, usage("read situation from %s: %w", file, err)
@@ -370,18 +370,18 @@ func readCIB(file string) (isCIB bool, text string, err error) {
 	if info.IsDir() || strings.HasSuffix(file, ".hcl") || strings.HasSuffix(file, ".json") {
 		return false, "", nil
 	}
-	if info.Size() > pacemaker.MaxSize {
-		return false, "", usage("%s is larger than %d MiB", file, pacemaker.MaxSize>>20)
+	if info.Size() > cib.MaxSize {
+		return false, "", usage("%s is larger than %d MiB", file, cib.MaxSize>>20)
 	}
 	f, err := os.Open(file)
 	if err == nil {
 		defer f.Close()
-		text, err = document.Read(f, pacemaker.MaxSize)
+		text, err = document.Read(f, cib.MaxSize)
 	}
 	if err != nil {
 		return false, "", fmt.Errorf("read %s: %w", file, err)
 	}
-	return pacemaker.IsCIB(text), text, nil
+	return cib.IsCIB(text), text, nil
 }
 
 // freshStatus is a cluster of all configured nodes, up, with nothing known to run.

@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/compat/cib"
 	"linuxha/internal/config"
-	"linuxha/internal/pacemaker"
 )
 
 // A circle of orders is taken over as it is, and the remarks say that it will be refused.
@@ -29,7 +29,7 @@ func TestAdoptCircle(t *testing.T) {
 // FuzzAdopt: no CIB crashes what makes a configuration of it; the text is accepted
 // unless the remarks say what is to be mended, and is printed the same again.
 func FuzzAdopt(f *testing.F) {
-	for _, file := range []string{"../cli/testdata/import/old.xml", "../cli/testdata/simulate/shop.xml", "../pacemaker/testdata/everything.xml"} {
+	for _, file := range []string{"../cli/testdata/import/old.xml", "../cli/testdata/simulate/shop.xml", "../compat/cib/testdata/everything.xml"} {
 		data, err := os.ReadFile(file)
 		if err != nil {
 			f.Fatal(err)
@@ -37,11 +37,11 @@ func FuzzAdopt(f *testing.F) {
 		f.Add(data)
 	}
 	f.Fuzz(func(t *testing.T, data []byte) {
-		cib, err := pacemaker.Parse(string(data), pacemaker.Options{Lenient: true})
+		doc, err := cib.Parse(string(data), cib.Options{Lenient: true})
 		if err != nil {
 			return
 		}
-		text, remarks := config.Adopt(&cib.Config, "c")
+		text, remarks := config.Adopt(&doc.Config, "c")
 		toMend := false
 		for _, r := range remarks {
 			toMend = toMend || r.Kind == config.ToMend

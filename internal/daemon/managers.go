@@ -11,11 +11,11 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/compat/detect"
+	"linuxha/internal/compat/migrate/host"
+	"linuxha/internal/compat/migrate/steps"
 	"linuxha/internal/config"
 	"linuxha/internal/host/cadence"
-	"linuxha/internal/managers"
-	"linuxha/internal/migrate/host"
-	"linuxha/internal/migrate/steps"
 	"linuxha/internal/view/health"
 )
 
@@ -73,7 +73,7 @@ func (d *Daemon) findManagers() {
 		for _, u := range config.Uses(cfg) {
 			uses = append(uses, u.AgentUse)
 		}
-		for _, c := range managers.Local(string(d.root)).Find(uses) {
+		for _, c := range detect.Local(string(d.root)).Find(uses) {
 			facts.Conflicts = append(facts.Conflicts, c.Problem())
 		}
 	}
@@ -83,7 +83,7 @@ func (d *Daemon) findManagers() {
 // withConflicts adds to the problems of uses that another manager controls them too.
 func (d *Daemon) withConflicts(problems []cluster.AgentProblem, uses []cluster.AgentUse) []cluster.AgentProblem {
 	problems = slices.Clip(problems)
-	for _, c := range managers.Local(string(d.root)).Find(uses) {
+	for _, c := range detect.Local(string(d.root)).Find(uses) {
 		problems = append(problems, c.Problem())
 	}
 	return problems

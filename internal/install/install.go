@@ -13,7 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"linuxha/internal/crm"
+	"linuxha/internal/compat/crm"
 	"linuxha/internal/daemon"
 )
 

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"linuxha/internal/pacemaker"
+	"linuxha/internal/compat/cib"
 )
 
 // "after" is ordered after a cloned group of p and q, whose instance on n1 is in maintenance.
@@ -35,7 +35,7 @@ func TestAFailedStartInMaintenanceHoldsDependents(t *testing.T) {
 				history:     map[string]string{"n1": tt.n1 + off("after"), "n2": tt.n2 + off("after")},
 				attributes:  map[string]string{"n1": `<nvpair id="m" name="maintenance" value="true"/>`},
 			}
-			doc, err := pacemaker.Parse(c.document(), pacemaker.Options{})
+			doc, err := cib.Parse(c.document(), cib.Options{})
 			if err != nil {
 				t.Fatal(err)
 			}

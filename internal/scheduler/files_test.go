@@ -6,13 +6,13 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/pacemaker"
+	"linuxha/internal/compat/cib"
 	"linuxha/internal/scheduler"
 )
 
 // A password that stands in a file is read by the node, so the plan has to name the file.
 func TestParametersFromFiles(t *testing.T) {
-	in, err := pacemaker.Parse(situation("", "", "", ""), pacemaker.Options{})
+	in, err := cib.Parse(situation("", "", "", ""), cib.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}

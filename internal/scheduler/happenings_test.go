@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/pacemaker"
+	"linuxha/internal/compat/cib"
 	"linuxha/internal/scheduler"
 	"linuxha/internal/scheduler/rehearsal"
 	"linuxha/internal/testbed/cibtest"
@@ -118,11 +118,11 @@ func TestHappenings(t *testing.T) {
 // read makes a cluster to which things happen of a CIB.
 func read(t *testing.T, name string, seed uint64, data []byte, now time.Time) *changing {
 	t.Helper()
-	cib, err := pacemaker.Parse(string(data), pacemaker.Options{Lenient: true})
+	doc, err := cib.Parse(string(data), cib.Options{Lenient: true})
 	if err != nil {
 		t.Fatalf("%s: %v", name, err)
 	}
-	return &changing{Rand: rand.New(rand.NewPCG(seed, 1)), problem: problem{&cib.Config, &cib.Status}, now: now}
+	return &changing{Rand: rand.New(rand.NewPCG(seed, 1)), problem: problem{&doc.Config, &doc.Status}, now: now}
 }
 
 // run lets twelve things happen, and makes a plan after each.

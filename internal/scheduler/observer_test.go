@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"linuxha/internal/pacemaker"
+	"linuxha/internal/compat/cib"
 	"linuxha/internal/scheduler"
 	"linuxha/internal/scheduler/rehearsal"
 	"linuxha/internal/testbed/cibtest"
@@ -18,16 +18,16 @@ func TestObserverSharesWhatIsTheSame(t *testing.T) {
 	now := time.Date(2026, 7, 1, 0, 0, 0, 0, time.UTC)
 	for seed := range uint64(400) {
 		document := cibtest.Generate(seed, cibtest.Limits{Nodes: 8, Resources: 25}).Document.Bytes()
-		cib, err := pacemaker.Parse(string(document), pacemaker.Options{Lenient: true})
+		doc, err := cib.Parse(string(document), cib.Options{Lenient: true})
 		if err != nil {
 			t.Fatal(err)
 		}
-		plan, observer, err := scheduler.Decide(&cib.Config, &cib.Status, now, scheduler.Options{})
+		plan, observer, err := scheduler.Decide(&doc.Config, &doc.Status, now, scheduler.Options{})
 		if err != nil {
 			t.Fatal(err)
 		}
-		after := rehearsal.Run(&cib.Status, plan, now, nil).Status
-		shared, fresh := observer.Observe(after), scheduler.Observe(&cib.Config, after, now)
+		after := rehearsal.Run(&doc.Status, plan, now, nil).Status
+		shared, fresh := observer.Observe(after), scheduler.Observe(&doc.Config, after, now)
 		if !reflect.DeepEqual(shared, fresh) {
 			t.Errorf("seed %d: the observer sees\n%s\na new reading\n%s", seed, describe(shared), describe(fresh))
 		}

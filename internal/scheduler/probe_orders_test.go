@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/pacemaker"
+	"linuxha/internal/compat/cib"
 )
 
 // orderCase is a small cluster and what must, or must not, wait for what in its plan,
@@ -103,7 +103,7 @@ func TestProbeOrders(t *testing.T) {
 func testOrders(t *testing.T, cases []orderCase) {
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
-			doc, err := pacemaker.Parse(c.document(), pacemaker.Options{})
+			doc, err := cib.Parse(c.document(), cib.Options{})
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/pacemaker"
+	"linuxha/internal/compat/cib"
 	"linuxha/internal/scheduler"
 )
 
@@ -29,9 +29,9 @@ func situation(constraints, meta, attributes, history string) string {
 <status>` + node("1", "n1") + node("2", "n2") + node("3", "n3") + `</status></cib>`
 }
 
-func decide(t *testing.T, cib string) map[string]cluster.Reason {
+func decide(t *testing.T, doc string) map[string]cluster.Reason {
 	t.Helper()
-	in, err := pacemaker.Parse(cib, pacemaker.Options{})
+	in, err := cib.Parse(doc, cib.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}

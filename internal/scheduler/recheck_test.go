@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"linuxha/internal/pacemaker"
+	"linuxha/internal/compat/cib"
 	"linuxha/internal/scheduler"
 )
 
@@ -29,7 +29,7 @@ func TestRecheck(t *testing.T) {
 			time.Unix(1782860000+2*3600+1, 0)},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			in, err := pacemaker.Parse(c.cib, pacemaker.Options{Lenient: true})
+			in, err := cib.Parse(c.cib, cib.Options{Lenient: true})
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/pacemaker"
+	"linuxha/internal/compat/cib"
 )
 
 // "old" runs on n1 and is no longer configured.
@@ -20,7 +20,7 @@ func TestARenamedResourceIsProbedAfterItsStop(t *testing.T) {
 		options: `<nvpair id="o1" name="stonith-enabled" value="false"/>`,
 		history: map[string]string{"n1": result("old", "start", 0) + result("known", "start", 0), "n2": result("old", "monitor", 7)},
 	}
-	doc, err := pacemaker.Parse(c.document(), pacemaker.Options{})
+	doc, err := cib.Parse(c.document(), cib.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}

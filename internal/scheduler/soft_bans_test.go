@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/pacemaker"
+	"linuxha/internal/compat/cib"
 	"linuxha/internal/scheduler"
 	"linuxha/internal/scheduler/rehearsal"
 )
@@ -54,14 +54,14 @@ func TestSoftBans(t *testing.T) {
 		{name: "an instance returns", clone: true, loops: []string{"n2"}, after: backoff, want: "n1 n2 n3"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			cib := situation(c.constraints, `<meta_attributes id="m"><nvpair id="s" name="resource-stickiness" value="1"/></meta_attributes>`, "", runningWeb)
+			doc := situation(c.constraints, `<meta_attributes id="m"><nvpair id="s" name="resource-stickiness" value="1"/></meta_attributes>`, "", runningWeb)
 			if c.clone {
-				cib = strings.NewReplacer(`<primitive id="web"`, `<clone id="webs"><primitive id="web"`, "</resources>", "</clone></resources>").Replace(cib)
+				doc = strings.NewReplacer(`<primitive id="web"`, `<clone id="webs"><primitive id="web"`, "</resources>", "</clone></resources>").Replace(doc)
 			}
 			if c.storeLoops {
-				cib = strings.Replace(cib, "</resources>", `<primitive id="store" class="ocf" provider="pacemaker" type="Dummy"/></resources>`, 1)
+				doc = strings.Replace(doc, "</resources>", `<primitive id="store" class="ocf" provider="pacemaker" type="Dummy"/></resources>`, 1)
 			}
-			in, err := pacemaker.Parse(cib, pacemaker.Options{})
+			in, err := cib.Parse(doc, cib.Options{})
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/compat/cib"
 	"linuxha/internal/config"
-	"linuxha/internal/pacemaker"
 	"linuxha/internal/policy/placement"
 	"linuxha/internal/scheduler"
 )
@@ -25,8 +25,8 @@ func TestUnitTimeoutIsOnlyADefault(t *testing.T) {
 		{"init script", "lsb", "", cluster.OriginNative, 20 * time.Second},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			cib := strings.Replace(situation("", c.operations, "", ""), `id="web" class="ocf" provider="pacemaker"`, `id="web" class="`+c.class+`"`, 1)
-			in, err := pacemaker.Parse(cib, pacemaker.Options{})
+			doc := strings.Replace(situation("", c.operations, "", ""), `id="web" class="ocf" provider="pacemaker"`, `id="web" class="`+c.class+`"`, 1)
+			in, err := cib.Parse(doc, cib.Options{})
 			if err != nil {
 				t.Fatal(err)
 			}

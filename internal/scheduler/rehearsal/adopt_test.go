@@ -13,8 +13,8 @@ import (
 	gocmp "github.com/google/go-cmp/cmp"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/compat/cib"
 	"linuxha/internal/config"
-	"linuxha/internal/pacemaker"
 	"linuxha/internal/scheduler/rehearsal"
 	"linuxha/internal/testbed/recordedtest"
 )
@@ -37,11 +37,11 @@ func TestAdoptedConfigurationsDecideTheSame(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		cib, err := pacemaker.Parse(string(data), pacemaker.Options{Lenient: true})
+		doc, err := cib.Parse(string(data), cib.Options{Lenient: true})
 		if err != nil {
 			t.Fatal(err)
 		}
-		text, remarks := config.Adopt(&cib.Config, cmp.Or(cib.Config.Name, "c"))
+		text, remarks := config.Adopt(&doc.Config, cmp.Or(doc.Config.Name, "c"))
 		adopted, err := config.Parse(config.Source{Name: c.Name, Text: text})
 		if mend := slices.ContainsFunc(remarks, func(r config.Remark) bool { return r.Kind == config.ToMend }); mend != (err != nil) {
 			t.Errorf("%s: the remarks are %v, and reading the text says: %v", c.Name, remarks, err)
@@ -52,10 +52,10 @@ func TestAdoptedConfigurationsDecideTheSame(t *testing.T) {
 			continue
 		}
 		for i := range adopted.Nodes { // the recorded status knows nodes by their ids
-			adopted.Nodes[i].ID = cib.Config.Nodes[i].ID
+			adopted.Nodes[i].ID = doc.Config.Nodes[i].ID
 		}
-		cib.Status.Nodes = slices.DeleteFunc(cib.Status.Nodes, func(s cluster.NodeStatus) bool { // with us all that there is counts
-			return !s.Remote && !slices.ContainsFunc(cib.Config.Nodes, func(n cluster.Node) bool { return n.Name == s.Name })
+		doc.Status.Nodes = slices.DeleteFunc(doc.Status.Nodes, func(s cluster.NodeStatus) bool { // with us all that there is counts
+			return !s.Remote && !slices.ContainsFunc(doc.Config.Nodes, func(n cluster.Node) bool { return n.Name == s.Name })
 		})
 		if slices.ContainsFunc(remarks, func(r config.Remark) bool {
 			return r.Kind == config.Differs && strings.HasPrefix(r.Text, "fencing is on")
@@ -70,8 +70,8 @@ func TestAdoptedConfigurationsDecideTheSame(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		cib.Status.HaveWatchdog = cib.Config.At(now).Cluster().HaveWatchdog
-		want, got := decisions(t, &cib.Config, cib, now), decisions(t, adopted, cib, now)
+		doc.Status.HaveWatchdog = doc.Config.At(now).Cluster().HaveWatchdog
+		want, got := decisions(t, &doc.Config, doc, now), decisions(t, adopted, doc, now)
 		if why := mindsLeftOut[c.Name]; why != "" {
 			if want == got {
 				t.Errorf("%s: decides the same in spite of %s", c.Name, why)
@@ -90,10 +90,10 @@ func TestAdoptedConfigurationsDecideTheSame(t *testing.T) {
 	}
 }
 
-func decisions(t *testing.T, cfg *cluster.Config, cib *pacemaker.CIB, now time.Time) string {
+func decisions(t *testing.T, cfg *cluster.Config, doc *cib.CIB, now time.Time) string {
 	t.Helper()
 	var out bytes.Buffer
-	if err := rehearsal.WriteJudge(&out, cfg, &cib.Status, now); err != nil {
+	if err := rehearsal.WriteJudge(&out, cfg, &doc.Status, now); err != nil {
 		t.Fatal(err)
 	}
 	return out.String()

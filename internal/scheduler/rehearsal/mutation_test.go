@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"linuxha/internal/pacemaker"
+	"linuxha/internal/compat/cib"
 	"linuxha/internal/scheduler/rehearsal"
 	"linuxha/internal/testbed/cibtest"
 	"linuxha/internal/testbed/recordedtest"
@@ -85,12 +85,12 @@ func decideMutated(data []byte, c recordedCase) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	cib, err := pacemaker.Parse(string(data), pacemaker.Options{Lenient: true})
+	doc, err := cib.Parse(string(data), cib.Options{Lenient: true})
 	if err != nil {
 		return nil, err
 	}
 	var out bytes.Buffer
-	err = rehearsal.WriteJudge(&out, &cib.Config, &cib.Status, now)
+	err = rehearsal.WriteJudge(&out, &doc.Config, &doc.Status, now)
 	return out.Bytes(), err
 }
 

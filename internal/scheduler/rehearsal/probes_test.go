@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"linuxha/internal/pacemaker"
+	"linuxha/internal/compat/cib"
 	"linuxha/internal/scheduler/rehearsal"
 )
 
@@ -21,12 +21,12 @@ func TestReplicasAreKnownBeforeOneRestarts(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	cib, err := pacemaker.Parse(string(data), pacemaker.Options{Lenient: true})
+	doc, err := cib.Parse(string(data), cib.Options{Lenient: true})
 	if err != nil {
 		t.Fatal(err)
 	}
 	var out bytes.Buffer
-	if err := rehearsal.WriteJudge(&out, &cib.Config, &cib.Status, time.Date(2026, 7, 1, 0, 0, 0, 0, time.UTC)); err != nil {
+	if err := rehearsal.WriteJudge(&out, &doc.Config, &doc.Status, time.Date(2026, 7, 1, 0, 0, 0, 0, time.UTC)); err != nil {
 		t.Fatal(err)
 	}
 	var plan struct {

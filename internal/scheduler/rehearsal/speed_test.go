@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"linuxha/internal/pacemaker"
+	"linuxha/internal/compat/cib"
 	"linuxha/internal/scheduler"
 	"linuxha/internal/testbed/recordedtest"
 )
@@ -138,11 +138,11 @@ func scheduleFile(t testing.TB, name string, now time.Time) time.Duration {
 	if err != nil {
 		t.Fatal(err)
 	}
-	cib, err := pacemaker.Parse(string(data), pacemaker.Options{Lenient: true})
+	doc, err := cib.Parse(string(data), cib.Options{Lenient: true})
 	if err != nil {
 		t.Fatal(fmt.Errorf("%s: %w", name, err))
 	}
-	if _, err := scheduler.Schedule(&cib.Config, &cib.Status, now, scheduler.Options{}); err != nil {
+	if _, err := scheduler.Schedule(&doc.Config, &doc.Status, now, scheduler.Options{}); err != nil {
 		t.Fatal(fmt.Errorf("%s: %w", name, err))
 	}
 	return ownTime() - before

@@ -16,7 +16,7 @@ import (
 	"testing"
 	"time"
 
-	"linuxha/internal/pacemaker"
+	"linuxha/internal/compat/cib"
 	"linuxha/internal/scheduler/rehearsal"
 	"linuxha/internal/testbed/recordedtest"
 )
@@ -51,12 +51,12 @@ func decide(dir string, c recordedCase) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	cib, err := pacemaker.Parse(string(data), pacemaker.Options{Lenient: true})
+	doc, err := cib.Parse(string(data), cib.Options{Lenient: true})
 	if err != nil {
 		return nil, err
 	}
 	var out bytes.Buffer
-	err = rehearsal.WriteJudge(&out, &cib.Config, &cib.Status, now)
+	err = rehearsal.WriteJudge(&out, &doc.Config, &doc.Status, now)
 	return out.Bytes(), err
 }
 

@@ -9,8 +9,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/compat/cib"
 	"linuxha/internal/config"
-	"linuxha/internal/pacemaker"
 	"linuxha/internal/scheduler/rehearsal"
 )
 
@@ -22,11 +22,11 @@ func TestAdoptedRandom(t *testing.T) {
 		if c.Features["monitors-alike"] {
 			continue // a person has to choose between them
 		}
-		cib, err := pacemaker.Parse(string(c.Document.Bytes()), pacemaker.Options{})
+		doc, err := cib.Parse(string(c.Document.Bytes()), cib.Options{})
 		if err != nil {
 			t.Fatal(err)
 		}
-		text, remarks := config.Adopt(&cib.Config, "c")
+		text, remarks := config.Adopt(&doc.Config, "c")
 		adopted, err := config.Parse(config.Source{Name: "adopted.hcl", Text: text})
 		if err != nil {
 			t.Errorf("seed %d: %v", seed, err)
@@ -36,7 +36,7 @@ func TestAdoptedRandom(t *testing.T) {
 			t.Errorf("seed %d is printed in another way:\n%s", seed, d)
 		}
 		for i := range adopted.Nodes { // the status knows nodes by their ids
-			adopted.Nodes[i].ID = cib.Config.Nodes[i].ID
+			adopted.Nodes[i].ID = doc.Config.Nodes[i].ID
 		}
 		if len(adopted.FenceDevices()) == 0 {
 			adopted.Origin = cluster.OriginCIB // what that means differs on purpose
@@ -46,10 +46,10 @@ func TestAdoptedRandom(t *testing.T) {
 			adopted.OperationDefaults = append(adopted.OperationDefaults, pacemakers)
 		}
 		var want, got bytes.Buffer
-		if err := rehearsal.WriteJudge(&want, &cib.Config, &cib.Status, moment); err != nil {
+		if err := rehearsal.WriteJudge(&want, &doc.Config, &doc.Status, moment); err != nil {
 			t.Fatal(err)
 		}
-		if err := rehearsal.WriteJudge(&got, adopted, &cib.Status, moment); err != nil {
+		if err := rehearsal.WriteJudge(&got, adopted, &doc.Status, moment); err != nil {
 			t.Fatal(err)
 		}
 		if want.String() != got.String() {

@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"linuxha/internal/pacemaker"
+	"linuxha/internal/compat/cib"
 )
 
 var (
@@ -225,7 +225,7 @@ func keepSmall(t *testing.T, sim Simulator, seed uint64, original Comparison) {
 	fast := sim
 	fast.Unchecked = true
 	small := Shrink(original.Document, *tries, func(e *Element) bool {
-		if _, err := pacemaker.Parse(string(e.Bytes()), pacemaker.Options{}); err != nil {
+		if _, err := cib.Parse(string(e.Bytes()), cib.Options{}); err != nil {
 			return false
 		}
 		fails := func(sim Simulator) bool {

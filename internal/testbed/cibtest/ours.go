@@ -6,18 +6,18 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/pacemaker"
+	"linuxha/internal/compat/cib"
 	"linuxha/internal/scheduler"
 	"linuxha/internal/scheduler/rehearsal"
 )
 
 // Ours decides on a document with our scheduler.
 func Ours(document []byte, now time.Time, facts Facts) (Outcome, error) {
-	cib, err := pacemaker.Parse(string(document), pacemaker.Options{Lenient: true})
+	doc, err := cib.Parse(string(document), cib.Options{Lenient: true})
 	if err != nil {
 		return Outcome{}, fmt.Errorf("import: %w", err)
 	}
-	plan, observer, err := scheduler.Decide(&cib.Config, &cib.Status, now, scheduler.Options{})
+	plan, observer, err := scheduler.Decide(&doc.Config, &doc.Status, now, scheduler.Options{})
 	if err != nil {
 		return Outcome{}, fmt.Errorf("schedule: %w", err)
 	}
@@ -41,7 +41,7 @@ func Ours(document []byte, now time.Time, facts Facts) (Outcome, error) {
 		}
 		out.Actions = append(out.Actions, ActionLine(string(a.Kind), resource, a.Node, interval, detail))
 	}
-	after := rehearsal.Run(&cib.Status, plan, now, nil)
+	after := rehearsal.Run(&doc.Status, plan, now, nil)
 	seen := observer.Observe(after.Status)
 	for _, a := range seen.Active {
 		if facts.Online[a.Node] {

@@ -1,0 +1,51 @@
+package cibimport
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"linuxha/internal/config"
+)
+
+const linkTools = "which must then be ha's: see docs/reference/tools.md"
+
+// outsideCalls has the agents that rely on a call of Pacemaker's tools which ignores the agents' PATH.
+var outsideCalls = map[string]string{
+	"storage-mon":       "it calls /usr/sbin/attrd_updater, " + linkTools,
+	"SAPHana":           "HANA's hooks call /usr/sbin/crm_attribute, " + linkTools,
+	"SAPHanaController": "HANA's hooks call /usr/sbin/crm_attribute, " + linkTools,
+	"SAPInstance":       "SAP's cluster connector, if you use it, calls Pacemaker's tools, " + linkTools,
+	"drbd":              "DRBD's fence-peer handlers, if you use them, must call ha's tools: see docs/recipes/drbd.md",
+	"booth-site":        "booth calls crm_ticket, " + linkTools,
+}
+
+// oldCommand matches the calls that ha does not emulate: the shells, and tools by their full path.
+const oldCommand = `\b(pcs|crm) +(-|resource|node|status|cluster|constraint|property|stonith|configure)|/usr/sbin/(crm_|attrd_updater|cibadmin|stonith_admin|corosync-)`
+
+// oldSoftware reports what needs Pacemaker's programs. Adopt reports what needs its daemons.
+func (c *converter) oldSoftware(p path) {
+	agent, params := c.cfg.FenceParams(p.primitive())
+	if agent.Class != "ocf" {
+		return
+	}
+	at := c.title(p)
+	if text := outsideCalls[agent.Type]; text != "" {
+		c.remark(config.ToDo, at, "%s", text)
+	}
+	if agent.Provider == "pacemaker" && !agent.IsConnection() {
+		c.remark(config.SpelledOut, at, "%s comes with Pacemaker's packages; keep it installed", agent)
+	}
+	callsProgram := func(option string) bool {
+		return strings.HasPrefix(option, "-E") || strings.HasPrefix(option, "--external")
+	}
+	if agent.Type == "ClusterMon" && slices.ContainsFunc(strings.Fields(c.cfg.Param(p.primitive(), "extra_options")), callsProgram) {
+		c.remark(config.Differs, at, "ha's crm_mon calls no external agent; use an alert block")
+	}
+	old := regexp.MustCompile(oldCommand)
+	for _, pair := range params {
+		if old.MatchString(pair.Value) {
+			c.remark(config.ToMend, at, "%s calls a program that needs a running Pacemaker; use ha, or one of its emulated tools without a path", pair.Name)
+		}
+	}
+}
