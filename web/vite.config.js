@@ -13,7 +13,7 @@ export default {
     }),
   ],
   build: {
-    outDir: '../internal/page/built',
+    outDir: '../internal/api/webui/built',
     emptyOutDir: true,
     assetsInlineLimit: 0, // the content security policy allows no data: addresses
     modulePreload: { polyfill: false },

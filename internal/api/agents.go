@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"slices"
 
+	"linuxha/internal/api/forecast"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
-	"linuxha/internal/forecast"
 	"linuxha/internal/view/status"
 )
 

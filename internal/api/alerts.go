@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"linuxha/client"
+	"linuxha/internal/api/forecast"
 	"linuxha/internal/cluster"
-	"linuxha/internal/forecast"
 	"linuxha/internal/view/status"
 )
 

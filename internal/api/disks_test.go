@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"linuxha/client"
+	"linuxha/internal/api/forecast"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
-	"linuxha/internal/forecast"
 	"linuxha/internal/view/health"
 	"linuxha/internal/view/readiness"
 	"linuxha/internal/view/status"

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"linuxha/client"
+	"linuxha/internal/api/forecast"
 	"linuxha/internal/core/event"
-	"linuxha/internal/forecast"
 	"linuxha/internal/view/status"
 )
 

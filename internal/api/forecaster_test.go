@@ -11,10 +11,10 @@ import (
 	"time"
 
 	"linuxha/client"
+	"linuxha/internal/api/forecast"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
 	"linuxha/internal/core/event"
-	"linuxha/internal/forecast"
 	"linuxha/internal/policy/placement"
 	"linuxha/internal/scheduler"
 	"linuxha/internal/view/status"

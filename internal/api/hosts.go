@@ -8,8 +8,8 @@ import (
 	"sync"
 
 	"linuxha/client"
+	"linuxha/internal/api/forecast"
 	"linuxha/internal/cluster"
-	"linuxha/internal/forecast"
 )
 
 // Hosts is what the server needs of a daemon beyond the replicated state.

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"linuxha/client"
+	"linuxha/internal/api/logs"
 	"linuxha/internal/cluster"
-	"linuxha/internal/logs"
 )
 
 const (

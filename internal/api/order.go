@@ -9,11 +9,11 @@ import (
 	"time"
 
 	"linuxha/client"
+	"linuxha/internal/api/forecast"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/tiebreaker"
 	"linuxha/internal/config"
 	"linuxha/internal/core/event"
-	"linuxha/internal/forecast"
 	"linuxha/internal/ops"
 	"linuxha/internal/view/health"
 	"linuxha/internal/view/readiness"

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"linuxha/client"
+	"linuxha/internal/api/forecast"
 	"linuxha/internal/cluster"
-	"linuxha/internal/forecast"
 	"linuxha/internal/view/health"
 	"linuxha/internal/view/readiness"
 )

@@ -15,10 +15,10 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/api/admission"
+	"linuxha/internal/api/webui"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/ops"
-	"linuxha/internal/page"
 	"linuxha/internal/view/health"
 	"linuxha/internal/view/redact"
 	"linuxha/internal/view/status"
@@ -100,7 +100,7 @@ func (s *server) handler() http.Handler {
 	for _, route := range routes() {
 		mux.HandleFunc(route.pattern, s.guard(route))
 	}
-	page.Mount(mux, s.originURLs)
+	webui.Mount(mux, s.originURLs)
 	return forBrowsers(forLoadBalancers(refuseUnrouted(mux)))
 }
 

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"linuxha/internal/api/healthport"
 	"linuxha/internal/core/event"
-	"linuxha/internal/healthport"
 	"linuxha/internal/policy/portprobe"
 )
 

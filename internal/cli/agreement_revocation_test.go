@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"linuxha/client"
+	"linuxha/internal/api/healthport"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/replication"
 	"linuxha/internal/config"
-	"linuxha/internal/healthport"
 	"linuxha/internal/view/health"
 	"linuxha/internal/view/readiness"
 )

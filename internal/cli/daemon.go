@@ -13,9 +13,9 @@ import (
 	sd "github.com/coreos/go-systemd/v22/daemon"
 	"github.com/spf13/cobra"
 
+	"linuxha/internal/api/healthport"
 	"linuxha/internal/compat/crm"
 	"linuxha/internal/daemon"
-	"linuxha/internal/healthport"
 	"linuxha/internal/host/spawn"
 )
 

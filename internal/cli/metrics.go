@@ -12,7 +12,7 @@ import (
 	"github.com/prometheus/common/model"
 	"github.com/spf13/cobra"
 
-	"linuxha/internal/metrics"
+	"linuxha/internal/api/metrics"
 )
 
 func newMetrics() *cobra.Command {

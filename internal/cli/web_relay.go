@@ -13,7 +13,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/api"
-	"linuxha/internal/page"
+	"linuxha/internal/api/webui"
 	"linuxha/internal/testbed/lab"
 )
 
@@ -64,8 +64,8 @@ func (e *entrance) listen(port uint16) (net.Listener, error) {
 	return l, nil
 }
 
-func (e *entrance) relay() *page.Relay {
-	r := &page.Relay{Nodes: []string{e.Node}}
+func (e *entrance) relay() *webui.Relay {
+	r := &webui.Relay{Nodes: []string{e.Node}}
 	r.Dial = func(ctx context.Context, node string) (net.Conn, error) { return e.connect(ctx, e.addresses(node)...) }
 	for _, n := range e.nodes {
 		if n.Name != e.Node {

@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"linuxha/client"
+	"linuxha/internal/api/forecast"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
-	"linuxha/internal/forecast"
 	"linuxha/internal/policy/placement"
 	"linuxha/internal/scheduler"
 )

@@ -21,6 +21,9 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/agent"
+	"linuxha/internal/api/forecast"
+	"linuxha/internal/api/healthport"
+	"linuxha/internal/api/metrics"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/standby"
@@ -28,9 +31,6 @@ import (
 	"linuxha/internal/driver/store"
 	"linuxha/internal/driver/stream"
 	"linuxha/internal/files"
-	"linuxha/internal/forecast"
-	"linuxha/internal/healthport"
-	"linuxha/internal/metrics"
 )
 
 // Options say which node the daemon is.

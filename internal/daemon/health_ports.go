@@ -3,8 +3,8 @@ package daemon
 import (
 	"time"
 
+	"linuxha/internal/api/healthport"
 	"linuxha/internal/cluster"
-	"linuxha/internal/healthport"
 	"linuxha/internal/host/cadence"
 )
 

@@ -9,10 +9,10 @@ import (
 
 	"linuxha/internal/agent"
 	"linuxha/internal/alert"
+	"linuxha/internal/api/forecast"
+	"linuxha/internal/api/metrics"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
-	"linuxha/internal/forecast"
-	"linuxha/internal/metrics"
 )
 
 // ServeMetrics answers a scrape.

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"linuxha/internal/agent/reboot"
+	"linuxha/internal/api/forecast"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
-	"linuxha/internal/forecast"
 	"linuxha/internal/ops"
 )
 

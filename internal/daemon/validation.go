@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"linuxha/internal/agent/check"
+	"linuxha/internal/api/forecast"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
-	"linuxha/internal/forecast"
 	"linuxha/internal/policy/fitness"
 )
 

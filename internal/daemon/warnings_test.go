@@ -15,10 +15,10 @@ import (
 	"time"
 
 	"linuxha/client"
+	"linuxha/internal/api/healthport"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/driver/keys"
-	"linuxha/internal/healthport"
 )
 
 // healthyDaemon has a state, and nothing running.

@@ -1,4 +1,4 @@
-package page_test
+package webui_test
 
 import (
 	"io/fs"
@@ -13,7 +13,7 @@ import (
 	"linuxha/client"
 )
 
-const source = "../../web/src"
+const source = "../../../web/src"
 
 // untypedFiles counts the JavaScript from before svelte-check, which does not check it.
 const untypedFiles = 63

@@ -13,9 +13,9 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"linuxha/client"
+	"linuxha/internal/api/forecast"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
-	"linuxha/internal/forecast"
 	"linuxha/internal/view/health"
 	"linuxha/internal/view/redact"
 	"linuxha/internal/view/status"

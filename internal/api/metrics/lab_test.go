@@ -16,7 +16,7 @@ import (
 
 func TestMain(m *testing.M) { os.Exit(labtest.Run(m)) }
 
-const rules = "../../contrib/prometheus/rules.yml"
+const rules = "../../../contrib/prometheus/rules.yml"
 
 func must(t *testing.T, err error) {
 	t.Helper()
@@ -34,7 +34,7 @@ func read(t *testing.T, path string) string {
 func TestRules(t *testing.T) {
 	tier.CI(t)
 	labtest.NeedPrograms(t, "promtool")
-	for _, args := range [][]string{{"check", "rules", "--lint-fatal", rules}, {"test", "rules", "../../contrib/prometheus/rules_test.yml"}} {
+	for _, args := range [][]string{{"check", "rules", "--lint-fatal", rules}, {"test", "rules", "../../../contrib/prometheus/rules_test.yml"}} {
 		if out, err := exec.Command("promtool", args...).CombinedOutput(); err != nil {
 			t.Errorf("promtool %s: %v\n%s", args, err, out)
 		}
@@ -53,7 +53,7 @@ location "first" {
   node     = "host1"
   score    = infinity
 }`))
-	manual := read(t, "../../docs/operate/monitoring.md")
+	manual := read(t, "../../../docs/operate/monitoring.md")
 	_, setup, _ := strings.Cut(manual, "```yaml\n")
 	setup, _, _ = strings.Cut(setup, "```")
 	must(t, l.WriteFile(t.Context(), lab.Client, "/tmp/prometheus.yml", "global: {scrape_interval: 2s, evaluation_interval: 1s}\n"+strings.ReplaceAll(setup, "192.0.2.", "10.77.1.")))
@@ -102,7 +102,7 @@ location "first" {
 	var dashboard struct {
 		Panels []struct{ Targets []struct{ Expr string } }
 	}
-	must(t, json.Unmarshal([]byte(read(t, "../../contrib/grafana/dashboard.json")), &dashboard))
+	must(t, json.Unmarshal([]byte(read(t, "../../../contrib/grafana/dashboard.json")), &dashboard))
 	for _, p := range dashboard.Panels {
 		holds(strings.NewReplacer("$job", "web", "$__range", "10m").Replace(p.Targets[0].Expr))
 	}

@@ -1,6 +1,6 @@
-// Package page serves the web page, which is built from the directory web into this one, and
+// Package webui serves the web page, which is built from the directory web into this one, and
 // relays it to a browser that cannot reach the nodes itself.
-package page
+package webui
 
 import (
 	"bytes"

@@ -1,4 +1,4 @@
-package page_test
+package webui_test
 
 import (
 	"bufio"
@@ -404,7 +404,7 @@ func (v visit) markup() {
 }
 
 func (v visit) accessibility() {
-	axe, err := os.ReadFile("../../web/node_modules/axe-core/axe.min.js")
+	axe, err := os.ReadFile("../../../web/node_modules/axe-core/axe.min.js")
 	if err != nil {
 		v.t.Skip("axe is not installed: scripts/test-deps fetches it with npm")
 	}
