@@ -23,10 +23,10 @@ import (
 	"golang.org/x/sys/unix"
 
 	"linuxha/client"
-	"linuxha/internal/alert"
 	"linuxha/internal/api"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/daemon/alert"
 	"linuxha/internal/ops"
 	"linuxha/internal/top"
 	"linuxha/internal/view/health"

@@ -18,10 +18,10 @@ import (
 	"linuxha/internal/core"
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/heartbeat"
+	"linuxha/internal/daemon/files"
 	"linuxha/internal/driver/keys"
 	"linuxha/internal/driver/link"
 	"linuxha/internal/driver/store"
-	"linuxha/internal/files"
 )
 
 // DefaultPort is the port of a node, for UDP and TCP, unless said otherwise.

@@ -27,10 +27,10 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/standby"
+	"linuxha/internal/daemon/files"
 	"linuxha/internal/driver/link"
 	"linuxha/internal/driver/store"
 	"linuxha/internal/driver/stream"
-	"linuxha/internal/files"
 )
 
 // Options say which node the daemon is.

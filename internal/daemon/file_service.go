@@ -10,7 +10,7 @@ import (
 
 	"linuxha/internal/agent/check"
 	"linuxha/internal/cluster"
-	"linuxha/internal/files"
+	"linuxha/internal/daemon/files"
 )
 
 const (

@@ -11,8 +11,8 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/daemon/files"
 	"linuxha/internal/driver/stream"
-	"linuxha/internal/files"
 	"linuxha/internal/host/cadence"
 )
 

@@ -10,9 +10,9 @@ import (
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/daemon/spare"
 	"linuxha/internal/host/cadence"
 	"linuxha/internal/policy/fitness"
-	"linuxha/internal/spare"
 )
 
 // configuredChecks are the checks that this node runs, as of one configuration and moment.

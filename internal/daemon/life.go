@@ -18,6 +18,7 @@ import (
 	"linuxha/internal/core"
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/heartbeat"
+	"linuxha/internal/daemon/spare"
 	"linuxha/internal/driver/carrier"
 	"linuxha/internal/driver/clock"
 	"linuxha/internal/driver/gate"
@@ -31,7 +32,6 @@ import (
 	"linuxha/internal/driver/tickle"
 	"linuxha/internal/driver/watchdog"
 	"linuxha/internal/policy/fitness"
-	"linuxha/internal/spare"
 )
 
 // life is one run of one core with its drivers.

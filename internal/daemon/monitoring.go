@@ -8,11 +8,11 @@ import (
 	"time"
 
 	"linuxha/internal/agent"
-	"linuxha/internal/alert"
 	"linuxha/internal/api/forecast"
 	"linuxha/internal/api/metrics"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/daemon/alert"
 )
 
 // ServeMetrics answers a scrape.

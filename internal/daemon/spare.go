@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/daemon/spare"
 	"linuxha/internal/host/cadence"
-	"linuxha/internal/spare"
 	"linuxha/internal/view/health"
 )
 

@@ -20,7 +20,7 @@ import (
 	"sync/atomic"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/files/tree"
+	"linuxha/internal/daemon/files/tree"
 )
 
 // Service is the resource of a set, on this node. Only the first line of an error may be shown to

@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"linuxha/internal/files/tree"
+	"linuxha/internal/daemon/files/tree"
 )
 
 const editsDir = "edits"

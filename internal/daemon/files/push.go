@@ -10,7 +10,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
-	"linuxha/internal/files/tree"
+	"linuxha/internal/daemon/files/tree"
 )
 
 // pushTime bounds a push in which a node's disk hangs.

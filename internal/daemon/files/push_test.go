@@ -15,7 +15,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
-	"linuxha/internal/files/tree"
+	"linuxha/internal/daemon/files/tree"
 )
 
 // From oldFiles to newFiles, every kind of entry is added, deleted and turned into another.

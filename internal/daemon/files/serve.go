@@ -7,7 +7,7 @@ import (
 	"io"
 	"net"
 
-	"linuxha/internal/files/tree"
+	"linuxha/internal/daemon/files/tree"
 )
 
 // Serve answers a member until it closes the connection, or goes silent.

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/files/tree"
+	"linuxha/internal/daemon/files/tree"
 )
 
 const (

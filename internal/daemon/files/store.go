@@ -14,7 +14,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/files/tree"
+	"linuxha/internal/daemon/files/tree"
 )
 
 // The files in a store. Each step of a push that must not fail on a full disk is one rename.
