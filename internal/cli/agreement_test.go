@@ -24,11 +24,11 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/api"
+	"linuxha/internal/cli/top"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/daemon/alert"
 	"linuxha/internal/ops"
-	"linuxha/internal/top"
 	"linuxha/internal/view/health"
 )
 

@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"linuxha/internal/install"
+	"linuxha/internal/cli/install"
 )
 
 func newInstallFiles() *cobra.Command {

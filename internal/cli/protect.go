@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"linuxha/client"
-	"linuxha/internal/adoption"
+	"linuxha/internal/cli/protect"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
 	"linuxha/internal/view/readiness"
@@ -60,10 +60,10 @@ func newProtect() *cobra.Command {
 	cmd.Flags().MarkHidden("allow-removal")
 	cmd.Flags().MarkHidden("confirm-within")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		r := adoption.Request{Unit: args[0], Address: *address, Claim: *claim, Verify: *verify, HealthPort: *healthPort,
-			Takeover: adoption.Takeover(*takeover), Now: time.Now()}
+		r := protect.Request{Unit: args[0], Address: *address, Claim: *claim, Verify: *verify, HealthPort: *healthPort,
+			Takeover: protect.Takeover(*takeover), Now: time.Now()}
 		if r.Stateless = *stateless; !cmd.Flags().Changed("stateless") {
-			r.Stateless = adoption.KnownStateless(r.Unit)
+			r.Stateless = protect.KnownStateless(r.Unit)
 		}
 		if _, err := config.ParseAgent("systemd:" + r.Unit); err != nil {
 			return usage("%q is not the name of a systemd unit", r.Unit)
@@ -71,15 +71,15 @@ func newProtect() *cobra.Command {
 		if err := checkFront(cmd, r); err != nil {
 			return err
 		}
-		if !slices.Contains([]adoption.Takeover{"", adoption.Fence, adoption.VRRP}, r.Takeover) {
+		if !slices.Contains([]protect.Takeover{"", protect.Fence, protect.VRRP}, r.Takeover) {
 			return usage("--takeover is fence or vrrp, not %q", r.Takeover)
 		}
 		for _, text := range *checks {
 			if _, err := (cluster.Check{HTTP: text}).Validate(); err != nil {
 				return usage("--check needs a URL without a password, such as https://www.example.org/healthz, or a path on port 80")
 			}
-			if r.Checks = append(r.Checks, text); len(r.Checks) > adoption.MostChecks {
-				return usage("--check can be used at most %d times", adoption.MostChecks)
+			if r.Checks = append(r.Checks, text); len(r.Checks) > protect.MostChecks {
+				return usage("--check can be used at most %d times", protect.MostChecks)
 			}
 		}
 		if *o.within > 0 {
@@ -91,12 +91,12 @@ func newProtect() *cobra.Command {
 }
 
 // checkFront checks the flags that specify how clients find the service.
-func checkFront(cmd *cobra.Command, r adoption.Request) error {
+func checkFront(cmd *cobra.Command, r protect.Request) error {
 	given := cmd.Flags().Changed
 	switch _, err := cluster.ParseAddress(r.Address); {
 	case given("health-port") && r.HealthPort == 0:
 		return usage("--health-port needs an unused port such as 62500")
-	case given("health-port") && (given("address") || given("claim") || r.Takeover == adoption.VRRP):
+	case given("health-port") && (given("address") || given("claim") || r.Takeover == protect.VRRP):
 		return usage("with --health-port a load balancer moves the traffic; omit --address, --claim and --takeover vrrp")
 	case (given("claim") || given("verify")) && strings.TrimSpace(r.Claim) == "":
 		return usage("--claim needs a command, and --verify needs --claim")
@@ -106,7 +106,7 @@ func checkFront(cmd *cobra.Command, r adoption.Request) error {
 	return nil
 }
 
-func (o *proposal) protect(r adoption.Request) error {
+func (o *proposal) protect(r protect.Request) error {
 	ctx := o.cmd.Context()
 	running, err := wholeConfig(ctx)
 	if err != nil {
@@ -116,7 +116,7 @@ func (o *proposal) protect(r adoption.Request) error {
 	if err != nil {
 		return err
 	}
-	p, err := adoption.Propose(r, hosts, &running.Config)
+	p, err := protect.Propose(r, hosts, &running.Config)
 	if err != nil {
 		return fmt.Errorf("nothing was changed: %w", err)
 	}
@@ -126,7 +126,7 @@ func (o *proposal) protect(r adoption.Request) error {
 	if err != nil {
 		return unusable(name, err)
 	}
-	if p.Takeover == adoption.VRRP && r.Takeover == "" && !*o.dryRun {
+	if p.Takeover == protect.VRRP && r.Takeover == "" && !*o.dryRun {
 		if *o.yes || !onTerminal() {
 			return usage("nothing was changed: the cluster cannot fence every node. --takeover vrrp gives a failover without fencing, " +
 				"but nodes that cannot reach each other then both answer for the address. Add that flag, or a fence device")
@@ -175,7 +175,7 @@ func printSideEffects(out io.Writer, plan *filePlan, own []string) {
 
 // protectWarnings omits the plan's warnings about what the command intends, and their positions in
 // a text that is no file.
-func protectWarnings(ofPlan []*config.Error, p *adoption.Proposal) (warnings []*config.Error) {
+func protectWarnings(ofPlan []*config.Error, p *protect.Proposal) (warnings []*config.Error) {
 	for _, w := range ofPlan {
 		if !slices.Contains([]string{cluster.UnitEnabled, cluster.AlreadyRuns, cluster.ShortTimeout, cluster.VRRPCaveat}, w.Code) {
 			warnings = append(warnings, &config.Error{Summary: w.Summary, Hint: w.Hint, Code: w.Code})
@@ -199,7 +199,7 @@ func askUnit(ctx context.Context, node string, q client.UnitQuestion) (*client.U
 }
 
 // inspectUnit asks each node that can run resources about the unit and the address.
-func inspectUnit(cmd *cobra.Command, r adoption.Request) (hosts []adoption.Host, err error) {
+func inspectUnit(cmd *cobra.Command, r protect.Request) (hosts []protect.Host, err error) {
 	ctx := cmd.Context()
 	status, err := awaitAllOnline(cmd)
 	if err != nil {
@@ -217,12 +217,12 @@ func inspectUnit(cmd *cobra.Command, r adoption.Request) (hosts []adoption.Host,
 			return nil, fmt.Errorf("nothing was changed: %s is in standby or maintenance; end that first", n.Name)
 		}
 		facts, err := askUnit(ctx, n.Name, client.UnitQuestion{Name: r.Unit, Address: r.Address, Claimed: r.Claim != "", OwnAddress: r.Address == "",
-			Web: adoption.KnownStateless(r.Unit), URLs: r.Checks})
+			Web: protect.KnownStateless(r.Unit), URLs: r.Checks})
 		if err != nil {
 			return nil, fmt.Errorf("nothing was changed: %w", err)
 		}
 		fenced := slices.ContainsFunc(forecast.Fencing, func(f readiness.FencePath) bool { return f.Node == n.Name && f.Works })
-		hosts = append(hosts, adoption.Host{Name: n.Name, CanFence: fenced, UnitFacts: *facts})
+		hosts = append(hosts, protect.Host{Name: n.Name, CanFence: fenced, UnitFacts: *facts})
 	}
 	return hosts, nil
 }
@@ -254,7 +254,7 @@ func awaitAllOnline(cmd *cobra.Command) (status *client.Status, err error) {
 }
 
 // awaitProtection waits until the outcome is good and complete, or has had its time.
-func (o *proposal) awaitProtection(p *adoption.Proposal) (outcome adoption.Outcome) {
+func (o *proposal) awaitProtection(p *protect.Proposal) (outcome protect.Outcome) {
 	until := func(done func(context.Context) bool, what string) outstanding {
 		return func(ctx context.Context) ([]string, error) {
 			state, err := connect().State(ctx)

@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
 
-	"linuxha/internal/top"
+	"linuxha/internal/cli/top"
 )
 
 func newTop() *cobra.Command {

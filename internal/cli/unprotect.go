@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"linuxha/client"
-	"linuxha/internal/adoption"
+	"linuxha/internal/cli/protect"
 	"linuxha/internal/config"
 	"linuxha/internal/view/readiness"
 )
@@ -57,7 +57,7 @@ func (o *proposal) unprotect(unit string) error {
 	if err != nil {
 		return err
 	}
-	removal, err := adoption.Remove(doc.Config, unit)
+	removal, err := protect.Remove(doc.Config, unit)
 	if err != nil {
 		return fmt.Errorf("nothing was changed: %w", err)
 	}
@@ -96,7 +96,7 @@ func (o *proposal) unprotect(unit string) error {
 	return nil
 }
 
-func (h *handover) inspect(cmd *cobra.Command, removal *adoption.Removal) error {
+func (h *handover) inspect(cmd *cobra.Command, removal *protect.Removal) error {
 	status, err := awaitAllOnline(cmd)
 	if err != nil {
 		return err

@@ -12,7 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"linuxha/internal/upgrade"
+	"linuxha/internal/cli/upgrade"
 )
 
 func newUpgrade() *cobra.Command {

@@ -13,7 +13,7 @@ func TestPackageForARM64(t *testing.T) {
 	dir := t.TempDir()
 	run(t, "env", "CGO_ENABLED=0", "go", "build", "-o", dir+"/host", "linuxha/cmd/ha")
 	run(t, "env", "CGO_ENABLED=0", "GOARCH=arm64", "go", "build", "-o", dir+"/ha", "linuxha/cmd/ha")
-	run(t, "env", "HOST_PROGRAM="+dir+"/host", "../../packaging/build", dir+"/ha", dir, "deb")
+	run(t, "env", "HOST_PROGRAM="+dir+"/host", "../../../packaging/build", dir+"/ha", dir, "deb")
 	made, _ := filepath.Glob(dir + "/*_arm64.deb")
 	if len(made) != 1 {
 		t.Fatalf("packages for arm64: %v", made)

@@ -18,7 +18,7 @@ import (
 func packageOf(t *testing.T, version string) string {
 	dir := t.TempDir()
 	run(t, "env", "CGO_ENABLED=0", "go", "build", "-ldflags=-s -w -X linuxha/internal/cli.Version="+version, "-o", dir+"/ha", "linuxha/cmd/ha")
-	run(t, "../../packaging/build", dir+"/ha", dir, "deb")
+	run(t, "../../../packaging/build", dir+"/ha", dir, "deb")
 	made, _ := filepath.Glob(dir + "/*.deb")
 	return made[0]
 }
@@ -57,7 +57,7 @@ func TestAnsibleRole(t *testing.T) {
 	play := func(deb string, args ...string) (string, error) {
 		variables := fmt.Sprintf(`{"ansible_become": false, "ansible_python_interpreter": "/usr/bin/python3", "linux_ha_package": %q,
 			"linux_ha_cluster": %q, "linux_ha_config": %q, "linux_ha_variables": {"command": "sleep 86400"}}`, deb, name, dir+"/cluster.hcl")
-		out, err := exec.Command("ansible-playbook", append([]string{"-i", dir + "/inventory", "-e", variables, "../../contrib/ansible/site.yml"}, args...)...).CombinedOutput()
+		out, err := exec.Command("ansible-playbook", append([]string{"-i", dir + "/inventory", "-e", variables, "../../../contrib/ansible/site.yml"}, args...)...).CombinedOutput()
 		return string(out), err
 	}
 	succeed := func(deb string, unchangedHosts int) {

@@ -1,7 +1,7 @@
-// Package adoption writes the configuration with which 'ha protect' takes over a running systemd
+// Package protect writes the configuration with which 'ha protect' takes over a running systemd
 // unit, and removes it for 'ha unprotect'. It is a pure function of the request and of what the
 // nodes have reported.
-package adoption
+package protect
 
 import (
 	"errors"

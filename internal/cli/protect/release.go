@@ -1,4 +1,4 @@
-package adoption
+package protect
 
 import (
 	"fmt"

@@ -42,7 +42,7 @@ func has(t *testing.T, text string, parts ...string) {
 func TestInstallBelowAnotherRoot(t *testing.T) {
 	root := t.TempDir() + "/a root"
 	for range 2 { // the second over the first
-		run(t, "../../packaging/install", labtest.Binary(t), root, "/usr/local")
+		run(t, "../../../packaging/install", labtest.Binary(t), root, "/usr/local")
 	}
 	top := root + "/usr/local/"
 	has(t, run(t, "cat", top+"lib/systemd/system/ha.service"), "\nExecStart=/usr/local/sbin/ha daemon\n")
@@ -56,7 +56,7 @@ func TestInstallBelowAnotherRoot(t *testing.T) {
 func TestInstallWhereSbinIsBin(t *testing.T) {
 	root := t.TempDir()
 	run(t, "sh", "-c", `mkdir -p "$0/usr/bin" && ln -s bin "$0/usr/sbin"`, root)
-	run(t, "../../packaging/install", labtest.Binary(t), root, "/usr")
+	run(t, "../../../packaging/install", labtest.Binary(t), root, "/usr")
 	has(t, run(t, root+"/usr/sbin/ha", "version"), "ha ")
 }
 
@@ -93,5 +93,5 @@ func TestRpmlint(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Setenv("PATH", dir+":"+os.Getenv("PATH"))
-	run(t, "rpmlint", "--strict", "--config", "../../packaging/rpmlint.toml", rpm)
+	run(t, "rpmlint", "--strict", "--config", "../../../packaging/rpmlint.toml", rpm)
 }
