@@ -27,7 +27,7 @@ func TestOnlyAliasesImportInternalPackages(t *testing.T) {
 
 // A program that uses the client links plain data and the standard library: no server, Raft or HCL.
 func TestDependencies(t *testing.T) {
-	allowed := []string{"client", "internal/cluster", "internal/cluster", "internal/cluster/settings", "internal/cluster/tiebreaker", "internal/cluster/replication", "internal/cluster/finding", "internal/cluster/report", "internal/cluster/history/timeline", "internal/cluster/request"}
+	allowed := []string{"client", "internal/cluster", "internal/cluster/settings", "internal/cluster/tiebreaker", "internal/cluster/replication", "internal/cluster/finding", "internal/cluster/report", "internal/cluster/history/timeline", "internal/cluster/request"}
 	out, err := exec.Command("go", "list", "-deps", "-f", "{{if not .Standard}}{{.ImportPath}}{{end}}", ".").Output()
 	if err != nil || len(out) == 0 {
 		t.Fatalf("go list: %v", err)

@@ -22,88 +22,10 @@ import (
 // maxLines is the longest that a Go file may be.
 const maxLines = 800
 
-// mayImport says, for each top-level package under internal, which of ours it
-// may import beside its own sub-packages. A package that is not listed fails the
-// test: whoever adds one decides here where it stands.
-var mayImport = map[string][]string{
-	"architecture": {},
-	"acceptance":   {"lab"}, // tests the recipes on a lab's hosts
-	"settings":     {},      // what can be set, and what it means: below the data that carries it
-	"cluster":      {"fitness", "settings", "replication", "tiebreaker", "quorum"},
-	"recordedtest": {}, // finds what conformance tests compare with
-	"statetest":    {"cluster", "config"},
-	"tier":         {}, // tells which tests run when
-	"mutation":     {}, // only tests may import it
-	"config":       {"claim", "cluster", "settings", "replication", "tiebreaker"},
-	"document":     {}, // reads files, knows nothing of what is in them
-	"panics":       {},
-	"replay":       {},
-	"cadence":      {},
-	"platform":     {},
-	"logqueue":     {},
-	"protect":      {},
-	"page":         {}, // serves files, knows nothing of the cluster
-	"scheduler":    {"panics", "cluster", "settings"},
-	"pacemaker":    {"cluster", "settings"},
-	"core":         {"panics", "history", "cluster", "settings", "replication", "tiebreaker", "quorum"},
-	"cibtest":      {"cluster", "pacemaker", "scheduler"}, // random problems for the scheduler's tests
-	"vrrp":         {},
-	"balance":      {},
-	"fitness":      {"cluster", "reach"},
-	"recovery":     {"fitness", "cluster"},
-	"claim":        {"cluster", "settings"},
-	"reach":        {"cluster"},
-	"quorum":       {},
-	"replication":  {},
-	"tiebreaker":   {},
-	"dbmodel":      {"replication"},
-	"agent":        {"claim", "platform", "recovery", "balance", "cadence", "cluster", "core", "driver", "settings", "protect", "vrrp", "replication"},
-	"driver":       {"balance", "cluster", "core", "protect", "tiebreaker"},
-	"tickle":       {"cadence", "cluster", "driver"},
-	"diskinit":     {"client", "driver", "tiebreaker"},
-	"healthport":   {"status"},
-	"witness":      {"driver", "tiebreaker"},
-	"install":      {"crm", "daemon"},
-	"upgrade":      {"core", "client", "cluster", "health", "ops", "scheduler"},
-	"sim":          {"recovery", "history", "dbmodel", "cluster", "core", "scheduler", "client", "health", "status", "replication", "tiebreaker"},
-	// What would happen, and what has happened.
-	"readiness": {"fitness", "cluster", "core", "scheduler", "settings", "replication", "tiebreaker", "quorum"},
-	"spare":     {"settings", "panics", "cluster", "config", "scheduler"},
-	"history":   {"cluster", "panics", "replication"},
-	"logs":      {"client", "cluster", "core"},
-	"files":     {"client", "cluster"},
-	// The public package. TestDependencies there checks what it links.
-	"client": {"cluster", "config", "core", "readiness", "history", "tiebreaker"},
-	"redact": {"client", "cluster", "tiebreaker"},
-	// What is, and the cached forecast of what would be.
-	"status":   {"fitness", "panics", "balance", "client", "cluster", "core", "scheduler", "settings", "replication", "tiebreaker", "quorum"},
-	"health":   {"recovery", "reach", "client", "cluster", "config", "core", "readiness", "status", "replication", "tiebreaker", "quorum"},
-	"forecast": {"reach", "panics", "client", "cluster", "config", "core", "readiness", "status", "tiebreaker"},
-	// What a request comes to in a state.
-	"ops":      {"fitness", "reach", "client", "cluster", "config", "core", "redact", "scheduler", "settings", "replication", "status", "tiebreaker"},
-	"sites":    {"agent", "client", "cluster", "protect", "settings"},
-	"managers": {"agent", "client", "cluster", "config", "pacemaker"},
-	"migrate":  {"client", "cluster", "config", "document", "managers", "pacemaker", "protect", "scheduler", "settings"},
-	"adoption": {"fitness", "reach", "client", "cluster", "config", "readiness", "settings"},
-	// The API serves these.
-	"api":    {"fitness", "logs", "ops", "page", "forecast", "health", "status", "client", "cluster", "config", "core", "readiness", "history", "protect", "redact", "tiebreaker"},
-	"daemon": {"managers", "migrate", "claim", "healthport", "tickle", "sites", "files", "fitness", "recovery", "reach", "panics", "ops", "cadence", "forecast", "health", "status", "agent", "alert", "metrics", "api", "client", "cluster", "config", "core", "driver", "pacemaker", "scheduler", "settings", "protect", "redact", "spare", "tiebreaker"},
-	// The API checks and compares configurations.
-	"lab": {"client", "tier"},                                      // a client of the clusters that it forms
-	"top": {"client", "cluster", "health", "readiness", "history"}, // shows what the API answers
-	// These run on labs.
-	"bench":       {"client", "lab"},
-	"faults":      {"lab"},
-	"chaos":       {"client", "lab"},
-	"conformance": {"client", "cluster", "lab"},
-	// Monitoring displays status and health. It does not depend on the API.
-	"alert":   {"cadence", "redact", "health", "status", "cluster", "core", "settings", "protect"},
-	"metrics": {"forecast", "health", "status", "client", "cluster", "core", "readiness", "redact", "settings", "history", "tiebreaker", "quorum"},
-	// Pacemaker's tools: clients of the API that read and write CIBs.
-	"crm": {"client", "cluster", "config", "document", "pacemaker", "scheduler", "settings", "quorum"},
-	// The command line is a client of the API; what else it names are the other
-	// faces of the binary (daemon, lab, agents, helper commands), and reading files.
-	"cli": {"migrate", "healthport", "platform", "fitness", "witness", "diskinit", "adoption", "ops", "page", "health", "status", "agent", "conformance", "metrics", "api", "client", "cluster", "config", "crm", "daemon", "document", "install", "lab", "bench", "chaos", "pacemaker", "readiness", "scheduler", "settings", "sim", "history", "top", "upgrade", "logqueue", "protect", "redact", "tiebreaker", "quorum"},
+// layers are the folders of internal, and the public package client. Each imports only those before it.
+var layers = []string{
+	"cluster", "client", "policy", "config", "scheduler", "core", "view", "ops",
+	"host", "driver", "agent", "compat", "api", "daemon", "testbed", "cli",
 }
 
 // rooms are the sub-packages that a package consists of, in the order in which a reader
@@ -114,7 +36,16 @@ var rooms = map[string][]string{
 
 // deterministic packages get time and seeds with their events: no goroutine,
 // clock, randomness or I/O of their own.
-var deterministic = []string{"claim", "fitness", "recovery", "reach", "quorum", "adoption", "settings", "cluster", "history", "config", "scheduler", "core", "status", "health", "ops", "vrrp", "balance", "replication", "tiebreaker"}
+var deterministic = []string{
+	"cluster", "policy", "config", "scheduler", "core", "view", "ops",
+	"compat/cibimport", "compat/corosync", "compat/keepalived", "compat/patroni", "cli/protect",
+}
+
+// exempt has the one forbidden import that a deterministic package needs.
+var exempt = map[string]string{
+	"cluster/panics": "runtime", // for the stack of a panic
+	"view/redact":    "sync",    // for its caches
+}
 
 // forbidden imports of deterministic packages, with everything below them.
 var forbidden = []string{
@@ -185,7 +116,9 @@ func TestCheckerSeesBreaches(t *testing.T) {
 		{"earlier room", "internal/scheduler/place/a.go", "package place\nimport _ \"linuxha/internal/scheduler/read\"", ""},
 		{"later room", "internal/scheduler/place/a.go", "package place\nimport _ \"linuxha/internal/scheduler/act\"", "only those before it"},
 		{"room imports the whole", "internal/scheduler/model/a.go", "package model\nimport _ \"linuxha/internal/scheduler\"", "only those before it"},
-		{"unknown package", "internal/helpers/a.go", "package helpers", "has no place"},
+		{"sixteenth folder", "internal/helpers/a.go", "package helpers", "is not a layer"},
+		{"test rig in the daemon", "internal/daemon/a.go", "package daemon\nimport _ \"linuxha/internal/testbed/lab\"", "may not import internal/testbed"},
+		{"importer with I/O", "internal/compat/patroni/a.go", "package patroni\nimport _ \"linuxha/internal/host/spawn\"", "a deterministic package"},
 		{"long file", "internal/cli/a.go", "package cli\n" + strings.Repeat("\n", maxLines), "lines"},
 		{"tests may use the world", "internal/core/a_test.go", "package core\nimport _ \"os\"", ""},
 	}
@@ -215,9 +148,9 @@ func check(path string, source []byte) ([]string, error) {
 	if !ours {
 		return breaches, nil
 	}
-	allowed, known := mayImport[owner]
-	if !known {
-		breach("package internal/%s has no place in mayImport (%s)", owner, "internal/testbed/architecture")
+	rank := slices.Index(layers, owner)
+	if rank < 0 {
+		breach("internal/%s is not a layer: move it into one (docs/internals/DESIGN.md)", owner)
 		return breaches, nil
 	}
 	if strings.HasSuffix(path, "_test.go") {
@@ -228,7 +161,7 @@ func check(path string, source []byte) ([]string, error) {
 	if err != nil {
 		return nil, fmt.Errorf("parse %s: %w", path, err)
 	}
-	strict := slices.Contains(deterministic, owner)
+	strict := inPackages(path, deterministic...)
 	names := map[string]string{} // local name -> import path
 	for _, spec := range file.Imports {
 		target, err := strconv.Unquote(spec.Path.Value)
@@ -240,13 +173,13 @@ func check(path string, source []byte) ([]string, error) {
 			name = spec.Name.Name
 		}
 		names[name] = target
-		if top, ours := topLevel(strings.TrimPrefix(target, "linuxha/")); ours && top != owner && !slices.Contains(allowed, top) {
+		if top, ours := topLevel(strings.TrimPrefix(target, "linuxha/")); ours && slices.Index(layers, top) > rank {
 			breach("internal/%s may not import internal/%s", owner, top)
 		}
 		if breaksIn(owner, path, target) {
 			breach("a room of internal/%s may import only those before it, not %s", owner, target)
 		}
-		if strict && slices.ContainsFunc(forbidden, func(f string) bool { return within(target, f) }) && !slices.Contains(pure, target) {
+		if strict && isImpure(path, target) {
 			breach("a deterministic package may not import %s", target)
 		}
 	}
@@ -267,13 +200,30 @@ func check(path string, source []byte) ([]string, error) {
 	return breaches, nil
 }
 
-// topLevel returns the package that a path belongs to: client, or one directly below internal or internal/testbed.
+// isImpure reports whether an import would give a file a clock, randomness or I/O.
+func isImpure(path, target string) bool {
+	pkg := strings.TrimPrefix(filepath.Dir(path), "internal/")
+	if slices.Contains(pure, target) || exempt[pkg] == target {
+		return false
+	}
+	if ours, is := strings.CutPrefix(target, "linuxha/"); is {
+		return ours != "client" && !inPackages(ours, deterministic...)
+	}
+	return slices.ContainsFunc(forbidden, func(f string) bool { return within(target, f) })
+}
+
+// inPackages reports whether a path lies in or below one of some packages of internal.
+func inPackages(path string, packages ...string) bool {
+	return slices.ContainsFunc(packages, func(pkg string) bool { return within(path, "internal/"+pkg) })
+}
+
+// topLevel returns the layer that a path belongs to.
 func topLevel(path string) (name string, ok bool) {
 	if within(path, "client") {
 		return "client", true
 	}
 	inner, ok := strings.CutPrefix(path, "internal/")
-	name, _, _ = strings.Cut(strings.TrimPrefix(inner, "testbed/"), "/")
+	name, _, _ = strings.Cut(inner, "/")
 	return name, ok
 }
 

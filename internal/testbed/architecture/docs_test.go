@@ -11,7 +11,7 @@ import (
 )
 
 // TestDocsNameWhatExists: every test, file and link that the manual names exists,
-// every section that the code cites, too, and DESIGN.md has each package.
+// every section that the code cites, too, and DESIGN.md has each layer.
 func TestDocsNameWhatExists(t *testing.T) {
 	root := moduleRoot(t)
 	source := read(t, root, ".go")
@@ -37,7 +37,7 @@ func TestDocsNameWhatExists(t *testing.T) {
 			}
 		}
 	}
-	for name := range mayImport {
+	for _, name := range layers {
 		if !strings.Contains(pages["docs/internals/DESIGN.md"], "`"+name+"`") {
 			t.Errorf("docs/internals/DESIGN.md does not say what internal/%s is for", name)
 		}

@@ -13,7 +13,7 @@ var (
 )
 
 // deciders must give the same results without the events and the availability history, which expire.
-var deciders = []string{"cluster", "core", "ops", "scheduler", "readiness", "forecast", "spare", "status"}
+var deciders = []string{"cluster", "policy", "core", "ops", "scheduler", "view/readiness", "view/status", "api/forecast", "daemon/spare"}
 
 // Only these files of theirs name them: one writes the events, and one derives facts from older formats.
 var historyFiles = []string{"internal/cluster/event.go", "internal/cluster/legacy.go"}
@@ -29,11 +29,12 @@ func TestFactsAreApartFromHistory(t *testing.T) {
 		t.Error("the pattern finds no comparison of formats")
 	}
 	for path, text := range sources {
-		switch owner, _ := topLevel(path); {
+		isHistory := inPackages(path, "cluster/history")
+		switch {
 		case strings.HasSuffix(path, "_test.go"), slices.Contains(historyFiles, path):
-		case slices.Contains(deciders, owner) && readsHistory.MatchString(text):
+		case !isHistory && inPackages(path, deciders...) && readsHistory.MatchString(text):
 			t.Errorf("%s reads %s: add what it needs to cluster.Facts", path, readsHistory.FindString(text))
-		case owner == "history" && readsFormat.MatchString(text):
+		case isHistory && readsFormat.MatchString(text):
 			t.Errorf("%s reads the format: the history is advisory, and has one behaviour for all", path)
 		}
 	}

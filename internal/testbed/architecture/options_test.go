@@ -15,14 +15,14 @@ import (
 // knowNames are the packages that may know options by name: besides the one that has
 // them, those that read and write Pacemaker's texts, what agents get, and the simulator,
 // which writes configurations as people do.
-var knowNames = []string{"settings", "pacemaker", "crm", "cibtest", "agent", "sim"}
+var knowNames = []string{"cluster/settings", "compat/cib", "compat/crm", "testbed/cibtest", "agent", "testbed/sim"}
 
 // TestOptionsAreReadInOnePlace: whoever reads an option by itself reads it otherwise than
 // the others sooner or later, and two nodes then have the same resource.
 func TestOptionsAreReadInOnePlace(t *testing.T) {
 	files := read(t, moduleRoot(t), ".go")
 	for path, text := range files {
-		if top, ours := topLevel(path); !ours || slices.Contains(knowNames, top) || strings.HasSuffix(path, "_test.go") {
+		if _, ours := topLevel(path); !ours || inPackages(path, knowNames...) || strings.HasSuffix(path, "_test.go") {
 			continue
 		}
 		for _, name := range optionsIn(t, path, text) {

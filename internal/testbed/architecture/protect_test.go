@@ -14,8 +14,6 @@ import (
 func TestTheDaemonStartsProgramsUnprotected(t *testing.T) {
 	direct := regexp.MustCompile(`\b(exec\.Command(Context)?|os\.StartProcess)\(`)
 	exempt := []string{
-		"agent/spawn/spawn.go",              // calls spawn.Release
-		"agent/spawn/tether.go",             // its guard must outlive the daemon
 		"agent/postgres/disktest/worker.go", // a busy CPU must not look like a hung disk
 		"daemon/restart.go",                 // checks the successor, which must also work on a busy host
 		"daemon/service.go",                 // runs in the command line
@@ -23,7 +21,7 @@ func TestTheDaemonStartsProgramsUnprotected(t *testing.T) {
 		"driver/nettest/nettest.go",         // only tests import it
 	}
 	internal := os.DirFS(filepath.Join(moduleRoot(t), "internal"))
-	for _, dir := range []string{"agent", "alert", "api", "daemon", "driver", "metrics"} {
+	for _, dir := range []string{"agent", "api", "daemon", "driver"} {
 		err := fs.WalkDir(internal, dir, func(path string, _ fs.DirEntry, err error) error {
 			if err != nil || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") || slices.Contains(exempt, path) {
 				return err
