@@ -78,6 +78,8 @@ const (
 	FormatAdoption        = 17 // a restored or upgraded copy can replace a database
 	FormatDeadServers     = 17 // a report does not end the grant of a database server that has died
 	FormatGuestDisks      = 17 // a guest starts from the images that it used last
+
+	FormatGuard = 18 // the leader decides each planned stop, and Apply only records it
 )
 
 // NoChronicle is the refusal of all that needs the chronicle before format 5.
