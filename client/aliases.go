@@ -10,7 +10,7 @@ import (
 )
 
 // Another module cannot import internal packages, so every type of theirs that this package
-// uses has a name here. No other file of the package imports them.
+// uses has a name here.
 
 // The replicated state and its parts.
 type (

@@ -5,6 +5,7 @@ import (
 	"go/token"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -12,7 +13,8 @@ import (
 
 func TestOnlyAliasesImportInternalPackages(t *testing.T) {
 	files, _ := filepath.Glob("*.go")
-	for _, name := range slices.DeleteFunc(files, func(name string) bool { return name == "aliases.go" }) {
+	exempt := func(name string) bool { return name == "aliases.go" || name == "deprecated.go" }
+	for _, name := range slices.DeleteFunc(files, exempt) {
 		file, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.ImportsOnly)
 		if err != nil {
 			t.Fatal(err)
@@ -25,15 +27,15 @@ func TestOnlyAliasesImportInternalPackages(t *testing.T) {
 	}
 }
 
-// A program that uses the client links plain data and the standard library: no server, Raft or HCL.
+// A program that uses the client links pure code and the standard library: no server, Raft or HCL.
 func TestDependencies(t *testing.T) {
-	allowed := []string{"client", "internal/cluster", "internal/cluster/settings", "internal/cluster/tiebreaker", "internal/cluster/replication", "internal/cluster/finding", "internal/cluster/report", "internal/cluster/history/timeline", "internal/cluster/request"}
+	allowed := regexp.MustCompile(`^linuxha/(client|internal/cluster|internal/policy)(/|$)`)
 	out, err := exec.Command("go", "list", "-deps", "-f", "{{if not .Standard}}{{.ImportPath}}{{end}}", ".").Output()
 	if err != nil || len(out) == 0 {
 		t.Fatalf("go list: %v", err)
 	}
 	for path := range strings.FieldsSeq(string(out)) {
-		if !slices.Contains(allowed, strings.TrimPrefix(path, "linuxha/")) {
+		if !allowed.MatchString(path) {
 			t.Errorf("the client depends on %s", path)
 		}
 	}

@@ -24,7 +24,7 @@ const maxLines = 800
 
 // layers are the folders of internal, and the public package client. Each imports only those before it.
 var layers = []string{
-	"cluster", "client", "policy", "config", "scheduler", "core", "view", "ops",
+	"cluster", "policy", "client", "config", "scheduler", "core", "view", "ops",
 	"host", "driver", "agent", "compat", "api", "daemon", "testbed", "cli",
 }
 
