@@ -1,0 +1,67 @@
+// Package golden compares a public interface with a file that lists its entries, one on each line.
+// Such a file may only grow.
+package golden
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+)
+
+// File is the record of one interface.
+type File struct {
+	Path string
+	// Update adds new entries to the file. It never removes one.
+	Update bool
+	// Admit, if set, returns an error for a new entry that even Update must not add.
+	Admit func(entry string) error
+}
+
+// Check returns an error unless the file has exactly these entries.
+func (f File) Check(entries []string) error {
+	text, err := os.ReadFile(f.Path)
+	if err != nil {
+		return err
+	}
+	recorded := sorted(strings.FieldsFunc(string(text), func(r rune) bool { return r == '\n' }))
+	entries = sorted(entries)
+
+	var problems []error
+	for _, entry := range without(recorded, entries) {
+		problems = append(problems, fmt.Errorf("lost or changed, which breaks other programs: %s", entry))
+	}
+	for _, entry := range without(entries, recorded) {
+		problems = append(problems, f.checkNew(entry))
+	}
+	if err := errors.Join(problems...); err != nil {
+		return fmt.Errorf("%s:\n%w", f.Path, err)
+	}
+	if !f.Update {
+		return nil
+	}
+	return os.WriteFile(f.Path, []byte(strings.Join(entries, "\n")+"\n"), 0o644)
+}
+
+func (f File) checkNew(entry string) error {
+	if f.Admit != nil {
+		if err := f.Admit(entry); err != nil {
+			return fmt.Errorf("%w: %s", err, entry)
+		}
+	}
+	if !f.Update {
+		return fmt.Errorf("new; run this test with -update to record it: %s", entry)
+	}
+	return nil
+}
+
+func sorted(entries []string) []string { return slices.Compact(slices.Sorted(slices.Values(entries))) }
+
+// without returns the entries that a sorted list lacks.
+func without(entries, list []string) []string {
+	return slices.DeleteFunc(slices.Clone(entries), func(entry string) bool {
+		_, found := slices.BinarySearch(list, entry)
+		return found
+	})
+}
