@@ -314,7 +314,8 @@ func (c *Core) callLasts(f *cluster.Fencing) bool {
 func (c *Core) formerMayCall(m *cluster.Member) bool {
 	for i := range c.state.Fencings {
 		f := &c.state.Fencings[i]
-		cutShort := f.Result == cluster.FencingConfirmed || f.Result == cluster.FencingFailed && f.Attempts == 0 && !f.Void && m.State == cluster.NodeFenced
+		overtaken := f.Error == cluster.WatchdogFirst && !f.Void && m.State == cluster.NodeFenced
+		cutShort := f.Result == cluster.FencingConfirmed || overtaken
 		if f.Target.Node == m.Name && f.Target.Boot == m.Incarnation.Boot && f.Action != cluster.FenceOn && cutShort && f.Caller != "" &&
 			f.ID < c.lead.fences && c.callLasts(f) {
 			return true

@@ -38,6 +38,33 @@ func TestConfirmedWhileAFormerLeaderCalls(t *testing.T) {
 	})
 }
 
+// A fencing ends because its target is reachable again. The target crashes before it is readmitted,
+// and is fenced. No call is left that a later leader would have to wait for.
+func TestAnEndedCallDelaysNoAdmission(t *testing.T) {
+	play(t, shape(3), func(s *stage) {
+		first := s.leader()
+		n, second := first%3+1, (first+1)%3+1
+		s.devices[0].fails = s.now + time.Hour
+		s.isolate(n)
+		s.await(60, "the device is called", func() bool { return len(s.host(first).calls) > 0 })
+		s.wish(first, event.Request{Transfer: &s.host(second).name}) // an inherited fencing delays the readmission
+		s.await(10, "the next leader calls it", func() bool { return len(s.host(second).calls) > 0 })
+		s.heal(n)
+		s.await(15, "the fencing ends early", func() bool {
+			return slices.ContainsFunc(s.host(second).daemon.state.Fencings, func(f cluster.Fencing) bool {
+				return f.Result == cluster.FencingFailed && f.Attempts == 0
+			})
+		})
+		s.crash(n)
+		s.devicesWell()
+		s.await(30, "it is fenced", func() bool { return s.member(n).State == cluster.NodeFenced })
+		s.wish(second, event.Request{Transfer: &s.host(first).name})
+		s.await(10, "the leader changes", func() bool { return s.leader() == first })
+		s.boot(n)
+		s.await(6, "it is admitted", func() bool { return s.member(n).State == cluster.NodeOnline })
+	})
+}
+
 // TestNoSupplyIsSwitchedOnLate: the survivor of a pair dies before it has switched the other's
 // two supplies on again, and people do that. What is left of its order must not be carried out
 // later, when it could fall between the two calls of the next fencing.
