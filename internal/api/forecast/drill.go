@@ -28,11 +28,12 @@ func (f *Forecaster) Drill(ctx context.Context, q client.DrillRequest) (plan *cl
 		return nil, refusal(cluster.RefusedConflict, "no drill while the state disk of %s is stalled or has failed; see 'ha status'", stalled[0])
 	}
 	f.awaitProbes(ctx, q.Service)
-	err := f.With(ctx, AskDevices, func(facts readiness.Facts) { plan, no = planDrill(facts, q) })
+	err := f.With(ctx, AskDevices, func(facts readiness.Facts) { plan, no = PlanDrill(facts, q) })
 	return plan, cmp.Or(err, no, ctx.Err())
 }
 
-func planDrill(facts readiness.Facts, q client.DrillRequest) (*client.DrillPlan, error) {
+// PlanDrill plans or refuses a drill by the given facts. It does no I/O.
+func PlanDrill(facts readiness.Facts, q client.DrillRequest) (*client.DrillPlan, error) {
 	state := facts.State
 	v := drilled(state, q.Service)
 	at := slices.Index(state.Agreed().Services(), v)
