@@ -54,6 +54,15 @@ func (l *life) watchGateways() {
 	}
 }
 
+// gatewayChanges returns the commands that report the lost gateways, once they are known.
+func (l *life) gatewayChanges(m *cluster.Member) []cluster.Command {
+	lost := l.lostGateways.Load()
+	if lost == nil {
+		return nil
+	}
+	return m.SetLostGateways(*lost)
+}
+
 // inheritLostGateways continues from what an earlier daemon of this boot has reported.
 func (l *life) inheritLostGateways(m *cluster.Member) {
 	lost := map[string]string{}

@@ -2,7 +2,6 @@ package daemon
 
 import (
 	"context"
-	"slices"
 	"sync"
 	"time"
 
@@ -10,8 +9,6 @@ import (
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
-	"linuxha/internal/daemon/spare"
-	"linuxha/internal/host/cadence"
 	"linuxha/internal/policy/fitness"
 )
 
@@ -108,12 +105,6 @@ func (l *life) isUnreachable(state *cluster.State, v *cluster.Service) bool {
 	return f.unreachable[v]
 }
 
-// noteFinding has what this node has found reported at once.
-func (l *life) noteFinding() {
-	l.d.view.set(func() {}) // without quorum no commit would wake those who watch the status
-	wake(l.found)
-}
-
 // wake signals a loop without waiting for it.
 func wake(loop chan<- struct{}) {
 	select {
@@ -122,9 +113,11 @@ func wake(loop chan<- struct{}) {
 	}
 }
 
-// followChecks applies each new configuration to the checks, and notes when quorum ends.
+// followChecks applies each new configuration to the checks, notes when quorum ends, and wakes
+// publishReports when the state calls for it.
 func (l *life) followChecks() {
-	var revision uint64
+	var revision, index uint64
+	var couldReport bool
 	for {
 		changed := l.d.Changed()
 		state, local := l.d.State()
@@ -138,52 +131,17 @@ func (l *life) followChecks() {
 			l.checks.Refresh()
 			l.noteFinding()
 		}
+		canReport := reportingMember(state, local) != nil
+		// An operation on a guest changes its condition, which the next plan needs.
+		guestsMayDiffer := state.Index != index && len(state.Agreed().VMs()) > 0
+		if canReport && (!couldReport || guestsMayDiffer) {
+			wake(l.reportNow)
+		}
+		couldReport, index = canReport, state.Index
 		select {
 		case <-l.ended:
 			return
 		case <-changed:
-		}
-	}
-}
-
-// reportFindings keeps this node's findings, validations, lost gateways and balancers in the replicated state.
-func (l *life) reportFindings() {
-	ctx, cancel := l.context()
-	defer cancel()
-	var seen *cluster.State
-	var inspected *spare.Findings
-	var configured map[string]check.Validation
-	for {
-		select {
-		case <-l.ended:
-			return
-		case <-l.found:
-		case <-cadence.Next(tellPause):
-			l.checks.Refresh()
-		}
-		state, local := l.d.State()
-		if found := l.spare.Load(); state != seen || found != inspected {
-			seen, inspected, configured = state, found, l.validations(state)
-			l.episodes.Store(new(l.episodes.Load().Next(state, time.Now())))
-		}
-		l.validator.Keep(configured)
-		m := state.Member(local.Node)
-		// Before its report a restarted daemon has not found its resources.
-		if !local.CanCommit() || m == nil || m.Incarnation != local.Incarnation || !m.Reported || state.FormatInUse() < cluster.FormatChecks {
-			continue
-		}
-		l.cleanUpClaims(m)
-		commands := slices.Concat(m.SetFindings(l.checks.Findings()), l.validationChanges(m), l.claimChanges(state, m), l.balancing.commands(m), m.SetFiles(l.d.files.Reports(state)))
-		if lost := l.lostGateways.Load(); lost != nil {
-			commands = append(commands, m.SetLostGateways(*lost)...)
-		}
-		if len(commands) > 0 {
-			limited, done := context.WithTimeout(ctx, tellTime)
-			if l.d.Request(limited, event.Request{Commands: commands}).Err == nil {
-				l.awaitApplied(limited, state.Index)
-				l.noteFinding() // it may have changed back meanwhile
-			}
-			done()
 		}
 	}
 }

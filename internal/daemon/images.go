@@ -2,14 +2,12 @@ package daemon
 
 import (
 	"cmp"
-	"context"
 	"slices"
 	"time"
 
 	"linuxha/internal/agent"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
-	"linuxha/internal/core/event"
 	"linuxha/internal/host/cadence"
 )
 
@@ -26,7 +24,7 @@ func (l *life) keepImages() {
 	var serving servingSince
 	for ctx.Err() == nil {
 		changed := l.d.Changed()
-		state, local := l.d.State()
+		state, _ := l.d.State()
 		if state.Revision != revision {
 			revision, uses = state.Revision, containerUses(&state.Config)
 		}
@@ -34,13 +32,9 @@ func (l *life) keepImages() {
 			wanted := wantedImages(state, m.Name, uses)
 			serving = serving.markProven(state, wanted, time.Now())
 			reports := l.runner.KeepImages(ctx, wanted)
-			if commands := m.SetImages(reports); len(commands) > 0 && local.Quorate && ctx.Err() == nil {
-				limited, done := context.WithTimeout(ctx, tellTime)
-				l.d.Request(limited, event.Request{Commands: commands}) // else the next time
-				done()
-				if slices.ContainsFunc(reports, func(r cluster.ImageReport) bool { return r.Problem != "" }) {
-					wake(l.inspectNow) // 'ha wait' ends with this report, and 'ha check' comes next
-				}
+			submitted := l.submitReports(ctx, state, m.SetImages(reports))
+			if submitted && slices.ContainsFunc(reports, func(r cluster.ImageReport) bool { return r.Problem != "" }) {
+				wake(l.inspectNow) // 'ha wait' ends with this report, and 'ha check' comes next
 			}
 		}
 		var recheck <-chan time.Time

@@ -70,7 +70,8 @@ type life struct {
 	lostGateways atomic.Pointer[map[string]string]               // those that other nodes reach, by virtual IP; nil at first
 	quorumLost   atomic.Pointer[time.Time]                       // nil while this node has quorum
 	definitions  atomic.Pointer[map[string]cluster.VMDefinition] // of the guests; nil until they are read
-	found        chan struct{}                                   // a finding or a lost gateway has changed
+	conditionsAt time.Time                                       // when conditionChanges last found a change
+	reportNow    chan struct{}                                   // wakes publishReports
 	inspectNow   chan struct{}                                   // wakes watchSpare
 	tellNow      chan struct{}                                   // wakes tellTroubles
 
@@ -126,7 +127,7 @@ func (d *Daemon) newLife(c event.Machine) *life {
 		d: d, ended: make(chan struct{}), core: c,
 		events: make(chan event.Event, eventQueue), heartbeats: make(chan event.HeartbeatReceived, heartbeatQueue),
 		saves: make(chan *event.Persist, 1), work: make(chan func(), workQueue), members: make(chan []cluster.Member, 1),
-		waiting: map[uint64]chan event.Reply{}, asks: make(chan ask), found: make(chan struct{}, 1), gateways: survey.Gateways{Log: d.log},
+		waiting: map[uint64]chan event.Reply{}, asks: make(chan ask), reportNow: make(chan struct{}, 1), gateways: survey.Gateways{Log: d.log},
 		inspectNow: make(chan struct{}, 1), tellNow: make(chan struct{}, 1),
 	}
 	l.tickler, l.gates = d.newTickler(), l.newGates()
@@ -183,8 +184,7 @@ func (l *life) run(ctx context.Context, restarted bool) (_ *event.Exit, err erro
 	l.working.Go(l.tellTroubles)
 	l.working.Go(l.followChecks)
 	l.working.Go(l.followClaims)
-	l.working.Go(l.reportFindings)
-	l.working.Go(l.reportVMs)
+	l.working.Go(l.publishReports)
 	l.working.Go(func() { l.gates.Run(l.ended) })
 	l.working.Go(l.runTickler)
 	l.working.Go(l.announceAfterSurvivors)

@@ -8,7 +8,6 @@ import (
 
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/cluster"
-	"linuxha/internal/core/event"
 	"linuxha/internal/driver/sockets"
 	"linuxha/internal/driver/stream"
 	"linuxha/internal/driver/syn"
@@ -53,7 +52,8 @@ func (l *life) probePeers() {
 // state returns the state, or nil if this node is in no position to judge others.
 func (p *probing) state() *cluster.State {
 	state, local := p.l.d.State()
-	if m := state.Member(local.Node); !local.Quorate || m == nil || m.Incarnation != local.Incarnation || m.State != cluster.NodeOnline || state.IsWitness(m) {
+	m := reportingMember(state, local)
+	if m == nil || m.State != cluster.NodeOnline || state.IsWitness(m) {
 		return nil
 	}
 	return state
@@ -75,24 +75,11 @@ func (p *probing) round(ctx context.Context) {
 		r.Now, r.Ask = time.Now(), func(node string) *portprobe.Host { return p.ask(ctx, state.Member(node), r) }
 		changes = append(changes, p.prober.Record(state, r)...)
 	}
-	if len(changes) == 0 {
-		return
-	}
 	commands := make([]cluster.Command, len(changes))
 	for i := range changes {
 		commands[i].Attribute = &changes[i]
 	}
-	p.l.commit(ctx, commands...) // the next round repeats what has failed
-}
-
-// commit proposes commands, and waits until this node has applied them.
-func (l *life) commit(ctx context.Context, commands ...cluster.Command) {
-	ctx, cancel := context.WithTimeout(ctx, tellTime)
-	defer cancel()
-	reply := l.d.Request(ctx, event.Request{Commands: commands})
-	if reply.Err == nil && reply.Index > 0 {
-		l.awaitApplied(ctx, reply.Index-1)
-	}
+	p.l.submitReports(ctx, state, commands)
 }
 
 // scan probes the endpoints that are due, all at once.

@@ -64,9 +64,9 @@ func (l *life) watchSpare() {
 func hasFindings(f *spare.Findings) bool { return f != nil && len(f.Strays)+len(f.CannotStart) > 0 }
 
 // unpreparedChanges returns the commands that tell the scheduler what this node could not start.
-func (l *life) unpreparedChanges(s *cluster.State) []cluster.Command {
-	m, found := s.Member(l.d.settings.Node), l.spare.Load()
-	if m == nil || m.State != cluster.NodeOnline || found == nil {
+func (l *life) unpreparedChanges(m *cluster.Member) []cluster.Command {
+	found := l.spare.Load()
+	if m.State != cluster.NodeOnline || found == nil {
 		return nil
 	}
 	var resources []string

@@ -1,13 +1,11 @@
 package daemon
 
 import (
-	"context"
 	"maps"
 	"time"
 
 	"linuxha/internal/agent"
 	"linuxha/internal/cluster"
-	"linuxha/internal/core/event"
 	"linuxha/internal/host/cadence"
 )
 
@@ -27,7 +25,7 @@ func (l *life) readDefinitions() {
 				}
 			}
 			if old := l.definitions.Swap(&definitions); len(definitions) > 0 && (old == nil || !maps.Equal(*old, definitions)) {
-				l.d.view.set(func() {}) // wakes reportVMs before the first starts are planned
+				wake(l.reportNow) // before the first starts are planned
 			}
 		}
 		select {
@@ -41,46 +39,33 @@ func (l *life) readDefinitions() {
 	}
 }
 
-// reportVMs keeps the definitions and conditions of this node's guests in the replicated state, so
-// that every node shows them.
-func (l *life) reportVMs() {
-	ctx, cancel := l.context()
-	defer cancel()
-	var last time.Time
-	for {
-		changed := l.d.Changed()
-		state, local := l.d.State()
-		// Before its report a restarted daemon has not found its resources.
-		if m := state.Member(local.Node); local.Quorate && m != nil && m.Incarnation == local.Incarnation && m.Reported && state.FormatInUse() >= cluster.FormatGuests {
-			conditions := l.runner.Conditions()
-			maps.DeleteFunc(conditions, func(id string, _ cluster.ResourceCondition) bool { return state.Config.FindResource(id) == nil })
-			for id, c := range conditions {
-				// Each report is a log entry, which wakes this loop again.
-				if old := m.Condition(id).Migrating; old != nil && c.Migrating != nil && time.Since(last) < tellPause/2 {
-					c.Migrating = old
-					conditions[id] = c
-				}
-			}
-			commands := m.SetConditions(conditions)
-			if definitions := l.definitions.Load(); definitions != nil {
-				commands = append(commands, m.SetVMDefinitions(*definitions)...)
-			}
-			if len(commands) > 0 {
-				limited, done := context.WithTimeout(ctx, tellTime)
-				if l.d.Request(limited, event.Request{Commands: commands}).Err == nil {
-					l.awaitApplied(limited, state.Index)
-				} else {
-					changed = nil // try again at the next tick
-				}
-				done()
-				last = time.Now()
-			}
-		}
-		select {
-		case <-l.ended:
-			return
-		case <-changed:
-		case <-cadence.Next(tellPause):
+// definitionChanges returns the commands that report the definitions, once they have been read.
+func (l *life) definitionChanges(m *cluster.Member) []cluster.Command {
+	definitions := l.definitions.Load()
+	if definitions == nil {
+		return nil
+	}
+	return m.SetVMDefinitions(*definitions)
+}
+
+// conditionChanges returns the commands that report the conditions of guests and containers.
+func (l *life) conditionChanges(state *cluster.State, m *cluster.Member) []cluster.Command {
+	conditions := l.runner.Conditions()
+	// Each report is followed by another comparison, so a migration's progress would flood the log.
+	tooSoon := time.Since(l.conditionsAt) < tellPause/2
+	for id, c := range conditions {
+		reported := m.Condition(id).Migrating
+		switch {
+		case state.Config.FindResource(id) == nil:
+			delete(conditions, id)
+		case tooSoon && reported != nil && c.Migrating != nil:
+			c.Migrating = reported
+			conditions[id] = c
 		}
 	}
+	commands := m.SetConditions(conditions)
+	if len(commands) > 0 {
+		l.conditionsAt = time.Now()
+	}
+	return commands
 }

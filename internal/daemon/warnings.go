@@ -8,7 +8,6 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
-	"linuxha/internal/core/event"
 	"linuxha/internal/host/cadence"
 	"linuxha/internal/view/health"
 )
@@ -83,7 +82,7 @@ const (
 // tellTroubles has the troubles of this host logged when they begin and when they are over,
 // so that every node shows them.
 func (l *life) tellTroubles() {
-	ctx, cancel := context.WithCancel(context.Background())
+	ctx, cancel := l.context()
 	defer cancel()
 	began := time.Now()
 	for {
@@ -99,19 +98,22 @@ func (l *life) tellTroubles() {
 		if !h.Local.Quorate {
 			continue
 		}
-		commands := l.unpreparedChanges(h.State)
+		var events []cluster.Command
 		for _, e := range health.Unreported(h) {
 			if !premature || e.Severity != "info" {
-				commands = append(commands, cluster.Command{Event: e})
+				events = append(events, cluster.Command{Event: e})
 			}
 		}
-		limited, done := context.WithTimeout(ctx, tellTime)
-		if len(commands) > 0 {
-			l.d.Request(limited, event.Request{Commands: commands}) // else the next time
+		if m := reportingMember(h.State, h.Local); m != nil {
+			// They share an entry, because an event has the reason why a resource is unprepared.
+			l.submitReports(ctx, h.State, append(l.unpreparedChanges(m), events...))
+		} else if len(events) > 0 {
+			l.commit(ctx, events...) // they may explain why this node cannot finish joining
 		}
 		if m := h.State.Member(h.Node); m != nil && m.Attribute(cluster.TestedAttribute) != "" {
+			limited, done := context.WithTimeout(ctx, tellTime)
 			l.d.endInterruptedTest(limited)
+			done()
 		}
-		done()
 	}
 }
