@@ -73,16 +73,6 @@ func (s *State) Balancers() (out []Balancer) {
 	return out
 }
 
-// backendPrefix begins the transient attribute in which a node reports its part in the balancer of
-// the virtual IP whose id follows. It is private, because no plan depends on it.
-const backendPrefix = PrivateAttribute + "#balance-"
-
-// unreachedPrefix begins the one that lists the nodes which it does not reach on the clients' network.
-const unreachedPrefix = "#unreached-"
-
-// closedPrefix begins the one that lists the balanced ports on which its instance does not listen.
-const closedPrefix = PrivateAttribute + "#closed-"
-
 // BackendState is what a node does with the packets of a balancer.
 type BackendState string
 
@@ -116,6 +106,8 @@ type Backend struct {
 	Reason      string    // why it is broken
 }
 
+var backendCodec = reportCodec[Backend]{Backend.encode, parseBackend}
+
 func (b Backend) encode() string {
 	if b.State == BackendBroken {
 		return fmt.Sprint(b.State, " ", b.Reason)
@@ -123,9 +115,8 @@ func (b Backend) encode() string {
 	return fmt.Sprintf("%s %s %v %d %d", b.State, b.MAC, b.Address, b.Connections, b.Until.Unix())
 }
 
-// Backend returns what m has reported for a virtual IP. Its State is empty if there is nothing.
-func (m *Member) Backend(id string) (b Backend) {
-	state, rest, _ := strings.Cut(m.Attribute(backendPrefix+id), " ")
+func parseBackend(text string) (b Backend) {
+	state, rest, _ := strings.Cut(text, " ")
 	if b.State = BackendState(state); b.State == BackendBroken {
 		b.Reason = rest
 		return b
@@ -136,22 +127,32 @@ func (m *Member) Backend(id string) (b Backend) {
 	if b.Address, _ = netip.ParseAddr(address); err != nil || !b.Address.IsValid() {
 		return Backend{}
 	}
-	b.Until, b.Unreached, b.Closed = time.Unix(until, 0).UTC(), m.Attribute(unreachedPrefix+id), m.Attribute(closedPrefix+id)
+	b.Until = time.Unix(until, 0).UTC()
+	return b
+}
+
+// Backend returns what m has reported for a virtual IP. Its State is empty if there is nothing.
+func (m *Member) Backend(id string) (b Backend) {
+	b = backendReport.Get(m, id)
+	if b.Address.IsValid() {
+		b.Unreached = unreachedReport.Get(m, id)
+		b.Closed = closedReport.Get(m, id)
+	}
 	return b
 }
 
 // SetBackends returns the commands after which m has reported these, by virtual IP, and no others.
 func (m *Member) SetBackends(backends map[string]Backend) []Command {
-	values, unreached, closed := map[string]string{}, map[string]string{}, map[string]string{}
+	unreached, closed := map[string]string{}, map[string]string{}
 	for id, b := range backends {
-		if values[id] = b.encode(); b.Unreached != "" {
-			unreached[id] = b.Unreached
-		}
-		if b.Closed != "" {
-			closed[id] = b.Closed
-		}
+		unreached[id] = b.Unreached
+		closed[id] = b.Closed
 	}
-	return slices.Concat(m.setPrefixed(backendPrefix, values), m.setPrefixed(unreachedPrefix, unreached), m.setPrefixed(closedPrefix, closed))
+	return slices.Concat(
+		backendReport.replace(m, backends),
+		unreachedReport.replace(m, unreached),
+		closedReport.replace(m, closed),
+	)
 }
 
 // IsolatedBy returns how many nodes do not reach m on the network of a balanced virtual IP, or 0 if
@@ -160,7 +161,7 @@ func (s *State) IsolatedBy(m *Member, id string) (n int) {
 	for i := range s.Members {
 		switch other := &s.Members[i]; {
 		case other.Name == m.Name || other.State != NodeOnline || other.Detached || s.IsWitness(other):
-		case slices.Contains(strings.Fields(other.Attribute(unreachedPrefix+id)), m.Name):
+		case slices.Contains(strings.Fields(unreachedReport.Get(other, id)), m.Name):
 			n++
 		case other.Backend(id).State != BackendBroken: // which probes nothing
 			return 0

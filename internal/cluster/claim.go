@@ -2,7 +2,6 @@ package cluster
 
 import (
 	"slices"
-	"strings"
 	"time"
 )
 
@@ -36,39 +35,27 @@ type NotifyFailure struct {
 	AsMaster bool   `json:"as_master,omitempty"`
 }
 
-// These begin transient attributes, and the id of a virtual IP follows. The second one repeats
-// ClaimReport.Unfit, because only a change of that needs a new plan.
-const (
-	claimPrefix       = PrivateAttribute + "#claim-"
-	cannotClaimPrefix = "#cannot-claim-"
-)
-
 // Claim returns what m has reported about a virtual IP.
-func (m *Member) Claim(id string) ClaimReport { return decodeAttribute[ClaimReport](m, claimPrefix+id) }
+func (m *Member) Claim(id string) ClaimReport { return claimReport.Get(m, id) }
 
 // CannotClaim is Claim(id).Unfit.
-func (m *Member) CannotClaim(id string) bool { return m.Attribute(cannotClaimPrefix+id) != "" }
+func (m *Member) CannotClaim(id string) bool { return cannotClaimReport.Has(m, id) }
 
 // WithClaims returns the virtual IPs about which m has reported.
 func (m *Member) WithClaims() (ids []string) {
-	for _, a := range m.prefixed(claimPrefix) {
-		ids = append(ids, a.Name)
-	}
-	return ids
+	return claimReport.keys(m)
 }
 
 // SetClaims returns the commands after which m has made these reports and no others.
 func (m *Member) SetClaims(reports map[string]ClaimReport) []Command {
-	values, unfit := map[string]string{}, map[string]string{}
+	values, unfit := map[string]ClaimReport{}, map[string]bool{}
 	for id, r := range reports {
 		if r != (ClaimReport{}) {
-			values[id] = encodeAttribute(r)
+			values[id] = r
 		}
-		if r.Unfit {
-			unfit[id] = "true"
-		}
+		unfit[id] = r.Unfit
 	}
-	return append(m.setPrefixed(claimPrefix, values), m.setPrefixed(cannotClaimPrefix, unfit)...)
+	return append(claimReport.replace(m, values), cannotClaimReport.replace(m, unfit)...)
 }
 
 // ClaimedAddresses returns the virtual IPs that have a claim command.
@@ -126,7 +113,7 @@ func (a *applier) cleanUpClaims(resource string) {
 		for _, m := range a.s.Members {
 			if r := m.Claim(ip.ID); r.Failure != "" || r.Notify.Text != "" {
 				r.Cleaned = true
-				a.member(m.Name).setAttribute(claimPrefix+ip.ID, encodeAttribute(r))
+				a.member(m.Name).setAttribute(claimReport.Name(ip.ID), claimReport.Encode(r))
 			}
 		}
 	}
@@ -134,7 +121,7 @@ func (a *applier) cleanUpClaims(resource string) {
 
 // claimChanged fails a drill whose new holder cannot claim its address, and reverses its move.
 func (t *tracker) claimChanged(m *Member, c *AttributeChange) {
-	id, is := strings.CutPrefix(c.Name, claimPrefix)
+	id, is := claimReport.Key(c.Name)
 	d := t.s.OpenDrill()
 	if !is || d == nil || !slices.Contains(t.s.Agreed().claimed, id) || !d.Concerns(t.s.Agreed().ServiceOf(id).ID) {
 		return

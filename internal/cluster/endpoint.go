@@ -25,10 +25,6 @@ type Endpoint struct {
 // Direct reports whether e has no virtual IP, and is used at the nodes' own addresses.
 func (e *Endpoint) Direct() bool { return !e.Address.IsValid() }
 
-// ProbeAttribute begins the transient attributes of package reach that a cleanup deletes. The id of
-// a virtual IP and "#" follow.
-const ProbeAttribute = PrivateAttribute + "#probe-"
-
 // DefaultLinkPort is the port of a member's link that names none.
 const DefaultLinkPort = 694
 
@@ -105,16 +101,16 @@ func checkedPort(c Check) string {
 	return address[strings.LastIndex(address, ":")+1:]
 }
 
-// forgetProbes deletes what the probes of a resource ("": all) have shown. It does so on every node,
-// since they copy from each other which ports used to work.
-func (a *applier) forgetProbes(resource string) {
+// deleteEndpointReports deletes a report on the endpoints of a resource ("": all). It does so on every
+// node, since they copy from each other which ports used to work.
+func (a *applier) deleteEndpointReports(kind reportKind, resource string) {
 	endpoints := a.s.Agreed().EndpointsOf(a.s.Agreed().ServiceOf(resource))
 	if resource == "" {
 		endpoints = a.s.Agreed().Endpoints()
 	}
 	for i := 0; i < len(a.s.Members) && len(endpoints) > 0; i++ {
 		a.member(a.s.Members[i].Name).deleteAttributes(func(name string) bool {
-			rest, is := strings.CutPrefix(name, ProbeAttribute)
+			rest, is := kind.Key(name)
 			id, _, _ := strings.Cut(rest, "#")
 			return is && slices.ContainsFunc(endpoints, func(e *Endpoint) bool { return e.ID == id })
 		})

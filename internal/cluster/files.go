@@ -130,23 +130,18 @@ type FilesDifference struct {
 	Paths  []string `json:"paths"` // the first ones, quoted where needed
 }
 
-const (
-	filesHeldPrefix = "#files-"
-	filesSeenPrefix = PrivateAttribute + "#files-"
-)
-
 // Files returns what m has reported of a set.
 func (m *Member) Files(id string) FilesReport {
-	return FilesReport{decodeAttribute[FilesHeld](m, filesHeldPrefix+id), decodeAttribute[FilesSeen](m, filesSeenPrefix+id)}
+	return FilesReport{filesHeldReport.Get(m, id), filesSeenReport.Get(m, id)}
 }
 
 // SetFiles returns the commands after which m has made these reports and no others.
 func (m *Member) SetFiles(reports map[string]FilesReport) []Command {
-	held, seen := map[string]string{}, map[string]string{}
+	held, seen := map[string]FilesHeld{}, map[string]FilesSeen{}
 	for id, r := range reports {
-		held[id], seen[id] = encodeAttribute(r.FilesHeld), encodeAttribute(r.FilesSeen)
+		held[id], seen[id] = r.FilesHeld, r.FilesSeen
 	}
-	return append(m.setPrefixed(filesHeldPrefix, held), m.setPrefixed(filesSeenPrefix, seen)...)
+	return append(filesHeldReport.replace(m, held), filesSeenReport.replace(m, seen)...)
 }
 
 // MissedPush returns the nodes that lack the newest version of a set.
@@ -154,7 +149,7 @@ func (s *State) MissedPush(set FileSet) (nodes []string) {
 	var newest FilesVersion
 	held := make([]FilesHeld, len(s.Members))
 	for i := range s.Members {
-		if held[i] = decodeAttribute[FilesHeld](&s.Members[i], filesHeldPrefix+set.ID); held[i].Version.Compare(newest) > 0 {
+		if held[i] = filesHeldReport.Get(&s.Members[i], set.ID); held[i].Version.Compare(newest) > 0 {
 			newest = held[i].Version
 		}
 	}
@@ -166,15 +161,4 @@ func (s *State) MissedPush(set FileSet) (nodes []string) {
 		}
 	}
 	return nodes
-}
-
-// lastingAttributes returns those that outlast a node's boot. The others must still know that they
-// have missed a push when its sender is off.
-func (m *Member) lastingAttributes() (kept []NVPair) {
-	for _, a := range m.Attributes {
-		if strings.HasPrefix(a.Name, filesHeldPrefix) {
-			kept = append(kept, a)
-		}
-	}
-	return kept
 }

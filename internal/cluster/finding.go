@@ -6,10 +6,6 @@ import (
 	"strings"
 )
 
-// findingPrefix begins the transient attribute in which a node reports on the checks of the
-// resource whose id follows.
-const findingPrefix = "#check-"
-
 // Finding is what a node's checks say of a resource. The zero value is that all pass.
 type Finding struct {
 	State  CheckState
@@ -39,6 +35,11 @@ func (f Finding) Describe(id, node string) string {
 	return fmt.Sprintf("%s on %s is unhealthy: %s", id, node, f.Reason)
 }
 
+var findingCodec = reportCodec[Finding]{
+	encode: func(f Finding) string { return string(f.State) + " " + f.Reason },
+	decode: parseFinding,
+}
+
 func parseFinding(value string) Finding {
 	state, reason, _ := strings.Cut(value, " ")
 	return Finding{CheckState(state), reason}
@@ -50,16 +51,12 @@ func (s *State) Finding(m *Member, id string) Finding {
 	if s.FormatInUse() < FormatChecks || len(m.Attributes) == 0 {
 		return Finding{}
 	}
-	return parseFinding(m.Attribute(findingPrefix + id))
+	return findingReport.Get(m, id)
 }
 
 // SetFindings returns the commands after which m has reported these findings and no others.
 func (m *Member) SetFindings(findings map[string]Finding) []Command {
-	values := map[string]string{}
-	for id, f := range findings {
-		values[id] = string(f.State) + " " + f.Reason
-	}
-	return m.setPrefixed(findingPrefix, values)
+	return findingReport.replace(m, findings)
 }
 
 // WithFindings returns the state as it would be if a node had reported these findings.
@@ -105,5 +102,5 @@ func (h *ResourceHistory) StartedUnhealthy() bool {
 
 // OfFinding returns the resource whose finding c reports, if it reports one.
 func (c *AttributeChange) OfFinding() (id string, is bool) {
-	return strings.CutPrefix(c.Name, findingPrefix)
+	return findingReport.Key(c.Name)
 }

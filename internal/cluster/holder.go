@@ -5,21 +5,13 @@ import (
 	"time"
 )
 
-// holderPrefix begins the transient attribute by which a node reports that it holds the VRRP
-// address whose id follows.
-const holderPrefix = PrivateAttribute + "#holds-"
-
 // SetHeld returns the commands after which m has reported that it holds these addresses and no others.
 func (m *Member) SetHeld(ids []string) []Command {
-	values := map[string]string{}
-	for _, id := range ids {
-		values[id] = "true"
-	}
-	return m.setPrefixed(holderPrefix, values)
+	return holderReport.replace(m, flagsFor(ids))
 }
 
 // HoldsAddress reports whether m has reported that it holds a VRRP address.
-func (m *Member) HoldsAddress(id string) bool { return m.Attribute(holderPrefix+id) != "" }
+func (m *Member) HoldsAddress(id string) bool { return holderReport.Has(m, id) }
 
 // Behind returns the service that a virtual IP serves, or nil, and whether the address is balanced.
 // Otherwise clients reach only the instance on its holder.

@@ -5,10 +5,6 @@ import (
 	"strings"
 )
 
-// imagePrefix begins the transient attributes by which a node reports on the images of containers.
-// There is none for an image that the node has yet to look for, or is pulling for the first time.
-const imagePrefix = "#image-"
-
 const (
 	imagePresent = "present"
 	imageMissing = "missing: " // and the reason
@@ -36,30 +32,42 @@ type ImageReport struct {
 // Pending reports whether the first attempt to get the image has yet to end.
 func (r ImageReport) Pending() bool { return !r.Present && r.Problem == "" }
 
+// imageCodec leaves out the resource and the image, which make up the key.
+var imageCodec = reportCodec[ImageReport]{
+	encode: func(r ImageReport) string {
+		if r.Present {
+			return imagePresent
+		}
+		return imageMissing + r.Problem
+	},
+	decode: func(text string) ImageReport {
+		if text == imagePresent {
+			return ImageReport{Present: true}
+		}
+		return ImageReport{Problem: strings.TrimPrefix(text, imageMissing)}
+	},
+}
+
 func imageKey(resource, image string) string {
 	return resource + "-" + ParamsDigest([]NVPair{{Name: ImageParam, Value: image}}, nil)[:12]
 }
 
 // Image returns what m has reported of a container's image.
 func (m *Member) Image(resource, image string) ImageReport {
-	r, value := ImageReport{Resource: resource, Image: image}, m.Attribute(imagePrefix+imageKey(resource, image))
-	if r.Present = value == imagePresent; !r.Present {
-		r.Problem = strings.TrimPrefix(value, imageMissing)
-	}
+	r := imageReport.Get(m, imageKey(resource, image))
+	r.Resource, r.Image = resource, image
 	return r
 }
 
 // SetImages returns the commands after which m has made these reports, and no others.
 func (m *Member) SetImages(reports []ImageReport) []Command {
-	values := map[string]string{}
+	values := map[string]ImageReport{}
 	for _, r := range reports {
-		if key := imageKey(r.Resource, r.Image); r.Present {
-			values[key] = imagePresent
-		} else if !r.Pending() {
-			values[key] = imageMissing + r.Problem
+		if !r.Pending() {
+			values[imageKey(r.Resource, r.Image)] = r
 		}
 	}
-	return m.setPrefixed(imagePrefix, values)
+	return imageReport.replace(m, values)
 }
 
 // ImageOn returns the image with which a node would start a container now.
@@ -95,7 +103,7 @@ func (s *State) AfterRollouts(before *Config) *State {
 			next.Restarts = slices.DeleteFunc(slices.Clone(next.Restarts), func(restart Restart) bool { return s.covers(restart, r.ID) })
 		}
 		for i := range s.Members {
-			pulled = append(pulled, AttributeChange{Node: s.Members[i].Name, Name: imagePrefix + imageKey(r.ID, r.Image()), Value: imagePresent})
+			pulled = append(pulled, AttributeChange{Node: s.Members[i].Name, Name: imageReport.Name(imageKey(r.ID, r.Image())), Value: imagePresent})
 		}
 	}
 	if pulled == nil {

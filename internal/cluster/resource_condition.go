@@ -2,7 +2,6 @@ package cluster
 
 import (
 	"slices"
-	"strings"
 	"time"
 )
 
@@ -57,22 +56,16 @@ type MigrationResult struct {
 	Pause    time.Duration `json:"pause,omitempty"` // for how long the resource did not run; 0: unknown
 }
 
-// conditionPrefix begins the transient attribute with the condition of the resource whose id follows.
-const conditionPrefix = PrivateAttribute + "#condition-"
-
 // Condition returns what m has reported of a resource.
 func (m *Member) Condition(id string) ResourceCondition {
-	c := decodeAttribute[ResourceCondition](m, conditionPrefix+id)
-	c.DisksUnrecorded = m.Attribute(unrecordedPrefix+id) != ""
+	c := conditionReport.Get(m, id)
+	c.DisksUnrecorded = unrecordedReport.Has(m, id)
 	return c
 }
 
 // WithCondition returns the resources of which m has reported one.
 func (m *Member) WithCondition() (ids []string) {
-	for _, a := range m.prefixed(conditionPrefix) {
-		ids = append(ids, a.Name)
-	}
-	return ids
+	return conditionReport.keys(m)
 }
 
 // Frozen reports whether either end of a migration has a guest paused for a handover that is overdue.
@@ -84,19 +77,17 @@ func (s *State) Frozen(id string) bool {
 
 // SetConditions returns the commands after which m has reported these conditions and no others.
 func (m *Member) SetConditions(conditions map[string]ResourceCondition) []Command {
-	values, unrecorded := map[string]string{}, map[string]string{}
+	values, unrecorded := map[string]ResourceCondition{}, map[string]bool{}
 	for id, c := range conditions {
-		if c.DisksUnrecorded {
-			unrecorded[id] = "true"
-		}
+		unrecorded[id] = c.DisksUnrecorded
 		if c != (ResourceCondition{}) {
-			values[id] = encodeAttribute(c)
+			values[id] = c
 		}
 	}
-	return append(m.setPrefixed(conditionPrefix, values), m.setPrefixed(unrecordedPrefix, unrecorded)...)
+	return append(conditionReport.replace(m, values), unrecordedReport.replace(m, unrecorded)...)
 }
 
 // OfCondition returns the resource whose condition c reports, if it reports one.
 func (c *AttributeChange) OfCondition() (id string, is bool) {
-	return strings.CutPrefix(c.Name, conditionPrefix)
+	return conditionReport.Key(c.Name)
 }

@@ -154,7 +154,7 @@ func (x Restart) failedCheckIn(before *State, e *Entry) string {
 	}
 	for _, c := range e.Commands {
 		for _, id := range x.Parts {
-			if c := c.Attribute; c != nil && c.Name == findingPrefix+id && slices.Contains(restarted, c.Node) && fails(c, id) {
+			if c := c.Attribute; c != nil && c.Name == findingReport.Name(id) && slices.Contains(restarted, c.Node) && fails(c, id) {
 				return parseFinding(c.Value).Describe(id, c.Node)
 			}
 			if h := c.History; h != nil && ConfiguredID(h.Resource) == id && slices.Contains(restarted, h.Incarnation.Node) && h.Entry.Failed() {

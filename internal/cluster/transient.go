@@ -1,18 +1,17 @@
 package cluster
 
 import (
-	"encoding/json"
-	"maps"
 	"slices"
 	"strings"
 
 	"linuxha/internal/cluster/settings"
 )
 
-// Transient attributes with these prefixes are held back: the cluster decides nothing by
-// them. A name, in full, ends with that of the attribute as agents know it.
+// Transient attributes with these prefixes are held back: they cause no plan and no alert, and the
+// CIB does not show them. A name, in full, ends with that of the attribute as agents know it.
 const (
-	// PrivateAttribute are those that agents only tell each other.
+	// PrivateAttribute are those that agents share with each other, and some node reports.
+	// Apply and the policies do decide by those reports: see node_report_table.go.
 	PrivateAttribute = "#private-"
 	// DampedAttribute are new values that wait until no more come: "5000 VALUE" is to
 	// wait for 5 s.
@@ -24,55 +23,14 @@ func HeldAttribute(name string) bool {
 	return strings.HasPrefix(name, PrivateAttribute) || strings.HasPrefix(name, DampedAttribute)
 }
 
-// prefixed returns the transient attributes whose names begin with prefix, without it.
-func (m *Member) prefixed(prefix string) (out []NVPair) {
-	for _, a := range m.Attributes {
-		if name, ok := strings.CutPrefix(a.Name, prefix); ok {
-			out = append(out, NVPair{Name: name, Value: a.Value})
-		}
-	}
-	return out
-}
-
-// setPrefixed returns the commands after which prefixed returns these values.
-func (m *Member) setPrefixed(prefix string, values map[string]string) (commands []Command) {
-	for _, name := range slices.Sorted(maps.Keys(values)) {
-		if m.Attribute(prefix+name) != values[name] {
-			commands = append(commands, Command{Attribute: &AttributeChange{Node: m.Name, Name: prefix + name, Value: values[name]}})
-		}
-	}
-	for _, a := range m.prefixed(prefix) {
-		if _, stays := values[a.Name]; !stays {
-			commands = append(commands, Command{Attribute: &AttributeChange{Node: m.Name, Name: prefix + a.Name, Delete: true}})
-		}
-	}
-	return commands
-}
-
-// encodeAttribute returns plain data as the value of a transient attribute.
-func encodeAttribute(v any) string {
-	text, _ := json.Marshal(v) // plain data never fails
-	return string(text)
-}
-
-// decodeAttribute undoes encodeAttribute. An attribute that is missing or invalid is the zero value.
-func decodeAttribute[T any](m *Member, name string) (zero T) {
-	if text := m.Attribute(name); text != "" {
-		if v := new(T); json.Unmarshal([]byte(text), v) == nil {
-			return *v
-		}
-	}
-	return zero
-}
-
 // Watches tells whether anything can depend on a transient attribute: the scheduler's own
 // rules, or those of the configuration. What agents only keep there needs no new plan.
 func (c *Config) Watches(attribute string) bool {
-	if HeldAttribute(attribute) || strings.HasPrefix(attribute, validationPrefix) { // that matters only to the next start
-		return false
+	if kind, ok := reportKindOf(attribute); ok {
+		return kind.needsPlan(c)
 	}
-	if strings.HasPrefix(attribute, findingPrefix) { // a needless plan in the middle of a restart could move the resource
-		return slices.ContainsFunc(c.VirtualIPs(), func(ip VirtualIP) bool { return ip.Serves != "" })
+	if HeldAttribute(attribute) {
+		return false
 	}
 	for _, prefix := range []string{"#", "master-", "fail-count-", "last-failure-"} {
 		if strings.HasPrefix(attribute, prefix) {

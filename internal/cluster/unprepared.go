@@ -5,20 +5,13 @@ import (
 	"fmt"
 )
 
-// unpreparedPrefix begins the transient attribute by which a node says that it could not start the
-// resource whose id follows.
-const unpreparedPrefix = "#unprepared-"
-
 // Unprepared returns the resources that m has said it could not start.
 func (m *Member) Unprepared() (resources []string) {
-	for _, a := range m.prefixed(unpreparedPrefix) {
-		resources = append(resources, a.Name)
-	}
-	return resources
+	return unpreparedReport.keys(m)
 }
 
 // IsUnprepared reports whether Unprepared has a resource.
-func (m *Member) IsUnprepared(id string) bool { return m.Attribute(unpreparedPrefix+id) != "" }
+func (m *Member) IsUnprepared(id string) bool { return unpreparedReport.Has(m, id) }
 
 // CannotStart begins the text of a node's problem with a resource; the reason follows.
 func CannotStart(node, id string) string { return fmt.Sprintf("%s could not start %s: ", node, id) }
@@ -30,9 +23,5 @@ func (s *State) WhyUnprepared(node, id string) string {
 
 // SetUnprepared returns the commands after which Unprepared returns these resources.
 func (m *Member) SetUnprepared(resources []string) []Command {
-	values := map[string]string{}
-	for _, id := range resources {
-		values[id] = "true"
-	}
-	return m.setPrefixed(unpreparedPrefix, values)
+	return unpreparedReport.replace(m, flagsFor(resources))
 }

@@ -6,10 +6,6 @@ import (
 	"strings"
 )
 
-// validationPrefix begins the transient attribute in which a node reports the result of the
-// validate command of the resource whose id follows.
-const validationPrefix = "#validate-"
-
 // Validation is the result of a validate command on one node. The zero value is that it has not run.
 type Validation struct {
 	State  ValidationState
@@ -45,17 +41,20 @@ func (c *Config) usesValidate() bool {
 	return len(c.Validations()) > 0 || slices.ContainsFunc(c.Templates, func(t Resource) bool { return t.Validate != "" })
 }
 
+var validationCodec = reportCodec[Validation]{
+	encode: func(v Validation) string { return strings.TrimSpace(string(v.State) + " " + v.Reason) },
+	decode: func(text string) Validation {
+		state, reason, _ := strings.Cut(text, " ")
+		return Validation{ValidationState(state), reason}
+	},
+}
+
 // Validation returns what m has reported for a primitive.
 func (m *Member) Validation(id string) Validation {
-	state, reason, _ := strings.Cut(m.Attribute(validationPrefix+id), " ")
-	return Validation{ValidationState(state), reason}
+	return validationReport.Get(m, id)
 }
 
 // SetValidations returns the commands after which m has reported these results and no others.
 func (m *Member) SetValidations(results map[string]Validation) []Command {
-	values := map[string]string{}
-	for id, v := range results {
-		values[id] = strings.TrimSpace(string(v.State) + " " + v.Reason)
-	}
-	return m.setPrefixed(validationPrefix, values)
+	return validationReport.replace(m, results)
 }

@@ -2,19 +2,21 @@ package cluster
 
 import "slices"
 
-// gatewayPrefix begins the transient attribute by which a node says that the gateway of the
-// virtual IP whose id follows answers other nodes, but not itself. Its value is the gateway.
-const gatewayPrefix = "#no-gateway-"
-
 // NoRoute stands for the gateway of a node whose default route has vanished.
 const NoRoute = "(no default route)"
 
 // LostGateways returns the gateways that m does not reach, by the id of their virtual IP.
-func (m *Member) LostGateways() []NVPair { return m.prefixed(gatewayPrefix) }
+func (m *Member) LostGateways() []NVPair {
+	var lost []NVPair
+	for _, id := range gatewayReport.keys(m) {
+		lost = append(lost, NVPair{Name: id, Value: gatewayReport.Get(m, id)})
+	}
+	return lost
+}
 
 // SetLostGateways returns the commands after which LostGateways returns these.
 func (m *Member) SetLostGateways(gateways map[string]string) []Command {
-	return m.setPrefixed(gatewayPrefix, gateways)
+	return gatewayReport.replace(m, gateways)
 }
 
 // LostItsClients reports whether only the other nodes reach the network of a virtual IP.
@@ -23,7 +25,7 @@ func (s *State) LostItsClients(m *Member, id string) bool {
 }
 
 // LostGateway reports whether m does not reach the gateway of a virtual IP.
-func (m *Member) LostGateway(id string) bool { return m.Attribute(gatewayPrefix+id) != "" }
+func (m *Member) LostGateway(id string) bool { return gatewayReport.Has(m, id) }
 
 // LostPeers reports whether several nodes, and all that try, fail to reach m on the network of a virtual IP.
 func (s *State) LostPeers(m *Member, id string) bool { return s.IsolatedBy(m, id) > 1 }

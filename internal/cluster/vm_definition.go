@@ -14,25 +14,22 @@ type VMDefinition struct {
 	Images    string `json:"images,omitempty"`    // of its writable disks, one in each line
 }
 
-// definitionPrefix begins the transient attribute with the VMDefinition of the resource whose id follows.
-const definitionPrefix = "#vm-"
-
 // VMDefinition returns what m has reported of a guest; the zero value if nothing.
 func (m *Member) VMDefinition(id string) VMDefinition {
-	return decodeAttribute[VMDefinition](m, definitionPrefix+id)
+	return definitionReport.Get(m, id)
 }
 
 // SetVMDefinitions returns the commands after which m has reported these definitions and no others.
 // A guest that runs on m keeps its size: an edit takes effect at the next start, and must not evict it.
 func (m *Member) SetVMDefinitions(definitions map[string]VMDefinition) []Command {
-	values := map[string]string{}
+	values := map[string]VMDefinition{}
 	for id, d := range definitions {
 		if old := m.VMDefinition(id); old.UUID != "" && m.MayRun(id) {
 			d.CPUs, d.MemoryMiB = old.CPUs, old.MemoryMiB
 		}
-		values[id] = encodeAttribute(d)
+		values[id] = d
 	}
-	return m.setPrefixed(definitionPrefix, values)
+	return definitionReport.replace(m, values)
 }
 
 // Shared returns what makes two definitions the same guest to libvirt, or "".

@@ -79,14 +79,10 @@ func (s *State) DisksToRecord(g GuestDisks) (disks []GuestDisk, outdated bool) {
 // BanUnrecordedDisks is the cause of a StartBan, as 'ha explain' shows it.
 const BanUnrecordedDisks = "disks not recorded"
 
-// unrecordedPrefix begins the transient attribute for ResourceCondition.DisksUnrecorded. Unlike the
-// rest of a condition it is not private, so that its change leads to a new plan.
-const unrecordedPrefix = "#disks-unrecorded-"
-
 // DisksKnownOnlyTo returns the node without which a guest would start from outdated images on m, or "".
 func (s *State) DisksKnownOnlyTo(id string, m *Member) string {
 	for i := range s.Members {
-		if last := &s.Members[i]; last.Attribute(unrecordedPrefix+id) != "" {
+		if last := &s.Members[i]; unrecordedReport.Has(last, id) {
 			// An absent node cannot confirm that the file has been corrected.
 			d := m.VMDefinition(id)
 			if edited := d.UUID != "" && d.Digest != last.VMDefinition(id).Digest; last.State != NodeOffline || !edited {

@@ -223,7 +223,7 @@ func TestARebootWaitsForLoadBalancers(t *testing.T) {
 		if options != "" {
 			w.turn(RebootHost{}, "port 8008 is yet to be probed")
 			e := w.s.Agreed().Endpoints()[0]
-			w.attribute("a", cluster.ProbeAttribute+e.ID+"#"+e.Address.String()+"#b", `{"boot": "first", "own": {"8008": 5}}`) // open
+			w.attribute("a", cluster.ProbeReport.Name(e.ID+"#"+e.Address.String()+"#b"), `{"boot": "first", "own": {"8008": 5}}`) // open
 		}
 		if d := w.decision(RebootHost{}); d.Step != cluster.RebootDone || d.After != want {
 			t.Errorf("%q: %+v, want it done after %v", options, d, want)

@@ -1,7 +1,6 @@
 package portprobe
 
 import (
-	"encoding/json"
 	"net/netip"
 	"slices"
 	"strings"
@@ -9,16 +8,14 @@ import (
 	"linuxha/internal/cluster"
 )
 
-// A prober has a report on each of its targets and a memory, both below cluster.ProbeAttribute, and
-// these attributes. The id of a virtual IP follows each prefix.
-const (
-	// sourcePrefix: its own address on that network, or noSource.
-	sourcePrefix = cluster.PrivateAttribute + "#source-"
-	noSource     = "none"
-	// replanPrefix: its targets that are Closed. Nothing reads it, but as the only one that is not
-	// private, it causes a new plan when it changes.
-	replanPrefix = "#port-closed-"
+// A prober stores a report on each of its targets, and a memory.
+var (
+	storedReport = cluster.JSONReport[report](cluster.ProbeReport)
+	storedMemory = cluster.JSONReport[memory](cluster.ProbeReport)
 )
+
+// noSource is the cluster.ProbeSourceReport of a node that has no address on the endpoint's network.
+const noSource = "none"
 
 // outcome is what one prober has found at one port. Of several probers' the greatest counts. The
 // numbers are stored.
@@ -59,16 +56,16 @@ type memory struct {
 	Diverted int64               `json:"diverted,omitempty"` // Unix time
 }
 
-// memoryName is the attribute of the memory; that of a report adds a node's name. It has the
-// address, so a new one has no past.
-func memoryName(e *cluster.Endpoint) string {
-	return cluster.ProbeAttribute + e.ID + "#" + e.Address.String() + "#"
-}
+// memoryKey has the address, so a new one has no past.
+func memoryKey(e *cluster.Endpoint) string { return e.ID + "#" + e.Address.String() + "#" }
+
+func reportKey(e *cluster.Endpoint, target string) string { return memoryKey(e) + target }
 
 // addressOf returns the virtual IP that an attribute is about, or "" if it is not one of this package.
 func addressOf(attribute string) string {
-	for _, prefix := range []string{cluster.ProbeAttribute, sourcePrefix, replanPrefix} {
-		if rest, is := strings.CutPrefix(attribute, prefix); is {
+	all := []cluster.NodeReport[string]{cluster.ProbeReport, cluster.ProbeSourceReport, cluster.ClosedPeersReport}
+	for _, r := range all {
+		if rest, is := r.Key(attribute); is {
 			id, _, _ := strings.Cut(rest, "#")
 			return id
 		}
@@ -76,23 +73,9 @@ func addressOf(attribute string) string {
 	return ""
 }
 
-func encode(v any) string {
-	text, _ := json.Marshal(v) // plain data never fails
-	return string(text)
-}
-
-func decode[T any](text string) (zero T, ok bool) {
-	if text != "" {
-		if v := new(T); json.Unmarshal([]byte(text), v) == nil {
-			return *v, true
-		}
-	}
-	return zero, false
-}
-
 // Source returns the address from which m probes an endpoint. It is invalid if m has none.
 func Source(e *cluster.Endpoint, m *cluster.Member) netip.Addr {
-	address, _ := netip.ParseAddr(m.Attribute(sourcePrefix + e.ID))
+	address, _ := netip.ParseAddr(cluster.ProbeSourceReport.Get(m, e.ID))
 	return address
 }
 
@@ -106,10 +89,11 @@ func reportsOn(s *cluster.State, e *cluster.Endpoint, m *cluster.Member) (report
 	if m.State != cluster.NodeOnline || e.Index >= MaxAddresses {
 		return nil
 	}
-	name := memoryName(e) + m.Name
+	key := reportKey(e, m.Name)
 	for i := range s.Members {
 		prober := &s.Members[i]
-		if r, ok := decode[report](prober.Attribute(name)); ok && r.Boot == m.Incarnation.Boot && counts(s, e, prober) {
+		r := storedReport.Get(prober, key)
+		if storedReport.Has(prober, key) && r.Boot == m.Incarnation.Boot && counts(s, e, prober) {
 			r.prober = prober.Name
 			reports = append(reports, r)
 		}
@@ -123,9 +107,9 @@ func diverted(reports []report) bool {
 
 // recall merges the memories of all members.
 func recall(s *cluster.State, e *cluster.Endpoint) memory {
-	all, name := memory{Worked: map[uint16]evidence{}}, memoryName(e)
+	all, key := memory{Worked: map[uint16]evidence{}}, memoryKey(e)
 	for i := range s.Members {
-		one, _ := decode[memory](s.Members[i].Attribute(name))
+		one := storedMemory.Get(&s.Members[i], key)
 		all.Diverted = max(all.Diverted, one.Diverted)
 		for _, port := range e.Ports {
 			all.Worked[port] |= one.Worked[port]

@@ -113,7 +113,8 @@ func (t *tally) count(probes []Probe) {
 	for _, p := range probes { // those of one node follow each other
 		r, port := t.reports[p.Node], p.To.Port()
 		if r == nil {
-			if was, _ = decode[report](t.self.Attribute(memoryName(t.Endpoint) + p.Node)); was.Boot != p.incarnation.Boot {
+			was = storedReport.Get(t.self, reportKey(t.Endpoint, p.Node))
+			if was.Boot != p.incarnation.Boot {
 				was = report{}
 			}
 			r = &report{Boot: p.incarnation.Boot, Own: map[uint16]outcome{}, Virtual: map[uint16]outcome{}, Divert: was.Divert}
@@ -182,7 +183,7 @@ func (t *tally) shouldWork(p Probe, listens bool) bool {
 	return t.Endpoint.HealthPort || worked&atOwn != 0 || p.virtual && worked&atVirtual != 0 || worked&byReset != 0 && public && t.Answers[p] == NoAnswer
 }
 
-// divert decides which nodes lose their traffic, and returns the value of the attribute replanPrefix.
+// divert decides which nodes lose their traffic, and returns the value of cluster.ClosedPeersReport.
 func (t *tally) divert() (closedNodes string) {
 	e := t.Endpoint
 	for _, node := range slices.Sorted(maps.Keys(t.reports)) {
@@ -237,12 +238,17 @@ func (r *report) hasClosedPort() bool {
 
 func (t *tally) changes(closedNodes string) (changes []cluster.AttributeChange) {
 	e := t.Endpoint
-	values := map[string]string{sourcePrefix + e.ID: noSource, memoryName(e): encode(t.memory), replanPrefix + e.ID: closedNodes}
+	source := noSource
 	if t.Source.IsValid() {
-		values[sourcePrefix+e.ID] = t.Source.String()
+		source = t.Source.String()
+	}
+	values := map[string]string{
+		cluster.ProbeSourceReport.Name(e.ID): source,
+		cluster.ClosedPeersReport.Name(e.ID): closedNodes,
+		storedMemory.Name(memoryKey(e)):      storedMemory.Encode(t.memory),
 	}
 	for node, r := range t.reports {
-		values[memoryName(e)+node] = encode(r)
+		values[storedReport.Name(reportKey(e, node))] = storedReport.Encode(*r)
 	}
 	for _, a := range t.self.Attributes {
 		if _, stays := values[a.Name]; !stays && addressOf(a.Name) == e.ID && !t.outlastsRestart(a.Name) {
@@ -261,6 +267,6 @@ func (t *tally) changes(closedNodes string) (changes []cluster.AttributeChange) 
 // Without it, that node would get its traffic back until the next diversion is allowed.
 func (t *tally) outlastsRestart(attribute string) bool {
 	return slices.ContainsFunc(t.s.Members, func(m cluster.Member) bool {
-		return m.State == cluster.NodeJoining && attribute == memoryName(t.Endpoint)+m.Name
+		return m.State == cluster.NodeJoining && attribute == storedReport.Name(reportKey(t.Endpoint, m.Name))
 	})
 }

@@ -208,16 +208,16 @@ func judge(s *cluster.State, e *cluster.Endpoint, m *cluster.Member, reports []r
 // unprobeable returns why no report on m is to be expected, or "".
 func unprobeable(s *cluster.State, e *cluster.Endpoint, m *cluster.Member) string {
 	mayProbe := func(p cluster.Member) bool {
-		return p.Name != m.Name && counts(s, e, &p) && p.Attribute(sourcePrefix+e.ID) != noSource
+		return p.Name != m.Name && counts(s, e, &p) && cluster.ProbeSourceReport.Get(&p, e.ID) != noSource
 	}
 	switch {
 	case e.Index >= MaxAddresses:
 		return fmt.Sprintf("only the first %d virtual IPs are probed", MaxAddresses)
 	case m.State != cluster.NodeOnline || s.IsWitness(m):
 		return m.Name + " is not probed while it cannot run resources"
-	case m.Attribute(sourcePrefix+e.ID) == noSource && e.Direct():
+	case cluster.ProbeSourceReport.Get(m, e.ID) == noSource && e.Direct():
 		return m.Name + " has no routable address on link 1"
-	case m.Attribute(sourcePrefix+e.ID) == noSource:
+	case cluster.ProbeSourceReport.Get(m, e.ID) == noSource:
 		return fmt.Sprintf("%s has no working address of its own on the network of %v", m.Name, e.Address)
 	case !slices.ContainsFunc(s.Members, mayProbe):
 		return "no other node can probe " + m.Name
