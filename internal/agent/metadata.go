@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"os/exec"
 	"slices"
 	"strings"
 	"sync"
@@ -137,17 +136,17 @@ func (r *Runner) metadataSource(agent cluster.Agent) (path string, read func(con
 	case "ocf":
 		path, err = ocf.Path(r.o.OCFRoot, agent)
 		read = func(ctx context.Context, path string) (*cluster.AgentMetadata, error) {
-			c := spawn.Command(ctx, path, "meta-data")
-			c.Env = append(r.environ(), "OCF_ROOT="+r.o.OCFRoot)
-			return told(c, agent)
+			job := spawn.Job{Args: []string{path, "meta-data"}}
+			job.Env = append(r.environ(), "OCF_ROOT="+r.o.OCFRoot)
+			return told(ctx, job, agent)
 		}
 	case "stonith":
 		path, err = fence.Path(r.o.FencePath, agent)
 		read = func(ctx context.Context, path string) (*cluster.AgentMetadata, error) {
-			c := spawn.Command(ctx, path)
-			c.Env = append(r.environ(), "PCMK_service=pacemaker-fenced")
-			c.Stdin = strings.NewReader("action=metadata\n")
-			return told(c, agent)
+			job := spawn.Job{Args: []string{path}}
+			job.Env = append(r.environ(), "PCMK_service=pacemaker-fenced")
+			job.Stdin = strings.NewReader("action=metadata\n")
+			return told(ctx, job, agent)
 		}
 	case "lsb", "service":
 		path, err = lsb.Path(r.o.InitDir, cluster.Agent{Class: "lsb", Type: agent.Type})
@@ -170,25 +169,13 @@ func (r *Runner) metadataSource(agent cluster.Agent) (path string, read func(con
 }
 
 // told runs a program that prints metadata. What it prints counts, not how it exits.
-func told(c *exec.Cmd, agent cluster.Agent) (*cluster.AgentMetadata, error) {
-	out := &bounded{limit: metadata.MaxSize + 1} // so that Parse reports the excess
-	c.Stdout = out
-	err := runInSession(c)
-	m, bad := metadata.Parse(agent, out.kept)
+func told(ctx context.Context, job spawn.Job, agent cluster.Agent) (*cluster.AgentMetadata, error) {
+	out := &spawn.Head{Limit: metadata.MaxSize + 1} // so that Parse reports the excess
+	job.Stdout = out
+	err := spawn.Run(ctx, job)
+	m, bad := metadata.Parse(agent, []byte(out.String()))
 	if bad != nil && err != nil {
 		return nil, err
 	}
 	return m, bad
-}
-
-// bounded keeps the first bytes written to it, and discards the rest. It must not embed a
-// bytes.Buffer, whose ReadFrom io.Copy would call instead of Write.
-type bounded struct {
-	kept  []byte
-	limit int
-}
-
-func (b *bounded) Write(p []byte) (int, error) {
-	b.kept = append(b.kept, p[:min(len(p), b.limit-len(b.kept))]...)
-	return len(p), nil
 }

@@ -2,11 +2,11 @@ package agent
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os/exec"
 	"slices"
 	"strings"
-	"syscall"
 	"time"
 
 	"linuxha/internal/agent/ocf"
@@ -83,12 +83,12 @@ func (r *Runner) validateAll(ctx context.Context, op event.Operation) *cluster.A
 		p.Text = err.Error()
 		return p
 	}
-	c := spawn.Command(ctx, path, op.Action)
-	if c.Env, err = ocf.Environment(host, op); err != nil {
+	env, err := ocf.Environment(host, op)
+	if err != nil {
 		p.Text = err.Error()
 		return p
 	}
-	output, err := outputOf(c)
+	output, err := outputOf(ctx, env, path, op.Action)
 	// The first reason is the cause: VirtualDomain adds "environment is invalid" to each. The other
 	// lines have timestamps, which would make each finding a new one.
 	var reason string
@@ -107,7 +107,8 @@ func (r *Runner) validateAll(ctx context.Context, op event.Operation) *cluster.A
 	default:
 		p.Text = reason
 	}
-	if op.Agent == cluster.VirtualDomainAgent && c.ProcessState.ExitCode() == cluster.CodeNotInstalled {
+	exit, ran := errors.AsType[*exec.ExitError](err)
+	if op.Agent == cluster.VirtualDomainAgent && ran && exit.ExitCode() == cluster.CodeNotInstalled {
 		p.Lacks = cluster.FromResource // its XML file may be on a file system that the cluster mounts
 	}
 	return p
@@ -116,13 +117,12 @@ func (r *Runner) validateAll(ctx context.Context, op event.Operation) *cluster.A
 // validateDomain also asks libvirt, because VirtualDomain's validate-all passes without it.
 func (r *Runner) validateDomain(ctx context.Context, op event.Operation) *cluster.AgentProblem {
 	if !r.libvirtStartsOnDemand(ctx) {
-		args := []string{"--quiet", "uri"}
+		args := []string{"virsh", "--quiet", "uri"}
 		if uri := paramOf(op, "hypervisor"); uri != "" {
-			args = slices.Insert(args, 0, "--connect="+uri)
+			args = slices.Insert(args, 1, "--connect="+uri)
 		}
-		c := spawn.Command(ctx, "virsh", args...)
-		c.Env = append(r.environ(), "LC_ALL=C")
-		if output, err := outputOf(c); err != nil {
+		output, err := outputOf(ctx, append(r.environ(), "LC_ALL=C"), args...)
+		if err != nil {
 			if ctx.Err() != nil {
 				output = fmt.Sprint("no answer within ", validateTime)
 			} else if output == "" {
@@ -144,17 +144,9 @@ func (r *Runner) libvirtStartsOnDemand(ctx context.Context) bool {
 	})
 }
 
-// outputOf runs a program, and kills all its processes when its context ends.
-func outputOf(c *exec.Cmd) (string, error) {
-	out := &bounded{limit: maxOutput}
-	c.Stdout, c.Stderr = out, out
-	err := runInSession(c)
-	return string(out.kept), err
-}
-
-func runInSession(c *exec.Cmd) error {
-	c.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
-	c.Cancel = func() error { return syscall.Kill(-c.Process.Pid, syscall.SIGKILL) }
-	c.WaitDelay = time.Second
-	return c.Run()
+// outputOf runs a program, and returns the beginning of its output.
+func outputOf(ctx context.Context, env []string, args ...string) (string, error) {
+	out := &spawn.Head{Limit: maxOutput}
+	err := spawn.Run(ctx, spawn.Job{Args: args, Env: env, Stdout: out, Stderr: out})
+	return out.String(), err
 }

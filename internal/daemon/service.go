@@ -10,8 +10,9 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"syscall"
 	"time"
+
+	"linuxha/internal/host/spawn"
 )
 
 //go:embed ha.service
@@ -62,10 +63,6 @@ const startTime = 20 * time.Second
 // StartBackground runs the daemon in the background, in a session of its own,
 // and waits until it answers.
 func StartBackground(ctx context.Context, root Root) error {
-	program, err := os.Executable()
-	if err != nil {
-		return fmt.Errorf("start the daemon: %w", err)
-	}
 	log, err := os.OpenFile(root.Log(), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o640)
 	if err != nil {
 		return fmt.Errorf("start the daemon: %w", err)
@@ -75,9 +72,11 @@ func StartBackground(ctx context.Context, root Root) error {
 	if root != "" {
 		args = append(args, "--root", string(root))
 	}
-	cmd := exec.Command(program, args...)
-	cmd.Stdout, cmd.Stderr, cmd.Dir = log, log, "/"
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
+	cmd, err := spawn.SelfInBackground(args...)
+	if err != nil {
+		return fmt.Errorf("start the daemon: %w", err)
+	}
+	cmd.Stdout, cmd.Stderr = log, log
 	if err := cmd.Start(); err != nil {
 		return fmt.Errorf("start the daemon: %w", err)
 	}

@@ -79,7 +79,7 @@ func Read(ctx context.Context, disks []Disk) bool {
 	answer := make(chan bool, 1)
 	go func() {
 		defer reading.Unlock()
-		answer <- reaches(sysfs, disks, func(name string) error { return <-helper(ctx, new(output), "read", "/dev/"+name) })
+		answer <- reaches(sysfs, disks, func(name string) error { return <-helper(ctx, nil, "read", "/dev/"+name) })
 	}()
 	select {
 	case ok := <-answer:

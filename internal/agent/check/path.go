@@ -5,10 +5,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
 	"strings"
-	"sync"
 	"syscall"
 	"time"
 
@@ -31,7 +31,7 @@ const Subcommand = "check-storage"
 
 // probePath writes and syncs a file, and reports on it for as long as that hangs.
 func (p Prober) probePath(ctx context.Context, c cluster.Check, report func(outcome)) {
-	var device output
+	device := spawn.Head{Limit: maxOutput}
 	done := helper(ctx, &device, "write", c.Path)
 	late, timeout := time.After(slowWrite), time.After(c.Timeout)
 	subject := "a write to " + c.Path
@@ -53,7 +53,7 @@ func (p Prober) probePath(ctx context.Context, c cluster.Check, report func(outc
 			report(outcome{slow, fmt.Sprintf("%s has taken more than %v", subject, slowWrite)})
 		case <-timeout:
 			reason := fmt.Sprintf("%s timed out after %s", subject, settings.DurationText(c.Timeout))
-			if disks := disksOf(sysfs, device.text()); len(disks) > 0 && p.Reachable(ctx, disks) {
+			if disks := disksOf(sysfs, device.String()); len(disks) > 0 && p.Reachable(ctx, disks) {
 				report(outcome{failed, reason})
 			} else {
 				report(outcome{stalled, reason + "; no other node is known to reach that storage, so it is not recovered"})
@@ -66,8 +66,8 @@ func (p Prober) probePath(ctx context.Context, c cluster.Check, report func(outc
 var errNotRun = errors.New("the check's process could not run")
 
 // helper runs Helper, and delivers nil, the errno of its I/O, or errNotRun.
-func helper(ctx context.Context, stdout *output, args ...string) <-chan error {
-	cmd := spawn.Command(ctx, "/proc/self/exe", append([]string{Subcommand}, args...)...)
+func helper(ctx context.Context, stdout io.Writer, args ...string) <-chan error {
+	cmd := spawn.Self(ctx, append([]string{Subcommand}, args...)...)
 	cmd.Dir, cmd.Stdout = "/", stdout
 	done := make(chan error, 1)
 	go func() {
@@ -144,23 +144,4 @@ func read(device string) error {
 		_, err = unix.Read(fd, aligned)
 	}
 	return err
-}
-
-// output collects what a helper prints, and may be read while that runs.
-type output struct {
-	mu      sync.Mutex
-	written []byte
-}
-
-func (o *output) Write(p []byte) (int, error) {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	o.written = append(o.written, p...)
-	return len(p), nil
-}
-
-func (o *output) text() string {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	return string(o.written)
 }

@@ -71,12 +71,10 @@ func Try(ctx context.Context, c cluster.Check) (reason string) {
 func Lacks(c cluster.Check) (err error) {
 	switch {
 	case c.Command != "":
-		var cmd *exec.Cmd
-		if cmd, err = command(context.Background(), c); err == nil {
-			words, _ := settings.Words(c.Command)
-			if _, err = exec.LookPath(words[0]); cmd.Err != nil {
-				err = cmd.Err
-			}
+		var job spawn.Job
+		job, err = jobOf(c)
+		if err == nil {
+			_, err = exec.LookPath(job.Args[0])
 		}
 	case c.CA != "":
 		_, err = readCA(c.CA)
@@ -186,13 +184,11 @@ func connect(ctx context.Context, c cluster.Check) (subject string, err error) {
 }
 
 func runCommand(ctx context.Context, c cluster.Check) (subject string, err error) {
-	return programOf(c.Command), commandError(spawn.Retry(ctx, func() error {
-		cmd, err := command(ctx, c)
-		if err != nil {
-			return err
-		}
-		return cmd.Run()
-	}))
+	job, err := awaitJobOf(ctx, c)
+	if err == nil {
+		err = spawn.Run(ctx, job)
+	}
+	return programOf(c.Command), commandError(err)
 }
 
 func programOf(command string) string {
@@ -216,20 +212,26 @@ func commandError(err error) error {
 	return nil
 }
 
-// command prepares the program of a check. A timeout kills its whole process group.
-func command(ctx context.Context, c cluster.Check) (*exec.Cmd, error) {
+// awaitJobOf repeats jobOf while the host lacks the resources to look up the user.
+func awaitJobOf(ctx context.Context, c cluster.Check) (job spawn.Job, err error) {
+	err = spawn.Retry(ctx, func() error {
+		job, err = jobOf(c)
+		return err
+	})
+	return job, err
+}
+
+// jobOf prepares the command of a check.
+func jobOf(c cluster.Check) (spawn.Job, error) {
 	words, err := settings.Words(c.Command)
 	if err != nil || len(words) == 0 {
-		return nil, errors.New("it names no program")
+		return spawn.Job{}, errors.New("it names no program")
 	}
 	name, group, _ := strings.Cut(c.User, ":")
 	account, err := spawn.LookUpAccount(name, group)
 	if err != nil {
-		return nil, err
+		return spawn.Job{}, err
 	}
-	cmd := spawn.Command(ctx, words[0], words[1:]...)
-	cmd.Dir, cmd.Env = "/", append([]string{"PATH=" + os.Getenv("PATH")}, account.Environment...)
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Credential: account.Credential}
-	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
-	return cmd, nil
+	env := append([]string{"PATH=" + os.Getenv("PATH")}, account.Environment...)
+	return spawn.Job{Args: words, Env: env, Dir: "/", Credential: account.Credential}, nil
 }

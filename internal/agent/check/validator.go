@@ -5,7 +5,6 @@ import (
 	"errors"
 	"log/slog"
 	"maps"
-	"os/exec"
 	"slices"
 	"strings"
 	"sync"
@@ -181,19 +180,17 @@ func (c Validation) Require() (cluster.Validation, error) {
 func (c Validation) run() (result cluster.Validation, output string) {
 	ctx, cancel := context.WithTimeout(context.Background(), validateTimeout)
 	defer cancel()
-	var out head
-	err := spawn.Retry(ctx, func() error {
-		cmd, err := command(ctx, cluster.Check{Command: c.Command})
-		if err != nil {
-			return err
-		}
-		cmd.Stdout, cmd.Stderr, cmd.WaitDelay = &out, &out, time.Second
-		return cmd.Run()
-	})
-	if err == nil || errors.Is(err, exec.ErrWaitDelay) {
+	out := &spawn.Head{Limit: maxOutput}
+	job, err := awaitJobOf(ctx, cluster.Check{Command: c.Command})
+	if err == nil {
+		job.Stdout, job.Stderr = out, out
+		job.Tethered = true // the next daemon runs it again, and would not end one that hangs
+		err = spawn.Run(ctx, job)
+	}
+	if err == nil {
 		return cluster.Validation{State: cluster.ValidationPassed}, ""
 	}
-	output = strings.TrimSpace(string(out))
+	output = strings.TrimSpace(out.String())
 	inconclusive := func(reason string) (cluster.Validation, string) {
 		return cluster.Validation{State: cluster.ValidationInconclusive, Reason: reason}, output
 	}
@@ -208,12 +205,4 @@ func (c Validation) run() (result cluster.Validation, output string) {
 		return inconclusive("validate needs the virtual IP")
 	}
 	return cluster.Validation{State: cluster.ValidationFailed, Reason: programOf(c.Command) + " " + commandError(err).Error()}, output
-}
-
-// head keeps the beginning of what is written to it.
-type head []byte
-
-func (h *head) Write(p []byte) (int, error) {
-	*h = append(*h, p[:min(len(p), maxOutput-len(*h))]...)
-	return len(p), nil
 }

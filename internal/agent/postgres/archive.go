@@ -2,8 +2,6 @@ package postgres
 
 import (
 	"context"
-	"os/exec"
-	"syscall"
 
 	"linuxha/internal/agent/postgres/archive"
 	"linuxha/internal/agent/postgres/session"
@@ -21,11 +19,13 @@ func (db database) keepArchive(ctx context.Context, report replication.Report) e
 }
 
 // shell prepares a command line with the server's user, directory and environment.
-func (db database) shell(ctx context.Context, line string) *exec.Cmd {
-	cmd := spawn.Command(ctx, "/bin/sh", "-c", line)
-	cmd.Dir, cmd.SysProcAttr = db.Dir.Path, &syscall.SysProcAttr{Credential: db.account.Credential}
-	cmd.Env = append(process.Environment(db.name, db.account), db.config.Environment...)
-	return cmd
+func (db database) shell(line string) spawn.Job {
+	return spawn.Job{
+		Args:       []string{"/bin/sh", "-c", line},
+		Env:        append(process.Environment(db.name, db.account), db.config.Environment...),
+		Dir:        db.Dir.Path,
+		Credential: db.account.Credential,
+	}
 }
 
 // askNode returns a way to query another node's server.

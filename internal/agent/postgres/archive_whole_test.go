@@ -14,6 +14,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/replication"
 	"linuxha/internal/core/event"
+	"linuxha/internal/host/spawn"
 	"linuxha/internal/testbed/tier"
 )
 
@@ -315,7 +316,10 @@ func TestArchiveByPgBackRest(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			f := newArchived(t, "archive_command = test -e DIR/wal/backup && test ! -e DIR/down && "+tool+options+"--compress-type=lz4 archive-push %p")
 			create := strings.NewReplacer("DIR", f.dir, "DATA", f.a.params["data"]).Replace(tool + "--no-online stanza-create")
-			if output, err := f.db(f.a).shell(t.Context(), create).CombinedOutput(); err != nil {
+			output := &spawn.Head{Limit: 4096}
+			job := f.db(f.a).shell(create)
+			job.Stdout, job.Stderr = output, output
+			if err := spawn.Run(t.Context(), job); err != nil {
 				t.Fatalf("%v: %s", err, output)
 			}
 			repair := f.breakArchive()

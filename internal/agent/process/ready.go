@@ -6,7 +6,6 @@ import (
 	"net"
 	"strings"
 	"sync"
-	"syscall"
 	"time"
 
 	"linuxha/internal/host/spawn"
@@ -55,12 +54,11 @@ func (c *config) check(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	err = spawn.Retry(ctx, func() error {
-		cmd := spawn.Command(ctx, program, c.readyCommand[1:]...)
-		cmd.Dir, cmd.Env = c.directory, c.env("")
-		cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Credential: c.account.Credential}
-		cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
-		return cmd.Run()
+	err = spawn.Run(ctx, spawn.Job{
+		Args:       append([]string{program}, c.readyCommand[1:]...),
+		Env:        c.env(""),
+		Dir:        c.directory,
+		Credential: c.account.Credential,
 	})
 	if err != nil {
 		return fmt.Errorf("check %s: %w", c.readyCommand[0], err)

@@ -52,16 +52,16 @@ func ReadJournal(ctx context.Context, name string, q logtail.Request) (logtail.P
 		p.Cursor = timeOption("since", time.Now()) // for a journal without entries
 		flushJournal(ctx)
 	}
-	var out lastBytes
+	out := spawn.Tail{Limit: 2 * logtail.MaxBytes} // with room for the cursor
 	if err := journalctl(ctx, name, &out, args...); err != nil {
 		return p, err
 	}
-	text := out.kept
+	text := out.Bytes()
 	last := bytes.LastIndexByte(bytes.TrimSuffix(text, []byte("\n")), '\n') + 1
 	if cursor, ok := bytes.CutPrefix(text[last:], []byte("-- cursor: ")); ok {
 		text, p.Cursor = text[:last], afterCursor+string(bytes.TrimSpace(cursor))
 	}
-	p.Fill(q, text, out.cut)
+	p.Fill(q, text, out.Cut())
 	return p, nil
 }
 
@@ -88,19 +88,6 @@ func journalctl(ctx context.Context, name string, out io.Writer, args ...string)
 		return fmt.Errorf("read the journal of %s: %s", Unit(name), said.Why(err.Error(), stderr.String()))
 	}
 	return nil
-}
-
-// lastBytes keeps at least the last logtail.MaxBytes written to it, and at most twice as many.
-type lastBytes struct {
-	kept []byte
-	cut  bool
-}
-
-func (b *lastBytes) Write(p []byte) (int, error) {
-	if b.kept = append(b.kept, p...); len(b.kept) > 2*logtail.MaxBytes {
-		b.kept, b.cut = b.kept[:copy(b.kept, b.kept[len(b.kept)-logtail.MaxBytes:])], true
-	}
-	return len(p), nil
 }
 
 // lastLines puts the reversed output of journalctl in order, and bounds it. The further lines of

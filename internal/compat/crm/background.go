@@ -3,9 +3,9 @@ package crm
 import (
 	"fmt"
 	"os"
-	"os/exec"
 	"strconv"
-	"syscall"
+
+	"linuxha/internal/host/spawn"
 )
 
 // inBackground in the environment marks the process that a tool has left behind.
@@ -17,15 +17,12 @@ func (c *call) background(pidFile string) (started bool, err error) {
 	if c.getenv(inBackground) != "" {
 		return false, nil
 	}
-	program, err := os.Executable()
+	cmd, err := spawn.SelfInBackground(c.args...)
 	if err != nil {
 		return false, err
 	}
-	cmd := exec.Command(program, c.args...)
 	cmd.Args[0] = c.name
 	cmd.Env = append(os.Environ(), inBackground+"=1")
-	cmd.Dir = "/"
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	if err := cmd.Start(); err != nil {
 		return false, err
 	}

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"maps"
 	"os"
-	"os/exec"
 	"os/user"
 	"strconv"
 	"strings"
@@ -51,19 +50,13 @@ func timestamp(ctx context.Context, t time.Time, format string) string {
 // runScript runs an alert agent. One that has begun is not run again for the same message,
 // since nobody knows what it has done before it failed.
 func runScript(ctx context.Context, path string, env []string) error {
-	var said beginning
-	cmd := spawn.Command(ctx, path)
-	cmd.Env, cmd.Dir, cmd.Stdout, cmd.Stderr = env, "/", &said, &said
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Credential: scriptUser()}
-	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
-	cmd.WaitDelay = time.Second // for what it has left in the background
-	if err := cmd.Start(); err != nil {
+	output := &spawn.Head{Limit: 4096}
+	job := spawn.Job{Args: []string{path}, Env: env, Dir: "/", Credential: scriptUser(), Stdout: output, Stderr: output}
+	err := spawn.Run(ctx, job)
+	if _, notBegun := errors.AsType[spawn.StartError](err); err == nil || notBegun {
 		return err
 	}
-	if err := cmd.Wait(); err != nil && !errors.Is(err, exec.ErrWaitDelay) {
-		return finalError{errors.New(strings.TrimSuffix(fmt.Sprintf("%s: %v: %s", path, err, said), ": "))}
-	}
-	return nil
+	return finalError{errors.New(strings.TrimSuffix(fmt.Sprintf("%s: %v: %s", path, err, output), ": "))}
 }
 
 // scriptUser is hacluster where the host has that user: scripts that come from Pacemaker
@@ -83,12 +76,4 @@ func scriptUser() *syscall.Credential {
 		c.Groups = append(c.Groups, number(g))
 	}
 	return c
-}
-
-// beginning keeps the first 4 KiB of what is written to it.
-type beginning []byte
-
-func (b *beginning) Write(p []byte) (int, error) {
-	*b = append(*b, p[:min(len(p), 4096-len(*b))]...)
-	return len(p), nil
 }

@@ -56,7 +56,7 @@ func Command(ctx context.Context, name string, args ...string) *exec.Cmd {
 		return cmd
 	}
 	if _, cmd.Err = exec.LookPath(name); cmd.Err == nil { // so that Start still reports a missing program
-		cmd.Path, cmd.Args = "/proc/self/exe", append([]string{Launcher, cmd.Path}, cmd.Args...)
+		cmd.Path, cmd.Args = selfPath, append([]string{Launcher, cmd.Path}, cmd.Args...)
 	}
 	return cmd
 }

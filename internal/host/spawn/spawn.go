@@ -1,4 +1,5 @@
-// Package spawn starts programs that outlive the daemon, and finds them again.
+// Package spawn starts the daemon's processes: jobs that it waits for (Run), this binary as a
+// Worker, and programs that outlive the daemon and are found again (Start).
 //
 // A program begins only after its process id is on record: the new process is a
 // shell that waits for one line from the daemon and then becomes the program. A

@@ -12,9 +12,9 @@ import (
 // A copy of the test plays the daemon. Its output ends only when the script's child is gone too.
 func TestATetheredScriptDiesWithTheDaemon(t *testing.T) {
 	if os.Getenv("PLAY_DAEMON") != "" {
-		script := exec.CommandContext(t.Context(), "sh", "-c", "(sleep 60; echo survived) & read -r go; echo crash; kill -9 $PPID; wait")
-		script.Stdin, script.Stdout = onceWaiting{}, os.Stdout
-		t.Fatal(RunTethered(script))
+		script := "(sleep 60; echo survived) & read -r go; echo crash; kill -9 $PPID; wait"
+		job := Job{Args: []string{"sh", "-c", script}, Stdin: onceWaiting{}, Stdout: os.Stdout, Tethered: true}
+		t.Fatal(Run(t.Context(), job))
 	}
 	daemon := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$")
 	daemon.Env = append(os.Environ(), "PLAY_DAEMON=1")
@@ -23,7 +23,7 @@ func TestATetheredScriptDiesWithTheDaemon(t *testing.T) {
 	}
 }
 
-// onceWaiting yields empty lines as soon as RunTethered waits for its command.
+// onceWaiting yields empty lines as soon as Run waits for its command.
 type onceWaiting struct{}
 
 func (onceWaiting) Read(p []byte) (int, error) {

@@ -14,11 +14,9 @@ import (
 func TestTheDaemonStartsProgramsUnprotected(t *testing.T) {
 	direct := regexp.MustCompile(`\b(exec\.Command(Context)?|os\.StartProcess)\(`)
 	exempt := []string{
-		"agent/postgres/disktest/worker.go", // a busy CPU must not look like a hung disk
-		"daemon/restart.go",                 // checks the successor, which must also work on a busy host
-		"daemon/service.go",                 // runs in the command line
-		"driver/register/disk/worker.go",    // a failover waits for it
-		"driver/nettest/nettest.go",         // only tests import it
+		"daemon/restart.go",         // checks the successor, which must also work on a busy host
+		"daemon/service.go",         // runs in the command line
+		"driver/nettest/nettest.go", // only tests import it
 	}
 	internal := os.DirFS(filepath.Join(moduleRoot(t), "internal"))
 	for _, dir := range []string{"agent", "api", "daemon", "driver"} {
@@ -28,7 +26,7 @@ func TestTheDaemonStartsProgramsUnprotected(t *testing.T) {
 			}
 			source, err := fs.ReadFile(internal, path)
 			if call := direct.Find(source); call != nil {
-				t.Errorf("internal/%s calls %s): use spawn.Command", path, call)
+				t.Errorf("internal/%s calls %s): use spawn.Run or spawn.Command", path, call)
 			}
 			return err
 		})

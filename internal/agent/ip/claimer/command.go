@@ -7,7 +7,6 @@ import (
 	"os"
 	"os/exec"
 	"strings"
-	"time"
 
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/agent/said"
@@ -19,14 +18,6 @@ import (
 
 // maxOutput is how much of the end of a command's output is logged.
 const maxOutput = 2048
-
-type tail []byte
-
-func (t *tail) Write(p []byte) (int, error) {
-	*t = append(*t, p...)
-	*t = (*t)[max(len(*t)-maxOutput, 0):]
-	return len(p), nil
-}
 
 func wordsOf(c claim.Config, command claim.Command) []string {
 	line := c.Claim
@@ -41,25 +32,24 @@ func wordsOf(c claim.Config, command claim.Command) []string {
 func execute(ctx context.Context, c claim.Config, command claim.Command, node, resource string) (claim.Result, string) {
 	ctx, cancel := context.WithTimeout(ctx, c.Timeout)
 	defer cancel()
-	var output tail
-	words := wordsOf(c, command)
+	tail := &spawn.Tail{Limit: maxOutput}
 	root, _ := spawn.LookUpAccount("root", "") // for HOME, where providers' tools keep their credentials
-	err := spawn.Retry(ctx, func() error {
-		cmd := spawn.Command(ctx, words[0], words[1:]...)
-		cmd.Env = append([]string{"PATH=" + os.Getenv("PATH"), "HA_ADDRESS=" + c.Address, "HA_NODE=" + node, "HA_RESOURCE=" + resource}, root.Environment...)
-		cmd.Dir, cmd.Stdout, cmd.Stderr, cmd.WaitDelay = "/", &output, &output, time.Second
-		return spawn.RunTethered(cmd)
+	env := []string{"PATH=" + os.Getenv("PATH"), "HA_ADDRESS=" + c.Address, "HA_NODE=" + node, "HA_RESOURCE=" + resource}
+	err := spawn.Run(ctx, spawn.Job{
+		Args: wordsOf(c, command), Env: append(env, root.Environment...), Dir: "/",
+		Stdout: tail, Stderr: tail, Tethered: true,
 	})
+	output := string(tail.Bytes())
 	exit, ran := errors.AsType[*exec.ExitError](err)
 	switch {
-	case err == nil, errors.Is(err, exec.ErrWaitDelay):
+	case err == nil:
 		return claim.Result{}, ""
 	case ran && command == claim.Verify && exit.ExitCode() == claim.Elsewhere:
 		return claim.Result{Elsewhere: true}, ""
 	case !ran:
-		output = tail(err.Error())
+		output = err.Error()
 	}
-	return claim.Result{Error: spawn.Ending(errors.Join(err, ctx.Err()), c.Timeout)}, strings.TrimSpace(said.Plain(string(output)))
+	return claim.Result{Error: spawn.Ending(errors.Join(err, ctx.Err()), c.Timeout)}, strings.TrimSpace(said.Plain(output))
 }
 
 // Prepare reports the programs that this host lacks.

@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"syscall"
 	"time"
 
 	"linuxha/internal/agent/plugin"
@@ -90,11 +89,9 @@ func (n notification) run() error {
 	if err != nil {
 		return err
 	}
-	cmd := spawn.Command(ctx, n.words[0], n.words[1:]...)
-	cmd.Dir, cmd.Env = "/", append(as.Environment, "PATH="+os.Getenv("PATH"))
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Credential: as.Credential}
-	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
-	return errors.Join(cmd.Run(), ctx.Err())
+	env := append(as.Environment, "PATH="+os.Getenv("PATH"))
+	err = spawn.Run(ctx, spawn.Job{Args: n.words, Env: env, Dir: "/", Credential: as.Credential})
+	return errors.Join(err, ctx.Err())
 }
 
 // notifier runs commands in order, apart from the election.

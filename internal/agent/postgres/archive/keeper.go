@@ -13,7 +13,6 @@ import (
 	"errors"
 	"log/slog"
 	"maps"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"sync"
@@ -21,6 +20,7 @@ import (
 
 	"linuxha/internal/agent/postgres/datadir"
 	"linuxha/internal/cluster/replication"
+	"linuxha/internal/host/spawn"
 )
 
 // The files in the agent's directory.
@@ -40,7 +40,7 @@ type Copy struct {
 	// Command is archive_command if the cluster's configuration has it.
 	Command string
 	// Shell prepares a command line as the server would run it.
-	Shell func(ctx context.Context, line string) *exec.Cmd
+	Shell func(line string) spawn.Job
 	Log   string // the file for its output
 	// Ask queries the server, and Reload has it read its configuration, which also wakes its archiver.
 	Ask    Asker

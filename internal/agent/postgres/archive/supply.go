@@ -8,10 +8,10 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"syscall"
 	"time"
 
 	"linuxha/internal/cluster/replication"
+	"linuxha/internal/host/spawn"
 )
 
 const (
@@ -149,14 +149,12 @@ func run(ctx context.Context, c Copy, line string) error {
 	limited, cancel := context.WithTimeout(context.Background(), commandLimit)
 	defer cancel()
 	defer context.AfterFunc(ctx, func() { time.AfterFunc(stopGrace, cancel) })()
-	cmd := c.Shell(limited, line)
+	job := c.Shell(line)
 	if log, err := os.OpenFile(c.Log, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600); err == nil {
 		defer log.Close()
-		cmd.Stdout, cmd.Stderr = log, log
+		job.Stdout, job.Stderr = log, log
 	}
-	cmd.SysProcAttr.Setsid = true
-	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
-	if err := cmd.Run(); err != nil {
+	if err := spawn.Run(limited, job); err != nil {
 		return fmt.Errorf("archive_command failed: %w", err)
 	}
 	return nil

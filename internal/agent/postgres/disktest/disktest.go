@@ -65,7 +65,7 @@ func (t *Tester) Test(dir datadir.Dir, log *slog.Logger) {
 		var status Status
 		var err error
 		if worker == nil {
-			worker, err = startWorker()
+			worker, err = workerProgram.Start()
 		}
 		if err == nil {
 			status, err = t.run(worker, dir)

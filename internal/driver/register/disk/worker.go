@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"os/exec"
 	"os/signal"
 	"sync"
 	"sync/atomic"
@@ -20,38 +19,19 @@ import (
 // Direct I/O cannot be interrupted, and a process with a thread in it can neither exit nor exec. So
 // each disk is accessed by a worker process, and a hung disk never blocks a daemon's reload or stop.
 
-// The names under which this binary starts a worker, and is one.
-const (
-	starterName = "ha-disk-start"
-	workerName  = "ha-disk"
-)
+const workerName = "ha-disk"
 
-// Every program that links this package can be its worker, test binaries too.
-func init() {
-	if len(os.Args) != 2 {
+var workerProgram = spawn.Worker{Name: workerName, Serve: runWorker}
+
+func init() { workerProgram.Main() }
+
+func runWorker(socket *os.File, args []string) {
+	if len(args) != 1 {
 		return
 	}
-	switch os.Args[0] {
-	case starterName:
-		// The worker becomes a child of init: after a reload, the daemon would not reap it.
-		if selfAs(workerName, os.Args[1], os.Stdin).Start() != nil {
-			os.Exit(1)
-		}
-		os.Exit(0)
-	case workerName:
-		signal.Ignore(syscall.SIGHUP, syscall.SIGINT, syscall.SIGTERM) // a daemon that is stopping still needs its disks
-		_ = spawn.ProtectSelf()                                        // the daemon reports what the kernel refuses
-		_ = os.WriteFile("/proc/self/comm", []byte(workerName), 0)     // or ps shows "exe"
-		serve(os.Args[1], os.Stdin)
-		os.Exit(0)
-	}
-}
-
-// selfAs keeps the daemon's priority, because a failover waits for the worker.
-func selfAs(name, path string, socket *os.File) *exec.Cmd {
-	cmd := exec.Command("/proc/self/exe", path)
-	cmd.Args[0], cmd.Stdin = name, socket
-	return cmd
+	signal.Ignore(syscall.SIGHUP, syscall.SIGINT, syscall.SIGTERM) // a daemon that is stopping still needs its disks
+	_ = spawn.ProtectSelf()                                        // the daemon reports what the kernel refuses
+	serve(args[0], socket)
 }
 
 type operation int
@@ -176,14 +156,8 @@ func (w *worker) count() *atomic.Int32 {
 }
 
 func (w *worker) start() error {
-	pair, err := unix.Socketpair(unix.AF_UNIX, unix.SOCK_STREAM|unix.SOCK_CLOEXEC, 0)
+	ours, err := workerProgram.Start(w.path)
 	if err != nil {
-		return err
-	}
-	ours, theirs := os.NewFile(uintptr(pair[0]), workerName), os.NewFile(uintptr(pair[1]), workerName)
-	defer theirs.Close()
-	if err := selfAs(starterName, w.path, theirs).Run(); err != nil {
-		_ = ours.Close()
 		return err
 	}
 	w.count().Add(1)
