@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -9,6 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
+
+	"linuxha/internal/host/atomicfile"
 )
 
 // outputFile is where a command puts what is for its owner's eyes only.
@@ -43,17 +44,8 @@ func (o *outputFile) write(args []string, name string, data []byte, what string,
 	case !*o.force:
 		return usage("%s exists: name another file, or add --force", path)
 	}
-	f, err := os.CreateTemp(filepath.Dir(path), ".ha-") // no half of a file replaces a whole one
-	if err != nil {
-		return fmt.Errorf("write %s: %w", path, errors.Unwrap(err))
-	}
-	_, err = f.Write(data)
-	if err = errors.Join(err, f.Sync(), f.Close()); err == nil {
-		err = os.Rename(f.Name(), path)
-	}
-	if err != nil {
-		os.Remove(f.Name())
-		return fmt.Errorf("write %s: %w", path, err)
+	if err := atomicfile.WriteShared(path, data, 0o600); err != nil {
+		return err
 	}
 	if *o.asJSON {
 		return printJSON(o.cmd.OutOrStdout(), map[string]any{"file": path, "bytes": len(data), "warnings": append([]string{}, warnings...)})

@@ -22,6 +22,7 @@ import (
 	"linuxha/internal/driver/keys"
 	"linuxha/internal/driver/link"
 	"linuxha/internal/driver/store"
+	"linuxha/internal/host/atomicfile"
 )
 
 // DefaultPort is the port of a node, for UDP and TCP, unless said otherwise.
@@ -136,7 +137,7 @@ func install(root Root, b *bringUp) error {
 	for name, data := range map[string][]byte{
 		authorityCertificate: certificate, authorityKey: key, nodeCertificate: b.node.certificate, nodeKey: b.node.key,
 	} {
-		if err := writeFile(root.key(name), data, 0o600); err != nil {
+		if err := atomicfile.Write(root.key(name), data, 0o600); err != nil {
 			return err
 		}
 	}

@@ -14,6 +14,7 @@ import (
 	"linuxha/internal/agent"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
+	"linuxha/internal/host/atomicfile"
 	"linuxha/internal/host/cadence"
 	"linuxha/internal/view/redact"
 )
@@ -126,7 +127,7 @@ func writeConfiguration(root Root, s *cluster.State) error {
 		return err
 	}
 	text := fmt.Sprintf("# The configuration of cluster %s at its revision %d. This node keeps it up to date.\n%s\n", s.Config.Name, s.Revision, mark)
-	return writeFile(path, append([]byte(text), config.Format(config.WithoutAgentRecords(&s.Config))...), 0o600)
+	return atomicfile.Write(path, append([]byte(text), config.Format(config.WithoutAgentRecords(&s.Config))...), 0o600)
 }
 
 // lineageOfCopy returns the lineage that the copy names, or "" if there is no readable one.

@@ -31,6 +31,7 @@ import (
 	"linuxha/internal/driver/link"
 	"linuxha/internal/driver/store"
 	"linuxha/internal/driver/stream"
+	"linuxha/internal/host/atomicfile"
 )
 
 // Options say which node the daemon is.
@@ -153,7 +154,7 @@ type diskFault struct{ error }
 // noteDiskFault leaves the reason beside the socket, where clients look if no daemon answers.
 func (d *Daemon) noteDiskFault(cause error) {
 	text := fmt.Sprintf("it ended at %s because it cannot use the disk that holds %s: %v\n", time.Now().Format(time.DateTime), d.root.path("var/lib/ha"), cause)
-	if err := errors.Join(os.MkdirAll(d.root.run(), 0o755), writeFile(client.ExitNote(d.root.Socket()), []byte(text), 0o644)); err != nil {
+	if err := errors.Join(os.MkdirAll(d.root.run(), 0o755), atomicfile.Write(client.ExitNote(d.root.Socket()), []byte(text), 0o644)); err != nil {
 		d.log.Warn("cannot record for clients why this daemon exits", "error", err)
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/host/atomicfile"
 )
 
 // A host that survives its fencing resets itself, and to the others that looks like a working fence
@@ -25,7 +26,7 @@ func (d *Daemon) saveFalseReport(alarm *cluster.Event) {
 	go func() {
 		data, err := json.Marshal(alarm)
 		if err == nil {
-			err = writeFile(d.root.falseReport(), data, 0o600)
+			err = atomicfile.Write(d.root.falseReport(), data, 0o600)
 		}
 		saved <- err
 	}()

@@ -12,6 +12,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/driver/keys"
 	"linuxha/internal/driver/link"
+	"linuxha/internal/host/atomicfile"
 )
 
 // Root is the directory below which all files of a node lie; "" is that of the
@@ -102,34 +103,7 @@ func writeJSON(path string, v any, mode os.FileMode) error {
 	if err != nil {
 		return fmt.Errorf("write %s: %w", path, err)
 	}
-	return writeFile(path, append(data, '\n'), mode)
-}
-
-// writeFile replaces a file whole and durably. The name of the half-written one is always
-// the same, so that none stays for ever.
-func writeFile(path string, data []byte, mode os.FileMode) error {
-	dir := filepath.Dir(path)
-	f, err := os.OpenFile(filepath.Join(dir, "."+filepath.Base(path)+".new"), os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o600)
-	if err != nil {
-		return fmt.Errorf("write %s: %w", path, err)
-	}
-	_, err = f.Write(data)
-	err = errors.Join(err, f.Chmod(mode), f.Sync(), f.Close())
-	if err == nil {
-		err = os.Rename(f.Name(), path)
-	}
-	if err != nil {
-		os.Remove(f.Name())
-		return fmt.Errorf("write %s: %w", path, err)
-	}
-	d, err := os.Open(dir)
-	if err != nil {
-		return fmt.Errorf("write %s: %w", path, err)
-	}
-	if err := errors.Join(d.Sync(), d.Close()); err != nil {
-		return fmt.Errorf("write %s: %w", path, err)
-	}
-	return nil
+	return atomicfile.Write(path, append(data, '\n'), mode)
 }
 
 // makeDirectories makes those that bring-up and daemon write to.

@@ -15,6 +15,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
+	"linuxha/internal/host/atomicfile"
 )
 
 // Each node also keeps the configurations that files have brought, so that people see
@@ -71,7 +72,7 @@ func keepFormer(root Root, s *cluster.State) error {
 		return err
 	}
 	name := fmt.Sprintf("%s-%d.hcl", at.UTC().Format(formerTime), s.Revision)
-	if err := writeFile(filepath.Join(root.former(), name), append([]byte("# "+strings.ReplaceAll(change, "\n", " ")+"\n"), text...), 0o600); err != nil {
+	if err := atomicfile.Write(filepath.Join(root.former(), name), append([]byte("# "+strings.ReplaceAll(change, "\n", " ")+"\n"), text...), 0o600); err != nil {
 		return err
 	}
 	for _, old := range kept[:max(0, len(kept)+1-maxFormer)] {

@@ -9,6 +9,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/driver/keys"
+	"linuxha/internal/host/atomicfile"
 	"linuxha/internal/view/health"
 )
 
@@ -17,7 +18,7 @@ func (r Root) Authority() string { return r.path("etc/ha", authorityCertificate)
 
 // publishAuthority writes that file. The cluster works without it.
 func (d *Daemon) publishAuthority() {
-	if err := writeFile(d.root.Authority(), d.credentials.shared.Load().Bundle(), 0o644); err != nil {
+	if err := atomicfile.Write(d.root.Authority(), d.credentials.shared.Load().Bundle(), 0o644); err != nil {
 		d.log.Warn("cannot write the CA certificate for API clients", "error", err)
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"linuxha/internal/host/atomicfile"
 	"linuxha/internal/host/spawn"
 )
 
@@ -45,7 +46,7 @@ func StartService(ctx context.Context, root Root) (bool, error) {
 	}
 	installed := func(prefix string) bool { return exists(prefix + "/lib/systemd/system/" + unitName) }
 	if !slices.ContainsFunc([]string{"", "/usr", "/usr/local"}, installed) { // by a package, or 'make install'
-		if err := writeFile("/etc/systemd/system/"+unitName, []byte(Unit(program)), 0o644); err != nil {
+		if err := atomicfile.Write("/etc/systemd/system/"+unitName, []byte(Unit(program)), 0o644); err != nil {
 			return false, fmt.Errorf("install the service: %w", err)
 		}
 	}

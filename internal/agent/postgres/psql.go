@@ -14,6 +14,7 @@ import (
 
 	"linuxha/internal/agent/postgres/certs"
 	"linuxha/internal/agent/postgres/conf"
+	"linuxha/internal/host/atomicfile"
 )
 
 // adminLogin lets the daemon's user, and not the server's, log in as a superuser on any node.
@@ -75,7 +76,7 @@ func (db database) writeAdminLogin(authority *certs.Authority) error {
 		return err
 	}
 	write := func(suffix string, content []byte) error {
-		return errors.Join(os.WriteFile(file(".new"), content, 0o600), os.Rename(file(".new"), file(suffix)))
+		return atomicfile.WriteUnsynced(file(suffix), content, 0o600)
 	}
 	return errors.Join(os.MkdirAll(filepath.Dir(file("")), 0o700), write(".crt", authority.Roots), write(".pem", key), write(".json", text))
 }

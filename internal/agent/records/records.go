@@ -15,6 +15,8 @@ import (
 	"slices"
 	"strings"
 	"sync"
+
+	"linuxha/internal/host/atomicfile"
 )
 
 // Store is a directory with one JSON file for each record. It also remembers what it
@@ -27,9 +29,8 @@ type Store[T any] struct {
 }
 
 const (
-	suffix     = ".json"
-	halfSuffix = ".new"
-	maxRecord  = 4 << 20 // of a file, in bytes
+	suffix    = ".json"
+	maxRecord = 4 << 20 // of a file, in bytes
 )
 
 // Open makes the directory where there is none and reads what it holds. Records that
@@ -46,7 +47,7 @@ func Open[T any](dir string, check func(*T) error) (*Store[T], error) {
 	}
 	for _, entry := range entries {
 		path := filepath.Join(dir, entry.Name())
-		if strings.HasSuffix(entry.Name(), halfSuffix) {
+		if strings.HasSuffix(entry.Name(), atomicfile.TemporarySuffix) {
 			os.Remove(path)
 			continue
 		}
@@ -128,11 +129,7 @@ func (s *Store[T]) write(name string, record T) error {
 	if err != nil {
 		return err
 	}
-	half := s.Path(name, halfSuffix)
-	if err := os.WriteFile(half, data, 0o600); err != nil {
-		return err
-	}
-	return os.Rename(half, s.Path(name, suffix))
+	return atomicfile.WriteUnsynced(s.Path(name, suffix), data, 0o600)
 }
 
 // Remove removes a record. That its file has vanished already is no error.

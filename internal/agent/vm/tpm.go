@@ -17,6 +17,7 @@ import (
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
+	"linuxha/internal/host/atomicfile"
 )
 
 // libvirt deletes the state of an emulated TPM when it forgets the guest, which for a transient one
@@ -151,19 +152,11 @@ func copyOnce(from, to string) error {
 	if err := os.CopyFS(partial, os.DirFS(from)); err != nil {
 		return err
 	}
-	if err := filepath.WalkDir(partial, func(path string, _ fs.DirEntry, err error) error { return errors.Join(err, flush(path)) }); err != nil {
+	if err := filepath.WalkDir(partial, func(path string, _ fs.DirEntry, err error) error { return errors.Join(err, atomicfile.Sync(path)) }); err != nil {
 		return err
 	}
 	if err := os.Rename(partial, to); err != nil && !errors.Is(err, fs.ErrExist) { // another arrival was faster
 		return err
 	}
-	return flush(filepath.Dir(to))
-}
-
-func flush(path string) error {
-	file, err := os.Open(path)
-	if err != nil {
-		return err
-	}
-	return errors.Join(file.Sync(), file.Close())
+	return atomicfile.Sync(filepath.Dir(to))
 }

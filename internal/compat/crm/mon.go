@@ -2,7 +2,6 @@ package crm
 
 import (
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"time"
@@ -10,6 +9,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/settings"
 	"linuxha/internal/compat/cib"
+	"linuxha/internal/host/atomicfile"
 	"linuxha/internal/scheduler"
 )
 
@@ -221,11 +221,7 @@ func (c *call) writeTo(file, text string) error {
 		_, err := fmt.Fprint(c.out, text)
 		return err
 	}
-	next := file + ".new"
-	if err := os.WriteFile(next, []byte(text), 0o644); err != nil {
-		return err
-	}
-	return os.Rename(next, file)
+	return atomicfile.WriteUnsynced(file, []byte(text), 0o644)
 }
 
 func (m *monitor) xml(c *call, old bool) string {

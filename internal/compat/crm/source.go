@@ -10,6 +10,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/compat/cib"
+	"linuxha/internal/host/atomicfile"
 	"linuxha/internal/host/document"
 )
 
@@ -104,14 +105,5 @@ func replaceFile(name, content string) error {
 	if err != nil {
 		return err
 	}
-	f, err := os.CreateTemp(filepath.Dir(name), ".cib-*")
-	if err != nil {
-		return err
-	}
-	defer os.Remove(f.Name()) // it is gone already if all went well
-	_, err = f.WriteString(content)
-	if err := errors.Join(err, f.Chmod(info.Mode().Perm()), f.Sync(), f.Close()); err != nil {
-		return err
-	}
-	return os.Rename(f.Name(), name)
+	return atomicfile.WriteShared(name, []byte(content), info.Mode().Perm())
 }

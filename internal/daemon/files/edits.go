@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"linuxha/internal/daemon/files/tree"
+	"linuxha/internal/host/atomicfile"
 )
 
 const editsDir = "edits"
@@ -28,7 +29,7 @@ func (s store) keepEdits(edits []tree.Entry, from tree.Disk) error {
 			err = tree.Fill(f, e, from.Read)
 		}
 		for ; name != filepath.Dir(s.dir); name = filepath.Dir(name) {
-			err = cmp.Or(err, syncPath(name))
+			err = cmp.Or(err, atomicfile.Sync(name))
 		}
 		if err != nil {
 			return tree.Failure("keep", e.Path, err)

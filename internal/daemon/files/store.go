@@ -15,6 +15,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/daemon/files/tree"
+	"linuxha/internal/host/atomicfile"
 )
 
 // The files in a store. Each step of a push that must not fail on a full disk is one rename.
@@ -53,19 +54,11 @@ func (s store) has(name string) bool {
 	return !errors.Is(err, fs.ErrNotExist)
 }
 
-func syncPath(name string) error {
-	f, err := os.Open(name)
-	if err != nil {
-		return err
-	}
-	return cmp.Or(f.Sync(), f.Close())
-}
-
 func (s store) create() error {
 	if s.has(contentsDir) {
 		return nil
 	}
-	return cmp.Or(os.MkdirAll(s.path(contentsDir), 0o700), syncPath(s.path("..")), syncPath(s.path("../..")))
+	return cmp.Or(os.MkdirAll(s.path(contentsDir), 0o700), atomicfile.Sync(s.path("..")), atomicfile.Sync(s.path("../..")))
 }
 
 // load leaves v as it is if the file does not exist.
@@ -104,7 +97,7 @@ func (s store) save(name string, v any) error {
 func (s store) rename(from, to string) error {
 	s.step()
 	defer s.step()
-	return cmp.Or(os.Rename(s.path(from), s.path(to)), syncPath(s.dir))
+	return cmp.Or(os.Rename(s.path(from), s.path(to)), atomicfile.Sync(s.dir))
 }
 
 func (s store) contents() (map[tree.Sum]bool, error) {
@@ -154,7 +147,7 @@ func (s store) add(ctx context.Context, entries []tree.Entry, from tree.Source) 
 		}
 		return tree.Fill(f, e, from)
 	}
-	sync := func(name string, _ tree.Entry) error { return syncPath(name + partial) }
+	sync := func(name string, _ tree.Entry) error { return atomicfile.Sync(name + partial) }
 	rename := func(name string, _ tree.Entry) error { return os.Rename(name+partial, name) }
 	for _, pass := range []func(string, tree.Entry) error{write, sync, rename} {
 		for _, e := range entries {
@@ -164,7 +157,7 @@ func (s store) add(ctx context.Context, entries []tree.Entry, from tree.Source) 
 		}
 		s.step()
 	}
-	return syncPath(s.path(contentsDir))
+	return atomicfile.Sync(s.path(contentsDir))
 }
 
 // read is a tree.Source. It deletes damaged contents, so that the next push stores them again.
@@ -203,7 +196,7 @@ func ForgetVersions(dir string) error {
 	}
 	for _, set := range sets {
 		s := store{dir: filepath.Join(dir, set.Name())}
-		err = cmp.Or(err, os.RemoveAll(s.path(recordFile)), os.RemoveAll(s.path(missedFile)), syncPath(s.dir))
+		err = cmp.Or(err, os.RemoveAll(s.path(recordFile)), os.RemoveAll(s.path(missedFile)), atomicfile.Sync(s.dir))
 	}
 	return err
 }

@@ -25,6 +25,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"linuxha/internal/core/event"
+	"linuxha/internal/host/atomicfile"
 )
 
 // FormatVersion is the version of the file's layout.
@@ -145,7 +146,7 @@ func (s *Store) create() error {
 		return putRange(meta, 0, 0)
 	})
 	if err == nil {
-		err = syncDir(filepath.Dir(s.path))
+		err = atomicfile.SyncDir(filepath.Dir(s.path))
 	}
 	if err != nil {
 		return errors.Join(fmt.Errorf("create state %s: %w", s.path, err), db.Close())
@@ -366,12 +367,4 @@ func putMessage(b *bbolt.Bucket, key []byte, m proto.Message) error {
 		return fmt.Errorf("encode %s: %w", m.ProtoReflect().Descriptor().Name(), err)
 	}
 	return b.Put(key, seal(key, data))
-}
-
-func syncDir(dir string) error {
-	d, err := os.Open(dir)
-	if err != nil {
-		return err
-	}
-	return errors.Join(d.Sync(), d.Close())
 }

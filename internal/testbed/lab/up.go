@@ -15,6 +15,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"linuxha/internal/host/atomicfile"
 )
 
 // upTimeout bounds the start of the supervisor and of every host.
@@ -53,10 +55,7 @@ func Up(ctx context.Context, spec Spec, binary string) (_ *Lab, err error) {
 		return nil, err
 	}
 	// In one step: whenever this process is killed, the lab can be taken down.
-	if err := os.WriteFile(dir.spec()+".new", append(text, '\n'), 0o600); err != nil {
-		return nil, fmt.Errorf("write the lab's description: %w", err)
-	}
-	if err := os.Rename(dir.spec()+".new", dir.spec()); err != nil {
+	if err := atomicfile.WriteUnsynced(dir.spec(), append(text, '\n'), 0o600); err != nil {
 		return nil, fmt.Errorf("write the lab's description: %w", err)
 	}
 	for _, sub := range []string{dir.power(), dir.shared(), filepath.Join(string(dir), "hosts")} {

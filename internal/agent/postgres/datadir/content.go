@@ -13,6 +13,7 @@ import (
 	"syscall"
 
 	"linuxha/internal/cluster/replication"
+	"linuxha/internal/host/atomicfile"
 )
 
 const (
@@ -119,7 +120,7 @@ func (d Dir) Claim(name string) error {
 	if err := d.MakeDirectory(d.Aside(), 0o700); err != nil {
 		return err
 	}
-	return errors.Join(d.WriteSynced(filepath.Join(d.Aside(), nameFile), []byte(name)), sync(filepath.Dir(d.Path)))
+	return errors.Join(d.WriteSynced(filepath.Join(d.Aside(), nameFile), []byte(name)), atomicfile.SyncDir(filepath.Dir(d.Path)))
 }
 
 // ClaimedBy returns the name that Claim has noted, or "".
@@ -138,7 +139,7 @@ func (d Dir) mark() error {
 	if err := syscall.Mkfifo(d.file(markFile), 0o600); err != nil {
 		return &fs.PathError{Op: "create", Path: d.file(markFile), Err: err}
 	}
-	return sync(d.Path)
+	return atomicfile.SyncDir(d.Path)
 }
 
 func (d Dir) marked() bool {

@@ -13,6 +13,8 @@ import (
 	"syscall"
 
 	"golang.org/x/sys/unix"
+
+	"linuxha/internal/host/atomicfile"
 )
 
 // Dir is a data directory and the system user that owns it.
@@ -103,36 +105,10 @@ func (d Dir) WriteSynced(path string, content []byte) error {
 }
 
 func replace(path string, content []byte, durable bool) error {
-	temporary := path + ".ha-new"
-	os.Remove(temporary)
-	file, err := os.OpenFile(temporary, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
-	if err != nil {
-		return err
-	}
-	if _, err = file.Write(content); err == nil && durable {
-		err = file.Sync()
-	}
-	if err = errors.Join(err, file.Close()); err == nil {
-		err = os.Rename(temporary, path)
-	}
-	if err != nil {
-		os.Remove(temporary)
-		return err
-	}
 	if durable {
-		return sync(filepath.Dir(path))
+		return atomicfile.Write(path, content, 0o600)
 	}
-	return nil
-}
-
-// sync makes a directory's entries durable.
-func sync(path string) error {
-	file, err := os.OpenFile(path, os.O_RDONLY|syscall.O_DIRECTORY, 0)
-	if err != nil {
-		return err
-	}
-	defer file.Close()
-	return file.Sync()
+	return atomicfile.WriteUnsynced(path, content, 0o600)
 }
 
 // remove durably removes a file, if it exists.
@@ -140,7 +116,7 @@ func remove(path string) error {
 	if err := os.Remove(path); err != nil {
 		return unlessMissing(err)
 	}
-	return sync(filepath.Dir(path))
+	return atomicfile.SyncDir(filepath.Dir(path))
 }
 
 func copyFile(from, to string) error {

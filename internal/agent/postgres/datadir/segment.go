@@ -10,6 +10,8 @@ import (
 	"path/filepath"
 	"strings"
 	"syscall"
+
+	"linuxha/internal/host/atomicfile"
 )
 
 // AsOwner runs f with the owner's access to files.
@@ -37,12 +39,12 @@ func (d Dir) segments() (size, count uint64) {
 // Copy copies a file atomically and durably.
 func (d Dir) Copy(from, to string) error {
 	return d.asOwner(func() error {
-		temporary := to + ".ha-new"
-		defer os.Remove(temporary)
-		if err := copyFile(from, temporary); err != nil {
+		source, err := os.OpenFile(from, os.O_RDONLY|syscall.O_NONBLOCK, 0)
+		if err != nil {
 			return err
 		}
-		return errors.Join(os.Rename(temporary, to), sync(filepath.Dir(to)))
+		defer source.Close()
+		return atomicfile.Copy(to, source, 0o600)
 	})
 }
 
@@ -58,7 +60,7 @@ func (d Dir) SaveSegment(name, dir string, needed bool) error {
 			return d.Copy(from, to)
 		}
 		d.dropStatus(name)
-		return sync(dir)
+		return atomicfile.SyncDir(dir)
 	})
 }
 

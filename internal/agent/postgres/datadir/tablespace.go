@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"linuxha/internal/host/atomicfile"
 )
 
 // A tablespace's location has a directory for each major version, and may hold anything else besides.
@@ -74,7 +76,7 @@ func (d Dir) retireLeftovers(version int, needed, linked []string) error {
 	noted, _ := readFile(filepath.Join(d.Aside(), tablespacesFile))
 	for line, path := range versionDirectories(version, needed) {
 		if location := filepath.Dir(path); strings.Contains(string(noted), line) && !slices.Contains(linked, location) {
-			if err := errors.Join(os.Rename(path, path+time.Now().UTC().Format(".old-20060102T150405Z")), sync(location)); err != nil {
+			if err := errors.Join(os.Rename(path, path+time.Now().UTC().Format(".old-20060102T150405Z")), atomicfile.SyncDir(location)); err != nil {
 				return err
 			}
 		}
@@ -100,5 +102,5 @@ func unstageTablespaces(links string) error {
 			return err
 		}
 	}
-	return sync(links)
+	return atomicfile.SyncDir(links)
 }

@@ -10,6 +10,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"linuxha/internal/host/atomicfile"
 )
 
 const (
@@ -81,7 +83,7 @@ func (d Dir) SaveWAL(from, to, segmentSize uint64) (saved string, err error) {
 		for _, entry := range older[:max(0, len(older)-rewindsKept+1)] {
 			os.RemoveAll(filepath.Join(parent, entry.Name()))
 		}
-		return errors.Join(sync(saved), sync(parent))
+		return errors.Join(atomicfile.SyncDir(saved), atomicfile.SyncDir(parent))
 	})
 }
 

@@ -17,6 +17,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/settings"
+	"linuxha/internal/host/atomicfile"
 )
 
 // The actions of a client.HandoverQuestion. Look and Survey change nothing.
@@ -166,13 +167,7 @@ func mask(ctx context.Context) error {
 }
 
 // syncUnits makes a change of the masks survive a power cut.
-func syncUnits() error {
-	dir, err := os.Open("/etc/systemd/system")
-	if err != nil {
-		return err
-	}
-	return errors.Join(dir.Sync(), dir.Close())
-}
+func syncUnits() error { return atomicfile.SyncDir("/etc/systemd/system") }
 
 // dropIn is the file by which a manager keeps systemd from restarting a unit, or stopping it before
 // the manager at a shutdown. Pacemaker writes it only when it starts the unit.

@@ -17,6 +17,7 @@ import (
 	bolterrors "go.etcd.io/bbolt/errors"
 
 	"linuxha/internal/driver/keys"
+	"linuxha/internal/host/atomicfile"
 )
 
 // Directory is where a witness server keeps its file.
@@ -114,15 +115,7 @@ func create(path string) error {
 	if err := os.Link(draft.Name(), path); err != nil && !errors.Is(err, fs.ErrExist) {
 		return err
 	}
-	return errors.Join(syncDirectory(dir), syncDirectory(filepath.Dir(dir)))
-}
-
-func syncDirectory(path string) error {
-	dir, err := os.Open(path)
-	if err != nil {
-		return err
-	}
-	return errors.Join(dir.Sync(), dir.Close())
+	return errors.Join(atomicfile.SyncDir(dir), atomicfile.SyncDir(filepath.Dir(dir)))
 }
 
 func (s *Store) view(ctx context.Context, f func(*bolt.Tx) error) error {
