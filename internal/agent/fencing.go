@@ -16,6 +16,7 @@ import (
 	"linuxha/internal/agent/said"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/host/cadence"
 	"linuxha/internal/host/spawn"
 )
 
@@ -44,7 +45,7 @@ func (r *Runner) Fence(call event.FenceCall) {
 	go func() {
 		defer r.working.Done()
 		answer := event.FenceCalled{Call: call}
-		if wait(ctx, call.Delay) {
+		if cadence.Sleep(ctx, call.Delay) {
 			started := time.Now()
 			r.callDevice(ctx, id, &answer)
 			answer.Took = time.Since(started)
@@ -77,21 +78,6 @@ func (r *Runner) CancelFence(call event.FenceCall) {
 		if running.ID == call.ID && running.Order == call.Order {
 			r.running[id](errCancelled)
 		}
-	}
-}
-
-// wait returns false if ctx is done before.
-func wait(ctx context.Context, d time.Duration) bool {
-	if d <= 0 {
-		return ctx.Err() == nil
-	}
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-		return true
-	case <-ctx.Done():
-		return false
 	}
 }
 
@@ -225,7 +211,7 @@ func (r *Runner) runDevice(ctx context.Context, op event.Operation, rec *record)
 		output, problem string
 		ok              bool
 	)
-	for try := 0; try < d.settings.Tries("monitor") && !ok && wait(ctx, time.Duration(try)*monitorPause); try++ {
+	for try := 0; try < d.settings.Tries("monitor") && !ok && cadence.Sleep(ctx, time.Duration(try)*monitorPause); try++ {
 		if e, err = r.runDeviceAgent(ctx, op.ID, rec, d, "monitor", ""); err != nil {
 			return failed(err)
 		}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"linuxha/internal/host/cadence"
 	"linuxha/internal/testbed/lab"
 )
 
@@ -89,10 +90,7 @@ afterwards.`,
 
 // timeToLook lets people see one step on the page before the next begins.
 func timeToLook(ctx context.Context) {
-	select {
-	case <-time.After(6 * time.Second):
-	case <-ctx.Done():
-	}
+	cadence.Sleep(ctx, 6*time.Second)
 }
 
 // inDemoLab makes the lab for show, and takes it down also after a failure.

@@ -17,6 +17,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/host/cadence"
 )
 
 func newEvents() *cobra.Command {
@@ -192,10 +193,8 @@ func goOn(ctx context.Context, messages io.Writer, follow func(written func(erro
 			fmt.Fprintln(messages, "ha: lost the connection to the daemon; reconnecting:", cmp.Or(err, io.EOF))
 			told = true
 		}
-		select {
-		case <-ctx.Done():
+		if !cadence.Sleep(ctx, goOnPause) {
 			return nil
-		case <-time.After(goOnPause):
 		}
 	}
 }

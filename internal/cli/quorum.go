@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"linuxha/client"
+	"linuxha/internal/host/cadence"
 )
 
 func newQuorum() *cobra.Command {
@@ -148,10 +149,8 @@ func awaitQuorum(ctx context.Context, lineage string) (*client.Status, error) {
 			}
 			return nil, fmt.Errorf("force quorum: the request was accepted, but there is still no quorum after %v; an excluded node that returns cancels it; see 'ha status'", forceTime)
 		}
-		select {
-		case <-ctx.Done():
+		if !cadence.Sleep(ctx, 50*time.Millisecond) {
 			return nil, ctx.Err()
-		case <-time.After(50 * time.Millisecond):
 		}
 	}
 }

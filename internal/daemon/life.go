@@ -31,6 +31,7 @@ import (
 	"linuxha/internal/driver/survey"
 	"linuxha/internal/driver/tickle"
 	"linuxha/internal/driver/watchdog"
+	"linuxha/internal/host/cadence"
 	"linuxha/internal/policy/fitness"
 )
 
@@ -372,10 +373,7 @@ func (l *life) watchCarriers() {
 		if err != nil {
 			l.d.log.Error("carrier monitoring is interrupted", "error", err)
 		}
-		select {
-		case <-ctx.Done():
-		case <-time.After(rejoinPause):
-		}
+		cadence.Sleep(ctx, rejoinPause)
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/host/cadence"
 	"linuxha/internal/policy/fitness"
 )
 
@@ -105,10 +106,7 @@ func (s *Supervisor) awaitPass(ctx context.Context, i *instance) (reason string)
 		if w == nil || reason != "" || s.o.Vacated(i.resource) {
 			return reason
 		}
-		select {
-		case <-ctx.Done():
-		case <-time.After(pause):
-		}
+		cadence.Sleep(ctx, pause)
 	}
 }
 

@@ -14,6 +14,7 @@ import (
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/host/cadence"
 	"linuxha/internal/policy/fitness"
 )
 
@@ -204,10 +205,7 @@ func (s *Supervisor) run(ctx context.Context, i *instance, w *watch) {
 		s.mu.Lock()
 		next := began.Add(w.pause(began))
 		s.mu.Unlock()
-		select {
-		case <-ctx.Done():
-		case <-time.After(time.Until(next)):
-		}
+		cadence.Sleep(ctx, time.Until(next))
 	}
 }
 

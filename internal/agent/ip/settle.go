@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"linuxha/internal/host/cadence"
 )
 
 // settlePoll is how often a link without carrier is looked at.
@@ -24,10 +26,8 @@ func settle(ctx context.Context, grace time.Duration, done func() bool) {
 	ctx, cancel := context.WithTimeout(ctx, grace)
 	defer cancel()
 	for !done() {
-		select {
-		case <-ctx.Done():
+		if !cadence.Sleep(ctx, settlePoll) {
 			return
-		case <-time.After(settlePoll):
 		}
 	}
 }

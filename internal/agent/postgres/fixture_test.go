@@ -24,6 +24,7 @@ import (
 	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/cluster/replication"
 	"linuxha/internal/core/event"
+	"linuxha/internal/host/cadence"
 	"linuxha/internal/host/spawn"
 )
 
@@ -167,7 +168,7 @@ func (f *fixture) until(what string, done func() bool) {
 	f.Helper()
 	ctx, cancel := context.WithTimeout(f.Context(), time.Minute)
 	defer cancel()
-	if await(ctx, func() (bool, error) { return done(), nil }) != nil {
+	if cadence.Poll(ctx, func() (bool, error) { return done(), nil }) != nil {
 		f.Fatalf("timed out waiting until %s", what)
 	}
 }

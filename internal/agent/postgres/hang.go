@@ -11,6 +11,7 @@ import (
 	"linuxha/internal/agent/postgres/datadir"
 	"linuxha/internal/cluster/replication"
 	"linuxha/internal/core/event"
+	"linuxha/internal/host/cadence"
 )
 
 // A call that touches a hung disk may never return. The agent abandons it, so that reports and
@@ -126,7 +127,7 @@ func (in *instance) changeInTime(ctx context.Context, op event.Operation, change
 // awaitChanges returns when no abandoned order can take effect any more.
 func (in *instance) awaitChanges(ctx context.Context) error {
 	in.vitals.changes.cancel()
-	return await(ctx, func() (bool, error) { return !in.vitals.changes.pending(), nil })
+	return cadence.Poll(ctx, func() (bool, error) { return !in.vitals.changes.pending(), nil })
 }
 
 // endInTime runs a demotion or a stop. That of a primary that has failed for its disk gets
@@ -146,7 +147,7 @@ func (in *instance) endInTime(ctx context.Context, end func(context.Context) err
 	}
 	_, err := abandonable(ctx, &in.vitals.changes, func(waited time.Duration) bool { return time.Now().After(deadline) && waited > time.Second },
 		func(ctx context.Context) (any, error) {
-			return nil, await(ctx, func() (bool, error) { return thoroughly(ctx) == nil, nil })
+			return nil, cadence.Poll(ctx, func() (bool, error) { return thoroughly(ctx) == nil, nil })
 		})
 	if _, started := in.agent.states.Get(in.name); err == nil && !started {
 		in.mu.Lock()

@@ -14,6 +14,7 @@ import (
 	"linuxha/internal/agent/postgres/session"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/replication"
+	"linuxha/internal/host/cadence"
 	"linuxha/internal/testbed/tier"
 )
 
@@ -36,7 +37,7 @@ func newPairOnDisks(t *testing.T) *fixture {
 		n.inDirectory("chmod 755 .; truncate -s 400M image; mkfs.ext4 -q image; mkdir disk; mount -o loop image disk")
 		t.Cleanup(func() {
 			n.agent.Run(context.Background(), n.op("stop"))
-			await(context.Background(), func() (bool, error) { return n.agent.instance(resource).testDisks().Waiting == 0, nil })
+			cadence.Poll(context.Background(), func() (bool, error) { return n.agent.instance(resource).testDisks().Waiting == 0, nil })
 			n.inDirectory("umount disk || { umount -l disk; false; }")
 		})
 		n.params["data"] = n.dir + "/disk/data"

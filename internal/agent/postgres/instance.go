@@ -11,7 +11,6 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
-	"time"
 
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/agent/postgres/conf"
@@ -182,19 +181,5 @@ func (in *instance) addresses(node string) ([]netip.Addr, error) {
 func (in *instance) changed() {
 	if replicated := in.agent.host.Replicated; replicated != nil {
 		replicated(in.name)
-	}
-}
-
-// await polls until done reports true or fails. It polls often at first, since clients may be waiting.
-func await(ctx context.Context, done func() (bool, error)) error {
-	for pause := time.Millisecond; ; pause = min(pause+time.Millisecond/2, 50*time.Millisecond) {
-		if ok, err := done(); ok || err != nil {
-			return err
-		}
-		select {
-		case <-ctx.Done():
-			return context.Cause(ctx)
-		case <-time.After(pause):
-		}
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"linuxha/internal/agent/postgres/conf"
 	"linuxha/internal/agent/postgres/session"
 	"linuxha/internal/cluster/builtin"
+	"linuxha/internal/host/cadence"
 )
 
 // A replica that takes queries needs builtin.PostgresLimits at least as high as its primary's. So a
@@ -67,7 +68,7 @@ func (db database) lowerLimits(ctx context.Context) (mute bool, err error) {
 	}
 	// Limits that keep the server from starting must not keep the database down. So its end is no
 	// failure yet.
-	if err := await(ctx, func() (bool, error) { return db.Dir.Postmaster().Recovering || !db.alive(ctx), nil }); err != nil {
+	if err := cadence.Poll(ctx, func() (bool, error) { return db.Dir.Postmaster().Recovering || !db.alive(ctx), nil }); err != nil {
 		return true, err
 	}
 	if db.alive(ctx) {

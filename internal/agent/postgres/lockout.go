@@ -7,6 +7,7 @@ import (
 	"linuxha/internal/agent/postgres/conf"
 	"linuxha/internal/agent/postgres/session"
 	"linuxha/internal/cluster/replication"
+	"linuxha/internal/host/cadence"
 )
 
 // The statement that lets the agent into a replica again arrives in the WAL. So a replica that refuses
@@ -62,7 +63,7 @@ func (db database) sealByRestart(ctx context.Context) error {
 		return err
 	}
 	// Without the lock file, the next order could not signal the server.
-	if err := await(ctx, func() (bool, error) { return db.Dir.Postmaster().PID != 0 || !db.alive(ctx), nil }); err != nil {
+	if err := cadence.Poll(ctx, func() (bool, error) { return db.Dir.Postmaster().PID != 0 || !db.alive(ctx), nil }); err != nil {
 		return err
 	}
 	return db.update(func(s *state) { s.role = role{Sealed: true, Mute: end} })

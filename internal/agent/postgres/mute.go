@@ -12,6 +12,7 @@ import (
 
 	"linuxha/internal/agent/postgres/datadir"
 	"linuxha/internal/cluster/replication"
+	"linuxha/internal/host/cadence"
 )
 
 // A replica that starts accepts no connection until its WAL lists all open transactions, which it does
@@ -112,7 +113,7 @@ func (c control) offset(name string) uint64 { return datadir.ParseLSN(c[name]) }
 
 // promoteMute promotes a server that cannot be asked to, and returns when it accepts connections.
 func (db database) promoteMute(ctx context.Context) error {
-	return await(ctx, func() (bool, error) {
+	return cadence.Poll(ctx, func() (bool, error) {
 		if err := db.Dir.RequestPromotion(); err != nil { // a postmaster that is just starting discards it
 			return false, err
 		}

@@ -11,6 +11,7 @@ import (
 	"linuxha/internal/agent/postgres/datadir"
 	"linuxha/internal/agent/postgres/session"
 	"linuxha/internal/cluster/replication"
+	"linuxha/internal/host/cadence"
 )
 
 // copyName is the name of a replica that confirms no commits.
@@ -150,7 +151,7 @@ func (db database) apply(ctx context.Context, s *session.Session, r conf.Replica
 	}
 	db.reload()
 	began := time.Now()
-	return await(ctx, func() (bool, error) {
+	return cadence.Poll(ctx, func() (bool, error) {
 		done, err := s.Holds(ctx, fmt.Sprintf("select current_setting('primary_conninfo') = %s and current_setting('synchronous_standby_names') = %s",
 			session.Literal(r.Source), session.Literal(r.Standbys)))
 		if done || err != nil || time.Since(began) < reloadPatience {

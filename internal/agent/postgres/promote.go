@@ -8,6 +8,7 @@ import (
 	"linuxha/internal/agent/postgres/datadir"
 	"linuxha/internal/agent/postgres/session"
 	"linuxha/internal/cluster/replication"
+	"linuxha/internal/host/cadence"
 )
 
 // promote carries out the order Promote.
@@ -25,7 +26,7 @@ func (db database) promote(ctx context.Context, content datadir.Content, order r
 		return err
 	}
 	return db.ask(ctx, func(s *session.Session) error {
-		err := await(ctx, func() (bool, error) { return s.Holds(ctx, "select not pg_is_in_recovery()") })
+		err := cadence.Poll(ctx, func() (bool, error) { return s.Holds(ctx, "select not pg_is_in_recovery()") })
 		if err != nil {
 			return err
 		}

@@ -9,6 +9,7 @@ import (
 	"linuxha/internal/agent/postgres/conf"
 	"linuxha/internal/agent/postgres/session"
 	"linuxha/internal/cluster"
+	"linuxha/internal/host/cadence"
 )
 
 // Reload has a resource's server read its files again, and returns what it has not taken. Those texts
@@ -55,7 +56,7 @@ func (db database) reloadAndVerify(ctx context.Context) (faults []string, err er
 	}
 	if db.reload(); before[1] != "" {
 		faults = append(faults, before[1])
-	} else if err := await(ctx, func() (bool, error) {
+	} else if err := cadence.Poll(ctx, func() (bool, error) {
 		return s.Holds(ctx, "select extract(epoch from pg_conf_load_time()) <> "+session.Literal(before[0]))
 	}); err != nil {
 		return nil, fmt.Errorf("wait for the reload: %w", err)

@@ -9,6 +9,7 @@ import (
 
 	"linuxha/internal/agent/postgres/session"
 	"linuxha/internal/cluster/replication"
+	"linuxha/internal/host/cadence"
 )
 
 // require puts a set in force on the primary (rule 5). WAL senders release the commits that wait, each
@@ -38,7 +39,7 @@ func (db database) require(ctx context.Context, s *session.Session, order replic
 		}
 	}
 	// A sender gives up its priority when it has reloaded and is no longer named.
-	err := await(ctx, func() (bool, error) {
+	err := cadence.Poll(ctx, func() (bool, error) {
 		return s.Holds(ctx, fmt.Sprintf("select %d = 0 or count(*) = 0 from pg_stat_replication where sync_priority > 0 and lower(application_name) <> all(%s)",
 			k, session.Literal("{"+strings.Join(order.Set.Names(order.Epoch), ",")+"}")))
 	})
@@ -59,7 +60,7 @@ func (db database) require(ctx context.Context, s *session.Session, order replic
 // waits. A CHECKPOINT would show that too, but can take minutes.
 func (db database) reloadCheckpointer(ctx context.Context, s *session.Session, until time.Time) error {
 	var checkpointer wakeups
-	return await(ctx, func() (bool, error) {
+	return cadence.Poll(ctx, func() (bool, error) {
 		row, err := s.Row(ctx, `select pid, wait_event in ('CheckpointerMain', 'CheckpointWriteDelay')
 			from pg_stat_activity where backend_type = 'checkpointer'`)
 		switch {
@@ -80,7 +81,7 @@ func replaceSenders(ctx context.Context, s *session.Session) error {
 	if err != nil {
 		return err
 	}
-	return await(ctx, func() (bool, error) {
+	return cadence.Poll(ctx, func() (bool, error) {
 		return s.Holds(ctx, "select count(pg_terminate_backend(pid)) = 0 from pg_stat_replication where pid = any("+session.Literal(row[0])+")")
 	})
 }

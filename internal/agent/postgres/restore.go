@@ -11,6 +11,7 @@ import (
 	"linuxha/internal/agent/postgres/datadir"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/replication"
+	"linuxha/internal/host/cadence"
 )
 
 // adopt labels data that is to become the database. A restored backup is recovered first.
@@ -35,7 +36,7 @@ func (db database) restore(ctx context.Context, order replication.Order) error {
 	defer db.Dir.EndRecovery() // what it leaves is harmless
 	watching, cancel := context.WithCancel(ctx)
 	defer cancel()
-	go await(watching, func() (bool, error) {
+	go cadence.Poll(watching, func() (bool, error) {
 		p := db.Dir.Postmaster()
 		return p.Ready && syscall.Kill(p.PID, syscall.SIGINT) == nil, nil
 	})

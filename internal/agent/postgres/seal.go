@@ -9,6 +9,7 @@ import (
 	"linuxha/internal/agent/postgres/conf"
 	"linuxha/internal/agent/postgres/session"
 	"linuxha/internal/core/event"
+	"linuxha/internal/host/cadence"
 )
 
 // seal makes the server a sealed replica (rule 2). It returns errLater if that takes beyond until.
@@ -39,7 +40,7 @@ func (db database) trySeal(ctx context.Context, until time.Time) (sealed bool, e
 		return false, err
 	}
 	restart := false
-	err = await(ctx, func() (bool, error) {
+	err = cadence.Poll(ctx, func() (bool, error) {
 		switch err := db.awaitReady(ctx, time.Now()); {
 		case err == nil:
 			return true, db.ask(ctx, func(s *session.Session) (err error) {
@@ -77,7 +78,7 @@ func (db database) trySeal(ctx context.Context, until time.Time) (sealed bool, e
 }
 
 func (db database) awaitReady(ctx context.Context, until time.Time) error {
-	return await(ctx, func() (bool, error) {
+	return cadence.Poll(ctx, func() (bool, error) {
 		switch {
 		case db.Dir.Postmaster().Ready:
 			db.passTrial(ctx)
@@ -133,7 +134,7 @@ func (db database) drain(ctx context.Context, s *session.Session, until time.Tim
 	db.signal(r.pid)
 	var startup wakeups
 	var position uint64
-	err = await(ctx, func() (bool, error) {
+	err = cadence.Poll(ctx, func() (bool, error) {
 		var err error
 		r, err = readReplay(ctx, s)
 		switch {

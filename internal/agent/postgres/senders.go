@@ -9,6 +9,7 @@ import (
 	"linuxha/internal/agent/postgres/conf"
 	"linuxha/internal/agent/postgres/datadir"
 	"linuxha/internal/agent/postgres/session"
+	"linuxha/internal/host/cadence"
 )
 
 // answerPatience is how long a replica on a loaded host may take to confirm new WAL.
@@ -22,7 +23,7 @@ func findLaggards(ctx context.Context, s *session.Session) (laggards []int, err 
 		return nil, err
 	}
 	began, first := time.Now(), map[int]string{}
-	err = await(ctx, func() (bool, error) {
+	err = cadence.Poll(ctx, func() (bool, error) {
 		behind, err := s.Rows(ctx, fmt.Sprintf(`select pid, flush_lsn, sync_priority > 0 from pg_stat_replication
 			where usename = '%s' and coalesce(flush_lsn, '0/0') < %s`, conf.ReplicationRole, session.Literal(goal[0])))
 		laggards = nil

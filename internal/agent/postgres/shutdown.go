@@ -11,6 +11,7 @@ import (
 	"linuxha/internal/agent/postgres/datadir"
 	"linuxha/internal/agent/postgres/session"
 	"linuxha/internal/cluster"
+	"linuxha/internal/host/cadence"
 )
 
 // How long a primary may wait for others when it shuts down.
@@ -141,7 +142,7 @@ func shutDownFast(ctx context.Context, dir datadir.Dir, pid int, laggards []int)
 	}
 	unwanted := sync.OnceValue(func() []int { return append(dir.SendersExcept(conf.ReplicationRole), laggards...) })
 	var checkpointed time.Time
-	await(ctx, func() (bool, error) {
+	cadence.Poll(ctx, func() (bool, error) {
 		if checkpointed.IsZero() && !before && dir.ShutDown() {
 			checkpointed = time.Now()
 		}

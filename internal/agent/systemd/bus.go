@@ -10,6 +10,8 @@ import (
 
 	"github.com/coreos/go-systemd/v22/dbus"
 	godbus "github.com/godbus/dbus/v5"
+
+	"linuxha/internal/host/cadence"
 )
 
 var (
@@ -28,7 +30,7 @@ func call[T any](ctx context.Context, a *Agent, question func(*dbus.Conn) (T, er
 		if conn, err = a.connect(ctx); err == nil {
 			answer, err = question(conn)
 		}
-		if !unanswered(err) || !pause(ctx) {
+		if !unanswered(err) || !cadence.Sleep(ctx, pollPause) {
 			return answer, err
 		}
 	}
@@ -45,16 +47,6 @@ func unanswered(err error) bool {
 		return true
 	default:
 		return strings.HasPrefix(name, "Spawn.") // the bus has tried to start the missing systemd
-	}
-}
-
-// pause waits before the next question. It returns false if ctx has ended.
-func pause(ctx context.Context) bool {
-	select {
-	case <-time.After(pollPause):
-		return ctx.Err() == nil
-	case <-ctx.Done():
-		return false
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/host/cadence"
 )
 
 // jobPause is how often systemd is asked whether a job is still queued.
@@ -33,7 +34,7 @@ func (a *Agent) job(ctx context.Context, verb, unit string, queue queueFunc) eve
 	switch {
 	case err != nil:
 		return failed(fmt.Errorf("%s %s: %w", verb, unit, err))
-	case result == "canceled" && verb == "stop" && pause(ctx): // another job has replaced it, such as logrotate's reload
+	case result == "canceled" && verb == "stop" && cadence.Sleep(ctx, pollPause): // another job has replaced it, such as logrotate's reload
 		return a.job(ctx, verb, unit, queue)
 	case result == "done" || result == "skipped":
 		return event.Result{}

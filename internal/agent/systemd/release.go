@@ -8,6 +8,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/host/cadence"
 )
 
 // releasePath marks a unit that outlives its resource. It is a file, so that a restart of the
@@ -49,7 +50,7 @@ func (a *Agent) RunUnlessReleased(ctx context.Context, op event.Operation, remov
 	if op.Action == "stop" {
 		lag, cancel := context.WithTimeout(ctx, min(removalLag, op.Timeout/10))
 		defer cancel()
-		for !removed() && pause(lag) {
+		for !removed() && cadence.Sleep(lag, pollPause) {
 		}
 	}
 	code, ends := map[string]int{"stop": cluster.CodeOK, "monitor": cluster.CodeNotRunning}[op.Action]

@@ -6,6 +6,8 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+
+	"linuxha/internal/host/cadence"
 )
 
 // awaitProcesses waits until a unit that systemd has stopped has no process left in group, its
@@ -23,7 +25,7 @@ func (a *Agent) awaitProcesses(ctx context.Context, unit, group string) error {
 		return nil // the unit is meant to leave processes behind
 	}
 	for populated(group) {
-		if !pause(ctx) {
+		if !cadence.Sleep(ctx, pollPause) {
 			return fmt.Errorf("systemd has given up stopping %s, and processes remain in its cgroup %s", unit, group)
 		}
 	}

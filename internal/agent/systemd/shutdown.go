@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"github.com/coreos/go-systemd/v22/dbus"
+
+	"linuxha/internal/host/cadence"
 )
 
 // unblockStop lets a unit stop out of turn if its stop waits for the end of the daemon,
@@ -12,10 +14,8 @@ import (
 // else systemd orders before ordinary services. It watches until ctx ends.
 func (a *Agent) unblockStop(ctx context.Context, unit string) {
 	for {
-		select {
-		case <-ctx.Done():
+		if !cadence.Sleep(ctx, 250*time.Millisecond) {
 			return
-		case <-time.After(250 * time.Millisecond):
 		}
 		if jobs, err := a.jobs(ctx); err == nil && onlyDaemonStops(jobs, unit) {
 			// It becomes one with the job that waits. If it fails, the next round tries again.

@@ -17,6 +17,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/host/cadence"
 )
 
 // Agent runs the operations of class systemd. It connects when it is first needed.
@@ -195,7 +196,7 @@ func (a *Agent) settledState(ctx context.Context, unit string) (string, error) {
 		if state != "activating" && state != "deactivating" && state != "maintenance" {
 			return state, err
 		}
-		if !pause(ctx) {
+		if !cadence.Sleep(ctx, pollPause) {
 			return state, fmt.Errorf("unit %s is still %s", unit, state)
 		}
 	}
@@ -228,7 +229,7 @@ func (a *Agent) Active(ctx context.Context, name string) bool {
 // come before the start has returned, or belong to the previous stop. A unit that is still
 // deactivating does not count: an administrator may be restarting it.
 func (a *Agent) AwaitExit(ctx context.Context, name string) bool {
-	for pause(ctx) {
+	for cadence.Sleep(ctx, pollPause) {
 		if state, err := a.property(ctx, Unit(name), "ActiveState"); err == nil && (state == "inactive" || state == "failed") {
 			return true
 		}

@@ -11,6 +11,7 @@ import (
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/host/cadence"
 )
 
 // Receive implements plugin.Receiver: the source of a migration talks to this node's libvirt.
@@ -60,7 +61,7 @@ func (a *Agent) migrateFrom(ctx context.Context, g *guest) (outcome event.Result
 		if err == nil {
 			return event.Result{}
 		}
-		if !sleep(ctx, retryPause) {
+		if !cadence.Sleep(ctx, retryPause) {
 			return failed(fmt.Errorf("the guest has arrived, but may still be paused: %w", err))
 		}
 	}

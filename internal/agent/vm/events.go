@@ -7,6 +7,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/host/cadence"
 )
 
 // followEvents has guests monitored whenever libvirt reports a change, goes away or returns. It
@@ -15,7 +16,7 @@ func (a *Agent) followEvents() {
 	all := func(*guest) bool { return true }
 	// This outlasts a session: a restarted libvirt takes snapshots before the next one begins.
 	unwatch := a.watchStatusFiles()
-	for again := true; again; again = sleep(a.life, time.Second) {
+	for again := true; again; again = cadence.Sleep(a.life, time.Second) {
 		if a.watched(all) == nil {
 			continue
 		}

@@ -16,6 +16,7 @@ import (
 	"github.com/digitalocean/go-libvirt"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/host/cadence"
 )
 
 const (
@@ -238,7 +239,7 @@ func (s *session) lacksOnlySpace(uuid string) (full bool, err error) {
 func (s *session) awaitInactive(uuid string) bool {
 	for deadline := time.Now().Add(patience); ; {
 		active, err := s.DomainIsActive(domainOf(uuid))
-		if err != nil || active == 0 || time.Now().After(deadline) || !sleep(s.ctx, 10*time.Millisecond) {
+		if err != nil || active == 0 || time.Now().After(deadline) || !cadence.Sleep(s.ctx, 10*time.Millisecond) {
 			return err == nil && active == 0 || libvirt.IsNotFound(err)
 		}
 	}

@@ -17,6 +17,7 @@ import (
 	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/cluster/settings"
 	"linuxha/internal/core/event"
+	"linuxha/internal/host/cadence"
 )
 
 const (
@@ -148,7 +149,7 @@ func (m *migration) limitRelease(ctx context.Context) {
 	select {
 	case <-ctx.Done():
 	case <-m.q.Done():
-		if sleep(ctx, releaseTimeout) {
+		if cadence.Sleep(ctx, releaseTimeout) {
 			m.destination.close()
 			m.tunnel.close()
 		}
@@ -304,7 +305,7 @@ func (m *migration) why(ctx context.Context, err error) error {
 func (m *migration) supervise(ctx context.Context, abort context.CancelCauseFunc) {
 	samples := make(chan jobStats)
 	go func() { // apart, because the question can hang together with the migration
-		for sleep(ctx, progressInterval) {
+		for cadence.Sleep(ctx, progressInterval) {
 			if stats, err := m.source.jobStats(m.q.uuid); err == nil {
 				select {
 				case samples <- stats:

@@ -8,6 +8,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/host/cadence"
 )
 
 // longestIdle is more than the CPUs of a running guest ever sleep.
@@ -19,7 +20,7 @@ func (a *Agent) observe(g *guest, q *qemu, shouldRun bool, longestPause func(ran
 	ctx, cancel := context.WithCancel(a.life)
 	var observers sync.WaitGroup
 	observers.Go(func() {
-		for sleep(ctx, patience) {
+		for cadence.Sleep(ctx, patience) {
 			if err := a.ask(ctx, func(*session) error { return nil }); ctx.Err() == nil {
 				a.reportLibvirt(g, err)
 			}
@@ -27,7 +28,7 @@ func (a *Agent) observe(g *guest, q *qemu, shouldRun bool, longestPause func(ran
 	})
 	observers.Go(func() {
 		lastRun := q.lastRun()
-		for shouldRun && sleep(ctx, progressInterval) {
+		for shouldRun && cadence.Sleep(ctx, progressInterval) {
 			ran := lastRun()
 			if !q.Alive() {
 				return // it stays frozen until the operation succeeds, or it is stopped

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/host/cadence"
 )
 
 // recordDisks passes a guest's disks on to the cluster. They are pending until it has them, or no
@@ -39,7 +40,7 @@ func (a *Agent) reportPending(g *guest) {
 }
 
 func (a *Agent) keepRecording(g *guest) {
-	for again := true; again && sleep(a.life, time.Second); {
+	for again := true; again && cadence.Sleep(a.life, time.Second); {
 		if a.host.Disks != nil && a.host.Disks.Available() {
 			g.inTurn(a.life, func() { a.recordDisks(a.life, g) })
 		}

@@ -10,6 +10,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/host/cadence"
 )
 
 // Conclude implements plugin.Concluder. The daemon's end has cut the tunnel, so the migration has
@@ -43,7 +44,7 @@ func (a *Agent) settle(g *guest, q *qemu, why error) event.Result {
 		if err == nil || !q.Alive() {
 			return declined(q, why)
 		}
-		if ran := lastRun(); !sleep(ctx, retryPause) {
+		if ran := lastRun(); !cadence.Sleep(ctx, retryPause) {
 			if a.life.Err() == nil && a.isAsBefore(g, q, time.Since(ran) < longestIdle) {
 				return declined(q, why)
 			}

@@ -11,6 +11,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/core/event"
+	"linuxha/internal/host/cadence"
 )
 
 // start creates the guest paused, and resumes it once its process is known. A request that libvirt
@@ -68,7 +69,7 @@ func (a *Agent) boot(ctx context.Context, g *guest, uuid, definition string) err
 func (a *Agent) awaitLibvirt(ctx context.Context) (*session, error) {
 	for deadline := time.Now().Add(patience); ; {
 		s, err := a.connect(ctx)
-		if !errors.Is(err, errNotRunning) || time.Now().After(deadline) || !sleep(ctx, retryPause) {
+		if !errors.Is(err, errNotRunning) || time.Now().After(deadline) || !cadence.Sleep(ctx, retryPause) {
 			return s, err
 		}
 	}

@@ -221,15 +221,5 @@ func failed(err error) event.Result {
 	return event.Result{Code: cluster.CodeError, Status: cluster.StatusError, Reason: err.Error()}
 }
 
-// sleep returns false if ctx ends first.
-func sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(d):
-		return true
-	}
-}
-
 // storagePatience is how long a question to a file system may take.
 const storagePatience = 2 * time.Second

@@ -14,6 +14,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/compat/migrate/host"
 	"linuxha/internal/compat/migrate/steps"
+	"linuxha/internal/host/cadence"
 )
 
 // Migration is one command's view of the cluster.
@@ -151,7 +152,7 @@ const (
 
 // await returns the last error of a condition that is not met in time.
 func await(ctx context.Context, limit time.Duration, condition func() error) error {
-	for deadline := time.Now().Add(limit); ; time.Sleep(500 * time.Millisecond) {
+	for deadline := time.Now().Add(limit); ; cadence.Sleep(ctx, 500*time.Millisecond) {
 		if err := condition(); err == nil || ctx.Err() != nil || time.Now().After(deadline) {
 			return err
 		}

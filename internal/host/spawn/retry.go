@@ -5,6 +5,8 @@ import (
 	"errors"
 	"syscall"
 	"time"
+
+	"linuxha/internal/host/cadence"
 )
 
 // Retry calls start until it does not fail for lack of processes, memory or file descriptors, or
@@ -17,10 +19,8 @@ func Retry(ctx context.Context, start func() error) error {
 		if errno != syscall.EAGAIN && errno != syscall.ENOMEM && errno != syscall.EMFILE && errno != syscall.ENFILE {
 			return err
 		}
-		select {
-		case <-ctx.Done():
+		if !cadence.Sleep(ctx, pause) {
 			return err
-		case <-time.After(pause):
 		}
 	}
 }

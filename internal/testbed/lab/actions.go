@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"time"
+
+	"linuxha/internal/host/cadence"
 )
 
 // actionTimeout bounds one order to the supervisor.
@@ -103,12 +105,8 @@ func (l *Lab) Loss(host string, link int, direction Direction, percent float64) 
 	return l.order(request{Op: opLoss, Host: host, Link: link, Direction: direction, Percent: percent})
 }
 
-// Sleep waits for d, or until ctx ends.
+// Sleep is cadence.Sleep as a step that fails if ctx ends.
 func Sleep(ctx context.Context, d time.Duration) error {
-	select {
-	case <-time.After(d):
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
+	cadence.Sleep(ctx, d)
+	return ctx.Err()
 }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster/replication"
+	"linuxha/internal/host/cadence"
 	"linuxha/internal/host/spawn"
 )
 
@@ -68,17 +69,9 @@ func (k *Keeper) supplyNext(ctx context.Context, from uint64) (next uint64, foun
 		return nil
 	})
 	if err != nil {
-		sleep(ctx, retryPause)
+		cadence.Sleep(ctx, retryPause)
 	}
 	return f.start + 1, true
-}
-
-func sleep(ctx context.Context, d time.Duration) error {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
-	}
-	return ctx.Err()
 }
 
 // outgoing has the file that the command is reading, where no server recycles it. It looks like
@@ -204,7 +197,7 @@ func (k *Keeper) queue(f file) (func(context.Context) error, error) {
 			return err
 		}
 		k.remove(k.statusFile(f.name + ".done"))
-		for c.Reload(); sleep(ctx, 100*time.Millisecond) == nil; {
+		for c.Reload(); cadence.Sleep(ctx, 100*time.Millisecond); {
 			waits := k.exists(ready)
 			if now, err := c.Ask.row(ctx, failures+" where not pg_is_in_recovery()"); err != nil || waits && now[0] != before[0] {
 				return errors.New("the server's archiver failed")

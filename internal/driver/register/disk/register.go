@@ -13,6 +13,7 @@ import (
 
 	"linuxha/internal/cluster/tiebreaker"
 	"linuxha/internal/driver/register"
+	"linuxha/internal/host/cadence"
 )
 
 // Register is one node's access to a set of disks. At most one Register may swap in each slot.
@@ -129,9 +130,7 @@ func (r *Register) Swap(ctx context.Context, _, version string, data []byte) err
 			if err := r.try(ctx, &s); err != errOvertaken {
 				return err
 			}
-			select {
-			case <-time.After(rand.N(pause)):
-			case <-ctx.Done():
+			if !cadence.Sleep(ctx, rand.N(pause)) {
 				return errOvertaken
 			}
 		}

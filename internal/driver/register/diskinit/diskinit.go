@@ -13,6 +13,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster/tiebreaker"
 	"linuxha/internal/driver/register/disk"
+	"linuxha/internal/host/cadence"
 )
 
 // WatchTime is longer than a running cluster leaves its record unwritten.
@@ -194,9 +195,7 @@ func (r *Request) watch(ctx context.Context, all disk.Candidates) error {
 	r.Progress(fmt.Sprintf("checking for %v that no cluster writes to the disks", r.Watch))
 	const looks = 30
 	for range looks {
-		select {
-		case <-time.After(r.Watch / looks):
-		case <-ctx.Done():
+		if !cadence.Sleep(ctx, r.Watch/looks) {
 			return ctx.Err()
 		}
 		if err := all.Unchanged(); err != nil {
