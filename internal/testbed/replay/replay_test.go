@@ -30,9 +30,12 @@ type step struct {
 }
 
 func TestReleasedLogsGiveTheSameState(t *testing.T) {
-	digests := map[string]func(cluster.State) string{"0.4": digestBeforeFacts, "0.5": digestBeforeFacts, "0.6": digest}
-	for release, digest := range digests {
+	for release, hasFacts := range map[string]bool{"0.4": false, "0.5": false, "0.6": true} {
 		t.Run(release, func(t *testing.T) {
+			digest := digestBeforeFacts
+			if hasFacts {
+				digest = digestWithFacts
+			}
 			states, steps := map[string]*cluster.State{}, 0
 			for recording := json.NewDecoder(open(t, release+".jsonl.xz")); recording.More(); steps++ {
 				var x step
@@ -51,6 +54,10 @@ func TestReleasedLogsGiveTheSameState(t *testing.T) {
 				if states[x.To] = next; digest(*next) != x.Want || next.Chronicle.Skipped != nil {
 					entry, _ := json.Marshal(x.Entry)
 					t.Fatalf("line %d, format %d: another state follows from %s (history: %v)", steps+1, s.FormatInUse(), entry, next.Chronicle.Skipped)
+				}
+				if hasFacts { // the recorder sees Apply without the history, and decodes each state anew
+					next.Chronicle = s.Chronicle
+					next.DeriveFacts()
 				}
 			}
 			if steps < 3000 {
@@ -77,8 +84,8 @@ func TestAReleasedSnapshotGivesTheSameAvailability(t *testing.T) {
 	}
 }
 
-// digest covers the state without its events and history.
-func digest(s cluster.State) string {
+// digestWithFacts covers the state without its events and history.
+func digestWithFacts(s cluster.State) string {
 	s.Events, s.Chronicle = nil, cluster.Chronicle{}
 	return hash(s)
 }
