@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -21,7 +22,8 @@ func newStandby() *cobra.Command {
 		Short: "Drain a node, and keep it empty",
 		Long: "Move everything off a node, keep it empty, and wait until its services run elsewhere. A service that no other node can run\n" +
 			"stops: on a terminal the command asks first, and with --if-safe it refuses. Use --if-safe for rolling updates.\n\n" +
-			"The exit code is 3 if the node is in standby and a service has failed to start on its new node.",
+			"The exit code is 3 if a service has failed to start on its new node. With --if-safe, a standby\n" +
+			"whose takeover fails is withdrawn.",
 		Example: "  ha node standby alpha\n  ha node standby alpha --if-safe && ssh alpha reboot",
 		Args:    cobra.ExactArgs(1), ValidArgsFunction: completeNodes,
 	}
@@ -49,8 +51,10 @@ func newStandby() *cobra.Command {
 			return err
 		}
 		var ran []string
+		withdrawable, undo := false, client.Order{Do: "online", Node: node}
 		if i := slices.IndexFunc(before.Nodes, func(n client.Node) bool { return n.Name == node }); i >= 0 {
 			ran = slices.Concat(before.Nodes[i].Running, before.Nodes[i].Starting)
+			withdrawable = *ifSafe && !before.Nodes[i].Standby
 		}
 		d, err := beginDiary(ctx, func(e *client.Event) bool { return e.Node == node || slices.Contains(ran, e.Resource) })
 		if err != nil {
@@ -100,6 +104,10 @@ func newStandby() *cobra.Command {
 				_, late = waitFor(cmd, *wait, strandedBy(node))
 			}
 			if late != nil && *ifSafe && len(failed) == 0 {
+				if withdrawable && !mayStillStart(ctx) {
+					line, _ := withdraw(ctx, "standby", undo)
+					return fmt.Errorf("the services of %s have not started elsewhere: %w%s", node, late, line)
+				}
 				return fmt.Errorf("%s is in standby, but its services have not started elsewhere yet: %w", node, late)
 			}
 			if len(ran) == 0 {
@@ -114,15 +122,22 @@ func newStandby() *cobra.Command {
 			}
 			result["troubles"], result["down"] = troubles, append([]string{}, slices.Concat(down, failed)...)
 		}
+		advice, withdrawn := fmt.Sprintf("; see 'ha status', or undo the standby with '%s'", h.Undo()), false
+		if withdrawable && len(failed) > 0 {
+			advice, withdrawn = withdraw(ctx, "standby", undo)
+			result["standby"] = strconv.FormatBool(!withdrawn)
+		}
 		if *f.asJSON {
 			err = printJSON(out, result)
 		} else {
 			printTroubles(out, styleOf(out), troubles)
 			printMigrated(out, migrated)
-			fmt.Fprintln(out, node, "is in standby"+deadlineText(h, until))
+			if !withdrawn {
+				fmt.Fprintln(out, node, "is in standby"+deadlineText(h, until))
+			}
 		}
 		if err == nil && len(failed) > 0 {
-			return &ExitError{ExitTrouble, fmt.Errorf("%s did not start on another node; see 'ha status', or undo the standby with '%s'", strings.Join(failed, ", "), h.Undo())}
+			return &ExitError{ExitTrouble, fmt.Errorf("%s did not start on another node%s", strings.Join(failed, ", "), advice)}
 		}
 		return err
 	}
@@ -133,6 +148,9 @@ func newStandby() *cobra.Command {
 // just after its takeover.
 func strandedBy(node string) outstanding {
 	return func(ctx context.Context) ([]string, error) {
+		if claims, err := awaitedClaims(ctx); err != nil || claims != nil {
+			return claims, err
+		}
 		v, err := preview(ctx, client.Order{Do: "standby", Node: node})
 		if err != nil {
 			return nil, err
