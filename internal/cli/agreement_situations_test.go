@@ -94,6 +94,13 @@ var situations = []situation{
 	{name: "a service is stopped on request", cause: func(w *world) { w.extend(`members = ["a", "b", "c"]`, `meta = { target_role = "stopped" }`) },
 		grade: healthy, site: "ok", primary: true},
 	{name: "a rolling reboot is under way", cause: rollingReboot(""), grade: warning, problems: "reboot", site: "ok here", primary: true},
+	{name: "a rolling reboot has drained the only spare", pair: true, cause: func(w *world) {
+		w.attribute("beta", "standby", "true")
+		w.settle()
+		w.change(func(s *cluster.State) {
+			s.Reboot = &cluster.Reboot{RebootPlan: cluster.RebootPlan{Nodes: []string{"beta", "alpha"}}, Node: "beta", Step: cluster.RebootUpdating, Drained: true}
+		})
+	}, grade: warning, problems: "reboot", site: "ok here", primary: true, unready: true},
 	{name: "a rolling reboot has halted", cause: rollingReboot("no hook"), grade: warning, problems: "reboot-halted", alerts: "reboot-halted", site: "ok here", primary: true},
 	{name: "a service has one possible node", cause: func(w *world) { w.add(ban("site", "beta") + "\n" + ban("site", "gamma")) },
 		grade: healthy, site: "ok here", primary: true, unready: true},

@@ -42,7 +42,7 @@ func findDifferentFiles(f *facts) []problem {
 			return fmt.Sprintf("%s cannot compare the files %s: %s", node, id, r.Error), "fix that on " + node + ", or change the block with 'ha config edit'"
 		}
 		d, other := r.Difference, f.State.Member(r.Difference.Node)
-		if d.Count == 0 || other == nil {
+		if d.Count == 0 || other == nil || f.updatesHosts() {
 			return "", ""
 		}
 		theirs := other.Files(id)

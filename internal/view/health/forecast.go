@@ -91,7 +91,10 @@ func foreseeCutOff(_ *facts, f *Forecast) (out []problem) {
 	return out
 }
 
-func foreseeRisks(_ *facts, f *Forecast) (out []problem) {
+func foreseeRisks(known *facts, f *Forecast) (out []problem) {
+	if x := known.State.Reboot; x != nil && known.outForReboot(x.Node) {
+		return nil
+	}
 	for _, x := range f.Services {
 		if f.Applies && x.State == readiness.Serving && x.Stuck == nil && atRisk(x) {
 			out = append(out, risk(x, "now"))

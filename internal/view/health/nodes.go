@@ -123,6 +123,7 @@ type places struct {
 	remedies  []string
 	fix       *client.Mend
 	unplanned bool // a node is missing because of a failure
+	forReboot int  // how many are missing for a rolling reboot
 	joining   bool // a missing node is about to be usable
 }
 
@@ -133,6 +134,10 @@ func (f *facts) places() (p places) {
 		case status.Usable(n):
 			p.usable = append(p.usable, n.Name)
 		case n.Witness:
+		case f.outForReboot(n.Name):
+			p.forReboot++
+			p.missing = append(p.missing, n.Name+" is being rebooted")
+			p.remedies = append(p.remedies, "wait for the rolling reboot")
 		case n.State != "online" && !status.RestartsAsUsual(n):
 			remedy := "start " + n.Name
 			if n.Reachable {
@@ -178,7 +183,7 @@ func findNoPlace(f *facts) []problem {
 
 func findLastNode(f *facts) []problem {
 	p := f.places()
-	if !f.active() || len(p.missing) == 0 || len(p.usable) != 1 {
+	if !f.active() || len(p.missing) == p.forReboot || len(p.usable) != 1 {
 		return nil
 	}
 	last := p.problem(fmt.Sprintf("only %s may run services, so there is no failover if it is lost", p.usable[0]))
@@ -274,13 +279,13 @@ func findOffline(f *facts) []problem {
 		if n.Restarting {
 			text += ": its daemon is restarting"
 		}
-		return when(n.State != "online" && m.State != cluster.NodeLost && f.unplannedOff(m) == "", problem{text: text})
+		return when(n.State != "online" && m.State != cluster.NodeLost && f.unplannedOff(m) == "" && !f.outForReboot(n.Name), problem{text: text})
 	})
 }
 
 func findStandby(f *facts) []problem {
 	return f.eachNode(func(_ *cluster.Member, n *client.Node) []problem {
-		return when(n.Standby && !n.Witness, f.standby(n.Name))
+		return when(n.Standby && !n.Witness && !f.outForReboot(n.Name), f.standby(n.Name))
 	})
 }
 

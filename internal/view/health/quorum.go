@@ -72,7 +72,7 @@ func (f *facts) awaitedRestart() (node string) {
 	if slices.ContainsFunc(f.Primitives, failed) || f.givenUp() != nil {
 		return ""
 	}
-	if f.JustRestarted() {
+	if f.JustRestarted() || f.rejoinsAfterReboot() {
 		return f.Node
 	}
 	for i := range f.Nodes {
