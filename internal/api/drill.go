@@ -7,6 +7,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/fencing"
+	"linuxha/internal/ops"
 )
 
 func (s *server) drills(w http.ResponseWriter, _ *http.Request) {
@@ -23,19 +24,20 @@ func (s *server) drill(w http.ResponseWriter, r *http.Request) {
 		refuse(w, c.lacks(cluster.Admin, "a drill that fences"))
 		return
 	}
+	before, _ := s.State()
 	plan, err := s.Forecaster().Drill(r.Context(), q)
 	if err == nil && !q.DryRun {
-		err = s.beginDrill(context.WithoutCancel(r.Context()), &plan.Drill) // a client that goes must not leave half of it
+		err = s.beginDrill(context.WithoutCancel(r.Context()), before, &plan.Drill) // a client that goes must not leave half of it
 	}
 	answerUnless(w, plan, err)
 }
 
 // beginDrill commits a drill, and gives it its ID.
-func (s *server) beginDrill(ctx context.Context, d *cluster.Drill) error {
+func (s *server) beginDrill(ctx context.Context, before *cluster.State, d *cluster.Drill) error {
 	_, local := s.State()
 	d.By = callerIn(ctx).signature("", local.Node)
 	asked := *d
-	reply := s.Request(ctx, client.Request{Commands: []cluster.Command{{Drill: &asked}}})
+	reply := s.Request(ctx, client.Request{Commands: ops.Guarded(before, d.From, cluster.Command{Drill: &asked})})
 	if reply.Err != nil {
 		return reply.Err
 	}

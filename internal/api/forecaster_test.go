@@ -34,7 +34,7 @@ func newForeseen(t *testing.T) *foreseen {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s, d := &cluster.State{Format: cluster.Format}, &foreseen{}
+	s, d := &cluster.State{Lineage: cluster.Lineage{ID: "l"}, Format: cluster.Format}, &foreseen{}
 	for _, name := range []string{"alpha", "beta", "gamma"} {
 		s.Members = append(s.Members, cluster.Member{Name: name, State: cluster.NodeOnline, Voter: true, Links: []string{name}, Incarnation: cluster.Incarnation{Node: name}})
 	}

@@ -43,7 +43,10 @@ func (s *server) waits(ctx context.Context) (out []string) {
 		add("the rolling reboot")
 	}
 	for _, x := range state.Restarts {
-		add("the restart of %s", x.Resource)
+		add("the restart of %s%s", x.Resource, inParentheses(x.Waits))
+	}
+	for _, x := range cluster.DueRollouts(state) {
+		add("the update of %s%s", x.Resource, inParentheses(x.Waits))
 	}
 	for _, r := range state.Config.Containers() {
 		nodes, reports := state.ImageReports(r)
@@ -80,9 +83,16 @@ func (s *server) waits(ctx context.Context) (out []string) {
 // That has no end to wait for.
 func retried(s *cluster.State, node string) (ids []string) {
 	for _, x := range s.Rollouts {
-		if v := s.Agreed().ServiceOf(x.Resource); v != nil && x.Halted != "" && fitness.In(s).StartFails(x.Resource, node) {
+		if v := s.Agreed().ServiceOf(x.Resource); v != nil && x.Halted != "" && !fitness.In(s).CanStart(x.Resource, node) {
 			ids = append(ids, v.Parts...)
 		}
 	}
 	return ids
+}
+
+func inParentheses(text string) string {
+	if text == "" {
+		return ""
+	}
+	return " (" + text + ")"
 }

@@ -3,6 +3,7 @@ package cli
 import (
 	"fmt"
 	"strings"
+	"time"
 
 	"linuxha/internal/policy/fitness"
 	"linuxha/internal/view/readiness"
@@ -21,6 +22,9 @@ func (p readyText) spares(services []readiness.Service) {
 			lines := append([]string{x.Verdict}, x.Faults...)
 			if x.Verified != nil {
 				lines = append(lines, "verified: "+strings.Join(x.Verified, ", "))
+			}
+			if !x.Claimed.IsZero() {
+				lines = append(lines, "last claim: "+ago(time.Now(), x.Claimed))
 			}
 			for _, text := range x.Unverified {
 				lines = append(lines, "not verified: "+text)

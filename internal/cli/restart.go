@@ -29,7 +29,8 @@ func newRestart() *cobra.Command {
 restart even if this command, this host or the leader fails. If the stop takes longer than --wait,
 the resource may start again.
 
-A clone gets a rolling restart, unless it is promotable or unique. That halts at the first failed
+A VRRP address gets a rolling restart, and so does a clone that is neither promotable nor unique. An
+instance stops only while another serves; the restart waits for that, and halts at the first failed
 start or health check. The replicas of a postgres block also restart one at a time, followed by one
 switchover and the former primary. The first member of a cloned group, or any member of a stateless
 one, is restarted with its whole group. Another member stops on all nodes at once.`,

@@ -23,12 +23,17 @@ func awaitRolling(ctx context.Context, out io.Writer, limit time.Duration, id ui
 			if ended = i < 0 && s.Index >= id; i >= 0 {
 				now = s.Restarts[i]
 			}
-			return ended || now.Node != last.Node || now.Step != last.Step
+			return ended || now.Node != last.Node || now.Step != last.Step || now.Waits != last.Waits
 		})
 		if err != nil {
 			return nil, err
 		}
-		if now.Node != last.Node {
+		switch {
+		case ended:
+		case now.Waits != "":
+			fmt.Fprintf(out, "waiting: %s\n", now.Waits)
+		case now.Step == cluster.RestartWaiting:
+		case now.Node != last.Node || last.Step == cluster.RestartWaiting:
 			fmt.Fprintf(out, "restarting %s on %s\n", now.Resource, now.Node)
 		}
 		last = now

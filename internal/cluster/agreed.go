@@ -54,8 +54,7 @@ func (s *State) WithConfig(c Config) *State {
 	next := *s
 	next.setConfig(c)
 	next.Rollouts = slices.DeleteFunc(slices.Clone(s.Rollouts), func(x Rollout) bool {
-		r := next.Config.FindResource(x.Resource)
-		return r == nil || r.Agent != ContainerAgent
+		return !slices.Contains(rolledOut(&next, &s.Config), next.Config.FindResource(x.Resource))
 	})
 	return &next
 }

@@ -164,6 +164,12 @@ func (a *applier) command(c *Command) *Rejection {
 		return a.drill(c.Drill)
 	case c.Restart != nil:
 		return a.restart(c.Restart)
+	case c.Guard != nil:
+		return a.guard(c.Guard)
+	case c.Turn != nil:
+		return a.turn(c.Turn)
+	case c.Rollout != nil:
+		return a.rolloutStep(c.Rollout)
 	case c.Reboot != nil:
 		return a.reboot(c.Reboot)
 	case c.Applied != nil:
@@ -198,7 +204,7 @@ func (c *Command) members() int {
 		c.Config != nil, c.Grant != nil, c.Release != nil, c.History != nil, c.Forget != nil, c.Attribute != nil,
 		c.Fence != nil, c.FenceDone != nil, c.Ticket != nil, c.TicketAttribute != nil, c.Token != nil, c.Move != nil, c.MoveDone != nil,
 		c.Transition != nil, c.Event != nil, c.Device != nil, c.Format != nil, c.Block != nil, c.Stop != nil, c.Replication != nil, c.Tiebreaker != nil,
-		c.GuestDisks != nil,
+		c.GuestDisks != nil, c.Guard != nil, c.Turn != nil, c.Rollout != nil,
 	} {
 		if set {
 			n++

@@ -23,6 +23,8 @@ type ClaimReport struct {
 	Unverified string `json:"unverified,omitempty"`
 	// Took is how long the last takeover waited for the network.
 	Took time.Duration `json:"took,omitempty"`
+	// Claimed is when that takeover succeeded (FormatGuard).
+	Claimed time.Time `json:"claimed,omitzero"`
 
 	Notify NotifyFailure `json:"notify,omitzero"`
 	// Cleaned is set by a cleanup. The node then forgets its past failures.

@@ -16,6 +16,7 @@ var commandFormats = map[string]int{
 	"Drill":  5,
 	"Called": 16, "Restart": 16, "Applied": 16,
 	"Reboot": 17,
+	"Guard":  18, "Turn": 18, "Rollout": 18,
 
 	"Replication": 16, "Tiebreaker": 16, "GuestDisks": 17, "Gate": 17,
 }

@@ -3,6 +3,7 @@ package cluster
 import (
 	"fmt"
 	"iter"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -60,4 +61,17 @@ func parseFailCount(a NVPair) (FailCount, bool) {
 		}
 	}
 	return c, true
+}
+
+// FailingOn returns the instances that have a failure or a fail count on m.
+func FailingOn(m *Member) (names []string) {
+	for _, h := range m.History {
+		if slices.ContainsFunc(h.Operations, func(e HistoryEntry) bool { return e.Failed() }) {
+			names = append(names, h.ID)
+		}
+	}
+	for c := range m.FailCounts() {
+		names = append(names, c.Instance)
+	}
+	return names
 }

@@ -139,6 +139,8 @@ func (c *Command) Needs() (format int, refusal string) {
 		return FormatFailedDevices, upgradeFirst
 	case c.History != nil && c.History.Waited != 0:
 		return FormatLateResults, upgradeFirst
+	case c.Guard != nil, c.Turn != nil, c.Rollout != nil, c.Reboot != nil && c.Reboot.Critical != nil:
+		return FormatGuard, upgradeFirst
 	case c.Reboot != nil:
 		return FormatReboot, upgradeFirst
 	case c.Applied != nil:

@@ -80,6 +80,9 @@ func (s *State) ImageOn(r *Resource, node string) string {
 
 // ImageReports returns the reports of the online nodes on a container's configured image, by node.
 func (s *State) ImageReports(r *Resource) (nodes []string, reports []ImageReport) {
+	if r.Agent != ContainerAgent {
+		return nil, nil
+	}
 	image := r.Image()
 	for i := range s.Members {
 		if m := &s.Members[i]; m.State == NodeOnline && !s.IsWitness(m) {
@@ -89,24 +92,27 @@ func (s *State) ImageReports(r *Resource) (nodes []string, reports []ImageReport
 	return nodes, reports
 }
 
-// AfterRollouts returns s as it will be when the containers that differ from before have been
+// AfterRollouts returns s as it will be when the primitives that differ from before have been
 // pulled and updated everywhere. A plan shows that outcome, not the first step towards it.
 func (s *State) AfterRollouts(before *Config) *State {
 	next := *s
 	var pulled []AttributeChange
-	for _, r := range s.Config.Containers() {
-		if !s.Config.ChangesContainer(before, r.ID) {
+	for _, r := range rolledOut(s, before) {
+		if !s.changesVersion(before, r) {
 			continue
 		}
 		if x := s.Rollout(r.ID); x != nil {
 			next.Rollouts = slices.DeleteFunc(slices.Clone(next.Rollouts), x.is)
 			next.Restarts = slices.DeleteFunc(slices.Clone(next.Restarts), func(restart Restart) bool { return s.covers(restart, r.ID) })
 		}
+		if r.Agent != ContainerAgent {
+			continue
+		}
 		for i := range s.Members {
 			pulled = append(pulled, AttributeChange{Node: s.Members[i].Name, Name: imageReport.Name(imageKey(r.ID, r.Image())), Value: imagePresent})
 		}
 	}
-	if pulled == nil {
+	if pulled == nil && len(next.Rollouts) == len(s.Rollouts) {
 		return s
 	}
 	return next.WithAttributes(pulled)

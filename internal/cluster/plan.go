@@ -172,3 +172,14 @@ func (p *Plan) InOrder() []int {
 	}
 	return out
 }
+
+// NodesAfter returns where an instance runs once its plan is carried out.
+func NodesAfter(p Placement) []string {
+	switch {
+	case p.Blocked:
+		return p.Current
+	case p.Node != "":
+		return []string{p.Node}
+	}
+	return nil
+}

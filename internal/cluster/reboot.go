@@ -32,6 +32,8 @@ type Reboot struct {
 	Boot   string   `json:"boot,omitempty"`
 	Voters int      `json:"voters,omitempty"`
 	Fit    []string `json:"fit,omitempty"` // the services that Node could serve
+	// Critical identifies the critical problems. It is nil if the drain began before FormatGuard.
+	Critical []string `json:"critical,omitzero"`
 }
 
 // RebootPlan is what an administrator has requested.
@@ -78,11 +80,12 @@ type RebootChange struct {
 	Resume bool        `json:"resume,omitempty"`
 	Cancel bool        `json:"cancel,omitempty"`
 
-	Serial uint64     `json:"serial,omitempty"`
-	Step   RebootStep `json:"step,omitempty"` // the next one
-	Fit    []string   `json:"fit,omitempty"`  // with RebootDraining
-	Waits  string     `json:"waits,omitempty"`
-	Halt   string     `json:"halt,omitempty"`
+	Serial   uint64     `json:"serial,omitempty"`
+	Step     RebootStep `json:"step,omitempty"`    // the next one
+	Fit      []string   `json:"fit,omitempty"`     // with RebootDraining
+	Critical []string   `json:"critical,omitzero"` // likewise
+	Waits    string     `json:"waits,omitempty"`
+	Halt     string     `json:"halt,omitempty"`
 }
 
 // Active reports whether x, which may be nil, is under way.
@@ -202,9 +205,11 @@ func (a *applier) advanceReboot(x *Reboot, c *RebootChange) {
 	switch c.Step {
 	case RebootDraining:
 		if x.Boot == "" { // a repeated turn must not excuse what the first one has broken
-			x.Fit = c.Fit
+			x.Fit, x.Critical = c.Fit, c.Critical
 		}
-		if x.Boot, x.Voters, x.Drained = boot, a.s.VoterCount(), !a.s.Standby(x.Node); x.Drained {
+		x.Boot, x.Voters = boot, a.s.VoterCount()
+		x.Drained = !a.s.Standby(x.Node)
+		if x.Drained {
 			a.attribute(&AttributeChange{Node: x.Node, Name: string(HoldStandby), Value: "true"})
 		}
 	case RebootUpdating, RebootRechecking:
@@ -233,7 +238,8 @@ func (a *applier) nextRebootTurn(x *Reboot) {
 	x.Nodes = slices.DeleteFunc(slices.Clone(x.Nodes), removed)
 	x.Skipped = slices.DeleteFunc(slices.Clone(x.Skipped), removed)
 	if rest = slices.DeleteFunc(slices.Clone(rest), removed); len(rest) > 0 {
-		x.Node, x.Boot, x.Fit, x.Unfinished = rest[0], "", nil, false
+		x.Node, x.Unfinished = rest[0], false
+		x.Boot, x.Fit, x.Critical = "", nil, nil
 		a.setRebootStep(x, RebootChecking)
 		return
 	}

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -24,6 +25,8 @@ type Restart struct {
 
 	// Rolling are the nodes of a rolling restart, in its order (FormatBalancer). Node is the current one.
 	Rolling []string `json:"rolling,omitempty"`
+	Waits   string   `json:"waits,omitempty"` // why the instance on Node may not stop yet (FormatGuard)
+	Turn    uint64   `json:"turn,omitempty"`  // index of the entry that ended the last wait
 }
 
 // RestartStep is what a restart waits for.
@@ -33,6 +36,7 @@ const (
 	RestartStopping RestartStep = "stopping"
 	RestartStarting RestartStep = "starting"
 	RestartSettling RestartStep = "settling" // only in a rolling restart
+	RestartWaiting  RestartStep = "waiting"  // likewise: for the leader to allow the next stop (FormatGuard)
 )
 
 // Details of the event that ends a restart.
@@ -89,13 +93,13 @@ func (a *applier) restart(c *Restart) *Rejection {
 			return nil
 		}
 		failure := fmt.Sprintf("it was still %s after %v", c.Step, a.s.Restarts[i].Limit)
-		if cause := a.s.stillUnhealthy(a.s.Restarts[i]); cause != "" {
+		if cause := cmp.Or(a.s.Restarts[i].Waits, a.s.stillUnhealthy(a.s.Restarts[i])); cause != "" {
 			failure += "; " + cause
 		}
 		if c.By != "" {
 			failure = c.By + " has cancelled it"
 		}
-		a.endRestart(a.s.Restarts[i], failure)
+		a.abandonRestart(a.s.Restarts[i], failure)
 		return nil
 	}
 	x, no := a.s.NewRestart(c.Resource)
@@ -108,7 +112,8 @@ func (a *applier) restart(c *Restart) *Rejection {
 	if c.Rolling != nil && !slices.Equal(slices.Sorted(slices.Values(c.Rolling)), slices.Sorted(slices.Values(a.s.ActiveOn(a.s.Config.FindResource(c.Resource))))) {
 		return reject(RefusedConflict, "the instances of %s have changed meanwhile: repeat the command", c.Resource)
 	}
-	if x = x.Roll(c.Rolling); x.Rolling != nil && a.s.stopsTheLast(x) {
+	x = x.Roll(c.Rolling)
+	if a.s.decidesStopsInLog() && x.Rolling != nil && a.s.stopsTheLast(x) {
 		return reject(RefusedConflict, "%s has the only instance of %s that serves clients; see 'ha status'", x.Node, c.Resource)
 	}
 	x.ID, x.By, x.Limit, x.Until = a.s.Index, c.By, c.Limit, a.time.Add(c.Limit)
@@ -147,7 +152,7 @@ func (s *State) NewRestart(id string) (Restart, *Rejection) {
 func (a *applier) followRestarts(before *State, e *Entry, rejections []*Rejection) {
 	for _, x := range a.s.Restarts {
 		r := a.s.Config.FindResource(x.Resource)
-		switch failure := x.failureIn(e, rejections); {
+		switch failure := x.failureIn(a.s, e, rejections); {
 		case r == nil:
 			a.endRestart(x, "it was removed meanwhile")
 		case a.s.Stop != nil:
@@ -166,6 +171,10 @@ func (a *applier) followRestarts(before *State, e *Entry, rejections []*Rejectio
 
 func (a *applier) setStep(x Restart, step RestartStep, limit time.Duration) {
 	x.Step, x.Until = step, a.time.Add(limit)
+	a.putRestart(x)
+}
+
+func (a *applier) putRestart(x Restart) {
 	a.s.Restarts = slices.Clone(a.s.Restarts)
 	a.s.Restarts[slices.IndexFunc(a.s.Restarts, x.is)] = x
 }
@@ -196,23 +205,43 @@ func (x Restart) is(other Restart) bool { return x.ID == other.ID && x.Resource 
 
 // failureIn describes an operation of the present step that has failed in an entry. The
 // resource's on_fail decides what follows, so the restart has nothing left to do.
-func (x Restart) failureIn(e *Entry, rejections []*Rejection) string {
+func (x Restart) failureIn(s *State, e *Entry, rejections []*Rejection) string {
 	operations := []string{"start", "promote"}
 	if x.Step == RestartStopping {
 		operations = []string{"stop"}
 	}
 	for i := range e.Commands {
 		h := e.Commands[i].History
-		if h != nil && rejections[i] == nil && h.Entry.Failed() && slices.Contains(operations, h.Entry.Operation) && slices.Contains(x.Parts, ConfiguredID(h.Resource)) {
+		if h == nil || rejections[i] != nil || !h.Entry.Failed() || !slices.Contains(operations, h.Entry.Operation) {
+			continue
+		}
+		id, node := ConfiguredID(h.Resource), h.Incarnation.Node
+		// The update may be the repair of a former version that does not start.
+		awaitsUpdate := !s.decidesStopsInLog() && h.Entry.Operation == "start" && s.Rollout(id).Holds(node)
+		if slices.Contains(x.Parts, id) && !awaitsUpdate {
 			return fmt.Sprintf("%s of %s failed on %s", h.Entry.Operation, h.Resource, h.Incarnation.Node)
 		}
 	}
 	return ""
 }
 
+// abandonRestart ends a restart that cannot go on. If it was only waiting, nothing speaks against
+// the new version, so its rollouts do not halt.
+func (a *applier) abandonRestart(x Restart, why string) {
+	if x.Step == RestartWaiting {
+		a.removeRestart(x, why)
+		return
+	}
+	a.endRestart(x, why)
+}
+
 func (a *applier) endRestart(x Restart, failure string) {
-	a.s.Restarts = slices.DeleteFunc(slices.Clone(a.s.Restarts), x.is)
 	a.noteRestartEnd(x, failure)
+	a.removeRestart(x, failure)
+}
+
+func (a *applier) removeRestart(x Restart, failure string) {
+	a.s.Restarts = slices.DeleteFunc(slices.Clone(a.s.Restarts), x.is)
 	e := Event{Kind: "resource", Resource: x.Resource, Text: "the restart of " + x.Resource + " is complete", Details: map[string]string{RestartEnded: strconv.FormatUint(x.ID, 10)}}
 	if failure != "" {
 		e.Severity, e.Text = "warning", fmt.Sprintf("the restart of %s has failed: %s", x.Resource, failure)
@@ -237,3 +266,6 @@ func SameRestarts(a, b *State) bool {
 	return sameRollouts(a, b) && a.Reboot.UnfitNode() == b.Reboot.UnfitNode() &&
 		slices.EqualFunc(a.Restarts, b.Restarts, func(x, y Restart) bool { return x.is(y) && x.Step == y.Step && x.Node == y.Node })
 }
+
+// hasStopped reports whether the instance on x.Node has had its stop.
+func (x Restart) hasStopped() bool { return x.Step == RestartStarting || x.Step == RestartSettling }

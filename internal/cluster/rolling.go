@@ -43,12 +43,15 @@ func (s *State) RollingOrder(id string) []string {
 
 // rolls reports whether a service has instances that can be restarted one at a time.
 func (s *State) rolls(v *Service) bool {
+	if v != nil && v.VRRP {
+		return s.FormatInUse() >= FormatGuard
+	}
 	return s.FormatInUse() >= FormatBalancer && v.IsPlainClone() && !s.Exclusive(v.Parts[0])
 }
 
 // RollsAt returns the node whose turn it is in a rolling restart of a service, or "".
 func (s *State) RollsAt(v *Service) string {
-	if x := s.RestartOf(v); x != nil && x.Rolling != nil {
+	if x := s.RestartOf(v); x != nil && x.Rolling != nil && x.Step != RestartWaiting {
 		return x.Node
 	}
 	return ""
@@ -99,9 +102,10 @@ func (a *applier) followRolling(x Restart, r *Resource, failure string) {
 	case failure != "":
 		a.endRestart(x, failure)
 	case m == nil || m.State == NodeLost || m.Off():
-		a.endRestart(x, x.Node+" has left meanwhile")
+		a.abandonRestart(x, x.Node+" has left meanwhile")
 	case v == nil || v.Stopped:
 		a.endRestart(x, "it was told to stop meanwhile")
+	case x.Step == RestartWaiting:
 	case x.Step == RestartStopping:
 		if !slices.Contains(a.s.ActiveOn(r), m.Name) && !m.unsureOf(r) {
 			a.setStep(x, RestartStarting, x.Limit)
@@ -123,21 +127,11 @@ func (a *applier) rollOn(x Restart) {
 		return
 	}
 	x.Node = x.Rolling[next]
-	if a.s.stopsTheLast(x) {
-		a.endRestart(x, x.Node+" has the only healthy instance, and was not restarted")
+	if a.s.decidesStopsInLog() {
+		a.legacyTurn(x)
 		return
 	}
-	a.setStep(x, RestartStopping, x.Limit)
-}
-
-// stopsTheLast reports whether the instance whose turn it is serves the clients alone.
-func (s *State) stopsTheLast(x Restart) bool {
-	healthy := func(m *Member) bool {
-		return m != nil && m.State == NodeOnline && s.ServesAll(m, x.Parts) && !s.Vacates(m.Name, x.Parts[0]) && s.mayTakeOver(m.Name, x.Parts[0])
-	}
-	return healthy(s.Member(x.Node)) && !slices.ContainsFunc(s.Members, func(m Member) bool {
-		return m.Name != x.Node && healthy(&m) && !s.BalancersSkip(&m, s.Agreed().ServiceOf(x.Parts[0]).ID)
-	})
+	a.setStep(x, RestartWaiting, x.Limit)
 }
 
 // failedCheckIn describes a check or monitor that has failed in an entry, on a node whose instance
@@ -149,7 +143,7 @@ func (x Restart) failedCheckIn(before *State, e *Entry) string {
 		return parseFinding(c.Value).State == CheckFailed && !known
 	}
 	restarted := x.Rolling[:slices.Index(x.Rolling, x.Node)+1]
-	if x.Step == RestartStopping {
+	if !x.hasStopped() {
 		restarted = restarted[:len(restarted)-1]
 	}
 	for _, c := range e.Commands {

@@ -1,14 +1,11 @@
 package cluster
 
-import (
-	"reflect"
-	"slices"
-)
+import "slices"
 
-// Rollout is a change of a container's parameters that is not in effect on every node yet
-// (FormatGuests). Until the new image is pulled, the scheduler gets the former parameters, so the
-// container keeps running and can fail over. A clone then goes through a rolling restart, in which
-// each node gets the new parameters between its stop and its start.
+// Rollout is a change of parameters that is not in effect on every node yet: those of a container
+// (FormatGuests), or of a front end (FormatGuard). The scheduler gets the former ones
+// meanwhile, so the service keeps running and can fail over. Once any new image is pulled, a clone goes
+// through a rolling restart, in which each node gets the new parameters between its stop and its start.
 type Rollout struct {
 	Resource string        `json:"resource"`
 	New      bool          `json:"new,omitempty"` // the container has yet to start for the first time
@@ -17,6 +14,8 @@ type Rollout struct {
 	// Interrupted are the nodes on which a new container waits for no other node's pull.
 	Interrupted []string `json:"interrupted,omitempty"`
 
+	// Waits is why no instance may stop for it now (FormatGuard).
+	Waits string `json:"waits,omitempty"`
 	// Halted is why the rolling restart has failed. Another change or a restart resumes the rollout.
 	Halted string `json:"halted,omitempty"`
 	// First is the node at which a rolling restart ended early. Its instance must recover before
@@ -31,7 +30,7 @@ type HeldVersion struct {
 	Params []AttrSet `json:"params"`
 }
 
-// Rollout returns that of a container, or nil.
+// Rollout returns that of a primitive, or nil.
 func (s *State) Rollout(id string) *Rollout {
 	if i := slices.IndexFunc(s.Rollouts, Rollout{Resource: id}.is); i >= 0 {
 		return &s.Rollouts[i]
@@ -53,45 +52,9 @@ func (x *Rollout) heldOn(node string) *HeldVersion {
 // Holds reports whether a node still uses former parameters.
 func (x *Rollout) Holds(node string) bool { return x.heldOn(node) != nil }
 
-// sameVersion reports whether a container needs no restart to get from some parameters to others.
-func sameVersion(a, b []AttrSet) bool {
-	type value struct {
-		NVPair
-		rule *Rule
-	}
-	values := func(sets []AttrSet) map[string][]value {
-		out := map[string][]value{}
-		for _, set := range sets {
-			for _, p := range set.Pairs {
-				if p.ID = ""; !slices.Contains(ContainerReloads, p.Name) {
-					out[p.Name] = append(out[p.Name], value{p, set.Rule})
-				}
-			}
-		}
-		return out
-	}
-	return reflect.DeepEqual(values(a), values(b))
-}
-
-// ChangesContainer reports whether a container of c is new, or needs a restart to get there from before.
-func (c *Config) ChangesContainer(before *Config, id string) bool {
-	old := before.FindResource(id)
-	return old == nil || old.Agent != ContainerAgent || !sameVersion(old.Params, c.FindResource(id).Params)
-}
-
-// InterruptedBy returns the nodes on which a service may be down until a new container of c starts:
-// they run its group, or a resource that it may replace.
-func (s *State) InterruptedBy(c *Config, id string) (nodes []string) {
-	service := PathTo(c.Resources, id)[0]
-	for i := range s.Members {
-		if slices.ContainsFunc(s.Members[i].History, func(h ResourceHistory) bool {
-			other := ConfiguredID(h.ID)
-			return h.Active() && (service.Contains(other) || c.FindResource(other) == nil)
-		}) {
-			nodes = append(nodes, s.Members[i].Name)
-		}
-	}
-	return nodes
+// HoldsFormer reports whether a node still uses former parameters for any part of a service.
+func HoldsFormer(s *State, v *Service, node string) bool {
+	return slices.ContainsFunc(v.Parts, func(id string) bool { return s.Rollout(id).Holds(node) })
 }
 
 // wants reports whether a primitive is meant to run.
@@ -100,70 +63,13 @@ func (a *Agreed) wants(id string) bool {
 	return v != nil && !v.Stopped && slices.Contains(v.Parts, id)
 }
 
-// beginRollouts follows a change of the configuration.
-func (a *applier) beginRollouts(old *Config, agreed *Agreed) {
-	var rollouts []Rollout
-	var superseded []Restart
-	for _, r := range a.s.Config.Containers() {
-		was, x := old.FindResource(r.ID), a.s.Rollout(r.ID)
-		switch {
-		case was == nil || was.Agent != ContainerAgent:
-			rollouts = append(rollouts, Rollout{Resource: r.ID, New: true, Interrupted: a.s.InterruptedBy(&a.s.Config, r.ID)})
-		case a.s.Config.ChangesContainer(old, r.ID):
-			if agreed.wants(r.ID) && a.s.Agreed().wants(r.ID) { // what is stopped for an update must not start in its former version
-				rollouts = append(rollouts, a.s.nextRollout(r, x, was.Params))
-			}
-			for _, restart := range a.s.Restarts {
-				if restart.Rolling != nil && a.s.covers(restart, r.ID) && !slices.ContainsFunc(superseded, restart.is) {
-					superseded = append(superseded, restart)
-				}
-			}
-		case x != nil:
-			rollouts = append(rollouts, *x)
-		}
-	}
-	a.s.Rollouts = rollouts
-	for _, restart := range superseded {
-		a.endRestart(restart, "its configuration was changed meanwhile")
-		a.changeRollouts(restart, func(x *Rollout) { x.Halted = "" })
-	}
-}
-
-// nextRollout holds each node at the parameters that it uses now. Where a clone's instance has
-// failed to start there is nothing to protect, and the new parameters may be the repair.
-func (s *State) nextRollout(r *Resource, last *Rollout, former []AttrSet) Rollout {
-	x, active, cloned := Rollout{Resource: r.ID}, s.ActiveOn(r), s.Agreed().ServiceOf(r.ID).Kind == Clone
-	if last != nil {
-		x = *last
-		x.Held, x.Halted = nil, ""
-	}
-	x.New = x.New && !s.mayRunAnywhere(r)
-	for i := range s.Members {
-		m := &s.Members[i]
-		held := HeldVersion{Node: m.Name, Params: former}
-		if older := last.heldOn(m.Name); older != nil {
-			held = *older
-		}
-		broken := cloned && (m.Name == x.First || m.failedToStart(r.ID)) && !slices.Contains(active, m.Name) && !m.unsureOf(r)
-		if !x.New && !broken && !sameVersion(held.Params, r.Params) {
-			x.Held = append(x.Held, held)
-		}
-	}
-	return x
-}
-
-func (m *Member) failedToStart(id string) bool {
-	h := m.HistoryOf(id)
-	return h != nil && slices.ContainsFunc(h.Operations, func(e HistoryEntry) bool { return e.Operation == "start" && e.Failed() })
-}
-
 // covers reports whether a restart includes a primitive.
 func (s *State) covers(restart Restart, id string) bool {
 	r := s.Config.FindResource(restart.Resource)
 	return r != nil && r.Contains(id)
 }
 
-// changeRollouts edits the rollouts of the containers that a restart includes.
+// changeRollouts edits the rollouts of the primitives that a restart includes.
 func (a *applier) changeRollouts(restart Restart, change func(*Rollout)) {
 	a.s.Rollouts = slices.Clone(a.s.Rollouts)
 	for i := range a.s.Rollouts {
@@ -194,7 +100,7 @@ func (a *applier) followRollouts() {
 		return
 	}
 	for _, restart := range a.s.Restarts {
-		if restart.Rolling != nil && restart.Step != RestartStopping {
+		if restart.hasStopped() && (restart.Rolling != nil || !a.s.decidesStopsInLog()) {
 			a.changeRollouts(restart, func(x *Rollout) { a.s.release(x, restart.Node) })
 		}
 	}
@@ -209,53 +115,85 @@ func (a *applier) followRollouts() {
 
 // release gives the new parameters to a node, or with "" to each one, if it has the image.
 func (s *State) release(x *Rollout, node string) {
-	image := s.Config.FindResource(x.Resource).Image()
+	r := s.Config.FindResource(x.Resource)
+	hasImage := func(m *Member) bool { return r.Agent != ContainerAgent || m.Image(r.ID, r.Image()).Present }
 	x.Held = slices.DeleteFunc(slices.Clone(x.Held), func(held HeldVersion) bool {
 		m := s.Member(held.Node)
-		return m == nil || (node == "" || m.Name == node) && m.Image(x.Resource, image).Present
+		return m == nil || (node == "" || m.Name == node) && hasImage(m)
 	})
 }
 
-// advanceRollout begins the rolling restart of a rollout when that is due. It reports whether the
-// rollout is over, which leaves any remaining restart to the scheduler.
-func (a *applier) advanceRollout(x *Rollout) (over bool) {
-	s := a.s
+// rolloutPhase is what a rollout needs next.
+type rolloutPhase int
+
+const (
+	rolloutPaused   rolloutPhase = iota
+	rolloutUnwanted              // its service is told to stop
+	rolloutIdle                  // no instance runs
+	rolloutDue                   // an instance has to stop
+	rolloutOver
+)
+
+func (s *State) phaseOf(x *Rollout) rolloutPhase {
 	r, v := s.Config.FindResource(x.Resource), s.Agreed().ServiceOf(x.Resource)
 	switch {
 	case slices.ContainsFunc(s.Members, func(m Member) bool { return x.Holds(m.Name) && m.unsureOf(r) }):
-		return false // its probe would record the new parameters for the former version
+		return rolloutPaused // its probe would record the new parameters for the former version
 	case !s.Agreed().wants(r.ID):
-		x.Halted, x.First = "", ""
-		s.release(x, "")
-		return len(x.Held) == 0
+		return rolloutUnwanted
 	case s.RestartOf(v) != nil:
-		return false
-	case x.Halted != "":
-		return len(x.Held) == 0
-	case x.New:
-		_, reports := s.ImageReports(r)
-		return !slices.ContainsFunc(reports, ImageReport.Pending)
+		return rolloutPaused
+	case x.New && x.Halted == "":
+		if _, reports := s.ImageReports(r); slices.ContainsFunc(reports, ImageReport.Pending) {
+			return rolloutPaused
+		}
+		return rolloutOver
 	case len(x.Held) == 0:
-		return true
+		return rolloutOver
+	case x.Halted != "", s.UpdatePaused(r):
+		return rolloutPaused
 	case slices.ContainsFunc(v.Parts, func(id string) bool { return s.Rollout(id) != nil && !s.pulled(id) }):
-		return false // the containers of a group change together
-	case s.UpdatePaused(r):
-		return false
-	case len(s.ActiveOn(r)) == 0: // a node without the new image may be the only one that can start it
-		s.release(x, "")
-		return len(x.Held) == 0
+		return rolloutPaused // the members of a group change together
+	case len(s.ActiveOn(r)) == 0:
+		return rolloutIdle
 	}
-	restart, rolls := s.rollingUpdate(v, s.RecoversFirst(x))
-	if rolls && (restart.Step == RestartStarting || !s.stopsTheLast(restart)) {
-		restart.ID, restart.By, restart.Limit = s.Index, "the cluster", s.RestartStepLimit(v.ID, RestartLimit)
-		restart.Until = a.time.Add(restart.Limit)
-		s.Restarts = append(slices.Clip(s.Restarts), restart)
-		a.event(Event{Kind: "resource", Resource: v.ID, Text: "the rolling update of " + v.ID + " begins"})
-	}
-	return !rolls
+	return rolloutDue
 }
 
-// UpdatePaused reports whether a maintenance keeps the cluster from restarting a container.
+// DueRollouts returns those that wait only for the leader to allow a stop.
+func DueRollouts(s *State) []Rollout {
+	if s.decidesStopsInLog() {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(s.Rollouts), func(x Rollout) bool { return s.phaseOf(&x) != rolloutDue })
+}
+
+// advanceRollout takes the steps that stop nothing, and reports whether the rollout is over.
+func (a *applier) advanceRollout(x *Rollout) (over bool) {
+	phase := a.s.phaseOf(x)
+	if phase == rolloutDue {
+		return a.s.decidesStopsInLog() && a.legacyRollout(x)
+	}
+	x.Waits = ""
+	switch phase {
+	case rolloutUnwanted:
+		x.Halted, x.First = "", ""
+		fallthrough
+	case rolloutIdle: // a node without the new image may be the only one that can start it
+		a.s.release(x, "")
+		return len(x.Held) == 0
+	}
+	return phase == rolloutOver
+}
+
+func (a *applier) beginUpdate(x Restart) {
+	x.ID, x.By, x.Limit = a.s.Index, "the cluster", a.s.RestartStepLimit(x.Resource, RestartLimit)
+	x.Until = a.time.Add(x.Limit)
+	a.s.Restarts = append(slices.Clip(a.s.Restarts), x)
+	a.event(Event{Kind: "resource", Resource: x.Resource, Text: "the rolling update of " + x.Resource + " begins"})
+}
+
+// UpdatePaused reports whether a maintenance keeps the cluster from restarting a primitive.
 func (s *State) UpdatePaused(r *Resource) bool {
 	v := s.Agreed().ServiceOf(r.ID)
 	return v != nil && slices.ContainsFunc(v.Parts, func(id string) bool { return !s.Agreed().resources[id].managed }) ||
@@ -278,6 +216,9 @@ func (s *State) RecoversFirst(x *Rollout) string {
 // the container have it.
 func (s *State) pulled(id string) bool {
 	r := s.Config.FindResource(id)
+	if r.Agent != ContainerAgent {
+		return true
+	}
 	nodes, reports := s.ImageReports(r)
 	active := s.ActiveOn(r)
 	for i, report := range reports {
@@ -288,29 +229,29 @@ func (s *State) pulled(id string) bool {
 	return slices.ContainsFunc(reports, func(r ImageReport) bool { return r.Present })
 }
 
-// rollingUpdate returns the restart that updates a clone, and false if there is nothing to roll.
-// The instances that are up to date count as restarted already.
-func (s *State) rollingUpdate(v *Service, first string) (Restart, bool) {
+// RollingUpdate returns the restart that updates the instances of a service in an order. It is not
+// rolling if there is nothing to roll. The instances that are up to date count as restarted already.
+func RollingUpdate(s *State, v *Service, order []string, first string) Restart {
 	restart, no := s.NewRestart(v.ID)
 	if no != nil || !s.rolls(v) {
-		return restart, false
+		return restart
 	}
 	var done, due []string
-	for _, node := range s.ailingFirst(s.ActiveOn(s.Config.FindResource(v.ID)), v.Parts) {
-		if slices.ContainsFunc(v.Parts, func(id string) bool { return s.Rollout(id).Holds(node) }) {
+	for _, node := range order {
+		if HoldsFormer(s, v, node) {
 			due = append(due, node)
 		} else if node != first {
 			done = append(done, node)
 		}
 	}
 	if len(due) == 0 {
-		return restart, false
+		return restart
 	}
 	if first != "" && !slices.Contains(due, first) {
 		due, restart.Step = slices.Insert(due, 0, first), RestartStarting
 	}
 	restart.Rolling, restart.Node = append(done, due...), due[0]
-	return restart, len(restart.Rolling) > 1
+	return restart
 }
 
 // sameRollouts reports whether two states ask the same of the scheduler by their rollouts.

@@ -30,7 +30,7 @@ type State struct {
 	Removed  []Removed     `json:"removed,omitempty"`  // Raft ids that must never be heard again
 	Moves    []Move        `json:"moves,omitempty"`    // where people want resources to be
 	Restarts []Restart     `json:"restarts,omitempty"` // under way, oldest first (format 16)
-	Rollouts []Rollout     `json:"rollouts,omitempty"` // of containers (format 16)
+	Rollouts []Rollout     `json:"rollouts,omitempty"` // format 16
 	Reboot   *Reboot       `json:"reboot,omitempty"`   // format 17
 
 	Reclassified *Reclassified `json:"reclassified,omitempty"` // format 16

@@ -71,3 +71,9 @@ func (c *Config) VirtualIPs() (out []VirtualIP) {
 	})
 	return out
 }
+
+// IsFrontEnd reports whether clients use whichever instance of a service works.
+func IsFrontEnd(s *State, v *Service) bool {
+	serves := func(ip VirtualIP) bool { return s.Agreed().ServiceOf(ip.Serves) == v }
+	return v != nil && v.Stateless || v.IsPlainClone() && slices.ContainsFunc(s.Config.VirtualIPs(), serves)
+}

@@ -123,6 +123,7 @@ func (c *Core) carryOutCommands(p proposal) *event.Refusal {
 			return refuse(cluster.RefusedConflict, "%s: nothing is changed until it has started again (to cancel that: ha cluster start)", c.state.Stop)
 		case x.Config != nil, x.Admit != nil, x.Remove != nil, x.Forget != nil, x.Attribute != nil, x.Access != nil, x.Keys != nil, x.Drill != nil,
 			x.Ticket != nil, x.TicketAttribute != nil, x.Token != nil, x.Move != nil, x.MoveDone != nil, x.Event != nil, x.Called != nil, x.Restart != nil, x.Reboot != nil,
+			x.Guard != nil, x.Turn != nil, x.Rollout != nil,
 			x.Replication != nil && x.Replication.Doubt == "" && (x.Replication.Forget || x.Replication.Change.ByAdministrator()):
 		default:
 			return refuse(cluster.RefusedUnsafe, "command %d is the cluster's own, not for a request", i+1)

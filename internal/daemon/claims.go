@@ -69,6 +69,12 @@ func (l *life) claimChanges(s *cluster.State, m *cluster.Member) []cluster.Comma
 	}
 	reports := l.runner.Addresses().Reports()
 	maps.DeleteFunc(reports, func(id string, _ cluster.ClaimReport) bool { return s.Config.FindResource(id) == nil })
+	if s.FormatInUse() < cluster.FormatGuard { // a cleanup rewrites the report, and older nodes would drop the field
+		for id, r := range reports {
+			r.Claimed = time.Time{}
+			reports[id] = r
+		}
+	}
 	return m.SetClaims(reports)
 }
 

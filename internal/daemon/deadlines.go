@@ -43,7 +43,7 @@ func (l *life) meetDeadline(ctx context.Context) bool {
 	}
 	reply := l.d.request(ctx, event.Request{Commands: commands})
 	if reply.Err != nil {
-		l.d.log.Warn("cannot act on an expired deadline; retrying", "error", reply.Err)
+		l.d.log.Warn("cannot act on a deadline or a planned stop; retrying", "error", reply.Err)
 	}
 	return reply.Err == nil
 }

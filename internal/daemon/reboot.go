@@ -10,6 +10,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/ops"
+	"linuxha/internal/view/health"
 )
 
 // rebootPause is how often a node looks at its turn in a rolling reboot.
@@ -78,6 +79,7 @@ func (r *rebootStep) advance(ctx context.Context, s *cluster.State) (requested u
 	host := r.runHost(ctx, x)
 	host.Validating = !r.l.validator.Refresh(r.validated) || len(r.l.validationChanges(s.Member(x.Node))) > 0
 	host.AwaitsVerify = slices.ContainsFunc(s.Agreed().ClaimedAddresses(), r.l.runner.Addresses().Claims().AwaitsVerify)
+	host.Problems = health.Of(d.View(), d.Warnings()).Problems
 	next := ops.DecideReboot(ops.Env{
 		State: s, Now: time.Now(), Caller: ops.Caller{Role: cluster.Admin}, Schedule: d.Foresee,
 		Unable: func(next *cluster.State) ([]string, error) { return d.forecaster.Unable(ctx, next) },

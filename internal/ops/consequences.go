@@ -48,7 +48,7 @@ func (c *Change) baseline() (plan *cluster.Plan, err error) {
 
 // Restarts reports whether the order is a restart, whose next state is only its first step.
 func (c *Change) Restarts() bool {
-	return len(c.Request.Commands) > 0 && c.Request.Commands[0].Restart != nil && c.Request.Commands[0].Restart.ID == 0
+	return slices.ContainsFunc(c.Request.Commands, func(x cluster.Command) bool { return x.Restart != nil && x.Restart.ID == 0 })
 }
 
 // Consequences returns what the scheduler would do after the order, and in which state.

@@ -62,7 +62,7 @@ func canMove(c *Change) error {
 	if c.order.Force {
 		return nil
 	}
-	return cmp.Or(targetIsFit(c), movesWithoutGap(c))
+	return cmp.Or(targetIsFit(c), guardMove(c))
 }
 
 // canSwitchOver refuses a target that may not become the primary, also with force.

@@ -8,7 +8,7 @@ import (
 	"linuxha/internal/config"
 )
 
-// Due returns the commands for one deadline that has passed, nil if none has. A trial goes
+// Due returns the commands for one deadline that has passed or one planned stop, or nil. A trial goes
 // first: the end of a maintenance must not let a configuration act that nobody has confirmed.
 func Due(s *cluster.State, now time.Time) []cluster.Command {
 	change := &cluster.ConfigChange{Base: s.Revision, By: "the cluster"}
@@ -40,7 +40,7 @@ func Due(s *cluster.State, now time.Time) []cluster.Command {
 			return []cluster.Command{{Restart: &cluster.Restart{ID: x.ID, Resource: x.Resource, Step: x.Step}}}
 		}
 	}
-	return nil
+	return nextStop(s, now)
 }
 
 // drillFenceTime is well above the time for which a request can wait for a leader.

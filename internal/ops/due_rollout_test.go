@@ -9,10 +9,10 @@ import (
 	"linuxha/internal/config"
 )
 
-// One entry begins the restarts of both clones, so they have the same ID.
+// Before FormatGuard, one entry begins the restarts of both clones, so they have the same ID.
 func TestTwoRolloutsKeepTheirOwnTimers(t *testing.T) {
 	nodes, containers := []string{"a", "b", "c"}, []string{"shop", "worker"}
-	w := &world{T: t, now: time.Unix(1_800_000_000, 0), role: cluster.Admin, s: &cluster.State{Lineage: cluster.Lineage{ID: "l"}, Format: cluster.Format}}
+	w := &world{T: t, now: time.Unix(1_800_000_000, 0), role: cluster.Admin, s: &cluster.State{Lineage: cluster.Lineage{ID: "l"}, Format: cluster.FormatRestartResource}}
 	for _, name := range nodes {
 		w.s.Members = append(w.s.Members, cluster.Member{Name: name, State: cluster.NodeOnline, Reported: true, Incarnation: cluster.Incarnation{Node: name, Counter: 1}})
 	}

@@ -137,17 +137,17 @@ func (c *Change) pinImages() error {
 	return nil
 }
 
-// updateNote tells when a container that cfg changes is restarted, as the end of a sentence.
+// updateNote tells when a primitive that cfg changes is restarted, as the end of a sentence.
 func updateNote(state *cluster.State, cfg *cluster.Config, id string) (note string) {
 	was, existed := config.ImageOf(&state.Config, id)
-	image, exists := config.ImageOf(cfg, id)
-	if !existed || !exists || !cfg.ChangesContainer(&state.Config, id) {
-		return ""
-	}
-	if was != image {
+	if image, exists := config.ImageOf(cfg, id); existed && exists && was != image {
 		note = "; after the pull"
 	}
-	if state.RollingOrder(state.Agreed().ServiceOf(id).ID) != nil {
+	v := state.Agreed().ServiceOf(id)
+	if v == nil || state.RollingOrder(v.ID) == nil {
+		return note
+	}
+	if slices.Contains(cluster.Updated(state.WithConfig(*cfg), &state.Config), id) {
 		note += "; one instance at a time"
 	}
 	return note

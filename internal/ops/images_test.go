@@ -79,7 +79,7 @@ type fleet struct {
 // newFleet returns one that runs version 1.
 func newFleet(t *testing.T, more string) *fleet {
 	f := &fleet{more: more, monitors: map[string]*cluster.Action{}, pulled: map[string][]cluster.ImageReport{}}
-	f.world = &world{T: t, now: time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC), role: cluster.Admin, s: &cluster.State{Lineage: cluster.Lineage{ID: "l"}, Format: cluster.FormatGuests}}
+	f.world = &world{T: t, now: time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC), role: cluster.Admin, s: &cluster.State{Lineage: cluster.Lineage{ID: "l"}, Format: cluster.Format}}
 	for i, name := range []string{"a", "b", "c"} {
 		f.s.Members = append(f.s.Members, cluster.Member{Name: name, RaftID: uint64(i + 1), State: cluster.NodeOnline, Reported: true, Incarnation: cluster.Incarnation{Node: name, Counter: 1}})
 	}
@@ -115,6 +115,7 @@ func (f *fleet) report(a *cluster.Action, operation string, rc int) {
 func (f *fleet) run() string {
 	var done []string
 	for range 100 {
+		f.lead()
 		env, _ := f.env()
 		plan, err := env.Schedule(f.s)
 		if err != nil {
@@ -130,7 +131,6 @@ func (f *fleet) run() string {
 				return strings.Join(done, ", ")
 			}
 			f.now = f.s.Restarts[0].Until.Add(1)
-			f.must(Due(f.s, f.now)...)
 			continue
 		}
 		a := &plan.Actions[order[i]]

@@ -60,8 +60,9 @@ func keepsServices(c *Change) error {
 		}
 	}
 	if !c.order.IfSafe {
-		if len(c.Result.Down) == 0 {
-			c.Result.Gap, _ = c.gap(c.order.Node)
+		if err == nil && len(c.Result.Down) == 0 {
+			all, _ := c.objections(c.leaving(c.order.Node), plan)
+			c.Result.Gap = all.On(fitness.NoReplacement).Reason()
 		}
 		return nil // a node can be drained even if no plan can be made
 	}
@@ -82,7 +83,7 @@ func keepsServices(c *Change) error {
 	if err != nil {
 		return err
 	}
-	if err := c.leavesNoGap(c.order.Node, ""); err != nil || len(c.Result.Outages) == 0 {
+	if err := c.guardStop(c.leaving(c.order.Node), ""); err != nil || len(c.Result.Outages) == 0 {
 		return err
 	}
 	// Where it last ran does not matter: a takeover can succeed and fail a moment later.
@@ -96,11 +97,12 @@ func (c *Change) noteDown(plan *cluster.Plan) error {
 		return err
 	}
 	s, node, table := c.env.State, c.order.Node, fitness.In(c.env.State)
-	c.Result.Down = leftDown(s, cautious, func(id string) bool { return losesFitness(s, table, cautious, id, node) || starves(s, id, node) })
+	unfitIfCautious, unfit := c.leftUnfit(cautious), c.leftUnfit(plan)
+	c.Result.Down = leftDown(s, cautious, func(id string) bool { return unfitIfCautious.Concern(id) || starves(s, id, node) })
 	// An unhealthy instance of a clone is down already, whether or not it is between two starts just now.
 	nowhere := leftDown(s, plan, func(id string) bool {
 		retries := func(node string) bool { return !table.Faults(s.Agreed().ServiceOf(id), node).Diverts() }
-		return placedAs(&s.Config, id).Kind == cluster.Clone && losesFitness(s, table, plan, id, node) && !slices.ContainsFunc(plannedOn(plan, id), retries)
+		return placedAs(&s.Config, id).Kind == cluster.Clone && unfit.Concern(id) && !slices.ContainsFunc(plannedOn(plan, id), retries)
 	})
 	c.Result.Retried = slices.DeleteFunc(leftDown(s, cautious, nil), func(id string) bool { return slices.Contains(nowhere, id) })
 	return nil

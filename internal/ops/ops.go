@@ -34,6 +34,8 @@ type Env struct {
 	Replicas []event.Replica
 	// InClient is set where the client carries out what the cluster is too old for.
 	InClient bool
+
+	forReboot bool // the rolling reboot itself asks
 }
 
 // Caller is who gives an order.
@@ -138,3 +140,10 @@ func refusal(kind cluster.RefusalKind, format string, args ...any) *client.Refus
 }
 
 func rejected(r *cluster.Rejection) *client.Refusal { return refusal(r.Kind, "%s", r.Text) }
+
+const nothingChanged = "nothing was changed: "
+
+// unchanged is a refusal that says so.
+func unchanged(kind cluster.RefusalKind, format string, args ...any) *client.Refusal {
+	return refusal(kind, nothingChanged+format, args...)
+}

@@ -103,3 +103,13 @@ func happens(p *cluster.Placement, kinds map[cluster.ActionKind]bool) string {
 		return "keep"
 	}
 }
+
+// plannedOn lists the nodes on which a primitive runs once a plan is carried out.
+func plannedOn(plan *cluster.Plan, id string) (nodes []string) {
+	for _, p := range plan.Placements {
+		if p.Resource == id {
+			nodes = append(nodes, cluster.NodesAfter(p)...)
+		}
+	}
+	return nodes
+}

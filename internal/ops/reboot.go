@@ -8,6 +8,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/policy/fitness"
 )
 
 func beginReboot(c *Change) error {
@@ -81,11 +82,28 @@ func tryDrain(env Env, node string) (slotWarnings []string, why string) {
 	if !slices.ContainsFunc(s.Members, func(m cluster.Member) bool { return m.Name != node && s.Config.MayVote(m.Name) }) {
 		return nil, "no other node can keep quorum while " + node + " reboots"
 	}
+	if why := invalidOn(s, node); why != "" {
+		return nil, why
+	}
+	env.forReboot = true
 	c, err := Prepare(env, client.Order{Do: "standby", Node: node, IfSafe: true})
 	if err != nil {
-		return nil, strings.TrimPrefix(err.Error(), "nothing was changed: ")
+		return nil, strings.TrimPrefix(err.Error(), nothingChanged)
 	}
 	return c.Result.SlotWarnings, ""
+}
+
+// invalidOn names a service that would not start on a node after its reboot, or returns "".
+func invalidOn(s *cluster.State, node string) string {
+	table := fitness.In(s)
+	for _, v := range s.Agreed().Services() {
+		for _, id := range v.Parts {
+			if why := table.Invalid(id, node); why != "" && !v.Stopped {
+				return why
+			}
+		}
+	}
+	return ""
 }
 
 func absentNode(s *cluster.State) string {
@@ -103,11 +121,12 @@ func absentNode(s *cluster.State) string {
 // unsettled returns "" if all nodes are online, and every instance works where the scheduler wants it.
 func unsettled(env Env) string {
 	s := env.State
+	restart := slices.IndexFunc(s.Restarts, func(x cluster.Restart) bool { return x.Step != cluster.RestartWaiting })
 	switch why := absentNode(s); {
 	case why != "":
 		return why
-	case len(s.Restarts) > 0:
-		return s.Restarts[0].Resource + " is restarting"
+	case restart >= 0:
+		return s.Restarts[restart].Resource + " is restarting"
 	case s.OpenDrill() != nil:
 		return "a drill is under way"
 	}

@@ -250,3 +250,28 @@ func TestARebootByHandIsVerified(t *testing.T) {
 	w.give(client.Order{Do: "reboot-resume"})
 	w.turn(RebootHost{}, "verifying b")
 }
+
+func TestNoDrainWhereValidateFails(t *testing.T) {
+	w := shopPair(t, asUnit+"\nvalidate = \"nginx -t\"")
+	w.beginReboot(client.Order{})
+	w.turn(RebootHost{Validating: true}, "validate is running")
+	w.attribute(w.s.Reboot.Node, "#validate-shop", "failed typo")
+	w.turn(RebootHost{}, "halted: on "+w.s.Reboot.Node+", validate fails for shop")
+	w.give(client.Order{Do: "reboot-cancel"})
+	w.refused(client.Order{Do: "reboot"}, cluster.RefusedUnsafe, "validate fails for shop")
+}
+
+func TestANewCriticalProblemHaltsAReboot(t *testing.T) {
+	unarmed := RebootHost{Problems: []client.Warning{{Code: "no-watchdog", Object: "b", Severity: client.SeverityError, Text: "not armed"}}}
+	for want, before := range map[string]RebootHost{"halted: not armed": {}, "checking a": unarmed} {
+		w := rebootWorld(t, client.Order{})
+		w.turn(before, "draining b")
+		w.result("b", "db", "stop", cluster.CodeOK)
+		w.turn(before, "rebooting b")
+		w.s.Member("b").Incarnation.Boot = "second"
+		w.attribute("b", "standby", "")
+		w.result("b", "db", "start", cluster.CodeOK)
+		w.turn(unarmed, "verifying b")
+		w.turn(unarmed, want)
+	}
+}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/policy/fitness"
 	"linuxha/internal/policy/portprobe"
@@ -12,11 +13,12 @@ import (
 
 // RebootHost is what the node whose turn it is knows of its own host.
 type RebootHost struct {
-	Problem      string // why it cannot be updated or rebooted
-	Updating     bool   // an update hook is running
-	Needed       bool   // it asks for a reboot
-	Validating   bool   // the state lacks a result of validate from this step
-	AwaitsVerify bool   // the verify command of a virtual IP has not run yet, or has failed
+	Problem      string           // why it cannot be updated or rebooted
+	Updating     bool             // an update hook is running
+	Needed       bool             // it asks for a reboot
+	Validating   bool             // the state lacks a result of validate from this step
+	AwaitsVerify bool             // the verify command of a virtual IP has not run yet, or has failed
+	Problems     []client.Warning // of the cluster, as this node sees them
 }
 
 // RebootDecision is a report to commit once the same decision has held for a time.
@@ -80,7 +82,7 @@ func (t turn) decide() RebootDecision {
 	case t.host.Validating:
 		return waitBecause("validate is running")
 	}
-	if why := t.unfit(fitness.Validate); why != "" {
+	if why := invalidOn(t.State, t.Node); why != "" {
 		return haltAfter(0, why)
 	}
 	if why := t.stillNeeded(); why != "" {
@@ -98,6 +100,8 @@ func (t turn) check() RebootDecision {
 			return stepAfter(0, cluster.RebootVerifying)
 		}
 		return stepAfter(0, cluster.RebootDone)
+	case t.host.Validating:
+		return waitBecause("validate is running")
 	}
 	if why := t.unsafe(); why != "" {
 		return haltAfter(unsafeTime, why)
@@ -108,7 +112,29 @@ func (t turn) check() RebootDecision {
 			d.Fit = append(d.Fit, v.ID)
 		}
 	}
+	if t.State.FormatInUse() >= cluster.FormatGuard {
+		d.Critical = []string{}
+		for _, p := range t.criticalProblems() {
+			d.Critical = append(d.Critical, problemKey(p))
+		}
+	}
 	return d
+}
+
+func (t turn) criticalProblems() []client.Warning {
+	return slices.DeleteFunc(slices.Clone(t.host.Problems), func(p client.Warning) bool { return p.Severity != client.SeverityError })
+}
+
+func problemKey(p client.Warning) string { return p.Code + ":" + p.Object }
+
+// newProblem describes a critical problem that the cluster did not have before the drain, or returns "".
+func (t turn) newProblem() string {
+	for _, p := range t.criticalProblems() {
+		if t.Critical != nil && !slices.Contains(t.Critical, problemKey(p)) {
+			return p.Text
+		}
+	}
+	return ""
 }
 
 func (t turn) drain() RebootDecision {
@@ -156,6 +182,9 @@ func (t turn) verify() RebootDecision {
 	if t.State.VoterCount() < t.Voters {
 		return waitBecause(t.Node + " does not vote yet")
 	}
+	if why := t.newProblem(); why != "" {
+		return haltAfter(unsafeTime, why)
+	}
 	var parts []string
 	for _, v := range t.State.Agreed().Services() {
 		parts = append(parts, v.Parts...)
@@ -198,15 +227,12 @@ func (t turn) stillNeeded() string {
 	return t.unsafe()
 }
 
-// unfit names a fault that the node did not have before its turn: from some sources, or from any.
-func (t turn) unfit(sources ...fitness.Source) string {
+// unfit names a fault that the node did not have before its turn.
+func (t turn) unfit() string {
 	table := fitness.In(t.State)
 	for _, id := range t.Fit {
 		v := t.State.Agreed().ServiceOf(id)
 		f := table.Faults(v, t.Node)
-		if sources != nil {
-			f = f.Only(sources...)
-		}
 		if f.Unfit() && !v.Stopped {
 			return t.Node + " is unfit: " + f.Reason()
 		}
@@ -227,7 +253,7 @@ func (t turn) failedTakeover() string {
 	table := fitness.In(t.State)
 	for _, service := range down {
 		for _, id := range t.State.Agreed().ServiceOf(service).Parts {
-			fails := func(node string) bool { return table.StartFails(id, node) }
+			fails := func(node string) bool { return !table.CanStart(id, node) }
 			if slices.ContainsFunc(t.Nodes, fails) && len(slices.DeleteFunc(plannedOn(plan, id), fails)) == 0 {
 				return id
 			}

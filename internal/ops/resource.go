@@ -9,7 +9,6 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/settings"
 	"linuxha/internal/config"
-	"linuxha/internal/policy/fitness"
 )
 
 func move(c *Change) error {
@@ -108,7 +107,7 @@ func keepsANode(c *Change) error {
 		return err
 	}
 	if c.survivesBan(cautious) {
-		return c.leavesNoGap(o.Node, "; to accept the outage, add --force")
+		return c.guardStop(c.leaving(o.Node), "; to accept the outage, add --force")
 	}
 	why := cmp.Or(c.blameUnfitSpare(), fmt.Sprintf("'ha explain %s' shows why", r.ID))
 	return refusal(cluster.RefusedUnsafe, "nothing was changed: no other node can run %s (%s); if that is intended, add --force", r.ID, why)
@@ -121,12 +120,12 @@ func (c *Change) survivesBan(plan *cluster.Plan) bool {
 	if v := s.Agreed().ServiceOf(r.ID); v != nil && (!v.Promotable || slices.Contains(s.PromotedOn(r), o.Node)) && slices.Contains(leftDown(s, plan, nil), v.ID) {
 		return false
 	}
-	table := fitness.In(s)
+	unfit := c.leftUnfit(plan)
 	some := func(is func(cluster.Placement) bool) bool {
 		return slices.ContainsFunc(plan.Placements, func(p cluster.Placement) bool { return r.Contains(p.Resource) && is(p) })
 	}
 	return some(func(p cluster.Placement) bool { return placed(p, o.Promoted) }) &&
-		!some(func(p cluster.Placement) bool { return losesFitness(s, table, plan, p.Resource, o.Node) })
+		!some(func(p cluster.Placement) bool { return unfit.Concern(p.Resource) })
 }
 
 // placed reports whether an instance will run, in the promoted role if that is asked for.
@@ -184,24 +183,11 @@ func forget(onlyFailures bool) func(*Change) error {
 // failing lists the resources and instances that have a failure or a fail count on record.
 func failing(s *cluster.State) (names []string) {
 	for i := range s.Members {
-		names = append(names, failingOn(&s.Members[i])...)
+		names = append(names, cluster.FailingOn(&s.Members[i])...)
 	}
 	for _, known := range s.Culprits {
 		names = append(names, known.Resource)
 	}
 	slices.Sort(names)
 	return slices.Compact(names)
-}
-
-// failingOn returns the instances that have a failure or a fail count on m.
-func failingOn(m *cluster.Member) (names []string) {
-	for _, h := range m.History {
-		if slices.ContainsFunc(h.Operations, func(e cluster.HistoryEntry) bool { return e.Failed() }) {
-			names = append(names, h.ID)
-		}
-	}
-	for c := range m.FailCounts() {
-		names = append(names, c.Instance)
-	}
-	return names
 }

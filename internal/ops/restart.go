@@ -24,6 +24,9 @@ func restart(c *Change) error {
 	}
 	c.Result.From = s.ActiveOn(c.resource())
 	x := &cluster.Restart{Resource: c.order.Resource, Rolling: s.RollingOrder(c.order.Resource)}
+	if x.Rolling != nil && c.database() == "" { // a primary stays last
+		x.Rolling = turnOrder(s, s.Agreed().ServiceOf(x.Resource), x.Rolling)
+	}
 	x.Limit, c.Result.Rolling = s.RestartStepLimit(x.Resource, cmp.Or(c.order.For, cluster.RestartLimit)), x.Rolling
 	c.add(cluster.Command{Restart: x})
 	return nil
@@ -47,45 +50,16 @@ func canRestart(c *Change) error {
 	if err := canStop(c); err != nil {
 		return err
 	}
-	return cmp.Or(passesValidation(c), sparesFormerVersion(c), canStart(c), guestsCanBoot(c), sparesTheLast(c), restartsWithoutGap(c))
+	return cmp.Or(passesValidation(c), sparesFormerVersion(c), canStart(c), guestsCanBoot(c), guardRestart(c))
 }
 
 // sparesFormerVersion refuses to give a healthy instance the version at which an update has halted.
 func sparesFormerVersion(c *Change) error {
 	s := c.env.State
 	for _, x := range s.Rollouts {
-		if node := s.RecoversFirst(&x); node != "" && c.resource().Contains(x.Resource) && (!slices.Contains(c.Result.From, node) || fitness.In(s).StartFails(x.Resource, node)) {
+		if node := s.RecoversFirst(&x); node != "" && c.resource().Contains(x.Resource) && (!slices.Contains(c.Result.From, node) || !fitness.In(s).CanStart(x.Resource, node)) {
 			return refusal(cluster.RefusedConflict, "nothing was changed: the update of %s has failed on %s; "+
 				"repair that instance and run 'ha resource cleanup %[1]s', or go back with 'ha config rollback'", x.Resource, node)
-		}
-	}
-	return nil
-}
-
-// frontEnd returns the service of the order's resource if it is a plain clone behind a virtual IP.
-func (c *Change) frontEnd() *cluster.Service {
-	s := c.env.State
-	v := s.Agreed().ServiceOf(c.order.Resource)
-	if !v.IsPlainClone() ||
-		!slices.ContainsFunc(s.Config.VirtualIPs(), func(ip cluster.VirtualIP) bool { return s.Agreed().ServiceOf(ip.Serves) == v }) {
-		return nil
-	}
-	return v
-}
-
-// sparesTheLast refuses to restart the only healthy instance behind a virtual IP after others have
-// failed. Repeating a halted rolling restart would do that, and the cause of the halt would take the site down.
-func sparesTheLast(c *Change) error {
-	s, on := c.env.State, c.Result.From
-	v := c.frontEnd()
-	if v == nil || len(on) != 1 || !s.ServesAll(s.Member(on[0]), v.Parts) {
-		return nil
-	}
-	for i := range s.Members {
-		m := &s.Members[i]
-		if m.Name != on[0] && slices.ContainsFunc(failingOn(m), func(name string) bool { return slices.Contains(v.Parts, cluster.ConfiguredID(name)) }) {
-			return refusal(cluster.RefusedConflict, "nothing was changed: %s has the only instance of %s that serves clients; "+
-				"repair the one on %s first, and run 'ha resource cleanup %[2]s'", on[0], v.ID, m.Name)
 		}
 	}
 	return nil
@@ -139,11 +113,12 @@ func canStop(c *Change) error {
 	return nil
 }
 
-// cancelRestart ends a restart that keeps the resource stopped.
+// cancelRestart ends a restart that keeps the resource stopped, or waits to stop it.
 func cancelRestart(c *Change) {
 	for _, x := range c.env.State.Restarts {
 		r := c.env.State.Config.FindResource(x.Resource)
-		if x.Step == cluster.RestartStopping && r != nil && r.Contains(c.order.Resource) {
+		cancellable := x.Step == cluster.RestartStopping || x.Step == cluster.RestartWaiting
+		if cancellable && r != nil && r.Contains(c.order.Resource) {
 			c.add(cluster.Command{Restart: &cluster.Restart{ID: x.ID, Resource: x.Resource, Step: x.Step}})
 		}
 	}

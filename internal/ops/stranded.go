@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/panics"
 	"linuxha/internal/cluster/settings"
 	"linuxha/internal/config"
 	"linuxha/internal/policy/placement"
@@ -66,7 +67,8 @@ func stoppedOnPurpose(s *cluster.State, now time.Time) map[*cluster.Service]bool
 
 // planWithoutFaults places the resources as if every node were online, empty and free of failures.
 // Only bans, rules, tickets and other settings can keep one stopped there.
-func planWithoutFaults(s *cluster.State, now time.Time) (*cluster.Plan, error) {
+func planWithoutFaults(s *cluster.State, now time.Time) (_ *cluster.Plan, err error) {
+	defer panics.Recover(&err)
 	cleaned, _ := s.Suppose(now, cluster.Command{Forget: &cluster.HistoryForget{Failcount: true}})
 	ideal, cfg := &cluster.State{Format: s.Format, Tickets: s.Tickets}, config.Editable(&s.Config)
 	excludes := func(p cluster.NVPair) bool { return p.Name == config.Standby || strings.HasPrefix(p.Name, "#health") }

@@ -39,17 +39,10 @@ func (c *Change) blameUnfitSpare() (why string) {
 	return why
 }
 
-// losesFitness reports whether a primitive runs on a fit node, and a plan leaves it only unfit ones.
-// A primary is replaced only by another primary.
-func losesFitness(s *cluster.State, table *fitness.Table, plan *cluster.Plan, id, node string) bool {
-	r := s.Config.FindResource(id)
-	if r == nil || !slices.Contains(runsOn(s, r), node) {
-		return false
-	}
-	promoted := slices.Contains(s.PromotedOn(r), node)
-	fit := func(node string) bool { return !table.Faults(s.Agreed().ServiceOf(id), node).Unfit() }
-	left := slices.DeleteFunc(slices.Clone(plan.Placements), func(p cluster.Placement) bool { return p.Resource != id || !placed(p, promoted) })
-	return fit(node) && len(left) > 0 && !slices.ContainsFunc(left, func(p cluster.Placement) bool { return fit(p.Node) })
+// leftUnfit returns the primitives of the order's node for which a plan has only unfit nodes.
+func (c *Change) leftUnfit(plan *cluster.Plan) fitness.Objections {
+	all, _ := c.objections(c.leaving(c.order.Node), plan) // guardStop reports the error
+	return all.On(fitness.UnfitSuccessor)
 }
 
 // targetIsFit refuses to move a running service to an unfit node.
@@ -64,7 +57,7 @@ func targetIsFit(c *Change) error {
 	f := fitness.In(s).Faults(v, to)
 	override := "; to move it anyway, name that node and add --force"
 	if c.Result.Problem != "" { // that names what excludes the node, except for what it lacks
-		f, override = f.Only(fitness.Prepare), ""
+		f, override = f.MissingPrerequisites(), ""
 	}
 	if !f.Unfit() || len(c.Result.From) == 0 {
 		return nil
@@ -73,7 +66,7 @@ func targetIsFit(c *Change) error {
 		r.ID, strings.Join(c.Result.From, ", "), to, f.Reason(), override)
 }
 
-// passesValidation refuses a restart that stops a primitive on a node where it would not start again.
+// passesValidation refuses at once a restart of which any later stop would be refused for validate.
 func passesValidation(c *Change) error {
 	s := c.env.State
 	table := fitness.In(s)
@@ -82,10 +75,8 @@ func passesValidation(c *Change) error {
 			continue
 		}
 		for _, node := range append([]string{a.Node}, c.Result.Rolling...) {
-			for _, e := range table.Faults(s.Agreed().ServiceOf(a.Resource), node).Only(fitness.Validate) {
-				if e.Resource == a.Resource {
-					return refusal(cluster.RefusedUnsafe, "nothing was changed: on %s, %s; it would not start again, so correct its configuration first", node, e.Text)
-				}
+			if why := table.Invalid(a.Resource, node); why != "" {
+				return unchanged(cluster.RefusedUnsafe, "%s", why)
 			}
 		}
 	}

@@ -149,3 +149,16 @@ func (w *world) refused(o client.Order, kind cluster.RefusalKind, text string) {
 }
 
 func (w *world) ask(string, cluster.AgentUse) ([]cluster.AgentProblem, error) { return w.problems, nil }
+
+// lead commits all that is due, as the leader does.
+func (w *world) lead() {
+	w.Helper()
+	for range 20 {
+		commands := Due(w.s, w.now)
+		if commands == nil {
+			return
+		}
+		w.must(commands...)
+	}
+	w.Fatal("the leader never rests")
+}

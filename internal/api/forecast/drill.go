@@ -11,6 +11,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/ops"
 	"linuxha/internal/policy/portprobe"
 	"linuxha/internal/view/readiness"
 	"linuxha/internal/view/status"
@@ -73,6 +74,9 @@ func PlanDrill(facts readiness.Facts, q client.DrillRequest) (*client.DrillPlan,
 	}
 	if no := state.TooNew(&cluster.Command{Drill: &d}); no != nil {
 		return nil, refusal(no.Kind, "%s", no.Text)
+	}
+	if why := ops.GuardDrill(state, d, facts.Now); why != "" {
+		return nil, refusal(cluster.RefusedUnsafe, "no drill of %s: %s; run 'ha wait', then try again", v.ID, why)
 	}
 	var consequences []string
 	for _, e := range slices.Concat(effects, afterwards) {

@@ -94,7 +94,7 @@ func whyUnfit(s *cluster.State, m *cluster.Member, service, address *cluster.Ser
 	}
 	for _, v := range []*cluster.Service{service, address} {
 		if f := fitness.In(s).Of(v, m.Name); f.Unfit() {
-			if f.Only(fitness.Probe).Reason() == f.Reason() {
+			if f.Firewalled() {
 				return f.Reason() + "; check its firewall"
 			}
 			return f.Reason()

@@ -74,6 +74,8 @@ type NodeFitness struct {
 	Verified   []string `json:"verified,omitempty"`
 	Unverified []string `json:"unverified,omitempty"`
 	Faults     []string `json:"faults,omitempty"`
+	// Claimed is when the node last claimed the virtual IP. Its access may have ended since.
+	Claimed time.Time `json:"claimed,omitzero"`
 }
 
 // State is how a service does now.

@@ -199,7 +199,7 @@ func (s *Schedule) trust(began, now time.Time) {
 
 func (s *Schedule) deliver(now time.Time) {
 	if s.takingOver && s.Failure == "" {
-		s.Took = now.Sub(s.missing)
+		s.Took, s.Claimed = now.Sub(s.missing), now.UTC().Truncate(time.Second)
 	}
 	s.Delivered, s.Displaced, s.Unfit, s.takingOver, s.unconfirmed = true, false, false, false, false
 	if s.failures == 0 { // otherwise it retries: the next takeover needs the command to work

@@ -49,7 +49,7 @@ func (t *Table) assurances(v *cluster.Service, m *cluster.Member) (f Fitness) {
 		switch r := m.Claim(id); {
 		case !slices.Contains(t.s.Agreed().ClaimedAddresses(), id):
 		case r.Took > 0 && r.Unverified == "":
-			add(Claim, id, "")
+			f = append(f, Evidence{Source: Claim, Resource: id, Verdict: Fit, Proven: r.Claimed})
 		default:
 			add(Claim, id, fmt.Sprintf("the claim of %s (%s)", id, cmp.Or(r.Unverified, "only a takeover or drill tests it")))
 		}

@@ -95,13 +95,6 @@ func (t *Table) startFaults(m *cluster.Member, id string) (f Fitness) {
 	return f
 }
 
-// StartFails reports whether the next start of a primitive on a node is expected to fail, because
-// the last one has, or validate does.
-func (t *Table) StartFails(id, node string) bool {
-	m := t.s.Member(node)
-	return m != nil && t.s.Agreed().ServiceOf(id) != nil && len(t.startFaults(m, id).Only(Validate, Start)) > 0
-}
-
 func (t *Table) runs(m *cluster.Member, id string) bool { return t.s.Presence(m, id) != cluster.Absent }
 
 // failedStart reports whether a start has failed on m, and the service has not worked there since.
@@ -144,7 +137,7 @@ func (t *Table) UnfitSpares() (spares []Spare) {
 				if e.Source == Check || e.Source == Copy || !slices.Contains(v.Parts, e.Resource) {
 					continue
 				}
-				better := func(holder string) bool { return !t.Faults(v, holder).Only(e.Source).Unfit() }
+				better := func(holder string) bool { return !t.Faults(v, holder).Refutes(e) }
 				if on := t.s.ActiveOn(t.s.Config.FindResource(e.Resource)); !slices.Contains(on, node) && slices.ContainsFunc(on, better) {
 					spares = append(spares, Spare{e, node})
 				}

@@ -1,6 +1,7 @@
 // Package fitness answers one question for each service and node: could this node serve it? It is
 // a pure function of the replicated state. Placement, forecasts and the guards of operations all
-// read that answer. It never overrides a safety rule, and never fences.
+// read that answer, and MayStop decides every planned stop by it. It never
+// overrides a safety rule, and never fences.
 package fitness
 
 import (
@@ -35,8 +36,8 @@ const (
 	Update   Source = "update"
 )
 
-// AboutStart reports whether a source tells only whether a start would succeed.
-func (x Source) AboutStart() bool { return x == Prepare || x == Validate || x == Start }
+// aboutStart reports whether a source tells only whether a start would succeed.
+func (x Source) aboutStart() bool { return x == Prepare || x == Validate || x == Start }
 
 // Evidence is what one source says of one primitive.
 type Evidence struct {
@@ -47,6 +48,7 @@ type Evidence struct {
 
 	Latent bool      // it would keep the primitive from starting, but that runs
 	Failed time.Time // Start: the last failure
+	Proven time.Time // Claim: the last success
 	// Advisory: it keeps the service from going to the node, but takes no traffic away.
 	Advisory bool
 }
@@ -80,11 +82,11 @@ func (f Fitness) Reason() string {
 
 // Diverts reports whether clients that the node serves now should go to another one.
 func (f Fitness) Diverts() bool {
-	return slices.ContainsFunc(f, func(e Evidence) bool { return e.disqualifies() && !e.Source.AboutStart() && !e.Advisory })
+	return slices.ContainsFunc(f, func(e Evidence) bool { return e.disqualifies() && !e.Source.aboutStart() && !e.Advisory })
 }
 
-// Only returns the evidence of some sources.
-func (f Fitness) Only(sources ...Source) Fitness {
+// only returns the evidence of some sources.
+func (f Fitness) only(sources ...Source) Fitness {
 	return slices.DeleteFunc(slices.Clone(f), func(e Evidence) bool { return !slices.Contains(sources, e.Source) })
 }
 
@@ -102,7 +104,7 @@ func (t *Table) Diversion(v *cluster.Service, node string) string {
 	if !v.IsPlainClone() {
 		return ""
 	}
-	if f := t.Faults(v, node).Only(Files, Probe); f.Diverts() {
+	if f := t.Faults(v, node).only(Files, Probe); f.Diverts() {
 		return f.Reason()
 	}
 	return ""

@@ -57,7 +57,7 @@ func DecideRecovery(x Situation) Decision {
 	for _, m := range others {
 		if x.State.Finding(m, x.Resource).Withdrawn() {
 			failing = append(failing, m)
-		} else if x.State.Presence(m, x.Resource) != cluster.Absent {
+		} else if table.works(x.Resource, m.Name) {
 			healthy = true
 		}
 		spare = spare || x.mayTakeOver(m, table.Faults(v, m.Name))
@@ -90,7 +90,7 @@ func DecideRecovery(x Situation) Decision {
 
 // mayTakeOver reports whether the cluster would try m, and nothing shows now that it would fail there.
 func (x Situation) mayTakeOver(m *cluster.Member, faults Fitness) bool {
-	return !faults.Only(Prepare, Validate, Check).Unfit() && m.Validation(x.Resource).State != cluster.ValidationExcluded &&
+	return !faults.only(Prepare, Validate, Check).Unfit() && m.Validation(x.Resource).State != cluster.ValidationExcluded &&
 		m.FailCount(cluster.Counter{Instance: x.Resource, Operation: "start"}) != cluster.Infinity
 }
 

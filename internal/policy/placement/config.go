@@ -32,16 +32,17 @@ func Config(s *cluster.State) *cluster.Config {
 	if s.Stop != nil {
 		c.Options = append(cluster.Overriding(settings.StopAll.As("true")), c.Options...)
 	}
-	c.Resources = withRollouts(s, adaptResources(s, c.Resources))
+	c.Resources = adaptResources(s, c.Resources)
 	banDrilledSpeaker(s, &c)
 	banRevoked(s, &c)
-	c.Locations = slices.Concat(c.Locations, syncGroupLocations(&c))
 	deferNewContainers(s, &c)
 	withRestarts(s, &c)
+	c.Locations = slices.Concat(c.Locations, syncGroupLocations(&c))
 	banBrokenSyncGroups(s, &c)
 	adaptStateless(s.Agreed(), &c)
 	s.Agreed().AdaptVMs(&c, func(id string) cluster.VMDefinition { return vmSize(s, id) })
 	placeVirtualIPs(s, &c)
+	withRollouts(s, &c) // last, because the steps above read only unconditional parameters
 	for _, m := range s.Moves {
 		for i := range s.Members {
 			node := &s.Members[i]

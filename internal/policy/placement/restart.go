@@ -21,7 +21,7 @@ func withRestarts(s *cluster.State, c *cluster.Config) {
 		v := s.Agreed().ServiceOf(x.Resource)
 		moved := slices.ContainsFunc(s.Moves, func(m cluster.Move) bool { return s.Agreed().ServiceOf(m.Resource) == v })
 		if s.Member(x.Node) != nil && !moved {
-			c.Locations = append(c.Locations, cluster.Location{ID: "restart-" + x.Resource + "-" + x.Node, Resource: x.Resource, Node: x.Node, Score: moveScore})
+			c.Locations = append(slices.Clip(c.Locations), cluster.Location{ID: "restart-" + x.Resource + "-" + x.Node, Resource: x.Resource, Node: x.Node, Score: moveScore})
 		}
 	}
 }
@@ -44,23 +44,38 @@ func withStopped(resources []cluster.Resource, id string, inside bool) []cluster
 // an instance, where it would start instead.
 func withRolling(s *cluster.State, c *cluster.Config, x cluster.Restart) {
 	v := s.Agreed().ServiceOf(x.Resource)
+	if v == nil || x.Step == cluster.RestartWaiting {
+		return
+	}
 	for i := range s.Members {
 		m := &s.Members[i]
-		if v != nil && !s.IsWitness(m) && (!slices.Contains(x.Rolling, m.Name) || m.Name == x.Node && x.Step == cluster.RestartStopping) {
-			c.Locations = append(c.Locations, cluster.Location{ID: "restart-" + x.Resource + "-" + m.Name, Resource: v.ID, Node: m.Name, Score: "-" + cluster.Infinity})
+		stops := m.Name == x.Node && x.Step == cluster.RestartStopping
+		hasInstance := slices.Contains(x.Rolling, m.Name) || slices.ContainsFunc(v.Parts, m.MayRun)
+		if !s.IsWitness(m) && (stops || !hasInstance) {
+			c.Locations = append(slices.Clip(c.Locations), cluster.Location{ID: "restart-" + x.Resource + "-" + m.Name, Resource: v.ID, Node: m.Name, Score: "-" + cluster.Infinity})
 		}
 	}
 }
 
 // withRollouts gives the scheduler the former parameters for the nodes that are held.
-func withRollouts(s *cluster.State, resources []cluster.Resource) []cluster.Resource {
+// Those of templates go into their primitives, so that they are held too.
+func withRollouts(s *cluster.State, c *cluster.Config) {
 	if len(s.Rollouts) == 0 {
-		return resources
+		return
 	}
+	c.Resources = withHeldParams(s, c.Resources)
+	c.Templates = slices.Clone(c.Templates)
+	for i := range c.Templates {
+		c.Templates[i].Params = nil
+	}
+}
+
+func withHeldParams(s *cluster.State, resources []cluster.Resource) []cluster.Resource {
 	resources = slices.Clone(resources)
 	for i := range resources {
 		r := &resources[i]
-		r.Children = withRollouts(s, r.Children)
+		r.Children = withHeldParams(s, r.Children)
+		r.Params = cluster.ParamSets(&s.Config, r)
 		if x := s.Rollout(r.ID); x != nil {
 			var former []cluster.AttrSet
 			for _, held := range x.Held {

@@ -20,21 +20,21 @@ func unfitBans(s *cluster.State, table *fitness.Table, now time.Time) (present, 
 			m := &s.Members[i]
 			for _, e := range table.Faults(v, m.Name) {
 				ban := cluster.SoftBan{Resource: e.Resource, Node: m.Name, Cause: cluster.BanUnfit}
-				switch {
+				switch obstacle := e.Obstacle(); {
 				case !slices.Contains(v.Parts, e.Resource), isSentTo(s, v, m.Name, e):
-				case e.Source == fitness.Prepare:
+				case obstacle == fitness.Unprepared:
 					ban.Cause = cluster.BanUnprepared
 					fallthrough
-				case e.Source == fitness.Validate, e.Source == fitness.Update, e.Source == fitness.Files && !m.MayRun(e.Resource):
+				case obstacle == fitness.Unstartable, obstacle == fitness.Outdated && !m.MayRun(e.Resource):
 					present = append(present, ban)
-				case e.Source == fitness.Start && (s.Agreed().StartFailureFatal || m.HistoryOf(e.Resource).StartedUnhealthy()):
+				case obstacle == fitness.FailedStart && (s.Agreed().StartFailureFatal || m.HistoryOf(e.Resource).StartedUnhealthy()):
 					if ban.Until = e.Failed.Add(cluster.FailureBan); m.HistoryOf(e.Resource).StartedUnhealthy() {
 						ban.Cause = cluster.BanUnhealthy
 					}
 					if m.FailCount(cluster.Counter{Instance: e.Resource, Operation: "start"}) != cluster.Infinity { // which excludes the node
 						starts = append(starts, ban)
 					}
-				case (e.Source == fitness.Gateway || e.Source == fitness.Probe || e.Source == fitness.Claim) && !isAnchored(s, m, e.Resource):
+				case obstacle == fitness.Unreachable && !isAnchored(s, m, e.Resource):
 					network = append(network, ban)
 				}
 			}

@@ -70,7 +70,7 @@ func placeVirtualIPs(s *cluster.State, c *cluster.Config) {
 func preferReadyInstances(s *cluster.State, table *fitness.Table, c *cluster.Config, address string, served *cluster.Service) bool {
 	ready := func(m *cluster.Member) bool { return s.ServesAll(m, served.Parts) }
 	healthy := func(m *cluster.Member) bool {
-		return !table.Faults(served, m.Name).Only(fitness.Check, fitness.Probe, fitness.Files).Diverts()
+		return !table.Faults(served, m.Name).RepelsAddress()
 	}
 	if prefer(s, c, address, "healthy", healthScore, healthy) {
 		prefer(s, c, address, "running", runningScore, ready)

@@ -3,12 +3,14 @@ package health
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"linuxha/internal/cluster"
 )
 
-// findIncompleteUpdates finds the rollouts that wait for an administrator.
-func findIncompleteUpdates(f *facts) (out []problem) {
+// findIncompleteUpdates finds the rollouts and rolling restarts that cannot go on.
+func findIncompleteUpdates(f *facts) []problem {
+	out := findWaitingRestarts(f)
 	for _, x := range f.State.Rollouts {
 		r := f.State.Config.FindResource(x.Resource)
 		p := problem{object: r.ID, resource: r.ID}
@@ -26,6 +28,10 @@ func findIncompleteUpdates(f *facts) (out []problem) {
 		if p.text == "" && len(x.Held) > 0 && f.State.UpdatePaused(r) {
 			p.text = fmt.Sprintf("%s keeps its former version, because it is unmanaged or in maintenance on a node", r.ID)
 			p.hint = "the update continues when the cluster manages all its instances again"
+		}
+		if x.Waits != "" {
+			p.text = fmt.Sprintf("the update of %s waits: %s", r.ID, x.Waits)
+			p.hint = "it continues by itself; 'ha config rollback' cancels it"
 		}
 		if p.text != "" {
 			out = append(out, p)
@@ -71,4 +77,19 @@ func (c *causes) missingImage(service string) string {
 		return fmt.Sprintf("no node has the image of %s (%s: %s)", r.ID, nodes[0], reports[0].Problem)
 	}
 	return ""
+}
+
+// usualWait is how long a turn may wait for the probes of the instance that was restarted before.
+const usualWait = 5 * time.Second
+
+func findWaitingRestarts(f *facts) (out []problem) {
+	for _, x := range f.State.Restarts {
+		waited := f.Time.Sub(x.Until) + x.Limit
+		out = append(out, when(x.Waits != "" && waited > usualWait, problem{
+			object: x.Resource, resource: x.Resource,
+			text: fmt.Sprintf("the restart of %s waits: %s", x.Resource, x.Waits),
+			hint: fmt.Sprintf("it continues by itself; 'ha resource start %s' cancels it", x.Resource),
+		})...)
+	}
+	return out
 }

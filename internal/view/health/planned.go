@@ -52,7 +52,9 @@ func (c *causes) servicesUnderWay() map[string]bool {
 		add(c.serviceOf(m.Resource))
 	}
 	for _, r := range c.Restarts {
-		add(c.serviceOf(r.Resource))
+		if r.Step != cluster.RestartWaiting {
+			add(c.serviceOf(r.Resource))
+		}
 	}
 	for _, x := range c.State.Rollouts {
 		if x.New { // it waits for its first pull

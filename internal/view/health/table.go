@@ -201,7 +201,7 @@ var table = []kind{
 	{code: "container-volume", severity: warning, find: findAnonymousVolumes,
 		meaning: "A container has data in an [anonymous volume](../concepts/containers.md#volumes), which its next start does not use.", action: "Stop it, copy the data into a directory of `volumes`, and start it. Then run the `podman rm` command of the hint."},
 	{code: "update-incomplete", severity: warning, delay: failover, find: findIncompleteUpdates,
-		meaning: "A [container](../concepts/containers.md#updates) still runs its former version, because of a maintenance, or because a pull or the rolling update has failed.", action: "Fix the cause that it names, or run `ha config rollback`."},
+		meaning: "A [rolling restart or update](../operate/maintenance.md#rolling-restart) waits, or has halted: no other instance is ready, the service is in maintenance, or a pull or a start has failed.", action: "Fix the cause that it names, or run `ha config rollback`."},
 	{code: "failure", severity: warning, flags: tabled | minor, find: findFailures,
 		meaning: "An operation has failed, and its fail count is in force.", action: "Fix the cause, then run `ha resource cleanup`."},
 

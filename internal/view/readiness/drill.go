@@ -52,15 +52,6 @@ func (m *Model) Drill(v *cluster.Service, fence bool) (d cluster.Drill, effects,
 		return d, nil, nil, hopeless("if "+s.Text, own)
 	}
 	d = cluster.Drill{Service: v.ID, Fence: fence, From: on[0], To: own.To[0]}
-	for _, id := range v.Parts {
-		served, _ := m.State.Behind(id)
-		if served == nil {
-			continue
-		}
-		if soon, _ := m.Serving(served); slices.Contains(soon, d.To) && !m.State.ServesAll(m.State.Member(d.To), served.Parts) {
-			return d, nil, nil, fmt.Errorf("%s is not ready on %s: run 'ha wait', then try again", served.ID, d.To)
-		}
-	}
 	if fence {
 		if !m.canFence(d.From) && !m.OnlyWatchdogFences(d.From) {
 			return d, nil, nil, fmt.Errorf("no fence device works for %s; see 'ha fence devices'", d.From)

@@ -1,6 +1,7 @@
 package readiness
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -19,7 +20,7 @@ func (m *Model) settleWithoutUnfitSpares() {
 	var later []fitness.Spare
 	for _, x := range append(m.fitness.UnfitSpares(), m.behindDeadLinks()...) {
 		switch at := (Place{x.Resource, x.Node}); {
-		case x.Source == fitness.Prepare: // the nodes' own answers are newer
+		case x.Obstacle() == fitness.Unprepared: // the nodes' own answers are newer
 		case m.Redefined[x.Resource] || m.Unable[at] != "":
 		case slices.ContainsFunc(m.State.ActiveOn(m.State.Config.FindResource(x.Resource)), m.State.Standby):
 			m.Unable[at] = x.Text
@@ -49,12 +50,12 @@ func (m *Model) behindDeadLinks() (spares []fitness.Spare) {
 			continue
 		}
 		holders := slices.DeleteFunc(slices.Clone(m.present), func(node string) bool { return m.up[Place{a.resource, node}] == cluster.Absent })
-		if len(holders) != 1 || m.fitness.Faults(v, holders[0]).Only(fitness.Gateway).Unfit() {
+		if len(holders) != 1 || m.fitness.Faults(v, holders[0]).Disconnected() {
 			continue
 		}
 		why := fmt.Sprintf("link %d is down between the nodes, so clients may not reach it there", a.link)
 		for _, node := range without(m.present, holders...) {
-			spares = append(spares, fitness.Spare{Node: node, Evidence: fitness.Evidence{Source: fitness.Gateway, Resource: a.resource, Verdict: fitness.Unfit, Text: why}})
+			spares = append(spares, fitness.Spare{Node: node, Evidence: fitness.DeadLink(a.resource, why)})
 		}
 	}
 	return spares
@@ -69,7 +70,7 @@ func (m *Model) unhealthy(v *cluster.Service, nodes ...string) string {
 	}
 	for _, node := range nodes {
 		for _, v := range services {
-			for _, e := range m.fitness.Faults(v, node).Only(fitness.Validate, fitness.Start, fitness.Check, fitness.Claim, fitness.Probe, fitness.Files) {
+			for _, e := range m.fitness.Faults(v, node).Unmodelled() {
 				if !e.Latent && !m.Redefined[e.Resource] {
 					return node + " is unfit: " + e.Text
 				}
@@ -102,7 +103,8 @@ func (m *Model) spares(s *Service) (all []report.NodeFitness) {
 				x.Faults = append(x.Faults, e.Text)
 			case e.Verdict == fitness.Unverified:
 				x.Unverified = append(x.Unverified, e.Text)
-			case !slices.Contains(x.Verified, source) && !f.Only(e.Source).Unfit():
+			case !slices.Contains(x.Verified, source) && !f.Refutes(e):
+				x.Claimed = cmp.Or(x.Claimed, e.Proven)
 				x.Verified = append(x.Verified, source)
 			}
 		}
@@ -114,11 +116,11 @@ func (m *Model) spares(s *Service) (all []report.NodeFitness) {
 // withAnswers adds the obstacles that the forecast has found by asking the nodes.
 func (m *Model) withAnswers(f fitness.Fitness, v *cluster.Service, node string) fitness.Fitness {
 	f = slices.DeleteFunc(f, func(e fitness.Evidence) bool {
-		return e.Source == fitness.Prepare && e.Verdict == fitness.Unfit && m.Unable[Place{e.Resource, node}] == ""
+		return e.Obstacle() == fitness.Unprepared && m.Unable[Place{e.Resource, node}] == ""
 	})
 	for _, id := range v.Parts {
 		if why := m.Unable[Place{id, node}]; why != "" && !f.Unfit() {
-			f = append(f, fitness.Evidence{Source: fitness.Prepare, Resource: id, Verdict: fitness.Unfit, Text: why})
+			f = append(f, fitness.MissingPrerequisite(id, why))
 		}
 	}
 	return f

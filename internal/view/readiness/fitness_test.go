@@ -95,7 +95,12 @@ func TestTheReportSaysWhatWasVerifiedOnEachSpare(t *testing.T) {
 	}
 	const want = "[{n2 unfit [prerequisites] [] [validate fails for web: web exited with 1]} {n3 fit [prerequisites validate] [] []} " +
 		"{n4 unverified [prerequisites] [the configuration of web (validate has not run yet)] []}]"
-	if s := assess(New(f), false).Services[0]; fmt.Sprint(s.Spares) != want || s.Next != "n3" {
+	s := assess(New(f), false).Services[0]
+	var got []string
+	for _, x := range s.Spares {
+		got = append(got, fmt.Sprintf("{%s %s %v %v %v}", x.Node, x.Verdict, x.Verified, x.Unverified, x.Faults))
+	}
+	if fmt.Sprint(got) != want || s.Next != "n3" {
 		t.Errorf("next is %s, of %v", s.Next, s.Spares)
 	}
 }

@@ -9,7 +9,6 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/cluster/settings"
-	"linuxha/internal/policy/fitness"
 )
 
 // holder returns the node that has a VRRP address by up: the present holder if it is still fit, else the
@@ -38,7 +37,7 @@ func (m *Model) cutOff(v *cluster.Service, node string, left []string) string {
 	ip, bits, _ := strings.Cut(m.param(v, "address"), "/")
 	link, holders := m.linkOf(ip, bits), m.Holders[v.ID]
 	unplugged := func(node string) bool {
-		return m.broken.unplugs(node, link) || m.fitness.Faults(v, node).Only(fitness.Gateway).Unfit()
+		return m.broken.unplugs(node, link) || m.fitness.Faults(v, node).Disconnected()
 	}
 	// A node that hears no advertisements also holds the address. Of several holders it is the one
 	// that reaches no other speaker; in a pair it may be either one.

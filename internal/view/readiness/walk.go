@@ -80,7 +80,7 @@ func (r *recovery) stepsOf(a *cluster.Action, begin, end moment) (steps []step) 
 	case cluster.ActionDemote:
 		return []step{{begin, at, cluster.Present}}
 	case cluster.ActionStart, cluster.ActionMigrateFrom:
-		if r.m.fitness.StartFails(a.Resource, a.Node) && !r.m.Redefined[a.Resource] {
+		if !r.m.fitness.CanStart(a.Resource, a.Node) && !r.m.Redefined[a.Resource] {
 			return nil
 		}
 		return []step{{end, at, cluster.Present}}

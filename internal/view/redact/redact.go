@@ -201,6 +201,14 @@ func Drop(part any) {
 		x.Params, x.Meta, x.OpDigest, x.RestartDigest = nil, nil, "", ""
 	case *cluster.HistoryEntry:
 		x.OpDigest, x.RestartDigest, x.SecureDigest = "", "", ""
+	case *cluster.HeldVersion: // only its agent knows which are private
+		for _, set := range x.Params {
+			for i := range set.Pairs {
+				if set.Pairs[i].Name != cluster.ImageParam {
+					hide(&set.Pairs[i].Value)
+				}
+			}
+		}
 	case *cluster.DeviceState:
 		x.Digest = ""
 	case *cluster.Removal:

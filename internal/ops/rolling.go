@@ -1,0 +1,103 @@
+package ops
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/policy/fitness"
+)
+
+// nextStop returns the leader's next decision on a rolling restart or a rollout, or nil if the state
+// has them all. Before FormatGuard, Apply decides these.
+func nextStop(s *cluster.State, now time.Time) []cluster.Command {
+	for _, x := range s.Restarts {
+		if x.Step != cluster.RestartWaiting {
+			continue
+		}
+		turn := &cluster.Turn{Restart: x.ID, Resource: x.Resource, Node: x.Node, Waits: whyWait(s, x, now)}
+		if isNews(turn.Waits, x.Waits) {
+			return Guarded(s, x.Node, cluster.Command{Turn: turn})
+		}
+	}
+	decided := map[*cluster.Service]bool{} // the members of a group change together
+	for _, x := range cluster.DueRollouts(s) {
+		v := s.Agreed().ServiceOf(x.Resource)
+		if decided[v] {
+			continue
+		}
+		decided[v] = true
+		step, node := rolloutStep(s, v, s.RecoversFirst(&x), now)
+		if isNews(step.Waits, x.Waits) {
+			return Guarded(s, node, cluster.Command{Rollout: &step})
+		}
+	}
+	return nil
+}
+
+// isNews reports whether a workflow goes on, or waits for another reason than the recorded one.
+func isNews(waits, recorded string) bool { return waits == "" || cluster.Shortened(waits) != recorded }
+
+// rolloutStep decides how the rollouts of a service go on, and at which node.
+func rolloutStep(s *cluster.State, v *cluster.Service, first string, now time.Time) (step cluster.RolloutStep, node string) {
+	step.Service = v.ID
+	active := s.ActiveOn(s.Config.FindResource(v.ID))
+	if !slices.ContainsFunc(active, func(node string) bool { return cluster.HoldsFormer(s, v, node) }) {
+		return step, ""
+	}
+	x := cluster.RollingUpdate(s, v, turnOrder(s, v, active), first)
+	if len(x.Rolling) == 1 && hasOneInstance(s, v, now) {
+		x.Rolling = nil
+	}
+	x.Node = cmp.Or(x.Node, active[0])
+	if x.Step == cluster.RestartStopping {
+		step.Waits = whyWait(s, x, now)
+	}
+	if step.Waits == "" && x.Rolling != nil {
+		step.Restart = &x
+	}
+	return step, x.Node
+}
+
+// hasOneInstance reports whether a clone would have no second instance even if all nodes were well.
+func hasOneInstance(s *cluster.State, v *cluster.Service, now time.Time) bool {
+	ideal, err := planWithoutFaults(s, now)
+	return err == nil && len(plannedOn(ideal, v.Parts[0])) <= 1
+}
+
+// whyWait returns why a restart must not stop its instance on x.Node now, or "".
+func whyWait(s *cluster.State, x cluster.Restart, now time.Time) string {
+	if m := s.Member(x.Node); m != nil && m.State != cluster.NodeOnline {
+		return fmt.Sprintf("%s is %s", m.Name, m.State)
+	}
+	stop := fitness.Stop{Purpose: fitness.ToRoll, Service: s.Agreed().ServiceOf(x.Resource), Node: x.Node, CanWait: true}
+	if x.Rolling == nil {
+		stop.Purpose = fitness.ToInterrupt
+	}
+	x.Step = cluster.RestartStopping
+	next := *s
+	next.Restarts = append(slices.Clip(s.Restarts), x) // its waiting form asks nothing of the scheduler
+	return guardStep(s, &next, stop, now)
+}
+
+// turnOrder puts the instances that do not serve first, so that one that does not recover halts the
+// restart before a working one stops. Absent nodes come last, so that they hold up no other.
+func turnOrder(s *cluster.State, v *cluster.Service, nodes []string) []string {
+	table := fitness.In(s)
+	var broken, unfit, serving, absent []string
+	for _, node := range nodes {
+		switch m := s.Member(node); {
+		case m.State != cluster.NodeOnline:
+			absent = append(absent, node)
+		case !s.ServesAll(m, v.Parts):
+			broken = append(broken, node)
+		case !table.Serves(v, node):
+			unfit = append(unfit, node)
+		default:
+			serving = append(serving, node)
+		}
+	}
+	return slices.Concat(broken, unfit, serving, absent)
+}

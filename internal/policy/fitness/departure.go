@@ -1,0 +1,115 @@
+package fitness
+
+import (
+	"slices"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
+	"linuxha/internal/policy/portprobe"
+)
+
+// departure has what the rules of MayStop need to know: which instances a stop takes off its node,
+// and which others replace them.
+type departure struct {
+	*Table
+	Stop
+	before, after outcome
+}
+
+// outcome is a plan by primitive: the nodes on which each runs afterwards, and those where it stops.
+type outcome struct{ placed, promoted, stopped map[string][]string }
+
+func newDeparture(t *Table, x Stop) departure {
+	return departure{t, x, outcomeOf(x.Before), outcomeOf(x.After)}
+}
+
+func outcomeOf(plan *cluster.Plan) outcome {
+	o := outcome{map[string][]string{}, map[string][]string{}, map[string][]string{}}
+	for _, p := range plan.Placements {
+		nodes := cluster.NodesAfter(p)
+		o.placed[p.Resource] = append(o.placed[p.Resource], nodes...)
+		if p.Blocked || p.Role == settings.RolePromoted.String() {
+			o.promoted[p.Resource] = append(o.promoted[p.Resource], nodes...)
+		}
+	}
+	for i := range plan.Actions {
+		if a := &plan.Actions[i]; a.Kind == cluster.ActionStop {
+			id := cluster.ConfiguredID(a.Resource)
+			o.stopped[id] = append(o.stopped[id], a.Node)
+		}
+	}
+	return o
+}
+
+// rolls reports whether it is a primitive's turn in a rolling restart.
+func (d departure) rolls(id string) bool {
+	return d.Purpose == ToRoll && d.s.Agreed().ServiceOf(id) == d.Service
+}
+
+// leaves reports whether it is this stop that takes a primitive, or its primary role, off the node.
+// A turn counts even if the plan cannot carry it out yet.
+func (d departure) leaves(id string) bool {
+	loses := func(before, after []string) bool {
+		return slices.Contains(before, d.Node) && !slices.Contains(after, d.Node)
+	}
+	return d.rolls(id) || loses(d.before.placed[id], d.after.placed[id]) || loses(d.before.promoted[id], d.after.promoted[id])
+}
+
+func (d departure) isPrimary(id string) bool {
+	m := d.s.Member(d.Node)
+	return m != nil && d.s.Presence(m, id) == cluster.Primary
+}
+
+// endsServing reports whether the node serves the clients that need all of some primitives, and the
+// stop ends that.
+func (d departure) endsServing(ids []string) bool {
+	idle := func(id string) bool { return d.servesNothing(id, d.Node) }
+	return slices.ContainsFunc(ids, d.leaves) && !slices.ContainsFunc(ids, idle)
+}
+
+// movesAlone reports whether a primitive has a single instance, which goes to one of the nodes.
+func (d departure) movesAlone(id string, nodes []string) bool {
+	getsIt := func(node string) bool { return slices.Contains(d.after.placed[id], node) }
+	return len(d.peers(id)) == 0 && slices.ContainsFunc(nodes, getsIt)
+}
+
+// peers lists the other nodes that have an instance, or get one without the stop.
+func (d departure) peers(id string) []string {
+	return d.others(slices.Concat(d.before.placed[id], d.s.ActiveOn(d.s.Config.FindResource(id))))
+}
+
+func (d departure) others(nodes []string) []string {
+	nodes = slices.Compact(slices.Sorted(slices.Values(nodes)))
+	return slices.DeleteFunc(nodes, func(node string) bool { return node == d.Node })
+}
+
+func (d departure) replacedOnOneOf(nodes []string, ids ...string) bool {
+	return slices.ContainsFunc(nodes, func(node string) bool { return d.replacedOn(node, ids...) })
+}
+
+// replacedOn reports whether primitives work on a node, stay there, and are no worse than those that stop.
+func (d departure) replacedOn(node string, ids ...string) bool {
+	for _, id := range ids {
+		stays := slices.Contains(d.after.placed[id], node) && !slices.Contains(d.before.stopped[id], node)
+		if !stays || !d.works(id, node) || d.isWorse(id, node) {
+			return false
+		}
+	}
+	return true
+}
+
+// isWorse ignores a fault that both nodes have, because the stop may be its repair.
+func (d departure) isWorse(id, node string) bool {
+	v := d.s.Agreed().ServiceOf(id)
+	own := d.Faults(v, d.Node)
+	for _, e := range d.Faults(v, node) {
+		if e.disqualifies() && !own.Refutes(e) {
+			return true
+		}
+	}
+	if d.s.Agreed().IsReplicated(id) && slices.Contains(d.s.ReplicationContext(id).NeverPrimary, node) {
+		return true
+	}
+	ports := func(node string) portprobe.Verdict { return portprobe.Node(d.s, v, node).Verdict }
+	return d.CanWait && ports(node) == portprobe.Pending && ports(d.Node) == portprobe.Open
+}

@@ -1,0 +1,116 @@
+package fitness
+
+import (
+	"fmt"
+	"slices"
+
+	"linuxha/internal/cluster"
+)
+
+// The questions that other packages ask. Only this package decides which sources answer them.
+
+// Serves reports whether a node's instance of a service works, is meant to stay, and has no known fault.
+func (t *Table) Serves(v *cluster.Service, node string) bool {
+	fails := func(id string) bool { return !t.works(id, node) }
+	return v != nil && !slices.ContainsFunc(v.Parts, fails) && !t.Faults(v, node).Unfit()
+}
+
+// ServesBesides reports whether any other node Serves.
+func (t *Table) ServesBesides(v *cluster.Service, node string) bool {
+	return slices.ContainsFunc(t.s.Members, func(m cluster.Member) bool { return m.Name != node && t.Serves(v, m.Name) })
+}
+
+// works reports whether a primitive is known to run on a node and to pass its checks, and is meant to stay.
+func (t *Table) works(id, node string) bool {
+	m := t.s.Member(node)
+	if m == nil || m.State != cluster.NodeOnline || t.s.StopIsPlanned(node, id) {
+		return false
+	}
+	return t.s.ServesAll(m, []string{id}) && slices.Contains(t.s.ActiveOn(t.s.Config.FindResource(id)), node)
+}
+
+// servesNothing reports whether a primitive is shown to have no clients on a node. That is not the
+// opposite of Serves: an instance with a lesser fault may be the best that is left.
+func (t *Table) servesNothing(id, node string) bool {
+	m := t.s.Member(node)
+	return m == nil || !t.runs(m, id) || t.Faults(t.s.Agreed().ServiceOf(id), node).only(Check, Gateway, Probe).Diverts()
+}
+
+// shareClients reports whether a resource belongs to v, to a virtual IP of v, or to the service behind v.
+func (t *Table) shareClients(v *cluster.Service, id string) bool {
+	other := t.s.Agreed().ServiceOf(id)
+	return v == other || slices.Contains(t.behind[v], other) || slices.Contains(t.behind[other], v)
+}
+
+// CanStart is false if the last start of a primitive on a node has failed, or validate does.
+func (t *Table) CanStart(id, node string) bool {
+	m := t.s.Member(node)
+	return m == nil || t.s.Agreed().ServiceOf(id) == nil || len(t.startFaults(m, id).only(Validate, Start)) == 0
+}
+
+// Invalid describes how validate fails for a primitive on a node, or returns "".
+func (t *Table) Invalid(id, node string) string {
+	for _, e := range t.Faults(t.s.Agreed().ServiceOf(id), node).only(Validate) {
+		if e.Resource == id {
+			return fmt.Sprintf("on %s, %s; it would not start again, so correct its configuration first", node, e.Text)
+		}
+	}
+	return ""
+}
+
+// Disconnected reports whether the node has lost the clients' network.
+func (f Fitness) Disconnected() bool { return f.only(Gateway).Unfit() }
+
+// Firewalled reports whether the Reason is a closed port.
+func (f Fitness) Firewalled() bool { return f.Unfit() && f.only(Probe).Reason() == f.Reason() }
+
+// MissingPrerequisites returns the faults that not even a forced move overcomes.
+func (f Fitness) MissingPrerequisites() Fitness { return f.only(Prepare) }
+
+// RepelsAddress reports whether a virtual IP should prefer another instance of the clone. The network
+// and the claim have scores of their own.
+func (f Fitness) RepelsAddress() bool { return f.only(Check, Probe, Files).Diverts() }
+
+// Unmodelled returns the faults that a forecast does not derive from its own model.
+func (f Fitness) Unmodelled() Fitness { return f.only(Validate, Start, Check, Claim, Probe, Files) }
+
+// Refutes reports whether the source of e makes this node unfit.
+func (f Fitness) Refutes(e Evidence) bool { return f.only(e.Source).Unfit() }
+
+// Obstacle is how a fault keeps a service with a single instance off a node.
+type Obstacle int
+
+const (
+	NoObstacle  Obstacle = iota // recovery or replication deals with it
+	Unprepared                  // the node lacks a prerequisite
+	Unstartable                 // a start is expected to fail
+	Outdated                    // it would start with former files
+	FailedStart
+	Unreachable // clients would not arrive
+)
+
+// Obstacle classifies a fault.
+func (e Evidence) Obstacle() Obstacle {
+	if e.Verdict != Unfit {
+		return NoObstacle
+	}
+	switch e.Source {
+	case Prepare:
+		return Unprepared
+	case Validate, Update:
+		return Unstartable
+	case Files:
+		return Outdated
+	case Start:
+		return FailedStart
+	case Gateway, Probe, Claim:
+		return Unreachable
+	}
+	return NoObstacle
+}
+
+// MissingPrerequisite is such a fault that a forecast has found by asking the node.
+func MissingPrerequisite(id, why string) Evidence { return fault(Prepare, id, "%s", why) }
+
+// DeadLink is the fault of a node that a forecast finds to be off the network of a virtual IP.
+func DeadLink(id, why string) Evidence { return fault(Gateway, id, "%s", why) }

@@ -1,0 +1,227 @@
+package fitness
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"linuxha/internal/cluster"
+)
+
+// Stop is a planned stop of instances on one node.
+type Stop struct {
+	Purpose Purpose
+	Node    string
+	// Service is the one that is restarted, if any.
+	Service *cluster.Service
+	// Before and After are the scheduler's plans without and with the stop.
+	Before, After *cluster.Plan
+	// CanWait: the question will be repeated, so probes that are under way get their time.
+	CanWait bool
+}
+
+// Purpose is what a stop is for.
+type Purpose int
+
+const (
+	ToLeave     Purpose = iota // a move, ban, drill or safe standby
+	ToReboot                   // the drain of a rolling reboot
+	ToRoll                     // a turn of a rolling restart, for which another instance must serve
+	ToRestart                  // the restart of the only running instance, unless there should be another
+	ToInterrupt                // a restart whose downtime is expected
+)
+
+func (p Purpose) restarts() bool { return p == ToRoll || p == ToRestart || p == ToInterrupt }
+
+// Objection is one reason against a stop.
+type Objection struct {
+	Ground   Ground
+	Resource string // a primitive
+	Text     string
+}
+
+// Ground is the kind of an objection.
+type Ground int
+
+const (
+	Busy           Ground = iota // another workflow has the service
+	WouldNotStart                // the restarted instance would stay down
+	SpareFailed                  // the other instance has failed, and does not return by itself
+	NoReplacement                // no other instance is ready
+	UnfitSuccessor               // only unfit nodes would be left
+)
+
+// Objections are all reasons against a stop, in the order of their grounds.
+type Objections []Objection
+
+// Reason returns the first one, or "".
+func (all Objections) Reason() string {
+	if len(all) == 0 {
+		return ""
+	}
+	return all[0].Text
+}
+
+// On returns those on one ground.
+func (all Objections) On(ground Ground) Objections {
+	return slices.DeleteFunc(slices.Clone(all), func(o Objection) bool { return o.Ground != ground })
+}
+
+// Concern reports whether one of them is about a primitive.
+func (all Objections) Concern(id string) bool {
+	return slices.ContainsFunc(all, func(o Objection) bool { return o.Resource == id })
+}
+
+// MayStop decides every planned stop, when it is due. It returns no objection if the stop is safe.
+// Failovers, recoveries, shutdowns, 'ha resource stop' and plain standbys never wait for it.
+func (t *Table) MayStop(x Stop) (all Objections) {
+	d := newDeparture(t, x)
+	object := func(ground Ground, id, text string) {
+		if text != "" {
+			all = append(all, Objection{ground, id, text})
+		}
+	}
+	for _, v := range t.s.Agreed().Services() {
+		for _, id := range v.Parts {
+			if !d.leaves(id) {
+				continue
+			}
+			if x.Purpose.restarts() {
+				object(WouldNotStart, id, t.Invalid(id, x.Node))
+			}
+			object(UnfitSuccessor, id, d.unfitSuccessor(v, id))
+			if t.servesNothing(id, x.Node) {
+				continue
+			}
+			object(Busy, id, d.otherWorkflow(v))
+			object(SpareFailed, id, d.failedSpare(v, id))
+			object(NoReplacement, id, d.lastInstance(v, id))
+		}
+	}
+	for _, ip := range t.s.Config.VirtualIPs() {
+		if x.Purpose != ToInterrupt {
+			object(NoReplacement, ip.ID, cmp.Or(d.unservedAddress(ip), d.unclaimableAddress(ip)))
+		}
+	}
+	slices.SortStableFunc(all, func(a, b Objection) int { return cmp.Compare(a.Ground, b.Ground) })
+	return all
+}
+
+// otherWorkflow names the one that has a service. One that waits or has halted holds nothing.
+func (d departure) otherWorkflow(v *cluster.Service) string {
+	if d.s.Reboot.Active() && d.Purpose != ToReboot {
+		return "a rolling reboot is under way"
+	}
+	if x := d.s.OpenDrill(); x != nil && (x.Concerns(v.ID) || d.shareClients(v, x.Service)) {
+		return "a drill of " + x.Service + " is under way"
+	}
+	for _, x := range d.s.Restarts {
+		if x.Step != cluster.RestartWaiting && d.shareClients(v, x.Resource) {
+			return "a restart of " + x.Resource + " is under way"
+		}
+	}
+	return ""
+}
+
+// failedSpare keeps a restart that has halted from being repeated on the last instance: the cause of
+// the halt would take the service down.
+func (d departure) failedSpare(v *cluster.Service, id string) string {
+	if d.Purpose != ToRestart || v != d.Service {
+		return ""
+	}
+	isOwn := func(instance string) bool { return cluster.ConfiguredID(instance) == id }
+	for i := range d.s.Members {
+		m := &d.s.Members[i]
+		if m.Name != d.Node && slices.ContainsFunc(cluster.FailingOn(m), isOwn) {
+			return fmt.Sprintf("%s has the only instance of %s that serves clients; "+
+				"repair the one on %s first, and run 'ha resource cleanup %[2]s'", d.Node, v.ID, m.Name)
+		}
+	}
+	return ""
+}
+
+// lastInstance finds a clone that loses its only working instance. One that has no second instance
+// moves like a primitive, with the downtime that users expect of that.
+func (d departure) lastInstance(v *cluster.Service, id string) string {
+	hasInstances := v.Kind == cluster.Clone || v.VRRP
+	isReplica := v.Promotable && !d.isPrimary(id) // clients use the primary
+	if !hasInstances || isReplica || d.Purpose == ToInterrupt {
+		return ""
+	}
+	switch peers := d.peers(id); {
+	case d.replacedOnOneOf(peers, id):
+	case len(peers) > 0:
+		return fmt.Sprintf("%s works only on %s, and is not ready on %s", id, d.Node, strings.Join(peers, ", "))
+	case d.rolls(id):
+		return fmt.Sprintf("%s works only on %s", id, d.Node)
+	}
+	return ""
+}
+
+// unfitSuccessor finds a primitive that leaves a fit node for unfit ones.
+func (d departure) unfitSuccessor(v *cluster.Service, id string) string {
+	successors := d.after.placed[id]
+	if d.isPrimary(id) {
+		successors = d.after.promoted[id]
+	}
+	fit := func(node string) bool { return !d.Faults(v, node).Unfit() }
+	if len(successors) == 0 || !fit(d.Node) || slices.ContainsFunc(successors, fit) {
+		return ""
+	}
+	return fmt.Sprintf("%s would be left on %s, which is unfit: %s", id, successors[0], d.Faults(v, successors[0]).Reason())
+}
+
+// unservedAddress finds a virtual IP that is left without a node on which the clone behind it works.
+func (d departure) unservedAddress(ip cluster.VirtualIP) string {
+	served, balanced := d.s.Behind(ip.ID)
+	if !served.IsPlainClone() {
+		return ""
+	}
+	needs := append(slices.Clip(served.Parts), ip.ID)
+	if !d.endsServing(needs) {
+		return ""
+	}
+	if !ip.VRRP { // it starts there after the stop
+		needs = served.Parts
+	}
+	holders, peers := d.others(d.after.placed[ip.ID]), d.peers(served.Parts[0])
+	mayRecover := func(node string) bool {
+		return !d.replacedOn(node, served.Parts...) || d.Faults(d.s.Agreed().ServiceOf(ip.ID), node).Unfit()
+	}
+	waitingHelps := len(peers) > 0 && len(holders) > 0 || slices.ContainsFunc(peers, mayRecover)
+	getsShare := func(node string) bool {
+		return d.replacedOn(node, served.Parts...) && !d.s.BalancersSkip(d.s.Member(node), served.ID)
+	}
+	switch {
+	case d.Purpose.restarts() && !waitingHelps:
+	case len(holders) == 0:
+		return "no other node can hold " + ip.ID
+	case d.movesAlone(served.Parts[0], holders):
+	case !d.replacedOnOneOf(holders, needs...):
+		return fmt.Sprintf("%s would move to %s, which is not ready to serve %s", ip.ID, strings.Join(holders, " or "), served.ID)
+	case balanced && !d.leaves(ip.ID) && !slices.ContainsFunc(peers, getsShare):
+		return fmt.Sprintf("the balancer of %s reaches no other instance of %s", ip.ID, served.ID)
+	}
+	return ""
+}
+
+// unclaimableAddress finds a virtual IP whose next holder may have no access to the provider.
+func (d departure) unclaimableAddress(ip cluster.VirtualIP) string {
+	if !ip.Claimed || d.s.Undelivered(ip.ID, d.Node) {
+		return ""
+	}
+	needs := []string{ip.ID}
+	if served, balanced := d.s.Behind(ip.ID); served != nil && !balanced { // the address follows it
+		needs = append(needs, served.Parts...)
+	}
+	if !d.endsServing(needs) {
+		return ""
+	}
+	for _, node := range d.others(d.after.placed[ip.ID]) {
+		if m := d.s.Member(node); m != nil && m.Claim(ip.ID).Unverified != "" {
+			return fmt.Sprintf("%s would move to %s, which may be unable to claim it (%s)", ip.ID, node, m.Claim(ip.ID).Unverified)
+		}
+	}
+	return ""
+}
