@@ -1,6 +1,7 @@
 package daemon
 
 import (
+	"context"
 	"net/netip"
 	"path/filepath"
 	"slices"
@@ -13,6 +14,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/host/cadence"
+	"linuxha/internal/policy/fitness"
 	"linuxha/internal/view/status"
 )
 
@@ -138,11 +140,7 @@ func (b *balancing) run(op event.Operation) {
 			ctx, cancel := l.context()
 			defer cancel()
 			if b.isPlanned(op) {
-				noticed := time.Now().Add(notice) // a health port returns 503 from the order on
-				b.Drain(ctx, served.ID, mayWait)
-				for time.Now().Before(noticed) && ctx.Err() == nil && mayWait() && b.servesElsewhere(served) {
-					time.Sleep(balancer.Poll)
-				}
+				b.drain(ctx, served, notice, mayWait)
 			}
 			l.do(func() { l.runner.Run(op) })
 		}()
@@ -151,9 +149,19 @@ func (b *balancing) run(op event.Operation) {
 	}
 }
 
-func (b *balancing) servesElsewhere(v *cluster.Service) bool {
-	state, local := b.l.d.State()
-	return slices.ContainsFunc(state.Facts.Service(v).On, func(node string) bool { return node != local.Node })
+// drain waits for the clients of an instance to leave. That ends if the other instances fail
+// meanwhile, because their recovery and the restart of this one wait for the stop.
+func (b *balancing) drain(ctx context.Context, v *cluster.Service, notice time.Duration, mayWait func() bool) {
+	replaced := func() bool {
+		state, local := b.l.d.State()
+		return fitness.In(state).ServesBesides(v, local.Node)
+	}
+	noticed := time.Now().Add(notice) // a health port returns 503 from the order on
+	wasLast := !replaced()
+	b.Drain(ctx, v.ID, func() bool { return mayWait() && (wasLast || replaced()) })
+	for time.Now().Before(noticed) && ctx.Err() == nil && mayWait() && replaced() {
+		time.Sleep(balancer.Poll)
+	}
 }
 
 // isPlanned reports whether an administrator has asked for a stop. The leader can order it before

@@ -11,6 +11,7 @@ import (
 	"linuxha/internal/agent/check"
 	"linuxha/internal/cluster"
 	"linuxha/internal/daemon/files"
+	"linuxha/internal/policy/fitness"
 )
 
 const (
@@ -95,9 +96,11 @@ func (f fileService) Checks(ctx context.Context, resource string, hasNewFiles bo
 		return func() (string, error) { return "", errRestarting }
 	}
 	state, primitives := f.primitives(resource)
+	_, local := f.d.State()
+	service := state.Agreed().ServiceOf(resource)
+	suspect := hasNewFiles && local.Quorate && fitness.In(state).ServesBesides(service, local.Node)
 	for _, r := range primitives {
 		active, promoted := l.checks.Runs(r.ID)
-		suspect, service := hasNewFiles && f.healthyElsewhere(r.ID), state.Agreed().ServiceOf(r.ID)
 		restarting := service != nil && service.IsPlainClone() && l.checks.Findings()[r.ID].Withdrawn()
 		if !active && !(suspect && restarting) {
 			continue
@@ -124,11 +127,13 @@ func (f fileService) Checks(ctx context.Context, resource string, hasNewFiles bo
 	return func() (string, error) { return note, awaitChecks(ctx, passing) }
 }
 
-func (f fileService) healthyElsewhere(id string) bool {
+// Serves goes by the last known placement if there is no quorum.
+func (f fileService) Serves(resource, node string) bool {
 	state, local := f.d.State()
-	return local.Quorate && slices.ContainsFunc(state.Members, func(m cluster.Member) bool {
-		return m.Name != local.Node && m.State == cluster.NodeOnline && m.MayRun(id) && state.Finding(&m, id).State == ""
-	})
+	if !local.Quorate {
+		return f.Load(resource, node) > 0
+	}
+	return fitness.In(state).Serves(state.Agreed().ServiceOf(resource), node)
 }
 
 func awaitChecks(ctx context.Context, checks []func() (reason string)) error {

@@ -33,6 +33,8 @@ type Service interface {
 	Checks(ctx context.Context, resource string, hasNewFiles bool) func() (note string, err error)
 	// Load ranks a node by how much clients depend on it. It is 0 where the resource does not run.
 	Load(resource, node string) int
+	// Serves reports whether the resource works on a node.
+	Serves(resource, node string) bool
 }
 
 // Options connect a Keeper to the daemon.

@@ -161,19 +161,20 @@ func (p *push) plan() (needed bool, refusal error) {
 	}
 	if needed {
 		plan.Version, refusal = p.version.Number, errors.Join(refusal, p.checkMaintenance())
-		plan.Warning = p.warnOfNoSpare()
+		plan.Warning = p.warning()
 	}
 	p.tell(client.FilesUpdate{Plan: plan})
 	return needed, refusal
 }
 
-func (p *push) warnOfNoSpare() string {
+// warning never becomes a refusal: a reload stops nothing, and the push may be the repair.
+func (p *push) warning() string {
 	resource := p.own.block.Resource
-	running := slices.DeleteFunc(slices.Clone(p.members), func(m *member) bool { return p.own.Service.Load(resource, m.node) == 0 })
-	if len(running) != 1 {
+	serving := slices.DeleteFunc(slices.Clone(p.members), func(m *member) bool { return !p.own.Service.Serves(resource, m.node) })
+	if len(serving) != 1 {
 		return ""
 	}
-	return fmt.Sprintf("only %s runs %s, so no spare can try these files first", running[0].node, resource)
+	return fmt.Sprintf("only %s serves %s, so no spare can try these files first", serving[0].node, resource)
 }
 
 // checkMaintenance refuses the whole push: leaving a node out would make it unfit, and move its clients.

@@ -186,3 +186,5 @@ func (h *host) Reload(context.Context, string) (Reloaded, error) {
 	_, err := h.reject("unloadable")
 	return Reloaded{Stale: h.stale}, err
 }
+
+func (h *host) Serves(resource, node string) bool { return h.Load(resource, node) > 0 }
