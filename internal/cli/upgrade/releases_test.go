@@ -46,6 +46,9 @@ func TestFromEachRelease(t *testing.T) {
 			if r.format >= databaseFormat {
 				t.Run("two nodes with a database", func(t *testing.T) { twoNodes(t, old) })
 			}
+			if r.format >= cluster.FormatRestartFindings {
+				t.Run("during a rolling restart", func(t *testing.T) { duringRestart(t, old) })
+			}
 		})
 	}
 }
