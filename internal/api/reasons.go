@@ -21,5 +21,5 @@ func (s *server) reasons(w http.ResponseWriter, r *http.Request) {
 		refuse(w, &client.Refusal{Text: err.Error()})
 		return
 	}
-	answer(w, http.StatusOK, status.ReasonsOf(found, p))
+	answer(w, http.StatusOK, status.ReasonsOf(&view.Status, found, p))
 }

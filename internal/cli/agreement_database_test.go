@@ -15,6 +15,7 @@ import (
 	"linuxha/internal/core/event"
 	"linuxha/internal/view/health"
 	"linuxha/internal/view/readiness"
+	"linuxha/internal/view/status"
 )
 
 var (
@@ -175,6 +176,12 @@ func TestExplainNamesTheFaultBehindAnAddress(t *testing.T) {
 	printReasons(&out, style{}, &v.Status, v.Resource("orders-address"), nil)
 	if want := "orders-address is started on alpha, but its service is down: orders takes no commits\n"; out.String() != want {
 		t.Errorf("got %q, want %q", &out, want)
+	}
+	plan := &cluster.Plan{Reasons: []cluster.Reason{{Instance: "orders-address", Node: "alpha"}}}
+	out.Reset()
+	err := printJSON(&out, status.ReasonsOf(&v.Status, v.Resource("orders-address"), plan))
+	if err != nil || !strings.Contains(out.String(), `"outage": "its service is down: orders takes no commits"`) {
+		t.Errorf("with --json: %s, %v", &out, err)
 	}
 }
 

@@ -39,7 +39,7 @@ func newExplain() *cobra.Command {
 		if err != nil {
 			return fmt.Errorf("explain %s: %w", r.ID, err)
 		}
-		reasons := status.ReasonsOf(r, p.Plan)
+		reasons := status.ReasonsOf(now, r, p.Plan)
 		if !now.Quorate {
 			for i := range reasons {
 				reasons[i].Summary = fmt.Sprintf("%s has no quorum, so nothing is started; %s", now.Node, reasons[i].Summary)

@@ -24,7 +24,7 @@ func TestExplain(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		printReasons(&out, style{}, &client.Status{}, r, status.ReasonsOf(r, plan))
+		printReasons(&out, style{}, &client.Status{}, r, status.ReasonsOf(&client.Status{}, r, plan))
 		out.WriteString("\n")
 	}
 	golden(t, "explain.txt", out.String())

@@ -185,17 +185,8 @@ func whereabouts(r *client.Resource) string {
 
 // outageNote continues a sentence about a resource that runs, if its clients are not served.
 func outageNote(s *client.Status, r *client.Resource) string {
-	i := slices.IndexFunc(s.Services, func(x client.ServiceStatus) bool { return x.ID == r.ID || slices.Contains(x.Members, r.ID) })
-	if i < 0 || len(s.Services[i].On) == 0 {
-		return ""
-	}
-	switch x, d := s.Services[i], s.Database(r.ID); {
-	case x.Unserved != "":
-		return ", but its service is down: " + x.Unserved
-	case x.State == client.ServiceDown:
-		return ", but its service is down; see 'ha status'"
-	case d != nil && d.AddressDown != "":
-		return ", but its virtual IP " + d.AddressDown + " is down"
+	if outage := status.OutageOf(s, r); outage != "" {
+		return ", but " + outage
 	}
 	return ""
 }

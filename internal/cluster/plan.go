@@ -109,6 +109,8 @@ type Reason struct {
 	Because  []Factor `json:"because,omitempty"`
 	// Promotion says why an instance of a promotable clone is promoted, or is not.
 	Promotion string `json:"promotion,omitempty"`
+	// Outage says why clients are not served although the resource runs. A plan does not have it.
+	Outage string `json:"outage,omitempty"`
 
 	// Decision and Why are Summary for programs. Why is set if it is left alone or stopped.
 	Decision Decision `json:"-"`
