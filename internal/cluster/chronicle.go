@@ -57,6 +57,8 @@ type Span struct {
 	Why    string   `json:"why,omitempty"`    // a service is away
 	Cause  string   `json:"cause,omitempty"`  // of the fail-over, as in its events
 	Code   string   `json:"code,omitempty"`   // identifies some kinds of Why
+	// OutageBegan is set if the span continues an outage that began in another record, and counts there.
+	OutageBegan time.Time `json:"outage_began,omitzero"`
 }
 
 // The codes of outages.
@@ -76,6 +78,11 @@ const (
 // Away tells whether the span is an outage.
 func (s Span) Away() bool { return s.State == SpanPlanned || s.State == SpanUnplanned }
 
+// SameOutage reports whether two adjacent spans of an address are parts of one outage.
+func SameOutage(first, next Span) bool {
+	return next.Away() && next.State == first.State && (next.Cause == first.Cause || first.Cause == "")
+}
+
 // OutageSum sums up the outages between two moments.
 type OutageSum struct {
 	From      time.Time `json:"from"`
@@ -94,6 +101,9 @@ type Downtime struct {
 // Sum returns the sum that has only the outage s, which has ended at to.
 func (s Span) Sum(to time.Time) OutageSum {
 	one := Downtime{1, to.Sub(s.From), to.Sub(s.From)}
+	if !s.OutageBegan.IsZero() && s.OutageBegan.Before(s.From) {
+		one.Count, one.Longest = 0, to.Sub(s.OutageBegan)
+	}
 	if s.State == SpanPlanned {
 		return OutageSum{From: s.From, To: to, Planned: one}
 	}

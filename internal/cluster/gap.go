@@ -11,6 +11,9 @@ const (
 	gapTo   = "no_quorum_to"
 )
 
+// QuorumLost is the detail in which a leader that has regained quorum tells when that was lost, at the earliest.
+const QuorumLost = "quorum_lost"
+
 // Gap is a time in which the cluster had no quorum, and recorded nothing.
 type Gap struct {
 	From time.Time `json:"from"`

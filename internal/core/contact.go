@@ -163,7 +163,7 @@ func (c *Core) judgeContact() {
 	case c.inContact() && k.gaveUp:
 		k.gaveUp, k.policy = false, ""
 		if c.lead.active && c.lead.told && k.lost > 0 { // it has led all the time, without a majority
-			c.tellQuorum(c.self.Node+" leads again", fmt.Sprintf("after %v without quorum", (c.now.Boot-k.lost).Round(time.Second)))
+			c.tellQuorum(c.self.Node+" leads again", c.quorumLostFor("after", c.now.Boot-k.lost))
 		}
 	case !c.inContact() && !k.gaveUp:
 		k.gaveUp, k.lost, k.policy = true, k.since, c.noQuorumPolicy()
@@ -192,30 +192,42 @@ func (c *Core) noQuorumPolicy() string {
 	return string(c.state.Agreed().NoQuorum)
 }
 
-// withoutQuorum says for how long there was no quorum as far as this node knows; "": it was
+// quorumLoss is a time without quorum that has just ended.
+type quorumLoss struct {
+	began time.Time
+	text  string
+}
+
+func (c *Core) quorumLostFor(lead string, length time.Duration) *quorumLoss {
+	text := fmt.Sprintf("%s %v without quorum", lead, length.Round(time.Second))
+	return &quorumLoss{began: c.now.Wall.Add(-length), text: text}
+}
+
+// withoutQuorum says for how long there was no quorum as far as this node knows; nil: it was
 // not lost.
-func (c *Core) withoutQuorum() string {
+func (c *Core) withoutQuorum() *quorumLoss {
 	k := &c.contact
 	if k.had && c.leased() || len(c.state.Members) < 2 || c.state.Facts.LastEvent.IsZero() {
-		return ""
+		return nil
 	}
 	if k.had {
-		return fmt.Sprintf("after %v without quorum", (c.now.Boot - k.since).Round(time.Second))
+		return c.quorumLostFor("after", c.now.Boot-k.since)
 	}
 	// This daemon knows only when the newest thing happened that is on its disk.
 	since := c.now.Wall.Sub(c.state.Facts.LastEvent)
 	if since < c.lease() {
-		return ""
+		return nil
 	}
-	return fmt.Sprintf("after at most %v without quorum", since.Round(time.Second))
+	return c.quorumLostFor("after at most", since)
 }
 
 // tellQuorum logs who leads, and that there was no quorum before.
-func (c *Core) tellQuorum(text, without string) {
+func (c *Core) tellQuorum(text string, without *quorumLoss) {
 	e := cluster.Event{Kind: "quorum", Node: c.self.Node, Text: text}
-	if without != "" {
+	if without != nil {
 		c.contact.lost = 0 // told
-		e.Severity, e.Text = "warning", text+", "+without
+		e.Severity, e.Text = "warning", text+", "+without.text
+		e.Details = map[string]string{cluster.QuorumLost: without.began.UTC().Format(time.RFC3339Nano)}
 	}
 	c.lead.batch = append(c.lead.batch, cluster.Command{Event: &e})
 }

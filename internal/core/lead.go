@@ -48,7 +48,7 @@ type leadership struct {
 	avoidAt    time.Duration                         // when to review next which nodes are avoided
 	disputed   map[string]time.Duration              // members that are silent: since when the others are asked
 	handover   time.Duration                         // last attempt
-	without    string                                // for how long nobody had quorum before; "": it was never lost
+	without    *quorumLoss                           // for how long nobody had quorum before; nil: it was never lost
 	inherited  []uint64                              // fencings that were open when it began to lead
 	fences     uint64                                // the first fencing that began since then
 	orders     []*deviceCall                         // calls of fence devices that other nodes make

@@ -52,3 +52,22 @@ func (c *recorder) gap(e *cluster.Event) {
 		c.Gaps = appendWithin(c.Gaps, cluster.MostGaps, g)
 	}
 }
+
+// followQuorum makes the outages of services in transit unplanned from when quorum was lost. The log
+// learns of that loss only at its end.
+func (c *recorder) followQuorum() {
+	for _, e := range c.events() {
+		if e.Details[cluster.QuorumLost] == "" {
+			continue
+		}
+		lost, err := time.Parse(time.RFC3339, e.Details[cluster.QuorumLost])
+		if err != nil {
+			continue
+		}
+		for _, v := range c.s.Agreed().Services() {
+			if c.Service(v).Now().State == cluster.SpanPlanned && c.inTransit(v) {
+				c.begin(v.ID, cluster.Span{From: lost, State: cluster.SpanUnplanned, Why: "the cluster had no quorum"})
+			}
+		}
+	}
+}

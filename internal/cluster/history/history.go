@@ -55,6 +55,7 @@ func newRecorder(past cluster.Chronicle, step Step) *recorder {
 func Follow(past cluster.Chronicle, step Step) cluster.Chronicle {
 	c := newRecorder(past, step)
 	c.keepEvents()
+	c.followQuorum()
 	for was, m := range c.s.ChangedMembers(c.before) {
 		c.nodeChanged(was, m)
 	}
@@ -75,6 +76,7 @@ func Follow(past cluster.Chronicle, step Step) cluster.Chronicle {
 	}
 	c.followHalts()
 	c.followUnserved()
+	c.linkOutages()
 	c.followDrill()
 	return c.Chronicle
 }

@@ -55,6 +55,7 @@ func pruneRemoved(records []*cluster.Record) []*cluster.Record {
 // begin adds a span and keeps at most limit of them.
 func (r record) begin(s cluster.Span, limit int) {
 	s.From = later(s.From, r.Now().From) // leaders' clocks differ
+	s.OutageBegan = time.Time{}          // s may be a copy from another record
 	if len(r.Spans) == 0 || r.Now().State == cluster.SpanRemoved {
 		r.Since, r.Sums = s.From, nil
 	}

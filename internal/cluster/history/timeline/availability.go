@@ -63,6 +63,9 @@ func availability(r *cluster.Record, gaps []cluster.Gap, from, now time.Time) Av
 		if s.From.Before(from) {
 			s.From = from
 		}
+		if !s.OutageBegan.IsZero() && s.OutageBegan.Before(from) {
+			s.OutageBegan = from
+		}
 		if s.Away() && end.After(s.From) {
 			sum = sum.Plus(s.Sum(end))
 		} else if s.State == Unobserved && end.After(s.From) {

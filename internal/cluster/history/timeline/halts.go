@@ -48,7 +48,7 @@ func joined(spans []Span) (out []Span) {
 		if n > 0 && out[n].State == cluster.SpanServing && out[n].From.Equal(s.From) { // it arrived, and never served
 			n--
 		}
-		if n >= 0 && s.Away() && s.State == out[n].State && (s.Cause == out[n].Cause || out[n].Cause == "") {
+		if n >= 0 && cluster.SameOutage(out[n], s) {
 			s.From, out = out[n].From, out[:n]
 		}
 		out = append(out, s)
