@@ -25,6 +25,7 @@ type (
 	Deadline   = cluster.Deadline
 	Trial      = cluster.Trial
 	Notice     = cluster.Notice
+	DRBDFence  = cluster.DRBDFence
 	Drill      = cluster.Drill
 	Restart    = cluster.Restart
 	Reboot     = cluster.Reboot

@@ -10,6 +10,8 @@ import (
 type ConfigView struct {
 	Revision uint64 `json:"revision"`
 	Config   Config `json:"config"`
+	// RemovedDRBDFences return with their resources in an apply or a rollback. PUT ignores them.
+	RemovedDRBDFences []DRBDFence `json:"removed_drbd_fences,omitempty"`
 }
 
 // Config returns the running configuration.

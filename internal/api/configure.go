@@ -14,7 +14,7 @@ func etag(revision uint64) string { return `"` + strconv.FormatUint(revision, 10
 func (s *server) config(w http.ResponseWriter, _ *http.Request) {
 	state, _ := s.State()
 	w.Header().Set("ETag", etag(state.Revision))
-	answer(w, http.StatusOK, client.ConfigView{Revision: state.Revision, Config: state.Config})
+	answer(w, http.StatusOK, client.ConfigView{Revision: state.Revision, Config: state.Config, RemovedDRBDFences: state.RemovedDRBDFences})
 }
 
 // putConfig replaces the configuration, if it is still the one that the caller has read.

@@ -122,7 +122,7 @@ func readBeside(ctx context.Context, path string, vars variableFlags) (*config.D
 // it would change.
 func planDocument(ctx context.Context, path string, doc *config.Document, running *client.ConfigView) (*filePlan, error) {
 	cfg := doc.Config
-	records, kept, no := ops.Merge(path, &running.Config, cfg)
+	records, kept, no := ops.Merge(path, &running.Config, cfg, running.RemovedDRBDFences)
 	if no != nil {
 		return nil, usage("%w", no)
 	}

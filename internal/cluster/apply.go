@@ -52,6 +52,7 @@ func (s *State) Apply(index uint64, e *Entry) (*State, []*Rejection) {
 		}
 		if rejections[i] == nil {
 			a.followGates()
+			a.dropCandidate(e.Commands[i].History)
 			a.followDatabases(&e.Commands[i])
 		}
 		a.nameRequester(&e.Commands[i], first)
@@ -182,6 +183,8 @@ func (a *applier) command(c *Command) *Rejection {
 		return a.tiebreaker(c.Tiebreaker)
 	case c.GuestDisks != nil:
 		return a.guestDisks(c.GuestDisks)
+	case c.RuledMaintenance != nil:
+		return a.ruledMaintenance(c.RuledMaintenance)
 	case c.Called != nil:
 		return a.called(*c.Called)
 	case c.Event != nil:
@@ -204,7 +207,7 @@ func (c *Command) members() int {
 		c.Config != nil, c.Grant != nil, c.Release != nil, c.History != nil, c.Forget != nil, c.Attribute != nil,
 		c.Fence != nil, c.FenceDone != nil, c.Ticket != nil, c.TicketAttribute != nil, c.Token != nil, c.Move != nil, c.MoveDone != nil,
 		c.Transition != nil, c.Event != nil, c.Device != nil, c.Format != nil, c.Block != nil, c.Stop != nil, c.Replication != nil, c.Tiebreaker != nil,
-		c.GuestDisks != nil, c.Guard != nil, c.Turn != nil, c.Rollout != nil,
+		c.GuestDisks != nil, c.Guard != nil, c.Turn != nil, c.Rollout != nil, c.RuledMaintenance != nil,
 	} {
 		if set {
 			n++
@@ -287,6 +290,8 @@ func (a *applier) config(c *ConfigChange) *Rejection {
 	a.reclassify(&old, agreed)
 	a.redefined(&old)
 	a.removed(&old)
+	a.keepDRBDFences(&old)
+	a.noteSuccessions(&old)
 	a.noteRemovals(&old)
 	a.devicesChanged(&old)
 	a.beginRollouts(&old, agreed)

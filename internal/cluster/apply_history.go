@@ -408,7 +408,7 @@ func (a *applier) forgetHistories(m *Member, resource string) {
 		if h.Active() && !slices.Contains(m.Unsure, h.ID) {
 			m.Unsure = append(slices.Clone(m.Unsure), h.ID)
 		}
-		if slices.Contains(m.Unsure, h.ID) && a.s.Config.FindResource(ConfiguredID(h.ID)) == nil && a.s.FormatInUse() >= FormatErasedHistory {
+		if slices.Contains(m.Unsure, h.ID) && IsOrphan(a.s, h) && a.s.FormatInUse() >= FormatErasedHistory {
 			a.histories(m)[i].Operations = nil // nothing else says which agent stops what was removed
 			i++
 			continue

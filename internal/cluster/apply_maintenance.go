@@ -1,6 +1,9 @@
 package cluster
 
-import "slices"
+import (
+	"slices"
+	"time"
+)
 
 // followMaintenance marks the inactive histories of what the cluster takes over again after a
 // maintenance, so that the next plan probes before it starts a second copy. Erasing them would also
@@ -9,7 +12,12 @@ func (a *applier) followMaintenance(before *State) {
 	if a.s.FormatInUse() < FormatStaleHistory {
 		return
 	}
-	resources, nodes := a.managedAgain(before)
+	a.distrustHistories(a.managedAgain(before))
+	a.dropAnsweredProbes()
+}
+
+// distrustHistories has some resources probed on all nodes, and all resources on some nodes.
+func (a *applier) distrustHistories(resources, nodes map[string]bool) {
 	if len(resources)+len(nodes) == 0 {
 		return
 	}
@@ -18,6 +26,49 @@ func (a *applier) followMaintenance(before *State) {
 			if (nodes[m.Name] || resources[ConfiguredID(h.ID)]) && !h.Active() {
 				a.histories(a.member(m.Name))[i].Stale = true
 			}
+		}
+	}
+	if a.s.FormatInUse() >= FormatMaintenanceProbes && mayDisableProbes(&a.s.Config) {
+		a.requireProbes(resources, nodes)
+	}
+}
+
+func mayDisableProbes(c *Config) bool {
+	e := c.At(time.Time{})
+	return e.eval.Ruled(c.Options) || !e.Cluster().StartupProbes
+}
+
+// requireProbes is for a cluster without probes, where most nodes have no history to mark.
+func (a *applier) requireProbes(resources, nodes map[string]bool) {
+	for i := range a.s.Members {
+		m := a.member(a.s.Members[i].Name)
+		if a.s.IsWitness(m) {
+			continue
+		}
+		ids := slices.Clone(m.MustProbe)
+		a.s.Config.EachPath(func(path []*Resource) {
+			r := path[len(path)-1]
+			if r.Kind == Primitive && (nodes[m.Name] || resources[r.ID]) {
+				ids = append(ids, r.ID)
+			}
+		})
+		slices.Sort(ids)
+		m.MustProbe = slices.Compact(ids)
+	}
+}
+
+// dropAnsweredProbes takes what is known by now out of MustProbe. A unique clone stays in it, since no
+// single history answers for all its instances.
+func (a *applier) dropAnsweredProbes() {
+	for i := range a.s.Members {
+		m := &a.s.Members[i]
+		answered := func(id string) bool {
+			h := m.HistoryOf(id)
+			return a.s.Config.FindResource(id) == nil || h != nil && !h.Stale && h.Newest() != nil
+		}
+		if slices.ContainsFunc(m.MustProbe, answered) {
+			open := slices.DeleteFunc(slices.Clone(m.MustProbe), answered)
+			a.member(m.Name).MustProbe = open
 		}
 	}
 }

@@ -83,9 +83,10 @@ type Command struct {
 	GuestDisks  *GuestDisksChange  `json:"guest_disks,omitempty"` // format 17
 	Reboot      *RebootChange      `json:"reboot,omitempty"`      // format 17
 
-	Guard   *Guard       `json:"guard,omitempty"`   // format 18
-	Turn    *Turn        `json:"turn,omitempty"`    // format 18
-	Rollout *RolloutStep `json:"rollout,omitempty"` // format 18
+	Guard            *Guard            `json:"guard,omitempty"`             // format 18
+	Turn             *Turn             `json:"turn,omitempty"`              // format 18
+	Rollout          *RolloutStep      `json:"rollout,omitempty"`           // format 18
+	RuledMaintenance *RuledMaintenance `json:"ruled_maintenance,omitempty"` // format 18
 }
 
 // Init begins a cluster.

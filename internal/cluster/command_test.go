@@ -19,6 +19,8 @@ var commandFormats = map[string]int{
 	"Guard":  18, "Turn": 18, "Rollout": 18,
 
 	"Replication": 16, "Tiebreaker": 16, "GuestDisks": 17, "Gate": 17,
+
+	"RuledMaintenance": 18,
 }
 
 // forEachKind runs a subtest for each member of Command, with a command that has only that member.

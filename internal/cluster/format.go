@@ -79,6 +79,10 @@ const (
 	FormatDeadServers     = 17 // a report does not end the grant of a database server that has died
 	FormatGuestDisks      = 17 // a guest starts from the images that it used last
 
+	FormatSuccessions       = 18 // a grant names the resources that may replace its removed one
+	FormatMaintenanceProbes = 18 // probes follow a maintenance that a rule ends, and also if they are disabled
+	FormatDRBDFences        = 18 // DRBD's fence constraint outlasts the removal of its resource
+
 	FormatGuard = 18 // the leader decides each planned stop, and Apply only records it
 )
 
@@ -143,6 +147,8 @@ func (c *Command) Needs() (format int, refusal string) {
 		return FormatGuard, upgradeFirst
 	case c.Reboot != nil:
 		return FormatReboot, upgradeFirst
+	case c.RuledMaintenance != nil:
+		return FormatMaintenanceProbes, upgradeFirst
 	case c.Applied != nil:
 		return FormatStateless, upgradeFirst
 	case c.Restart != nil && c.Restart.Rolling != nil:

@@ -39,6 +39,9 @@ type State struct {
 
 	GuestDisks []GuestDisks `json:"guest_disks,omitempty"` // format 17
 
+	RuledMaintenance  RuledMaintenance `json:"ruled_maintenance,omitzero"`    // format 18
+	RemovedDRBDFences []DRBDFence      `json:"removed_drbd_fences,omitempty"` // oldest first (format 18)
+
 	Tiebreaker *Tiebreaker `json:"tiebreaker,omitempty"` // nil: none is active (format 16)
 
 	Stop *ClusterStop `json:"stop,omitempty"` // the whole cluster stops, or has stopped (format 3)
@@ -138,6 +141,9 @@ type Member struct {
 	// Unsure names resources that may be active though History was erased: until
 	// the next result their grants cannot be released.
 	Unsure []string `json:"unsure,omitempty"`
+	// MustProbe names the primitives that are probed here after a maintenance, although probes are
+	// disabled (format 18).
+	MustProbe []string `json:"must_probe,omitempty"`
 	// Arriving are resources that migrations bring here.
 	Arriving []Arrival `json:"arriving,omitempty"`
 	// Declined are migrations from this node that changed nothing (FormatGuests).
@@ -165,6 +171,8 @@ type Grant struct {
 	WasStateless bool `json:"was_stateless,omitempty"`
 	// Removal is set once its resource is no longer configured (format 16).
 	Removal Removal `json:"removal,omitzero"`
+	// Succession is set with Removal (format 18).
+	Succession Succession `json:"succession,omitzero"`
 }
 
 // FencingAction is what fence devices do to a node.

@@ -26,6 +26,10 @@ type Status struct {
 	RemovalsComeFirst bool `json:"removals_come_first,omitempty"`
 	// Renames has the new names of the removed primitives that may still be active.
 	Renames map[string]string `json:"renames,omitempty"`
+	// Successors has the primitives that may replace each of the other removed ones.
+	Successors map[string][]string `json:"successors,omitempty"`
+	// Kept are primitives that do not stop merely because they were removed, or have another agent.
+	Kept []string `json:"kept,omitempty"`
 
 	Nodes   []NodeStatus   `json:"nodes,omitempty"`
 	Tickets []TicketStatus `json:"tickets,omitempty"`
@@ -74,6 +78,9 @@ type NodeStatus struct {
 
 	// Detached: the node is offline, and what its history shows goes on there as in maintenance.
 	Detached bool `json:"detached,omitempty"`
+
+	// MustProbe are the primitives that are probed here, if unknown, even when probes are disabled.
+	MustProbe []string `json:"must_probe,omitempty"`
 
 	// Ending are the stops and demotions that the leader awaits here, by the names in History.
 	Ending []NVPair `json:"ending,omitempty"`

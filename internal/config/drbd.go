@@ -7,23 +7,39 @@ import (
 	"linuxha/internal/cluster"
 )
 
+// RestoreDRBDFences adds to cfg the fences that were removed with a resource which it brings back.
+// They replace those of a file, which are older.
+func RestoreDRBDFences(removed []cluster.DRBDFence, cfg *cluster.Config) (records []AgentRecord) {
+	for _, f := range removed {
+		target := cluster.DRBDFenceTarget(cfg, f)
+		if target == "" {
+			continue
+		}
+		restored := retargetDRBDFence(f.Constraint, target)
+		same := func(l cluster.Location) bool { return l.ID == restored.ID }
+		cfg.Locations = append(slices.DeleteFunc(slices.Clone(cfg.Locations), same), restored)
+		MarkLocations(cfg, func(l *cluster.Location) bool { return same(*l) })
+		records = append(records, AgentRecord{Constraint: restored.ID, Outcome: RecordRestored})
+	}
+	return records
+}
+
 // followDRBDRename moves a fence constraint to the clone that manages the same DRBD resource in next.
-// Its IDs end in the clone's name, by which DRBD's handler finds the constraint after the resync.
 func followDRBDRename(l cluster.Location, running, next *cluster.Config) cluster.Location {
-	old := running.FindResource(l.Resource)
-	if old == nil || next.FindResource(l.Resource) != nil {
+	target := cluster.DRBDFenceTarget(next, cluster.DRBDFenceOf(running, l))
+	if target == "" || next.FindResource(l.Resource) != nil {
 		return l
 	}
-	names := drbdResources(running, old)
-	i := slices.IndexFunc(next.Resources, func(r cluster.Resource) bool {
-		return isPromotable(&r) && slices.ContainsFunc(drbdResources(next, &r), func(name string) bool { return slices.Contains(names, name) })
-	})
-	if i < 0 {
-		return l
-	}
-	l.Resource = next.Resources[i].ID
+	return retargetDRBDFence(l, target)
+}
+
+// retargetDRBDFence returns a fence constraint for another clone. Its IDs end in the clone's name, by
+// which DRBD's handler finds the constraint after the resync.
+func retargetDRBDFence(l cluster.Location, clone string) cluster.Location {
+	former := l.Resource
+	l.Resource = clone
 	rename := func(id *string) {
-		if prefix, found := strings.CutSuffix(*id, "-"+old.ID); found {
+		if prefix, found := strings.CutSuffix(*id, "-"+former); found {
 			*id = prefix + "-" + l.Resource
 		}
 	}
@@ -41,13 +57,4 @@ func followDRBDRename(l cluster.Location, running, next *cluster.Config) cluster
 		}
 	}
 	return l
-}
-
-func drbdResources(cfg *cluster.Config, r *cluster.Resource) (names []string) {
-	for _, p := range r.Primitives() {
-		if name := cfg.Param(p, "drbd_resource"); name != "" {
-			names = append(names, name)
-		}
-	}
-	return names
 }

@@ -33,10 +33,8 @@ const (
 	RecordImported RecordOutcome = "imported" // the file's record comes in with its resource
 	RecordIgnored  RecordOutcome = "ignored"  // only the file has it, and the resource exists already
 	RecordRemoved  RecordOutcome = "removed"  // the cluster's constraint goes with its resource
+	RecordRestored RecordOutcome = "restored" // and returns with it
 )
-
-// isDRBDFence tells whether DRBD's fence-peer handler made a constraint.
-func isDRBDFence(l cluster.Location) bool { return strings.HasPrefix(l.ID, "drbd-fence-by-") }
 
 // recordOwners returns a function that maps the name of a node attribute to the cloned resource
 // whose agent writes it, or to "". The name is all there is to go by in an imported file.
@@ -90,7 +88,7 @@ func takeRecords(cfg *cluster.Config, isRecord func(node string, p cluster.NVPai
 	}
 	var fences []cluster.Location
 	for _, l := range cfg.Locations {
-		if isDRBDFence(l) {
+		if cluster.IsDRBDFence(l) {
 			fences = append(fences, l)
 		} else {
 			out.Locations = append(out.Locations, l)
@@ -164,7 +162,7 @@ func KeepAgentRecords(running, cfg *cluster.Config) []AgentRecord {
 		}
 	}
 	if len(fences)+len(offeredFences) > 0 {
-		MarkLocations(next, func(l *cluster.Location) bool { return isDRBDFence(*l) })
+		MarkLocations(next, func(l *cluster.Location) bool { return cluster.IsDRBDFence(*l) })
 	}
 	*cfg = *next
 	return append(records, KeepProperties(running, cfg)...)
@@ -212,7 +210,10 @@ func (r AgentRecord) Problem() Problem {
 		p.Text += " is ignored: the agent maintains it, and the cluster has no such record now"
 	case RecordRemoved:
 		p.Text += " is removed with its resource"
-		p.Hint = "if you will add the resource again, wait until the replicas are in sync: without the constraint, an outdated one can be promoted"
+		p.Hint = "it returns with the resource, unless some node runs a version of ha before 0.7"
+	case RecordRestored:
+		p.Text += " is restored as it was when its resource was removed"
+		p.Hint = "if you have synchronized the replicas by hand since, delete it with cibadmin"
 	case RecordKept:
 		if p.Text += " is kept"; r.Ignored != "" {
 			p.Text += "; the file's value " + r.Ignored + " is ignored"

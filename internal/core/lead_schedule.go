@@ -87,8 +87,19 @@ func (c *Core) leadTransition() {
 		c.takeEngine()
 	}
 	if !c.engine.Active() && reported && now >= s.pause && !c.engine.Unseen() && !c.prerequisiteInDoubt() {
-		c.askSchedule()
+		c.planAfterRules()
 	}
+}
+
+// planAfterRules asks for a plan once the log has what rules now say of maintenance. That entry makes
+// the plan look for services that were started by hand (SAFETY.md 2).
+func (c *Core) planAfterRules() {
+	change := cluster.RuledMaintenanceChange(c.state, c.now.Wall)
+	if change != nil {
+		c.want("ruled maintenance", cluster.Command{RuledMaintenance: change})
+		return
+	}
+	c.askSchedule()
 }
 
 func (c *Core) askSchedule() {

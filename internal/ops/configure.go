@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
+	"slices"
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
@@ -37,7 +38,7 @@ func rollback(c *Change) (err error) {
 func (c *Change) replace() error {
 	s, o, doc := c.env.State, &c.order, c.Document
 	change := &cluster.ConfigChange{Base: cmp.Or(o.Base, s.Revision), Note: o.Note}
-	records, _, no := Merge("this configuration", config.Editable(&s.Config), doc.Config)
+	records, _, no := Merge("this configuration", config.Editable(&s.Config), doc.Config, s.RemovedDRBDFences)
 	switch {
 	case no != nil:
 		return no
@@ -61,12 +62,16 @@ func (c *Change) replace() error {
 
 // Merge adds to cfg, which is called name, what stays of the running configuration: the records
 // of agents, and what commands have set.
-func Merge(name string, running, cfg *cluster.Config) ([]config.AgentRecord, []config.Kept, *client.Refusal) {
+func Merge(name string, running, cfg *cluster.Config, removed []cluster.DRBDFence) ([]config.AgentRecord, []config.Kept, *client.Refusal) {
 	if config.KeepClusterBlock(running, cfg); cfg.Name != running.Name {
 		return nil, nil, refusal(cluster.RefusedInvalid, "%s is for the cluster %q, but this is %q; nothing was changed", name, cfg.Name, running.Name)
 	}
 	cfg.Origin = running.Origin
 	records := config.KeepAgentRecords(running, cfg)
+	for _, restored := range config.RestoreDRBDFences(removed, cfg) {
+		records = slices.DeleteFunc(records, func(r config.AgentRecord) bool { return r.Constraint == restored.Constraint })
+		records = append(records, restored)
+	}
 	return records, config.KeepByHand(running, cfg), nil
 }
 
@@ -104,7 +109,14 @@ func supposeTakenBack(c *Change) (*cluster.State, error) {
 	if err != nil || s.Trial.Before == nil { // a client is not given that
 		return next, err
 	}
-	return next.WithConfig(*config.TakeBack(&s.Config, s.Trial.Before)), nil
+	return next.WithConfig(*beforeTrial(s)), nil
+}
+
+// beforeTrial returns the configuration to which an unconfirmed change is rolled back.
+func beforeTrial(s *cluster.State) *cluster.Config {
+	cfg := config.TakeBack(&s.Config, s.Trial.Before)
+	config.RestoreDRBDFences(s.RemovedDRBDFences, cfg)
+	return cfg
 }
 
 func hashOf(data []byte) string {

@@ -13,7 +13,7 @@ import (
 func Due(s *cluster.State, now time.Time) []cluster.Command {
 	change := &cluster.ConfigChange{Base: s.Revision, By: "the cluster"}
 	if t := s.Trial; t != nil && !now.Before(t.Until) {
-		change.Config, change.Trial = *config.TakeBack(&s.Config, t.Before), &cluster.TrialChange{End: true}
+		change.Config, change.Trial = *beforeTrial(s), &cluster.TrialChange{End: true}
 		change.Note = "the unconfirmed change is rolled back"
 		return []cluster.Command{{Config: change}}
 	}

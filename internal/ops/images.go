@@ -7,6 +7,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
+	"linuxha/internal/policy/placement"
 )
 
 // Resolver asks nodes which digests the tags of containers have. It returns the answers by
@@ -153,13 +154,12 @@ func updateNote(state *cluster.State, cfg *cluster.Config, id string) (note stri
 	return note
 }
 
-// firstPullNote warns that a running service waits for a new container's image, as the end of a sentence.
+// firstPullNote tells how a new container's pull affects a running service, as the end of a sentence.
 func firstPullNote(state *cluster.State, cfg *cluster.Config, id string) string {
 	image, exists := config.ImageOf(cfg, id)
 	if _, existed := config.ImageOf(&state.Config, id); existed || !exists || image.Local() {
 		return ""
 	}
-	// Its group keeps running meanwhile, but a resource that it replaces does not.
 	nodes := slices.DeleteFunc(state.InterruptedBy(cfg, id), func(node string) bool {
 		return !slices.ContainsFunc(state.Member(node).History, func(h cluster.ResourceHistory) bool {
 			other := cluster.ConfiguredID(h.ID)
@@ -169,5 +169,18 @@ func firstPullNote(state *cluster.State, cfg *cluster.Config, id string) string 
 	if len(nodes) == 0 {
 		return ""
 	}
+	if keepsReplaced(state, cfg) {
+		return "; after the pull, until which the resource that it replaces keeps running"
+	}
 	return "; down until its image is pulled: to shorten that, first run 'podman pull' on " + strings.Join(nodes, ", ")
+}
+
+// keepsReplaced reports whether all resources that the new containers of cfg may replace run until the pull.
+func keepsReplaced(state *cluster.State, cfg *cluster.Config) bool {
+	successions := cluster.Successions(state, &state.Config, cfg)
+	stops := func(g cluster.Grant) bool {
+		candidates := successions[g.Resource].Candidates
+		return len(candidates) > 0 && !placement.OnlyContainers(cfg, candidates)
+	}
+	return state.FormatInUse() >= cluster.FormatSuccessions && !slices.ContainsFunc(state.Grants, stops)
 }

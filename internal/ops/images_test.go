@@ -324,7 +324,7 @@ func TestReplacementWaitsOnlyForItsOwnNode(t *testing.T) {
 	cfg := withShop(t, `image = "`+pinned("1")+`"`, "")
 	cfg.Resources[0].Agent = cluster.Agent{Class: "ocf", Provider: "heartbeat", Type: "podman"}
 	f.must(cluster.Command{Config: &cluster.ConfigChange{Config: *cfg}})
-	if note := firstPullNote(f.s, withShop(t, `image = "`+pinned("2")+`"`, ""), "shop"); !strings.HasSuffix(note, "'podman pull' on a") {
+	if note := firstPullNote(f.s, withShop(t, `image = "`+pinned("2")+`"`, ""), "shop"); !strings.HasSuffix(note, "keeps running") {
 		t.Errorf("the plan notes %q", note)
 	}
 	f.version("2")

@@ -1,9 +1,7 @@
 package ops
 
 import (
-	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -24,7 +22,7 @@ func renameProblems(s *cluster.State, cfg *cluster.Config, now time.Time) (probl
 	if len(removals) == 0 {
 		return nil
 	}
-	added := addedByAgent(&s.Config, &next.Config, removals)
+	successions := cluster.Successions(s, &s.Config, &next.Config)
 	alone, dependents, reported := leftAlone(now, next, s), s.Config.Dependents(), map[string]bool{}
 	for _, g := range s.Grants {
 		removal, removed := removals[g.Resource]
@@ -32,9 +30,8 @@ func renameProblems(s *cluster.State, cfg *cluster.Config, now time.Time) (probl
 			continue
 		}
 		name, exact := removal.RenamedTo, removal.RenamedTo != ""
-		holder := s.Member(g.Holders[0].Node)
-		if h := cmp.Or(holder.HistoryOf(g.Instance), holder.HistoryOf(g.Resource)); h != nil {
-			name = cmp.Or(name, added[h.Agent])
+		if !exact {
+			name = newOfSameAgent(&s.Config, &next.Config, successions[g.Resource])
 		}
 		if name == "" || name == g.Removal.RenamedTo {
 			continue
@@ -50,6 +47,9 @@ func renameProblems(s *cluster.State, cfg *cluster.Config, now time.Time) (probl
 			p.Hint = "keep the name, or rename it outside maintenance; to end that, first run: " + strings.Join(held.Undo, ", ")
 		} else if absent := next.BlocksRename(&g, name); absent != "" {
 			p.Text, p.Remark = fmt.Sprintf("if it is the same service as %s, it could run twice: that may still run on %s", g.Resource, absent), !exact
+			if !exact && s.FormatInUse() >= cluster.FormatSuccessions {
+				p.Text = fmt.Sprintf("it does not start yet: it may be the same service as %s, which may still run on %s", g.Resource, absent)
+			}
 			p.Hint = fmt.Sprintf("wait until %s is online or fenced; if it is powered off, run 'ha fence confirm %[1]s'", absent)
 		} else {
 			continue
@@ -72,19 +72,15 @@ func deferredStops(s *cluster.State, cfg *cluster.Config, now time.Time) (remark
 	return remarks
 }
 
-// addedByAgent returns the first primitive of each agent that old lacks, apart from the known renames.
-func addedByAgent(old, next *cluster.Config, removals map[string]cluster.Removal) map[cluster.Agent]string {
-	renamed := map[string]bool{}
-	for _, id := range slices.Sorted(maps.Keys(removals)) {
-		renamed[removals[id].RenamedTo] = true
-	}
-	added := map[cluster.Agent]string{}
-	for _, r := range next.AddedSince(old) {
-		if agent, _ := next.FenceParams(r); !renamed[r.ID] {
-			added[agent] = cmp.Or(added[agent], r.ID)
+// newOfSameAgent returns the first candidate that old lacks, and that has the agent of the removed resource.
+func newOfSameAgent(old, next *cluster.Config, x cluster.Succession) string {
+	for _, id := range x.Candidates {
+		agent, _ := next.FenceParams(next.FindResource(id))
+		if agent == x.Agent && old.FindResource(id) == nil {
+			return id
 		}
 	}
-	return added
+	return ""
 }
 
 // leftAlone returns the active primitives that are unmanaged or in maintenance in any of the states.

@@ -37,9 +37,9 @@ func TestRenamesThatCannotRestart(t *testing.T) {
 		{"a=1 x=9", "b", cluster.NodeOnline, ""},
 		{"b=2", "a", cluster.NodeOnline, ""},
 		{"x=1 b=2", "", cluster.NodeLost, "error: if it is the same service as a"},
-		{"x=9 b=2", "", cluster.NodeLost, "warning: if it is the same service as a"},
+		{"x=9 b=2", "", cluster.NodeLost, "warning: it does not start yet"},
 	} {
-		s := &cluster.State{Config: group("a=1 b=2", tt.maintained), Members: []cluster.Member{{Name: "n1", State: tt.node}}}
+		s := &cluster.State{Format: cluster.Format, Config: group("a=1 b=2", tt.maintained), Members: []cluster.Member{{Name: "n1", State: tt.node}}}
 		for _, id := range []string{"a", "b"} {
 			s.Grants = append(s.Grants, cluster.Grant{Resource: id, Instance: id, Holders: []cluster.Incarnation{{Node: "n1"}}})
 			s.Members[0].History = append(s.Members[0].History, cluster.ResourceHistory{ID: id, Agent: agent})

@@ -53,12 +53,21 @@ func imageBans(s *cluster.State) (bans []cluster.StartBan) {
 	return bans
 }
 
+// renameBans keeps a service from starting under a new name while an absent node may run it under the former one.
 func renameBans(s *cluster.State) (bans []cluster.StartBan) {
+	ban := func(g *cluster.Grant, name string) {
+		if s.BlocksRename(g, name) == "" {
+			return
+		}
+		for i := range s.Members {
+			bans = append(bans, cluster.StartBan{Resource: name, Node: s.Members[i].Name, Cause: cluster.BanFormerName})
+		}
+	}
 	for i := range s.Grants {
-		if g := &s.Grants[i]; s.BlocksRename(g, g.Removal.RenamedTo) != "" {
-			for k := range s.Members {
-				bans = append(bans, cluster.StartBan{Resource: g.Removal.RenamedTo, Node: s.Members[k].Name, Cause: cluster.BanFormerName})
-			}
+		g := &s.Grants[i]
+		ban(g, g.Removal.RenamedTo)
+		for _, name := range g.Succession.Candidates {
+			ban(g, name)
 		}
 	}
 	return bans

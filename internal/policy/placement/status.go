@@ -26,6 +26,8 @@ func Status(s *cluster.State, now time.Time) *cluster.Status {
 		BlockedInstancesStay:   true,
 		RemovalsComeFirst:      true,
 		Renames:                pendingRenames(s),
+		Successors:             successors(s),
+		Kept:                   keptForImages(s),
 	}
 	for i := range s.Members {
 		if m := &s.Members[i]; !s.IsWitness(m) {
@@ -58,6 +60,7 @@ func Status(s *cluster.State, now time.Time) *cluster.Status {
 func NodeStatus(s *cluster.State, m *cluster.Member) cluster.NodeStatus {
 	st := cluster.NodeStatus{ID: m.Name, Name: m.Name, Detached: m.Detached, History: blockedHistory(s, withOrphans(s, m, withoutPastMigrations(withRetriedStarts(s, m.KnownHistory()))))}
 	st.History = withoutBypassed(s, m, st.History)
+	st.MustProbe = m.MustProbe
 	if n := s.Config.FindNode(m.Name); n != nil && n.ID != "" {
 		st.ID = n.ID
 	}
@@ -118,7 +121,7 @@ func precedes(e *cluster.HistoryEntry, later cluster.HistoryEntry) bool {
 // is not configured. It counts as started, so that it is stopped.
 func withOrphans(s *cluster.State, m *cluster.Member, histories []cluster.ResourceHistory) []cluster.ResourceHistory {
 	left := func(h cluster.ResourceHistory) bool {
-		return len(h.Operations) == 0 && slices.Contains(m.Unsure, h.ID) && s.Config.FindResource(cluster.ConfiguredID(h.ID)) == nil
+		return len(h.Operations) == 0 && slices.Contains(m.Unsure, h.ID) && cluster.IsOrphan(s, &h)
 	}
 	if !slices.ContainsFunc(histories, left) {
 		return histories
@@ -142,4 +145,15 @@ func pendingRenames(s *cluster.State) (renames map[string]string) {
 		}
 	}
 	return renames
+}
+
+func successors(s *cluster.State) map[string][]string {
+	candidates := map[string][]string{}
+	for i := range s.Grants {
+		g := &s.Grants[i]
+		if len(g.Succession.Candidates) > 0 && s.Config.FindResource(g.Resource) == nil {
+			candidates[g.Resource] = g.Succession.Candidates
+		}
+	}
+	return candidates
 }

@@ -1,6 +1,8 @@
 package act
 
 import (
+	"slices"
+
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/settings"
 	"linuxha/internal/scheduler/model"
@@ -10,7 +12,7 @@ import (
 // there (SCHEDULER.md 18).
 func (rn *transition) createProbes() {
 	var unknown []*model.Resource // somewhere
-	if rn.Options.StartupProbes {
+	if rn.Options.StartupProbes || slices.ContainsFunc(rn.Nodes, hasRequiredProbes) {
 		for _, r := range rn.Resources {
 			if unknownSomewhere(r, len(rn.Nodes)) {
 				unknown = append(unknown, r)
@@ -30,6 +32,13 @@ func (rn *transition) createProbes() {
 			}
 		}
 	}
+}
+
+func hasRequiredProbes(n *model.Node) bool { return n.Status != nil && len(n.Status.MustProbe) > 0 }
+
+// probesEnabled reports whether the options allow a probe of r on n, or a maintenance requires one.
+func (rn *transition) probesEnabled(r *model.Resource, n *model.Node) bool {
+	return rn.Options.StartupProbes || hasRequiredProbes(n) && slices.Contains(n.Status.MustProbe, r.ConfiguredID())
 }
 
 // unknownSomewhere tells whether r, or something in it, is not known on all of
@@ -161,6 +170,7 @@ func (rn *transition) probePrimitive(r *model.Resource, n *model.Node) bool {
 		n.IsBundle() && !insideOf(r, n),
 		r.Removed,
 		r.Known.Has(n),
+		!rn.probesEnabled(r, n),
 		(r.Exclusive || top.Exclusive) && (r.Allowed.At(n) == model.Absent || r.DiscoveryOn(n) != model.DiscoverExclusive),
 		r.DiscoveryOn(n) == model.DiscoverNever:
 		return false

@@ -59,6 +59,7 @@ func (rn *transition) orderRemovals() {
 		rn.keepStopOrder(removed)
 		rn.probesAfterRemovals(removed)
 		rn.eachRename(rn.startAfterFormerName)
+		rn.startSuccessorsAfter(removed)
 	}
 }
 
@@ -68,14 +69,49 @@ func (rn *transition) startAfterFormerName(old, r *model.Resource) {
 	rn.relateAcyclic(old.ActionsOf(model.TaskStop), r.ActionsOf(model.TaskStart))
 }
 
+// startSuccessorsAfter is startAfterFormerName for what only may be the same service.
+func (rn *transition) startSuccessorsAfter(removed []*model.Resource) {
+	if len(rn.Status.Successors) == 0 {
+		return
+	}
+	starts := rn.actionsByID(model.TaskStart)
+	for _, old := range removed {
+		var later []*model.Action
+		for _, id := range rn.Status.Successors[cluster.ConfiguredID(old.ID)] {
+			later = append(later, starts[id]...)
+		}
+		if old.Managed {
+			rn.relateAcyclic(old.ActionsOf(model.TaskStop), later)
+		}
+	}
+}
+
+// actionsByID returns the actions of a task, by the configured IDs of their resources.
+func (rn *transition) actionsByID(task string) map[string][]*model.Action {
+	actions := map[string][]*model.Action{}
+	for _, r := range rn.All {
+		id := cluster.ConfiguredID(r.ID)
+		actions[id] = append(actions[id], r.ActionsOf(task)...)
+	}
+	return actions
+}
+
+// stopKeptBefore requires the stops of the kept resources that precede a required stop.
+func (rn *transition) stopKeptBefore(stop *model.Action) {
+	for _, o := range stop.Before {
+		first := o.First
+		skipped := first.Optional && first.Task == model.TaskStop && first.Resource != nil && first.Resource.Removed
+		if skipped && rn.Keeps(first.Resource, first.Node) {
+			first.Optional = false
+			rn.stopKeptBefore(first)
+		}
+	}
+}
+
 // keepStopOrder applies the order that the former configuration had. Otherwise a file system could
 // be stopped below its server, and that failure would fence the node.
 func (rn *transition) keepStopOrder(removed []*model.Resource) {
-	stops := map[string][]*model.Action{}
-	for _, r := range rn.All {
-		id := cluster.ConfiguredID(r.ID)
-		stops[id] = append(stops[id], r.ActionsOf(model.TaskStop)...)
-	}
+	stops := rn.actionsByID(model.TaskStop)
 	seen := map[cluster.Dependency]bool{}
 	for _, r := range removed {
 		for _, h := range r.History {
@@ -85,6 +121,11 @@ func (rn *transition) keepStopOrder(removed []*model.Resource) {
 					rn.relateAcyclic(stops[d.Then], stops[d.First])
 				}
 			}
+		}
+	}
+	for _, a := range rn.Actions {
+		if a.Task == model.TaskStop && !a.Optional {
+			rn.stopKeptBefore(a)
 		}
 	}
 }

@@ -177,7 +177,9 @@ func (rn *transition) primitiveActions(r *model.Resource) {
 		rn.step(r, at, next, r.Assigned, false)
 		at = next
 	}
-	rn.recurringActions(r)
+	if !rn.Keeps(r, r.Assigned) { // the new agent could not monitor what the former one has started
+		rn.recurringActions(r)
+	}
 	if mayMigrate {
 		rn.migrationActions(r, current)
 	}
@@ -229,7 +231,7 @@ func (rn *transition) stop(r *model.Resource, optional bool) {
 		if staysOn(r, n) {
 			continue
 		}
-		optionalHere := optional
+		optionalHere := optional || r.Removed && rn.Keeps(r, n)
 		if r.PartialTarget != nil {
 			if n == r.PartialTarget && n == r.Assigned {
 				continue

@@ -49,6 +49,9 @@ func (rn *Input) cleanupInstances(r *model.Resource, h *model.NodeHistory) {
 
 func (rn *Input) compareOn(r *model.Resource, h *model.NodeHistory) {
 	n := h.Node
+	if rn.Keeps(r, n) {
+		return
+	}
 	if r.Removed {
 		if !r.AnonymousInstance() {
 			rn.Cleanup(r, n, false)

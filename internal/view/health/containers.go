@@ -10,7 +10,8 @@ import (
 
 // findIncompleteUpdates finds the rollouts and rolling restarts that cannot go on.
 func findIncompleteUpdates(f *facts) []problem {
-	out := findWaitingRestarts(f)
+	_, replacements := awaitedReplacements(f)
+	out := append(findWaitingRestarts(f), replacements...)
 	for _, x := range f.State.Rollouts {
 		r := f.State.Config.FindResource(x.Resource)
 		p := problem{object: r.ID, resource: r.ID}
@@ -42,6 +43,7 @@ func findIncompleteUpdates(f *facts) []problem {
 
 // findAwaitedPulls finds the updates that wait for an image. A new container is reported as down instead.
 func findAwaitedPulls(f *facts) (out []problem) {
+	out, _ = awaitedReplacements(f)
 	for _, x := range f.State.Rollouts {
 		r := f.State.Config.FindResource(x.Resource)
 		nodes, reports := f.State.ImageReports(r)
