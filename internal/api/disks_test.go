@@ -9,9 +9,9 @@ import (
 	"linuxha/client"
 	"linuxha/internal/api/forecast"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/report"
 	"linuxha/internal/core/event"
 	"linuxha/internal/view/health"
-	"linuxha/internal/view/readiness"
 	"linuxha/internal/view/status"
 )
 
@@ -29,7 +29,7 @@ func TestNoServiceIsReadyWhileAStateDiskIsStalled(t *testing.T) {
 		if well := !disk.Stalled(); r.Services[0].Ready != well || (r.Unknown == "") != well || (len(r.Singles) > 0) != well {
 			t.Errorf("%+v: ready %t, unknown %q, %d scenarios", disk, r.Services[0].Ready, r.Unknown, len(r.Singles))
 		}
-		if _, err := f.WhatIf(t.Context(), forecast.AskNodes, []readiness.Fault{"node:gamma"}); (err != nil) != disk.Stalled() {
+		if _, err := f.WhatIf(t.Context(), forecast.AskNodes, []report.Fault{"node:gamma"}); (err != nil) != disk.Stalled() {
 			t.Errorf("%+v: a single scenario: %v", disk, err)
 		}
 	}

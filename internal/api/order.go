@@ -11,6 +11,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/api/forecast"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/report"
 	"linuxha/internal/cluster/tiebreaker"
 	"linuxha/internal/config"
 	"linuxha/internal/core/event"
@@ -151,13 +152,13 @@ func (s *server) consequences(ctx context.Context, o client.Order) (*client.Cons
 	case c.Restarts(): // next is only its first step
 		v.Risks = nil
 		for i, e := range v.Effects {
-			at := slices.IndexFunc(p.Before, func(x readiness.Service) bool { return x.ID == e.Service })
-			v.Effects[i] = client.Effect{Service: e.Service, Outcome: readiness.Restarts, To: p.Before[at].On}
+			at := slices.IndexFunc(p.Before, func(x report.Service) bool { return x.ID == e.Service })
+			v.Effects[i] = client.Effect{Service: e.Service, Outcome: report.Restarts, To: p.Before[at].On}
 		}
 	case c.Request.Fence != nil: // in next the node is off already, which hides what its loss does to services and quorum
 		err = s.Forecaster().With(ctx, forecast.AskOld, func(facts readiness.Facts) {
 			loss := readiness.New(facts).IfFenced(o.Node)
-			if v.Effects, v.Moves = append([]readiness.Effect{}, loss.Effects...), nil; !loss.Quorate {
+			if v.Effects, v.Moves = append([]report.Effect{}, loss.Effects...), nil; !loss.Quorate {
 				v.Risks = health.QuorumRisk(&loss)
 			}
 		})

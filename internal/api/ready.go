@@ -7,6 +7,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/api/forecast"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/report"
 	"linuxha/internal/view/health"
 	"linuxha/internal/view/readiness"
 )
@@ -66,7 +67,7 @@ func (s *server) whatIf(w http.ResponseWriter, r *http.Request) {
 		refuse(w, refusal(cluster.RefusedInvalid, "name 1 to %d components that fail, such as node:NAME", mostFaults))
 		return
 	}
-	var faults []readiness.Fault
+	var faults []report.Fault
 	for _, name := range names {
 		f, err := readiness.ParseFault(state, name)
 		if err != nil {

@@ -6,7 +6,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/history/timeline"
-	"linuxha/internal/view/readiness"
+	"linuxha/internal/cluster/report"
 )
 
 // route is one thing that the API answers. The server, its check of rights and the OpenAPI
@@ -47,7 +47,7 @@ func routes() []route {
 		{pattern: "GET /v1/readiness", role: cluster.Viewer, class: inquiry, serve: (*server).readiness, out: client.Readiness{}, early: true,
 			summary: "What each failure would do to each service, and for how long",
 			query:   []parameter{{"pairs", "1: include double failures"}, fresh}},
-		{pattern: "GET /v1/whatif", role: cluster.Viewer, class: inquiry, serve: (*server).whatIf, out: readiness.Scenario{},
+		{pattern: "GET /v1/whatif", role: cluster.Viewer, class: inquiry, serve: (*server).whatIf, out: report.Scenario{},
 			summary: "What stops, moves or waits if these components fail at once",
 			query:   []parameter{{"fail", "node:NAME, network:LINK, cable:NODE:LINK, device:ID or process:ID; may be repeated"}, fresh}},
 		{pattern: "GET /v1/timeline", role: cluster.Viewer, serve: (*server).timeline, out: timeline.Timeline{},

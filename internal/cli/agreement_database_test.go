@@ -12,6 +12,7 @@ import (
 	"linuxha/internal/api"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/replication"
+	"linuxha/internal/cluster/report"
 	"linuxha/internal/core/event"
 	"linuxha/internal/view/health"
 	"linuxha/internal/view/readiness"
@@ -137,7 +138,7 @@ func TestOutputsAgreeOnWrites(t *testing.T) {
 			var ready client.Readiness
 			o.run(&ready, "ready")
 			for _, x := range ready.Services {
-				if strings.HasPrefix(x.ID, "orders") && (x.State == readiness.Serving) != c.up {
+				if strings.HasPrefix(x.ID, "orders") && (x.State == report.Serving) != c.up {
 					t.Errorf("'ha ready' has %s as %s", x.ID, x.State)
 				}
 			}
@@ -236,8 +237,8 @@ func TestForecastOfADatabase(t *testing.T) {
 		w := newWorld(t, "alpha", "beta")
 		w.database(c.lines, strings.Fields(c.confirming)...)
 		model := readiness.New(readiness.Facts{State: w.state, Now: time.Now(), Leader: "alpha"})
-		s := model.WhatIf(readiness.Fault("node:" + c.failed))
-		if e := s.On("orders"); e == nil || (e.Outcome == readiness.Waits) != (c.want != "") || !strings.Contains(e.Why, c.want) {
+		s := model.WhatIf(report.Fault("node:" + c.failed))
+		if e := s.On("orders"); e == nil || (e.Outcome == report.Waits) != (c.want != "") || !strings.Contains(e.Why, c.want) {
 			t.Errorf("%+v: %+v", c, e)
 		}
 	}
@@ -246,13 +247,13 @@ func TestForecastOfADatabase(t *testing.T) {
 func TestADatabaseAndItsAddressHaveOneForecast(t *testing.T) {
 	for _, c := range []struct {
 		lines   string
-		fault   readiness.Fault
-		outcome readiness.Outcome
+		fault   report.Fault
+		outcome report.Outcome
 	}{
-		{"", "node:alpha", readiness.Moves},
-		{"", "network:1", readiness.Stops},
-		{"synchronous_min = 1", "node:alpha", readiness.Waits},
-		{"synchronous_min = 1", "node:beta", readiness.Waits},
+		{"", "node:alpha", report.Moves},
+		{"", "network:1", report.Stops},
+		{"synchronous_min = 1", "node:alpha", report.Waits},
+		{"synchronous_min = 1", "node:beta", report.Waits},
 	} {
 		w := newWorld(t, "alpha", "beta")
 		w.database(c.lines, "beta")
@@ -269,9 +270,9 @@ func TestAnAddressHasTheOutageOfItsDatabaseServer(t *testing.T) {
 	w := newWorld(t, "alpha", "beta")
 	w.database("", "beta")
 	model := readiness.New(readiness.Facts{State: w.state, Now: time.Now(), Leader: "alpha"})
-	var services []readiness.Service
+	var services []report.Service
 	for _, v := range w.state.Agreed().Services() {
-		services = append(services, readiness.Service{ID: v.ID})
+		services = append(services, report.Service{ID: v.ID})
 	}
 	const fault = "process:orders-server"
 	for _, s := range append(model.Assess(services, false).Singles, model.WhatIf(fault)) {

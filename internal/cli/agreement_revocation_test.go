@@ -10,6 +10,7 @@ import (
 	"linuxha/internal/api/healthport"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/replication"
+	"linuxha/internal/cluster/report"
 	"linuxha/internal/config"
 	"linuxha/internal/view/health"
 	"linuxha/internal/view/readiness"
@@ -47,10 +48,10 @@ func unfencedWorld(t *testing.T, after, blocks string) *world {
 	return w
 }
 
-func (w *world) ifLost(service string, nodes ...string) *readiness.Effect {
-	var faults []readiness.Fault
+func (w *world) ifLost(service string, nodes ...string) *report.Effect {
+	var faults []report.Fault
 	for _, node := range nodes {
-		faults = append(faults, readiness.Fault(readiness.NodeFault+":"+node))
+		faults = append(faults, report.Fault(report.NodeFault+":"+node))
 	}
 	s := readiness.New(readiness.Facts{State: w.state, Now: time.Now(), Leader: "alpha"}).WhatIf(faults...)
 	return s.On(service)
@@ -72,7 +73,7 @@ func TestPromoteAfterNeedsNoFenceDevice(t *testing.T) {
 		}
 		for _, service := range []string{"orders", "orders-address"} {
 			e := w.ifLost(service, "alpha")
-			if outages[after] = e.Outage; e.Outcome != readiness.Moves {
+			if outages[after] = e.Outage; e.Outcome != report.Moves {
 				t.Errorf("%s: %+v", after, e)
 			}
 		}
@@ -82,7 +83,7 @@ func TestPromoteAfterNeedsNoFenceDevice(t *testing.T) {
 	}
 	w := unfencedWorld(t, "fencing", "")
 	w.shows("nothing will be recovered", `promote_after = "sealing"`)
-	if e := w.ifLost("orders", "alpha"); e.Outcome != readiness.Waits {
+	if e := w.ifLost("orders", "alpha"); e.Outcome != report.Waits {
 		t.Errorf("with fencing: %+v", e)
 	}
 }
@@ -90,7 +91,7 @@ func TestPromoteAfterNeedsNoFenceDevice(t *testing.T) {
 func TestPromoteAfterCoversNoOtherService(t *testing.T) {
 	w := unfencedWorld(t, "sealing", mailOnAlpha)
 	w.shows("no fence device is configured: mail will not be recovered")
-	if db, mail := w.ifLost("orders", "alpha"), w.ifLost("mail", "alpha"); db.Outcome != readiness.Moves || mail.Outcome != readiness.Waits {
+	if db, mail := w.ifLost("orders", "alpha"), w.ifLost("mail", "alpha"); db.Outcome != report.Moves || mail.Outcome != report.Waits {
 		t.Errorf("got %+v and %+v", db, mail)
 	}
 	w.viewFrom("beta")
@@ -103,7 +104,7 @@ func TestPromoteAfterWithoutAGate(t *testing.T) {
 	w := unfencedWorld(t, "sealing", "")
 	w.setGate("alpha", cluster.GateWanted, "no BPF")
 	w.shows("alpha cannot load the gate of orders, so a failover from it needs fencing: no BPF")
-	if e := w.ifLost("orders", "alpha"); e.Outcome != readiness.Waits || !strings.Contains(e.Why, "no BPF") {
+	if e := w.ifLost("orders", "alpha"); e.Outcome != report.Waits || !strings.Contains(e.Why, "no BPF") {
 		t.Errorf("got %+v", e)
 	}
 }
@@ -113,7 +114,7 @@ func TestPromoteAfterDuringTheFirstCopy(t *testing.T) {
 	r := w.state.Replicated("orders-server")
 	r.Sets = []replication.Set{{Serial: 4}}
 	w.record(r)
-	if e := w.ifLost("orders", "alpha"); e.Outcome != readiness.Waits || e.Mend != nil || !strings.Contains(e.Why, "wait until") {
+	if e := w.ifLost("orders", "alpha"); e.Outcome != report.Waits || e.Mend != nil || !strings.Contains(e.Why, "wait until") {
 		t.Errorf("got %+v", e)
 	}
 }
@@ -122,7 +123,7 @@ func TestPromoteAfterOverridesNoQuorum(t *testing.T) {
 	w := unfencedWorld(t, "sealing", "")
 	w.text = strings.Replace(w.text, "{}", `{ no_quorum = "freeze" }`, 1)
 	w.configure("")
-	if e := w.ifLost("orders", "beta", "gamma"); e == nil || e.Outcome != readiness.Stops {
+	if e := w.ifLost("orders", "beta", "gamma"); e == nil || e.Outcome != report.Stops {
 		t.Errorf("got %+v", e)
 	}
 }

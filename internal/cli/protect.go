@@ -14,8 +14,8 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cli/protect"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/report"
 	"linuxha/internal/config"
-	"linuxha/internal/view/readiness"
 )
 
 // protectTime is how long 'ha protect' waits for the cluster: more than a unit's default start timeout.
@@ -221,7 +221,7 @@ func inspectUnit(cmd *cobra.Command, r protect.Request) (hosts []protect.Host, e
 		if err != nil {
 			return nil, fmt.Errorf("nothing was changed: %w", err)
 		}
-		fenced := slices.ContainsFunc(forecast.Fencing, func(f readiness.FencePath) bool { return f.Node == n.Name && f.Works })
+		fenced := slices.ContainsFunc(forecast.Fencing, func(f report.FencePath) bool { return f.Node == n.Name && f.Works })
 		hosts = append(hosts, protect.Host{Name: n.Name, CanFence: fenced, UnitFacts: *facts})
 	}
 	return hosts, nil

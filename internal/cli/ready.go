@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"linuxha/client"
+	"linuxha/internal/cluster/report"
 	"linuxha/internal/view/health"
-	"linuxha/internal/view/readiness"
 )
 
 func newReady() *cobra.Command {
@@ -63,9 +63,9 @@ a node whose fencing must be tested again, or would stay down after one failure.
 			return err
 		}
 		if cmd.Flags().Changed("without") {
-			var faults []readiness.Fault
+			var faults []report.Fault
 			for _, name := range *gone {
-				faults = append(faults, readiness.Fault(name))
+				faults = append(faults, report.Fault(name))
 			}
 			s, err := connect().WhatIf(ctx, faults...)
 			if err != nil {
@@ -114,14 +114,14 @@ func serviceNamed(ctx context.Context, args []string) (string, error) {
 
 // narrow leaves in r what concerns one service, and asks for the deaths of its processes if they were skipped.
 func narrow(ctx context.Context, r *client.Readiness, service string) error {
-	r.Services = slices.DeleteFunc(r.Services, func(s readiness.Service) bool { return s.ID != service })
+	r.Services = slices.DeleteFunc(r.Services, func(s report.Service) bool { return s.ID != service })
 	if len(r.Services) == 0 {
 		return usage("the cluster does not run %s as a service", service)
 	}
 	own := &r.Services[0]
 	for _, member := range own.Members {
-		death := readiness.Fault(readiness.ProcessFault + ":" + member)
-		if r.Skipped == 0 || slices.ContainsFunc(r.Singles, func(s readiness.Scenario) bool { return s.Faults[0] == death }) {
+		death := report.Fault(report.ProcessFault + ":" + member)
+		if r.Skipped == 0 || slices.ContainsFunc(r.Singles, func(s report.Scenario) bool { return s.Faults[0] == death }) {
 			continue
 		}
 		s, err := connect().WhatIf(ctx, death)
@@ -130,11 +130,11 @@ func narrow(ctx context.Context, r *client.Readiness, service string) error {
 		}
 		r.Singles, own.Ready = append(r.Singles, *s), own.Ready && !s.Only(service).Outcome.Lasting()
 	}
-	for _, list := range []*[]readiness.Scenario{&r.Singles, &r.Pairs} {
+	for _, list := range []*[]report.Scenario{&r.Singles, &r.Pairs} {
 		for i, s := range *list {
 			(*list)[i] = s.Only(service)
 		}
-		*list = slices.DeleteFunc(*list, func(s readiness.Scenario) bool { return s.Effects == nil })
+		*list = slices.DeleteFunc(*list, func(s report.Scenario) bool { return s.Effects == nil })
 	}
 	return nil
 }

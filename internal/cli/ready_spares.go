@@ -5,13 +5,13 @@ import (
 	"strings"
 	"time"
 
+	"linuxha/internal/cluster/report"
 	"linuxha/internal/policy/fitness"
-	"linuxha/internal/view/readiness"
 )
 
 // spares shows what was verified on each spare node, and what was not. Nodes with the same
 // evidence share a row.
-func (p readyText) spares(services []readiness.Service) {
+func (p readyText) spares(services []report.Service) {
 	t, shown, hidden := &table{}, 0, 0
 	p.heading(t, "SERVICE", "SPARE", "FITNESS", "EVIDENCE")
 	colours := map[fitness.Verdict]func(string) string{fitness.Fit: p.good, fitness.Unfit: p.warn}

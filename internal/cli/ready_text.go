@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"linuxha/client"
+	"linuxha/internal/cluster/report"
 	"linuxha/internal/view/readiness"
 )
 
@@ -42,15 +43,15 @@ func (p readyText) verdict(v *client.Verdict) {
 }
 
 // stateWord is a service's state as the other commands call it. JSON keeps the released name.
-func stateWord(s readiness.State) string {
-	if s == readiness.Away {
+func stateWord(s report.State) string {
+	if s == report.Away {
 		return "down"
 	}
 	return string(s)
 }
 
 // expected is the length of an outage, marked if it is partly a guess.
-func expected(e *readiness.Effect) string {
+func expected(e *report.Effect) string {
 	if e.Guess {
 		return "~" + readiness.Length(e.Outage)
 	}
@@ -58,15 +59,15 @@ func expected(e *readiness.Effect) string {
 }
 
 // cell says an effect in a few words.
-func (p readyText) cell(e *readiness.Effect) string {
+func (p readyText) cell(e *report.Effect) string {
 	switch {
-	case e == nil, e.Outcome == readiness.Fewer:
+	case e == nil, e.Outcome == report.Fewer:
 		return "unaffected"
-	case e.Outcome == readiness.Waits:
+	case e.Outcome == report.Waits:
 		return p.warn("manual recovery")
-	case e.Outcome == readiness.Stops:
+	case e.Outcome == report.Stops:
 		return p.warn("stops")
-	case e.Outcome == readiness.Moves:
+	case e.Outcome == report.Moves:
 		return expected(e) + ", to " + readiness.List(e.To)
 	}
 	return expected(e)
@@ -99,7 +100,7 @@ func (p readyText) matrix(r *client.Readiness) {
 	if len(r.Services) == 0 {
 		return
 	}
-	worst := map[[2]string]*readiness.Effect{}
+	worst := map[[2]string]*report.Effect{}
 	for _, s := range r.Singles {
 		for i := range s.Effects {
 			if e, key := &s.Effects[i], [2]string{s.Effects[i].Service, s.Faults[0].Kind()}; e.Worse(worst[key]) {
@@ -109,8 +110,8 @@ func (p readyText) matrix(r *client.Readiness) {
 	}
 	services := r.Services
 	if len(services) > mostRows {
-		only := func(ready bool) []readiness.Service {
-			return slices.DeleteFunc(slices.Clone(services), func(s readiness.Service) bool { return (s.Ready || s.State == readiness.Stopped) != ready })
+		only := func(ready bool) []report.Service {
+			return slices.DeleteFunc(slices.Clone(services), func(s report.Service) bool { return (s.Ready || s.State == report.Stopped) != ready })
 		}
 		services = append(only(false), only(true)...)[:mostRows]
 	}
@@ -125,8 +126,8 @@ func (p readyText) matrix(r *client.Readiness) {
 		if len(s.On) > 1 {
 			row[1] = fmt.Sprint(len(s.On), " nodes")
 		}
-		for _, kind := range []string{readiness.NodeFault, readiness.ProcessFault, readiness.CableFault, readiness.NetworkFault} {
-			if e := worst[[2]string{s.ID, kind}]; e == nil && kind == readiness.ProcessFault && r.Skipped > 0 {
+		for _, kind := range []string{report.NodeFault, report.ProcessFault, report.CableFault, report.NetworkFault} {
+			if e := worst[[2]string{s.ID, kind}]; e == nil && kind == report.ProcessFault && r.Skipped > 0 {
 				row = append(row, "?")
 			} else {
 				row = append(row, p.cell(e))
@@ -170,7 +171,7 @@ func (p readyText) reserves(r *client.Readiness) {
 		add("Quorum", "%s", p.warn(r.Quorum.Risk))
 	}
 	for _, f := range r.Fencing {
-		takes, proven := expected(&readiness.Effect{Outage: f.Takes, Guess: f.Basis == readiness.Guessed}), "never tested"
+		takes, proven := expected(&report.Effect{Outage: f.Takes, Guess: f.Basis == report.Guessed}), "never tested"
 		if !f.Proven.IsZero() {
 			proven = "tested " + ago(time.Now(), f.Proven)
 		} else if !f.Replaced.IsZero() {
@@ -215,11 +216,11 @@ func (p readyText) reserves(r *client.Readiness) {
 }
 
 // summary says the worst that a scenario does.
-func (p readyText) summary(s *readiness.Scenario) string {
+func (p readyText) summary(s *report.Scenario) string {
 	var names []string
-	var longest *readiness.Effect
+	var longest *report.Effect
 	for i, e := range s.Effects {
-		if e.Outcome.Lasting() == s.Outcome.Lasting() && e.Outcome != readiness.Fewer {
+		if e.Outcome.Lasting() == s.Outcome.Lasting() && e.Outcome != report.Fewer {
 			if names = append(names, e.Service); e.Worse(longest) {
 				longest = &s.Effects[i]
 			}
@@ -242,10 +243,10 @@ func (p readyText) notes(r *client.Readiness) {
 	if unchecked != nil {
 		fmt.Fprintf(p.out, "\nA hang of %s would not be noticed: add a check block.\n", someNodes(unchecked))
 	}
-	if slices.ContainsFunc(r.Singles, func(s readiness.Scenario) bool { return s.Then == readiness.NeedsCarrier }) {
+	if slices.ContainsFunc(r.Singles, func(s report.Scenario) bool { return s.Then == readiness.NeedsCarrier }) {
 		fmt.Fprintln(p.out, "\n"+p.faint(strings.Replace(readiness.NeedsCarrier, ". ", ".\n", 1)))
 	}
-	if slices.ContainsFunc(r.Singles, func(s readiness.Scenario) bool { return guesses(s.Effects) }) {
+	if slices.ContainsFunc(r.Singles, func(s report.Scenario) bool { return guesses(s.Effects) }) {
 		note := "\nTimes with ~ are partly estimated. 'ha drill SERVICE' measures them"
 		if !r.FencingOptional || len(r.Fencing) > 0 {
 			note += "; --fence includes the fencing"
@@ -257,32 +258,32 @@ func (p readyText) notes(r *client.Readiness) {
 	}
 }
 
-func guesses(effects []readiness.Effect) bool {
-	return slices.ContainsFunc(effects, func(e readiness.Effect) bool { return e.Guess })
+func guesses(effects []report.Effect) bool {
+	return slices.ContainsFunc(effects, func(e report.Effect) bool { return e.Guess })
 }
 
 // columns says an effect in full: what happens, for how long, and why.
-func (p readyText) columns(first string, e *readiness.Effect) []string {
+func (p readyText) columns(first string, e *report.Effect) []string {
 	var stages []string
 	for _, s := range e.Stages {
-		stages = append(stages, s.Name+" "+expected(&readiness.Effect{Outage: s.Takes, Guess: s.Basis == readiness.Guessed}))
+		stages = append(stages, s.Name+" "+expected(&report.Effect{Outage: s.Takes, Guess: s.Basis == report.Guessed}))
 	}
 	away := "down for " + expected(e)
 	if len(stages) > 1 {
 		away += p.faint(" (" + strings.Join(stages, ", ") + ")")
 	}
 	switch e.Outcome {
-	case readiness.Fewer:
+	case report.Fewer:
 		return []string{first, "unaffected", "with fewer instances"}
-	case readiness.Restarts:
+	case report.Restarts:
 		return []string{first, "restarts", away}
-	case readiness.Moves:
+	case report.Moves:
 		return []string{first, "moves to " + readiness.List(e.To), away}
 	}
 	return []string{first, p.cell(e), e.Why}
 }
 
-func (p readyText) effects(effects []readiness.Effect) {
+func (p readyText) effects(effects []report.Effect) {
 	t := &table{}
 	for _, e := range effects {
 		t.add(p.columns("  "+e.Service, &e)...)
@@ -290,7 +291,7 @@ func (p readyText) effects(effects []readiness.Effect) {
 	t.print(p.out)
 }
 
-func (p readyText) scenario(s *readiness.Scenario, service string) {
+func (p readyText) scenario(s *report.Scenario, service string) {
 	if len(s.Effects) == 0 {
 		fmt.Fprintf(p.out, "If %s, %s is unaffected.\n", s.Text, cmp.Or(service, "every service"))
 	} else {
@@ -324,14 +325,14 @@ func (p readyText) service(r *client.Readiness) {
 		}
 	}
 	p.spares(r.Services)
-	alone := map[readiness.Fault]readiness.Outcome{}
+	alone := map[report.Fault]report.Outcome{}
 	singles, pairs := &table{}, &table{}
 	for _, x := range r.Singles {
 		alone[x.Faults[0]] = x.Outcome
 		singles.add(p.columns("  "+x.Text, &x.Effects[0])...)
 	}
 	for _, x := range r.Pairs {
-		if a, b := alone[x.Faults[0]], alone[x.Faults[1]]; x.Faults[1].Kind() == readiness.NodeFault || x.Outcome != a && x.Outcome != b {
+		if a, b := alone[x.Faults[0]], alone[x.Faults[1]]; x.Faults[1].Kind() == report.NodeFault || x.Outcome != a && x.Outcome != b {
 			pairs.add(p.columns("  "+x.Text, &x.Effects[0])...)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/report"
 	"linuxha/internal/core/event"
 	"linuxha/internal/ops"
 	"linuxha/internal/policy/portprobe"
@@ -50,7 +51,7 @@ func PlanDrill(facts readiness.Facts, q client.DrillRequest) (*client.DrillPlan,
 	case open != nil:
 		return nil, refusal(cluster.RefusedConflict, "a drill of %s is in progress: wait until it has ended", open.Service)
 	}
-	if is := Services(status.Of(state, &event.Local{Quorate: true}, facts.Now))[at].State; is != readiness.Serving {
+	if is := Services(status.Of(state, &event.Local{Quorate: true}, facts.Now))[at].State; is != report.Serving {
 		return nil, refusal(cluster.RefusedConflict, "no drill of %s: it is %s", v.ID, is)
 	}
 	for _, m := range state.Members {

@@ -13,6 +13,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/panics"
+	"linuxha/internal/cluster/report"
 	"linuxha/internal/core/event"
 	"linuxha/internal/view/readiness"
 	"linuxha/internal/view/status"
@@ -55,7 +56,7 @@ type Forecaster struct {
 
 // forecast is a report with what it rests on. It does not change.
 type forecast struct {
-	*readiness.Report
+	*report.Report
 	facts  readiness.Facts
 	pairs  bool
 	own    map[readiness.Path]bool // what this node did not hear

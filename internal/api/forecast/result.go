@@ -7,13 +7,14 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/report"
 	"linuxha/internal/view/readiness"
 	"linuxha/internal/view/status"
 )
 
 // Result is a forecast, with the services as they are now.
 type Result struct {
-	readiness.Report
+	report.Report
 	View     *status.View // of now
 	Stale    bool         // the scenarios are those of an earlier state
 	Foreseen bool         // they still apply: nodes, services and configuration are as they were
@@ -22,9 +23,9 @@ type Result struct {
 // present puts a forecast, which may be nil, together with a view of the cluster.
 func present(view *status.View, c *forecast, pairs bool) *Result {
 	state, local := view.State, view.Local
-	r := &Result{View: view, Report: readiness.Report{
+	r := &Result{View: view, Report: report.Report{
 		Time: view.Time, Index: state.Index, Unknown: unforeseeable(state, local),
-		Singles: []readiness.Scenario{}, Fencing: []readiness.FencePath{}, Links: []readiness.Network{},
+		Singles: []report.Scenario{}, Fencing: []report.FencePath{}, Links: []report.Network{},
 	}}
 	services := Services(view)
 	switch {
@@ -56,7 +57,7 @@ func stalled(v *status.View) string {
 }
 
 // WhatIf forecasts what would follow if all of faults happened at once.
-func (f *Forecaster) WhatIf(ctx context.Context, how Depth, faults []readiness.Fault) (s readiness.Scenario, err error) {
+func (f *Forecaster) WhatIf(ctx context.Context, how Depth, faults []report.Fault) (s report.Scenario, err error) {
 	if why := stalled(f.daemon.View()); why != "" {
 		return s, &client.Refusal{Kind: cluster.RefusedConflict, Text: "no forecast is possible: " + why + "; see 'ha status'"}
 	}
@@ -66,7 +67,7 @@ func (f *Forecaster) WhatIf(ctx context.Context, how Depth, faults []readiness.F
 
 // withdraw takes back the scenarios.
 func (r *Result) withdraw(why string) {
-	r.Unknown, r.Singles, r.Pairs, r.Skipped, r.SkippedPairs = why, []readiness.Scenario{}, nil, 0, 0
+	r.Unknown, r.Singles, r.Pairs, r.Skipped, r.SkippedPairs = why, []report.Scenario{}, nil, 0, 0
 	for i := range r.Services {
 		r.Services[i].Ready = false
 	}
@@ -74,7 +75,7 @@ func (r *Result) withdraw(why string) {
 
 // adopt gives services what the forecast says of them, if they are as they were, and tells
 // whether all of them, the nodes, the tie-breaker and the configuration are.
-func (c *forecast) adopt(v *status.View, services []readiness.Service) (all bool) {
+func (c *forecast) adopt(v *status.View, services []report.Service) (all bool) {
 	state := v.State
 	all = len(services) == len(c.Services) && c.facts.State.Revision == state.Revision && maps.Equal(c.facts.CannotTake, cannotTake(v)) &&
 		slices.EqualFunc(c.facts.State.Members, state.Members, func(a, b cluster.Member) bool { return a.State == b.State && a.Voter == b.Voter })
@@ -89,12 +90,12 @@ func (c *forecast) adopt(v *status.View, services []readiness.Service) (all bool
 }
 
 // Services returns the services of a view in the form that forecasts start from.
-func Services(v *status.View) []readiness.Service { return convert(v.State, v.Services) }
+func Services(v *status.View) []report.Service { return convert(v.State, v.Services) }
 
-func convert(s *cluster.State, services []client.ServiceStatus) []readiness.Service {
-	out := []readiness.Service{}
+func convert(s *cluster.State, services []client.ServiceStatus) []report.Service {
+	out := []report.Service{}
 	for _, x := range services {
-		y := readiness.Service{ID: x.ID, Kind: x.Kind, Members: x.Members, On: slices.Clip(x.On), Copies: x.Replicas, State: readiness.Away}
+		y := report.Service{ID: x.ID, Kind: x.Kind, Members: x.Members, On: slices.Clip(x.On), Copies: x.Replicas, State: report.Away}
 		y.Unchecked = readiness.Unchecked(&s.Config, x.Members)
 		if x.State == client.ServiceDown { // a VRRP address is held even then
 			y.On = nil
@@ -106,13 +107,13 @@ func convert(s *cluster.State, services []client.ServiceStatus) []readiness.Serv
 		}
 		switch {
 		case x.State == client.ServiceStopping:
-			y.State = readiness.Stopping
+			y.State = report.Stopping
 		case !x.Wanted && len(y.On) == 0:
-			y.State = readiness.Stopped
+			y.State = report.Stopped
 		case x.Unmanaged:
-			y.State = readiness.Unmanaged
+			y.State = report.Unmanaged
 		case len(y.On) > 0:
-			y.State = readiness.Serving
+			y.State = report.Serving
 		}
 		out = append(out, y)
 	}
@@ -128,8 +129,8 @@ func failedOn(m *cluster.Member, primitives []string) bool {
 
 // Change is what a change would do to services, and to their readiness.
 type Change struct {
-	Effects       []readiness.Effect // of the change itself, with its outages
-	Before, After []readiness.Service
+	Effects       []report.Effect // of the change itself, with its outages
+	Before, After []report.Service
 }
 
 // Preview forecasts what the cluster would do if next were its state.
@@ -139,7 +140,7 @@ func (f *Forecaster) Preview(ctx context.Context, next *cluster.State) (*Change,
 		c.Before = f.assess(view, facts, false).Services
 		m := readiness.New(withTiebreaker(withVoters(factsAfter(ctx, f.daemon, facts, next), view.State), view.State))
 		c.After = m.Assess(convert(next, status.Of(next, view.Local, facts.Now).ServicesIf(m.Serving)), false).Services
-		c.Effects = append([]readiness.Effect{}, m.Pending...)
+		c.Effects = append([]report.Effect{}, m.Pending...)
 	})
 }
 
@@ -150,7 +151,7 @@ func (f *Forecaster) Unable(ctx context.Context, next *cluster.State) (down []st
 		return nil, err
 	}
 	for _, v := range p.After {
-		if v.State == readiness.Away || v.Stuck != nil {
+		if v.State == report.Away || v.Stuck != nil {
 			down = append(down, v.ID)
 		}
 	}

@@ -5,7 +5,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
-	"linuxha/internal/view/readiness"
+	"linuxha/internal/cluster/report"
 )
 
 func TestAServiceThatMayRunOnANode(t *testing.T) {
@@ -23,7 +23,7 @@ func TestAServiceThatMayRunOnANode(t *testing.T) {
 	} {
 		s := &cluster.State{Members: []cluster.Member{{Name: "a", State: tt.state, History: tt.history}}}
 		got := convert(s, []client.ServiceStatus{{ID: "web", State: client.ServiceUnknown, Wanted: true, MaybeOn: []string{"a"}}})
-		if (got[0].State == readiness.Serving) != tt.serving {
+		if (got[0].State == report.Serving) != tt.serving {
 			t.Errorf("on a node that is %s, it is %s", name, got[0].State)
 		}
 	}

@@ -7,10 +7,10 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/history/timeline"
-	"linuxha/internal/view/readiness"
+	"linuxha/internal/cluster/report"
 )
 
-func (s *scrape) readiness(r readiness.Report) {
+func (s *scrape) readiness(r report.Report) {
 	var (
 		ready     = s.gauge("ha_service_ready", "Whether a service comes back by itself after any single failure; absent unless it serves, is managed, and this node has quorum.", "service")
 		outage    = s.gauge("ha_service_expected_outage_seconds", "The longest outage of a service that is ready, after a single failure.", "service")
@@ -18,7 +18,7 @@ func (s *scrape) readiness(r readiness.Report) {
 		proven    = s.gauge("ha_fence_proven_timestamp_seconds", "When a node was last fenced by its device with the current settings; 0: never.", "node")
 	)
 	for _, x := range r.Services {
-		if foreseen := x.Ready || x.Worst != nil || x.Problem != ""; foreseen && x.State == readiness.Serving {
+		if foreseen := x.Ready || x.Worst != nil || x.Problem != ""; foreseen && x.State == report.Serving {
 			ready(truth(x.Ready), x.ID)
 		}
 		if x.Ready && x.Worst != nil {

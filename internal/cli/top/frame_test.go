@@ -13,13 +13,13 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/history/timeline"
-	"linuxha/internal/view/readiness"
+	"linuxha/internal/cluster/report"
 )
 
 // example is a cluster in which every name and message holds text.
 func example(text string, resources int) *model {
 	m := &model{now: time.Now(), columns: 80, rows: 24}
-	mend := &readiness.Mend{Command: text}
+	mend := &report.Mend{Command: text}
 	trouble := client.Trouble{Level: client.LevelDegraded, Text: "verdict " + text, Detail: text, Mend: mend}
 	m.present = present{
 		heard: m.now,
@@ -30,8 +30,8 @@ func example(text string, resources int) *model {
 	for i := range resources {
 		m.status.Resources = append(m.status.Resources, client.Resource{ID: fmt.Sprint("r", i), Agent: text, State: "started", Managed: true, On: []client.Instance{{Node: text}}})
 	}
-	m.ready.set(&client.Readiness{Report: readiness.Report{Singles: []readiness.Scenario{{Faults: []readiness.Fault{"node:a"}, Text: text,
-		Effects: []readiness.Effect{{Service: "r0", Outcome: readiness.Moves, Outage: time.Second, Why: text, Mend: mend}}}}}}, 1, nil)
+	m.ready.set(&client.Readiness{Report: report.Report{Singles: []report.Scenario{{Faults: []report.Fault{"node:a"}, Text: text,
+		Effects: []report.Effect{{Service: "r0", Outcome: report.Moves, Outage: time.Second, Why: text, Mend: mend}}}}}}, 1, nil)
 	m.verdict.set(&client.Verdict{Trouble: trouble, Others: []client.Trouble{trouble}}, 1, nil)
 	m.plan.set(&client.Plan{Plan: &cluster.Plan{Reasons: []cluster.Reason{{Instance: "r0", Summary: text}}}}, 1, nil)
 	m.past.set(&timeline.Timeline{Outages: []timeline.Outage{{Service: text, Why: text}}, Failovers: []timeline.Failover{{Stages: []timeline.Stage{{Text: text, Took: time.Hour}}}}}, 1, nil)
@@ -110,7 +110,7 @@ func TestAConfirmationIsNotShownWithoutItsCondition(t *testing.T) {
 	m.status.Level = client.LevelFailing
 	m.verdict.set(&client.Verdict{Trouble: client.Trouble{
 		Level: client.LevelFailing, Text: "b is lost", Detail: strings.Repeat("fencing has failed; ", 9) + "verify that it is off",
-		Mend: &readiness.Mend{Command: "ha fence confirm b", Order: "fence-confirm"},
+		Mend: &report.Mend{Command: "ha fence confirm b", Order: "fence-confirm"},
 	}}, 1, nil)
 	expect(t, m, "", "(key 6)", "ha fence confirm")
 	expect(t, m, "6\r", "verify that it is off", "NOT LIVE")

@@ -8,7 +8,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
-	"linuxha/internal/view/readiness"
+	"linuxha/internal/cluster/report"
 )
 
 // resourceList is the map: a row for each resource, and a column for each node if they fit.
@@ -78,10 +78,10 @@ func (m *model) resourceList() list {
 }
 
 // nodeRisks has for each service the worst that the failure of one node does to it.
-func (m *model) nodeRisks() map[string]readiness.Effect {
-	risks := map[string]readiness.Effect{}
+func (m *model) nodeRisks() map[string]report.Effect {
+	risks := map[string]report.Effect{}
 	for _, s := range m.report().Singles {
-		if !slices.ContainsFunc(s.Faults, func(f readiness.Fault) bool { return strings.HasPrefix(string(f), "node:") }) {
+		if !slices.ContainsFunc(s.Faults, func(f report.Fault) bool { return strings.HasPrefix(string(f), "node:") }) {
 			continue
 		}
 		for _, e := range s.Effects {

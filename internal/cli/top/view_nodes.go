@@ -5,7 +5,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
-	"linuxha/internal/view/readiness"
+	"linuxha/internal/cluster/report"
 )
 
 func (m *model) nodeList() list {
@@ -120,7 +120,7 @@ func (m *model) nodeDetail(n client.Node) []line {
 		}
 	}
 	for _, s := range m.report().Singles {
-		if slices.Contains(s.Faults, readiness.Fault("node:"+n.Name)) {
+		if slices.Contains(s.Faults, report.Fault("node:"+n.Name)) {
 			without = consequences(s)
 		}
 	}

@@ -3,13 +3,14 @@ package top
 import (
 	"slices"
 
+	"linuxha/internal/cluster/report"
 	"linuxha/internal/view/readiness"
 )
 
 // report is the last readiness, empty if there is none or this node cannot know.
-func (m *model) report() readiness.Report {
+func (m *model) report() report.Report {
 	if m.ready.value == nil || !m.status.Quorate {
-		return readiness.Report{}
+		return report.Report{}
 	}
 	return m.ready.value.Report
 }
@@ -79,7 +80,7 @@ func (m *model) readyList() list {
 }
 
 // outage is the shortest word for an effect. What only might happen is never red.
-func outage(e readiness.Effect) line {
+func outage(e report.Effect) line {
 	switch {
 	case e.Outcome.Lasting():
 		return warn.say("▲ stays down")
@@ -91,21 +92,21 @@ func outage(e readiness.Effect) line {
 	return plain.say("down " + lasting(e.Outage))
 }
 
-func effect(e readiness.Effect) line {
+func effect(e report.Effect) line {
 	switch e.Outcome {
-	case readiness.Waits:
+	case report.Waits:
 		return warn.sayf("▲ %s stays down until you intervene", e.Service)
-	case readiness.Stops:
+	case report.Stops:
 		return warn.sayf("▲ %s stops", e.Service)
-	case readiness.Fewer:
+	case report.Fewer:
 		return plain.sayf("%s keeps running with fewer instances", e.Service)
-	case readiness.Moves:
+	case report.Moves:
 		return plain.sayf("%s moves to %s, ", e.Service, listed(e.To)).and(outage(e))
 	}
 	return plain.sayf("%s %s, ", e.Service, e.Outcome).and(outage(e))
 }
 
-func consequences(s readiness.Scenario) (lines []line) {
+func consequences(s report.Scenario) (lines []line) {
 	if len(s.Effects) == 0 {
 		lines = append(lines, plain.say("No running service is affected."))
 	}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/report"
 	"linuxha/internal/core/event"
 	"linuxha/internal/view/readiness"
 )
@@ -40,13 +41,13 @@ func (s *stage) reallyServing(state *cluster.State, v *cluster.Service) []string
 }
 
 // drawFault breaks something at random, and says what.
-func (s *stage) drawFault(rng *rand.Rand) readiness.Fault {
+func (s *stage) drawFault(rng *rand.Rand) report.Fault {
 	n := 1 + rng.IntN(len(s.hosts))
 	switch devices, kind := s.shape.devices(), rng.IntN(6); {
 	case kind == 0 && len(devices) > 0:
 		i := rng.IntN(len(devices))
 		s.devices[i].fails = s.now + time.Hour
-		return readiness.Fault("device:" + devices[i])
+		return report.Fault("device:" + devices[i])
 	case kind == 1:
 		for _, h := range s.hosts {
 			h.agents.die("r1")
@@ -54,16 +55,16 @@ func (s *stage) drawFault(rng *rand.Rand) readiness.Fault {
 		return "process:r1"
 	case kind == 2: // simulated members tell of one link
 		s.World.begin(Fault{Kind: "carrier", Host: n - 1, Link: -1, For: time.Hour})
-		return readiness.Fault("cable:" + s.host(n).name + ":1")
+		return report.Fault("cable:" + s.host(n).name + ":1")
 	}
 	s.crash(n)
-	return readiness.Fault("node:" + s.host(n).name)
+	return report.Fault("node:" + s.host(n).name)
 }
 
 // In random worlds one or two things fail. What was said to come back does, and where it was
 // said to; what was said to stay away does.
 func TestForecastsComeTrue(t *testing.T) {
-	outcomes := map[readiness.Outcome]int{}
+	outcomes := map[report.Outcome]int{}
 	for seed := range *forecasts {
 		shape, rng := shapeOf(7000+seed), rand.New(rand.NewPCG(seed, 9))
 		shape.Lying, shape.Versions, shape.Format, shape.Many = false, "", 0, 0
@@ -77,7 +78,7 @@ func TestForecastsComeTrue(t *testing.T) {
 		for _, v := range state.Agreed().Services() {
 			before[v.ID] = s.reallyServing(state, v)
 		}
-		var faults []readiness.Fault
+		var faults []report.Fault
 		for range 1 + rng.IntN(2) {
 			faults = append(faults, s.drawFault(rng))
 		}
@@ -86,13 +87,13 @@ func TestForecastsComeTrue(t *testing.T) {
 		for _, v := range state.Agreed().Services() {
 			e := said.On(v.ID)
 			if e == nil {
-				e = &readiness.Effect{Outcome: readiness.Stays, To: before[v.ID]}
+				e = &report.Effect{Outcome: report.Stays, To: before[v.ID]}
 			}
 			outcomes[e.Outcome]++
 			// What runs on a node that is cut off serves nobody.
 			on := slices.DeleteFunc(s.reallyServing(state, v), func(node string) bool { return slices.Contains(said.Lost, node) })
 			// Of two failures either may be dealt with first, which changes where there is most room.
-			elsewhere := len(faults) > 1 && e.Outcome == readiness.Moves && len(on) == len(e.To)
+			elsewhere := len(faults) > 1 && e.Outcome == report.Moves && len(on) == len(e.To)
 			if !slices.Equal(on, e.To) && !elsewhere {
 				world, _ := json.Marshal(shape)
 				t.Errorf("%v: if %s, %s on %v %s %v %s; it is on %v\n%s", s, said.Text, v.ID, before[v.ID], e.Outcome, e.To, e.Why, on, world)

@@ -9,6 +9,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/report"
 	"linuxha/internal/core/event"
 	"linuxha/internal/testbed/sim/truth"
 	"linuxha/internal/view/health"
@@ -397,17 +398,17 @@ func TestTheHoldersOfAnAddress(t *testing.T) {
 		if r := s.host(2).view().Resource(addressName); len(r.On) != 1 || r.On[0].Node != "n1" || !slices.Equal(r.Backups, []string{"n2"}) {
 			t.Errorf("%v: %+v", s, r)
 		}
-		if e := s.forecast().WhatIf("node:n1"); e.Outcome != readiness.Moves {
+		if e := s.forecast().WhatIf("node:n1"); e.Outcome != report.Moves {
 			t.Errorf("%v: forecast %+v", s, e)
 		}
 		facts := s.forecast().Facts
 		facts.Holders, facts.Unable = map[string][]string{addressName: {"n1"}}, map[readiness.Place]string{{Resource: addressName, Node: "n2"}: "no carrier"}
-		if e := readiness.New(facts).WhatIf("node:n1"); e.Outcome != readiness.Stops {
+		if e := readiness.New(facts).WhatIf("node:n1"); e.Outcome != report.Stops {
 			t.Errorf("%v: with a backup that is cut off, the forecast is %+v", s, e)
 		}
 		facts.Holders, facts.Unable = map[string][]string{addressName: {"n1", "n2"}}, nil
 		facts.Deaf = map[readiness.Path]bool{{From: "n1", To: "n2"}: true, {From: "n2", To: "n1"}: true} // the simulated address is on no link
-		if e := readiness.New(facts).WhatIf("node:n1"); e.Outcome != readiness.Stops {
+		if e := readiness.New(facts).WhatIf("node:n1"); e.Outcome != report.Stops {
 			t.Errorf("%v: with two holders that do not hear each other, the forecast is %+v", s, e)
 		}
 		s.host(2).daemonStep(event.AddressHeld{Resource: addressName, Holds: true})

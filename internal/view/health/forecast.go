@@ -8,13 +8,14 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/report"
 	"linuxha/internal/view/readiness"
 )
 
 // Forecast is what failures would do. Its problems appear only in the verdict, because it is
 // computed on demand.
 type Forecast struct {
-	*readiness.Report
+	*report.Report
 	Applies bool // nodes, services and configuration are as the scenarios assume
 }
 
@@ -26,13 +27,13 @@ const (
 
 func (f *Forecast) allWell(level client.Level) client.Trouble {
 	t, serving := client.Trouble{Code: ready, Level: level}, 0
-	var longest readiness.Service
+	var longest report.Service
 	var stopping []string
 	for _, x := range f.Services {
-		if x.State == readiness.Stopping {
+		if x.State == report.Stopping {
 			stopping = append(stopping, x.ID)
 		}
-		if x.State == readiness.Serving {
+		if x.State == report.Serving {
 			serving++
 		}
 		if x.Worst != nil && x.Worst.Outage > 0 && x.Worst.Worse(longest.Worst) {
@@ -60,7 +61,7 @@ func (f *Forecast) allWell(level client.Level) client.Trouble {
 			}
 			t.Detail += "."
 		}
-		if i := slices.IndexFunc(f.Singles, func(s readiness.Scenario) bool { return s.Outcome.Lasting() }); i >= 0 {
+		if i := slices.IndexFunc(f.Singles, func(s report.Scenario) bool { return s.Outcome.Lasting() }); i >= 0 {
 			t.Detail += fmt.Sprintf(" Single point of failure: %s stays down if %s.", f.Singles[i].Effects[0].Service, f.Singles[i].Text)
 		}
 	}
@@ -72,7 +73,7 @@ func (f *Forecast) explained(p problem) problem {
 	if p.headline == nil || !p.headline.unexplained {
 		return p
 	}
-	if i := slices.IndexFunc(f.Services, func(x readiness.Service) bool { return x.ID == p.resource }); i >= 0 && f.Services[i].Stuck != nil {
+	if i := slices.IndexFunc(f.Services, func(x report.Service) bool { return x.ID == p.resource }); i >= 0 && f.Services[i].Stuck != nil {
 		h, stuck := *p.headline, f.Services[i].Stuck
 		h.detail, h.fix = stuck.Why, stuck.Mend
 		p.headline = &h
@@ -96,7 +97,7 @@ func foreseeRisks(known *facts, f *Forecast) (out []problem) {
 		return nil
 	}
 	for _, x := range f.Services {
-		if f.Applies && x.State == readiness.Serving && x.Stuck == nil && atRisk(x) {
+		if f.Applies && x.State == report.Serving && x.Stuck == nil && atRisk(x) {
 			out = append(out, risk(x, "now"))
 		}
 	}
@@ -121,25 +122,25 @@ func foreseeFailedDrills(f *facts, _ *Forecast) (out []problem) {
 	return out
 }
 
-func atRisk(x readiness.Service) bool { return x.Worst != nil && x.Worst.Outcome.Lasting() }
+func atRisk(x report.Service) bool { return x.Worst != nil && x.Worst.Outcome.Lasting() }
 
-func risk(x readiness.Service, when string) problem {
+func risk(x report.Service, when string) problem {
 	h := &headline{before: "If " + x.WorstIf.Text() + " " + when + ", ", one: "stays", many: "stay", after: " down.", detail: x.Worst.Why, fix: x.Worst.Mend}
-	if x.Worst.Outcome == readiness.Waits {
+	if x.Worst.Outcome == report.Waits {
 		h.after = " down until you intervene."
 	}
 	return problem{resource: x.ID, headline: h}
 }
 
 // Risks lists the services that a change would leave down, or newly put at risk.
-func Risks(before, after []readiness.Service) []client.Trouble {
+func Risks(before, after []report.Service) []client.Trouble {
 	known := map[string]bool{}
 	for _, x := range before {
 		known[x.ID] = atRisk(x)
 	}
 	var down, risks []problem
 	for _, x := range after {
-		if x.State == readiness.Away {
+		if x.State == report.Away {
 			down = append(down, problem{resource: x.ID, headline: &headline{one: "is", many: "are", after: " down afterwards."}})
 		}
 		if atRisk(x) && !known[x.ID] {
@@ -150,12 +151,12 @@ func Risks(before, after []readiness.Service) []client.Trouble {
 }
 
 // QuorumRisk is the risk of a scenario that loses quorum.
-func QuorumRisk(s *readiness.Scenario) []client.Trouble {
+func QuorumRisk(s *report.Scenario) []client.Trouble {
 	return troubles(kindOf(NoQuorum).own([]problem{{text: s.Then}}))
 }
 
 // Readiness returns a forecast in which no service is ready that has a problem which rules that out.
-func (r *Report) Readiness(forecast readiness.Report) readiness.Report {
+func (r *Report) Readiness(forecast report.Report) report.Report {
 	worst := map[string]string{}
 	for i, p := range r.problems {
 		if p.has(unready) {
@@ -175,8 +176,8 @@ func (r *Report) Readiness(forecast readiness.Report) readiness.Report {
 
 // Ready reports whether every service is either ready, or stopped on request and without a stray
 // instance. Otherwise 'ha ready' exits with 3.
-func Ready(r *readiness.Report) bool {
-	return r.Unknown == "" && !slices.ContainsFunc(r.Services, func(x readiness.Service) bool {
-		return x.Problem != "" || !x.Ready && x.State != readiness.Stopped && x.State != readiness.Stopping
+func Ready(r *report.Report) bool {
+	return r.Unknown == "" && !slices.ContainsFunc(r.Services, func(x report.Service) bool {
+		return x.Problem != "" || !x.Ready && x.State != report.Stopped && x.State != report.Stopping
 	})
 }

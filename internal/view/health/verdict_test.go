@@ -7,14 +7,14 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
-	"linuxha/internal/view/readiness"
+	"linuxha/internal/cluster/report"
 	"linuxha/internal/view/status"
 )
 
 func TestAVerdictPrintsACauseOnce(t *testing.T) {
 	view := status.Of(&cluster.State{Members: []cluster.Member{{Name: "a", State: cluster.NodeOnline}}}, quorate, time.Now())
-	forecast := &Forecast{Applies: true, Report: &readiness.Report{Services: []readiness.Service{{
-		ID: "web", State: readiness.Serving, WorstIf: "node:b", Worst: &readiness.Effect{Outcome: readiness.Stops, Why: "a cannot run web: unit web is masked"},
+	forecast := &Forecast{Applies: true, Report: &report.Report{Services: []report.Service{{
+		ID: "web", State: report.Serving, WorstIf: "node:b", Worst: &report.Effect{Outcome: report.Stops, Why: "a cannot run web: unit web is masked"},
 	}}}}
 	for reported, want := range map[string]string{"unit web is masked": "a cannot run web", "another cause": "a cannot run web: unit web is masked"} {
 		host := []client.Warning{{Code: cannotStart, Text: "a could not start web: " + reported}}
@@ -26,8 +26,8 @@ func TestAVerdictPrintsACauseOnce(t *testing.T) {
 
 func TestAPlannedOutagePrecedesARiskButNoCriticalProblem(t *testing.T) {
 	view := status.Of(&cluster.State{Members: []cluster.Member{{Name: "a", State: cluster.NodeOnline}}}, quorate, time.Now())
-	forecast := &Forecast{Applies: true, Report: &readiness.Report{Services: []readiness.Service{{
-		ID: "web", State: readiness.Serving, WorstIf: "node:b", Worst: &readiness.Effect{Outcome: readiness.Stops},
+	forecast := &Forecast{Applies: true, Report: &report.Report{Services: []report.Service{{
+		ID: "web", State: report.Serving, WorstIf: "node:b", Worst: &report.Effect{Outcome: report.Stops},
 	}}}}
 	planned := client.Warning{Code: ServiceDown, Text: "planned", Severity: client.SeverityWarning}
 	for want, problems := range map[string][]client.Warning{
@@ -56,7 +56,7 @@ func TestAFailedDrillIsNamedUntilItIsRepeated(t *testing.T) {
 		s.Config.Resources = []cluster.Resource{{ID: "web", Kind: cluster.Primitive}}
 		r := Of(status.Of(s, quorate, time.Time{}.Add(time.Hour)), nil)
 		r.problems = nil
-		got := r.Verdict(&Forecast{Applies: true, Report: &readiness.Report{Services: []readiness.Service{{ID: "web", State: readiness.Serving}}}}).Text
+		got := r.Verdict(&Forecast{Applies: true, Report: &report.Report{Services: []report.Service{{ID: "web", State: report.Serving}}}}).Text
 		if strings.Contains(got, "last drill") != tt.named {
 			t.Errorf("after %+v: %q", tt.drills, got)
 		}

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/report"
 )
 
 const (
@@ -18,8 +19,8 @@ const (
 
 // Assess works out every single failure, and with pairs every two at once. The services are
 // those of the cluster as they do now.
-func (m *Model) Assess(services []Service, pairs bool) *Report {
-	r := &Report{Time: m.Now.UTC(), Index: m.State.Index, Services: services, Singles: []Scenario{}, Fencing: []FencePath{}, Links: m.links}
+func (m *Model) Assess(services []report.Service, pairs bool) *report.Report {
+	r := &report.Report{Time: m.Now.UTC(), Index: m.State.Index, Services: services, Singles: []report.Scenario{}, Fencing: []report.FencePath{}, Links: m.links}
 	faults := Faults(m.State)
 	allowed := effort / ((len(faults) + 20) * (len(m.State.Members) + 8))
 	limit := m.runs + allowed
@@ -28,7 +29,7 @@ func (m *Model) Assess(services []Service, pairs bool) *Report {
 		switch s, done := restarts[f]; {
 		case done:
 			r.Singles = append(r.Singles, s)
-		case m.runs < limit || f.Kind() != ProcessFault:
+		case m.runs < limit || f.Kind() != report.ProcessFault:
 			r.Singles = append(r.Singles, m.WhatIf(f))
 		default:
 			r.Skipped++
@@ -54,9 +55,9 @@ func (m *Model) Assess(services []Service, pairs bool) *Report {
 }
 
 // pairs adds two failures at once, those of two nodes first, until the scheduler has run limit times.
-func (m *Model) pairs(r *Report, faults, limit int) {
+func (m *Model) pairs(r *report.Report, faults, limit int) {
 	singles := r.Singles
-	if i := slices.IndexFunc(singles, func(s Scenario) bool { return s.Faults[0].Kind() == ProcessFault }); i >= 0 && len(singles)-i > mostPaired {
+	if i := slices.IndexFunc(singles, func(s report.Scenario) bool { return s.Faults[0].Kind() == report.ProcessFault }); i >= 0 && len(singles)-i > mostPaired {
 		singles = singles[:i]
 	}
 	r.SkippedPairs = faults * (faults - 1) / 2
@@ -67,7 +68,7 @@ func (m *Model) pairs(r *Report, faults, limit int) {
 			}
 			r.SkippedPairs--
 			both := m.WhatIf(a.Faults[0], b.Faults[0])
-			if b.Faults[0].Kind() == NodeFault || worseThanEach(&both, &a, &b) {
+			if b.Faults[0].Kind() == report.NodeFault || worseThanEach(&both, &a, &b) {
 				r.Pairs = append(r.Pairs, both)
 			}
 		}
@@ -75,18 +76,20 @@ func (m *Model) pairs(r *Report, faults, limit int) {
 }
 
 // worseThanEach tells whether both failures together lose a node, or do something to a service, that neither does alone.
-func worseThanEach(both, a, b *Scenario) bool {
+func worseThanEach(both, a, b *report.Scenario) bool {
 	alone := map[string]int{}
 	for _, e := range slices.Concat(a.Effects, b.Effects) {
 		alone[e.Service] = max(alone[e.Service], e.Outcome.Rank())
 	}
 	return len(without(without(both.Lost, a.Lost...), b.Lost...)) > 0 ||
-		slices.ContainsFunc(both.Effects, func(e Effect) bool { return e.Outcome.Rank() > alone[e.Service] && alone[e.Service] < Waits.Rank() })
+		slices.ContainsFunc(both.Effects, func(e report.Effect) bool {
+			return e.Outcome.Rank() > alone[e.Service] && alone[e.Service] < report.Waits.Rank()
+		})
 }
 
 // judge finds the worst single failure of each service.
-func (m *Model) judge(r *Report) {
-	byID := map[string]*Service{}
+func (m *Model) judge(r *report.Report) {
+	byID := map[string]*report.Service{}
 	for i := range r.Services {
 		byID[r.Services[i].ID] = &r.Services[i]
 	}
@@ -95,20 +98,20 @@ func (m *Model) judge(r *Report) {
 		for i := range x.Effects {
 			e := &x.Effects[i]
 			s := byID[e.Service]
-			if kind != NetworkFault && e.Worse(s.Worst) {
+			if kind != report.NetworkFault && e.Worse(s.Worst) {
 				s.Worst, s.WorstIf = e, x.Faults[0]
 			}
-			if next := without(e.To, s.On...); kind == NodeFault && slices.Contains(s.On, node) && len(next) > 0 {
+			if next := without(e.To, s.On...); kind == report.NodeFault && slices.Contains(s.On, node) && len(next) > 0 {
 				s.Next = next[0]
 			}
 		}
 	}
 	m.findCutOff(byID)
-	shielded := map[Fault]bool{} // one offer for each node is enough, and each costs runs of the scheduler
+	shielded := map[report.Fault]bool{} // one offer for each node is enough, and each costs runs of the scheduler
 	for i := range r.Services {
 		s := &r.Services[i]
 		s.Spares = m.spares(s)
-		s.Ready = s.State == Serving && (s.Worst == nil || !s.Worst.Outcome.Lasting())
+		s.Ready = s.State == report.Serving && (s.Worst == nil || !s.Worst.Outcome.Lasting())
 		if s.Worst != nil && s.Worst.Mend == mendFencing && !shielded[s.WorstIf] {
 			shielded[s.WorstIf] = true
 			m.shield(s, r.Fencing)
@@ -116,16 +119,16 @@ func (m *Model) judge(r *Report) {
 	}
 }
 
-func (m *Model) quorum(r *Report) Quorum {
-	q := Quorum{Voters: len(m.voters()), Present: len(m.votersAmong(m.present))}
+func (m *Model) quorum(r *report.Report) report.Quorum {
+	q := report.Quorum{Voters: len(m.voters()), Present: len(m.votersAmong(m.present))}
 	q.MayFail = max(0, q.Present-cluster.Majority(q.Voters))
 	switch {
-	case q.Voters == 2 && !slices.ContainsFunc(r.Singles, func(s Scenario) bool { return s.Faults[0].Kind() == NodeFault && !s.Quorate }):
+	case q.Voters == 2 && !slices.ContainsFunc(r.Singles, func(s report.Scenario) bool { return s.Faults[0].Kind() == report.NodeFault && !s.Quorate }):
 		q.MayFail, q.Text = 1, "one may fail: the other fences it and continues alone"
 		if m.State.Tiebreaker != nil {
 			q.Text = "either may fail: the other takes the tie-breaker and continues alone"
 		}
-		if cut := m.WhatIf(slices.DeleteFunc(Faults(m.State), func(f Fault) bool { return f.Kind() != NetworkFault })...); !cut.Quorate && cut.Outcome == Stops {
+		if cut := m.WhatIf(slices.DeleteFunc(Faults(m.State), func(f report.Fault) bool { return f.Kind() != report.NetworkFault })...); !cut.Quorate && cut.Outcome == report.Stops {
 			q.Risk = "if all links fail, " + cut.Effects[0].Why
 		}
 	case q.MayFail == 0 && m.agreed.OnlyStateless():
@@ -141,25 +144,25 @@ func (m *Model) quorum(r *Report) Quorum {
 }
 
 // spare asks whether there is room without each node, whatever quorum and fencing say.
-func (m *Model) spare(r *Report) Spare {
+func (m *Model) spare(r *report.Report) report.Spare {
 	var needed []string
 	for _, x := range r.Singles {
 		kind, node, _ := x.Faults[0].Split()
-		if kind != NodeFault || !x.Outcome.Lasting() {
+		if kind != report.NodeFault || !x.Outcome.Lasting() {
 			continue
 		}
 		effects := m.recover(&damage{survivors: without(m.present, node), lost: []loss{{node: node}}}).effects()
-		if slices.ContainsFunc(effects, func(e Effect) bool { return e.Outcome == Stops }) {
+		if slices.ContainsFunc(effects, func(e report.Effect) bool { return e.Outcome == report.Stops }) {
 			needed = append(needed, node)
 		}
 	}
-	s := Spare{Fits: needed == nil, Text: "the services of any one node fit on the others"}
+	s := report.Spare{Fits: needed == nil, Text: "the services of any one node fit on the others"}
 	if !s.Fits {
 		s.Text = "some services on " + List(needed) + " fit on no other node"
 	}
 	for _, n := range m.survey.Nodes {
 		for _, name := range slices.Sorted(maps.Keys(n.Capacity)) {
-			s.Capacity = append(s.Capacity, Capacity{Node: n.Name, Name: name, Total: n.Capacity[name], Used: n.Used[name]})
+			s.Capacity = append(s.Capacity, report.Capacity{Node: n.Name, Name: name, Total: n.Capacity[name], Used: n.Used[name]})
 		}
 	}
 	return s

@@ -6,6 +6,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/replication"
+	"linuxha/internal/cluster/report"
 	"linuxha/internal/cluster/settings"
 )
 
@@ -60,7 +61,7 @@ func (m *Model) onlyUnfitCopies(id string, nodes []string) (why string) {
 
 // joinDatabases gives a database and the address of its primary the same outage, because clients
 // need both.
-func (m *Model) joinDatabases(s *Scenario) {
+func (m *Model) joinDatabases(s *report.Scenario) {
 	for _, address := range m.agreed.Services() {
 		db := m.State.DatabaseBehind(address)
 		if db == nil {
@@ -79,7 +80,7 @@ func (m *Model) joinDatabases(s *Scenario) {
 }
 
 // outlasts reports whether the outage of e is longer than that of other, which may be nil.
-func outlasts(e, other *Effect) bool {
+func outlasts(e, other *report.Effect) bool {
 	if other == nil {
 		return e.Outage > 0
 	}
@@ -87,8 +88,8 @@ func outlasts(e, other *Effect) bool {
 }
 
 // share replaces the effects of a scenario on some services by e.
-func share(s *Scenario, e Effect, services ...*cluster.Service) {
-	s.Effects = slices.DeleteFunc(slices.Clone(s.Effects), func(old Effect) bool {
+func share(s *report.Scenario, e report.Effect, services ...*cluster.Service) {
+	s.Effects = slices.DeleteFunc(slices.Clone(s.Effects), func(old report.Effect) bool {
 		return slices.ContainsFunc(services, func(v *cluster.Service) bool { return v.ID == old.Service })
 	})
 	for _, v := range services {

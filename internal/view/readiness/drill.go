@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/report"
 	"linuxha/internal/core/fencing"
 )
 
@@ -29,7 +30,7 @@ func (m *Model) OnlyWatchdogFences(node string) bool {
 
 // Drill plans a drill of a service that serves: what it does, and what goes back by itself
 // afterwards. It fails if the service, or any other, would not come back.
-func (m *Model) Drill(v *cluster.Service, fence bool) (d cluster.Drill, effects, afterwards []Effect, err error) {
+func (m *Model) Drill(v *cluster.Service, fence bool) (d cluster.Drill, effects, afterwards []report.Effect, err error) {
 	on, _ := m.Serving(v)
 	switch {
 	case len(m.Pending) > 0 || len(on) == 0:
@@ -43,8 +44,8 @@ func (m *Model) Drill(v *cluster.Service, fence bool) (d cluster.Drill, effects,
 	s := m.IfFenced(on[0])
 	own := s.On(v.ID)
 	if !fence && !m.canFence(on[0]) { // a switchover needs no fencing
-		away := Scenario{Effects: m.moving(cluster.Move{Resource: v.ID, Away: on[0]}).Pending}
-		if e := away.On(v.ID); e != nil && e.Outcome == Moves {
+		away := report.Scenario{Effects: m.moving(cluster.Move{Resource: v.ID, Away: on[0]}).Pending}
+		if e := away.On(v.ID); e != nil && e.Outcome == report.Moves {
 			own = e
 		}
 	}
@@ -59,13 +60,13 @@ func (m *Model) Drill(v *cluster.Service, fence bool) (d cluster.Drill, effects,
 	} else {
 		moved := m.moving(cluster.Move{Resource: v.ID, Node: d.To})
 		moved.swapScores(v, d.From, d.To)
-		s, afterwards = Scenario{Effects: moved.Pending}, moved.withMoves(m.State.Moves).Pending
+		s, afterwards = report.Scenario{Effects: moved.Pending}, moved.withMoves(m.State.Moves).Pending
 		sum(&s)
 	}
 	if s.Outcome.Lasting() {
 		return d, nil, nil, hopeless("after it", &s.Effects[0])
 	}
-	if own = s.On(v.ID); own == nil || own.Outcome != Moves {
+	if own = s.On(v.ID); own == nil || own.Outcome != report.Moves {
 		return d, nil, nil, fmt.Errorf("a constraint keeps it on %s while that node is up (ha explain %s); use --fence", d.From, v.ID)
 	}
 	d.Expected = own.Outage
@@ -78,7 +79,7 @@ func (m *Model) Drill(v *cluster.Service, fence bool) (d cluster.Drill, effects,
 }
 
 // drillElection plans a drill that stops the holder's speakers of a VRRP address and its sync group.
-func (m *Model) drillElection(v *cluster.Service, from string) (d cluster.Drill, effects []Effect, err error) {
+func (m *Model) drillElection(v *cluster.Service, from string) (d cluster.Drill, effects []report.Effect, err error) {
 	d, up := cluster.Drill{Service: v.ID, From: from, VRRP: true}, maps.Clone(m.up)
 	for _, id := range append([]string{v.ID}, without(m.syncGroups[v.ID], v.ID)...) {
 		member := m.agreed.ServiceOf(id)
@@ -128,7 +129,7 @@ func (m *Model) swapScores(v *cluster.Service, a, b string) {
 	}
 }
 
-func hopeless(when string, e *Effect) error {
+func hopeless(when string, e *report.Effect) error {
 	if e == nil {
 		return errors.New("the daemon of its node is not running")
 	}

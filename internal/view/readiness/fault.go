@@ -6,36 +6,37 @@ import (
 	"strings"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/report"
 )
 
 // Faults lists all that can fail in a cluster.
-func Faults(s *cluster.State) []Fault {
-	var nodes, networks, rest []Fault
+func Faults(s *cluster.State) []report.Fault {
+	var nodes, networks, rest []report.Fault
 	for _, n := range s.Members {
-		nodes = append(nodes, Fault(NodeFault+":"+n.Name))
+		nodes = append(nodes, report.Fault(report.NodeFault+":"+n.Name))
 		for k := range n.Links {
-			rest = append(rest, Fault(fmt.Sprintf("%s:%s:%d", CableFault, n.Name, k+1)))
+			rest = append(rest, report.Fault(fmt.Sprintf("%s:%s:%d", report.CableFault, n.Name, k+1)))
 			if k == len(networks) {
-				networks = append(networks, Fault(fmt.Sprintf("%s:%d", NetworkFault, k+1)))
+				networks = append(networks, report.Fault(fmt.Sprintf("%s:%d", report.NetworkFault, k+1)))
 			}
 		}
 	}
 	for _, d := range s.Config.FenceDevices() {
-		rest = append(rest, Fault(DeviceFault+":"+d.ID))
+		rest = append(rest, report.Fault(report.DeviceFault+":"+d.ID))
 	}
 	if s.Tiebreaker != nil {
-		rest = append(rest, StoreFault+":tiebreaker")
+		rest = append(rest, report.StoreFault+":tiebreaker")
 	}
 	for _, v := range s.Agreed().Services() {
 		for _, part := range v.Parts {
-			rest = append(rest, Fault(ProcessFault+":"+part))
+			rest = append(rest, report.Fault(report.ProcessFault+":"+part))
 		}
 	}
 	return slices.Concat(nodes, networks, rest)
 }
 
 // ParseFault reads a fault of a cluster. Its kind may be left out where a name says it.
-func ParseFault(s *cluster.State, text string) (Fault, error) {
+func ParseFault(s *cluster.State, text string) (report.Fault, error) {
 	var names []string
 	for _, f := range Faults(s) {
 		_, short, _ := strings.Cut(string(f), ":")
@@ -47,7 +48,7 @@ func ParseFault(s *cluster.State, text string) (Fault, error) {
 	hint := "name a node, a fence device, a primitive, network:LINK or cable:NODE:LINK"
 	if text == "tiebreaker" {
 		hint = "no tie-breaker is active"
-	} else if v := s.Agreed().ServiceOf(strings.TrimPrefix(text, ProcessFault+":")); v != nil && len(v.Parts) > 0 {
+	} else if v := s.Agreed().ServiceOf(strings.TrimPrefix(text, report.ProcessFault+":")); v != nil && len(v.Parts) > 0 {
 		hint = "name one of its primitives: " + List(v.Parts)
 	} else if near := cluster.Nearest(fmt.Sprintf("%.100s", text), names); near != "" {
 		hint = "did you mean " + near + "?"
@@ -68,17 +69,17 @@ type cable struct {
 	link int
 }
 
-func gather(faults []Fault) *failure {
+func gather(faults []report.Fault) *failure {
 	f := &failure{}
 	for _, x := range faults {
 		switch kind, name, link := x.Split(); kind {
-		case NodeFault:
+		case report.NodeFault:
 			f.nodes = append(f.nodes, name)
-		case DeviceFault:
+		case report.DeviceFault:
 			f.devices = append(f.devices, name)
-		case StoreFault:
+		case report.StoreFault:
 			f.store = true
-		case ProcessFault:
+		case report.ProcessFault:
 			f.processes = append(f.processes, name)
 		default:
 			f.cables = append(f.cables, cable{name, link})

@@ -9,6 +9,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/fencesafety"
+	"linuxha/internal/cluster/report"
 	"linuxha/internal/core/fencing"
 )
 
@@ -25,7 +26,7 @@ type way struct {
 	// delay is the head start of the target, and random the most that chance adds to it.
 	delay, random time.Duration
 	takes         time.Duration // without those
-	basis         Basis
+	basis         report.Basis
 }
 
 func (m *Model) routes(node string) []fencing.Route {
@@ -100,23 +101,23 @@ func (m *Model) examine(step fencing.Step, barred map[Place]string) string {
 }
 
 // fencingTime is what a route took for this node, or else for another one.
-func (m *Model) fencingTime(node string, r fencing.Route) (time.Duration, Basis) {
+func (m *Model) fencingTime(node string, r fencing.Route) (time.Duration, report.Basis) {
 	if took, proven := fencing.Took(m.State, node, r); proven {
-		return took, Measured
+		return took, report.Measured
 	}
-	return usualFencing * time.Duration(len(r.Steps)), Guessed
+	return usualFencing * time.Duration(len(r.Steps)), report.Guessed
 }
 
 // path is how a node would be made sure of, with the way that is taken.
 type path struct {
-	FencePath
+	report.FencePath
 	way *way
 }
 
 // fencePath finds how survivors would make sure that a node is off. The last of a pair has to
 // call a device that cuts power, and by itself (SAFETY.md 6).
 func (m *Model) fencePath(node string, survivors, failed []string, pair bool) path {
-	p := path{FencePath: FencePath{Node: node}}
+	p := path{FencePath: report.FencePath{Node: node}}
 	proof, replaced := m.State.ProvenFencing(node)
 	if !replaced.IsZero() {
 		p.Replaced = replaced
@@ -145,13 +146,13 @@ func (m *Model) fencePath(node string, survivors, failed []string, pair bool) pa
 		p.Failed = time.Time{} // that was another way
 		p.Takes, p.Basis = w.delay+w.random/2+wasted+w.takes, w.basis
 		if wasted > 0 { // a device may as well fail at once
-			p.Basis = Guessed
+			p.Basis = report.Guessed
 		}
 		return p
 	}
 	switch n := m.State.Member(node); {
 	case CountsOnWatchdog(m.State, n):
-		p.Works, p.Why, p.Watchdog, p.Takes, p.Basis = true, "", true, n.WatchdogWait(), Configured
+		p.Works, p.Why, p.Watchdog, p.Takes, p.Basis = true, "", true, n.WatchdogWait(), report.Configured
 	case p.Why != "":
 	case len(m.voters()) == 1 && n.Voter:
 		p.Why = "it is the only voter"
@@ -190,11 +191,11 @@ func (m *Model) cannotReset(node string, others []string) string {
 }
 
 // fenceNow is how a node would be fenced if it alone failed now.
-func (m *Model) fenceNow(n *cluster.Member) FencePath {
+func (m *Model) fenceNow(n *cluster.Member) report.FencePath {
 	survivors, pair := without(m.present, n.Name), n.Voter && len(m.voters()) == 2
 	if pair && m.State.Tiebreaker != nil {
 		if other := without(m.voters(), n.Name)[0]; m.CannotTake[other] != "" {
-			return FencePath{Node: n.Name, Why: other + " would have no quorum, because " + m.CannotTake[other]}
+			return report.FencePath{Node: n.Name, Why: other + " would have no quorum, because " + m.CannotTake[other]}
 		}
 		pair = false
 	}
@@ -247,7 +248,7 @@ func (m *Model) fence(d *damage, lost []string, failed []string, pair bool) {
 			p = m.cappedByWatchdog(m.State.Member(node), p)
 		}
 		if p.Works && p.Takes >= d.fence.Takes {
-			d.fence = Stage{Name: "fence", Takes: p.Takes, Basis: p.Basis}
+			d.fence = report.Stage{Name: "fence", Takes: p.Takes, Basis: p.Basis}
 		}
 		d.lost = append(d.lost, l)
 	}
@@ -260,8 +261,8 @@ func (m *Model) cappedByWatchdog(n *cluster.Member, p path) path {
 	tooSlow := func(f cluster.Fencing) bool {
 		return f.Error == cluster.WatchdogFirst && slices.ContainsFunc(m.ways[f.Target.Node], func(w way) bool { return slices.Equal(w.devices, p.Devices) })
 	}
-	if CountsOnWatchdog(m.State, n) && len(p.Devices) == 1 && (p.Takes > n.WatchdogWait() || p.Basis == Guessed && slices.ContainsFunc(m.State.Fencings, tooSlow)) {
-		p.Takes, p.Basis = n.WatchdogWait(), Configured
+	if CountsOnWatchdog(m.State, n) && len(p.Devices) == 1 && (p.Takes > n.WatchdogWait() || p.Basis == report.Guessed && slices.ContainsFunc(m.State.Fencings, tooSlow)) {
+		p.Takes, p.Basis = n.WatchdogWait(), report.Configured
 	}
 	return p
 }

@@ -41,7 +41,7 @@ func (m *Model) settleWithoutUnfitSpares() {
 // all nodes, unless the holder is known to be at fault. With three nodes, brokenCables tells which is.
 func (m *Model) behindDeadLinks() (spares []fitness.Spare) {
 	// Silence on all links is a daemon that restarts, and a link of a single node is being added.
-	if !slices.ContainsFunc(m.links, func(n Network) bool { return len(n.Up) > 0 }) {
+	if !slices.ContainsFunc(m.links, func(n report.Network) bool { return len(n.Up) > 0 }) {
 		return nil
 	}
 	for _, a := range m.addresses {
@@ -85,7 +85,7 @@ func (m *Model) unhealthy(v *cluster.Service, nodes ...string) string {
 const mostSpares = 2000
 
 // spares returns the fitness of the nodes that may take over a service.
-func (m *Model) spares(s *Service) (all []report.NodeFitness) {
+func (m *Model) spares(s *report.Service) (all []report.NodeFitness) {
 	v, evidence := m.agreed.ServiceOf(s.ID), m.fitness.Of
 	large := len(m.agreed.Services())*len(m.present) > mostSpares
 	if large {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/report"
 )
 
 func TestAGuestThatCannotLeaveDependsOnItsHost(t *testing.T) {
@@ -14,7 +15,7 @@ func TestAGuestThatCannotLeaveDependsOnItsHost(t *testing.T) {
 	f.State.Member("n1").Declined = []cluster.Decline{{Resource: "web", Target: "n2", At: f.Now.Add(-time.Second), Count: 1}}
 	f.Unable = map[Place]string{{"web", "n2"}: "libvirt is not running"}
 	m := New(f)
-	if own, other := m.WhatIf("node:n1").Outcome, m.WhatIf("node:n2").Outcome; own != Stops || other != Stays {
+	if own, other := m.WhatIf("node:n1").Outcome, m.WhatIf("node:n2").Outcome; own != report.Stops || other != report.Stays {
 		t.Errorf("without its host it %v, and without the other it %v", own, other)
 	}
 }

@@ -12,10 +12,10 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/history/timeline"
+	"linuxha/internal/cluster/report"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
 	"linuxha/internal/testbed/tier"
-	"linuxha/internal/view/readiness"
 )
 
 func TestMain(m *testing.M) { os.Exit(labtest.Run(m)) }
@@ -62,7 +62,7 @@ func (s site) atRest() (owner, other string) {
 			out, _, err := s.Lab.Output(s.Context(), node, "sh", "-c", "ha wait >&2 && ha ready --json")
 			r = client.Readiness{}
 			return err == nil && json.Unmarshal([]byte(out), &r) == nil && r.Quorum.Present == len(s.Nodes()) &&
-				!slices.ContainsFunc(r.Links, func(n readiness.Network) bool { return n.Down != nil })
+				!slices.ContainsFunc(r.Links, func(n report.Network) bool { return n.Down != nil })
 		})
 	}
 	return r.Services[0].On[0], r.Services[0].Next
@@ -76,7 +76,7 @@ func (s site) outages(host string) []timeline.Outage {
 // times depend on the machine, so they are only logged.
 func (s site) compare(asked, fault string, cause func() error) {
 	s.Helper()
-	said, before := ask[readiness.Scenario](s, asked, "ready site --without "+fault).Effects[0], len(s.outages(asked))
+	said, before := ask[report.Scenario](s, asked, "ready site --without "+fault).Effects[0], len(s.outages(asked))
 	client, err := s.StartProbe(s.Context(), lab.Client, lab.ServiceTarget, lab.ProbeHTTP, 0)
 	s.must(err)
 	answered := func() {

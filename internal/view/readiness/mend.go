@@ -7,18 +7,19 @@ import (
 	"strings"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/report"
 )
 
-var mendFencing = &Mend{Command: "ha fence devices"}
+var mendFencing = &report.Mend{Command: "ha fence devices"}
 
 // explain says why a service does not come back, and what would change that.
-func (r *recovery) explain(v *cluster.Service, f *fate) Effect {
-	e := Effect{Service: v.ID, Outcome: Waits, Why: f.waits, Mend: f.mend}
+func (r *recovery) explain(v *cluster.Service, f *fate) report.Effect {
+	e := report.Effect{Service: v.ID, Outcome: report.Waits, Why: f.waits, Mend: f.mend}
 	on, _ := r.m.Serving(v)
 	maintained := MendLeftAlone(r.m.State, v, on)
 	failing := r.m.unhealthy(v, r.survivors...)
 	if failing != "" && v.Stateless && len(r.lost) > 0 { // it waits for no fencing
-		return Effect{Service: v.ID, Outcome: Stops, Why: failing}
+		return report.Effect{Service: v.ID, Outcome: report.Stops, Why: failing}
 	}
 	if e.Why != "" {
 		if e.Mend == nil && maintained != nil {
@@ -36,10 +37,10 @@ func (r *recovery) explain(v *cluster.Service, f *fate) Effect {
 		e.Why, e.Mend = r.stuck, mendFencing
 		return e
 	case len(cut) > 0 && len(cut) == len(r.survivors):
-		e.Outcome, e.Why = Stops, fmt.Sprintf("clients reach %s by link %d, which is then down on every node", part, cut[0].link)
+		e.Outcome, e.Why = report.Stops, fmt.Sprintf("clients reach %s by link %d, which is then down on every node", part, cut[0].link)
 		return e
 	case reason == nil && failing != "":
-		e.Outcome, e.Why = Stops, failing
+		e.Outcome, e.Why = report.Stops, failing
 		return e
 	case reason != nil && reason.Decision == cluster.DecisionStopped:
 		e.Why = part + " is stopped: " + reason.Why
@@ -50,9 +51,9 @@ func (r *recovery) explain(v *cluster.Service, f *fate) Effect {
 	case slices.ContainsFunc(r.dead, func(x death) bool { return slices.Contains(v.Parts, x.Resource) }):
 		e.Why = "its on_fail setting prevents a restart"
 	default:
-		return Effect{Service: v.ID, Outcome: Stops, Why: "a resource that it depends on cannot start", Mend: &Mend{Command: "ha explain " + v.ID}}
+		return report.Effect{Service: v.ID, Outcome: report.Stops, Why: "a resource that it depends on cannot start", Mend: &report.Mend{Command: "ha explain " + v.ID}}
 	}
-	e.Outcome, e.Mend = Stops, mendPlace(r.m.State, v, r.survivors)
+	e.Outcome, e.Mend = report.Stops, mendPlace(r.m.State, v, r.survivors)
 	for _, node := range r.survivors {
 		for _, part := range v.Parts {
 			if lacks := r.m.Unable[Place{part, node}]; lacks != "" {
@@ -64,11 +65,11 @@ func (r *recovery) explain(v *cluster.Service, f *fate) Effect {
 }
 
 // explainAway says of the services that are away why they stay so, if they do.
-func (m *Model) explainAway(services []Service) {
-	d, stuck := &damage{survivors: m.present}, map[*cluster.Service]*Service{}
+func (m *Model) explainAway(services []report.Service) {
+	d, stuck := &damage{survivors: m.present}, map[*cluster.Service]*report.Service{}
 	for i, v := range m.agreed.Services() {
 		// A frozen guest waits for the end of its migration, of which a plan knows nothing.
-		if on, _ := m.Serving(v); services[i].State == Away && len(on) == 0 && !slices.ContainsFunc(v.Parts, m.State.Frozen) {
+		if on, _ := m.Serving(v); services[i].State == report.Away && len(on) == 0 && !slices.ContainsFunc(v.Parts, m.State.Frozen) {
 			d.missed, stuck[v] = append(d.missed, v), &services[i]
 		}
 	}
@@ -103,11 +104,11 @@ func (r *recovery) obstacle(v *cluster.Service) (part string, reason *cluster.Re
 }
 
 // mendPlace returns what may give a service a place on one of nodes.
-func mendPlace(s *cluster.State, v *cluster.Service, nodes []string) *Mend {
+func mendPlace(s *cluster.State, v *cluster.Service, nodes []string) *report.Mend {
 	for _, node := range nodes {
 		for c := range s.Member(node).FailCounts() {
 			if s.Agreed().ServiceOf(c.Instance) == v && s.Presence(s.Member(node), cluster.ConfiguredID(c.Instance)) == cluster.Absent {
-				return &Mend{Command: "ha resource cleanup " + v.ID, Order: "cleanup", Resource: v.ID}
+				return &report.Mend{Command: "ha resource cleanup " + v.ID, Order: "cleanup", Resource: v.ID}
 			}
 		}
 	}
@@ -116,11 +117,11 @@ func mendPlace(s *cluster.State, v *cluster.Service, nodes []string) *Mend {
 			return MendHold(h)
 		}
 	}
-	return &Mend{Command: "ha explain " + v.ID}
+	return &report.Mend{Command: "ha explain " + v.ID}
 }
 
 // MendLeftAlone returns what ends the maintenance of a service on one of nodes; nil if it is in none.
-func MendLeftAlone(s *cluster.State, v *cluster.Service, nodes []string) *Mend {
+func MendLeftAlone(s *cluster.State, v *cluster.Service, nodes []string) *report.Mend {
 	for _, h := range s.Config.Holds() {
 		if h.Kind == cluster.HoldMaintenance && (h.Resource+h.Node == "" || slices.Contains(nodes, h.Node) || s.Agreed().ServiceOf(h.Resource) == v) {
 			return MendHold(h)
@@ -130,18 +131,18 @@ func MendLeftAlone(s *cluster.State, v *cluster.Service, nodes []string) *Mend {
 }
 
 // MendHold returns what ends a hold.
-func MendHold(h cluster.Hold) *Mend {
+func MendHold(h cluster.Hold) *report.Mend {
 	order := map[cluster.HoldKind]string{cluster.HoldBan: "clear", cluster.HoldStandby: "online", cluster.HoldMaintenance: "maintenance-off"}
-	return &Mend{Command: h.Undo(), Order: order[h.Kind], Resource: h.Resource, Node: h.Node}
+	return &report.Mend{Command: h.Undo(), Order: order[h.Kind], Resource: h.Resource, Node: h.Node}
 }
 
-func mendByMove(service, node string) *Mend {
-	return &Mend{Command: "ha resource move " + service + " " + node, Order: "move", Resource: service, Node: node}
+func mendByMove(service, node string) *report.Mend {
+	return &report.Mend{Command: "ha resource move " + service + " " + node, Order: "move", Resource: service, Node: node}
 }
 
-func (m *Model) mendStandstill(outcome Outcome) *Mend {
+func (m *Model) mendStandstill(outcome report.Outcome) *report.Mend {
 	switch cfg := &m.State.Config; {
-	case outcome != Waits:
+	case outcome != report.Waits:
 		return nil
 	case cfg.Tiebreaker != nil && len(cfg.FenceDevices()) == 0:
 		return mendTiebreaker
@@ -150,13 +151,13 @@ func (m *Model) mendStandstill(outcome Outcome) *Mend {
 }
 
 // shield offers to move a service from a node that cannot be fenced to one that can.
-func (m *Model) shield(s *Service, paths []FencePath) {
+func (m *Model) shield(s *report.Service, paths []report.FencePath) {
 	for _, p := range paths {
 		if !p.Works || len(s.On) != 1 || p.Node == s.On[0] || m.State.IsWitness(m.State.Member(p.Node)) {
 			continue
 		}
-		moved := Scenario{Effects: m.moving(cluster.Move{Resource: s.ID, Node: p.Node}).Pending}
-		if sum(&moved); moved.On(s.ID) != nil && moved.Outcome == Moves {
+		moved := report.Scenario{Effects: m.moving(cluster.Move{Resource: s.ID, Node: p.Node}).Pending}
+		if sum(&moved); moved.On(s.ID) != nil && moved.Outcome == report.Moves {
 			worst := *s.Worst
 			worst.Mend = mendByMove(s.ID, p.Node)
 			s.Worst = &worst

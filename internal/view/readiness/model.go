@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/report"
 	"linuxha/internal/policy/fitness"
 	"linuxha/internal/policy/placement"
 	"linuxha/internal/scheduler"
@@ -44,7 +45,7 @@ type Place struct{ Resource, Node string }
 type Model struct {
 	Facts
 	// Pending is what the cluster is about to do to services, or does just now.
-	Pending []Effect
+	Pending []report.Effect
 
 	fitness *fitness.Table
 	agreed  *cluster.Agreed
@@ -56,11 +57,11 @@ type Model struct {
 
 	ways       map[string][]way // to fence each node
 	addresses  []address
-	links      []Network
+	links      []report.Network
 	syncGroups map[string][]string
-	broken     *failure            // cables
-	known      map[string][]Effect // by what is left to recover from
-	runs       int                 // of the scheduler
+	broken     *failure                   // cables
+	known      map[string][]report.Effect // by what is left to recover from
+	runs       int                        // of the scheduler
 }
 
 // unable names the ban that stands for Facts.Unable in the scheduler's reasons.
@@ -118,7 +119,7 @@ func (m *Model) holdGuests() {
 
 // settle lets the cluster do what it has to by its state.
 func (m *Model) settle() {
-	m.config, m.known = placement.Config(m.State), map[string][]Effect{}
+	m.config, m.known = placement.Config(m.State), map[string][]report.Effect{}
 	for at := range m.Unable {
 		if (m.up[at] == cluster.Absent || m.Redefined[at.Resource]) && m.agreed.ServiceOf(at.Resource) != nil {
 			m.config.Locations = append(m.config.Locations, ban(unable, at))

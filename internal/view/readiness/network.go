@@ -9,6 +9,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
+	"linuxha/internal/cluster/report"
 )
 
 // hears tells whether two nodes hear each other on a link now.
@@ -30,12 +31,12 @@ func (m *Model) reach(node string, alive []string, f *failure) []string {
 	})
 }
 
-func (m *Model) networks() []Network {
-	out := []Network{}
+func (m *Model) networks() []report.Network {
+	out := []report.Network{}
 	for _, node := range m.present {
 		for k := range m.State.Member(node).Links {
 			if k == len(out) {
-				out = append(out, Network{Link: k + 1, Up: []string{}})
+				out = append(out, report.Network{Link: k + 1, Up: []string{}})
 			}
 			if len(m.present) == 1 || slices.ContainsFunc(without(m.present, node), func(peer string) bool { return m.hears(node, peer, k+1) }) {
 				out[k].Up = append(out[k].Up, node)
@@ -126,10 +127,10 @@ func (a address) cutOff(node string) string {
 }
 
 // findCutOff marks the services whose address stays behind a broken cable.
-func (m *Model) findCutOff(services map[string]*Service) {
+func (m *Model) findCutOff(services map[string]*report.Service) {
 	for _, a := range m.addresses {
 		if s := services[m.agreed.ServiceOf(a.resource).ID]; !m.agreed.Stateless(a.resource) && len(s.On) == 1 && m.up[Place{a.resource, s.On[0]}] != cluster.Absent && m.broken.unplugs(s.On[0], a.link) {
-			s.Stuck = &Effect{Service: s.ID, Outcome: Waits, Why: a.cutOff(s.On[0]), Mend: &Mend{Command: "ha link list"}}
+			s.Stuck = &report.Effect{Service: s.ID, Outcome: report.Waits, Why: a.cutOff(s.On[0]), Mend: &report.Mend{Command: "ha link list"}}
 			if s.Next != "" {
 				s.Stuck.Mend = mendByMove(s.ID, s.Next)
 			}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/report"
 	"linuxha/internal/config"
 )
 
@@ -183,9 +184,9 @@ func TestWhatKeepsAServiceFromComingBack(t *testing.T) {
 			if c.change != nil {
 				c.change(&f)
 			}
-			var faults []Fault
+			var faults []report.Fault
 			for name := range strings.FieldsSeq(c.faults) {
-				faults = append(faults, Fault(name))
+				faults = append(faults, report.Fault(name))
 			}
 			s := New(started(f)).WhatIf(faults...)
 			got := fmt.Sprint(s.On("web"))
@@ -253,11 +254,11 @@ func TestADrillFencesByWatchdog(t *testing.T) {
 }
 
 func TestAStandbyHasAnEffectOnAVRRPAddress(t *testing.T) {
-	for node, want := range map[string]Outcome{"n1": Moves, "n2": Fewer} {
+	for node, want := range map[string]report.Outcome{"n1": report.Moves, "n2": report.Fewer} {
 		f := started(factsOf(t, 2, vrrp))
 		f.State = f.State.WithConfig(factsOf(t, 2, vrrp+fmt.Sprintf("node %q { standby = true }", node)).State.Config)
 		f.Holders, f.Proposed = map[string][]string{"web": {"n1"}}, true
-		if e := (&Scenario{Effects: New(f).Pending}).On("web"); e == nil || e.Outcome != want {
+		if e := (&report.Scenario{Effects: New(f).Pending}).On("web"); e == nil || e.Outcome != want {
 			t.Errorf("standby of %s: got %+v, want %s", node, e, want)
 		}
 	}
@@ -273,11 +274,11 @@ func TestWatchdogsAreListedBesideStatelessServices(t *testing.T) {
 	}
 }
 
-func assess(m *Model, pairs bool) *Report {
-	var services []Service
+func assess(m *Model, pairs bool) *report.Report {
+	var services []report.Service
 	for _, v := range m.agreed.Services() {
 		on, _ := m.Serving(v)
-		services = append(services, Service{ID: v.ID, State: Serving, On: on})
+		services = append(services, report.Service{ID: v.ID, State: report.Serving, On: on})
 	}
 	return m.Assess(services, pairs)
 }
@@ -308,7 +309,7 @@ func TestDeathsWorkedOutTogetherAreAsAlone(t *testing.T) {
 
 func TestALargeClusterTakesFewRuns(t *testing.T) {
 	m := New(started(factsOf(t, 16, many(500, 500))))
-	if r := assess(m, false); r.Skipped > 0 || m.runs > 50 || slices.ContainsFunc(r.Services, func(s Service) bool { return !s.Ready || s.Next == "" }) {
+	if r := assess(m, false); r.Skipped > 0 || m.runs > 50 || slices.ContainsFunc(r.Services, func(s report.Service) bool { return !s.Ready || s.Next == "" }) {
 		t.Errorf("%d runs, %d skipped, %+v", m.runs, r.Skipped, r.Services[0])
 	}
 }
@@ -351,7 +352,7 @@ func TestAnInstanceThatNeverPassesItsChecksIsNoSpare(t *testing.T) {
 	h.Operations = []cluster.HistoryEntry{{Operation: "start", CallID: 9, RC: cluster.CodeUnhealthy, TransitionKey: cluster.TransitionKey(1, 1, 0, "l")}}
 	f.State = f.State.WithFindings("n1", map[string]cluster.Finding{"app": {State: cluster.CheckFailed, Reason: "refused"}})
 	f.State = f.State.WithAttributes([]cluster.AttributeChange{{Node: "n1", Name: "fail-count-app#start_0", Value: "1"}})
-	if s := New(f).WhatIf("node:n2"); s.Outcome != Stops || !strings.Contains(s.Effects[0].Why, "the start of app has failed there") {
+	if s := New(f).WhatIf("node:n2"); s.Outcome != report.Stops || !strings.Contains(s.Effects[0].Why, "the start of app has failed there") {
 		t.Errorf("got %+v", s)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/report"
 	"linuxha/internal/policy/placement"
 	"linuxha/internal/scheduler"
 	"linuxha/internal/scheduler/rehearsal"
@@ -19,11 +20,11 @@ type damage struct {
 	lost      []loss
 	dead      []death
 	unplugged []unplugged
-	missed    []*cluster.Service // that are away already
-	detect    time.Duration      // until the lost nodes are missed
-	fence     Stage              // until all of them are off that can be
-	revoked   map[string][]Stage // see Model.revocations
-	apart     bool               // the deaths stand for scenarios of their own, and do not wait for each other
+	missed    []*cluster.Service        // that are away already
+	detect    time.Duration             // until the lost nodes are missed
+	fence     report.Stage              // until all of them are off that can be
+	revoked   map[string][]report.Stage // see Model.revocations
+	apart     bool                      // the deaths stand for scenarios of their own, and do not wait for each other
 }
 
 type loss struct {
@@ -65,7 +66,7 @@ type fate struct {
 	away        bool
 	since, back moment
 	waits       string // why the cluster cannot act
-	mend        *Mend
+	mend        *report.Mend
 	elected     []string // takes a VRRP address whose service has died on its holder
 }
 
@@ -205,7 +206,7 @@ func (r *recovery) set(at Place, presence cluster.Presence, when moment) *fate {
 }
 
 // effects compares the end of the recovery with how it was before.
-func (r *recovery) effects() (out []Effect) {
+func (r *recovery) effects() (out []report.Effect) {
 	for _, v := range r.m.agreed.Services() {
 		f := r.fates[v]
 		if f == nil {
@@ -213,7 +214,7 @@ func (r *recovery) effects() (out []Effect) {
 		}
 		on, copies := r.m.where(v, r.m.up)
 		to, copiesLeft := r.m.where(v, r.up)
-		e := Effect{Service: v.ID, Outcome: Moves, To: to}
+		e := report.Effect{Service: v.ID, Outcome: report.Moves, To: to}
 		switch {
 		case len(on) == 0:
 			continue
@@ -225,13 +226,13 @@ func (r *recovery) effects() (out []Effect) {
 			e = r.m.takeover(v, f.elected)
 		case f.interrupted:
 			if slices.Equal(on, to) {
-				e.Outcome = Restarts
+				e.Outcome = report.Restarts
 			}
 			setStages(&e, r.stages(v, f))
 		case len(to)+len(copiesLeft) < len(on)+len(copies):
-			e.Outcome = Fewer
+			e.Outcome = report.Fewer
 		case v.VRRP && r.m.Proposed && len(r.m.instances(v, r.up)) < len(r.m.instances(v, r.m.up)):
-			e.Outcome = Fewer // a preview warns of each stop that no effect explains
+			e.Outcome = report.Fewer // a preview warns of each stop that no effect explains
 		case len(without(on, to...)) == 0:
 			continue
 		}
@@ -240,27 +241,27 @@ func (r *recovery) effects() (out []Effect) {
 	return out
 }
 
-func (r *recovery) stages(v *cluster.Service, f *fate) (stages []Stage) {
+func (r *recovery) stages(v *cluster.Service, f *fate) (stages []report.Stage) {
 	revocation := r.revoked[r.m.agreed.BlockOf(v)]
 	if f.detect > 0 && revocation != nil {
 		stages = slices.Clone(revocation)
 	} else if f.detect > 0 {
-		stages = append(stages, Stage{Name: "detect", Takes: f.detect, Basis: Configured})
+		stages = append(stages, report.Stage{Name: "detect", Takes: f.detect, Basis: report.Configured})
 	}
 	if r.fence.Name != "" && !v.Stateless && revocation == nil { // what depends on a lost node's services stops before that is fenced
 		stages = append(stages, r.fence)
 	}
-	start := Stage{Name: "start", Takes: f.back.after - f.since.after, Basis: Measured}
+	start := report.Stage{Name: "start", Takes: f.back.after - f.since.after, Basis: report.Measured}
 	if f.back.guessed > start.Takes/10 && f.back.guessed > smallGuess {
-		start.Basis = Guessed
+		start.Basis = report.Guessed
 	}
 	return append(stages, start)
 }
 
 // setStages gives an effect its stages, and what follows from them.
-func setStages(e *Effect, stages []Stage) {
+func setStages(e *report.Effect, stages []report.Stage) {
 	e.Stages, e.Outage, e.Guess = stages, 0, false
 	for _, s := range stages {
-		e.Outage, e.Guess = e.Outage+s.Takes, e.Guess || s.Basis == Guessed
+		e.Outage, e.Guess = e.Outage+s.Takes, e.Guess || s.Basis == report.Guessed
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/report"
 	"linuxha/internal/core/suspicion"
 	"linuxha/internal/policy/placement"
 )
@@ -39,8 +40,8 @@ func (m *Model) needsFencing(id, node string) string {
 
 // revocations returns the databases that continue without the fencing of the lost nodes, each with
 // the stages before its promotion (SAFETY.md 17). take is the wait for a tie-breaker.
-func (m *Model) revocations(lost []string, take time.Duration) map[string][]Stage {
-	all, policy := map[string][]Stage{}, suspicion.PolicyOf(m.State)
+func (m *Model) revocations(lost []string, take time.Duration) map[string][]report.Stage {
+	all, policy := map[string][]report.Stage{}, suspicion.PolicyOf(m.State)
 	for _, id := range m.agreed.Revocable() {
 		if slices.ContainsFunc(lost, func(node string) bool { return m.needsFencing(id, node) != "" }) {
 			continue
@@ -51,8 +52,8 @@ func (m *Model) revocations(lost []string, take time.Duration) map[string][]Stag
 				wait = max(wait, g.Expiry())
 			}
 		}
-		if all[id] = []Stage{{Name: "detect", Takes: policy.Dead + take, Basis: Configured}}; wait > 0 {
-			all[id] = append(all[id], Stage{Name: "wait", Takes: wait, Basis: Configured})
+		if all[id] = []report.Stage{{Name: "detect", Takes: policy.Dead + take, Basis: report.Configured}}; wait > 0 {
+			all[id] = append(all[id], report.Stage{Name: "wait", Takes: wait, Basis: report.Configured})
 		}
 	}
 	return all

@@ -9,18 +9,19 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
+	"linuxha/internal/cluster/report"
 	"linuxha/internal/cluster/settings"
 	"linuxha/internal/core/fencing"
 	"linuxha/internal/core/suspicion"
 )
 
 // WhatIf returns what would follow if all of faults happened at once.
-func (m *Model) WhatIf(faults ...Fault) Scenario {
+func (m *Model) WhatIf(faults ...report.Fault) report.Scenario {
 	var clauses []string
 	for _, x := range faults {
 		clauses = append(clauses, x.Text())
 	}
-	s := Scenario{Faults: faults, Text: strings.Join(clauses, " and ")}
+	s := report.Scenario{Faults: faults, Text: strings.Join(clauses, " and ")}
 	f := gather(faults)
 	alive := without(m.present, f.nodes...)
 	switch survivors := m.majority(alive, f); {
@@ -31,9 +32,9 @@ func (m *Model) WhatIf(faults ...Fault) Scenario {
 	case len(m.voters()) == 2:
 		m.pairParts(&s, f, alive)
 	case len(m.voters()) == 1:
-		m.standStill(&s, f, alive, m.agreed.NoQuorum, Stops, m.voters()[0]+" is the only voter")
+		m.standStill(&s, f, alive, m.agreed.NoQuorum, report.Stops, m.voters()[0]+" is the only voter")
 	default:
-		m.standStill(&s, f, alive, m.agreed.NoQuorum, Stops, "too few voters reach each other, so there is no quorum")
+		m.standStill(&s, f, alive, m.agreed.NoQuorum, report.Stops, "too few voters reach each other, so there is no quorum")
 	}
 	m.joinDatabases(&s)
 	sum(&s)
@@ -42,8 +43,8 @@ func (m *Model) WhatIf(faults ...Fault) Scenario {
 
 // IfFenced returns what would follow if an administrator had a node fenced. It is no suspect then,
 // and only one of two voters has to miss it first, since it cannot commit before it does.
-func (m *Model) IfFenced(node string) Scenario {
-	s := m.WhatIf(Fault(NodeFault + ":" + node))
+func (m *Model) IfFenced(node string) report.Scenario {
+	s := m.WhatIf(report.Fault(report.NodeFault + ":" + node))
 	for i := range s.Effects {
 		e := &s.Effects[i]
 		if len(e.Stages) == 0 || e.Stages[0].Name != "detect" || m.State.Spares(node, m.agreed.BlockOf(m.agreed.ServiceOf(e.Service))) {
@@ -58,11 +59,11 @@ func (m *Model) IfFenced(node string) Scenario {
 	return s
 }
 
-func sum(s *Scenario) {
-	s.Effects = slices.SortedStableFunc(slices.Values(s.Effects), func(a, b Effect) int {
+func sum(s *report.Scenario) {
+	s.Effects = slices.SortedStableFunc(slices.Values(s.Effects), func(a, b report.Effect) int {
 		return cmp.Or(b.Outcome.Rank()-a.Outcome.Rank(), cmp.Compare(b.Outage, a.Outage))
 	})
-	if s.Outcome = Stays; len(s.Effects) > 0 {
+	if s.Outcome = report.Stays; len(s.Effects) > 0 {
 		s.Outcome = s.Effects[0].Outcome
 	}
 }
@@ -96,7 +97,7 @@ func (m *Model) majority(alive []string, f *failure) (best []string) {
 }
 
 // goOn is what the survivors do, who have quorum: by a majority, or because the winner of a pair is among them.
-func (m *Model) goOn(s *Scenario, f *failure, survivors []string, winner string) {
+func (m *Model) goOn(s *report.Scenario, f *failure, survivors []string, winner string) {
 	s.Quorate, s.Lost = true, without(m.present, survivors...)
 	d := &damage{survivors: survivors}
 	if len(s.Lost) > 0 {
@@ -178,7 +179,7 @@ func (m *Model) isolated(node string, f *failure) bool {
 
 // pairParts is what two voters do that do not hear each other: fencing is the vote, and the
 // fitter one goes first (SAFETY.md 6).
-func (m *Model) pairParts(s *Scenario, f *failure, alive []string) {
+func (m *Model) pairParts(s *report.Scenario, f *failure, alive []string) {
 	winner, why := "", ""
 	for _, node := range m.votersAmong(alive) {
 		other := without(m.voters(), node)[0]
@@ -192,7 +193,7 @@ func (m *Model) pairParts(s *Scenario, f *failure, alive []string) {
 		}
 	}
 	if winner == "" {
-		m.standStill(s, f, alive, settings.QuorumIgnore, Waits, why)
+		m.standStill(s, f, alive, settings.QuorumIgnore, report.Waits, why)
 		return
 	}
 	m.goOn(s, f, m.reach(winner, alive, f), winner)
@@ -200,13 +201,13 @@ func (m *Model) pairParts(s *Scenario, f *failure, alive []string) {
 
 // standStill is what becomes of services when nobody decides any more: nothing starts, and the
 // policy says what goes on where it is (SAFETY.md 8).
-func (m *Model) standStill(s *Scenario, f *failure, alive []string, policy settings.QuorumPolicy, outcome Outcome, why string) {
+func (m *Model) standStill(s *report.Scenario, f *failure, alive []string, policy settings.QuorumPolicy, outcome report.Outcome, why string) {
 	s.Lost, s.Then = without(m.present, alive...), "Then nothing starts until there is quorum again."
 	if m.agreed.HasStateless() {
 		s.Then = "Then only stateless services start until there is quorum again."
 	}
 	if len(alive) == 0 {
-		outcome, why, s.Then = Stops, "no other node is left", "Then no node is left."
+		outcome, why, s.Then = report.Stops, "no other node is left", "Then no node is left."
 	}
 	d := &damage{survivors: alive}
 	m.unplug(d, f)
@@ -217,7 +218,7 @@ func (m *Model) standStill(s *Scenario, f *failure, alive []string, policy setti
 		case slices.Contains(f.nodes, at.Node):
 		case m.agreed.Stateless(at.Resource):
 			left[at] = presence
-		case outcome == Stops && m.State.Member(at.Node).Gate(at.Resource) != nil: // it closes with the lease
+		case outcome == report.Stops && m.State.Member(at.Node).Gate(at.Resource) != nil: // it closes with the lease
 		case policy == settings.QuorumStop, policy == settings.QuorumFence:
 		case policy == settings.QuorumDemote:
 			left[at] = min(presence, cluster.Present)
@@ -236,11 +237,11 @@ func (m *Model) standStill(s *Scenario, f *failure, alive []string, policy setti
 		case len(on) > 0 && len(to) == 0 && v.Stateless && len(alive) > 0:
 			s.Effects = append(s.Effects, m.unplaced(v, d))
 		case len(on) > 0 && len(to) == 0:
-			s.Effects = append(s.Effects, Effect{Service: v.ID, Outcome: outcome, Why: why, Mend: m.mendStandstill(outcome)})
+			s.Effects = append(s.Effects, report.Effect{Service: v.ID, Outcome: outcome, Why: why, Mend: m.mendStandstill(outcome)})
 		case v.VRRP && len(on) > 0 && !slices.Equal(on, to):
 			s.Effects = append(s.Effects, m.takeover(v, to))
 		case len(on) > 0 && len(to)+len(copiesLeft) < len(on)+len(copies):
-			s.Effects = append(s.Effects, Effect{Service: v.ID, Outcome: Fewer, To: to})
+			s.Effects = append(s.Effects, report.Effect{Service: v.ID, Outcome: report.Fewer, To: to})
 		}
 	}
 }

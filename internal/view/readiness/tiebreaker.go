@@ -5,10 +5,11 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/report"
 	"linuxha/internal/cluster/tiebreaker"
 )
 
-var mendTiebreaker = &Mend{Command: "ha tiebreaker test"}
+var mendTiebreaker = &report.Mend{Command: "ha tiebreaker test"}
 
 // CountsOnWatchdog reports whether the others recover from the loss of a member by waiting for its
 // watchdog (SAFETY.md 8). One of two voters gives up its lease only to an active tie-breaker.
@@ -24,7 +25,7 @@ func CountsOnWatchdog(s *cluster.State, m *cluster.Member) bool {
 
 // byTiebreaker is what two voters with an active tie-breaker do when they do not hear each other:
 // the first to take the record has quorum, and the other loses its lease (SAFETY.md 16).
-func (m *Model) byTiebreaker(s *Scenario, f *failure, alive []string) {
+func (m *Model) byTiebreaker(s *report.Scenario, f *failure, alive []string) {
 	winner, why := "", ""
 	for _, node := range m.votersAmong(alive) {
 		switch {
@@ -40,7 +41,7 @@ func (m *Model) byTiebreaker(s *Scenario, f *failure, alive []string) {
 		m.goOn(s, f, []string{winner}, winner)
 		return
 	}
-	m.standStill(s, f, alive, m.agreed.NoQuorum, Stops, why)
+	m.standStill(s, f, alive, m.agreed.NoQuorum, report.Stops, why)
 	for i := range s.Effects {
 		if e := &s.Effects[i]; e.Why == why && why != "" && !f.store {
 			e.Mend = mendTiebreaker

@@ -4,13 +4,14 @@ import (
 	"slices"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/report"
 )
 
 // plainRestarts answers for many processes by few runs of the scheduler, until that has run
 // limit times. It lets one primitive die in each circle at once, and keeps the answers for those
 // in which nothing happens but restarts: they do not depend on the others.
-func (m *Model) plainRestarts(limit int) map[Fault]Scenario {
-	out, circleOf := map[Fault]Scenario{}, m.circles()
+func (m *Model) plainRestarts(limit int) map[report.Fault]report.Scenario {
+	out, circleOf := map[report.Fault]report.Scenario{}, m.circles()
 	left := map[*cluster.Service][]string{} // primitives that are yet to die, by circle
 	for _, v := range m.agreed.Services() {
 		left[circleOf(v.ID)] = append(left[circleOf(v.ID)], v.Parts...)
@@ -23,7 +24,7 @@ func (m *Model) plainRestarts(limit int) map[Fault]Scenario {
 			}
 		}
 		m.kill(d, f)
-		r, effects := m.recover(d), map[*cluster.Service][]Effect{}
+		r, effects := m.recover(d), map[*cluster.Service][]report.Effect{}
 		if r.fences { // that hits other circles, too
 			continue
 		}
@@ -31,10 +32,10 @@ func (m *Model) plainRestarts(limit int) map[Fault]Scenario {
 			effects[circleOf(e.Service)] = append(effects[circleOf(e.Service)], e)
 		}
 		for _, id := range f.processes {
-			fault := Fault(ProcessFault + ":" + id)
-			s := Scenario{Faults: []Fault{fault}, Text: fault.Text(), Quorate: true, Effects: effects[circleOf(id)]}
+			fault := report.Fault(report.ProcessFault + ":" + id)
+			s := report.Scenario{Faults: []report.Fault{fault}, Text: fault.Text(), Quorate: true, Effects: effects[circleOf(id)]}
 			m.joinDatabases(&s)
-			if sum(&s); !slices.ContainsFunc(s.Effects, func(e Effect) bool { return e.Outcome != Restarts }) {
+			if sum(&s); !slices.ContainsFunc(s.Effects, func(e report.Effect) bool { return e.Outcome != report.Restarts }) {
 				out[fault] = s
 			}
 		}

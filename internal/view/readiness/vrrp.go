@@ -8,6 +8,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
+	"linuxha/internal/cluster/report"
 	"linuxha/internal/cluster/settings"
 )
 
@@ -84,24 +85,24 @@ func (m *Model) param(v *cluster.Service, name string) string {
 }
 
 // takeover is the effect on a VRRP address whose holder fails. A backup waits for three to four advertisements.
-func (m *Model) takeover(v *cluster.Service, to []string) Effect {
+func (m *Model) takeover(v *cluster.Service, to []string) report.Effect {
 	interval := 100 * time.Millisecond
 	if ms := settings.Milliseconds(m.param(v, "vrrp_interval")); ms > 0 {
 		interval = time.Duration(ms) * time.Millisecond
 	} else if m.param(v, "vrrp_version") == "2" {
 		interval = time.Second
 	}
-	e := Effect{Service: v.ID, Outcome: Moves, To: to}
-	stages := []Stage{{Name: "detect", Takes: 4 * interval, Basis: Configured}}
+	e := report.Effect{Service: v.ID, Outcome: report.Moves, To: to}
+	stages := []report.Stage{{Name: "detect", Takes: 4 * interval, Basis: report.Configured}}
 	if wait := m.announceTime(v); wait > 0 {
-		stages = append(stages, Stage{Name: "start", Takes: wait, Basis: Configured})
+		stages = append(stages, report.Stage{Name: "start", Takes: wait, Basis: report.Configured})
 	}
 	var claim time.Duration
 	for i := range m.State.Members {
 		claim = max(claim, m.State.Members[i].Claim(v.ID).Took)
 	}
 	if claim > 0 { // announcements do not matter then
-		stages = append(stages[:1], Stage{Name: "start", Takes: claim, Basis: Measured})
+		stages = append(stages[:1], report.Stage{Name: "start", Takes: claim, Basis: report.Measured})
 	}
 	setStages(&e, stages)
 	return e
@@ -175,17 +176,17 @@ func (r *recovery) addressFate(v *cluster.Service) *fate {
 
 // unplaced is the effect on a stateless service that the survivors of a damage do not run. It needs
 // neither quorum nor fencing, so the cause is never a fence device.
-func (m *Model) unplaced(v *cluster.Service, d *damage) Effect {
+func (m *Model) unplaced(v *cluster.Service, d *damage) report.Effect {
 	rest := *d
 	for _, node := range without(m.present, d.survivors...) {
 		rest.lost = append(rest.lost, loss{node: node})
 	}
-	e := Effect{Service: v.ID, Outcome: Stops, Why: "it does not run on " + List(d.survivors), Mend: mendPlace(m.State, v, d.survivors)}
+	e := report.Effect{Service: v.ID, Outcome: report.Stops, Why: "it does not run on " + List(d.survivors), Mend: mendPlace(m.State, v, d.survivors)}
 	if !slices.ContainsFunc(d.survivors, func(node string) bool { return !m.State.Standby(node) }) {
 		e.Why = "only nodes in standby are left: " + List(d.survivors)
 	} else if i := slices.IndexFunc(d.survivors, func(node string) bool { return v.VRRP && m.cutOff(v, node, d.survivors) != "" }); i >= 0 {
-		e.Why, e.Mend = m.cutOff(v, d.survivors[i], d.survivors), &Mend{Command: "ha status"}
-	} else if own := (&Scenario{Effects: m.recover(&rest).effects()}).On(v.ID); own != nil && own.Outcome.Lasting() {
+		e.Why, e.Mend = m.cutOff(v, d.survivors[i], d.survivors), &report.Mend{Command: "ha status"}
+	} else if own := (&report.Scenario{Effects: m.recover(&rest).effects()}).On(v.ID); own != nil && own.Outcome.Lasting() {
 		e = *own
 	}
 	return e

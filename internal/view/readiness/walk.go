@@ -7,6 +7,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
+	"linuxha/internal/cluster/report"
 )
 
 const (
@@ -113,7 +114,7 @@ func (r *recovery) duration(a *cluster.Action) (takes moment, possible bool) {
 			p.Why = r.m.cannotReset(a.Node, others)
 			p.Works = p.Why == ""
 		}
-		if takes.after = p.Takes; p.Basis == Guessed {
+		if takes.after = p.Takes; p.Basis == report.Guessed {
 			takes.guessed = p.Takes
 		}
 		if !p.Works {
