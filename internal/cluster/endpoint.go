@@ -10,7 +10,7 @@ import (
 )
 
 // Endpoint is a virtual IP with the TCP ports of the service behind it, a health port, or the ports
-// of a service behind an external load balancer. Package reach probes it.
+// of a service behind an external load balancer. Package portprobe probes it.
 type Endpoint struct {
 	ID, Link    string
 	Address     netip.Addr
