@@ -51,7 +51,7 @@ func TestReleasedLogsGiveTheSameState(t *testing.T) {
 					states[x.From] = s
 				}
 				next, _ := history.Apply(s, x.Index, x.Entry)
-				if states[x.To] = next; digest(*next) != x.Want || next.Chronicle.Skipped != nil {
+				if states[x.To] = next; digest(*next) != x.Want || next.Chronicle.Skipped != s.Chronicle.Skipped {
 					entry, _ := json.Marshal(x.Entry)
 					t.Fatalf("line %d, format %d: another state follows from %s (history: %v)", steps+1, s.FormatInUse(), entry, next.Chronicle.Skipped)
 				}
