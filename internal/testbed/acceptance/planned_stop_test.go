@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"testing"
-	"time"
 
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
@@ -12,7 +11,10 @@ import (
 )
 
 // shopConfig is a stateless clone behind a VRRP address, on two hosts without fencing.
-const shopConfig = `cluster "web" { fencing = false }
+const shopConfig = `cluster "web" {
+  fencing   = false
+  detection = "patient"
+}
 resource "shop" {
   agent  = %q
   params = { %s }
@@ -78,7 +80,7 @@ func (s shop) runs(version string) {
 // staysUp runs steps while a client requests the page.
 func (s shop) staysUp(steps func()) {
 	s.until(lab.Client, askSite)
-	client, err := s.lab.StartProbe(s.t.Context(), lab.Client, lab.ServiceTarget, lab.ProbeHTTP, 50*time.Millisecond)
+	client, err := s.lab.StartProbe(s.t.Context(), lab.Client, lab.ServiceTarget, lab.ProbeHTTP, 0)
 	if err != nil {
 		s.t.Fatal(err)
 	}
@@ -130,7 +132,7 @@ func TestContainerUpdateWaitsForARollingReboot(t *testing.T) {
 	s.staysUp(func() {
 		s.types("host1", "ha cluster reboot --update --yes --wait 0")
 		s.until("host1", "ha status | grep 'rolling reboot: updating'")
-		s.prints("host1", "ha status; ha check; ha ready; ha status | grep -q 'ha node online' || echo no such advice", "no such advice")
+		s.prints("host1", "{ ha ready; ha check; }", "(1 of 2) [reboot] |")
 		s.prints("host1", "ha resource restart site", "a rolling reboot is under way", "exit 1")
 		s.deploy("host1", "two")
 		s.until("host1", "ha status | grep 'the update of shop waits'")
