@@ -125,7 +125,12 @@ func standbyOutcomes(h *host) {
 	h.say(0, "host1 may run resources", "node online host1")
 
 	h.shell("touch /run/broken")
-	h.say(3, "host2 is in standby|app did not start on another node", "node standby host2 --if-safe")
+	h.say(3, "app did not start on another node|the standby was withdrawn", "node standby host2 --if-safe")
+	h.say(0, "", "wait app started --on host2")
+	h.say(0, "", "resource move app host2")
+	h.say(0, "", "resource cleanup app")
+	h.say(0, "", "wait")
+	h.say(3, "host2 is in standby|app did not start on another node", "node standby host2")
 	h.say(1, "no other node has taken over app", "node standby host2 --if-safe")
 	h.say(3, "app did not start on another node", "node standby host2")
 	h.say(0, "no other node has taken over app", "node standby host2 --dry-run")

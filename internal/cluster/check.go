@@ -43,14 +43,18 @@ type NodeChecks struct {
 // ChecksOn returns the checks of a node at the moment now, by resource.
 func (s *State) ChecksOn(self Incarnation, now time.Time) map[string]NodeChecks {
 	c := &s.Config
-	if !c.HasChecks() {
+	if !c.HasChecks() && len(s.Rollouts) == 0 {
 		return nil
 	}
 	options, checks := c.At(now), map[string]NodeChecks{}
 	paused := options.Cluster().Maintenance || s.InMaintenance(self)
 	c.EachPath(func(path []*Resource) {
 		r := path[len(path)-1]
-		if own := c.ChecksOf(r); len(own) > 0 {
+		own := c.ChecksOf(r)
+		if held := s.Rollout(r.ID).heldOn(self.Node); held != nil && held.Checks != nil {
+			own = held.Checks
+		}
+		if len(own) > 0 {
 			checks[r.ID] = NodeChecks{own, paused || options.Resource(path).Maintenance}
 		}
 	})

@@ -28,6 +28,8 @@ type Rollout struct {
 type HeldVersion struct {
 	Node   string    `json:"node"`
 	Params []AttrSet `json:"params"`
+	// Checks are the former ones, if they have changed with the parameters (FormatGuard).
+	Checks []Check `json:"checks,omitzero"`
 }
 
 // Rollout returns that of a primitive, or nil.
@@ -123,6 +125,20 @@ func (s *State) release(x *Rollout, node string) {
 	})
 }
 
+// releaseFailed gives the new parameters to the nodes on which the former ones have failed. Such a
+// node may never get a turn, while the others wait for its instance.
+func (s *State) releaseFailed(x *Rollout) {
+	if !s.rolls(s.Agreed().ServiceOf(x.Resource)) {
+		return
+	}
+	for i := range s.Members {
+		m := &s.Members[i]
+		if m.HistoryOf(x.Resource).presence() == Absent && slices.Contains(FailingOn(m), x.Resource) {
+			s.release(x, m.Name)
+		}
+	}
+}
+
 // rolloutPhase is what a rollout needs next.
 type rolloutPhase int
 
@@ -171,8 +187,12 @@ func DueRollouts(s *State) []Rollout {
 // advanceRollout takes the steps that stop nothing, and reports whether the rollout is over.
 func (a *applier) advanceRollout(x *Rollout) (over bool) {
 	phase := a.s.phaseOf(x)
+	if phase == rolloutDue && a.s.decidesStopsInLog() {
+		return a.legacyRollout(x)
+	}
 	if phase == rolloutDue {
-		return a.s.decidesStopsInLog() && a.legacyRollout(x)
+		a.s.releaseFailed(x)
+		return len(x.Held) == 0
 	}
 	x.Waits = ""
 	switch phase {

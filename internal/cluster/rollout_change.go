@@ -8,14 +8,18 @@ import (
 
 // This file decides which changes of the configuration get a rollout.
 
-// ParamSets returns the parameters of a primitive and of its template, in the scheduler's order.
+// ParamSets returns the parameters of a primitive and of its templates, in the scheduler's order.
 func ParamSets(c *Config, r *Resource) []AttrSet {
-	for _, t := range c.Templates {
-		if t.ID == r.Template {
-			return slices.Concat(t.Params, r.Params)
+	sets := r.Params
+	for range c.Templates { // which bounds a cycle
+		i := slices.IndexFunc(c.Templates, func(t Resource) bool { return t.ID == r.Template })
+		if i < 0 {
+			break
 		}
+		r = &c.Templates[i]
+		sets = slices.Concat(r.Params, sets)
 	}
-	return r.Params
+	return sets
 }
 
 // rolledOut returns the primitives whose parameters change by a rollout when s follows the
@@ -163,7 +167,7 @@ func (a *applier) beginRollouts(old *Config, agreed *Agreed) {
 			rollouts = append(rollouts, Rollout{Resource: r.ID, New: true, Interrupted: a.s.InterruptedBy(&a.s.Config, r.ID)})
 		case a.s.changesVersion(old, r):
 			if agreed.wants(r.ID) && a.s.Agreed().wants(r.ID) { // what is stopped for an update must not start in its former version
-				rollouts = append(rollouts, a.s.nextRollout(r, x, ParamSets(old, was)))
+				rollouts = append(rollouts, a.s.nextRollout(r, x, old))
 			}
 			for _, restart := range a.s.Restarts {
 				if restart.Rolling != nil && a.s.covers(restart, r.ID) && !slices.ContainsFunc(superseded, restart.is) {
@@ -181,9 +185,11 @@ func (a *applier) beginRollouts(old *Config, agreed *Agreed) {
 	}
 }
 
-// nextRollout holds each node at the parameters that it uses now. Where a clone's instance is
-// down after a failure there is nothing to protect, and the new parameters may be the repair.
-func (s *State) nextRollout(r *Resource, last *Rollout, former []AttrSet) Rollout {
+// nextRollout holds each node at the parameters that it uses now. Where a clone's instance has
+// failed to start there is nothing to protect, and the new parameters may be the repair.
+func (s *State) nextRollout(r *Resource, last *Rollout, old *Config) Rollout {
+	was := old.FindResource(r.ID)
+	checksChange := !s.decidesStopsInLog() && !reflect.DeepEqual(old.ChecksOf(was), s.Config.ChecksOf(r))
 	x, active, v := Rollout{Resource: r.ID}, s.ActiveOn(r), s.Agreed().ServiceOf(r.ID)
 	if last != nil {
 		x = *last
@@ -192,15 +198,15 @@ func (s *State) nextRollout(r *Resource, last *Rollout, former []AttrSet) Rollou
 	x.New = x.New && !s.mayRunAnywhere(r)
 	for i := range s.Members {
 		m := &s.Members[i]
-		held := HeldVersion{Node: m.Name, Params: former}
+		held := HeldVersion{Node: m.Name, Params: ParamSets(old, was)}
 		if older := last.heldOn(m.Name); older != nil {
 			held = *older
 		}
-		down := (m.Name == x.First || m.failedToStart(r.ID)) && !slices.Contains(active, m.Name)
-		if !s.decidesStopsInLog() {
-			down = down || slices.Contains(FailingOn(m), r.ID) && m.HistoryOf(r.ID).presence() == Absent
+		if checksChange && held.Checks == nil {
+			held.Checks = append([]Check{}, old.ChecksOf(was)...)
 		}
-		broken := (v.Kind == Clone || v.VRRP) && down && !m.unsureOf(r)
+		down := (m.Name == x.First || m.failedToStart(r.ID)) && !slices.Contains(active, m.Name)
+		broken := v.Kind == Clone && down && !m.unsureOf(r)
 		if !x.New && !broken && !s.isVersionOf(r, held.Params) {
 			x.Held = append(x.Held, held)
 		}

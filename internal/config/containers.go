@@ -13,7 +13,7 @@ import (
 
 // checkContainers checks the values that are known here. The nodes check those from files.
 func checkContainers(cfg *cluster.Config) (out []Problem) {
-	// A rollout could not keep a template's changes from the nodes that it holds back.
+	// Images are pinned and pulled by the resource's own parameters.
 	for at, r := range primitives(cfg) {
 		if r.Agent == cluster.ContainerAgent && (r.Template != "" || cfg.FindResource(r.ID) == nil) {
 			out = append(out, Problem{At: at, Member: "agent", Text: "ha:container cannot be used with a template", Hint: "set the agent and its parameters in each resource"})

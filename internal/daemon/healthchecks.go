@@ -14,9 +14,9 @@ import (
 
 // configuredChecks are the checks that this node runs, as of one configuration and moment.
 type configuredChecks struct {
-	revision uint64
-	at       time.Time
-	checks   map[string]cluster.NodeChecks
+	state  *cluster.State
+	at     time.Time
+	checks map[string]cluster.NodeChecks
 }
 
 // newSupervisor connects the health checks to the state and to the core.
@@ -53,12 +53,12 @@ func (l *life) newSupervisor() *check.Supervisor {
 	})
 }
 
-// checksNow evaluates the configuration when it has changed, and now and then for its time rules.
+// checksNow evaluates the configuration when it or a rollout has changed, and now and then for its time rules.
 func (l *life) checksNow() map[string]cluster.NodeChecks {
 	state, _ := l.d.State()
 	c := l.configured.Load()
-	if c == nil || c.revision != state.Revision || time.Since(c.at) > tellPause {
-		c = &configuredChecks{state.Revision, time.Now(), state.ChecksOn(cluster.Incarnation{Node: l.d.settings.Node, Boot: l.d.boot}, time.Now())}
+	if c == nil || c.state.Revision != state.Revision || !cluster.SameRestarts(c.state, state) || time.Since(c.at) > tellPause {
+		c = &configuredChecks{state, time.Now(), state.ChecksOn(cluster.Incarnation{Node: l.d.settings.Node, Boot: l.d.boot}, time.Now())}
 		l.configured.Store(c)
 	}
 	return c.checks

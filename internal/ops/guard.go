@@ -84,7 +84,7 @@ func guardRestart(c *Change) error {
 	switch {
 	case r.Rolling != nil:
 		x.Purpose, x.Node = fitness.ToRoll, r.Rolling[0]
-	case len(r.From) == 1 && cluster.IsFrontEnd(s, v):
+	case len(r.From) == 1 && cluster.IsFrontEnd(s, v) && !s.Withdrawn(s.Member(x.Node), v.Parts): // else it may be the repair
 		x.Purpose = fitness.ToRestart
 	}
 	return c.guardStop(x, "")

@@ -52,8 +52,11 @@ func rolloutStep(s *cluster.State, v *cluster.Service, first string, now time.Ti
 		x.Rolling = nil
 	}
 	x.Node = cmp.Or(x.Node, active[0])
-	if x.Step == cluster.RestartStopping {
+	switch {
+	case x.Step == cluster.RestartStopping:
 		step.Waits = whyWait(s, x, now)
+	case !s.ServesAll(s.Member(x.Node), v.Parts): // a late failure of the version before would halt this one
+		step.Waits = "the instance on " + x.Node + " has not recovered from the last update"
 	}
 	if step.Waits == "" && x.Rolling != nil {
 		step.Restart = &x

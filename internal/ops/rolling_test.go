@@ -82,7 +82,10 @@ func TestAChangedTemplateRolls(t *testing.T) {
 		change := editing(w.s)
 		shop := change.Config.FindResource("shop")
 		shop.Template = "base"
-		change.Config.Templates = []cluster.Resource{{ID: "base", Agent: shop.Agent, Params: []cluster.AttrSet{{Pairs: params}}}}
+		change.Config.Templates = []cluster.Resource{
+			{ID: "base", Template: "root"},
+			{ID: "root", Agent: shop.Agent, Params: []cluster.AttrSet{{Pairs: params}}},
+		}
 		w.must(cluster.Command{Config: change})
 	}
 	w.stops("shop", "a")
@@ -237,6 +240,43 @@ func TestOnlyOneOfTwoSimultaneousStopsIsCommitted(t *testing.T) {
 		w.s = env.State
 		if w.must(stops[first]...); !overtaken(w.commit(stops[1-first]...)) {
 			t.Errorf("after stop %d, the other is accepted too", first)
+		}
+	}
+}
+
+func TestAFailingCheckDoesNotExposeTheLastInstance(t *testing.T) {
+	w := shopPair(t, asProcess("/bin/one"))
+	w.attribute("a", "#check-shop", "failed 503")
+	w.attribute("b", "#check-shop", "failed 503")
+	both := w.s
+	w.applyShop(asProcess("/bin/two"))
+	w.stops("shop", "a")
+
+	w.s = both
+	w.give(client.Order{Do: "standby", Node: "b"})
+	w.result("b", "shop", "stop", cluster.CodeOK)
+	w.applyShop(asProcess("/bin/two"))
+	w.updateWaits("shop works only on a")
+}
+
+func TestANodeThatCannotStartTheFormerVersionGetsTheNewOne(t *testing.T) {
+	w := shopPair(t, asProcess("/bin/one"))
+	w.result("b", "shop", "stop", cluster.CodeOK)
+	w.applyShop(asProcess("/bin/two"))
+	w.updateWaits("not ready on b")
+	w.result("b", "shop", "start", 1)
+	if x := w.s.Rollout("shop"); x.Holds("b") || !x.Holds("a") {
+		t.Errorf("the rollout is %+v", x)
+	}
+}
+
+func TestChecksChangeWithTheirParameters(t *testing.T) {
+	w := shopPair(t, asProcess("/bin/one"))
+	w.applyShop(asProcess("/bin/two") + "\ncheck { tcp = 8080 }")
+	w.rollsOn("shop", "a")
+	for node, want := range map[string]int{"a": 2, "b": 1} {
+		if got := w.s.ChecksOn(w.s.Member(node).Incarnation, w.now)["shop"].Checks; len(got) != want {
+			t.Errorf("%s has the checks %+v, want %d", node, got, want)
 		}
 	}
 }

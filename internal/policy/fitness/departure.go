@@ -91,7 +91,8 @@ func (d departure) replacedOnOneOf(nodes []string, ids ...string) bool {
 func (d departure) replacedOn(node string, ids ...string) bool {
 	for _, id := range ids {
 		stays := slices.Contains(d.after.placed[id], node) && !slices.Contains(d.before.stopped[id], node)
-		if !stays || !d.works(id, node) || d.isWorse(id, node) {
+		failsAlike := d.failsOnlyChecks(id, d.Node) && d.failsOnlyChecks(id, node)
+		if !stays || !d.works(id, node) && !failsAlike || d.isWorse(id, node) {
 			return false
 		}
 	}
@@ -110,6 +111,9 @@ func (d departure) isWorse(id, node string) bool {
 	if d.s.Agreed().IsReplicated(id) && slices.Contains(d.s.ReplicationContext(id).NeverPrimary, node) {
 		return true
 	}
-	ports := func(node string) portprobe.Verdict { return portprobe.Node(d.s, v, node).Verdict }
-	return d.CanWait && ports(node) == portprobe.Pending && ports(d.Node) == portprobe.Open
+	here, there := portprobe.Node(d.s, v, d.Node), portprobe.Node(d.s, v, node)
+	if there.Verdict == portprobe.Closed {
+		return slices.ContainsFunc(here.Answering, func(port uint16) bool { return !slices.Contains(there.Answering, port) })
+	}
+	return d.CanWait && there.Verdict == portprobe.Pending && here.Verdict == portprobe.Open
 }

@@ -30,10 +30,30 @@ func (t *Table) works(id, node string) bool {
 }
 
 // servesNothing reports whether a primitive is shown to have no clients on a node. That is not the
-// opposite of Serves: an instance with a lesser fault may be the best that is left.
+// opposite of Serves: an instance that fails a check keeps its clients unless another one is better.
 func (t *Table) servesNothing(id, node string) bool {
+	m, v := t.s.Member(node), t.s.Agreed().ServiceOf(id)
+	switch {
+	case m == nil, t.Faults(v, node).only(Gateway, Probe).Diverts():
+		return true
+	case t.failsOnlyChecks(id, node):
+		return t.ServesBesides(v, node)
+	}
+	return !t.runs(m, id) || t.s.Finding(m, id).Withdrawn()
+}
+
+// failsOnlyChecks reports whether a primitive runs on an online node, and is unhealthy there. It may
+// still serve the sites of its other checks.
+func (t *Table) failsOnlyChecks(id, node string) bool {
 	m := t.s.Member(node)
-	return m == nil || !t.runs(m, id) || t.Faults(t.s.Agreed().ServiceOf(id), node).only(Check, Gateway, Probe).Diverts()
+	return m != nil && m.State == cluster.NodeOnline && t.s.Finding(m, id).State == cluster.CheckFailed && isStarted(m, id)
+}
+
+// isStarted goes by the operations alone, whatever the checks report.
+func isStarted(m *cluster.Member, id string) bool {
+	return slices.ContainsFunc(m.History, func(h cluster.ResourceHistory) bool {
+		return cluster.ConfiguredID(h.ID) == id && h.Active() && !h.Newest().Failed()
+	})
 }
 
 // shareClients reports whether a resource belongs to v, to a virtual IP of v, or to the service behind v.

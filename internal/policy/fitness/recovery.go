@@ -126,11 +126,7 @@ func (x Situation) goesFirst(m *cluster.Member, v *cluster.Service) bool {
 	return m.Name < x.Node
 }
 
-func (x Situation) isRestarting(m *cluster.Member) bool {
-	return m != nil && !slices.ContainsFunc(m.History, func(h cluster.ResourceHistory) bool {
-		return cluster.ConfiguredID(h.ID) == x.Resource && h.Active() && !h.Newest().Failed()
-	})
-}
+func (x Situation) isRestarting(m *cluster.Member) bool { return m != nil && !isStarted(m, x.Resource) }
 
 // holds reports whether a node has a virtual IP that serves v.
 func (x Situation) holds(node string, v *cluster.Service) bool {

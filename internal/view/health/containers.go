@@ -32,7 +32,8 @@ func findIncompleteUpdates(f *facts) []problem {
 		}
 		if x.Waits != "" {
 			p.text = fmt.Sprintf("the update of %s waits: %s", r.ID, x.Waits)
-			p.hint = "it continues by itself; 'ha config rollback' cancels it"
+			p.hint = fmt.Sprintf("it continues when that has changed; 'ha config rollback' cancels it; "+
+				"to accept downtime, run 'ha resource stop %s', 'ha wait' and 'ha resource start %[1]s'", f.serviceOf(r.ID))
 		}
 		if p.text != "" {
 			out = append(out, p)
@@ -87,10 +88,14 @@ const usualWait = 5 * time.Second
 func findWaitingRestarts(f *facts) (out []problem) {
 	for _, x := range f.State.Restarts {
 		waited := f.Time.Sub(x.Until) + x.Limit
+		cancel := "ha resource start " + x.Resource
+		if v := f.State.Agreed().ServiceOf(x.Resource); v != nil && cluster.HoldsFormer(f.State, v, x.Node) {
+			cancel = "ha config rollback"
+		}
 		out = append(out, when(x.Waits != "" && waited > usualWait, problem{
 			object: x.Resource, resource: x.Resource,
 			text: fmt.Sprintf("the restart of %s waits: %s", x.Resource, x.Waits),
-			hint: fmt.Sprintf("it continues by itself; 'ha resource start %s' cancels it", x.Resource),
+			hint: fmt.Sprintf("it continues when that has changed; '%s' cancels it", cancel),
 		})...)
 	}
 	return out
