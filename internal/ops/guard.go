@@ -98,7 +98,7 @@ func GuardDrill(s *cluster.State, d cluster.Drill, now time.Time) string {
 	}
 	next, no := s.Suppose(now, command)
 	if no != nil {
-		return no.Text
+		return "" // the log rejects it too
 	}
 	return guardStep(s, next, fitness.Stop{Purpose: fitness.ToLeave, Node: d.From}, now)
 }
