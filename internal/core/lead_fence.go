@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"strconv"
+	"strings"
 	"time"
 
 	"linuxha/internal/cluster"
@@ -314,8 +315,9 @@ func (c *Core) callLasts(f *cluster.Fencing) bool {
 func (c *Core) formerMayCall(m *cluster.Member) bool {
 	for i := range c.state.Fencings {
 		f := &c.state.Fencings[i]
-		overtaken := f.Error == cluster.WatchdogFirst && !f.Void && m.State == cluster.NodeFenced
-		cutShort := f.Result == cluster.FencingConfirmed || overtaken
+		returned := strings.HasPrefix(f.Error, reachableAgain) // endNeedless has waited for the call
+		uncalled := f.Result == cluster.FencingFailed && f.Attempts == 0 && !returned
+		cutShort := f.Result == cluster.FencingConfirmed || uncalled && !f.Void && m.State == cluster.NodeFenced
 		if f.Target.Node == m.Name && f.Target.Boot == m.Incarnation.Boot && f.Action != cluster.FenceOn && cutShort && f.Caller != "" &&
 			f.ID < c.lead.fences && c.callLasts(f) {
 			return true

@@ -47,6 +47,9 @@ func (c *Core) returns(m *cluster.Member, v heartbeat.View) bool {
 		c.state.MayBeReadmitted(m)
 }
 
+// reachableAgain begins the error of a fencing that has ended because its target has returned.
+const reachableAgain = "the node is reachable again"
+
 // readmit takes such a member back, as soon as no call of a fence device can be under way.
 func (c *Core) readmit(m *cluster.Member, heard cluster.Incarnation) {
 	if f := c.state.OpenFencing(m.Name); f != nil {
@@ -54,7 +57,7 @@ func (c *Core) readmit(m *cluster.Member, heard cluster.Incarnation) {
 			c.out.CancelFences = append(c.out.CancelFences, *call)
 		}
 		if !c.fences.Halfway(f.ID) {
-			c.endNeedless(f, "the node is reachable again")
+			c.endNeedless(f, reachableAgain)
 		}
 		return
 	}

@@ -407,7 +407,7 @@ func (w *World) awaitsFormerCall() bool {
 			if h.leads() && inherited && m != nil && m.State == cluster.NodeLost && m.Incarnation == f.Target && (f.Result == cluster.FencingFailed && !f.Void || f.Open() && s.MayBeReadmitted(m) && w.returned(f.Target)) {
 				return f.Action != cluster.FenceOn
 			}
-			cutShort := f.Result == cluster.FencingConfirmed || f.Error == cluster.WatchdogFirst && inherited
+			cutShort := f.Result == cluster.FencingConfirmed || f.Result == cluster.FencingFailed && f.Attempts == 0 && w.shape.Watchdog && inherited
 			return cutShort && f.Action != cluster.FenceOn && f.Caller != "" && m != nil && m.State == cluster.NodeFenced && m.Incarnation.Boot == f.Target.Boot
 		})
 	})

@@ -38,6 +38,41 @@ func TestConfirmedWhileAFormerLeaderCalls(t *testing.T) {
 	})
 }
 
+// As above, but only the former leader may call the device, so its successor ends the fencing without a call.
+func TestACallThatNoSuccessorCanRepeat(t *testing.T) {
+	play(t, shape(5), func(s *stage) {
+		l := s.leader()
+		n := l%5 + 1
+		s.configure(func(c *cluster.Config) {
+			for _, h := range s.hosts {
+				if h != s.host(l) {
+					ban := cluster.Location{ID: "no-device-" + h.name, Resource: c.FenceDevices()[0].ID, Node: h.name, Score: "-INFINITY"}
+					c.Locations = append(slices.Clip(c.Locations), ban)
+				}
+			}
+		})
+		s.devices[0].slow = s.now + time.Hour
+		s.crash(n)
+		s.await(20, "the device is called", func() bool { return len(s.host(l).calls) > 0 })
+		s.devices[0].slow = 0
+		s.isolate(l)
+		failed := func(f cluster.Fencing) bool {
+			return f.Target.Node == s.host(n).name && f.Result == cluster.FencingFailed
+		}
+		s.await(10, "the next leader gives up", func() bool {
+			return s.hasLeader() && s.leader() != l && slices.ContainsFunc(s.agreedState().Fencings, failed)
+		})
+		if r := s.wish(s.leader(), event.Request{Confirm: s.host(n).name}); r.Err != nil {
+			t.Errorf("%v: confirm: %v", s, r.Err)
+		}
+		s.boot(n)
+		admitted := func() bool { m := s.member(n); return m != nil && m.Incarnation.Boot == s.host(n).bootID() }
+		s.never(20, "it is admitted during the call", func() bool { return admitted() && len(s.host(l).calls) > 0 })
+		s.await(15, "it is admitted", admitted)
+		s.heal(l)
+	})
+}
+
 // A fencing ends because its target is reachable again. The target crashes before it is readmitted,
 // and is fenced. No call is left that a later leader would have to wait for.
 func TestAnEndedCallDelaysNoAdmission(t *testing.T) {
