@@ -83,8 +83,8 @@ func keepsServices(c *Change) error {
 	if err != nil {
 		return err
 	}
-	if err := c.guardStop(c.leaving(c.order.Node), ""); err != nil || len(c.Result.Outages) == 0 {
-		return err
+	if len(c.Result.Outages) == 0 {
+		return c.guardStop(c.leaving(c.order.Node), "")
 	}
 	// Where it last ran does not matter: a takeover can succeed and fail a moment later.
 	return refusal(cluster.RefusedUnsafe, "nothing was changed: %s should run, but is down; see 'ha status', and repair it or run 'ha resource stop %[1]s'", c.Result.Outages[0])
