@@ -9,6 +9,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/api/admission"
 	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
 )
 
 const (
@@ -92,9 +93,9 @@ func (s *server) readBody(r *http.Request, pass *admission.Pass) ([]byte, error)
 	limit := s.bodyLimit(role)
 	tooLarge := func(most int, what string) error {
 		if role != cluster.Admin {
-			return refusal(cluster.RefusedInvalid, "the request has more than %d %s, the limit below the role admin; a new configuration needs an admin", most, what)
+			return event.Refuse(cluster.RefusedInvalid, "the request has more than %d %s, the limit below the role admin; a new configuration needs an admin", most, what)
 		}
-		return refusal(cluster.RefusedInvalid, "the request has more than %d %s", most, what)
+		return event.Refuse(cluster.RefusedInvalid, "the request has more than %d %s", most, what)
 	}
 	expected := r.ContentLength
 	if expected < 0 { // not announced
@@ -116,7 +117,7 @@ func (s *server) readBody(r *http.Request, pass *admission.Pass) ([]byte, error)
 	case got.items > limit.items:
 		return nil, tooLarge(limit.items, "array items")
 	case got.depth > limit.depth:
-		return nil, refusal(cluster.RefusedInvalid, "the request is nested deeper than %d levels", limit.depth)
+		return nil, event.Refuse(cluster.RefusedInvalid, "the request is nested deeper than %d levels", limit.depth)
 	default:
 		return body, pass.Reserve(got.items * itemMemory)
 	}
@@ -127,7 +128,7 @@ func decode(w http.ResponseWriter, r *http.Request, v any) bool {
 	d := json.NewDecoder(r.Body)
 	d.DisallowUnknownFields()
 	if err := d.Decode(v); err != nil {
-		refuse(w, refusal(cluster.RefusedInvalid, "the request cannot be read: %.500v", err))
+		refuse(w, event.Refuse(cluster.RefusedInvalid, "the request cannot be read: %.500v", err))
 		return false
 	}
 	return true

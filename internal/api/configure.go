@@ -7,6 +7,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
 )
 
 func etag(revision uint64) string { return `"` + strconv.FormatUint(revision, 10) + `"` }
@@ -20,7 +21,7 @@ func (s *server) config(w http.ResponseWriter, _ *http.Request) {
 // putConfig replaces the configuration, if it is still the one that the caller has read.
 func (s *server) putConfig(w http.ResponseWriter, r *http.Request) {
 	if r.Header.Get("If-Match") == "" {
-		refuse(w, refusal(client.RefusedUnmatched, "specify which configuration this replaces: send If-Match with the ETag of GET /v1/config, or with * for any"))
+		refuse(w, event.Refuse(client.RefusedUnmatched, "specify which configuration this replaces: send If-Match with the ETag of GET /v1/config, or with * for any"))
 		return
 	}
 	var body struct {
@@ -30,7 +31,7 @@ func (s *server) putConfig(w http.ResponseWriter, r *http.Request) {
 	switch {
 	case !decode(w, r, &body):
 	case body.Config == nil:
-		refuse(w, refusal(cluster.RefusedInvalid, `the request has no "config": send the result of GET /v1/config, with your changes`))
+		refuse(w, event.Refuse(cluster.RefusedInvalid, `the request has no "config": send the result of GET /v1/config, with your changes`))
 	default:
 		s.carryOut(w, r, client.Request{AllowRemoval: r.FormValue("allow_removal") == "1", Commands: []cluster.Command{{Config: &cluster.ConfigChange{Config: *body.Config}}}})
 	}
@@ -46,7 +47,7 @@ func ifMatch(r *http.Request, req *client.Request) (uint64, *client.Refusal) {
 	// A proxy that compresses marks the ETag as weak. It still names the revision.
 	revision, err := strconv.ParseUint(strings.Trim(strings.TrimPrefix(text, "W/"), `"`), 10, 64)
 	if err != nil || revision == 0 {
-		return 0, refusal(cluster.RefusedInvalid, "If-Match: %.40q is not one ETag of GET /v1/config", text)
+		return 0, event.Refuse(cluster.RefusedInvalid, "If-Match: %.40q is not one ETag of GET /v1/config", text)
 	}
 	for _, c := range req.Commands {
 		if c.Config != nil {
@@ -54,5 +55,5 @@ func ifMatch(r *http.Request, req *client.Request) (uint64, *client.Refusal) {
 			return revision, nil
 		}
 	}
-	return 0, refusal(cluster.RefusedInvalid, "If-Match applies only to a change of the configuration")
+	return 0, event.Refuse(cluster.RefusedInvalid, "If-Match applies only to a change of the configuration")
 }

@@ -7,6 +7,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
 )
 
 // files answers with the progress of a request. A client that goes away cancels it.
@@ -20,11 +21,11 @@ func (s *server) files(w http.ResponseWriter, r *http.Request) {
 	switch byPaths := len(request.Paths) > 0; {
 	case no != nil:
 	case !slices.Contains([]client.FilesAction{client.FilesDiff, client.FilesPush, client.FilesRollback}, request.Action):
-		no = refusal(cluster.RefusedInvalid, "action is diff, push or rollback, not %.40q", request.Action)
+		no = event.Refuse(cluster.RefusedInvalid, "action is diff, push or rollback, not %.40q", request.Action)
 	case byPaths && (request.Action != client.FilesDiff || request.Set != ""):
-		no = refusal(cluster.RefusedInvalid, "paths are only for a diff without a set")
+		no = event.Refuse(cluster.RefusedInvalid, "paths are only for a diff without a set")
 	case !byPaths && state.Config.FileSet(request.Set) == nil:
-		no = refusal(cluster.RefusedNotFound, "there is no files block %.80q; 'ha files diff' shows all", request.Set)
+		no = event.Refuse(cluster.RefusedNotFound, "there is no files block %.80q; 'ha files diff' shows all", request.Set)
 	}
 	if no != nil {
 		refuse(w, no)

@@ -10,6 +10,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
 )
 
 const (
@@ -116,7 +117,7 @@ func (s *server) events(w http.ResponseWriter, r *http.Request) {
 	text := cmp.Or(after, r.FormValue("from"), "0")
 	next, err := strconv.ParseUint(text, 10, 63)
 	if err != nil {
-		refuse(w, refusal(cluster.RefusedInvalid, "%.40q is not the number of an event", text))
+		refuse(w, event.Refuse(cluster.RefusedInvalid, "%.40q is not the number of an event", text))
 		return
 	}
 	if after != "" {

@@ -3,7 +3,6 @@ package api
 import (
 	"context"
 	"crypto/tls"
-	"fmt"
 	"net/http"
 	"runtime/debug"
 	"slices"
@@ -11,12 +10,9 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
 	"linuxha/internal/ops"
 )
-
-func refusal(kind cluster.RefusalKind, format string, args ...any) *client.Refusal {
-	return &client.Refusal{Kind: kind, Text: fmt.Sprintf(format, args...)}
-}
 
 // guard serves a route to those who may call it.
 func (s *server) guard(route route) http.HandlerFunc {
@@ -84,21 +80,21 @@ func (s *server) refuses(route *route, c Caller, state *cluster.State) *client.R
 	case slices.Contains(state.Access.Open, route.open):
 		return nil
 	case c.Role != "" && !c.proof.root && s.Excluded():
-		return refusal(cluster.RefusedNoQuorum, "this node was removed from the cluster or has missed a key rotation, so it cannot know whether this %s still has access: ask another node, or become root on this one", c.Kind)
+		return event.Refuse(cluster.RefusedNoQuorum, "this node was removed from the cluster or has missed a key rotation, so it cannot know whether this %s still has access: ask another node, or become root on this one", c.Kind)
 	case c.Role != "" && c.Role.Includes(route.role):
 		return nil
 	case c.Role != "":
 		return c.lacks(route.role, "this")
 	case state.Lineage.ID == "":
-		return refusal(cluster.RefusedNoLeader, "this node has no state yet, so it cannot check permissions: try again, or ask another node")
+		return event.Refuse(cluster.RefusedNoLeader, "this node has no state yet, so it cannot check permissions: try again, or ask another node")
 	case c.Kind == cluster.UserRight:
-		return refusal(client.RefusedForbidden, "user %s has no access to this cluster: become root, or ask an administrator for 'ha access grant %[1]s'", c.Name)
+		return event.Refuse(client.RefusedForbidden, "user %s has no access to this cluster: become root, or ask an administrator for 'ha access grant %[1]s'", c.Name)
 	case c.Kind == cluster.SessionRight:
-		return refusal(client.RefusedUnknown, "this session has ended, or its sign-in URL was used or has expired: 'ha web' prints a new one")
+		return event.Refuse(client.RefusedUnknown, "this session has ended, or its sign-in URL was used or has expired: 'ha web' prints a new one")
 	case c.Kind != "":
-		return refusal(client.RefusedUnknown, "this %s is unknown, revoked or expired: an administrator grants access with 'ha access grant'", c.Kind)
+		return event.Refuse(client.RefusedUnknown, "this %s is unknown, revoked or expired: an administrator grants access with 'ha access grant'", c.Kind)
 	}
-	return refusal(client.RefusedUnknown, "send 'Authorization: Bearer TOKEN' or a certificate: an administrator creates a token with 'ha access grant NAME --token'")
+	return event.Refuse(client.RefusedUnknown, "send 'Authorization: Bearer TOKEN' or a certificate: an administrator creates a token with 'ha access grant NAME --token'")
 }
 
 func (c Caller) lacks(role cluster.AccessRole, what string) *client.Refusal {

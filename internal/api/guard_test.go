@@ -93,7 +93,7 @@ func (g *guarded) apply(commands ...cluster.Command) event.Reply {
 	close(g.changed)
 	g.state, g.changed, g.unheard = next, make(chan struct{}), nil
 	if len(rejections) > 0 && rejections[0] != nil {
-		return event.Reply{Err: refusal(rejections[0].Kind, "%s", rejections[0].Text)}
+		return event.Reply{Err: event.Refuse(rejections[0].Kind, "%s", rejections[0].Text)}
 	}
 	return event.Reply{Index: next.Index}
 }

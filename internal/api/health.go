@@ -5,6 +5,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
 	"linuxha/internal/view/status"
 )
 
@@ -39,13 +40,13 @@ func (s *server) here(w http.ResponseWriter, r *http.Request) {
 	lag, isSize := status.ParseSize(r.FormValue("lag"))
 	switch {
 	case role != "" && role != "promoted" && role != "unpromoted":
-		refuse(w, refusal(cluster.RefusedInvalid, "role is promoted or unpromoted, not %.40q", role))
+		refuse(w, event.Refuse(cluster.RefusedInvalid, "role is promoted or unpromoted, not %.40q", role))
 	case found == nil:
-		refuse(w, refusal(cluster.RefusedNotFound, "there is no resource %.80q", id))
+		refuse(w, event.Refuse(cluster.RefusedNotFound, "there is no resource %.80q", id))
 	case limited && !isSize:
-		refuse(w, refusal(cluster.RefusedInvalid, "lag is %s, not %.40q", status.SizeSyntax, r.FormValue("lag")))
+		refuse(w, event.Refuse(cluster.RefusedInvalid, "lag is %s, not %.40q", status.SizeSyntax, r.FormValue("lag")))
 	case limited && view.Database(id) == nil:
-		refuse(w, refusal(cluster.RefusedInvalid, "lag applies only to the database of a postgres block, which %s is not", id))
+		refuse(w, event.Refuse(cluster.RefusedInvalid, "lag applies only to the database of a postgres block, which %s is not", id))
 	default:
 		q := status.Question{Resource: id, Role: role}
 		if limited {

@@ -9,6 +9,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
+	"linuxha/internal/core/event"
 )
 
 // history lists the configurations that this node has kept.
@@ -52,7 +53,7 @@ func (s *server) former(revision string, back int) (*client.Former, error) {
 		f.Text = string(text)
 		return &f, nil
 	}
-	return nil, refusal(cluster.RefusedNotFound, "this node does not have revision %.20s; 'ha config history' lists its revisions", revision)
+	return nil, event.Refuse(cluster.RefusedNotFound, "this node does not have revision %.20s; 'ha config history' lists its revisions", revision)
 }
 
 func (s *server) readFormer(revision string, back int) (*config.Document, error) {

@@ -7,6 +7,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
 )
 
 func (s *server) rotateKeys(w http.ResponseWriter, r *http.Request) {
@@ -15,7 +16,7 @@ func (s *server) rotateKeys(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	if asked.Finish && asked.RevokeCA {
-		refuse(w, refusal(cluster.RefusedInvalid, "finish creates no new keys and revoke_ca does: set only one of them"))
+		refuse(w, event.Refuse(cluster.RefusedInvalid, "finish creates no new keys and revoke_ca does: set only one of them"))
 		return
 	}
 	if reply := s.Request(r.Context(), client.Request{Barrier: true}); reply.Err != nil { // it has to be known who is a member
@@ -24,7 +25,7 @@ func (s *server) rotateKeys(w http.ResponseWriter, r *http.Request) {
 	}
 	state, local := s.State()
 	if state.FormatInUse() < cluster.FormatAccess {
-		refuse(w, refusal(cluster.RefusedConflict, cluster.AccessTooNew))
+		refuse(w, event.Refuse(cluster.RefusedConflict, cluster.AccessTooNew))
 		return
 	}
 	// It goes on to its end when the client goes.
@@ -34,7 +35,7 @@ func (s *server) rotateKeys(w http.ResponseWriter, r *http.Request) {
 		if no, is := errors.AsType[*client.Refusal](err); is {
 			kind = no.Kind
 		}
-		refuse(w, refusal(kind, "%v", err))
+		refuse(w, event.Refuse(kind, "%v", err))
 		return
 	}
 	answer(w, http.StatusOK, done)

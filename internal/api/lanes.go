@@ -11,6 +11,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/api/admission"
 	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
 )
 
 // A class says what kind of work a route does. Each role has its own lane for each class, so
@@ -107,9 +108,9 @@ func notAdmitted(err error) *client.Refusal {
 		return no
 	}
 	if errors.Is(err, admission.ErrBusy) {
-		return refusal(client.RefusedBusy, "this node is busy with other requests of the same role, and did not start this one; try again, or ask another node")
+		return event.Refuse(client.RefusedBusy, "this node is busy with other requests of the same role, and did not start this one; try again, or ask another node")
 	}
-	return refusal(cluster.RefusedInvalid, "the request cannot be read: %v", err)
+	return event.Refuse(cluster.RefusedInvalid, "the request cannot be read: %v", err)
 }
 
 // buffered collects an answer until it is flushed or complete, and then sends it without a slot.

@@ -162,7 +162,7 @@ func TestAgentsAndAdministratorsDoNotStarveEachOther(t *testing.T) {
 func TestAClientGivesUpWithTheReason(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := client.NewRemoteClient(client.Remote{Transport: inProcess{http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-			refuse(w, refusal(client.RefusedBusy, "busy"))
+			refuse(w, event.Refuse(client.RefusedBusy, "busy"))
 		})}})
 		_, read := c.Status(t.Context())
 		_, change := c.Request(t.Context(), client.Request{})

@@ -11,6 +11,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/api/logs"
 	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
 )
 
 const (
@@ -25,7 +26,7 @@ func (s *server) logs(w http.ResponseWriter, r *http.Request) {
 	text := cmp.Or(r.FormValue("lines"), strconv.Itoa(client.DefaultLogLines))
 	lines, err := strconv.Atoi(text)
 	if err != nil {
-		refuse(w, refusal(cluster.RefusedInvalid, "%.40q is not a number of lines", text))
+		refuse(w, event.Refuse(cluster.RefusedInvalid, "%.40q is not a number of lines", text))
 		return
 	}
 	request := client.LogRequest{Resource: r.PathValue("resource"), Node: r.FormValue("node"), Lines: lines, Follow: wantsToFollow(r)}
@@ -37,7 +38,7 @@ func (s *server) logs(w http.ResponseWriter, r *http.Request) {
 	if request.Follow {
 		defer s.followers.Add(-1)
 		if s.followers.Add(1) > maxFollowers { // not "busy", which clients would retry for a minute
-			refuse(w, refusal(cluster.RefusedConflict, "%d clients already follow logs through this node; end one of them, or use another node", maxFollowers))
+			refuse(w, event.Refuse(cluster.RefusedConflict, "%d clients already follow logs through this node; end one of them, or use another node", maxFollowers))
 			return
 		}
 	}

@@ -126,7 +126,7 @@ func (s *server) checkerOf(ctx context.Context, c *ops.Change) ops.Checker {
 // consequences adds the nodes' checks and the forecast to what the scheduler would do.
 func (s *server) consequences(ctx context.Context, o client.Order) (*client.Consequences, error) {
 	if _, local := s.State(); !local.Quorate { // its state may be out of date, and so would be any other answer
-		return nil, refusal(cluster.RefusedNoQuorum, "no forecast is possible: %s has no quorum; see 'ha status'", local.Node)
+		return nil, event.Refuse(cluster.RefusedNoQuorum, "no forecast is possible: %s has no quorum; see 'ha status'", local.Node)
 	}
 	o.Consent = ""
 	c, err := ops.Prepare(s.env(ctx), o)
@@ -171,7 +171,7 @@ func refuseOrder(w http.ResponseWriter, err error) {
 	if bad, is := errors.AsType[*client.Invalid](err); is {
 		answer(w, httpStatus[bad.Kind], client.Answer{Error: bad.Refusal, Problems: bad.Problems})
 	} else if mistakes := config.Errors(err); mistakes != nil {
-		answer(w, http.StatusBadRequest, client.Answer{Error: refusal(cluster.RefusedInvalid, "%v", err), Mistakes: mistakes})
+		answer(w, http.StatusBadRequest, client.Answer{Error: event.Refuse(cluster.RefusedInvalid, "%v", err), Mistakes: mistakes})
 	} else {
 		refuse(w, refusalOf("this node", err))
 	}

@@ -7,6 +7,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/history/timeline"
+	"linuxha/internal/core/event"
 )
 
 // AvailabilityWindow is over how long availability is told unless somebody says otherwise.
@@ -22,7 +23,7 @@ func period(w http.ResponseWriter, r *http.Request, state *cluster.State, now ti
 		if text == "" {
 			return otherwise
 		} else if err != nil {
-			no = refusal(cluster.RefusedInvalid, "%s=%.40q is not a time such as 2026-07-01T14:30:00Z", name, text)
+			no = event.Refuse(cluster.RefusedInvalid, "%s=%.40q is not a time such as 2026-07-01T14:30:00Z", name, text)
 		}
 		return t.UTC()
 	}
@@ -30,9 +31,9 @@ func period(w http.ResponseWriter, r *http.Request, state *cluster.State, now ti
 	switch from = moment("from", to.Add(-length)); {
 	case no != nil:
 	case from.After(to):
-		no = refusal(cluster.RefusedInvalid, "the requested period begins at %s, after its end", from.Format(time.RFC3339))
+		no = event.Refuse(cluster.RefusedInvalid, "the requested period begins at %s, after its end", from.Format(time.RFC3339))
 	case state.FormatInUse() < cluster.FormatChronicle:
-		no = refusal(cluster.RefusedConflict, cluster.NoChronicle)
+		no = event.Refuse(cluster.RefusedConflict, cluster.NoChronicle)
 	default:
 		return from, to, true
 	}

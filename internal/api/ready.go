@@ -8,6 +8,7 @@ import (
 	"linuxha/internal/api/forecast"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/report"
+	"linuxha/internal/core/event"
 	"linuxha/internal/view/health"
 	"linuxha/internal/view/readiness"
 )
@@ -64,14 +65,14 @@ func (s *server) whatIf(w http.ResponseWriter, r *http.Request) {
 	state, _ := s.State()
 	names := r.URL.Query()["fail"]
 	if len(names) == 0 || len(names) > mostFaults {
-		refuse(w, refusal(cluster.RefusedInvalid, "name 1 to %d components that fail, such as node:NAME", mostFaults))
+		refuse(w, event.Refuse(cluster.RefusedInvalid, "name 1 to %d components that fail, such as node:NAME", mostFaults))
 		return
 	}
 	var faults []report.Fault
 	for _, name := range names {
 		f, err := readiness.ParseFault(state, name)
 		if err != nil {
-			refuse(w, refusal(cluster.RefusedInvalid, "%v", err))
+			refuse(w, event.Refuse(cluster.RefusedInvalid, "%v", err))
 			return
 		}
 		if !slices.Contains(faults, f) {

@@ -5,6 +5,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
 	"linuxha/internal/view/status"
 )
 
@@ -13,7 +14,7 @@ func (s *server) reasons(w http.ResponseWriter, r *http.Request) {
 	view := s.View()
 	found := view.Resource(r.PathValue("resource"))
 	if found == nil {
-		refuse(w, refusal(cluster.RefusedNotFound, "there is no resource %.80q", r.PathValue("resource")))
+		refuse(w, event.Refuse(cluster.RefusedNotFound, "there is no resource %.80q", r.PathValue("resource")))
 		return
 	}
 	p, err := s.planFor(r.Context(), callerOf(r), &view.State.Config)

@@ -12,6 +12,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
 )
 
 // A browser signs in by two steps. Somebody with a right asks a node for a code, which is part
@@ -78,13 +79,13 @@ func (s *server) makeCode(w http.ResponseWriter, r *http.Request) {
 	role := cmp.Or(asked.Role, c.Role)
 	switch {
 	case c.Kind == cluster.SessionRight:
-		refuse(w, refusal(client.RefusedForbidden, "a session cannot create another one: run 'ha web' on a node"))
+		refuse(w, event.Refuse(client.RefusedForbidden, "a session cannot create another one: run 'ha web' on a node"))
 	case !slices.Contains(cluster.AccessRoles, role):
-		refuse(w, refusal(cluster.RefusedInvalid, "there is no role %.40q; use viewer, operator or admin", role))
+		refuse(w, event.Refuse(cluster.RefusedInvalid, "there is no role %.40q; use viewer, operator or admin", role))
 	case !c.Role.Includes(role):
 		refuse(w, c.lacks(role, "such a session"))
 	case asked.For < 0 || asked.For > MaxSessionTime:
-		refuse(w, refusal(cluster.RefusedInvalid, "a session lasts at most %d days", MaxSessionTime/(24*time.Hour)))
+		refuse(w, event.Refuse(cluster.RefusedInvalid, "a session lasts at most %d days", MaxSessionTime/(24*time.Hour)))
 	default:
 		answer(w, http.StatusOK, s.codeFor(c, role, cmp.Or(asked.For, SessionTime)))
 	}
@@ -118,7 +119,7 @@ func (s *server) beginSession(w http.ResponseWriter, r *http.Request) {
 		right.Expires, unused = s.signIns.take(right)
 	}
 	if !unused {
-		refuse(w, refusal(cluster.RefusedInvalid, "a session begins with an unused code of 'ha web' as the bearer token"))
+		refuse(w, event.Refuse(cluster.RefusedInvalid, "a session begins with an unused code of 'ha web' as the bearer token"))
 		return
 	}
 	var session client.Session
@@ -135,7 +136,7 @@ func (s *server) endSession(w http.ResponseWriter, r *http.Request) {
 	c := callerOf(r)
 	var no *client.Refusal
 	if c.Kind != cluster.SessionRight {
-		no = refusal(cluster.RefusedInvalid, "this is not a session; use 'ha access revoke' for other permissions")
+		no = event.Refuse(cluster.RefusedInvalid, "this is not a session; use 'ha access revoke' for other permissions")
 	} else if _, limited := s.signIns.take(c.right); !limited {
 		no = s.changeSession(r.Context(), c, cluster.AccessChange{Revoke: &cluster.Right{Kind: c.Kind, Name: c.right.Name}})
 	}
@@ -151,9 +152,9 @@ func (s *server) changeSession(ctx context.Context, c Caller, change cluster.Acc
 	state, local := s.State()
 	switch {
 	case state.FormatInUse() < cluster.FormatSessions:
-		return refusal(cluster.RefusedConflict, cluster.SessionsTooNew)
+		return event.Refuse(cluster.RefusedConflict, cluster.SessionsTooNew)
 	case !local.Quorate:
-		return refusal(cluster.RefusedNoQuorum, "%s has no quorum", local.Node)
+		return event.Refuse(cluster.RefusedNoQuorum, "%s has no quorum", local.Node)
 	}
 	ctx, cancel := context.WithTimeout(ctx, commitTime)
 	defer cancel()

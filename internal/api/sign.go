@@ -23,7 +23,7 @@ func (s *server) Request(ctx context.Context, r client.Request) event.Reply {
 func (s *server) submit(ctx context.Context, r client.Request, audit func(by string) []cluster.Command) event.Reply {
 	c := callerIn(ctx)
 	if r.ForceQuorum && !c.proof.root {
-		return event.Reply{Err: refusal(client.RefusedForbidden, "only root on the node itself can force quorum: permissions cannot be verified without quorum")}
+		return event.Reply{Err: event.Refuse(client.RefusedForbidden, "only root on the node itself can force quorum: permissions cannot be verified without quorum")}
 	}
 	if no := s.stillEntitled(ctx, c); no != nil {
 		return event.Reply{Err: no}
@@ -33,7 +33,7 @@ func (s *server) submit(ctx context.Context, r client.Request, audit func(by str
 	for _, x := range r.Commands {
 		// An older leader would not even see what is asked of it.
 		if no := state.TooNew(&x); no != nil {
-			return event.Reply{Err: refusal(no.Kind, "%s", no.Text)}
+			return event.Reply{Err: event.Refuse(no.Kind, "%s", no.Text)}
 		}
 	}
 	if r.Fence != nil && r.Fence.Reason != "" {
@@ -59,7 +59,7 @@ func (s *server) stillEntitled(ctx context.Context, c Caller) *client.Refusal {
 		return reply.Err
 	}
 	if state, _ := s.State(); !c.proof.caller(state).Role.Includes(c.Role) {
-		return refusal(client.RefusedForbidden, "%s %s no longer has the role %s", c.Kind, c.Name, c.Role)
+		return event.Refuse(client.RefusedForbidden, "%s %s no longer has the role %s", c.Kind, c.Name, c.Role)
 	}
 	return nil
 }

@@ -8,6 +8,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/tiebreaker"
+	"linuxha/internal/core/event"
 	"linuxha/internal/ops"
 	"linuxha/internal/view/status"
 )
@@ -15,7 +16,7 @@ import (
 func (s *server) testTiebreaker(w http.ResponseWriter, r *http.Request) {
 	state, _ := s.State()
 	if state.Config.Tiebreaker == nil {
-		refuse(w, refusal(cluster.RefusedNotFound, "the configuration has no tiebreaker block; 'ha plan FILE' tests a new one"))
+		refuse(w, event.Refuse(cluster.RefusedNotFound, "the configuration has no tiebreaker block; 'ha plan FILE' tests a new one"))
 		return
 	}
 	answer(w, http.StatusOK, s.testStore(r.Context(), state.Config.Tiebreaker))

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"linuxha/client"
+	"linuxha/internal/core/event"
 )
 
 // refuseUnrouted answers an unknown path or method of the API in JSON.
@@ -21,7 +22,7 @@ func refuseUnrouted(mux *http.ServeMux) http.Handler {
 type unrouted struct{ http.ResponseWriter }
 
 func (u unrouted) WriteHeader(code int) {
-	answer(u.ResponseWriter, code, client.Answer{Error: refusal(client.RefusedNoRoute, "the API has no route with this path and method")})
+	answer(u.ResponseWriter, code, client.Answer{Error: event.Refuse(client.RefusedNoRoute, "the API has no route with this path and method")})
 }
 
 func (unrouted) Write(text []byte) (int, error) { return len(text), nil }

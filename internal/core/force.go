@@ -43,7 +43,7 @@ type order struct {
 func (c *Core) forceQuorum(id uint64, r *event.Request) {
 	refusal := c.mayNotForce()
 	if refusal == nil && c.order != nil {
-		refusal = refuse(cluster.RefusedConflict, "it is already in progress")
+		refusal = event.Refuse(cluster.RefusedConflict, "it is already in progress")
 	}
 	if refusal != nil {
 		c.out.Replies = append(c.out.Replies, event.Reply{ID: id, Err: refusal})
@@ -74,18 +74,18 @@ func (c *Core) askSilent(o *order) bool {
 func (c *Core) mayNotForce() *event.Refusal {
 	switch {
 	case c.lead.active || c.leaderHeard():
-		return refuse(cluster.RefusedConflict, "the cluster has quorum: there is nothing to force")
+		return event.Refuse(cluster.RefusedConflict, "the cluster has quorum: there is nothing to force")
 	case c.boot.removed != "" || c.removed(c.identity.RaftID) || c.state.Member(c.self.Node) == nil:
-		return refuse(cluster.RefusedConflict, "%s is no longer a member: empty its state, and join it again", c.self.Node)
+		return event.Refuse(cluster.RefusedConflict, "%s is no longer a member: empty its state, and join it again", c.self.Node)
 	case c.fork != nil:
-		return refuse(cluster.RefusedConflict, "it is already in progress")
+		return event.Refuse(cluster.RefusedConflict, "it is already in progress")
 	case !c.state.Config.MayVote(c.self.Node) && !c.hearsFormerVoter():
-		return refuse(cluster.RefusedUnsafe, "%s has vote = false and reaches no node that has voted: force quorum on one of those; if all are gone permanently, form a new cluster with a node that may vote, and restore a backup", c.self.Node)
+		return event.Refuse(cluster.RefusedUnsafe, "%s has vote = false and reaches no node that has voted: force quorum on one of those; if all are gone permanently, form a new cluster with a node that may vote, and restore a backup", c.self.Node)
 	case c.frozen():
-		return refuse(cluster.RefusedUnsafe, "%s; decide which one to keep, and stop the other first", c.partedWhy)
+		return event.Refuse(cluster.RefusedUnsafe, "%s; decide which one to keep, and stop the other first", c.partedWhy)
 	}
 	if who := c.knowsMore(); who != "" {
-		return refuse(cluster.RefusedConflict, "%s has a newer log than %s: force quorum there", who, c.self.Node)
+		return event.Refuse(cluster.RefusedConflict, "%s has a newer log than %s: force quorum there", who, c.self.Node)
 	}
 	return nil
 }
@@ -206,7 +206,7 @@ func (c *Core) leftOut(o *order) (done bool, refusal *event.Refusal) {
 			continue // it will vote, or be let in
 		}
 		if who := c.hearer(name); who != "" {
-			return true, refuse(cluster.RefusedUnsafe, "%s still receives heartbeats from %s, so it is not off; power it off and try again", who, name)
+			return true, event.Refuse(cluster.RefusedUnsafe, "%s still receives heartbeats from %s, so it is not off; power it off and try again", who, name)
 		}
 		s := c.boot.signs[name]
 		if s == nil || s.at < o.since {
@@ -220,14 +220,14 @@ func (c *Core) leftOut(o *order) (done bool, refusal *event.Refusal) {
 		case event.SignAsks:
 			continue // it is up, and wants to be let in: what it holds stays its own until it has reported
 		case event.SignRefuses:
-			return true, refuse(cluster.RefusedUnsafe, "%s is up, and ha is not running there: start it there first, it may have a newer log than %s; or power it off, and try again", name, c.self.Node)
+			return true, event.Refuse(cluster.RefusedUnsafe, "%s is up, and ha is not running there: start it there first, it may have a newer log than %s; or power it off, and try again", name, c.self.Node)
 		case event.SignForeign:
-			return true, refuse(cluster.RefusedUnsafe, "at the address of %s a node of another cluster answers, called %s: if the cluster was recreated, empty the state of %s and let it join; if not, power that node off, or give it another address, and try again", name, s.Cluster, c.self.Node)
+			return true, event.Refuse(cluster.RefusedUnsafe, "at the address of %s a node of another cluster answers, called %s: if the cluster was recreated, empty the state of %s and let it join; if not, power that node off, or give it another address, and try again", name, s.Cluster, c.self.Node)
 		case event.SignOurs, event.SignIdle:
-			return true, refuse(cluster.RefusedUnsafe, "%s responds on its port, so it is not off; power it off and try again", name)
+			return true, event.Refuse(cluster.RefusedUnsafe, "%s responds on its port, so it is not off; power it off and try again", name)
 		}
 		if slices.Contains(o.up, name) || o.vouched != nil && !slices.Contains(o.vouched, name) {
-			return true, refuse(cluster.RefusedUnsafe, "%s was reachable a moment ago, so it may still be running; reconnect it or power it off, and try again", name)
+			return true, event.Refuse(cluster.RefusedUnsafe, "%s was reachable a moment ago, so it may still be running; reconnect it or power it off, and try again", name)
 		}
 		o.off = append(o.off, name)
 	}
@@ -237,7 +237,7 @@ func (c *Core) leftOut(o *order) (done bool, refusal *event.Refusal) {
 	if slices.ContainsFunc(c.state.Members, func(m cluster.Member) bool { return c.signOf(m.Name).Sign == event.SignAsks }) {
 		return done, nil
 	}
-	return done, refuse(cluster.RefusedConflict, "every member is reachable: they will elect a leader automatically")
+	return done, event.Refuse(cluster.RefusedConflict, "every member is reachable: they will elect a leader automatically")
 }
 
 // mayBeLost says what people give up with those who are left out.

@@ -28,7 +28,7 @@ func (c *Core) asksAgain(a *cluster.Admit) *event.Refusal {
 	if m.Replaceable() {
 		return nil
 	}
-	return refuse(cluster.RefusedConflict, "%s is still considered online: if it has lost its state, it rejoins shortly; if another host has its name or a copy of its disk, stop that host", m.Name)
+	return event.Refuse(cluster.RefusedConflict, "%s is still considered online: if it has lost its state, it rejoins shortly; if another host has its name or a copy of its disk, stop that host", m.Name)
 }
 
 // asks tells whether a member has asked to be let in a moment ago, this leader or, before it

@@ -75,7 +75,7 @@ func (c *Core) carryOut(p proposal) *event.Refusal {
 		c.confirmThen(func() { c.answer(p, event.Reply{Index: index}) })
 		return nil
 	}
-	return refuse(cluster.RefusedInvalid, "the request is empty")
+	return event.Refuse(cluster.RefusedInvalid, "the request is empty")
 }
 
 // proposeFor proposes commands in the name of who asked.
@@ -98,7 +98,7 @@ func (c *Core) proposeFor(p proposal, asked ...cluster.Command) *event.Refusal {
 		err = c.raft.Propose(data)
 	}
 	if err != nil {
-		return refuse(cluster.RefusedNoLeader, "the change was not accepted: %v; try again", err)
+		return event.Refuse(cluster.RefusedNoLeader, "the change was not accepted: %v; try again", err)
 	}
 	return nil
 }
@@ -109,7 +109,7 @@ func (c *Core) carryOutCommands(p proposal) *event.Refusal {
 	for i := range p.wish.Commands {
 		x := &p.wish.Commands[i]
 		if r := c.state.TooNew(x); r != nil {
-			return refuse(r.Kind, "%s", r.Text)
+			return event.Refuse(r.Kind, "%s", r.Text)
 		}
 		switch {
 		case x.Stop != nil && x.Stop.Step != cluster.StopDone && x.Stop.Detached == nil:
@@ -120,19 +120,19 @@ func (c *Core) carryOutCommands(p proposal) *event.Refusal {
 		case x.Gate != nil && x.Gate.Incarnation == p.from && x.Gate.State != cluster.GateRevoked:
 		case x.Replication != nil && x.Replication.Doubt == "" && x.Replication.From == p.from:
 		case c.state.Stop != nil && x.Stop == nil && x.Forget == nil && x.Event == nil && x.Attribute == nil:
-			return refuse(cluster.RefusedConflict, "%s: nothing is changed until it has started again (to cancel that: ha cluster start)", c.state.Stop)
+			return event.Refuse(cluster.RefusedConflict, "%s: nothing is changed until it has started again (to cancel that: ha cluster start)", c.state.Stop)
 		case x.Config != nil, x.Admit != nil, x.Remove != nil, x.Forget != nil, x.Attribute != nil, x.Access != nil, x.Keys != nil, x.Drill != nil,
 			x.Ticket != nil, x.TicketAttribute != nil, x.Token != nil, x.Move != nil, x.MoveDone != nil, x.Event != nil, x.Called != nil, x.Restart != nil, x.Reboot != nil,
 			x.Guard != nil, x.Turn != nil, x.Rollout != nil,
 			x.Replication != nil && x.Replication.Doubt == "" && (x.Replication.Forget || x.Replication.Change.ByAdministrator()):
 		default:
-			return refuse(cluster.RefusedUnsafe, "command %d is the cluster's own, not for a request", i+1)
+			return event.Refuse(cluster.RefusedUnsafe, "command %d is the cluster's own, not for a request", i+1)
 		}
 		if x.Remove != nil && x.Remove.Node == c.self.Node {
-			return refuse(cluster.RefusedConflict, "%s leads the cluster: stop it first", c.self.Node)
+			return event.Refuse(cluster.RefusedConflict, "%s leads the cluster: stop it first", c.self.Node)
 		}
 		if x.Admit != nil && x.Admit.Member.RaftID >= 1<<63 {
-			return refuse(cluster.RefusedInvalid, "Raft id %x is out of range", x.Admit.Member.RaftID)
+			return event.Refuse(cluster.RefusedInvalid, "Raft id %x is out of range", x.Admit.Member.RaftID)
 		}
 		if x.Admit != nil {
 			refusal := c.asksAgain(x.Admit)
@@ -163,7 +163,7 @@ func (c *Core) mayGrow(name string) *event.Refusal {
 	if !cluster.IsMajority(len(away), voted) {
 		return nil
 	}
-	return refuse(cluster.RefusedUnsafe, "most nodes are offline (%s) and would not know of %s: bring them back first, or remove those that are gone permanently: ha node remove %s",
+	return event.Refuse(cluster.RefusedUnsafe, "most nodes are offline (%s) and would not know of %s: bring them back first, or remove those that are gone permanently: ha node remove %s",
 		strings.Join(away, ", "), name, away[0])
 }
 
@@ -177,15 +177,15 @@ func (c *Core) carryOutFence(p proposal) *event.Refusal {
 	byDevice := len(fencing.Routes(c.state, f.Node, action)) > 0
 	switch {
 	case m == nil:
-		return refuse(cluster.RefusedNotFound, "there is no node %s", f.Node)
+		return event.Refuse(cluster.RefusedNotFound, "there is no node %s", f.Node)
 	case !c.state.Agreed().Fencing:
-		return refuse(cluster.RefusedUnsafe, "fencing is disabled in the configuration")
+		return event.Refuse(cluster.RefusedUnsafe, "fencing is disabled in the configuration")
 	case !byDevice && !c.state.WatchdogFences(m, action):
-		return refuse(cluster.RefusedNotFound, "%s", fencing.NoRoute(c.state, f.Node, action))
+		return event.Refuse(cluster.RefusedNotFound, "%s", fencing.NoRoute(c.state, f.Node, action))
 	case f.Node == c.self.Node:
 		// The next leader is asked anew.
 		if !c.transferToAny() {
-			return refuse(cluster.RefusedConflict, "%s is the leader, and no other node can take over: it cannot fence itself", f.Node)
+			return event.Refuse(cluster.RefusedConflict, "%s is the leader, and no other node can take over: it cannot fence itself", f.Node)
 		}
 		return nil
 	}
@@ -212,17 +212,17 @@ func (c *Core) carryOutConfirm(p proposal) *event.Refusal {
 	m := c.state.Member(name)
 	switch {
 	case m == nil:
-		return refuse(cluster.RefusedNotFound, "there is no node %s", name)
+		return event.Refuse(cluster.RefusedNotFound, "there is no node %s", name)
 	case m.Off() && !m.Cut && !m.Detached:
-		return refuse(cluster.RefusedConflict, "%s is %s already", name, m.State)
+		return event.Refuse(cluster.RefusedConflict, "%s is %s already", name, m.State)
 	case name == c.self.Node:
-		return refuse(cluster.RefusedUnsafe, "%s is up: it is handling this request", name)
+		return event.Refuse(cluster.RefusedUnsafe, "%s is up: it is handling this request", name)
 	}
 	if who := c.hearer(name); who != "" {
 		return stillHeard(who, name)
 	}
 	if m.State != cluster.NodeLost && !m.Off() {
-		return refuse(cluster.RefusedConflict, "%s is %s, not lost: there is nothing to confirm", name, m.State)
+		return event.Refuse(cluster.RefusedConflict, "%s is %s, not lost: there is nothing to confirm", name, m.State)
 	}
 	var commands []cluster.Command
 	if f := c.state.OpenFencing(name); f != nil {
@@ -237,26 +237,26 @@ func (c *Core) carryOutConfirm(p proposal) *event.Refusal {
 }
 
 func stillHeard(who, name string) *event.Refusal {
-	return refuse(cluster.RefusedUnsafe, "%s still receives heartbeats from %s, so it is not off; power it off and try again", who, name)
+	return event.Refuse(cluster.RefusedUnsafe, "%s still receives heartbeats from %s, so it is not off; power it off and try again", who, name)
 }
 
 func (c *Core) carryOutTransfer(p proposal) *event.Refusal {
 	name := *p.wish.Transfer
 	if name == "" {
 		if !c.transferToAny() {
-			return refuse(cluster.RefusedConflict, "no other voter is ready to lead")
+			return event.Refuse(cluster.RefusedConflict, "no other voter is ready to lead")
 		}
 	} else {
 		m := c.state.Member(name)
 		if m == nil {
-			return refuse(cluster.RefusedNotFound, "there is no node %s", name)
+			return event.Refuse(cluster.RefusedNotFound, "there is no node %s", name)
 		}
 		if name == c.self.Node {
 			c.answer(p, event.Reply{Index: c.state.Index})
 			return nil
 		}
 		if !c.canLead(m.RaftID) {
-			return refuse(cluster.RefusedConflict, "%s cannot become the leader: it must be a reachable voter with the complete log", name)
+			return event.Refuse(cluster.RefusedConflict, "%s cannot become the leader: it must be a reachable voter with the complete log", name)
 		}
 		c.raft.Transfer(m.RaftID)
 	}

@@ -80,7 +80,7 @@ func (c *Core) allLeave() bool {
 // leftAlone refuses to stop all services while some node runs what nobody stops.
 func (c *Core) leftAlone() *event.Refusal {
 	if r := c.state.CannotStop(c.now.Wall); r != nil {
-		return refuse(r.Kind, "%s", r.Text)
+		return event.Refuse(r.Kind, "%s", r.Text)
 	}
 	return nil
 }

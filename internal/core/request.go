@@ -1,7 +1,6 @@
 package core
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
@@ -81,11 +80,11 @@ func (c *Core) requested(e event.Requested) {
 		return
 	}
 	if e.ID != 0 && slices.ContainsFunc(e.Request.Commands, func(x cluster.Command) bool { return x.Replication != nil && !x.Replication.From.IsZero() }) {
-		c.out.Replies = append(c.out.Replies, event.Reply{ID: e.ID, Err: refuse(cluster.RefusedUnsafe, "only the cluster reports on the copies of a database")})
+		c.out.Replies = append(c.out.Replies, event.Reply{ID: e.ID, Err: event.Refuse(cluster.RefusedUnsafe, "only the cluster reports on the copies of a database")})
 		return
 	}
 	if c.setsNewOption(&e.Request) {
-		c.out.Replies = append(c.out.Replies, event.Reply{ID: e.ID, Err: refuse(cluster.RefusedConflict,
+		c.out.Replies = append(c.out.Replies, event.Reply{ID: e.ID, Err: event.Refuse(cluster.RefusedConflict,
 			"fencing_wait is ignored by nodes that run an older version of ha: upgrade all nodes first")})
 		return
 	}
@@ -172,7 +171,7 @@ func (c *Core) expireRequests() {
 // dropRequests answers all that are left when the core ends.
 func (c *Core) dropRequests(reason string) {
 	for _, q := range c.requests.list {
-		c.out.Replies = append(c.out.Replies, event.Reply{ID: q.id, Err: refuse(cluster.RefusedTimeout, "this node's daemon is exiting (%s), so the outcome is unknown: try again on another node", reason)})
+		c.out.Replies = append(c.out.Replies, event.Reply{ID: q.id, Err: event.Refuse(cluster.RefusedTimeout, "this node's daemon is exiting (%s), so the outcome is unknown: try again on another node", reason)})
 	}
 	c.requests.list = nil
 }
@@ -242,8 +241,4 @@ func (c *Core) repliesDone(snapshot bool) {
 			}
 		}
 	}
-}
-
-func refuse(kind cluster.RefusalKind, format string, args ...any) *event.Refusal {
-	return &event.Refusal{Kind: kind, Text: fmt.Sprintf(format, args...)}
 }

@@ -12,7 +12,7 @@ import (
 func (c *Core) endStandby(e event.Requested) {
 	reply := event.Reply{ID: e.ID, Index: c.state.Index}
 	if c.quorate() && !c.disksBlockCommits() || !c.state.Standby(c.self.Node) {
-		reply.Err = refuse(cluster.RefusedConflict, "%s has quorum, or is not in standby: check 'ha status', and try again", c.self.Node)
+		reply.Err = event.Refuse(cluster.RefusedConflict, "%s has quorum, or is not in standby: check 'ha status', and try again", c.self.Node)
 	} else {
 		c.noteStandbyEnd(standby.End{Revision: c.state.Revision, By: e.Request.By})
 	}

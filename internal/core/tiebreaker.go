@@ -191,7 +191,7 @@ func (c *Core) standing(m *cluster.Member) tiebreaker.Standing {
 func (c *Core) tiebreakerSign() (done bool, refusal *event.Refusal) {
 	inUse, known := c.tie.keeper.InUse(c.now.Mono)
 	if peer := c.partner(); inUse && peer != nil && !c.peer(peer.Name).Reachable {
-		return true, refuse(cluster.RefusedUnsafe, "%s wrote to the tie-breaker within the last %v, so it is not off: power it off, wait that long, and try again",
+		return true, event.Refuse(cluster.RefusedUnsafe, "%s wrote to the tie-breaker within the last %v, so it is not off: power it off, wait that long, and try again",
 			peer.Name, tiebreaker.LifeWindow)
 	}
 	return known, nil

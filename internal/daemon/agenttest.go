@@ -25,7 +25,7 @@ func (d *Daemon) testAgent(ctx context.Context, by string, t *client.AgentTest) 
 	l := d.life.Load()
 	switch {
 	case !slices.Contains(TestActions, t.Action):
-		return nil, refusal(cluster.RefusedInvalid, "there is no action %.30q to test; there are %s", t.Action, strings.Join(TestActions, ", "))
+		return nil, event.Refuse(cluster.RefusedInvalid, "there is no action %.30q to test; there are %s", t.Action, strings.Join(TestActions, ", "))
 	case l == nil:
 		return nil, stopped()
 	case !d.testing.TryLock():
@@ -95,7 +95,7 @@ func (d *Daemon) tryDevice(id string) (*client.AgentResult, error) {
 	l, r := d.life.Load(), state.Config.FindResource(id)
 	switch {
 	case r == nil || !r.Agent.IsFence():
-		return nil, refusal(cluster.RefusedNotFound, "there is no fence device %.60q", id)
+		return nil, event.Refuse(cluster.RefusedNotFound, "there is no fence device %.60q", id)
 	case l == nil:
 		return nil, stopped()
 	}
@@ -120,9 +120,9 @@ func operationFor(s *cluster.State, node string, t *client.AgentTest, now time.T
 	r := s.Config.FindResource(t.Resource)
 	switch {
 	case r == nil:
-		return nil, refusal(cluster.RefusedNotFound, "there is no resource %.60q", t.Resource)
+		return nil, event.Refuse(cluster.RefusedNotFound, "there is no resource %.60q", t.Resource)
 	case r.Kind != cluster.Primitive:
-		return nil, refusal(cluster.RefusedInvalid, "%s is a %s and has no agent: test a resource in it", r.ID, r.Kind)
+		return nil, event.Refuse(cluster.RefusedInvalid, "%s is a %s and has no agent: test a resource in it", r.ID, r.Kind)
 	}
 	unknown, _ := s.Suppose(now, cluster.Command{Forget: &cluster.HistoryForget{Node: node, Resource: r.ID}})
 	cfg, status := placement.Config(unknown), placement.Status(unknown, now)
@@ -134,7 +134,7 @@ func operationFor(s *cluster.State, node string, t *client.AgentTest, now time.T
 	for _, a := range plan.Actions {
 		if a.Kind == cluster.ActionProbe && a.Resource == r.ID && a.Node == node {
 			if a.Agent.Class != "ocf" && (t.Trace || t.Action == "validate-all") {
-				return nil, refusal(cluster.RefusedInvalid, "only OCF agents have validate-all and --trace, and that of %s is %s", r.ID, a.Agent)
+				return nil, event.Refuse(cluster.RefusedInvalid, "only OCF agents have validate-all and --trace, and that of %s is %s", r.ID, a.Agent)
 			}
 			op := &event.Operation{
 				ID: "test-" + randomHex(), Name: cmp.Or(a.Name, a.Instance), Resource: r.ID, Instance: a.Instance, Agent: a.Agent, Action: t.Action, Params: a.Params,
@@ -160,7 +160,7 @@ func mayTest(s *cluster.State, local *event.Local, op *event.Operation, now time
 		return h.Resource == "" || (&cluster.Config{Resources: []cluster.Resource{*s.Config.FindResource(h.Resource)}}).FindResource(op.Resource) != nil
 	}
 	if !slices.ContainsFunc(s.Config.Holds(), covers) {
-		return refusal(cluster.RefusedUnsafe, "the cluster must not manage %s for the %s that a %s may take: first run 'ha resource maintenance %[1]s'", op.Resource, op.Timeout, op.Action)
+		return event.Refuse(cluster.RefusedUnsafe, "the cluster must not manage %s for the %s that a %s may take: first run 'ha resource maintenance %[1]s'", op.Resource, op.Timeout, op.Action)
 	}
 	if slices.ContainsFunc(local.InFlight, func(o string) bool { return strings.HasPrefix(o, op.Name+"_") && strings.HasSuffix(o, "_0") }) {
 		return fmt.Errorf("the cluster is still working on %s: run 'ha wait', and try again", op.Resource)
@@ -174,7 +174,7 @@ func mayTest(s *cluster.State, local *event.Local, op *event.Operation, now time
 			continue
 		}
 		if m.State != cluster.NodeOnline && !m.Off() {
-			return refusal(cluster.RefusedUnsafe, "%s is %s, so it is unknown whether %s runs there", m.Name, m.State, op.Resource)
+			return event.Refuse(cluster.RefusedUnsafe, "%s is %s, so it is unknown whether %s runs there", m.Name, m.State, op.Resource)
 		}
 		exclusive := s.Exclusive(op.Instance)
 		granted := slices.ContainsFunc(s.Grants, func(g cluster.Grant) bool {
@@ -182,7 +182,7 @@ func mayTest(s *cluster.State, local *event.Local, op *event.Operation, now time
 			return there && g.Resource == op.Resource && (exclusive || op.Action == "promote" && g.Role == cluster.GrantPromoted)
 		})
 		if granted || exclusive && m.MayRun(op.Name) {
-			return refusal(cluster.RefusedUnsafe, "%s has %s, and a %s on %s would make a second one: test it there, with --node %[1]s", m.Name, op.Resource, op.Action, local.Node)
+			return event.Refuse(cluster.RefusedUnsafe, "%s has %s, and a %s on %s would make a second one: test it there, with --node %[1]s", m.Name, op.Resource, op.Action, local.Node)
 		}
 	}
 	return nil

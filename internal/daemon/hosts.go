@@ -5,7 +5,6 @@ import (
 	"crypto/tls"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"io"
 	"time"
 
@@ -34,7 +33,7 @@ func (d *Daemon) AskHost(ctx context.Context, node string, q client.HostQuestion
 	case node == d.settings.Node:
 		v = d.answerHost(ctx, q)
 	case m == nil:
-		return nil, refusal(cluster.RefusedNotFound, "there is no node %.60q", node)
+		return nil, event.Refuse(cluster.RefusedNotFound, "there is no node %.60q", node)
 	default:
 		if err := d.call(ctx, m, stream.ProtocolHost, q, v); err != nil {
 			return nil, err
@@ -44,10 +43,6 @@ func (d *Daemon) AskHost(ctx context.Context, node string, q client.HostQuestion
 		return nil, v.Error
 	}
 	return v, nil
-}
-
-func refusal(kind cluster.RefusalKind, format string, args ...any) *event.Refusal {
-	return &event.Refusal{Kind: kind, Text: fmt.Sprintf(format, args...)}
 }
 
 // serveHost answers a member.
@@ -114,7 +109,7 @@ func (d *Daemon) answerHost(ctx context.Context, q client.HostQuestion) *client.
 		v.Files = d.reportFiles(ctx, q.Since)
 	}
 	if err != nil && !errors.As(err, &v.Error) {
-		v.Error = refusal(cluster.RefusedConflict, "%s: %v", v.Node, err)
+		v.Error = event.Refuse(cluster.RefusedConflict, "%s: %v", v.Node, err)
 	}
 	return v
 }

@@ -12,6 +12,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
+	"linuxha/internal/core/event"
 	"linuxha/internal/core/heartbeat"
 )
 
@@ -20,7 +21,7 @@ import (
 func (d *Daemon) changeLinks(ctx context.Context, by string, c *client.LinkChange) ([]string, error) {
 	links, err := d.resolveLinks(c.To)
 	if err != nil {
-		return nil, refusal(cluster.RefusedInvalid, "%s: %v", d.settings.Node, err)
+		return nil, event.Refuse(cluster.RefusedInvalid, "%s: %v", d.settings.Node, err)
 	}
 	settings := *d.settings
 	settings.Links = formatLinks(links)
@@ -60,7 +61,7 @@ func (d *Daemon) mayUse(links []string, repairs bool) error {
 	for i := range members {
 		m := &members[i]
 		if m.State != cluster.NodeOnline && !repairs {
-			return refusal(cluster.RefusedUnsafe, "%s is %s and would not learn the new addresses: links change only while all nodes are online", m.Name, m.State)
+			return event.Refuse(cluster.RefusedUnsafe, "%s is %s and would not learn the new addresses: links change only while all nodes are online", m.Name, m.State)
 		}
 		if m.Name == view.Node {
 			m.Links = links
@@ -71,13 +72,13 @@ func (d *Daemon) mayUse(links []string, repairs bool) error {
 			stays = stays || links[k] == view.Addresses[k] && view.Up(m.Name, k)
 		}
 		if !stays {
-			return refusal(cluster.RefusedUnsafe, "no other link works between %s and %s, so they would lose contact: repair one first, or add one with 'ha link add'", view.Node, m.Name)
+			return event.Refuse(cluster.RefusedUnsafe, "no other link works between %s and %s, so they would lose contact: repair one first, or add one with 'ha link add'", view.Node, m.Name)
 		}
 	}
 	known := config.CheckMembers(&state.Config, state.Members)
 	for _, p := range config.CheckMembers(&state.Config, members) {
 		if !p.Remark && !slices.ContainsFunc(known, func(k config.Problem) bool { return k.At == p.At }) {
-			return refusal(cluster.RefusedInvalid, "%s: that is the address of %s, and moves with it", view.Node, p.At)
+			return event.Refuse(cluster.RefusedInvalid, "%s: that is the address of %s, and moves with it", view.Node, p.At)
 		}
 	}
 	return nil

@@ -7,6 +7,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/agent/logtail"
 	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
 )
 
 // logReaders bounds the reads of logs that run at once. One that hangs on a dead file system
@@ -19,7 +20,7 @@ func (d *Daemon) readLog(ctx context.Context, q *client.LogQuestion) (*client.Lo
 	l, r := d.life.Load(), state.Config.FindResource(cluster.ConfiguredID(q.Resource))
 	switch {
 	case r == nil:
-		return nil, refusal(cluster.RefusedNotFound, "there is no resource %.60q", q.Resource)
+		return nil, event.Refuse(cluster.RefusedNotFound, "there is no resource %.60q", q.Resource)
 	case l == nil:
 		return nil, errors.New("its daemon is starting")
 	}

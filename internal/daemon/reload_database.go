@@ -8,6 +8,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
 )
 
 func (d *Daemon) reloadDatabase(ctx context.Context, by, resource string) (*client.Reloaded, error) {
@@ -18,7 +19,7 @@ func (d *Daemon) reloadDatabase(ctx context.Context, by, resource string) (*clie
 		return nil, errors.New("the daemon is restarting; try again")
 	}
 	if state, _ := d.State(); !slices.Contains(state.Agreed().Replicated(), resource) {
-		return nil, refusal(cluster.RefusedInvalid, "%.80q is not the server of a postgres block", resource)
+		return nil, event.Refuse(cluster.RefusedInvalid, "%.80q is not the server of a postgres block", resource)
 	}
 	text := fmt.Sprintf("%s reloads %s on %s", by, resource, d.settings.Node)
 	if err := d.announce(ctx, cluster.Event{Kind: "resource", Resource: resource, Details: cluster.Ordered(by), Text: text}); err != nil {

@@ -65,7 +65,7 @@ func (d *Daemon) RotateKeys(ctx context.Context, by string, r client.Rotation) (
 func keySteps(current keys.Set, r client.Rotation) ([]keyStep, error) {
 	switch {
 	case r.Finish && len(current.Ring.Keys) > 1:
-		return nil, refusal(cluster.RefusedConflict, "the last rotation was interrupted or is still running: run 'ha keys rotate' first")
+		return nil, event.Refuse(cluster.RefusedConflict, "the last rotation was interrupted or is still running: run 'ha keys rotate' first")
 	case r.Finish && current.Previous == nil:
 		return nil, nil
 	case r.Finish:
@@ -111,7 +111,7 @@ func absent(m cluster.Member) bool { return m.Off() || m.State == cluster.NodeLo
 func checkAbsent(members []cluster.Member, away []string) error {
 	for _, m := range members {
 		if absent(m) && !slices.Contains(away, m.Name) {
-			return refusal(cluster.RefusedUnsafe, "%s is %s, and as a member it would get the new keys when it returns\n"+
+			return event.Refuse(cluster.RefusedUnsafe, "%s is %s, and as a member it would get the new keys when it returns\n"+
 				"if it is still trusted: ha keys rotate --away %[1]s\nif it was stolen or is gone permanently, first run: ha node remove %[1]s", m.Name, m.State)
 		}
 	}

@@ -14,6 +14,7 @@ import (
 	"linuxha/internal/agent/systemd"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
+	"linuxha/internal/core/event"
 )
 
 // answerUnit inspects, claims or releases a systemd unit, for 'ha protect' and 'ha unprotect'.
@@ -40,7 +41,7 @@ func (d *Daemon) answerUnit(ctx context.Context, by string, q *client.UnitQuesti
 	if q.OwnAddress {
 		address = netip.PrefixFrom(netip.IPv4Unspecified(), 0)
 	} else if err != nil {
-		return nil, refusal(cluster.RefusedInvalid, "%v", err)
+		return nil, event.Refuse(cluster.RefusedInvalid, "%v", err)
 	}
 	if !q.OwnAddress {
 		facts.Interface, facts.AddressProblem = l.runner.Addresses().Vacant(ctx, q.Address, q.Claimed)
@@ -54,7 +55,7 @@ func (d *Daemon) answerUnit(ctx context.Context, by string, q *client.UnitQuesti
 	for _, text := range q.URLs {
 		u, err := cluster.Check{HTTP: text}.URL()
 		if err != nil {
-			return nil, refusal(cluster.RefusedInvalid, "%v", err)
+			return nil, event.Refuse(cluster.RefusedInvalid, "%v", err)
 		}
 		survey.URLs = append(survey.URLs, u)
 	}
@@ -91,7 +92,7 @@ func bindsNonlocal(address netip.Addr) bool {
 func (d *Daemon) handOverUnit(ctx context.Context, l *life, by, unit string, release bool) (*client.UnitFacts, error) {
 	state, _ := d.State()
 	if !slices.ContainsFunc(config.Uses(&state.Config), func(u config.Use) bool { return u.Agent.MayBeUnit() && systemd.Unit(u.Agent.Type) == unit }) {
-		return nil, refusal(cluster.RefusedNotFound, "no resource runs the unit %.60q", unit)
+		return nil, event.Refuse(cluster.RefusedNotFound, "no resource runs the unit %.60q", unit)
 	}
 	text := fmt.Sprintf("%s disables %s at boot on %s", by, unit, d.settings.Node)
 	if release {

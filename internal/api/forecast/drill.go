@@ -27,7 +27,7 @@ const (
 // Drill returns what a drill would do, or refuses one that would not succeed. It changes nothing.
 func (f *Forecaster) Drill(ctx context.Context, q client.DrillRequest) (plan *client.DrillPlan, no error) {
 	if stalled := f.daemon.View().StalledDisks(); len(stalled) > 0 {
-		return nil, refusal(cluster.RefusedConflict, "no drill while the state disk of %s is stalled or has failed; see 'ha status'", stalled[0])
+		return nil, event.Refuse(cluster.RefusedConflict, "no drill while the state disk of %s is stalled or has failed; see 'ha status'", stalled[0])
 	}
 	f.awaitProbes(ctx, q.Service)
 	err := f.With(ctx, AskDevices, func(facts readiness.Facts) { plan, no = PlanDrill(facts, q) })
@@ -41,31 +41,31 @@ func PlanDrill(facts readiness.Facts, q client.DrillRequest) (*client.DrillPlan,
 	at := slices.Index(state.Agreed().Services(), v)
 	switch open := state.OpenDrill(); {
 	case at < 0:
-		return nil, refusal(cluster.RefusedNotFound, "there is no service %.60q: 'ha ready' lists them", q.Service)
+		return nil, event.Refuse(cluster.RefusedNotFound, "there is no service %.60q: 'ha ready' lists them", q.Service)
 	case v.VRRP && state.FormatInUse() < cluster.FormatProbes:
-		return nil, refusal(cluster.RefusedInvalid, "no drill of %s: a node runs an older version of ha; upgrade it, or run 'ha resource ban %[1]s NODE --for 1m' for its holder", v.ID)
+		return nil, event.Refuse(cluster.RefusedInvalid, "no drill of %s: a node runs an older version of ha; upgrade it, or run 'ha resource ban %[1]s NODE --for 1m' for its holder", v.ID)
 	case state.FormatInUse() < cluster.FormatChronicle:
-		return nil, refusal(cluster.RefusedConflict, cluster.NoChronicle)
+		return nil, event.Refuse(cluster.RefusedConflict, cluster.NoChronicle)
 	case q.Watch < 0 || q.Watch > longestWatch:
-		return nil, refusal(cluster.RefusedInvalid, "a drill can watch its service for up to %v, not for %v", longestWatch, q.Watch)
+		return nil, event.Refuse(cluster.RefusedInvalid, "a drill can watch its service for up to %v, not for %v", longestWatch, q.Watch)
 	case open != nil:
-		return nil, refusal(cluster.RefusedConflict, "a drill of %s is in progress: wait until it has ended", open.Service)
+		return nil, event.Refuse(cluster.RefusedConflict, "a drill of %s is in progress: wait until it has ended", open.Service)
 	}
 	if is := Services(status.Of(state, &event.Local{Quorate: true}, facts.Now))[at].State; is != report.Serving {
-		return nil, refusal(cluster.RefusedConflict, "no drill of %s: it is %s", v.ID, is)
+		return nil, event.Refuse(cluster.RefusedConflict, "no drill of %s: it is %s", v.ID, is)
 	}
 	for _, m := range state.Members {
 		if m.State != cluster.NodeOnline && !m.Off() {
-			return nil, refusal(cluster.RefusedConflict, "no drill while %s is %s", m.Name, m.State)
+			return nil, event.Refuse(cluster.RefusedConflict, "no drill while %s is %s", m.Name, m.State)
 		}
 	}
 	model := readiness.New(facts)
 	d, effects, afterwards, err := model.Drill(v, q.Fence)
 	if err != nil {
-		return nil, refusal(cluster.RefusedUnsafe, "no drill of %s: %v", v.ID, err)
+		return nil, event.Refuse(cluster.RefusedUnsafe, "no drill of %s: %v", v.ID, err)
 	}
 	if r := portprobe.HealthPortsAfter(state, &d); r.Verdict == portprobe.Closed {
-		return nil, refusal(cluster.RefusedUnsafe, "no drill of %s: on %s, health %s; see 'ha status'", v.ID, d.To, r.Text)
+		return nil, event.Refuse(cluster.RefusedUnsafe, "no drill of %s: on %s, health %s; see 'ha status'", v.ID, d.To, r.Text)
 	}
 	if err := addObserver(state, &d); err != nil {
 		return nil, err
@@ -74,10 +74,10 @@ func PlanDrill(facts readiness.Facts, q client.DrillRequest) (*client.DrillPlan,
 		d.Watch = drillWatch
 	}
 	if no := state.TooNew(&cluster.Command{Drill: &d}); no != nil {
-		return nil, refusal(no.Kind, "%s", no.Text)
+		return nil, event.Refuse(no.Kind, "%s", no.Text)
 	}
 	if why := ops.GuardDrill(state, d, facts.Now); why != "" {
-		return nil, refusal(cluster.RefusedUnsafe, "no drill of %s: %s; run 'ha wait', then try again", v.ID, why)
+		return nil, event.Refuse(cluster.RefusedUnsafe, "no drill of %s: %s; run 'ha wait', then try again", v.ID, why)
 	}
 	var consequences []string
 	for _, e := range slices.Concat(effects, afterwards) {
@@ -99,11 +99,7 @@ func PlanDrill(facts readiness.Facts, q client.DrillRequest) (*client.DrillPlan,
 		plan.Risk = fmt.Sprintf("This tests a switchover. To test promote_after = %q too, cut the power of %s.", state.Agreed().PromoteAfter(id), d.From)
 	}
 	if q.Consent != "" && q.Consent != plan.Consent {
-		return nil, refusal(cluster.RefusedConflict, "the cluster has changed since the plan was shown: run the drill again")
+		return nil, event.Refuse(cluster.RefusedConflict, "the cluster has changed since the plan was shown: run the drill again")
 	}
 	return plan, nil
-}
-
-func refusal(kind cluster.RefusalKind, format string, args ...any) *client.Refusal {
-	return &client.Refusal{Kind: kind, Text: fmt.Sprintf(format, args...)}
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
 	"linuxha/internal/policy/portprobe"
 )
 
@@ -47,7 +48,7 @@ func addObserver(s *cluster.State, d *cluster.Drill) error {
 		for _, e := range s.Agreed().EndpointsOf(s.Agreed().ServiceOf(id)) {
 			r := portprobe.Address(s, e.ID)
 			if r.Verdict == portprobe.Closed {
-				return refusal(cluster.RefusedConflict, "no drill of %s: %s; see 'ha status'", d.Service, r.Text)
+				return event.Refuse(cluster.RefusedConflict, "no drill of %s: %s; see 'ha status'", d.Service, r.Text)
 			}
 			if len(r.Answering) == 0 || len(d.Addresses) == portprobe.PerRound || slices.Contains(d.Addresses, e.ID) {
 				continue

@@ -57,9 +57,9 @@ func NewReader(source Source, r client.LogRequest) (*Reader, *client.Refusal) {
 	s, _ := source.State()
 	switch {
 	case r.Lines < 0 || r.Lines > client.MaxLogLines:
-		return nil, refusal(cluster.RefusedInvalid, "the number of lines must be from 0 to %d, not %d", client.MaxLogLines, r.Lines)
+		return nil, event.Refuse(cluster.RefusedInvalid, "the number of lines must be from 0 to %d, not %d", client.MaxLogLines, r.Lines)
 	case r.Node != "" && s.Member(r.Node) == nil:
-		return nil, refusal(cluster.RefusedNotFound, "there is no node %.60q", r.Node)
+		return nil, event.Refuse(cluster.RefusedNotFound, "there is no node %.60q", r.Node)
 	}
 	reader := &Reader{source: source, request: r, logs: map[place]*log{}}
 	if _, _, no := reader.wanted(s); no != nil {
@@ -78,7 +78,7 @@ func (r *Reader) wanted(s *cluster.State) (places []place, never []string, no *c
 		}
 	}
 	if len(places) > maxLogs {
-		no = refusal(cluster.RefusedInvalid, "%s has %d logs, and at most %d are read at once; name one node or one member", r.request.Resource, len(places), maxLogs)
+		no = event.Refuse(cluster.RefusedInvalid, "%s has %d logs, and at most %d are read at once; name one node or one member", r.request.Resource, len(places), maxLogs)
 	}
 	return places, never, no
 }

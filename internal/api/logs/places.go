@@ -2,13 +2,13 @@ package logs
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
+	"linuxha/internal/core/event"
 )
 
 // place is one log.
@@ -27,7 +27,7 @@ type primitive struct {
 func primitivesOf(s *cluster.State, id string) ([]primitive, *client.Refusal) {
 	top := s.Config.FindResource(id)
 	if top == nil {
-		return nil, refusal(cluster.RefusedNotFound, "there is no resource %.60q", id)
+		return nil, event.Refuse(cluster.RefusedNotFound, "there is no resource %.60q", id)
 	}
 	var found []primitive
 	var others []string
@@ -56,7 +56,7 @@ func primitivesOf(s *cluster.State, id string) ([]primitive, *client.Refusal) {
 		}
 	}
 	slices.Sort(others)
-	return nil, refusal(cluster.RefusedInvalid, "%s has no log that the cluster can read: it uses %s, and only %s and systemd units have one\n"+
+	return nil, event.Refuse(cluster.RefusedInvalid, "%s has no log that the cluster can read: it uses %s, and only %s and systemd units have one\n"+
 		"'ha events --resource %[1]s' shows its operations and failures; for more, see the service's own log on its node",
 		id, strings.Join(slices.Compact(others), ", "), strings.Join(with, ", "))
 }
@@ -124,8 +124,4 @@ func runs(s *cluster.State, at place) bool {
 	}
 	h := m.HistoryOf(at.name)
 	return h != nil && h.Active() || s.GrantFor(at.name, at.node) != nil
-}
-
-func refusal(kind cluster.RefusalKind, format string, args ...any) *client.Refusal {
-	return &client.Refusal{Kind: kind, Text: fmt.Sprintf(format, args...)}
 }
