@@ -21,6 +21,9 @@ type agents struct {
 	diskHangs   bool // that of the model database
 	replicaDied bool // like ha:postgres, the agent does not restart it before the next start, demote or stop
 
+	hook     updateHook
+	shutdown bool // a rolling reboot is ending this boot
+
 	lost    bool            // records of this boot are gone
 	ordered map[string]bool // what was run by order in this boot
 
@@ -32,6 +35,7 @@ type process struct {
 	service  string
 	started  bool // here, and it did not arrive
 	promoted bool
+	stopping bool // a stop has begun, and has not failed
 	check    siteCheck
 }
 
@@ -204,6 +208,13 @@ func (a *agents) begun(op event.Operation) {
 		if p := a.active[op.Name]; p != nil && p.started && !a.lost { // else only a probe tells that it runs
 			w.truth.Again(w.now, h.name, "the start of "+op.Name+", which runs,")
 		}
+	case "stop":
+		if w.stops != nil {
+			w.stops.checkStop(h, op)
+		}
+		if p := a.active[op.Name]; p != nil {
+			p.stopping = true
+		}
 	case "notify":
 		if about := op.TellsOf(); about != "" {
 			w.truth.Told(h.name, op.Resource, about)
@@ -272,7 +283,7 @@ func (a *agents) effect(op event.Operation, fault agentFault, peer target) event
 		if a.findsDuplicate(op) {
 			return failed("the address is in use")
 		}
-		if w.hasBadFile(op.Name) || fault == agentFails && w.chance(0.5) {
+		if w.hasBadFile(op.Name) || a.h.cannotStart(op) || fault == agentFails && w.chance(0.5) {
 			return failed("did not come up")
 		}
 		a.activate(op)
@@ -386,6 +397,10 @@ func (a *agents) end(r *agentRun) {
 	}
 	r.ended = true
 	switch r.op.Action {
+	case "stop":
+		if p := a.active[r.op.Name]; p != nil {
+			p.stopping = false
+		}
 	case "start", "promote", "migrate_from": // they look whether it worked before they say so
 		if r.result.Status == cluster.StatusDone && r.result.Code == cluster.CodeOK && a.active[r.op.Name] == nil {
 			r.result.Code, r.result.Reason = cluster.CodeError, "it has died meanwhile"

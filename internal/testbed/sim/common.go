@@ -64,6 +64,15 @@ func (w *World) hasBadFile(name string) bool {
 	return name == siteName && w.common.badFiles > 0 && !w.healed
 }
 
+// passesCheck reports whether the site runs on h, and would pass its health check.
+func (h *Host) passesCheck() bool {
+	p := h.agents.active[siteName]
+	if !h.power || p == nil {
+		return false
+	}
+	return h.w.healed || h.w.common.deadBackends == 0 && !p.check.hangs && !h.suffers(checkFails)
+}
+
 // checkSite stands in for agent/check with its default times. The decision is the real one.
 func (h *Host) checkSite() {
 	w := h.w
@@ -79,7 +88,7 @@ func (h *Host) checkSite() {
 	findings := map[string]cluster.Finding{}
 	switch {
 	case p == nil:
-	case w.healed || w.common.deadBackends == 0 && !p.check.hangs:
+	case h.passesCheck():
 		p.check = siteCheck{}
 	case p.check.fails < 2:
 		p.check.fails++

@@ -190,6 +190,9 @@ func (w *World) begin(f Fault) {
 		d := w.someDevice(f)
 		d.slow = max(d.slow, w.now+f.For)
 	default:
+		if w.beginRequest(f, h) || w.beginSiteFault(f, h) {
+			return
+		}
 		if !w.grey(f) && !w.aimed(f) && !w.hitDatabase(f, h) && !w.hitStore(f, h) {
 			w.administer(f, h)
 		}

@@ -12,7 +12,9 @@ import (
 
 // Host is a simulated machine.
 type Host struct {
-	holds bool // the VRRP address
+	holds      bool                     // the VRRP address
+	siteFaults map[string]int           // how many of each kind it has
+	pulled     map[string]time.Duration // by image, when its pull ends
 
 	w     *World
 	index int
@@ -70,6 +72,7 @@ type Host struct {
 // daemon is a running core with what surrounds it.
 type daemon struct {
 	holds bool // what its speaker has last reported
+	tasks tasks
 
 	core     *core.Core
 	next     bool // it is of the next version
@@ -98,6 +101,7 @@ type daemon struct {
 func newHost(w *World, index int, name string) *Host {
 	h := &Host{w: w, index: index, name: name, rate: 1 + (w.rng.Float64()*2-1)*w.shape.Drift, wallSkew: w.between(-time.Second, time.Second)}
 	h.disk.stored.Fresh = true
+	h.siteFaults, h.pulled = map[string]int{}, map[string]time.Duration{}
 	h.noCarrier = make([]bool, w.shape.Links)
 	h.supplies = [2]bool{true, true}
 	h.next = w.shape.Versions == "next" || w.shape.Versions == "mixed" && index%2 == 1
@@ -191,6 +195,9 @@ func (h *Host) start() {
 	}
 	w.note("%s: daemon starts", h.name)
 	h.daemon = &daemon{core: c, next: h.next, replies: map[uint64]func(event.Reply){}, began: w.now, turned: w.now}
+	if w.shape.Admin != nil {
+		h.startTasks()
+	}
 	h.ready()
 	if h.daemon == nil {
 		return

@@ -48,7 +48,7 @@ func (w *World) administer(f Fault, h *Host) {
 	case "config":
 		c := w.shape.config()
 		c.Options = append(c.Options, cluster.AttrSet{ID: fmt.Sprint("extra-", w.now), Pairs: []cluster.NVPair{{Name: "cluster-recheck-interval", Value: fmt.Sprint(w.now.Seconds())}}})
-		if w.shape.Stateless && w.chance(0.6) {
+		if w.shape.Stateless && w.shape.Admin == nil && w.chance(0.6) {
 			fenceAddress(&c)
 		}
 		ask(apply(c))
@@ -118,7 +118,7 @@ func (w *World) resumptions(s *cluster.State) (requests []event.Request) {
 		requests = append(requests, apply(w.shape.config()))
 	}
 	for i := range s.Members {
-		if m := &s.Members[i]; m.Attribute("standby") != "" {
+		if m := &s.Members[i]; m.Attribute("standby") != "" && !drained(s, m.Name) {
 			requests = append(requests, online(m.Name))
 		}
 	}

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"runtime/debug"
@@ -52,6 +53,9 @@ func Run(seed uint64, o Options) *Result {
 	s, faults := shapeOf(seed), planFaults
 	if o.Database || o.Revocation {
 		s, faults = databaseShape(seed), databaseFaults
+	} else if seed%administeredEvery == 0 && !o.Tiebreaker {
+		s.withAdministrator()
+		faults = administeredFaults
 	} else {
 		s.drawStateless()
 	}
@@ -264,13 +268,21 @@ func (w *World) recover() time.Duration {
 	w.note("=== nothing of them is left")
 	began, tidy, resumed, early := w.now, -tidyEvery, time.Duration(0), false
 	calm, blocked := w.now, w.blocksResource()
-	ok := w.until(max(recoveryLimit, w.shape.bound(len(w.hosts)-1), w.shape.bound(len(w.hosts)-2)), 100*time.Millisecond, func() bool {
+	limit := max(recoveryLimit, w.shape.bound(len(w.hosts)-1), w.shape.bound(len(w.hosts)-2))
+	if w.shape.Admin != nil {
+		limit += workflowLimit
+	}
+	ok := w.until(limit, 100*time.Millisecond, func() bool {
 		// The report of a stop that failed just before can arrive after their first cleanup.
 		if !blocked && w.now-calm < time.Second && w.blocksResource() {
 			blocked, tidy = true, -tidyEvery
 		}
+		pause := tidyEvery
+		if w.workflow() != "" && tidy > calm {
+			pause = stepLimit // each cleanup erases the results that a step waits for
+		}
 		// People look after what failed, and once more when nodes have reported what failed there.
-		if l := w.leader(); l != nil && (w.now-tidy > tidyEvery || early && !l.awaitsReport()) {
+		if l := w.leader(); l != nil && (w.now-tidy > pause || early && !l.awaitsReport()) {
 			tidy, early = w.now, l.awaitsReport()
 			w.ask(l, event.Request{Refresh: &cluster.HistoryForget{}}, func(reply event.Reply) {
 				if reply.Err != nil {
@@ -278,7 +290,9 @@ func (w *World) recover() time.Duration {
 				}
 			})
 			for _, h := range w.hosts {
-				w.ask(w.leader(), online(h.name))
+				if !drained(l.daemon.state, h.name) {
+					w.ask(w.leader(), online(h.name))
+				}
 			}
 			if s := l.daemon.state; s != nil && s.Stop != nil { // they see that it does not come to an end
 				w.ask(l, event.Request{Commands: []cluster.Command{{Stop: &cluster.StopStep{Step: cluster.StopOver}}}})
@@ -291,8 +305,11 @@ func (w *World) recover() time.Duration {
 				w.ask(l, r)
 			}
 		}
+		if l := w.leader(); w.shape.Admin != nil && l != nil && l.answers() {
+			l.endOverride()
+		}
 		began = max(began, w.started, w.forced) // before, it was for a host to boot, or for people to act
-		if w.spares() || w.holdsLinks(healed) {
+		if w.spares() || w.holdsLinks(healed) || w.workflow() != "" {
 			began = w.now
 		}
 		return w.well() == ""
@@ -487,7 +504,7 @@ func (w *World) well() string {
 	if leaders != 1 {
 		return fmt.Sprintf("%d leaders", leaders)
 	}
-	return w.serves()
+	return cmp.Or(w.workflow(), w.serves())
 }
 
 // serves returns which service is not where it should be, or "".

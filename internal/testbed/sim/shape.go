@@ -52,6 +52,8 @@ type Shape struct {
 	Admitted   bool          `json:"admitted,omitempty"`   // all hosts are members from the first entry on
 	Stateless  bool          `json:"stateless,omitempty"`  // a stateless clone with a VRRP address
 
+	Admin *Administered `json:"admin,omitempty"` // needs Stateless
+
 	Tiebreaker bool `json:"tiebreaker,omitempty"`
 
 	Replicated  bool     `json:"replicated,omitempty"`  // the promotable clone is the model database
@@ -211,6 +213,7 @@ func (s *Shape) kinds() (list []string) {
 		{s.Slow, "with slow agents"}, {s.Many > 0, "with hundreds of services"}, {s.FullMesh > 0, "with satellites that watch only voters"}, {s.Batches, "with busy loops"},
 		{s.Gateway, "with a gateway"}, {s.SplitLAN, "whose network splits"}, {s.FenceWait != "", "with fencing_wait " + s.FenceWait},
 		{s.Stateless, "with a stateless site"}, {s.Replicated, "with a replicated database"}, {s.Tiebreaker, "with a tie-breaker"},
+		{s.Admin != nil, "with requests and reports"},
 		{s.PromoteAfter != "", "with promote_after " + string(s.PromoteAfter)},
 	} {
 		if x.is {
@@ -246,7 +249,9 @@ func (s *Shape) services() []truth.Service {
 		list = append(list, truth.Service{Name: "after"})
 	}
 	if s.Stateless {
-		list = append(list, truth.Service{Name: siteName, Anywhere: true, Stateless: true}, truth.Service{Name: addressName, Anywhere: true, Stateless: true})
+		vrrp := s.address() == addressName
+		list = append(list, truth.Service{Name: siteName, Anywhere: true, Stateless: true})
+		list = append(list, truth.Service{Name: s.address(), Anywhere: vrrp, Stateless: vrrp})
 	}
 	for i := range s.Many {
 		list = append(list, truth.Service{Name: fmt.Sprintf("m%d", i+1)})
@@ -367,6 +372,9 @@ func (s *Shape) config() cluster.Config {
 	}
 	if s.Stateless {
 		c.Resources = append(c.Resources, statelessResources()...)
+	}
+	if s.Admin != nil {
+		s.Admin.configure(&c)
 	}
 	for i := range s.Many {
 		r := primitive(fmt.Sprintf("m%d", i+1))

@@ -8,8 +8,9 @@ import (
 	"linuxha/internal/core/event"
 )
 
-// The stateless site of a world: the clone "w" of siteName, and a VRRP address that serves it.
+// The stateless site of a world: a clone of siteName, and a VRRP address that serves it.
 const (
+	cloneName   = "w"
 	siteName    = "site"
 	addressName = "vip"
 )
@@ -20,9 +21,9 @@ func (s *Shape) drawStateless() { s.Stateless = s.rand(40).IntN(5) == 0 }
 func statelessResources() []cluster.Resource {
 	address := primitive(addressName)
 	address.Agent = cluster.VirtualIPAgent
-	address.Params = attributes("vip-params", "address", "10.0.0.9/24", cluster.TakeoverParam, cluster.TakeoverVRRP, cluster.ServesParam, "w")
+	address.Params = attributes("vip-params", "address", "10.0.0.9/24", cluster.TakeoverParam, cluster.TakeoverVRRP, cluster.ServesParam, cloneName)
 	return []cluster.Resource{
-		{ID: "w", Kind: cluster.Clone, Meta: attributes("w-meta", "stateless", "true"), Children: []cluster.Resource{primitive(siteName)}},
+		{ID: cloneName, Kind: cluster.Clone, Meta: attributes("w-meta", "stateless", "true"), Children: []cluster.Resource{primitive(siteName)}},
 		address,
 	}
 }
@@ -33,13 +34,20 @@ func fenceAddress(c *cluster.Config) {
 }
 
 // elect stands in for VRRP, whose protocol has its own tests. A speaker is fit while its daemon runs
-// beside the site, and holds the address unless it hears a fit one of a lower number.
+// beside the site, and holds the address unless it hears a fit one that ranks before it.
 func (w *World) elect() {
 	fit := func(h *Host) bool {
 		return h.power && h.answers() && h.agents.active[addressName] != nil && h.agents.active[siteName] != nil
 	}
-	for i, h := range w.hosts {
-		h.holds = fit(h) && !slices.ContainsFunc(w.hosts[:i], func(o *Host) bool { return fit(o) && w.net.reaches(o, h) })
+	rank := func(h *Host) int {
+		if h.suffers(checkFails, portClosed, gatewayLost, claimFails) {
+			return len(w.hosts) + h.index
+		}
+		return h.index
+	}
+	for _, h := range w.hosts {
+		wins := func(o *Host) bool { return rank(o) < rank(h) && fit(o) && w.net.reaches(o, h) }
+		h.holds = fit(h) && !slices.ContainsFunc(w.hosts, wins)
 		if h.answers() && h.holds != h.daemon.holds {
 			h.daemon.holds = h.holds
 			w.count("address changed hands")

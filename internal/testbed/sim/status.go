@@ -50,7 +50,7 @@ func (w *World) watchStatus() {
 // changes, a data disk hangs, an operation history is erased, or the faults end.
 func (w *World) summary() (d digest) {
 	d.numbers(flag01(w.healed), flag01(w.commitsWait()))
-	for _, what := range []string{"operation start", "operation stop", "operation promote", "operation demote", "migrated", "service died", "storage cut", "address changed hands"} {
+	for _, what := range []string{"operation start", "operation stop", "operation promote", "operation demote", "migrated", "service died", "storage cut", "address changed hands", "site fault began or ended"} {
 		d.numbers(uint64(w.stats[what]))
 	}
 	for _, h := range w.hosts {
@@ -109,7 +109,9 @@ func (w *World) checkStatus() {
 }
 
 // view returns the status of a host that answers.
-func (h *Host) view() *status.View { return status.Of(h.daemon.state, h.daemon.local, h.clocks().Wall) }
+func (h *Host) view() *status.View {
+	return status.Of(h.withOwnClaims(h.daemon.state), h.daemon.local, h.clocks().Wall)
+}
 
 func (w *World) falseNodes(v *status.View) (wrong []string) {
 	for _, n := range v.Nodes {
@@ -220,6 +222,10 @@ func (w *World) serving(v *status.View, x *client.ServiceStatus, except ...strin
 			}
 		}
 		for host, promoted := range roles {
+			known := v.Quorate || host == v.Node
+			if id == w.shape.address() && known && w.byName[host].suffers(claimFails) {
+				continue // the network does not deliver it there
+			}
 			if !slices.Contains(except, host) && (promoted && !w.commitsWait() || id != databaseName) {
 				return false
 			}
@@ -230,7 +236,7 @@ func (w *World) serving(v *status.View, x *client.ServiceStatus, except ...strin
 
 // unverifiable reports whether the processes of a service do not show whether it works.
 func unverifiable(v *status.View, x *client.ServiceStatus) bool {
-	if x.ID == addressName && x.State == client.ServiceDown && len(x.On) > 0 &&
+	if (x.ID == addressName || x.ID == fencedName) && x.State == client.ServiceDown && len(x.On) > 0 &&
 		!slices.ContainsFunc(x.On, func(node string) bool {
 			m := v.State.Member(node)
 			return m == nil || v.State.Finding(m, siteName).State != cluster.CheckFailed

@@ -566,6 +566,11 @@ func (t *Truth) Stuck(at time.Duration, format string, args ...any) {
 	t.breach(at, "live", format, args...)
 }
 
+// StoppedLast: a workflow, or a request that promises safety, has ended the last working instance.
+func (t *Truth) StoppedLast(at time.Duration, cause, service, node, others string) {
+	t.breach(at, "last", "%s stops %s on %s, the last that serves clients (%s)", cause, service, node, others)
+}
+
 // Misreported: the status on a node contradicts the world, though that has settled.
 func (t *Truth) Misreported(at time.Duration, node, what string) {
 	t.breach(at, "status", "%s reports that %s", node, what)

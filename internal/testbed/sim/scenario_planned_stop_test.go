@@ -1,0 +1,95 @@
+package sim
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"linuxha/client"
+)
+
+// The check "last" judges each stop in these scenarios. They add that the work gets done.
+
+// playAdministered plays a script on two nodes, for each kind of agent and of address.
+func playAdministered(t *testing.T, script func(s *stage)) {
+	for _, a := range []Administered{{}, {Container: true, Fenced: true}} {
+		t.Run(fmt.Sprint("container: ", a.Container), func(t *testing.T) {
+			world := shape(2)
+			world.Resources, world.Group, world.Stateless, world.Admin = 0, 0, true, &a
+			play(t, world, func(s *stage) {
+				s.clock.stop = true
+				s.pass(6) // the ports have answered
+				script(s)
+			})
+		})
+	}
+}
+
+func (s *stage) request(kind, text string, node int) {
+	s.World.begin(Fault{Kind: kind, Text: text, Peer: node - 1, For: time.Hour})
+}
+
+// breakSite begins a fault of the site on a host, and waits for its report.
+func (s *stage) breakSite(n int, kind string) {
+	s.host(n).siteFaults[kind] = 1
+	s.await(15, "the fault is reported", func() bool { return !s.stops.reportedWorking(s.stops.state, s.host(n)) })
+	s.pass(1)
+}
+
+func (s *stage) awaitVersion(limit float64, version int) {
+	s.t.Helper()
+	for _, h := range s.hosts {
+		s.await(limit, h.name+" has the new version", func() bool {
+			return s.stops.works(h) && h.agents.record[siteName].Params[0].Value == s.shape.Admin.version(version).Value
+		})
+	}
+}
+
+func TestANewVersionRolls(t *testing.T) {
+	playAdministered(t, func(s *stage) {
+		s.request(askApply, "1", 1)
+		s.awaitVersion(30, 1)
+	})
+}
+
+func TestARestartKeepsTheOnlyReachableInstance(t *testing.T) {
+	playAdministered(t, func(s *stage) {
+		s.breakSite(1, portClosed)
+		s.request(askRestart, cloneName, 1)
+		s.never(20, "n2 does not serve", func() bool { return !s.stops.works(s.host(2)) })
+	})
+}
+
+func TestARolloutWaitsForAReachableSpare(t *testing.T) {
+	playAdministered(t, func(s *stage) {
+		s.breakSite(2, portClosed)
+		s.request(askApply, "1", 1)
+		s.pass(20)
+		clear(s.host(2).siteFaults)
+		s.awaitVersion(30, 1)
+	})
+}
+
+func TestWorkflowsWaitForARollingReboot(t *testing.T) {
+	playAdministered(t, func(s *stage) {
+		s.host(1).order(client.Order{Do: "reboot"})
+		s.await(10, "a node is drained", func() bool { return len(s.truth.Owners(siteName)) == 1 })
+		s.pass(0.5)
+		s.request(askRestart, cloneName, 1)
+		s.request(askApply, "1", 1)
+		s.await(120, "both have rebooted", func() bool { return s.host(1).boots > 1 && s.host(2).boots > 1 })
+		s.awaitVersion(60, 1)
+	})
+}
+
+// Each request is safe by the state that its node has.
+func TestSimultaneousRequestsExcludeEachOther(t *testing.T) {
+	playAdministered(t, func(s *stage) {
+		s.host(1).order(client.Order{Do: "restart", Resource: cloneName})
+		s.host(2).order(client.Order{Do: "standby", Node: "n2", IfSafe: true})
+		s.pass(3)
+		if n := s.stats["committed: restart"] + s.stats["committed: standby"]; n != 1 {
+			s.t.Errorf("%v: %d requests were committed, want 1", s, n)
+		}
+	})
+}
