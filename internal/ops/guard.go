@@ -85,9 +85,26 @@ func guardRestart(c *Change) error {
 	case r.Rolling != nil:
 		x.Purpose, x.Node = fitness.ToRoll, r.Rolling[0]
 	case len(r.From) == 1 && cluster.IsFrontEnd(s, v) && !s.Withdrawn(s.Member(x.Node), v.Parts): // else it may be the repair
-		x.Purpose = fitness.ToRestart
+		x.Purpose, x.Expected = fitness.ToRestart, expectedOn(s, v, c.env.Now)
 	}
 	return c.guardStop(x, "")
+}
+
+// expectedOn returns the available nodes that would have an instance of a service if they had no
+// faults, unless it is meant to have only one.
+func expectedOn(s *cluster.State, v *cluster.Service, now time.Time) []string {
+	ideal, err := planWithoutFaults(s, now)
+	if err != nil {
+		return nil
+	}
+	nodes := plannedOn(ideal, v.Parts[0])
+	if len(nodes) <= 1 {
+		return nil
+	}
+	return slices.DeleteFunc(nodes, func(node string) bool {
+		m := s.Member(node)
+		return m == nil || m.State != cluster.NodeOnline || s.Standby(node) || s.InMode(node, cluster.HoldMaintenance)
+	})
 }
 
 // GuardDrill returns why a drill must not begin, or "".

@@ -73,9 +73,13 @@ func (d departure) movesAlone(id string, nodes []string) bool {
 	return len(d.peers(id)) == 0 && slices.ContainsFunc(nodes, getsIt)
 }
 
-// peers lists the other nodes that have an instance, or get one without the stop.
+// peers lists the other nodes that have an instance, get one without the stop, or are expected to.
 func (d departure) peers(id string) []string {
-	return d.others(slices.Concat(d.before.placed[id], d.s.ActiveOn(d.s.Config.FindResource(id))))
+	nodes := slices.Concat(d.before.placed[id], d.s.ActiveOn(d.s.Config.FindResource(id)))
+	if d.s.Agreed().ServiceOf(id) == d.Service {
+		nodes = append(nodes, d.Expected...)
+	}
+	return d.others(nodes)
 }
 
 func (d departure) others(nodes []string) []string {

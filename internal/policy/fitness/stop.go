@@ -17,6 +17,9 @@ type Stop struct {
 	Service *cluster.Service
 	// Before and After are the scheduler's plans without and with the stop.
 	Before, After *cluster.Plan
+	// Expected are the nodes that are meant to have an instance of Service. The plans leave out one
+	// that cannot start it yet, as during the pull of an image.
+	Expected []string
 	// CanWait: the question will be repeated, so probes that are under way get their time.
 	CanWait bool
 }

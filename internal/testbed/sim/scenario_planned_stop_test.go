@@ -93,3 +93,22 @@ func TestSimultaneousRequestsExcludeEachOther(t *testing.T) {
 		}
 	})
 }
+
+// No plan has an instance on a node without the image, although that node is meant to have one.
+func TestARestartWaitsForTheSpareToGetItsImage(t *testing.T) {
+	world := site(2)
+	world.Admin = &Administered{Container: true}
+	play(t, world, func(s *stage) {
+		spare := s.host(2)
+		s.leave(2)
+		s.await(20, "n2 has left", func() bool { return spare.daemon == nil })
+		s.crash(2)
+		clear(spare.pulled)
+		spare.siteFaults[pullFails], spare.stopped = 1, false
+		s.boot(2)
+		s.await(20, "n2 is back", func() bool { return s.has(2, addressName) })
+		s.pass(5)
+		s.request(askRestart, cloneName, 1)
+		s.never(5, "n1 does not serve", func() bool { return !s.stops.works(s.host(1)) })
+	})
+}
