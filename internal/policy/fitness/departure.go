@@ -67,6 +67,16 @@ func (d departure) endsServing(ids []string) bool {
 	return slices.ContainsFunc(ids, d.leaves) && !slices.ContainsFunc(ids, idle)
 }
 
+// awaitsHolder reports whether a turn can wait for a node that is offline or in standby, and that
+// may have both an address and the service behind it.
+func (d departure) awaitsHolder(address string, served *cluster.Service) bool {
+	return d.Purpose == ToRoll && slices.ContainsFunc(d.s.Members, func(m cluster.Member) bool {
+		absent := m.State != cluster.NodeOnline || d.s.Standby(m.Name)
+		excluded := d.s.IsWitness(&m) || d.s.Config.Bans(address, m.Name) || d.s.Config.Bans(served.ID, m.Name)
+		return m.Name != d.Node && absent && !excluded
+	})
+}
+
 // movesAlone reports whether a primitive has a single instance, which goes to one of the nodes.
 func (d departure) movesAlone(id string, nodes []string) bool {
 	getsIt := func(node string) bool { return slices.Contains(d.after.placed[id], node) }

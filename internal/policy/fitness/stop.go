@@ -197,7 +197,7 @@ func (d departure) unservedAddress(ip cluster.VirtualIP) string {
 		return d.replacedOn(node, served.Parts...) && !d.s.BalancersSkip(d.s.Member(node), served.ID)
 	}
 	switch {
-	case d.Purpose.restarts() && !waitingHelps:
+	case d.Purpose.restarts() && !waitingHelps && !d.awaitsHolder(ip.ID, served):
 	case len(holders) == 0:
 		return "no other node can hold " + ip.ID
 	case d.movesAlone(served.Parts[0], holders):

@@ -112,3 +112,17 @@ func TestARestartWaitsForTheSpareToGetItsImage(t *testing.T) {
 		s.never(5, "n1 does not serve", func() bool { return !s.stops.works(s.host(1)) })
 	})
 }
+
+// The instance on n3 works, but clients cannot reach it.
+func TestARolloutWaitsForTheOnlyOtherHolder(t *testing.T) {
+	world := site(3)
+	world.Admin = &Administered{}
+	play(t, world, func(s *stage) {
+		s.host(1).order(client.Order{Do: "ban", Resource: addressName, Node: "n3"})
+		s.await(5, "n3 has no speaker", func() bool { return !s.has(3, addressName) })
+		s.host(1).order(client.Order{Do: "standby", Node: "n2"})
+		s.pass(3)
+		s.request(askApply, "1", 1)
+		s.never(15, "n1 does not serve", func() bool { return !s.stops.works(s.host(1)) })
+	})
+}
