@@ -28,7 +28,7 @@ type Status struct {
 	Renames map[string]string `json:"renames,omitempty"`
 	// Successors has the primitives that may replace each of the other removed ones.
 	Successors map[string][]string `json:"successors,omitempty"`
-	// Kept are primitives that do not stop merely because they were removed, or have another agent.
+	// Kept are primitives that do not stop merely because they have another agent.
 	Kept []string `json:"kept,omitempty"`
 
 	Nodes   []NodeStatus   `json:"nodes,omitempty"`

@@ -7,7 +7,6 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
-	"linuxha/internal/policy/placement"
 )
 
 // Resolver asks nodes which digests the tags of containers have. It returns the answers by
@@ -145,11 +144,12 @@ func updateNote(state *cluster.State, cfg *cluster.Config, id string) (note stri
 		note = "; after the pull"
 	}
 	v := state.Agreed().ServiceOf(id)
-	if v == nil || state.RollingOrder(v.ID) == nil {
-		return note
-	}
-	if slices.Contains(cluster.Updated(state.WithConfig(*cfg), &state.Config), id) {
+	switch {
+	case v == nil || !slices.Contains(cluster.Updated(state.WithConfig(*cfg), &state.Config), id):
+	case state.RollingOrder(v.ID) != nil:
 		note += "; one instance at a time"
+	case cluster.IsFrontEnd(state, v) && !hasOneInstance(state, v, state.Facts.LastEvent):
+		note += "; once another instance serves"
 	}
 	return note
 }
@@ -169,18 +169,8 @@ func firstPullNote(state *cluster.State, cfg *cluster.Config, id string) string 
 	if len(nodes) == 0 {
 		return ""
 	}
-	if keepsReplaced(state, cfg) {
+	if state.FormatInUse() >= cluster.FormatSuccessions && state.Config.FindResource(id) != nil {
 		return "; after the pull, until which the resource that it replaces keeps running"
 	}
-	return "; down until its image is pulled: to shorten that, first run 'podman pull' on " + strings.Join(nodes, ", ")
-}
-
-// keepsReplaced reports whether all resources that the new containers of cfg may replace run until the pull.
-func keepsReplaced(state *cluster.State, cfg *cluster.Config) bool {
-	successions := cluster.Successions(state, &state.Config, cfg)
-	stops := func(g cluster.Grant) bool {
-		candidates := successions[g.Resource].Candidates
-		return len(candidates) > 0 && !placement.OnlyContainers(cfg, candidates)
-	}
-	return state.FormatInUse() >= cluster.FormatSuccessions && !slices.ContainsFunc(state.Grants, stops)
+	return "; down until its image is pulled: keep the former resource's name, or first run 'podman pull' on " + strings.Join(nodes, ", ")
 }

@@ -68,37 +68,36 @@ func (w *world) expectSteps(when, want string, names ...string) {
 }
 
 func TestAReplacedResourceRunsUntilThePull(t *testing.T) {
+	const unit = "shop"
 	for name, layout := range serverLayouts {
-		for _, unit := range []string{"unit", "shop"} {
-			t.Run(name+" "+unit, func(t *testing.T) {
-				w := replacedServer(t, layout, unit, "")
-				all, pulling := []string{"web", unit, "shop", "vip"}, w.s
-				w.expectSteps("at first", "", all...)
-				w.pullEnds("b", "")
-				w.expectSteps("with the image elsewhere", "", all...)
-				w.pullEnds("a", "no route")
-				w.pullEnds("b", "no route")
-				w.expectSteps("after failed pulls", "", all...)
-				w.must(cluster.Command{Forget: &cluster.HistoryForget{Resource: unit}})
-				w.expectSteps("after a cleanup", "", all...)
-				w.pullEnds("a", "")
-				w.expectSteps("after the pull", "stop "+unit+", start shop", unit, "shop")
+		t.Run(name, func(t *testing.T) {
+			w := replacedServer(t, layout, unit, "")
+			all, pulling := []string{"web", unit, "vip"}, w.s
+			w.expectSteps("at first", "", all...)
+			w.pullEnds("b", "")
+			w.expectSteps("with the image elsewhere", "", all...)
+			w.pullEnds("a", "no route")
+			w.pullEnds("b", "no route")
+			w.expectSteps("after failed pulls", "", all...)
+			w.must(cluster.Command{Forget: &cluster.HistoryForget{Resource: unit}})
+			w.expectSteps("after a cleanup", "", all...)
+			w.pullEnds("a", "")
+			w.expectSteps("after the pull", "stop "+unit+", start shop", unit)
 
-				w.s = pulling
-				w.give(client.Order{Do: "stop", Resource: "web"})
-				w.expectSteps("if its prerequisite stops", "stop "+unit+", stop web", unit, "web")
-				w.s = pulling
-				w.must(cluster.Command{Attribute: &cluster.AttributeChange{Node: "a", Name: "standby", Value: "true"}})
-				w.expectSteps("in standby", "stop "+unit, unit, "shop")
-				w.s = pulling
-				w.give(client.Order{Do: "stop", Resource: "shop"})
-				w.expectSteps("if the container is stopped", "stop "+unit, unit, "shop")
-			})
-		}
+			w.s = pulling
+			w.give(client.Order{Do: "stop", Resource: "web"})
+			w.expectSteps("if its prerequisite stops", "stop "+unit+", stop web", unit, "web")
+			w.s = pulling
+			w.must(cluster.Command{Attribute: &cluster.AttributeChange{Node: "a", Name: "standby", Value: "true"}})
+			w.expectSteps("in standby", "stop "+unit, unit)
+			w.s = pulling
+			w.give(client.Order{Do: "stop", Resource: "shop"})
+			w.expectSteps("if the container is stopped", "stop "+unit, unit)
+		})
 	}
 }
 
-func TestAReplacedResourceStopsForAnotherNewOne(t *testing.T) {
+func TestARemovedResourceWaitsForNoImage(t *testing.T) {
 	w := replacedServer(t, serverLayouts["group"], "unit", "resource \"new\" { agent = \"ocf:test:new\" }\n")
 	w.expectSteps("at first", "stop unit, start new", "unit", "new")
 }

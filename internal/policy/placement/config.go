@@ -42,7 +42,6 @@ func Config(s *cluster.State) *cluster.Config {
 	adaptStateless(s.Agreed(), &c)
 	s.Agreed().AdaptVMs(&c, func(id string) cluster.VMDefinition { return vmSize(s, id) })
 	placeVirtualIPs(s, &c)
-	deferReplacements(s, &c)
 	withRollouts(s, &c) // last, because the steps above read only unconditional parameters
 	for _, m := range s.Moves {
 		for i := range s.Members {

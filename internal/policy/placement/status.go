@@ -27,7 +27,7 @@ func Status(s *cluster.State, now time.Time) *cluster.Status {
 		RemovalsComeFirst:      true,
 		Renames:                pendingRenames(s),
 		Successors:             successors(s),
-		Kept:                   keptForImages(s),
+		Kept:                   AwaitedReplacements(s),
 	}
 	for i := range s.Members {
 		if m := &s.Members[i]; !s.IsWitness(m) {

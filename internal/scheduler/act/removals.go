@@ -96,18 +96,6 @@ func (rn *transition) actionsByID(task string) map[string][]*model.Action {
 	return actions
 }
 
-// stopKeptBefore requires the stops of the kept resources that precede a required stop.
-func (rn *transition) stopKeptBefore(stop *model.Action) {
-	for _, o := range stop.Before {
-		first := o.First
-		skipped := first.Optional && first.Task == model.TaskStop && first.Resource != nil && first.Resource.Removed
-		if skipped && rn.Keeps(first.Resource, first.Node) {
-			first.Optional = false
-			rn.stopKeptBefore(first)
-		}
-	}
-}
-
 // keepStopOrder applies the order that the former configuration had. Otherwise a file system could
 // be stopped below its server, and that failure would fence the node.
 func (rn *transition) keepStopOrder(removed []*model.Resource) {
@@ -121,11 +109,6 @@ func (rn *transition) keepStopOrder(removed []*model.Resource) {
 					rn.relateAcyclic(stops[d.Then], stops[d.First])
 				}
 			}
-		}
-	}
-	for _, a := range rn.Actions {
-		if a.Task == model.TaskStop && !a.Optional {
-			rn.stopKeptBefore(a)
 		}
 	}
 }

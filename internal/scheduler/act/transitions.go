@@ -231,7 +231,7 @@ func (rn *transition) stop(r *model.Resource, optional bool) {
 		if staysOn(r, n) {
 			continue
 		}
-		optionalHere := optional || r.Removed && rn.Keeps(r, n)
+		optionalHere := optional
 		if r.PartialTarget != nil {
 			if n == r.PartialTarget && n == r.Assigned {
 				continue

@@ -6,8 +6,7 @@ import (
 	"linuxha/internal/cluster"
 )
 
-// Keeps reports whether r goes on running on n although it was removed, or has another agent now
-// (SCHEDULER.md 18).
+// Keeps reports whether r goes on running on n although it has another agent now (SCHEDULER.md 18).
 func (rn *Run) Keeps(r *Resource, n *Node) bool {
 	if len(rn.Status.Kept) == 0 || !slices.Contains(rn.Status.Kept, cluster.ConfiguredID(r.ID)) {
 		return false
@@ -16,5 +15,5 @@ func (rn *Run) Keeps(r *Resource, n *Node) bool {
 		return false
 	}
 	formerAgent := func(h *NodeHistory) bool { return h.Node == n && h.Source.Agent != r.Agent }
-	return r.Removed || slices.ContainsFunc(r.History, formerAgent)
+	return slices.ContainsFunc(r.History, formerAgent)
 }

@@ -1,7 +1,6 @@
 package lab_test
 
 import (
-	"fmt"
 	"testing"
 
 	"linuxha/internal/testbed/lab"
@@ -16,7 +15,7 @@ resource "base" {
   agent  = "ha:process"
   params = { command = "/bin/sleep 9999" }
 }
-group "site" { members = ["base", %q] }
+group "site" { members = ["base", "shop"] }
 location "home" {
   resource = "site"
   node     = "host1"
@@ -24,29 +23,25 @@ location "home" {
 }
 `
 	const server = `
-resource %q {
+resource "shop" {
   agent  = "ha:process"
   params = { command = "/bin/busybox httpd -f -h /srv/former" }
 }
 `
-	for _, name := range []string{"server", "shop"} {
-		t.Run(name, func(t *testing.T) {
-			c := newContainerLab(t, labtest.Up)
-			c.on("host1", "mkdir -p /srv/former; echo former >/srv/former/index.html")
-			c.write(fmt.Sprintf(group+server, name, name))
-			c.apply()
-			c.serve("former - -")
+	c := newContainerLab(t, labtest.Up)
+	c.on("host1", "mkdir -p /srv/former; echo former >/srv/former/index.html")
+	c.write(group + server)
+	c.apply()
+	c.serve("former - -")
 
-			c.must(c.BuildImage(t.Context(), "host2", "localhost/shop:1", "one"))
-			c.write(fmt.Sprintf(group, "shop") + shop(`image = "localhost/shop:1"`))
-			c.apply()
-			c.await("host1", "ha status", name+" keeps running until")
-			c.shows("ha resource probe site; ha wait; ha status", name+" keeps running until")
-			c.serve("former - -")
+	c.must(c.BuildImage(t.Context(), "host2", "localhost/shop:1", "one"))
+	c.write(group + shop(`image = "localhost/shop:1"`))
+	c.apply()
+	c.await("host1", "ha status", "shop keeps running until")
+	c.shows("ha resource probe site; ha wait; ha status", "shop keeps running until")
+	c.serve("former - -")
 
-			c.on("host2", "podman save -o "+lab.SharedDisk+"/shop.tar localhost/shop:1")
-			c.on("host1", "podman load -i "+lab.SharedDisk+"/shop.tar")
-			c.await("host1", askShop, "one")
-		})
-	}
+	c.on("host2", "podman save -o "+lab.SharedDisk+"/shop.tar localhost/shop:1")
+	c.on("host1", "podman load -i "+lab.SharedDisk+"/shop.tar")
+	c.await("host1", askShop, "one")
 }
