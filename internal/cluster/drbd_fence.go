@@ -63,6 +63,15 @@ func (a *applier) keepDRBDFences(old *Config) {
 			fences = append(fences, DRBDFenceOf(old, l))
 		}
 	}
-	fences = slices.DeleteFunc(fences, func(f DRBDFence) bool { return DRBDFenceTarget(&a.s.Config, f) != "" })
+	returned := func(f DRBDFence) bool { return DRBDFenceTarget(&a.s.Config, f) != "" }
+	for _, f := range fences {
+		id := DRBDFenceTarget(&a.s.Config, f)
+		restored := func(l Location) bool { return IsDRBDFence(l) && l.Resource == id }
+		if id != "" && !slices.ContainsFunc(a.s.Config.Locations, restored) {
+			text := id + " has returned without the constraint " + f.Constraint.ID + ", so an outdated replica can be promoted"
+			a.event(Event{Kind: "config", Severity: "warning", Resource: id, Text: text})
+		}
+	}
+	fences = slices.DeleteFunc(fences, returned)
 	a.s.RemovedDRBDFences = fences[max(0, len(fences)-mostRemovedDRBDFences):]
 }

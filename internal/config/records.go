@@ -210,7 +210,7 @@ func (r AgentRecord) Problem() Problem {
 		p.Text += " is ignored: the agent maintains it, and the cluster has no such record now"
 	case RecordRemoved:
 		p.Text += " is removed with its resource"
-		p.Hint = "it returns with the resource, unless some node runs a version of ha before 0.7"
+		p.Hint = "'ha apply' or a rollback restores it with the resource, unless some node runs a version of ha before 0.7"
 	case RecordRestored:
 		p.Text += " is restored as it was when its resource was removed"
 		p.Hint = "if you have synchronized the replicas by hand since, delete it with cibadmin"

@@ -2,6 +2,8 @@ package ops
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -81,5 +83,17 @@ func TestADRBDFenceReturnsWithItsResource(t *testing.T) {
 				t.Error("the constraint would return again after the resync")
 			}
 		})
+	}
+}
+
+// PUT and cibadmin store exactly what they are given.
+func TestADRBDFenceThatDoesNotReturnIsReported(t *testing.T) {
+	disk := drbdClone("disk", "r0")
+	w := newWorld(t, cluster.Format, disk+drbdFence("b"))
+	w.give(client.Order{Do: "apply", Config: w.siteWith("")})
+	w.must(cluster.Command{Config: &cluster.ConfigChange{Config: *w.siteWith(disk)}})
+	warns := func(e cluster.Event) bool { return strings.Contains(e.Text, "disk has returned without") }
+	if !slices.ContainsFunc(w.s.Events, warns) {
+		t.Errorf("the events are %+v", w.s.Events)
 	}
 }
