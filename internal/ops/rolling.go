@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/config"
 	"linuxha/internal/policy/fitness"
 )
 
@@ -66,8 +67,20 @@ func rolloutStep(s *cluster.State, v *cluster.Service, first string, now time.Ti
 
 // hasOneInstance reports whether a clone would have no second instance even if all nodes were well.
 func hasOneInstance(s *cluster.State, v *cluster.Service, now time.Time) bool {
-	ideal, err := planWithoutFaults(s, now)
+	ideal, err := planWithoutFaults(withoutNodeMaintenance(s), now)
 	return err == nil && len(plannedOn(ideal, v.Parts[0])) <= 1
+}
+
+// withoutNodeMaintenance returns s as it will be when no node is in maintenance. A plan starts
+// nothing on such a node.
+func withoutNodeMaintenance(s *cluster.State) *cluster.State {
+	cfg := config.Editable(&s.Config)
+	var transient []cluster.AttributeChange
+	for _, m := range s.Members {
+		config.SetHold(cfg, cluster.Hold{Kind: cluster.HoldMaintenance, Node: m.Name}, false)
+		transient = append(transient, cluster.AttributeChange{Node: m.Name, Name: string(cluster.HoldMaintenance), Delete: true})
+	}
+	return s.WithConfig(*cfg).WithAttributes(transient)
 }
 
 // whyWait returns why a restart must not stop its instance on x.Node now, or "".

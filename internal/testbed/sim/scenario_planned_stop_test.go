@@ -126,3 +126,14 @@ func TestARolloutWaitsForTheOnlyOtherHolder(t *testing.T) {
 		s.never(15, "n1 does not serve", func() bool { return !s.stops.works(s.host(1)) })
 	})
 }
+
+func TestARolloutWaitsForANodeInMaintenance(t *testing.T) {
+	playAdministered(t, func(s *stage) {
+		s.leave(2)
+		s.await(20, "n1 is alone", func() bool { return s.host(2).daemon == nil && s.alone(1) })
+		s.host(1).order(client.Order{Do: "maintenance", Node: "n2"})
+		s.pass(1)
+		s.request(askApply, "1", 1)
+		s.never(10, "n1 does not serve", func() bool { return !s.stops.works(s.host(1)) })
+	})
+}
