@@ -67,13 +67,20 @@ func (d departure) endsServing(ids []string) bool {
 	return slices.ContainsFunc(ids, d.leaves) && !slices.ContainsFunc(ids, idle)
 }
 
-// awaitsHolder reports whether a turn can wait for a node that is offline or in standby, and that
-// may have both an address and the service behind it.
+// awaitsHolder reports whether a turn can wait for a node that is offline, in standby or without its
+// image, and that may have both an address and the service behind it.
 func (d departure) awaitsHolder(address string, served *cluster.Service) bool {
 	return d.Purpose == ToRoll && slices.ContainsFunc(d.s.Members, func(m cluster.Member) bool {
-		absent := m.State != cluster.NodeOnline || d.s.Standby(m.Name)
+		absent := m.State != cluster.NodeOnline || d.s.Standby(m.Name) || d.lacksImage(&m, served)
 		excluded := d.s.IsWitness(&m) || d.s.Config.Bans(address, m.Name) || d.s.Config.Bans(served.ID, m.Name)
 		return m.Name != d.Node && absent && !excluded
+	})
+}
+
+// lacksImage reports whether a node has yet to get the image of a container in a service.
+func (d departure) lacksImage(m *cluster.Member, v *cluster.Service) bool {
+	return slices.ContainsFunc(d.s.Config.Containers(), func(r *cluster.Resource) bool {
+		return slices.Contains(v.Parts, r.ID) && !m.Image(r.ID, d.s.ImageOn(r, m.Name)).Present
 	})
 }
 

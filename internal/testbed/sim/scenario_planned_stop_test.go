@@ -108,8 +108,10 @@ func TestARestartWaitsForTheSpareToGetItsImage(t *testing.T) {
 		s.boot(2)
 		s.await(20, "n2 is back", func() bool { return s.has(2, addressName) })
 		s.pass(5)
-		s.request(askRestart, cloneName, 1)
-		s.never(5, "n1 does not serve", func() bool { return !s.stops.works(s.host(1)) })
+		for _, id := range []string{cloneName, addressName} {
+			s.request(askRestart, id, 1)
+			s.never(10, "n1 does not serve", func() bool { return !s.stops.works(s.host(1)) })
+		}
 	})
 }
 
