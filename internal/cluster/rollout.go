@@ -1,6 +1,9 @@
 package cluster
 
-import "slices"
+import (
+	"cmp"
+	"slices"
+)
 
 // Rollout is a change of parameters that is not in effect on every node yet: those of a container
 // (FormatGuests), or of a front end (FormatGuard). The scheduler gets the former ones
@@ -126,17 +129,36 @@ func (s *State) release(x *Rollout, node string) {
 }
 
 // releaseFailed gives the new parameters to the nodes on which the former ones have failed. Such a
-// node may never get a turn, while the others wait for its instance.
+// node may never get a turn, while the others wait for its instance. The last instance with the former
+// ones keeps them for as long as they start.
 func (s *State) releaseFailed(x *Rollout) {
-	if !s.rolls(s.Agreed().ServiceOf(x.Resource)) {
-		return
-	}
+	runsFormer := func(m Member) bool { return x.Holds(m.Name) && s.Presence(&m, x.Resource) != Absent }
 	for i := range s.Members {
 		m := &s.Members[i]
-		if m.HistoryOf(x.Resource).presence() == Absent && slices.Contains(FailingOn(m), x.Resource) {
+		first := s.RecoversFirst(x)
+		anotherTries := first != "" && first != m.Name
+		if anotherTries || !x.Holds(m.Name) || !m.isDownAfterFailure(x.Resource) {
+			continue
+		}
+		if m.lastStartFailed(x.Resource) || slices.ContainsFunc(s.Members, runsFormer) {
 			s.release(x, m.Name)
+			x.First = cmp.Or(x.First, m.Name)
 		}
 	}
+}
+
+func (m *Member) isDownAfterFailure(id string) bool {
+	return m.HistoryOf(id).presence() == Absent && slices.Contains(FailingOn(m), id)
+}
+
+func (m *Member) lastStartFailed(id string) bool {
+	var last HistoryEntry
+	for _, e := range cmp.Or(m.HistoryOf(id), &ResourceHistory{}).Operations {
+		if e.Operation == "start" && e.CallID >= last.CallID {
+			last = e
+		}
+	}
+	return last.Operation != "" && last.Failed()
 }
 
 // rolloutPhase is what a rollout needs next.
@@ -184,17 +206,24 @@ func DueRollouts(s *State) []Rollout {
 	return slices.DeleteFunc(slices.Clone(s.Rollouts), func(x Rollout) bool { return s.phaseOf(&x) != rolloutDue })
 }
 
+// rollsByGuard reports whether the leader updates the instances of a rollout one at a time.
+func (s *State) rollsByGuard(x *Rollout) bool {
+	return !s.decidesStopsInLog() && s.rolls(s.Agreed().ServiceOf(x.Resource))
+}
+
 // advanceRollout takes the steps that stop nothing, and reports whether the rollout is over.
 func (a *applier) advanceRollout(x *Rollout) (over bool) {
 	phase := a.s.phaseOf(x)
 	if phase == rolloutDue && a.s.decidesStopsInLog() {
 		return a.legacyRollout(x)
 	}
-	if phase == rolloutDue {
+	if phase != rolloutDue {
+		x.Waits = ""
+	}
+	if (phase == rolloutDue || phase == rolloutIdle) && a.s.rollsByGuard(x) {
 		a.s.releaseFailed(x)
 		return len(x.Held) == 0
 	}
-	x.Waits = ""
 	switch phase {
 	case rolloutUnwanted:
 		x.Halted, x.First = "", ""

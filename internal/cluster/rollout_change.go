@@ -186,7 +186,7 @@ func (a *applier) beginRollouts(old *Config, agreed *Agreed) {
 }
 
 // nextRollout holds each node at the parameters that it uses now. Where a clone's instance has
-// failed to start there is nothing to protect, and the new parameters may be the repair.
+// failed to start, or none is up, there is nothing to protect, and the new parameters may be the repair.
 func (s *State) nextRollout(r *Resource, last *Rollout, old *Config) Rollout {
 	was := old.FindResource(r.ID)
 	checksChange := !s.decidesStopsInLog() && !reflect.DeepEqual(old.ChecksOf(was), s.Config.ChecksOf(r))
@@ -196,6 +196,10 @@ func (s *State) nextRollout(r *Resource, last *Rollout, old *Config) Rollout {
 		x.Held, x.Halted, x.Waits = nil, "", ""
 	}
 	x.New = x.New && !s.mayRunAnywhere(r)
+	mayServe := func(m Member) bool { return m.HistoryOf(r.ID).presence() != Absent || m.unsureOf(r) }
+	if s.rollsByGuard(&x) && !slices.ContainsFunc(s.Members, mayServe) {
+		return x
+	}
 	for i := range s.Members {
 		m := &s.Members[i]
 		held := HeldVersion{Node: m.Name, Params: ParamSets(old, was)}

@@ -48,6 +48,7 @@ func (c *Core) returns(m *cluster.Member, v heartbeat.View) bool {
 }
 
 // reachableAgain begins the error of a fencing that has ended because its target has returned.
+// Stored fencings have this text, so it must not change.
 const reachableAgain = "the node is reachable again"
 
 // readmit takes such a member back, as soon as no call of a fence device can be under way.

@@ -1,6 +1,7 @@
 package ops
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
@@ -49,7 +50,7 @@ func (c *Change) guardStop(x fitness.Stop, override string) error {
 	case fitness.Busy:
 		return unchanged(cluster.RefusedConflict, "%s; wait for its end with 'ha wait'%s", all.Reason(), override)
 	case fitness.SpareFailed:
-		return unchanged(cluster.RefusedConflict, "%s", all.Reason())
+		return unchanged(cluster.RefusedConflict, "%s%s", all.Reason(), override)
 	}
 	return unchanged(cluster.RefusedUnsafe, "%s; see 'ha status', and run 'ha wait' if a start is pending%s", all.Reason(), override)
 }
@@ -84,10 +85,10 @@ func guardRestart(c *Change) error {
 	switch {
 	case r.Rolling != nil:
 		x.Purpose, x.Node = fitness.ToRoll, r.Rolling[0]
-	case len(r.From) == 1 && cluster.IsFrontEnd(s, v) && !s.Withdrawn(s.Member(x.Node), v.Parts): // else it may be the repair
+	case len(r.From) == 1 && cluster.IsFrontEnd(s, v):
 		x.Purpose, x.Expected = fitness.ToRestart, expectedOn(s, v, c.env.Now)
 	}
-	return c.guardStop(x, "")
+	return c.guardStop(x, fmt.Sprintf("; to accept downtime, run 'ha resource stop %s' and start it again", c.order.Resource))
 }
 
 // expectedOn returns the available nodes that would have an instance of a service if they had no

@@ -46,6 +46,9 @@ func rolloutStep(s *cluster.State, v *cluster.Service, first string, now time.Ti
 	step.Service = v.ID
 	active := s.ActiveOn(s.Config.FindResource(v.ID))
 	if !slices.ContainsFunc(active, func(node string) bool { return cluster.HoldsFormer(s, v, node) }) {
+		if !slices.ContainsFunc(s.Members, func(m cluster.Member) bool { return s.ServesAll(&m, v.Parts) }) {
+			step.Waits = "the new version does not work on any node yet"
+		}
 		return step, ""
 	}
 	x := cluster.RollingUpdate(s, v, turnOrder(s, v, active), first)
@@ -54,6 +57,8 @@ func rolloutStep(s *cluster.State, v *cluster.Service, first string, now time.Ti
 	}
 	x.Node = cmp.Or(x.Node, active[0])
 	switch {
+	case x.Step == cluster.RestartStopping && x.Rolling != nil && isRecovering(s, v, x.Node):
+		step.Waits = v.ID + " is being recovered on " + x.Node
 	case x.Step == cluster.RestartStopping:
 		step.Waits = whyWait(s, x, now)
 	case !s.ServesAll(s.Member(x.Node), v.Parts): // a late failure of the version before would halt this one
@@ -63,6 +68,14 @@ func rolloutStep(s *cluster.State, v *cluster.Service, first string, now time.Ti
 		step.Restart = &x
 	}
 	return step, x.Node
+}
+
+// isRecovering reports whether an instance has just failed. Its stop would cost nothing, but it may
+// be the last one with a version that is known to start.
+func isRecovering(s *cluster.State, v *cluster.Service, node string) bool {
+	return slices.ContainsFunc(s.Member(node).History, func(h cluster.ResourceHistory) bool {
+		return slices.Contains(v.Parts, h.ID) && h.Active() && h.Newest().Failed()
+	})
 }
 
 // hasOneInstance reports whether a clone would have no second instance even if all nodes were well.

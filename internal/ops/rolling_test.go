@@ -280,3 +280,15 @@ func TestChecksChangeWithTheirParameters(t *testing.T) {
 		}
 	}
 }
+
+func TestTheLastInstanceRecoversInItsFormerVersion(t *testing.T) {
+	f := newFleet(t, clonedShop)
+	f.attribute("b", "standby", "true")
+	f.attribute("c", "standby", "true")
+	f.run()
+	f.version("2")
+	f.pull("2", "", "a", "b", "c")
+	f.does("")
+	f.crash("a")
+	f.does("stop a, start a1")
+}

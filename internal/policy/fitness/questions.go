@@ -36,10 +36,10 @@ func (t *Table) servesNothing(id, node string) bool {
 	switch {
 	case m == nil, t.Faults(v, node).only(Gateway, Probe).Diverts():
 		return true
-	case t.failsOnlyChecks(id, node):
+	case isStarted(m, id) && t.s.Finding(m, id).Withdrawn():
 		return t.ServesBesides(v, node)
 	}
-	return !t.runs(m, id) || t.s.Finding(m, id).Withdrawn()
+	return !t.runs(m, id)
 }
 
 // failsOnlyChecks reports whether a primitive runs on an online node, and is unhealthy there. It may
