@@ -419,7 +419,7 @@ func TestASenderThatItsEditsBreakReturnsToTheLastPush(t *testing.T) {
 	r.fails(err, "failed on a")
 	r.have(pushed, a, b, c)
 	saved := a.sh("cat ../../store/files/site/edits/*/etc/site/*")
-	if saved != "unhealthy-on-a\nkey" || r.reloads[len(r.reloads)-1] != "a:v1" || !strings.Contains(plan.Warning, "only a runs web") {
+	if saved != "unhealthy-on-a\nkey" || r.reloads[len(r.reloads)-1] != "a:v1" || !strings.Contains(plan.Warning, "only a serves web") {
 		t.Errorf("saved %q; reloads %v; warning %q", saved, r.reloads, plan.Warning)
 	}
 	if r.must(a.rollback()); a.main() != "v0" {
