@@ -53,8 +53,12 @@ func (s *State) Agreed() *Agreed {
 func (s *State) WithConfig(c Config) *State {
 	next := *s
 	next.setConfig(c)
+	if len(s.Rollouts) == 0 {
+		return &next
+	}
+	continued := rolledOut(&next, &s.Config)
 	next.Rollouts = slices.DeleteFunc(slices.Clone(s.Rollouts), func(x Rollout) bool {
-		return !slices.Contains(rolledOut(&next, &s.Config), next.Config.FindResource(x.Resource))
+		return !slices.Contains(continued, next.Config.FindResource(x.Resource))
 	})
 	return &next
 }

@@ -16,7 +16,7 @@ func adoptDatabase(c *Change) error {
 	if id := c.database(); id != "" {
 		c.order.Resource = s.Agreed().ServiceOf(id).ID
 		if no := s.UnlessStopped(id); no != nil {
-			return refusal(no.Kind, "nothing was changed: %s ('ha resource stop %s', then 'ha wait')", no.Text, c.order.Resource)
+			return unchanged(no.Kind, "%s ('ha resource stop %s', then 'ha wait')", no.Text, c.order.Resource)
 		}
 	}
 	if err := changeRecord(replication.Record.Adopt)(c); err != nil {
@@ -32,7 +32,7 @@ func adoptDatabase(c *Change) error {
 func hasDataToAdopt(c *Change) error {
 	s, id, node := c.env.State, c.database(), c.order.Node
 	refuse := func(format string, args ...any) error {
-		return refusal(cluster.RefusedConflict, "nothing was changed: "+format, args...)
+		return unchanged(cluster.RefusedConflict, format, args...)
 	}
 	next, _, err := c.outcome()
 	if err != nil {

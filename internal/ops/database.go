@@ -30,7 +30,7 @@ func changeRecord(change func(replication.Record, string) replication.Change) fu
 		s := c.env.State
 		x := change(s.Replicated(id), c.order.Node)
 		if _, err := s.Replicated(id).Apply(x, s.ReplicationContext(id)); err != nil {
-			return refusal(cluster.RefusedConflict, "nothing was changed: %v", err)
+			return unchanged(cluster.RefusedConflict, "%v", err)
 		}
 		c.add(cluster.Command{Replication: &cluster.ReplicationChange{Resource: id, Change: x}})
 		return nil
@@ -72,7 +72,7 @@ func canSwitchOver(c *Change, id, to string) error {
 		return node != record.Primary.Node && record.Fitness(node, context) > replication.Unfit
 	}
 	refuse := func(format string, args ...any) error {
-		return refusal(cluster.RefusedConflict, "nothing was changed: "+format, args...)
+		return unchanged(cluster.RefusedConflict, format, args...)
 	}
 	switch {
 	case !record.IsOpen():
@@ -101,20 +101,20 @@ func keepsDatabaseUp(c *Change) error {
 	record, context := c.env.State.Replicated(id), c.env.State.ReplicationContext(id)
 	for _, node := range context.Nodes {
 		if record.IsOpen() && context.Presence[node] == replication.Idle && hasFailed(c.env.State, id) {
-			return refusal(cluster.RefusedConflict, "nothing was changed: %s has failed on %s, and the other servers might not start again either; "+
+			return unchanged(cluster.RefusedConflict, "%s has failed on %s, and the other servers might not start again either; "+
 				"fix the cause, and run 'ha resource cleanup %[1]s'", c.order.Resource, node)
 		}
 	}
 	if c.Result.Rolling == nil && record.IsOpen() && slices.ContainsFunc(context.Nodes, func(node string) bool {
 		return node != record.Primary.Node && !slices.Contains(context.NeverPrimary, node)
 	}) {
-		return refusal(cluster.RefusedConflict, "nothing was changed: no replica of %s runs that could take over (see 'ha status'); "+
+		return unchanged(cluster.RefusedConflict, "no replica of %s runs that could take over (see 'ha status'); "+
 			"to accept the downtime, run 'ha resource stop %[1]s' and 'ha resource start %[1]s'", c.order.Resource)
 	}
 	return nil
 }
 
-const commitsWouldWait = "nothing was changed: without %s, fewer of the replicas that now confirm the commits of %s would be left than synchronous_min"
+const commitsWouldWait = nothingChanged + "without %s, fewer of the replicas that now confirm the commits of %s would be left than synchronous_min"
 
 // starves reports whether a primitive is a database whose commits would wait without a node.
 func starves(s *cluster.State, id, node string) bool {

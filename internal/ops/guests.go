@@ -14,7 +14,7 @@ func guestsCanBoot(c *Change) error {
 	for _, id := range s.Agreed().VMs() {
 		defines := func(m cluster.Member) bool { return m.VMDefinition(id).UUID != "" }
 		if c.resource().Contains(id) && !slices.ContainsFunc(s.Members, defines) {
-			return refusal(cluster.RefusedConflict, "nothing was changed: no node can read a valid definition of %s, so it would not start again; see 'ha ready'", id)
+			return unchanged(cluster.RefusedConflict, "no node can read a valid definition of %s, so it would not start again; see 'ha ready'", id)
 		}
 	}
 	return nil

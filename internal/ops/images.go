@@ -138,14 +138,15 @@ func (c *Change) pinImages() error {
 }
 
 // updateNote tells when a primitive that cfg changes is restarted, as the end of a sentence.
-func updateNote(state *cluster.State, cfg *cluster.Config, id string) (note string) {
+// updated are those that get a rollout.
+func updateNote(state *cluster.State, cfg *cluster.Config, id string, updated []string) (note string) {
 	was, existed := config.ImageOf(&state.Config, id)
 	if image, exists := config.ImageOf(cfg, id); existed && exists && was != image {
 		note = "; after the pull"
 	}
 	v := state.Agreed().ServiceOf(id)
 	switch {
-	case v == nil || !slices.Contains(cluster.Updated(state.WithConfig(*cfg), &state.Config), id):
+	case v == nil || !slices.Contains(updated, id):
 	case state.RollingOrder(v.ID) != nil:
 		note += "; one instance at a time"
 	case cluster.IsFrontEnd(state, v) && !hasOneInstance(state, v, state.Facts.LastEvent):

@@ -67,7 +67,7 @@ func keepsServices(c *Change) error {
 		return nil // a node can be drained even if no plan can be made
 	}
 	if c.Result.Problem != "" {
-		return refusal(cluster.RefusedUnsafe, "nothing was changed: %s", c.Result.Problem)
+		return unchanged(cluster.RefusedUnsafe, "%s", c.Result.Problem)
 	}
 	for _, id := range c.env.State.Agreed().Replicated() {
 		if starves(c.env.State, id, c.order.Node) {
@@ -78,7 +78,7 @@ func keepsServices(c *Change) error {
 		c.Result.Down, err = c.unableToStart(next, plan)
 	}
 	if err == nil && len(c.Result.Down) > 0 {
-		return refusal(cluster.RefusedUnsafe, "nothing was changed: with %s in standby, no node could run %s; 'ha ready' shows why", c.order.Node, someOf(c.Result.Down))
+		return unchanged(cluster.RefusedUnsafe, "with %s in standby, no node could run %s; 'ha ready' shows why", c.order.Node, someOf(c.Result.Down))
 	}
 	if err != nil {
 		return err
@@ -87,7 +87,7 @@ func keepsServices(c *Change) error {
 		return c.guardStop(c.leaving(c.order.Node), "")
 	}
 	// Where it last ran does not matter: a takeover can succeed and fail a moment later.
-	return refusal(cluster.RefusedUnsafe, "nothing was changed: %s should run, but is down; see 'ha status', and repair it or run 'ha resource stop %[1]s'", c.Result.Outages[0])
+	return unchanged(cluster.RefusedUnsafe, "%s should run, but is down; see 'ha status', and repair it or run 'ha resource stop %[1]s'", c.Result.Outages[0])
 }
 
 // noteDown notes the services that a standby leaves down, and which of them its plan still tries to start.
@@ -113,7 +113,7 @@ func (c *Change) noteDown(plan *cluster.Plan) error {
 func (c *Change) unableToStart(next *cluster.State, plan *cluster.Plan) ([]string, error) {
 	s := c.env.State
 	unchecked := func(who string) error {
-		return refusal(cluster.RefusedConflict, "nothing was changed: %s runs an older version of ha, which cannot check that the services of %s would start elsewhere; "+
+		return unchanged(cluster.RefusedConflict, "%s runs an older version of ha, which cannot check that the services of %s would start elsewhere; "+
 			"upgrade it first, or review 'ha ready' and leave out --if-safe", who, c.order.Node)
 	}
 	if c.env.Unable == nil {

@@ -4,7 +4,6 @@
 package ops
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
@@ -136,7 +135,7 @@ func (c *Change) resource() *cluster.Resource {
 }
 
 func refusal(kind cluster.RefusalKind, format string, args ...any) *client.Refusal {
-	return &client.Refusal{Kind: kind, Text: fmt.Sprintf(format, args...)}
+	return event.Refuse(kind, format, args...)
 }
 
 func rejected(r *cluster.Rejection) *client.Refusal { return refusal(r.Kind, "%s", r.Text) }

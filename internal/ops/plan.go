@@ -43,13 +43,17 @@ func NewPlan(state *cluster.State, cfg *cluster.Config, p *cluster.Plan) *client
 	for _, r := range p.Reasons {
 		reasons[r.Instance] = r.Summary
 	}
+	var updated []string
+	if cfg != &state.Config {
+		updated = cluster.Updated(state.WithConfig(*cfg), &state.Config)
+	}
 	for _, pl := range p.Placements {
 		m := client.PlanMove{Instance: pl.Instance, From: pl.Current, To: pl.Node, Role: pl.Role, What: happens(&pl, kinds[pl.Instance]), Reason: reasons[pl.Instance]}
 		if m.What == "restart" || m.What == "reload" || m.What == "promote" || m.What == "demote" {
 			m.Reason = cmp.Or(cause(pl.Instance, actions[pl.Instance]), m.Reason)
 		}
 		if m.What == "restart" {
-			m.Reason += updateNote(state, cfg, pl.Resource)
+			m.Reason += updateNote(state, cfg, pl.Resource, updated)
 		}
 		if m.What != "stop" {
 			m.Reason += firstPullNote(state, cfg, pl.Resource)

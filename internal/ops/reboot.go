@@ -50,12 +50,12 @@ func canRebootAll(c *Change) error {
 		return err
 	}
 	if why := unsettled(c.env); why != "" {
-		return refusal(cluster.RefusedUnsafe, "nothing was changed: %s; see 'ha status', and run 'ha wait' if a start is pending", why)
+		return unchanged(cluster.RefusedUnsafe, "%s; see 'ha status', and run 'ha wait' if a start is pending", why)
 	}
 	for _, node := range c.Result.Rolling {
 		slots, why := tryDrain(c.env, node)
 		if why != "" {
-			return refusal(cluster.RefusedUnsafe, "nothing was changed: %s", why)
+			return unchanged(cluster.RefusedUnsafe, "%s", why)
 		}
 		c.Result.SlotWarnings = append(c.Result.SlotWarnings, slots...)
 	}
@@ -68,7 +68,7 @@ func canResumeReboot(c *Change) error {
 		return err
 	}
 	if why := absentNode(c.env.State); why != "" {
-		return refusal(cluster.RefusedUnsafe, "nothing was changed: %s; bring it back or remove it first", why)
+		return unchanged(cluster.RefusedUnsafe, "%s; bring it back or remove it first", why)
 	}
 	if x := next.Reboot; x != nil {
 		c.Result.Rolling = x.Nodes[slices.Index(x.Nodes, x.Node):]

@@ -110,7 +110,7 @@ func keepsANode(c *Change) error {
 		return c.guardStop(c.leaving(o.Node), "; to accept the outage, add --force")
 	}
 	why := cmp.Or(c.blameUnfitSpare(), fmt.Sprintf("'ha explain %s' shows why", r.ID))
-	return refusal(cluster.RefusedUnsafe, "nothing was changed: no other node can run %s (%s); if that is intended, add --force", r.ID, why)
+	return unchanged(cluster.RefusedUnsafe, "no other node can run %s (%s); if that is intended, add --force", r.ID, why)
 }
 
 // survivesBan reports whether a plan has the banned resource, and the rest of its service, work elsewhere.

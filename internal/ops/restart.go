@@ -58,7 +58,7 @@ func sparesFormerVersion(c *Change) error {
 	s := c.env.State
 	for _, x := range s.Rollouts {
 		if node := s.RecoversFirst(&x); node != "" && c.resource().Contains(x.Resource) && (!slices.Contains(c.Result.From, node) || !fitness.In(s).CanStart(x.Resource, node)) {
-			return refusal(cluster.RefusedConflict, "nothing was changed: the update of %s has failed on %s; "+
+			return unchanged(cluster.RefusedConflict, "the update of %s has failed on %s; "+
 				"repair that instance and run 'ha resource cleanup %[1]s', or go back with 'ha config rollback'", x.Resource, node)
 		}
 	}
@@ -78,7 +78,7 @@ func canStart(c *Change) error {
 	}
 	for _, reason := range nowhere(plan, c.resource()) {
 		if id := cluster.ConfiguredID(reason.Instance); reason.Decision == cluster.DecisionUnplaced && hasFailed(s, id) {
-			return refusal(cluster.RefusedConflict, "nothing was changed: %s has failed, and a restart would not start it; repair it, and run 'ha resource cleanup %[1]s'", id)
+			return unchanged(cluster.RefusedConflict, "%s has failed, and a restart would not start it; repair it, and run 'ha resource cleanup %[1]s'", id)
 		}
 	}
 	return nil
