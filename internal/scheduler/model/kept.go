@@ -11,7 +11,8 @@ func (rn *Run) Keeps(r *Resource, n *Node) bool {
 	if len(rn.Status.Kept) == 0 || !slices.Contains(rn.Status.Kept, cluster.ConfiguredID(r.ID)) {
 		return false
 	}
-	if r.Failed || r.RemovedInstance || rn.Options.StopAll || !r.ActiveOn(n) || !n.Available() {
+	mustStop := r.Failed || r.RemovedInstance || rn.Options.StopAll
+	if mustStop || !r.ActiveOn(n) || !n.Available() {
 		return false
 	}
 	formerAgent := func(h *NodeHistory) bool { return h.Node == n && h.Source.Agent != r.Agent }
