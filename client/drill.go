@@ -23,6 +23,9 @@ type DrillPlan struct {
 	Afterwards []Effect `json:"afterwards,omitempty"` // what goes back by itself when it is over
 	Risk       string   `json:"risk,omitempty"`       // what happens if it goes wrong, where that is more than a fail-over
 	Consent    string   `json:"consent"`
+
+	// LeftOut is what the drill does not test, such as sites that no check requests. Only a dry run has it.
+	LeftOut []string `json:"left_out,omitempty"`
 }
 
 // Drill begins a drill, or tells what it would do.

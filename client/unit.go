@@ -15,6 +15,16 @@ type UnitQuestion struct {
 	Claimed bool `json:"claimed,omitempty"`
 	// OwnAddress, in place of Address: clients will arrive at the host's own IPv4 addresses.
 	OwnAddress bool `json:"own_address,omitempty"`
+	// Configured: Address is a virtual IP of the cluster already, so it need not be free.
+	Configured bool `json:"configured,omitempty"`
+	// Commands are health checks to try once, if the unit is active.
+	Commands []string `json:"commands,omitempty"`
+	// FindData asks for DataSigns, and for what each directory in Data lies on.
+	FindData bool     `json:"find_data,omitempty"`
+	Data     []string `json:"data,omitempty"`
+	// SharedWith are the nodes that must prove that they see the disks of Data. For that, the node
+	// writes a temporary file on each.
+	SharedWith []string `json:"shared_with,omitempty"`
 	// Disable keeps systemd from starting the unit at boot, instead. It must be a configured resource.
 	Disable bool `json:"disable,omitempty"`
 	// Release makes the removal of that resource leave the unit running, and enable it if it is
@@ -42,6 +52,42 @@ type UnitFacts struct {
 	Interface      string `json:"interface,omitempty"`       // that the address would use
 	AddressProblem string `json:"address_problem,omitempty"` // why it cannot be used here
 	NonlocalBind   bool   `json:"nonlocal_bind,omitempty"`   // programs may bind it while another node has it
+
+	ListensUDP     []netip.AddrPort  `json:"listens_udp,omitempty"`
+	StartTimeout   time.Duration     `json:"start_timeout,omitempty"`   // that the cluster uses by default
+	FailedCommands map[string]string `json:"failed_commands,omitempty"` // those of the question, each with the reason
+
+	ID          string   `json:"id,omitempty"`           // its full name, which differs from the question's for an alias
+	Static      bool     `json:"static,omitempty"`       // it cannot be enabled
+	Wrapper     bool     `json:"wrapper,omitempty"`      // it is an active service or target without a process
+	Parts       []string `json:"parts,omitempty"`        // the active units that are PartOf it
+	TriggeredBy []string `json:"triggered_by,omitempty"` // the active or enabled sockets, timers and paths that start it
+	Triggers    []string `json:"triggers,omitempty"`     // the units that it starts, if it is one of those
+	Dependents  []string `json:"dependents,omitempty"`   // the active or enabled services that require it, or are bound to it
+
+	DataSigns []string          `json:"data_signs,omitempty"` // the directories in which it seems to keep data
+	Data      []DataPath        `json:"data,omitempty"`       // one for each of the question's, in that order
+	Accounts  map[string]string `json:"accounts,omitempty"`   // "UID:GID" by name, of the users that it runs as
+}
+
+// DataPath is a directory with a unit's data, and the file system that holds it on one node.
+type DataPath struct {
+	Path     string `json:"path"`
+	Resolved string `json:"resolved,omitempty"` // without symbolic links; Path may be missing on a spare
+	Problem  string `json:"problem,omitempty"`  // why it cannot be inspected, for example because it is missing
+
+	MountPoint string `json:"mount_point,omitempty"`
+	Source     string `json:"source,omitempty"` // an export, or a name of the device that survives a reboot
+	FSType     string `json:"fs_type,omitempty"`
+	Options    string `json:"options,omitempty"` // with which to mount it again
+	Network    bool   `json:"network,omitempty"` // all nodes may mount it at once, as with NFS
+	Disk       bool   `json:"disk,omitempty"`    // it is a mount of a whole block device, and not the root file system
+
+	Resource   string   `json:"resource,omitempty"`    // the primitive that mounts it, if the cluster does
+	SharedWith []string `json:"shared_with,omitempty"` // the nodes that have proved that Source is the same disk there
+	// Obstacles keep the cluster from managing the disk: a failed proof, a second mount or an automatic
+	// fstab line. Each names its node and the remedy.
+	Obstacles []string `json:"obstacles,omitempty"`
 }
 
 // Site is a port or virtual host of a unit, and how it has answered a request from its own node.

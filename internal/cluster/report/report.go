@@ -56,6 +56,10 @@ type Service struct {
 	Problem string `json:"problem,omitempty"`
 	// Unchecked are the members that have no health check, and whose monitor cannot see a hang.
 	Unchecked []string `json:"unchecked,omitempty"`
+	// UncheckedSites are the sites of its web server that no check requests. Only a fresh report has them.
+	UncheckedSites []string `json:"unchecked_sites,omitempty"`
+	// SitesUnknown is why those could not be listed.
+	SitesUnknown string `json:"sites_unknown,omitempty"`
 	// Spares are the online nodes that may take it over. In a large cluster, only the unfit ones.
 	Spares []NodeFitness `json:"spares,omitempty"`
 	// Stuck says why a service that is away does not come back by itself, or why clients may
