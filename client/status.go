@@ -111,6 +111,9 @@ type Resource struct {
 	Target      string     `json:"target,omitempty"`      // target role, if set
 	Members     []Resource `json:"members,omitempty"`
 
+	Checks  []CheckStatus `json:"checks,omitempty"`  // in the order of the configuration
+	Address string        `json:"address,omitempty"` // of a virtual IP
+
 	// Takeover is "vrrp" for such a virtual IP. On then has its holder, and any speaker that has failed.
 	Takeover    string   `json:"takeover,omitempty"`
 	Backups     []string `json:"backups,omitempty"`      // the nodes that do not hold the address, and could serve it
@@ -151,7 +154,8 @@ type Instance struct {
 	Unwatched string `json:"unwatched,omitempty"` // why only the guest's process is watched
 }
 
-// FailedCheck is Instance.Failed if a health check fails, but no operation has.
+// FailedCheck is Instance.Failed if a health check fails, but no operation has. An instance that
+// still serves another site has only Unhealthy.
 const FailedCheck = "check"
 
 // FailedHandover is Instance.Failed while a migration that has not failed yet keeps a guest paused for too long.
@@ -168,6 +172,7 @@ type ServiceStatus struct {
 	Stateless bool         `json:"stateless,omitempty"` // it needs neither quorum nor fencing
 	Unmanaged bool         `json:"unmanaged,omitempty"` // or in maintenance: it is not recovered, and State may be outdated
 	Unserved  string       `json:"unserved,omitempty"`  // why the clients of its virtual IP are not served, although that runs
+	Serves    string       `json:"serves,omitempty"`    // of a virtual IP: the service behind it
 
 	On             []string `json:"on,omitempty"`              // nodes where it runs; of a promotable clone, the primaries
 	Replicas       []string `json:"replicas,omitempty"`        // nodes with an unpromoted instance

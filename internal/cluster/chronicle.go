@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -15,6 +16,8 @@ type Chronicle struct {
 	Drills   []Drill   `json:"drills,omitempty"`   // oldest first; only the last can be under way
 	Gaps     []Gap     `json:"gaps,omitempty"`     // oldest first (format 16)
 	Halts    []*Record `json:"halts,omitempty"`    // of databases and virtual IPs, by the name of the service (format 16)
+	// Sites have the outages of single sites while their service ran, by SiteRecordName (format 18).
+	Sites []*Record `json:"sites,omitempty"`
 	// Upset is the last failure. What depends on its victim is stopped for it, which is no planned outage.
 	Upset *Span `json:"upset,omitempty"`
 	// Skipped is the last log entry that could not be recorded.
@@ -154,6 +157,15 @@ func later(a, b time.Time) time.Time {
 		return b
 	}
 	return a
+}
+
+// SiteRecordName returns the name of a record in Chronicle.Sites. A service's ID has no space.
+func SiteRecordName(service, site string) string { return service + " " + site }
+
+// SplitSiteRecordName is the inverse of SiteRecordName.
+func SplitSiteRecordName(name string) (service, site string) {
+	service, site, _ = strings.Cut(name, " ")
+	return service, site
 }
 
 // HaltsOf returns the halts of a service, or nil. The spans between them are SpanServing.

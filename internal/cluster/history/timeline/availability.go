@@ -27,8 +27,10 @@ func Availabilities(s *cluster.State, from, now, asOf time.Time) []Availability 
 					from = s.Chronicle.GapsKeptSince()
 				}
 			}
-			a := availability(observed(s, r, asOf), gaps, from, now)
+			served := observed(s, r, asOf)
+			a := availability(served, gaps, from, now)
 			a.LastDrill = drills[v.ID]
+			a.Sites = siteAvailabilities(s, served, a, gaps, now)
 			out = append(out, a)
 		}
 	}

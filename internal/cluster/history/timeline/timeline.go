@@ -18,6 +18,8 @@ type Timeline struct {
 	Failovers []Failover      `json:"failovers"`
 	Orders    []Order         `json:"orders"`
 	Drills    []cluster.Drill `json:"drills"`
+	// SiteOutages are those of single sites, while their service served others.
+	SiteOutages []Outage `json:"site_outages,omitempty"`
 }
 
 // Lane is the past of one node or service. Of the time before its first span nothing is known.
@@ -32,6 +34,7 @@ type Span = cluster.Span
 // Outage is a time in which a service did not serve.
 type Outage struct {
 	Service string        `json:"service"`
+	Site    string        `json:"site,omitempty"` // if only that one was down
 	Began   time.Time     `json:"began"`
 	Took    time.Duration `json:"took"`           // so far, if it is open
 	Open    bool          `json:"open,omitempty"` // it has not ended
@@ -72,6 +75,7 @@ type Order struct {
 // Availability is how much one service has served between From and now.
 type Availability struct {
 	Service string `json:"service"`
+	Site    string `json:"site,omitempty"` // set within Sites
 	// From is later than was asked for if the service is younger, or its older past is not kept.
 	From      time.Time        `json:"from"`
 	Planned   cluster.Downtime `json:"planned"`
@@ -83,4 +87,6 @@ type Availability struct {
 	// RatioWanted leaves planned outages out of that time.
 	RatioWanted float64        `json:"ratio_wanted"`
 	LastDrill   *cluster.Drill `json:"last_drill,omitempty"`
+	// Sites are those that were down for longer than their service. Their figures include its outages.
+	Sites []Availability `json:"sites,omitempty"`
 }
