@@ -20,21 +20,23 @@ func Availabilities(s *cluster.State, from, now, asOf time.Time) []Availability 
 	out := []Availability{}
 	for _, v := range s.Agreed().Services() {
 		if r := s.Chronicle.Service(v); r.Now().State == cluster.SpanServing || r.Now().Away() {
-			var gaps []cluster.Gap
-			from := from
-			if s.HasHiddenOutages(v) {
-				if gaps = s.Chronicle.Gaps; s.Chronicle.GapsKeptSince().After(from) {
-					from = s.Chronicle.GapsKeptSince()
-				}
-			}
-			served := observed(s, r, asOf)
-			a := availability(served, gaps, from, now)
+			a := serviceAvailability(s, v, observed(s, r, asOf), from, now)
 			a.LastDrill = drills[v.ID]
-			a.Sites = siteAvailabilities(s, served, a, gaps, now)
 			out = append(out, a)
 		}
 	}
 	return out
+}
+
+// serviceAvailability allows for the outages of v that a lack of quorum may have hidden.
+func serviceAvailability(s *cluster.State, v *cluster.Service, r *cluster.Record, from, now time.Time) Availability {
+	if !s.HasHiddenOutages(v) {
+		return availability(r, nil, from, now)
+	}
+	if s.Chronicle.GapsKeptSince().After(from) {
+		from = s.Chronicle.GapsKeptSince()
+	}
+	return availability(r, s.Chronicle.Gaps, from, now)
 }
 
 func availability(r *cluster.Record, gaps []cluster.Gap, from, now time.Time) Availability {

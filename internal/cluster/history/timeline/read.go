@@ -27,6 +27,7 @@ func Read(s *cluster.State, from, to, now, asOf time.Time) *Timeline {
 		}
 	}
 	slices.SortStableFunc(t.Outages, func(a, b Outage) int { return a.Began.Compare(b.Began) })
+	t.Sites = siteAvailabilities(s, from, now, asOf)
 	t.addSiteOutages(c, now)
 	for _, f := range failovers(s, caused, now) {
 		if t.touches(f.Began, f.Took) {

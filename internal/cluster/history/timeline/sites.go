@@ -8,15 +8,17 @@ import (
 )
 
 // siteAvailabilities returns the sites that were less available than their service as a whole.
-func siteAvailabilities(s *cluster.State, service *cluster.Record, whole Availability, gaps []cluster.Gap, now time.Time) (out []Availability) {
+func siteAvailabilities(s *cluster.State, from, now, asOf time.Time) (out []Availability) {
 	for _, r := range s.Chronicle.Sites {
 		id, site := cluster.SplitSiteRecordName(r.Name)
-		if id != service.Name {
+		v := s.Agreed().ServiceOf(id)
+		if s.Chronicle.Service(v).Now().State == "" {
 			continue
 		}
-		a := availability(withHalts(service, r), gaps, whole.From, now)
+		whole := observed(s, s.Chronicle.Service(v), asOf)
+		a := serviceAvailability(s, v, withHalts(whole, r), from, now)
 		a.Site = site
-		if a.Unplanned.Total > whole.Unplanned.Total {
+		if a.Unplanned.Total > serviceAvailability(s, v, whole, a.From, now).Unplanned.Total {
 			out = append(out, a)
 		}
 	}

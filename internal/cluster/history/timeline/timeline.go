@@ -20,6 +20,8 @@ type Timeline struct {
 	Drills    []cluster.Drill `json:"drills"`
 	// SiteOutages are those of single sites, while their service served others.
 	SiteOutages []Outage `json:"site_outages,omitempty"`
+	// Sites are those that have been down for longer than their service since From. Their figures include its outages.
+	Sites []Availability `json:"sites,omitempty"`
 }
 
 // Lane is the past of one node or service. Of the time before its first span nothing is known.
@@ -75,7 +77,7 @@ type Order struct {
 // Availability is how much one service has served between From and now.
 type Availability struct {
 	Service string `json:"service"`
-	Site    string `json:"site,omitempty"` // set within Sites
+	Site    string `json:"site,omitempty"` // set in Timeline.Sites
 	// From is later than was asked for if the service is younger, or its older past is not kept.
 	From      time.Time        `json:"from"`
 	Planned   cluster.Downtime `json:"planned"`
@@ -87,6 +89,4 @@ type Availability struct {
 	// RatioWanted leaves planned outages out of that time.
 	RatioWanted float64        `json:"ratio_wanted"`
 	LastDrill   *cluster.Drill `json:"last_drill,omitempty"`
-	// Sites are those that were down for longer than their service. Their figures include its outages.
-	Sites []Availability `json:"sites,omitempty"`
 }
