@@ -42,6 +42,10 @@ type FilesPlan struct {
 	Digest  string      `json:"digest,omitempty"`
 	Nodes   []NodeFiles `json:"nodes"`
 	Warning string      `json:"warning,omitempty"`
+	// Excluded are the block's exclusions, which were not compared.
+	Excluded []string `json:"excluded,omitempty"`
+	// UndoesEdits: this rollback only returns From to the current version, whose number it has.
+	UndoesEdits bool `json:"undoes_edits,omitempty"`
 }
 
 // NodeFiles is one node's part of a plan.
@@ -50,6 +54,8 @@ type NodeFiles struct {
 	Skipped string       `json:"skipped,omitempty"` // why its files are unknown
 	Changes []FileChange `json:"changes,omitempty"`
 	Omitted int          `json:"omitted,omitempty"` // further changes
+	// Warnings name what a push does not carry over: ACLs, hard links and bind mounts.
+	Warnings []string `json:"warnings,omitempty"`
 }
 
 // FileChange is the change of one file, directory or link.
@@ -57,7 +63,7 @@ type FileChange struct {
 	Path   string `json:"path"`   // a quoted Go string if it has unprintable characters
 	Action string `json:"action"` // add, replace or delete
 	Detail string `json:"detail,omitempty"`
-	Edited bool   `json:"edited,omitempty"` // on that node, since the last push
+	Edited bool   `json:"edited,omitempty"` // on that node, since the nodes last agreed on it
 	// In a diff, the contents of small public text files.
 	Old string `json:"old,omitempty"`
 	New string `json:"new,omitempty"`

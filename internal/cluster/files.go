@@ -10,6 +10,9 @@ import (
 	"time"
 )
 
+// FormatAgreedFiles is the format from which a new node catches up with files that were never pushed.
+const FormatAgreedFiles = 18
+
 // FileSet is a files block: files that are to be the same on all nodes.
 type FileSet struct {
 	ID string `json:"id"`
@@ -111,12 +114,16 @@ type FilesReport struct {
 type FilesHeld struct {
 	Version FilesVersion `json:"version,omitzero"`
 	Missed  bool         `json:"missed,omitempty"` // the node knows of a newer one
+	// Parties has the Raft IDs of the nodes whose files count for an agreement. A node reports it once
+	// it has stored a current version (FormatAgreedFiles). A name would not tell a replaced host.
+	Parties []uint64 `json:"parties,omitempty"`
+	Lacks   string   `json:"lacks,omitempty"` // the first agreed file that is missing here, and not everywhere
 }
 
 // FilesSeen is the result of a node's last scan.
 type FilesSeen struct {
 	Digest     string          `json:"digest,omitempty"` // "": the scan has failed
-	Edited     bool            `json:"edited,omitempty"` // since the last push
+	Edited     bool            `json:"edited,omitempty"` // it differs from the current version
 	Error      string          `json:"error,omitempty"`  // why it cannot scan, or catch up
 	Stale      []string        `json:"stale,omitempty"`  // primitives that were neither reloaded nor started since the last push
 	Difference FilesDifference `json:"difference,omitzero"`
@@ -144,21 +151,59 @@ func (m *Member) SetFiles(reports map[string]FilesReport) []Command {
 	return append(filesHeldReport.replace(m, held), filesSeenReport.replace(m, seen)...)
 }
 
-// MissedPush returns the nodes that lack the newest version of a set.
-func (s *State) MissedPush(set FileSet) (nodes []string) {
-	var newest FilesVersion
+func filesHeldByMembers(s *State, set FileSet) []FilesHeld {
 	held := make([]FilesHeld, len(s.Members))
 	for i := range s.Members {
-		if held[i] = filesHeldReport.Get(&s.Members[i], set.ID); held[i].Version.Compare(newest) > 0 {
-			newest = held[i].Version
-		}
+		held[i] = filesHeldReport.Get(&s.Members[i], set.ID)
 	}
+	return held
+}
+
+// isNewcomer reports whether m has no version, while others have agreed on one without it.
+func isNewcomer(m *Member, own FilesHeld, all []FilesHeld) bool {
+	leavesOut := func(h FilesHeld) bool { return h.Parties != nil && !slices.Contains(h.Parties, m.RaftID) }
+	return own.Version.Number == 0 && own.Parties == nil && slices.ContainsFunc(all, leavesOut)
+}
+
+// FilesNewcomers returns the nodes that have yet to receive a set for the first time.
+func FilesNewcomers(s *State, set FileSet) (nodes []string) {
+	held := filesHeldByMembers(s, set)
 	for i, h := range held {
-		// The nodes of a push report it one after the other, which must not move any traffic.
-		m := &s.Members[i]
-		if (h.Missed || h.Version.Compare(newest) < 0 && !slices.Contains(newest.Nodes, m.Name)) && s.KeepsFiles(m, set) {
+		if m := &s.Members[i]; isNewcomer(m, h, held) && s.KeepsFiles(m, set) {
 			nodes = append(nodes, m.Name)
 		}
 	}
 	return nodes
+}
+
+// MissedPush returns the nodes that have not caught up with the newest version of a set.
+func (s *State) MissedPush(set FileSet) (nodes []string) {
+	var newest FilesVersion
+	held := filesHeldByMembers(s, set)
+	for _, h := range held {
+		if h.Version.Compare(newest) > 0 {
+			newest = h.Version
+		}
+	}
+	for i, h := range held {
+		m := &s.Members[i]
+		// The nodes of a push report it one after the other, which must not move any traffic.
+		wasLeftOut := h.Version.Compare(newest) < 0 && !slices.Contains(newest.Nodes, m.Name)
+		if (h.Missed || wasLeftOut || isNewcomer(m, h, held)) && s.KeepsFiles(m, set) {
+			nodes = append(nodes, m.Name)
+		}
+	}
+	return nodes
+}
+
+// HookMayHaveEdited reports whether a rolling reboot is under way, and has reached a node's update hook.
+func HookMayHaveEdited(s *State, node string) bool {
+	x := s.Reboot
+	if !x.Active() || !x.Update {
+		return false
+	}
+	if node == x.Node {
+		return x.Boot != ""
+	}
+	return slices.Contains(x.Nodes, node) && slices.Index(x.Nodes, node) < slices.Index(x.Nodes, x.Node)
 }

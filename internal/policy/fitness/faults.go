@@ -23,8 +23,8 @@ func (t *Table) Faults(v *cluster.Service, node string) (f Fitness) {
 				f = append(f, fault(Check, id, "%s fails its health check: %s", id, x.Reason))
 			}
 		}
-		if set := t.missed[place{id, node}]; set != "" {
-			f = append(f, t.missedFault(id, set))
+		if t.FilesBehind(id, node) {
+			f = append(f, t.filesFault(id, node))
 		}
 		if t.s.Reboot.UnfitNode() == node && id == v.Parts[0] {
 			e := fault(Update, id, "its update is unfinished; see 'ha status'")

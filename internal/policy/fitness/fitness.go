@@ -96,7 +96,7 @@ type Table struct {
 	validations map[string]string
 	addresses   map[*cluster.Service][]string           // the virtual IPs in a service, or in front of it
 	behind      map[*cluster.Service][]*cluster.Service // what its virtual IPs need on the same node
-	missed      map[place]string
+	files       map[place]filesGap
 }
 
 // Diversion returns why a clone's clients should avoid a node although its own checks pass, or "".
@@ -112,7 +112,7 @@ func (t *Table) Diversion(v *cluster.Service, node string) string {
 
 // In returns the table of a state.
 func In(s *cluster.State) *Table {
-	t := &Table{s, s.Config.Validations(), map[*cluster.Service][]string{}, map[*cluster.Service][]*cluster.Service{}, missedPushes(s)}
+	t := &Table{s, s.Config.Validations(), map[*cluster.Service][]string{}, map[*cluster.Service][]*cluster.Service{}, filesGaps(s)}
 	for _, ip := range s.Config.VirtualIPs() {
 		own, served := s.Agreed().ServiceOf(ip.ID), s.Agreed().ServiceOf(ip.Serves)
 		t.addresses[own] = append(t.addresses[own], ip.ID)
