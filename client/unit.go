@@ -95,6 +95,8 @@ type Site struct {
 	Port uint16 `json:"port"`
 	Name string `json:"name,omitempty"` // of the virtual host
 	Path string `json:"path,omitempty"` // only if it is one of the question's URLs
+	// Aliases are all names and patterns of the virtual host, separated by spaces.
+	Aliases string `json:"aliases,omitempty"`
 
 	Check   *Check        `json:"check,omitempty"`  // repeats the request, or only connects; nil if it was not reached
 	URL     string        `json:"url,omitempty"`    // as a client would write it
