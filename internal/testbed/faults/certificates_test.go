@@ -34,13 +34,13 @@ func certificates(t *testing.T) map[string]string {
 	}
 	key, err := x509.MarshalPKCS8PrivateKey(keys["site"])
 	must(t, err)
-	intermediate, leaf := issue("intermediate", "root", year), issue("site", "intermediate", year, appHost, filesHost)
+	intermediate, leaf := issue("intermediate", "root", year), issue("site", "intermediate", year, appHost, filesHost, shopHost)
 	return map[string]string{
 		"ca.pem":         issue("root", "root", year),
 		"key.pem":        encode("PRIVATE KEY", key),
 		"good.pem":       leaf + intermediate,
 		"leaf.pem":       leaf,
-		"expired.pem":    issue("site", "intermediate", -time.Hour, appHost, filesHost) + intermediate,
+		"expired.pem":    issue("site", "intermediate", -time.Hour, appHost, filesHost, shopHost) + intermediate,
 		"other-name.pem": issue("site", "intermediate", year, "staging.example.test") + intermediate,
 	}
 }

@@ -49,17 +49,18 @@ type hosts struct {
 	service   Service
 	nodes     []string
 	reference string
+	takeover  Takeover
 }
 
 // boot returns hosts that have the service, and no cluster.
-func boot(t *testing.T, s Service) hosts {
+func boot(t *testing.T, s Service, takeover Takeover) hosts {
 	if err := lab.CheckSystemd(); err != nil {
 		t.Skip(err)
 	}
 	booting.Lock()
 	defer booting.Unlock()
 	l := labtest.Up(t, lab.Spec{Nodes: s.Nodes + 1, Links: 1, Systemd: true})
-	h := hosts{t, l, s, l.Nodes()[:s.Nodes], l.Nodes()[s.Nodes]}
+	h := hosts{t, l, s, l.Nodes()[:s.Nodes], l.Nodes()[s.Nodes], takeover}
 	h.run("ip address add "+clientAddress+"/32 dev lo", lab.Client)
 	h.run(network+s.Install(t, l), l.Nodes()...)
 	return h
@@ -93,7 +94,7 @@ func (h hosts) must(err error) {
 }
 
 // form runs the commands of the README.
-func (h hosts) form(takeover Takeover) {
+func (h hosts) form() {
 	invite := "ha init --name faults --link " + lab.Address(1, 1).String()
 	for _, node := range h.nodes[1:] {
 		h.run(regexp.MustCompile(`ha join .*`).FindString(labtest.Shell(h.t, h.lab, h.nodes[0], invite)), node)
@@ -104,10 +105,13 @@ func (h hosts) form(takeover Takeover) {
 			h.t.Log(h.describe())
 		}
 	})
-	if takeover == Fence {
+	if h.takeover == Fence {
 		h.run(fmt.Sprintf(fenceDevice, strings.Join(h.nodes, `", "`)), h.nodes[0])
 	}
-	h.run(fmt.Sprintf("TAKEOVER=%s\n%s", takeover, h.service.Protect), h.nodes[0])
+	h.run(fmt.Sprintf("TAKEOVER=%s\n%s", h.takeover, h.service.Protect), h.nodes[0])
+	if h.takeover == HealthPort {
+		h.startBalancer()
+	}
 }
 
 // configuredTimeout returns the longest timeout of the configured health checks, at least the default.
@@ -157,19 +161,24 @@ func (h hosts) output(host string, args ...string) (string, error) {
 	return stdout + stderr, err
 }
 
-// at returns the nodes of a place. It asks their kernels, and not the cluster.
+// at returns the nodes of a place.
 func (h hosts) at(place Place) []string {
 	if place == All {
 		return slices.Clone(h.nodes)
 	}
-	found := slices.DeleteFunc(h.running(h.nodes), func(node string) bool {
-		holds := labtest.Output(h.t, h.lab, node, "ip", "address", "show", "to", virtualIP) != ""
-		return holds != (place == Serving)
-	})
+	found := slices.DeleteFunc(h.running(h.nodes), func(node string) bool { return h.getsTraffic(node) != (place == Serving) })
 	if len(found) == 0 || place == Serving && len(found) > 1 {
 		h.t.Fatalf("'ha ready' is green, but the %s nodes are %q", place, found)
 	}
 	return found[:1]
+}
+
+// getsTraffic asks the node's kernel or its health port, and not the cluster's status.
+func (h hosts) getsTraffic(node string) bool {
+	if h.takeover == HealthPort {
+		return node == h.balancedTo()
+	}
+	return labtest.Output(h.t, h.lab, node, "ip", "address", "show", "to", virtualIP) != ""
 }
 
 // describe returns the view of the first node that runs.

@@ -16,6 +16,8 @@ const (
 	HonestReady Rule = "rule 3, ready means that a failover works"
 	Recovers    Rule = "rule 4, recovery needs no command"
 	KeepsData   Rule = "rule 5, acknowledged writes are kept and can be restored"
+	BestNode    Rule = "rule 6, no worse than the best node"
+	Stable      Rule = "rule 7, no useless move or restart"
 )
 
 const (
@@ -39,6 +41,8 @@ func judge(r record) map[Rule]string {
 		HonestReady: r.failedFailover(),
 		Recovers:    r.failedRecovery(),
 		KeepsData:   r.lost,
+		BestNode:    r.worseThanBestNode(),
+		Stable:      r.unstable,
 	} {
 		if evidence != "" {
 			broken[rule] = evidence

@@ -48,13 +48,41 @@ func TestJudge(t *testing.T) {
 			held: 20 * time.Second, undone: 20 * time.Second, crashed: 100*time.Second - 1, end: 140 * time.Second,
 		}
 		for at := -5 * time.Second; at <= r.end; at += time.Second {
-			r.requests["page"] = append(r.requests["page"], sample{at, c.down.failure(at), c.referenceDown.failure(at)})
+			r.requests["page"] = append(r.requests["page"], sample{at: at, cluster: c.down.failure(at), reference: c.referenceDown.failure(at)})
 			r.requests["unaffected page"] = append(r.requests["unaffected page"], sample{at: at})
 			r.checks = append(r.checks, report{at: at, returned: at, green: c.notOK.failure(at) == nil})
 			r.readies = append(r.readies, report{at: at, returned: at, green: c.notReady.failure(at) == nil})
 		}
 		if got := judge(r); !slices.Equal(slices.Sorted(maps.Keys(got)), c.want) {
 			t.Errorf("%s: got %q, want %q\n%s", name, got, c.want, r.timeline())
+		}
+	}
+}
+
+func TestBestNode(t *testing.T) {
+	// Each site has its outages at the cluster's address, on the first node, and on the second.
+	always := spans{0, 60}
+	for name, c := range map[string]struct {
+		shop, blog [3]spans
+		broken     bool
+	}{
+		"moved in time":            {shop: [3]spans{{0, 15}, always}},
+		"moved late":               {shop: [3]spans{{0, 16}, always}, broken: true},
+		"moved back":               {shop: [3]spans{{0, 10, 30, 40}, always}, broken: true},
+		"shared fault":             {blog: [3]spans{always, always, always}},
+		"masked by a shared fault": {shop: [3]spans{always, always}, blog: [3]spans{always, always, always}, broken: true},
+		"all nodes withdrawn":      {shop: [3]spans{always}, blog: [3]spans{always, always, always}, broken: true},
+		"no node is best":          {shop: [3]spans{always, always}, blog: [3]spans{2: always}},
+	} {
+		r := record{held: time.Minute}
+		for at := time.Duration(0); at < r.held; at += time.Second {
+			of := func(site [3]spans) *sample {
+				return &sample{cluster: site[0].failure(at), nodes: []error{site[1].failure(at), site[2].failure(at)}}
+			}
+			r.comparisons = append(r.comparisons, comparison{at, map[string]*sample{"shop": of(c.shop), "blog": of(c.blog)}})
+		}
+		if evidence := judge(r)[BestNode]; (evidence != "") != c.broken {
+			t.Errorf("%s: the evidence is %q", name, evidence)
 		}
 	}
 }

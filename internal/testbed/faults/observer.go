@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net"
+	"os"
 	"strings"
 	"sync"
 	"time"
@@ -15,6 +16,8 @@ import (
 const (
 	requestTimeout = 3 * time.Second
 	pollInterval   = 2 * time.Second
+	// compareEvery is the number of rounds between two comparisons, which double the requests.
+	compareEvery = 4
 )
 
 // observer fills a record. The client runs in the background; only the test's goroutine polls the
@@ -25,10 +28,12 @@ type observer struct {
 	origin time.Time
 
 	toCluster, toReference Dial
-	acknowledged           Writes // by the cluster, since the client began
+	namespace              *os.File // the client's
+	acknowledged           Writes   // by the cluster, since the client began
 
-	mu     sync.Mutex
-	rounds []*round // not yet in the record
+	mu      sync.Mutex
+	rounds  []*round // not yet in the record
+	toNodes []Dial   // set while the nodes are compared
 }
 
 // round is one request of each kind.
@@ -36,6 +41,7 @@ type round struct {
 	serial  int
 	sent    time.Time
 	samples map[string]*sample
+	nodes   []Dial // of a comparison
 	pending sync.WaitGroup
 }
 
@@ -45,7 +51,7 @@ func observe(h hosts, checkTimeout time.Duration) *observer {
 	namespace, err := openOn(ctx, h.lab, lab.Client, "ns/net")
 	h.must(err)
 	o := &observer{
-		hosts: h, origin: time.Now(), record: record{checkTimeout: checkTimeout, requests: map[string]series{}},
+		hosts: h, namespace: namespace, origin: time.Now(), record: record{checkTimeout: checkTimeout, requests: map[string]series{}},
 		toCluster: dialer(namespace, virtualIP), toReference: dialer(namespace, referenceAddress), acknowledged: Writes{},
 	}
 	var client sync.WaitGroup
@@ -55,11 +61,17 @@ func observe(h hosts, checkTimeout time.Duration) *observer {
 			serial++
 			o.mu.Lock()
 			r := &round{serial: serial, sent: time.Now(), samples: map[string]*sample{}}
+			if serial%compareEvery == 0 {
+				r.nodes = o.toNodes
+			}
 			for name, request := range s.Requests {
-				x := &sample{}
+				x := &sample{nodes: make([]error, len(r.nodes))}
 				r.samples[name] = x
 				r.pending.Go(func() { x.cluster = send(ctx, request, o.toCluster, r.serial) })
 				r.pending.Go(func() { x.reference = send(ctx, request, o.toReference, r.serial) })
+				for i, dial := range r.nodes {
+					r.pending.Go(func() { x.nodes[i] = send(ctx, request, dial, r.serial) })
+				}
 			}
 			o.rounds = append(o.rounds, r)
 			o.mu.Unlock()
@@ -72,6 +84,16 @@ func observe(h hosts, checkTimeout time.Duration) *observer {
 		namespace.Close()
 	})
 	return o
+}
+
+// compare has the client send some of its requests to these nodes too.
+func (o *observer) compare(nodes []string) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	o.toNodes = nil
+	for _, node := range nodes {
+		o.toNodes = append(o.toNodes, dialer(o.namespace, o.addressOf(node)))
+	}
 }
 
 func send(ctx context.Context, request Request, dial Dial, serial int) error {
@@ -94,6 +116,9 @@ func (o *observer) collect() {
 	o.mu.Unlock()
 	for _, r := range rounds {
 		r.pending.Wait()
+		if r.nodes != nil {
+			o.comparisons = append(o.comparisons, comparison{r.sent.Sub(o.origin), r.samples})
+		}
 		for name, x := range r.samples {
 			x.at = r.sent.Sub(o.origin)
 			o.requests[name] = append(o.requests[name], *x)

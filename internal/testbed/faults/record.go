@@ -18,6 +18,8 @@ type record struct {
 	checks       []report // of 'ha check'
 	readies      []report // of 'ha ready'
 	lost         string   // what an audit of the data has found
+	comparisons  []comparison
+	unstable     string // how the row's Stability was exceeded
 
 	held    time.Duration // until then the fault was left alone
 	undone  time.Duration // when the undo had completed; 0: there was none
@@ -29,6 +31,7 @@ type record struct {
 type sample struct {
 	at                 time.Duration
 	cluster, reference error
+	nodes              []error // at their own addresses, in a comparison
 }
 
 // series holds the samples of one kind of request, in order.
@@ -120,6 +123,9 @@ func (r record) timeline() string {
 		for _, s := range samples {
 			note(s.at, "cluster, "+name, outcome(s.cluster))
 			note(s.at, "reference, "+name, outcome(s.reference))
+			for i, err := range s.nodes {
+				note(s.at, fmt.Sprintf("host%d, %s", i+1, name), outcome(err))
+			}
 		}
 	}
 	for _, c := range r.checks {

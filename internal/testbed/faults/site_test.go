@@ -12,6 +12,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -23,15 +24,17 @@ import (
 const (
 	appHost   = "www.example.test"
 	filesHost = "files.example.test"
+	shopHost  = "shop.example.test"
 )
 
-// installSite sets up two virtual hosts with HTTPS: an application behind a proxy, and static files.
+// installSite sets up three sites with HTTPS: an application behind a proxy, static files, and a shop
+// on the default pool of PHP-FPM, which has five workers.
 const installSite = `
 # Other labs that boot on the same disk would cause warnings of slow syncs.
 mount -t tmpfs -o size=64m,mode=700 state /var/lib/ha
 echo 'hosts: files' >/etc/nsswitch.conf
 echo '127.0.0.1 backend' >>/etc/hosts
-mkdir -p /etc/ssl/certs /etc/nginx/tls /srv/volume /srv/site /srv/sessions
+mkdir -p /etc/ssl/certs /etc/nginx/tls /srv/volume /srv/site /srv/sessions /srv/shop
 cd /etc/nginx
 cp /srv/shared/*.pem tls
 cp tls/good.pem tls/site.pem
@@ -41,6 +44,8 @@ for page in front index.html download; do printf $page >/srv/volume/$page; done
 truncate -s 1G /srv/volume/large
 mount --bind /srv/volume /srv/site
 mount -t tmpfs -o size=1m sessions /srv/sessions
+echo '<?php echo strtolower("SHOP");' >/srv/shop/index.php
+echo '<?php sleep(3); echo "found";' >/srv/shop/search.php
 
 rm -f sites-enabled/*
 echo 'ssl_certificate tls/site.pem; ssl_certificate_key tls/key.pem;' >conf.d/tls.conf
@@ -54,6 +59,7 @@ cat >sites-enabled/app <<END
 server {
   listen 443 ssl;
   server_name ` + appHost + `;
+  if (-f /run/maintenance) { return 503; }
   location / { proxy_pass http://backend:9000; }
 }
 END
@@ -62,6 +68,20 @@ server {
   listen 443 ssl;
   server_name ` + filesHost + `;
   root /srv/site;
+  location = /server { return 200 \$hostname; }
+}
+END
+cat >sites-enabled/shop <<END
+server {
+  listen 443 ssl;
+  server_name ` + shopHost + `;
+  root /srv/shop;
+  index index.php;
+  if (-f /srv/shared/deploying) { return 503; }
+  location ~ [.]php {
+    include snippets/fastcgi-php.conf;
+    fastcgi_pass unix:/run/php/$PHP.sock;
+  }
 }
 END
 cp sites-enabled/* /root
@@ -72,9 +92,15 @@ User=www-data
 ExecStart=/usr/local/bin/backend 127.0.0.1:9000
 END
 systemctl enable --quiet nginx
-systemctl start backend nginx
+systemctl start backend $PHP nginx
 curl --noproxy '*' -fsS --retry 20 --retry-delay 1 --retry-connrefused http://127.0.0.1:9000/
 `
+
+const protectSite = `
+case $TAKEOVER in
+haproxy) ha protect nginx --health-port ` + faults.HealthPortNumber + ` --yes ;;
+*) ha protect nginx --address $ADDRESS --takeover $TAKEOVER --yes ;;
+esac`
 
 // backend is the application. It needs its page, and room for a session file.
 func backend(w http.ResponseWriter, r *http.Request) {
@@ -95,62 +121,82 @@ func site(t *testing.T) faults.Service {
 	if err := lab.CheckSystemd(); err != nil {
 		t.Skip(err)
 	}
-	for _, program := range []string{lab.NginxProgram, lab.NftProgram, "/usr/sbin/logrotate", "curl"} {
+	for _, program := range []string{lab.NginxProgram, lab.NftProgram, "/usr/sbin/logrotate", "/usr/sbin/haproxy", "curl"} {
 		if _, err := exec.LookPath(program); err != nil {
 			t.Skip(err)
 		}
+	}
+	php, _ := filepath.Glob("/lib/systemd/system/php*-fpm.service") // the pattern is valid
+	if php == nil {
+		t.Skip("PHP-FPM is not installed")
 	}
 	self, err := os.Executable()
 	must(t, err)
 	files, roots := certificates(t), x509.NewCertPool()
 	roots.AppendCertsFromPEM([]byte(files["ca.pem"]))
 	return faults.Service{
-		Nodes: 2, Interval: 250 * time.Millisecond,
+		Nodes: 2, Interval: 500 * time.Millisecond, Stateless: true, BalancedPort: 443,
+		Functions: "PHP=" + strings.TrimSuffix(filepath.Base(php[0]), ".service"),
 		Install: func(t *testing.T, l *lab.Lab) string {
 			for name, text := range files {
 				must(t, os.WriteFile(filepath.Join(l.SharedDir(), name), []byte(text), 0o600))
 			}
 			return "ln -s " + labtest.Share(t, l, self) + " /usr/local/bin/backend" + installSite
 		},
-		Protect: "ha protect nginx --address $ADDRESS --takeover $TAKEOVER --yes",
+		Protect: protectSite,
 		Requests: map[string]faults.Request{
 			"front page": get(roots, "https://"+appHost+"/", "front"),
 			"download":   get(roots, "https://"+filesHost+"/download", "download"),
+			"shop":       get(roots, "https://"+shopHost+"/", "shop"),
 		},
 	}
 }
 
-// get requests a page on a new connection, and verifies the certificate and the content.
+// get requests a page, and verifies its content.
 func get(roots *x509.CertPool, url, want string) faults.Request {
-	config := &tls.Config{RootCAs: roots, CurvePreferences: []tls.CurveID{tls.X25519}}
 	return func(ctx context.Context, dial faults.Dial, _ int) error {
-		conn, err := dial(443)
-		if err != nil {
-			return err
-		}
-		defer conn.Close()
-		request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
-		if err != nil {
-			return err
-		}
-		transport := http.Transport{
-			TLSClientConfig: config, DisableKeepAlives: true,
-			DialContext: func(context.Context, string, string) (net.Conn, error) { return conn, nil },
-		}
-		response, err := transport.RoundTrip(request)
-		if invalid, ok := errors.AsType[x509.CertificateInvalidError](err); ok {
-			invalid.Detail = "" // it has the time, which would make each failure a new one
-			return invalid
-		} else if err != nil {
-			return err
-		}
-		defer response.Body.Close()
-		body, err := io.ReadAll(response.Body)
-		if err == nil && (response.StatusCode != http.StatusOK || string(body) != want) {
-			return fmt.Errorf("%s, without the page", response.Status)
+		page, err := fetch(ctx, dial, roots, url)
+		if err == nil && page != want {
+			return fmt.Errorf("another page: %.20q", page)
 		}
 		return err
 	}
+}
+
+// servingNode asks nginx for the name of its host.
+func servingNode(ctx context.Context, dial faults.Dial) (string, error) {
+	return fetch(ctx, dial, nil, "https://"+filesHost+"/server")
+}
+
+// fetch requests a page on a new connection. Without roots it accepts any certificate.
+func fetch(ctx context.Context, dial faults.Dial, roots *x509.CertPool, url string) (string, error) {
+	config := &tls.Config{RootCAs: roots, InsecureSkipVerify: roots == nil, CurvePreferences: []tls.CurveID{tls.X25519}}
+	conn, err := dial(443)
+	if err != nil {
+		return "", err
+	}
+	defer conn.Close()
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
+	if err != nil {
+		return "", err
+	}
+	transport := http.Transport{
+		TLSClientConfig: config, DisableKeepAlives: true,
+		DialContext: func(context.Context, string, string) (net.Conn, error) { return conn, nil },
+	}
+	response, err := transport.RoundTrip(request)
+	if invalid, ok := errors.AsType[x509.CertificateInvalidError](err); ok {
+		invalid.Detail = "" // it has the time, which would make each failure a new one
+		return "", invalid
+	} else if err != nil {
+		return "", err
+	}
+	defer response.Body.Close()
+	if response.StatusCode != http.StatusOK {
+		return "", errors.New(response.Status)
+	}
+	page, err := io.ReadAll(response.Body)
+	return string(page), err
 }
 
 func must(t *testing.T, err error) {

@@ -26,6 +26,10 @@ type Service struct {
 	// Requests must all succeed for the client to count as served.
 	Requests map[string]Request
 	Interval time.Duration // between two requests of a kind
+	// Stateless: every node serves at its own address too, so the client can tell which is the best.
+	Stateless bool
+	// BalancedPort is the port that HAProxy forwards with the takeover HealthPort.
+	BalancedPort uint16
 	// Audit examines the data after a fault. It is nil for a service that stores nothing.
 	Audit func(Survivors) Audit
 }
@@ -43,12 +47,13 @@ const (
 	All     Place = "all"
 )
 
-// Takeover is how the virtual IP moves.
+// Takeover is how the traffic moves.
 type Takeover string
 
 const (
-	VRRP  Takeover = "vrrp"
-	Fence Takeover = "fence"
+	VRRP       Takeover = "vrrp"
+	Fence      Takeover = "fence"
+	HealthPort Takeover = "haproxy"
 )
 
 // Row is a fault. It runs in each of its places with each of its kinds of takeover.
@@ -57,11 +62,19 @@ type Row struct {
 	Report string // the address of a public report of such an outage
 	On     []Place
 	With   []Takeover
+	// Touches is the object that the scripts change. A row without one is never part of a Pair.
+	Touches string
 
 	Prepare string // runs on all hosts, before the cluster is formed
 	Do      string
 	Then    string // follows Do on one node, with the names $SERVING and $SPARE
 	Undo    string // what repairs an unclustered host; empty if the fault ends by itself
+	Load    Load   // begins after Then, and ends before Undo
+	// Lasts is how long the fault is kept, if that is longer than the status needs to show it.
+	Lasts     time.Duration
+	Stability *Stability // applies for as long
+	// FollowsTraffic: the fault strikes whichever node gets the clients, so a spare only seems better.
+	FollowsTraffic bool
 	// PowerCut: the serving node and the reference host then lose power, until the undo.
 	PowerCut bool
 	// Freezes is the mount point that Do freezes. If the host is fenced for it, the undo boots it.
@@ -79,19 +92,35 @@ type Row struct {
 // baseline is how long a new cluster must have served before it gets a fault.
 const baseline = 5 * time.Second
 
-// Run runs a row in one place. A crash would wipe out the state from which the cluster has to
-// recover, so the failover under the fault gets a cluster of its own.
+// Run runs a row in one place.
 func Run(t *testing.T, s Service, row Row, place Place, takeover Takeover) {
+	play(t, s, takeover, row, Fault{row, place})
+}
+
+// target is a fault with the hosts that it strikes.
+type target struct {
+	Fault
+	hosts []string
+}
+
+// play takes Do and Undo from the faults, and all else from the row.
+// A crash would wipe out the state from which the cluster has to
+// recover, so the failover under the fault gets a cluster of its own.
+func play(t *testing.T, s Service, takeover Takeover, row Row, faults ...Fault) {
 	broken := map[Rule]string{}
 	trial := func(name string, undo bool) (ready bool) {
 		t.Run(name, func(t *testing.T) {
 			o := start(t, s, takeover, row)
-			struck := append(o.at(place), o.reference)
-			t.Logf("the fault strikes %v", struck)
+			var struck []target
+			for _, f := range faults {
+				on := append(o.at(f.Place), o.reference)
+				t.Logf("%s strikes %v", f.Name, on)
+				struck = append(struck, target{f, on})
+			}
 			first := o.at(Serving)[0]
 			ready = o.strike(row, struck)
 			o.collect()
-			if undo && o.undo(row, struck) || !undo && ready {
+			if undo && o.undo(struck) || !undo && ready {
 				if undo && o.at(Serving)[0] != first {
 					o.audit() // a failover back to the first node could repair the archive
 				}
@@ -99,7 +128,9 @@ func Run(t *testing.T, s Service, row Row, place Place, takeover Takeover) {
 			}
 			if !undo && s.Audit != nil {
 				o.powerOn([]string{o.reference})
-				o.run(row.Undo, o.running(struck)...) // a restore needs the archive to work again
+				for _, x := range struck {
+					o.run(x.Undo, o.running(x.hosts)...) // a restore needs the archive to work again
+				}
 			}
 			o.audit()
 			verdict := judge(o.record)
@@ -114,7 +145,8 @@ func Run(t *testing.T, s Service, row Row, place Place, takeover Takeover) {
 		})
 		return ready
 	}
-	if trial("undo", true) && row.Undo != "" {
+	lasting := slices.ContainsFunc(faults, func(f Fault) bool { return f.Undo != "" })
+	if trial("undo", true) && lasting {
 		trial("failover", false)
 	}
 	for _, rule := range row.Limit {
@@ -126,10 +158,10 @@ func Run(t *testing.T, s Service, row Row, place Place, takeover Takeover) {
 
 // start returns a new cluster that is green: otherwise rules 2 and 3 would hold trivially.
 func start(t *testing.T, s Service, takeover Takeover, row Row) *observer {
-	h := boot(t, s)
+	h := boot(t, s, takeover)
 	h.run(row.Prepare, h.lab.Nodes()...)
 	h.run(s.Start, h.reference)
-	h.form(takeover)
+	h.form()
 	o := observe(h, max(row.Timeout, h.configuredTimeout()))
 	if !o.watch(greenWithin, func() bool { return o.healthy(baseline) }) {
 		t.Fatal("the cluster is not healthy before the fault")
@@ -139,21 +171,32 @@ func start(t *testing.T, s Service, takeover Takeover, row Row) *observer {
 }
 
 // strike keeps the fault until the status must show it. It reports whether any node is then ready.
-func (o *observer) strike(row Row, on []string) (ready bool) {
+func (o *observer) strike(row Row, targets []target) (ready bool) {
 	serving, spare := o.at(Serving)[0], o.at(Spare)[0]
-	if row.Freezes != "" {
-		for _, host := range on {
-			o.thawAtPowerCut(host, row.Freezes)
+	for _, x := range targets {
+		if x.Freezes != "" {
+			for _, host := range x.hosts {
+				o.thawAtPowerCut(host, x.Freezes)
+			}
 		}
+		o.run(x.Do, x.hosts...)
 	}
-	o.run(row.Do, on...)
 	o.run("SERVING="+serving+" SPARE="+spare+"\n"+row.Then, spare)
 	if row.PowerCut {
 		o.must(o.lab.Crash(o.reference))
 		o.must(o.lab.Crash(serving))
 	}
 	begun := o.now()
-	o.watch(begun+o.lag()+steady, func() bool { return false })
+	defer o.watchStability(row.Stability)()
+	defer o.apply(row.Load)()
+	if o.service.Stateless && !row.FollowsTraffic {
+		o.compare(o.nodes)
+		defer o.compare(nil)
+	}
+	o.watch(begun+max(o.lag()+steady, row.Lasts), func() bool { return false })
+	if o.owes() {
+		o.watch(o.now()+o.toBestNode(), func() bool { return !o.owes() })
+	}
 	if limit := o.lag() + servedWithin; row.FailsOver && !o.watch(begun+limit, func() bool { return o.always(o.end-steady, o.end, served) }) {
 		o.t.Errorf("no other node served the client within %v", limit)
 	}
@@ -167,11 +210,13 @@ func (o *observer) strike(row Row, on []string) (ready bool) {
 }
 
 // undo repairs the fault, and reports whether the cluster has become ready again.
-func (o *observer) undo(row Row, on []string) (ready bool) {
-	if row.PowerCut || row.Freezes != "" {
-		o.powerOn(on)
+func (o *observer) undo(targets []target) (ready bool) {
+	for _, x := range targets {
+		if x.PowerCut || x.Freezes != "" {
+			o.powerOn(x.hosts)
+		}
+		o.run(x.Undo, x.hosts...)
 	}
-	o.run(row.Undo, on...)
 	o.undone = o.now()
 	ready = o.watch(o.undone+greenWithin, func() bool {
 		healthy := o.healthy(steady)

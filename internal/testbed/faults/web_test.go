@@ -11,10 +11,21 @@ import (
 	"linuxha/internal/testbed/tier"
 )
 
-var soakTime = flag.Duration("soak", 20*time.Minute, "how long TestHealthySite runs")
+var (
+	soakTime  = flag.Duration("soak", 20*time.Minute, "how long TestHealthySite runs")
+	firstSeed = flag.Uint64("seed", 1, "the first seed of TestRandomWebPairs")
+	pairCount = flag.Uint64("pairs", 30, "how many seeds TestRandomWebPairs runs")
+)
 
 // sample is the part of the table that CI runs.
 var sample = []string{"typo-and-restart.all.vrrp", "backend-hangs.all.vrrp", "port-closed.spare.fence"}
+
+// fixedPairs run in CI: a site that fails everywhere must not hide the failure of another.
+var fixedPairs = []string{
+	"maintenance-page.all,php-stopped.serving.vrrp",
+	"php-stopped.all,backend-down.serving.haproxy",
+	"backend-down.all,php-stopped.serving.fence",
+}
 
 func eachCase(visit func(name string, row faults.Row, place faults.Place, takeover faults.Takeover)) {
 	for _, row := range webFaults {
@@ -40,6 +51,54 @@ func TestWebFaults(t *testing.T) {
 	})
 }
 
+func TestWebPairs(t *testing.T) {
+	tier.CI(t)
+	service, pairs := site(t), faults.Pairs(webFaults)
+	for _, name := range fixedPairs {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			i := slices.IndexFunc(pairs, func(p faults.Pair) bool { return p.String() == name })
+			if i < 0 {
+				t.Fatal("the table has no such pair")
+			}
+			faults.RunPair(t, service, pairs[i])
+		})
+	}
+}
+
+func TestRandomWebPairs(t *testing.T) {
+	tier.Release(t)
+	service := site(t)
+	for seed := *firstSeed; seed < *firstSeed+*pairCount; seed++ {
+		pair := faults.RandomPair(webFaults, seed)
+		t.Run(fmt.Sprintf("%d,%v", seed, pair), func(t *testing.T) {
+			t.Parallel()
+			faults.RunPair(t, service, pair)
+		})
+	}
+}
+
+func TestLongOverload(t *testing.T) {
+	tier.Release(t)
+	runWithEachTakeover(t, overload(5*time.Minute))
+}
+
+func TestTwentySharedFaults(t *testing.T) {
+	tier.Release(t)
+	runWithEachTakeover(t, deployments(20))
+}
+
+func runWithEachTakeover(t *testing.T, row faults.Row) {
+	t.Parallel()
+	service := site(t)
+	for _, takeover := range row.With {
+		t.Run(string(takeover), func(t *testing.T) {
+			t.Parallel()
+			faults.Run(t, service, row, faults.All, takeover)
+		})
+	}
+}
+
 func TestHealthySite(t *testing.T) {
 	tier.Release(t)
 	service := site(t)
@@ -58,7 +117,7 @@ func TestTableIsComplete(t *testing.T) {
 		if cases == 0 {
 			t.Errorf("%s never runs", row.Name)
 		}
-		if cases == len(everywhere)*len(both) {
+		if cases >= len(everywhere)*len(both) {
 			full++
 		}
 		if row.Report != "" {
