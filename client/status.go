@@ -152,10 +152,12 @@ type Instance struct {
 	Unhealthy string `json:"unhealthy,omitempty"` // why a health check fails
 	Paused    bool   `json:"paused,omitempty"`    // the guest is paused, by an administrator or for an overdue handover
 	Unwatched string `json:"unwatched,omitempty"` // why only the guest's process is watched
+
+	// ServesInPart: Failed is FailedCheck, but the instance still serves another site, or is only overloaded.
+	ServesInPart bool `json:"serves_in_part,omitempty"`
 }
 
-// FailedCheck is Instance.Failed if a health check fails, but no operation has. An instance that
-// still serves another site has only Unhealthy.
+// FailedCheck is Instance.Failed if a health check fails, but no operation has.
 const FailedCheck = "check"
 
 // FailedHandover is Instance.Failed while a migration that has not failed yet keeps a guest paused for too long.
