@@ -17,6 +17,7 @@ type HostQuestion struct {
 
 	Unit *UnitQuestion `json:"unit,omitempty"`
 	Log  *LogQuestion  `json:"log,omitempty"`
+	Disk *DiskQuestion `json:"disk,omitempty"`
 
 	Handover *HandoverQuestion `json:"handover,omitempty"`
 
@@ -37,6 +38,7 @@ type HostView struct {
 	Journal    *Journal          `json:"journal,omitempty"`
 	Log        *LogPart          `json:"log,omitempty"`
 	Unit       *UnitFacts        `json:"unit,omitempty"`
+	Disk       *DiskAnswer       `json:"disk,omitempty"`
 	Tiebreaker *TiebreakerTest   `json:"tiebreaker,omitempty"`
 	SBDRuns    *bool             `json:"sbd_runs,omitempty"`
 	Reloaded   *Reloaded         `json:"reloaded,omitempty"`

@@ -34,6 +34,7 @@ type agreedResource struct {
 	// These as they are under no condition.
 	managed  bool // and not in maintenance, unless with its node
 	priority int
+	data     string        // the meta attribute
 	probed   bool          // by its peers
 	drain    time.Duration // of its health port
 	unfences bool          // a fence device: nodes need its "on" before they may run what requires that
@@ -136,6 +137,7 @@ func (a *agreement) add(path []*Resource) {
 	if _, known := a.resources[r.ID]; !known {
 		says := a.Resource(path)
 		x := agreedResource{Ownership: says.Ownership, priority: says.Priority, probed: says.PeerProbes, drain: says.HealthPortDrain, unfences: says.ProvidesUnfencing, service: a.serve(path, says)}
+		x.data = says.Data
 		x.managed = says.Managed && !says.Maintenance && !a.maintenance
 		if a.format < FormatOwnership {
 			x.Ownership = a.ownedByFormat1(path)

@@ -183,6 +183,8 @@ func (a *applier) command(c *Command) *Rejection {
 		return a.tiebreaker(c.Tiebreaker)
 	case c.GuestDisks != nil:
 		return a.guestDisks(c.GuestDisks)
+	case c.Storage != nil:
+		return a.recordStorage(c.Storage)
 	case c.RuledMaintenance != nil:
 		return a.ruledMaintenance(c.RuledMaintenance)
 	case c.Called != nil:
@@ -207,7 +209,7 @@ func (c *Command) members() int {
 		c.Config != nil, c.Grant != nil, c.Release != nil, c.History != nil, c.Forget != nil, c.Attribute != nil,
 		c.Fence != nil, c.FenceDone != nil, c.Ticket != nil, c.TicketAttribute != nil, c.Token != nil, c.Move != nil, c.MoveDone != nil,
 		c.Transition != nil, c.Event != nil, c.Device != nil, c.Format != nil, c.Block != nil, c.Stop != nil, c.Replication != nil, c.Tiebreaker != nil,
-		c.GuestDisks != nil, c.Guard != nil, c.Turn != nil, c.Rollout != nil, c.RuledMaintenance != nil,
+		c.GuestDisks != nil, c.Guard != nil, c.Turn != nil, c.Rollout != nil, c.RuledMaintenance != nil, c.Storage != nil,
 	} {
 		if set {
 			n++
@@ -291,6 +293,7 @@ func (a *applier) config(c *ConfigChange) *Rejection {
 	a.redefined(&old)
 	a.removed(&old)
 	a.keepDRBDFences(&old)
+	a.dropStorageOfRemoved()
 	a.noteSuccessions(&old)
 	a.noteRemovals(&old)
 	a.devicesChanged(&old)

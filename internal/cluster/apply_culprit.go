@@ -131,6 +131,7 @@ func (c *Culprit) Text() string {
 // cleanedUp acquits what people have cleaned up, once no failure to stop is left.
 func (a *applier) cleanedUp(c *HistoryForget) {
 	a.cleanUpDevice(c.Resource)
+	a.cleanUpStorage(c)
 	a.cleanUpReports(c.Resource)
 	for _, known := range a.s.Culprits {
 		left := slices.ContainsFunc(a.s.Members, func(m Member) bool { return !m.Off() && m.CannotStop(known.Resource) })

@@ -87,6 +87,7 @@ type Command struct {
 	Turn             *Turn             `json:"turn,omitempty"`              // format 18
 	Rollout          *RolloutStep      `json:"rollout,omitempty"`           // format 18
 	RuledMaintenance *RuledMaintenance `json:"ruled_maintenance,omitempty"` // format 18
+	Storage          *StorageRecord    `json:"storage,omitempty"`           // format 18
 }
 
 // Init begins a cluster.

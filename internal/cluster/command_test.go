@@ -20,7 +20,7 @@ var commandFormats = map[string]int{
 
 	"Replication": 16, "Tiebreaker": 16, "GuestDisks": 17, "Gate": 17,
 
-	"RuledMaintenance": 18,
+	"RuledMaintenance": 18, "Storage": 18,
 }
 
 // forEachKind runs a subtest for each member of Command, with a command that has only that member.

@@ -82,6 +82,7 @@ const (
 	FormatSuccessions       = 18 // a grant names the resources that may replace its removed one
 	FormatMaintenanceProbes = 18 // probes follow a maintenance that a rule ends, and also if they are disabled
 	FormatDRBDFences        = 18 // DRBD's fence constraint outlasts the removal of its resource
+	FormatStorage           = 18 // the file systems and accounts with which a resource last served
 
 	FormatGuard = 18 // the leader decides each planned stop, and Apply only records it
 )
@@ -147,6 +148,8 @@ func (c *Command) Needs() (format int, refusal string) {
 		return FormatGuard, upgradeFirst
 	case c.Reboot != nil:
 		return FormatReboot, upgradeFirst
+	case c.Storage != nil:
+		return FormatStorage, upgradeFirst
 	case c.RuledMaintenance != nil:
 		return FormatMaintenanceProbes, upgradeFirst
 	case c.Applied != nil:

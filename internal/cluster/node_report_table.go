@@ -18,6 +18,8 @@ var (
 	unrecordedReport = declareReport("#disks-unrecorded-", flagCodec, causesPlan) // ResourceCondition.DisksUnrecorded
 	definitionReport = declareReport("#vm-", jsonCodec[VMDefinition](), causesPlan)
 
+	storageReport = declareReport("#private-#storage-", jsonCodec[StorageReport](), noPlan)
+
 	copyFaultReport = declareReport("#copy-", jsonCodec[replication.Faults](), causesPlan)
 	copyLagReport   = declareReport("#lag-", textCodec, causesPlan)
 	copySlotsReport = declareReport("#slots-", textCodec, causesPlan)

@@ -42,6 +42,8 @@ type State struct {
 	RuledMaintenance  RuledMaintenance `json:"ruled_maintenance,omitzero"`    // format 18
 	RemovedDRBDFences []DRBDFence      `json:"removed_drbd_fences,omitempty"` // oldest first (format 18)
 
+	Storage []StorageRecord `json:"storage,omitempty"` // format 18
+
 	Tiebreaker *Tiebreaker `json:"tiebreaker,omitempty"` // nil: none is active (format 16)
 
 	Stop *ClusterStop `json:"stop,omitempty"` // the whole cluster stops, or has stopped (format 3)

@@ -116,7 +116,7 @@ func (c *Core) carryOutCommands(p proposal) *event.Refusal {
 			if refusal := c.leftAlone(); refusal != nil && x.Stop.Step == cluster.StopAsked {
 				return refusal
 			}
-		case x.Outbox != nil, x.GuestDisks != nil:
+		case x.Outbox != nil, x.GuestDisks != nil, x.Storage != nil:
 		case x.Gate != nil && x.Gate.Incarnation == p.from && x.Gate.State != cluster.GateRevoked:
 		case x.Replication != nil && x.Replication.Doubt == "" && x.Replication.From == p.from:
 		case c.state.Stop != nil && x.Stop == nil && x.Forget == nil && x.Event == nil && x.Attribute == nil:

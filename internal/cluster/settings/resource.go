@@ -77,6 +77,8 @@ var (
 		Meaning: "It moves by live migration, which its agent must support."})
 	allowUnhealthy = newFlag(MetaAttributes, false, Option{Name: "allow-unhealthy-nodes", By: Scheduler,
 		Meaning: "It stays on nodes whose health is bad (`node_health_strategy`)."})
+	Data = newText(MetaAttributes, Option{Name: "data", Fixed: true, By: Core, Default: "unknown",
+		Meaning: "The directories with its data, separated by spaces. It starts only if they are on the shared storage that last served. `none`: its files need not follow it to another node."})
 	Provides = newText(MetaAttributes, Option{Name: "provides", By: Both, Default: "from the agent's metadata",
 		Meaning: "For a fence device: `unfencing` means that a node must be unfenced by it before it runs resources that require unfencing."})
 )
@@ -156,6 +158,7 @@ type Resource struct {
 	AllowMigrate       bool
 	AllowUnhealthy     bool
 	ProvidesUnfencing  bool
+	Data               string
 
 	CloneMax        int // -1: one for each node
 	CloneNodeMax    int
@@ -204,7 +207,7 @@ func ReadResource(v Values, sort Sort) *Resource {
 		CloneMax: CloneMax.of(v), CloneNodeMax: CloneNodeMax.of(v), CloneMin: cloneMin.of(v),
 		Interleave: interleave.of(v), Ordered: Ordered.of(v), Collocated: collocated.of(v), Notify: notify.of(v),
 		Promotable: Promotable.of(v), Stateless: Stateless.of(v), PromotedNodeMax: promotedNodeMax.of(v), PeerProbes: peerProbes.of(v),
-		HealthPortDrain: healthPortDrain.of(v),
+		HealthPortDrain: healthPortDrain.of(v), Data: v[Data.Name],
 
 		RemoteNode: v[RemoteNode.Name], Container: v[Container.Name], AttributeTarget: v[attributeTarget.Name],
 	}

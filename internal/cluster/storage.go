@@ -1,0 +1,154 @@
+package cluster
+
+import (
+	"slices"
+	"strings"
+
+	"linuxha/internal/cluster/settings"
+)
+
+// NoData is the value of the meta attribute data for a resource whose files need not follow it.
+const NoData = "none"
+
+// StorageReport is what a node has found out about the storage of a primitive.
+type StorageReport struct {
+	Mounted bool `json:"mounted,omitempty"` // the cluster has its exclusive disk mounted here
+	// Stray is where that disk is mounted here, although the cluster has not mounted it.
+	Stray string `json:"stray,omitempty"`
+	// Fstab is the mount point of a line in /etc/fstab that mounts that disk automatically.
+	Fstab string `json:"fstab,omitempty"`
+
+	// On the node that runs the primitive:
+	Full      []string `json:"full,omitempty"`       // mount points
+	ReadOnly  []string `json:"read_only,omitempty"`  // mount points that are meant to be writable
+	Unshared  []string `json:"unshared,omitempty"`   // declared data directories that no other node has
+	LocalData []string `json:"local_data,omitempty"` // undeclared ones
+
+	// On a spare. If it could not use the storage, it reports the primitive as unprepared instead.
+	Verified   bool   `json:"verified,omitempty"`
+	Unverified string `json:"unverified,omitempty"` // the reason
+}
+
+// StorageOn returns what m has reported of a primitive's storage.
+func StorageOn(m *Member, id string) StorageReport { return storageReport.Get(m, id) }
+
+// WithStorageReport returns the primitives for which m has one.
+func WithStorageReport(m *Member) []string { return storageReport.keys(m) }
+
+// SetStorageReports returns the commands after which m has these reports and no others.
+func SetStorageReports(m *Member, reports map[string]StorageReport) []Command {
+	return storageReport.replace(m, reports)
+}
+
+// DiskIsFull reports whether m has no space left for a primitive or for the rest of its service.
+// Only storage that follows the service counts, so a move would not help.
+func DiskIsFull(s *State, m *Member, id string) bool {
+	v := s.Agreed().ServiceOf(id)
+	if v == nil || m == nil {
+		return false
+	}
+	return slices.ContainsFunc(v.Parts, func(part string) bool { return StorageOn(m, part).Full != nil })
+}
+
+// MountedOn returns the online nodes on which the cluster has a primitive's exclusive disk mounted.
+func MountedOn(s *State, id string) (nodes []string) {
+	for i := range s.Members {
+		if m := &s.Members[i]; m.State == NodeOnline && m.MayRun(id) && StorageOn(m, id).Mounted {
+			nodes = append(nodes, m.Name)
+		}
+	}
+	return nodes
+}
+
+// IsMountAgent reports whether an agent mounts a file system.
+func IsMountAgent(a Agent) bool {
+	return a.Class == "ocf" && a.Type == "Filesystem" || a.MayBeUnit() && strings.HasSuffix(a.Type, ".mount")
+}
+
+// InspectsStorage reports whether a primitive's files, if it has any, must follow it to another node.
+func InspectsStorage(s *State, id string) bool {
+	r := s.Agreed().resources[id]
+	return r.service != nil && r.service.Kind != Clone && r.Unique && r.data != NoData
+}
+
+// DataDirectories returns those in a primitive's meta attribute data. Only services inherit them from
+// a group, because its other members may be the ones that provide them.
+func DataDirectories(s *State, id string) (directories []string) {
+	value := s.Agreed().resources[id].data
+	if value == "" {
+		return nil
+	}
+	r := s.Config.FindResource(id)
+	agent, _ := s.Config.FenceParams(r)
+	if IsMountAgent(agent) || !agent.MayBeUnit() && Value(r.Meta, settings.Data.Name) == "" {
+		return nil
+	}
+	for word := range strings.FieldsSeq(value) {
+		if strings.HasPrefix(word, "/") { // the configuration's check reports others
+			directories = append(directories, word)
+		}
+	}
+	return directories
+}
+
+// StorageRecord is the storage with which a primitive last served. It outlasts that node.
+type StorageRecord struct {
+	Resource string `json:"resource"`
+	// FileSystems has the identity of each data directory, and under "" that of a mount's device.
+	FileSystems map[string]string `json:"file_systems,omitempty"`
+	// Accounts has the IDs of the data's owners, by "user NAME" or "group NAME".
+	Accounts map[string]string `json:"accounts,omitempty"`
+	// MountedTwice is a node that had the disk mounted at the same time as another one. As a command,
+	// a record with it changes nothing else.
+	MountedTwice string `json:"mounted_twice,omitempty"`
+}
+
+// StorageRecordOf returns the record of a primitive, which may be empty.
+func StorageRecordOf(s *State, id string) StorageRecord {
+	for _, r := range s.Storage {
+		if r.Resource == id {
+			return r
+		}
+	}
+	return StorageRecord{Resource: id}
+}
+
+func (a *applier) recordStorage(c *StorageRecord) *Rejection {
+	if a.s.Config.FindResource(c.Resource) == nil {
+		return reject(RefusedNotFound, "there is no resource %s", c.Resource)
+	}
+	r := StorageRecordOf(a.s, c.Resource)
+	if c.MountedTwice != "" {
+		r.MountedTwice = c.MountedTwice
+	} else {
+		r.FileSystems, r.Accounts = c.FileSystems, c.Accounts
+	}
+	a.dropStorage(func(old StorageRecord) bool { return old.Resource == r.Resource })
+	a.s.Storage = append(a.s.Storage, r)
+	return nil
+}
+
+func (a *applier) dropStorage(drop func(StorageRecord) bool) {
+	a.s.Storage = slices.DeleteFunc(slices.Clone(a.s.Storage), drop)
+}
+
+func (a *applier) dropStorageOfRemoved() {
+	a.dropStorage(func(r StorageRecord) bool { return a.s.Config.FindResource(r.Resource) == nil })
+}
+
+// cleanUpStorage acknowledges a double mount, and lets a service that is down start with other storage.
+// One that serves keeps its record, or a routine cleanup would leave the next failover unguarded.
+func (a *applier) cleanUpStorage(c *HistoryForget) {
+	if !c.Failcount {
+		return // a probe accepts nothing
+	}
+	a.dropStorage(func(r StorageRecord) bool {
+		serves := a.s.Facts.Service(a.s.Agreed().ServiceOf(r.Resource)).Serving()
+		return matchesResource(r.Resource, c.Resource) && !serves
+	})
+	for i := range a.s.Storage { // dropStorage has copied them
+		if r := &a.s.Storage[i]; matchesResource(r.Resource, c.Resource) {
+			r.MountedTwice = ""
+		}
+	}
+}
