@@ -28,7 +28,8 @@ func (s Spec) disks() (paths []string) {
 // diskArray is the disks of DiskStore. Each node has a loop device of its own for each disk, and so
 // a page cache of its own: a common device would hide a missing O_DIRECT.
 type diskArray struct {
-	devices map[string][]*loopDevice // by node
+	devices map[string][]*loopDevice          // by node
+	data    map[string]map[string]*loopDevice // those of Spec.DataDisk, by node and its path
 
 	mu      sync.Mutex // guards what follows
 	running bool
@@ -50,13 +51,18 @@ func newDiskArray(spec Spec, dir directory) (*diskArray, error) {
 			a.devices[NodeName(n)] = append(a.devices[NodeName(n)], device)
 		}
 	}
-	return a, nil
+	a.data = map[string]map[string]*loopDevice{}
+	return a, a.attachDataDisks(spec, dir)
 }
 
-// devicesOf lists the machine's paths of a host's disks.
-func (a *diskArray) devicesOf(host string) (paths []string) {
-	for _, device := range a.devices[host] {
-		paths = append(paths, device.Name())
+// devicesOf returns the machine's paths of a host's disks, by the host's.
+func (a *diskArray) devicesOf(host string) map[string]string {
+	paths := map[string]string{}
+	for i, device := range a.devices[host] {
+		paths[TiebreakerDisk(i+1)] = device.Name()
+	}
+	for path, device := range a.data[host] {
+		paths[path] = device.Name()
 	}
 	return paths
 }
@@ -84,6 +90,11 @@ func (a *diskArray) cutFrom(host string) []int {
 }
 
 func (a *diskArray) close() {
+	for _, devices := range a.data {
+		for _, device := range devices {
+			device.Close()
+		}
+	}
 	for _, devices := range a.devices {
 		for _, device := range devices {
 			device.Close()

@@ -45,8 +45,8 @@ type initSpec struct {
 	// OwnProgram: ha is a file on the host's disk, which a package can replace and whose
 	// pages no other host keeps in memory.
 	OwnProgram bool `json:"own_program"`
-	// Disks are the machine's devices that the host sees as the tie-breaker's disks.
-	Disks []string `json:"disks,omitempty"`
+	// Disks are the machine's devices that the host has, by its own paths.
+	Disks map[string]string `json:"disks,omitempty"`
 	// Store is what the host serves instead of running the daemon.
 	Store Store `json:"store,omitempty"`
 }

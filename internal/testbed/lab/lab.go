@@ -108,6 +108,8 @@ type Spec struct {
 	Tiebreaker Store `json:"tiebreaker,omitempty"`
 	// Disks is the number of shared disks of DiskStore; 0: one.
 	Disks int `json:"disks,omitempty"`
+	// DataDisk is the size of SharedDevice and LocalDevice, in MiB; 0: nodes have neither.
+	DataDisk int `json:"data_disk,omitempty"`
 	// FenceDevice: a cluster with a tie-breaker has the fence device, too. FenceTime implies it.
 	FenceDevice bool `json:"fence_device,omitempty"`
 	// NoFenceDevice: a cluster made here does not use it.

@@ -73,7 +73,7 @@ func (d *loopDevice) connect(connected bool) error {
 
 // removeLoopDevices removes the detached devices that a lab with that Spec leaves.
 func removeLoopDevices(spec Spec) {
-	if spec.Tiebreaker != DiskStore {
+	if spec.Tiebreaker != DiskStore && spec.DataDisk == 0 {
 		return
 	}
 	control, err := os.Open(loopControl)

@@ -164,8 +164,8 @@ func (m *mounter) deviceFiles(spec initSpec, dir hostDirectory) {
 		m.write(filepath.Join(dev, name), "", 0o666)
 		m.bind("/dev/"+name, filepath.Join(dev, name))
 	}
-	for i, device := range spec.Disks {
-		path := dev + strings.TrimPrefix(TiebreakerDisk(i+1), "/dev")
+	for name, device := range spec.Disks {
+		path := dev + strings.TrimPrefix(name, "/dev")
 		m.write(path, "", 0o600)
 		m.bind(device, path)
 	}
