@@ -22,6 +22,7 @@ import (
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/agent/records"
 	"linuxha/internal/agent/said"
+	"linuxha/internal/agent/storage"
 	"linuxha/internal/agent/systemd"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
@@ -80,6 +81,9 @@ type Options struct {
 	// HoldFiles keeps the files of a resource complete during its start; may be nil.
 	HoldFiles func(ctx context.Context, resource string) (release func(), err error)
 
+	// State returns the replicated state; may be nil.
+	State func() *cluster.State
+
 	Log *slog.Logger // nil is slog.Default(); it never gets values of parameters
 }
 
@@ -93,6 +97,7 @@ type Runner struct {
 	orphans   []event.Operation
 	builtins  map[cluster.Agent]plugin.Agent
 	systemd   *systemd.Agent
+	storage   *storage.Inspector
 	metadata  metadataCache
 	validated sync.Map      // of verdict, by resource
 	learnt    atomic.Uint64 // revision of the configuration whose agents are known
@@ -127,6 +132,7 @@ func New(o Options) (*Runner, error) {
 		r.Close()
 		return nil, fmt.Errorf("prepare to run agents: %w", err)
 	}
+	r.storage = r.newInspector()
 	if gone {
 		if err := r.findLeft(); err != nil {
 			r.Close()
@@ -363,6 +369,9 @@ func (r *Runner) Close() {
 	for _, a := range r.builtins {
 		a.Close()
 	}
+	if r.storage != nil {
+		r.storage.Close()
+	}
 	if r.systemd != nil {
 		r.systemd.Close()
 	}
@@ -378,7 +387,7 @@ func (r *Runner) perform(ctx context.Context, op event.Operation, record *record
 	op.Params = params
 	var result event.Result
 	if r.o.Checks == nil || record.Test {
-		result = r.carryOut(ctx, op, record)
+		result = r.carryOutWithFiles(ctx, op, record)
 	} else {
 		result = r.carryOutChecked(ctx, op, record)
 	}

@@ -15,7 +15,7 @@ func (r *Runner) ReloadUnit(ctx context.Context, agent cluster.Agent) (reloaded 
 	return r.systemd.ReloadIfActive(ctx, agent.Type)
 }
 
-// carryOutWithFiles is carryOut that lets no start see a part of a push.
+// carryOutWithFiles is carryOut that lets no start see a part of a push, or the wrong storage.
 func (r *Runner) carryOutWithFiles(ctx context.Context, op event.Operation, record *record) event.Result {
 	if op.Action == "start" && r.o.HoldFiles != nil {
 		release, err := r.o.HoldFiles(ctx, op.Resource)
@@ -24,5 +24,5 @@ func (r *Runner) carryOutWithFiles(ctx context.Context, op event.Operation, reco
 		}
 		defer release()
 	}
-	return r.carryOut(ctx, op, record)
+	return r.storage.Around(ctx, op, func() event.Result { return r.carryOut(ctx, op, record) })
 }

@@ -29,9 +29,14 @@ func operationOf(use cluster.AgentUse, action string) (op event.Operation, err e
 	return op, err
 }
 
-// Prepare reports what would keep a built-in agent, a systemd unit or an OCF agent with a harmless
-// validation from starting a resource here.
+// Prepare reports what would keep a resource from starting here.
 func (r *Runner) Prepare(ctx context.Context, use cluster.AgentUse) []cluster.AgentProblem {
+	return append(r.prepareAgent(ctx, use), r.storage.Prepare(ctx, use)...)
+}
+
+// prepareAgent reports what would keep a built-in agent, a systemd unit or an OCF agent with a harmless
+// validation from starting a resource here.
+func (r *Runner) prepareAgent(ctx context.Context, use cluster.AgentUse) []cluster.AgentProblem {
 	if v, harmless := validations[use.Agent]; harmless {
 		return r.validate(ctx, use, v)
 	}

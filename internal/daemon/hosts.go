@@ -96,6 +96,8 @@ func (d *Daemon) answerHost(ctx context.Context, q client.HostQuestion) *client.
 		v.Log, err = d.readLog(ctx, q.Log)
 	case q.Unit != nil:
 		v.Unit, err = d.answerUnit(ctx, q.By, q.Unit)
+	case q.Disk != nil:
+		v.Disk, err = d.answerDisk(ctx, q.Disk)
 	case q.Handover != nil:
 		v.Handover, err = d.answerHandover(ctx, q.By, q.Handover)
 	case q.Tiebreaker != nil:

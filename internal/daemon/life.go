@@ -159,6 +159,7 @@ func (l *life) run(ctx context.Context, restarted bool) (_ *event.Exit, err erro
 		Secrets:    func(purpose string) [][32]byte { return d.credentials.ring().Derive(purpose) },
 		Configured: func(id string) bool { state, _ := d.State(); return state.Config.FindResource(id) != nil },
 		Granted:    d.granted,
+		State:      func() *cluster.State { state, _ := d.State(); return state },
 		Revoked:    d.revoked,
 		Reports:    d.replicaReports,
 		DialTarget: l.relay.Dial,
@@ -186,6 +187,7 @@ func (l *life) run(ctx context.Context, restarted bool) (_ *event.Exit, err erro
 	l.working.Go(l.followChecks)
 	l.working.Go(l.followClaims)
 	l.working.Go(l.publishReports)
+	l.working.Go(l.watchStorage)
 	l.working.Go(func() { l.gates.Run(l.ended) })
 	l.working.Go(l.runTickler)
 	l.working.Go(l.announceAfterSurvivors)

@@ -91,6 +91,7 @@ func (l *life) reportChanges(state *cluster.State, m *cluster.Member) []cluster.
 		l.gatewayChanges(m),
 		l.conditionChanges(state, m),
 		l.definitionChanges(m),
+		l.runner.Storage().Reports(state, m),
 	)
 }
 

@@ -34,6 +34,9 @@ func (d *Daemon) answerUnit(ctx context.Context, by string, q *client.UnitQuesti
 	}
 	facts := &client.UnitFacts{Installed: s.Loaded, Active: s.Active, Enabled: s.Enabled, Listens: s.Listens}
 	facts.ConfigDirectory = sites.ConfigDirectory(s.Command)
+	if err := l.findData(ctx, q, facts); err != nil {
+		return nil, err
+	}
 	if q.Address == "" && !q.OwnAddress {
 		return facts, nil
 	}

@@ -1,0 +1,17 @@
+package agent
+
+import (
+	"linuxha/internal/agent/storage"
+	"linuxha/internal/cluster"
+)
+
+// Storage returns the inspector of this node's mounts and data directories.
+func (r *Runner) Storage() *storage.Inspector { return r.storage }
+
+func (r *Runner) newInspector() *storage.Inspector {
+	state := r.o.State
+	if state == nil {
+		state = func() *cluster.State { return &cluster.State{} }
+	}
+	return storage.New(storage.Host{Node: r.o.Node, State: state, Footprint: r.systemd.Footprint, Manages: r.manages, Log: r.o.Log})
+}

@@ -1,0 +1,248 @@
+package storage
+
+import (
+	"cmp"
+	"context"
+	"log/slog"
+	"maps"
+	"reflect"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"linuxha/internal/agent/sites"
+	"linuxha/internal/agent/systemd"
+	"linuxha/internal/cluster"
+)
+
+const (
+	// inspectionTime bounds the wait for one inspection.
+	inspectionTime = 3 * time.Second
+	// diskPause is the time between two inspections that read from a device.
+	diskPause = 7 * time.Second
+	// maxSearchPause bounds the time between two searches for undeclared data, which doubles from a unit's start.
+	maxSearchPause = 5 * time.Minute
+)
+
+// Host is what an Inspector needs of its node.
+type Host struct {
+	Node      string
+	State     func() *cluster.State
+	Footprint func(ctx context.Context, unit string) (systemd.Footprint, error)
+	Manages   func(cluster.AgentUse) bool // the cluster has started or found it here
+	Log       *slog.Logger
+}
+
+// Inspector watches the storage of a node's resources, and guards their starts and stops.
+type Inspector struct {
+	host    Host
+	workers pool
+	layout  atomic.Pointer[layout]
+	starts  atomic.Uint64
+
+	// turn is held during a routine inspection, which would keep a file system busy during its stop.
+	turn sync.Mutex
+
+	mu           sync.Mutex // guards the fields below
+	watched      map[string]watch
+	changing     map[string]bool // resources that are starting or stopping
+	unmounting   int
+	mountedTwice map[string]bool // until the cluster has recorded it
+}
+
+// watch is what is known of a subject since its last start or stop.
+type watch struct {
+	findings
+	held                  bool
+	revision              uint64
+	since, read, searched time.Time
+}
+
+// New returns an Inspector, which starts no process until there is something to inspect.
+func New(h Host) *Inspector {
+	return &Inspector{host: h, watched: map[string]watch{}, changing: map[string]bool{}, mountedTwice: map[string]bool{}}
+}
+
+// Close ends the idle worker.
+func (i *Inspector) Close() { i.workers.close() }
+
+// footprint is zero if the agent is no unit, or systemd does not answer.
+func (i *Inspector) footprint(ctx context.Context, agent cluster.Agent) (u systemd.Footprint) {
+	if agent.MayBeUnit() {
+		ctx, cancel := context.WithTimeout(ctx, inspectionTime)
+		defer cancel()
+		u, _ = i.host.Footprint(ctx, agent.Type)
+	}
+	return u
+}
+
+// Refresh runs the inspections that are due, and reports whether a result has changed.
+func (i *Inspector) Refresh(ctx context.Context) (changed bool) {
+	for _, s := range i.layoutOf(ctx, i.host.State()).subjects {
+		before, after := i.refresh(ctx, s.Resource, diskPause)
+		changed = changed || !reflect.DeepEqual(before, after)
+	}
+	return changed
+}
+
+// refresh inspects one resource. It reads from its device unless it has done so within maxAge.
+func (i *Inspector) refresh(ctx context.Context, id string, maxAge time.Duration) (before, after findings) {
+	i.turn.Lock()
+	defer i.turn.Unlock()
+	state := i.host.State()
+	t, found := i.layoutOf(ctx, state).task(state, id)
+	m := state.Member(i.host.Node)
+	i.mu.Lock()
+	w, paused := i.watched[id], i.changing[id] || i.unmounting > 0
+	i.mu.Unlock()
+	if before = w.findings; !found || m == nil || paused {
+		return before, before
+	}
+	if held := i.host.Manages(t.use.AgentUse); held != w.held || w.revision != state.Revision {
+		w = watch{held: held, revision: state.Revision, since: time.Now()}
+	}
+	ctx, cancel := context.WithTimeout(ctx, inspectionTime)
+	defer cancel()
+	due := time.Since(w.read) >= maxAge
+	if due {
+		w.read = time.Now()
+	}
+	switch {
+	case w.held:
+		t.Identify = due && t.usesStorage()
+		i.inspectHeld(ctx, t, &w)
+	case due && t.usesStorage() && !state.IsWitness(m):
+		i.inspectSpare(ctx, t, &w)
+	}
+	i.mu.Lock()
+	defer i.mu.Unlock()
+	if due && (w.Mounted || w.Stray != "") && i.mountedElsewhere(state, t) && i.mountedElsewhere(i.host.State(), t) {
+		i.mountedTwice[id] = w.Record.FileSystems == nil || maps.Equal(w.Record.FileSystems, t.Record.FileSystems)
+	}
+	if m.HistoryOf(id) == nil || m.MayRun(id) || i.host.Manages(t.use.AgentUse) {
+		w.Stray = "" // a probe is about to find it, or has just done so
+	}
+	i.watched[id] = w
+	return before, w.findings
+}
+
+// inspectHeld keeps the former findings while the storage hangs. A path check reports that.
+func (i *Inspector) inspectHeld(ctx context.Context, t task, w *watch) {
+	searchPause := min(max(w.searched.Sub(w.since), diskPause), maxSearchPause)
+	searchDue := t.mayHaveLocalData() && time.Since(w.searched) >= searchPause
+	if searchDue || t.Identify {
+		t.Unit = i.footprint(ctx, t.use.Agent)
+	}
+	if searchDue {
+		w.searched = time.Now()
+		t.FindData = !t.Unit.Started.IsZero() && sites.Recognize(t.Unit.Command) == nil
+	}
+	if ctx.Err() != nil || t.Mount == nil && t.Data == nil && !t.Identify && !t.FindData {
+		return
+	}
+	found, err := holderJob.run(ctx, &i.workers, t.Resource, t)
+	if err != nil {
+		return
+	}
+	if !t.Identify {
+		found.Record = w.Record
+	}
+	if !t.FindData {
+		found.LocalData = w.LocalData
+	}
+	w.findings = found
+}
+
+func (i *Inspector) inspectSpare(ctx context.Context, t task, w *watch) {
+	found, err := spareJob.run(ctx, &i.workers, t.Resource, t)
+	if err != nil {
+		w.Verified, w.Unverified = false, err.Error()
+		return
+	}
+	w.findings = found
+}
+
+// mountedElsewhere needs a recorded file system: without one, the other node may have another disk.
+func (i *Inspector) mountedElsewhere(state *cluster.State, t task) bool {
+	others := slices.DeleteFunc(cluster.MountedOn(state, t.Resource), func(node string) bool { return node == i.host.Node })
+	return len(others) > 0 && t.Record.FileSystems != nil
+}
+
+// Prepare reports why this node could not use the storage of a resource.
+func (i *Inspector) Prepare(ctx context.Context, use cluster.AgentUse) []cluster.AgentProblem {
+	state := i.host.State()
+	t, found := i.layoutOf(ctx, state).task(state, use.Resource)
+	if !found || t.use.Agent != use.Agent || t.Mount != nil && !slices.Equal(t.use.Params, use.Params) {
+		return i.prepareProposed(ctx, use)
+	}
+	if !t.usesStorage() {
+		return nil
+	}
+	_, now := i.refresh(ctx, use.Resource, 0)
+	if now.Obstacle == "" {
+		return nil
+	}
+	return []cluster.AgentProblem{{Resource: use.Resource, Text: now.Obstacle, Remark: true, Lacks: cluster.FromAdministrator}}
+}
+
+var fstabJob = newInspectionJob("fstab", (*inspection).checkFstab)
+
+// prepareProposed opens no device, because it does not know what would provide that.
+func (i *Inspector) prepareProposed(ctx context.Context, use cluster.AgentUse) []cluster.AgentProblem {
+	s := subject{Mount: i.mountOf(ctx, use.Resource, use.Agent, use.Params)}
+	if !use.New || !s.hasDisk() {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, inspectionTime)
+	defer cancel()
+	found, _ := fstabJob.run(ctx, &i.workers, use.Resource, task{subject: s})
+	if found.Fstab == "" {
+		return nil
+	}
+	return []cluster.AgentProblem{{Resource: use.Resource, Text: fstabObstacle(found.Fstab), Remark: true}}
+}
+
+// Reports returns the commands that bring this node's reports and records up to date. It does not block.
+func (i *Inspector) Reports(state *cluster.State, m *cluster.Member) (commands []cluster.Command) {
+	i.mu.Lock()
+	defer i.mu.Unlock()
+	reports := map[string]cluster.StorageReport{}
+	for _, id := range slices.Sorted(maps.Keys(i.watched)) {
+		w := i.watched[id]
+		if !cluster.InspectsStorage(state, id) {
+			delete(i.watched, id)
+			delete(i.mountedTwice, id)
+			continue
+		}
+		if !reflect.ValueOf(w.StorageReport).IsZero() {
+			reports[id] = w.StorageReport
+		}
+		if record := cmp.Or(i.doubleMount(state, id), w.newRecord(state, m)); record != nil && state.FormatInUse() >= cluster.FormatStorage {
+			commands = append(commands, cluster.Command{Storage: record})
+		}
+	}
+	return append(commands, cluster.SetStorageReports(m, reports)...)
+}
+
+func (i *Inspector) doubleMount(state *cluster.State, id string) *cluster.StorageRecord {
+	if !i.mountedTwice[id] || cluster.StorageRecordOf(state, id).MountedTwice != "" {
+		delete(i.mountedTwice, id)
+		return nil
+	}
+	return &cluster.StorageRecord{Resource: id, MountedTwice: i.host.Node}
+}
+
+// newRecord returns nil unless the whole service runs on m alone, with other storage than the recorded one.
+func (w watch) newRecord(state *cluster.State, m *cluster.Member) *cluster.StorageRecord {
+	id := w.Record.Resource
+	old := cluster.StorageRecordOf(state, id)
+	if id == "" || maps.Equal(old.FileSystems, w.Record.FileSystems) && maps.Equal(old.Accounts, w.Record.Accounts) {
+		return nil
+	}
+	alone := slices.Equal(state.ActiveOn(state.Config.FindResource(id)), []string{m.Name})
+	if !alone || !state.Facts.Service(state.Agreed().ServiceOf(id)).Serving() {
+		return nil
+	}
+	return &w.Record
+}

@@ -1,0 +1,112 @@
+package storage
+
+import (
+	"context"
+	"fmt"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+)
+
+func succeeded(r event.Result) bool {
+	return r.Status == cluster.StatusDone && r.Code == cluster.CodeOK
+}
+
+// Around runs an operation with the guards of its resource's storage.
+func (i *Inspector) Around(ctx context.Context, op event.Operation, run func() event.Result) event.Result {
+	probesMount := op.Action == "monitor" && op.Interval == 0 && cluster.IsMountAgent(op.Agent)
+	if op.Action != "start" && op.Action != "stop" && !probesMount || op.Agent == cluster.VirtualIPAgent {
+		return run()
+	}
+	state := i.host.State()
+	t, found := i.layoutOf(ctx, state).task(state, op.Resource)
+	if removed := state.Config.FindResource(op.Resource) == nil; !found && !removed {
+		return run()
+	}
+	if t.Mount == nil || !op.Agent.MayBeUnit() { // rules, or a change since the start, give it other parameters
+		t.Mount = i.mountOf(ctx, op.Resource, op.Agent, op.Params)
+	}
+	switch {
+	case !t.usesStorage():
+		return run()
+	case probesMount:
+		result := run()
+		if succeeded(result) { // the recovery would end a second mount before the next inspection
+			i.refresh(ctx, op.Resource, 0)
+		}
+		return result
+	}
+	former, done := i.beginChange(op.Resource, op.Action == "stop" && t.Mount != nil)
+	defer done()
+	switch {
+	case op.Action == "start":
+		return i.start(ctx, state, t, former, run)
+	case t.hasDisk():
+		return i.stop(ctx, t, run)
+	}
+	return run()
+}
+
+// beginChange suspends the inspections of a resource, or for an unmount all of them, and returns its last findings.
+func (i *Inspector) beginChange(id string, unmounts bool) (former findings, done func()) {
+	count := 0
+	if unmounts {
+		count = 1
+	}
+	i.turn.Lock()
+	defer i.turn.Unlock()
+	i.mu.Lock()
+	defer i.mu.Unlock()
+	i.changing[id] = true
+	i.unmounting += count
+	return i.watched[id].findings, func() {
+		i.mu.Lock()
+		defer i.mu.Unlock()
+		i.watched[id] = watch{}
+		delete(i.changing, id)
+		i.unmounting -= count
+	}
+}
+
+// start fails unless the storage is the one that last served.
+func (i *Inspector) start(ctx context.Context, state *cluster.State, t task, former findings, run func() event.Result) event.Result {
+	refusal := func(why string) event.Result { return event.Result{Code: cluster.CodeError, Reason: why} }
+	for _, id := range t.After { // a probe may have adopted it without a start
+		earlier, _ := i.layoutOf(ctx, state).task(state, id)
+		if !earlier.hasDisk() || !i.host.Manages(earlier.use.AgentUse) {
+			continue
+		}
+		if found := i.verify(ctx, state, earlier); found.Obstacle != "" {
+			return refusal(found.Obstacle)
+		}
+	}
+	found := i.verify(ctx, state, t)
+	if found.Obstacle != "" {
+		return refusal(found.Obstacle)
+	}
+	if found.Mounted && former.Stray != "" && t.Record.MountedTwice != "" {
+		return refusal(t.Mount.Device + " was mounted here while another node wrote to it; check it with fsck")
+	}
+	result := run()
+	if succeeded(result) && t.hasDisk() { // the device may only just have appeared
+		if found := i.verify(ctx, state, t); found.Obstacle != "" {
+			return refusal(found.Obstacle)
+		}
+	}
+	return result
+}
+
+func (i *Inspector) verify(ctx context.Context, state *cluster.State, t task) findings {
+	if t.Data == nil && t.Record.FileSystems[""] == "" {
+		return findings{}
+	}
+	// Several resources may verify one mount at once. The fail count limits the starts that hang.
+	found, err := startJob.run(ctx, &i.workers, fmt.Sprint(i.starts.Add(1)), t)
+	if err != nil {
+		found.Obstacle = fmt.Sprintf("cannot verify the storage of %s: %v", t.Resource, err)
+	}
+	if v := state.Agreed().ServiceOf(t.Resource); found.Foreign && v != nil {
+		found.Obstacle += "; to accept it, run 'ha resource cleanup " + v.ID + "'"
+	}
+	return found
+}

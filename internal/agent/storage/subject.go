@@ -1,0 +1,128 @@
+package storage
+
+import (
+	"context"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
+	"linuxha/internal/config"
+)
+
+// subject is an exclusive primitive that has, or may have, storage.
+type subject struct {
+	Resource string
+	Mount    *Mount   // that it mounts
+	Data     []string // its declared directories
+	After    []string // the mount resources that start before it
+	User     string   // its parameter of that name
+	// Provided: an earlier resource may provide its device or its directories, as for DRBD, LVM and ZFS.
+	Provided bool
+
+	use config.Use
+}
+
+func (s *subject) hasDisk() bool { return s.Mount != nil && s.Mount.isDisk() }
+
+func (s *subject) usesStorage() bool { return s.Mount != nil || s.Data != nil || s.After != nil }
+
+// mayHaveLocalData reports whether it is a unit about whose data the configuration is silent.
+func (s *subject) mayHaveLocalData() bool {
+	return s.use.Agent.MayBeUnit() && s.Mount == nil && s.Data == nil
+}
+
+// layout is the storage of one configuration.
+type layout struct {
+	revision uint64
+	subjects []subject
+	mounts   []Mount
+}
+
+func (l *layout) task(state *cluster.State, id string) (t task, found bool) {
+	t = task{subject: subject{Resource: id}, Mounts: l.mounts, Record: cluster.StorageRecordOf(state, id)}
+	n := slices.IndexFunc(l.subjects, func(s subject) bool { return s.Resource == id })
+	if n >= 0 {
+		t.subject = l.subjects[n]
+	}
+	return t, n >= 0
+}
+
+func param(params []cluster.NVPair, name string) string {
+	return cluster.Value([]cluster.AttrSet{{Pairs: params}}, name)
+}
+
+// mountOf returns nil for a resource that is not known to mount anything.
+func (i *Inspector) mountOf(ctx context.Context, id string, agent cluster.Agent, params []cluster.NVPair) *Mount {
+	if !cluster.IsMountAgent(agent) {
+		return nil
+	}
+	force := param(params, "force_unmount")
+	m := &Mount{
+		Resource: id, Device: param(params, "device"), Directory: param(params, "directory"),
+		Type: param(params, "fstype"), Options: param(params, "options"),
+		Force: force == "" || force == "safe" || force == "move" || settings.IsTrue(force),
+	}
+	if agent.MayBeUnit() {
+		u := i.footprint(ctx, agent)
+		m = &Mount{Resource: id, Device: u.What, Directory: u.Where, Type: u.Type, Options: u.Options}
+	}
+	if !filepath.IsAbs(m.Directory) {
+		return nil
+	}
+	return m
+}
+
+func (i *Inspector) layoutOf(ctx context.Context, state *cluster.State) *layout {
+	if l := i.layout.Load(); l != nil && l.revision == state.Revision {
+		return l
+	}
+	l, complete := &layout{revision: state.Revision}, true
+	uses := config.Uses(&state.Config)
+	hasMounts := slices.ContainsFunc(uses, func(u config.Use) bool { return cluster.IsMountAgent(u.Agent) })
+	for _, use := range uses {
+		s := subject{Resource: use.Resource, use: use, Mount: i.mountOf(ctx, use.Resource, use.Agent, use.Params)}
+		s.User, _, _ = strings.Cut(param(use.Params, "user"), ":")
+		if s.Mount != nil {
+			l.mounts = append(l.mounts, *s.Mount)
+		}
+		if use.Agent.MayBeUnit() && cluster.IsMountAgent(use.Agent) && (s.Mount == nil || s.Mount.Device == "") {
+			complete = false // systemd may know more next time
+		}
+		if !cluster.InspectsStorage(state, use.Resource) {
+			continue
+		}
+		s.Data = cluster.DataDirectories(state, use.Resource)
+		if s.Mount != nil || s.Data != nil || use.Agent.MayBeUnit() || hasMounts && s.User != "" {
+			s.findProviders(&state.Config)
+			l.subjects = append(l.subjects, s)
+		}
+	}
+	if complete {
+		i.layout.Store(l)
+	}
+	return l
+}
+
+func (s *subject) findProviders(cfg *cluster.Config) {
+	providers, _ := config.Prerequisites(cfg, s.Resource)
+	byScript := false
+	for _, id := range providers {
+		var agent cluster.Agent
+		if r := cfg.FindResource(id); r != nil {
+			agent, _ = cfg.FenceParams(r)
+		}
+		switch {
+		case cluster.IsMountAgent(agent):
+			s.After = append(s.After, id)
+		case strings.HasPrefix(agent.Type, "IPaddr"):
+		default:
+			s.Provided = true
+			byScript = byScript || !agent.MayBeUnit() && !agent.IsBuiltin()
+		}
+	}
+	if s.Mount == nil { // the sockets before a service provide no directory, nor does the DRBD below its mount
+		s.Provided = byScript && s.After == nil
+	}
+}

@@ -1,0 +1,81 @@
+package storage
+
+import (
+	"context"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/moby/sys/mountinfo"
+	"golang.org/x/sys/unix"
+
+	"linuxha/client"
+)
+
+var surveyJob = newJob("survey", survey)
+
+// Survey adds to facts where a unit seems to keep data, and what the given directories lie on.
+func (i *Inspector) Survey(ctx context.Context, unit string, directories []string, facts *client.UnitFacts) error {
+	footprint, err := i.host.Footprint(ctx, unit)
+	if err != nil {
+		return err
+	}
+	t := task{subject: subject{Data: directories}, Unit: footprint, Mounts: i.layoutOf(ctx, i.host.State()).mounts}
+	found, err := surveyJob.run(ctx, &i.workers, unit, t)
+	facts.DataSigns, facts.Data, facts.Accounts = found.DataSigns, found.Data, found.Accounts
+	return err
+}
+
+func survey(t task) (client.UnitFacts, error) {
+	facts := client.UnitFacts{Accounts: map[string]string{}}
+	for _, sign := range signsOf(t.Unit) {
+		facts.DataSigns = append(facts.DataSigns, printable(sign))
+	}
+	for _, u := range usersOfUnit(t.Unit) {
+		facts.Accounts[u.Username] = u.Uid + ":" + u.Gid
+	}
+	for _, path := range t.Data {
+		facts.Data = append(facts.Data, locate(path, t.Mounts))
+	}
+	return facts, nil
+}
+
+func locate(path string, mounts []Mount) client.DataPath {
+	if !filepath.IsAbs(path) {
+		return client.DataPath{Path: path, Problem: "it is not an absolute path"}
+	}
+	p := client.DataPath{Path: path, Resolved: resolve(path)}
+	_ = unix.Statfs(path, new(unix.Statfs_t)) // triggers an automount
+	switch info, err := os.Stat(path); {
+	case os.IsNotExist(err):
+		p.Problem = "it does not exist"
+	case err != nil:
+		p.Problem = err.Error()
+	case !info.IsDir():
+		p.Problem = "it is not a directory"
+	}
+	table, err := readMounts()
+	if err != nil {
+		p.Problem = err.Error()
+	}
+	m := table.holding(p.Resolved)
+	p.MountPoint, p.Source, p.FSType, p.Network = m.Mountpoint, m.Source, m.FSType, isNetwork(m.FSType)
+	if manager, found := managerOf(mounts, p.Resolved); found && isWithin(manager.Directory, m.Mountpoint) {
+		p.Resource = manager.Resource
+	}
+	disk := deviceOf(m.Source)
+	if p.Disk = disk.backs(m) && m.Root == "/" && !p.Network && !disk.backs(table.holding("/")); p.Disk {
+		p.Source, p.Options = stableName(m.Source), chosenOptions(m)
+	}
+	return p
+}
+
+// chosenOptions leaves out those that the kernel shows by default, which another version may refuse.
+func chosenOptions(m *mountinfo.Info) string {
+	defaults := []string{"rw", "relatime", "seclabel", "data=ordered", "attr2", "inode64", "logbufs=8", "logbsize=32k", "noquota"}
+	options := slices.DeleteFunc(strings.Split(m.Options+","+m.VFSOptions, ","), func(option string) bool {
+		return slices.Contains(defaults, option) || hasOption(option, "stripe", "sunit", "swidth")
+	})
+	return strings.Join(options, ",")
+}

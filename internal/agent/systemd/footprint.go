@@ -1,0 +1,77 @@
+package systemd
+
+import (
+	"context"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// Footprint is what systemd knows of the storage of a unit and its parts.
+type Footprint struct {
+	Directories []string // that it is configured to write to
+	Users       []string // that systemd starts it as
+	PIDs        []int
+	Started     time.Time
+	Command     Command `json:"-"`
+
+	What, Where, Type, Options string // of a mount unit
+}
+
+// Footprint reads it without touching that storage.
+func (a *Agent) Footprint(ctx context.Context, name string) (f Footprint, err error) {
+	p, err := a.properties(ctx, Unit(name))
+	if err != nil {
+		return f, err
+	}
+	text := func(name string) string { s, _ := p[name].(string); return s }
+	f = Footprint{Command: commandOf(p), What: text("What"), Where: text("Where"), Type: text("Type"), Options: text("Options")}
+	if micros, _ := p["InactiveExitTimestamp"].(uint64); micros > 0 {
+		f.Started = time.UnixMicro(int64(micros))
+	}
+	f.add(p)
+	for _, part := range names(p, "ConsistsOf") {
+		if p, err = a.properties(ctx, part); err != nil {
+			return Footprint{}, err
+		}
+		f.add(p)
+	}
+	return f, nil
+}
+
+func (f *Footprint) add(properties map[string]any) {
+	for _, name := range names(properties, "StateDirectory") {
+		f.Directories = append(f.Directories, filepath.Join("/var/lib", name))
+	}
+	for _, path := range names(properties, "ReadWritePaths") {
+		f.Directories = append(f.Directories, strings.TrimLeft(path, "-+"))
+	}
+	if user, _ := properties["User"].(string); user != "" {
+		f.Users = append(f.Users, user)
+	}
+	if group, _ := properties["ControlGroup"].(string); group != "" {
+		f.PIDs = append(f.PIDs, processesOf(group)...)
+	}
+}
+
+// processesOf returns those in a cgroup and below it.
+func processesOf(group string) (pids []int) {
+	for _, root := range []string{"/sys/fs/cgroup", "/sys/fs/cgroup/systemd"} { // versions 2 and 1
+		filepath.WalkDir(filepath.Join(root, group), func(path string, entry fs.DirEntry, err error) error {
+			if err != nil || entry.Name() != "cgroup.procs" {
+				return nil
+			}
+			list, _ := os.ReadFile(path) // processes come and go
+			for word := range strings.FieldsSeq(string(list)) {
+				if pid, err := strconv.Atoi(word); err == nil {
+					pids = append(pids, pid)
+				}
+			}
+			return nil
+		})
+	}
+	return pids
+}
