@@ -168,6 +168,7 @@ func (a *applier) attribute(c *AttributeChange) *Rejection {
 	}
 	a.notifyOfAttribute(m, c)
 	a.findingEvent(m, c)
+	a.checkEvents(m, c)
 	m.changeAttribute(c)
 	return nil
 }

@@ -154,6 +154,19 @@ func (t *tracker) drillLoses(node string) {
 	}
 }
 
+// drillTargetChecked fails a drill whose target gives the traffic back. No failed monitor shows that
+// in time, because such an instance is left to recover.
+func (t *tracker) drillTargetChecked(m *Member, id string) {
+	d, report := t.s.OpenDrill(), ReportedChecks(t.s, m, id)
+	if d == nil || d.To != m.Name || t.s.Config.FindResource(d.Service) == nil {
+		return
+	}
+	served, _ := t.s.Behind(d.Service)
+	if f := OwnFinding(t.s, m, id); report.Yields && f.State == CheckFailed && served == t.s.Agreed().ServiceOf(id) {
+		t.endDrill(f.Describe(id, m.Name))
+	}
+}
+
 // followDrill notes when the drill's service and all that went with it serve again, and ends the
 // drill if they will not.
 func (t *tracker) followDrill() {

@@ -247,8 +247,9 @@ func (t *tracker) attributeChanged(c *AttributeChange) {
 		return
 	}
 	t.claimChanged(m, c)
-	if id, is := c.OfFinding(); is {
-		t.locate(t.s.Agreed().ServiceOf(id), t.s.Finding(m, id).State == CheckFailed)
+	if id, is := OfChecks(t.s, c); is {
+		t.locate(t.s.Agreed().ServiceOf(id), DownByChecks(t.s, m, id))
+		t.drillTargetChecked(m, id)
 	}
 	if id, is := c.OfCondition(); is {
 		if v, frozen := t.s.Agreed().ServiceOf(id), !m.Condition(id).FrozenSince.IsZero(); !frozen || t.s.Facts.Service(v).Serving() {

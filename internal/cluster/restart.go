@@ -160,7 +160,7 @@ func (a *applier) followRestarts(before *State, e *Entry, rejections []*Rejectio
 		case failure != "":
 			a.endRestart(x, failure)
 		case x.Rolling != nil:
-			a.followRolling(x, r, x.failedCheckIn(before, e))
+			a.followRolling(x, r, x.failedCheckIn(before, a.s, e))
 		case x.Step == RestartStopping && !a.s.mayRunAnywhere(r):
 			a.setStep(x, RestartStarting, x.Limit)
 		case x.Step == RestartStarting:

@@ -83,8 +83,11 @@ func (s *State) ailingFirst(nodes, parts []string) []string {
 }
 
 // ServesAll reports whether all these primitives run on m, pass their checks, and have their data.
+// A check that fails everywhere does not count: see OwnFinding.
 func (s *State) ServesAll(m *Member, parts []string) bool {
-	return !s.Withdrawn(m, parts) && !slices.ContainsFunc(parts, func(id string) bool { return s.Presence(m, id) == Absent || !s.inSync(m.Name, id) })
+	return !slices.ContainsFunc(parts, func(id string) bool {
+		return OwnFinding(s, m, id).Withdrawn() || s.Presence(m, id) == Absent || !s.inSync(m.Name, id)
+	})
 }
 
 // Roll returns x as a rolling restart in its first step, or unchanged without an order.
@@ -136,20 +139,17 @@ func (a *applier) rollOn(x Restart) {
 
 // failedCheckIn describes a check or monitor that has failed in an entry, on a node whose instance
 // was already restarted. A check that failed before does not count: the new process may not listen yet.
-func (x Restart) failedCheckIn(before *State, e *Entry) string {
-	fails := func(c *AttributeChange, id string) bool {
-		m := before.Member(c.Node)
-		known := before.FormatInUse() >= FormatRestartFindings && m != nil && before.Finding(m, id).State == CheckFailed
-		return parseFinding(c.Value).State == CheckFailed && !known
-	}
+func (x Restart) failedCheckIn(before, after *State, e *Entry) string {
 	restarted := x.Rolling[:slices.Index(x.Rolling, x.Node)+1]
 	if !x.hasStopped() {
 		restarted = restarted[:len(restarted)-1]
 	}
 	for _, c := range e.Commands {
 		for _, id := range x.Parts {
-			if c := c.Attribute; c != nil && c.Name == findingReport.Name(id) && slices.Contains(restarted, c.Node) && fails(c, id) {
-				return parseFinding(c.Value).Describe(id, c.Node)
+			if c := c.Attribute; c != nil && slices.Contains(restarted, c.Node) {
+				if f := newFinding(before, after, c, id); f.State == CheckFailed {
+					return f.Describe(id, c.Node)
+				}
 			}
 			if h := c.History; h != nil && ConfiguredID(h.Resource) == id && slices.Contains(restarted, h.Incarnation.Node) && h.Entry.Failed() {
 				return fmt.Sprintf("%s of %s failed on %s", h.Entry.Operation, id, h.Incarnation.Node)
@@ -157,6 +157,24 @@ func (x Restart) failedCheckIn(before *State, e *Entry) string {
 		}
 	}
 	return ""
+}
+
+// newFinding returns what c reports of a primitive, unless that has failed before, or fails everywhere.
+func newFinding(before, after *State, c *AttributeChange, id string) Finding {
+	was, m := before.Member(c.Node), after.Member(c.Node)
+	if c.Name == checksReport.Name(id) && was != nil && m != nil {
+		for _, r := range ReportedChecks(after, m, id).Results {
+			isNew := r.State == CheckFailed && CheckFinding(before, was, id, r.Key).State != CheckFailed
+			if isNew && PassesElsewhere(after, m.Name, id, r.Key) {
+				return Finding{r.State, r.Reason}
+			}
+		}
+	}
+	known := before.FormatInUse() >= FormatRestartFindings && was != nil && before.Finding(was, id).State == CheckFailed
+	if c.Name != findingReport.Name(id) || known || m != nil && ServesInPart(after, m, id) {
+		return Finding{}
+	}
+	return parseFinding(c.Value)
 }
 
 // stillUnhealthy describes a failed check of the instance that a rolling restart waits for. One that
@@ -167,7 +185,7 @@ func (s *State) stillUnhealthy(x Restart) string {
 		return ""
 	}
 	for _, id := range x.Parts {
-		if f := s.Finding(m, id); f.State == CheckFailed && m.MayRun(id) {
+		if f := OwnFinding(s, m, id); f.State == CheckFailed && m.MayRun(id) {
 			return f.Describe(id, m.Name)
 		}
 	}

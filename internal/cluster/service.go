@@ -28,7 +28,7 @@ func (v *Service) IsPlainClone() bool { return v != nil && v.Kind == Clone && !v
 type Presence uint8
 
 const (
-	Absent Presence = iota // stopped, failed, unhealthy, or on a node that is lost
+	Absent Presence = iota // stopped, failed, down by its checks, or on a node that is lost
 	Present
 	Primary
 )
@@ -111,7 +111,7 @@ func (s *State) Presence(m *Member, id string) Presence {
 }
 
 func (s *State) recordedPresence(m *Member, id string) Presence {
-	if m.State == NodeLost || m.Revoked(id) || s.Finding(m, id).State == CheckFailed {
+	if m.State == NodeLost || m.Revoked(id) || DownByChecks(s, m, id) {
 		return Absent
 	}
 	if i := slices.IndexFunc(m.Unsure, func(name string) bool { return matchesResource(name, id) }); i >= 0 {

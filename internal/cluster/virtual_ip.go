@@ -30,13 +30,14 @@ func (m *Member) LostGateway(id string) bool { return gatewayReport.Has(m, id) }
 // LostPeers reports whether several nodes, and all that try, fail to reach m on the network of a virtual IP.
 func (s *State) LostPeers(m *Member, id string) bool { return s.IsolatedBy(m, id) > 1 }
 
-// FailsBehind reports whether a check fails on m, of the service that a virtual IP serves.
+// FailsBehind reports whether the service behind a virtual IP fails a check on m, and serves no page there.
 func (s *State) FailsBehind(m *Member, id string) bool {
 	served, _ := s.Behind(id)
-	return served != nil && s.Withdrawn(m, served.Parts)
+	fails := func(part string) bool { return s.Finding(m, part).Withdrawn() && !ServesInPart(s, m, part) }
+	return served != nil && slices.ContainsFunc(served.Parts, fails)
 }
 
-// Withdrawn reports whether the checks of any of these primitives keep traffic from m.
+// Withdrawn reports whether a check of any of these primitives fails on m, or has yet to pass.
 func (s *State) Withdrawn(m *Member, parts []string) bool {
 	return slices.ContainsFunc(parts, func(id string) bool { return s.Finding(m, id).Withdrawn() })
 }
