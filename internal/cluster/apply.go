@@ -291,6 +291,7 @@ func (a *applier) config(c *ConfigChange) *Rejection {
 	a.s.Revision = a.s.Index
 	a.reclassify(&old, agreed)
 	a.redefined(&old)
+	a.forgetFormerStarts(&old)
 	a.removed(&old)
 	a.keepDRBDFences(&old)
 	a.dropStorageOfRemoved()

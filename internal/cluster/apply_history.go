@@ -235,6 +235,7 @@ func (a *applier) history(c *HistoryChange) *Rejection {
 	h := a.historyOf(m, c.Resource, true)
 	h.Agent = c.Agent
 	a.noteCrash(m, h, c)
+	a.noteStart(m, c)
 	known, repeated := h.ConfirmedBy(&c.Entry), a.repeatsFailedStart(m, h, c)
 	repeated = repeated || m.Revoked(c.Resource) && c.Entry.Failed() && m.CannotStop(c.Resource) // that stop is retried forever
 	if h.Record(c.Entry); known {
@@ -361,6 +362,7 @@ func (a *applier) forget(c *HistoryForget) *Rejection {
 		m := a.member(a.s.Members[i].Name)
 		if c.Requested != "" {
 			a.forgetDeclines(m.Name, func(resource string) bool { return matchesResource(resource, c.Resource) })
+			m.forgetFailedStart(c.Resource)
 		}
 		if !c.Failcount {
 			a.forgetHistories(m, c.Resource)

@@ -169,6 +169,7 @@ func (a *applier) attribute(c *AttributeChange) *Rejection {
 	a.notifyOfAttribute(m, c)
 	a.findingEvent(m, c)
 	a.checkEvents(m, c)
+	m.noteRepair(c)
 	m.changeAttribute(c)
 	return nil
 }

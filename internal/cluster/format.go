@@ -81,6 +81,8 @@ const (
 
 	FormatSuccessions       = 18 // a grant names the resources that may replace its removed one
 	FormatMaintenanceProbes = 18 // probes follow a maintenance that a rule ends, and also if they are disabled
+	FormatFailedStarts      = 18 // a failed start is recorded until a repair shows
+	FormatExclusiveUnits    = 18 // a drop-in keeps anything but the cluster from starting an exclusive unit
 	FormatDRBDFences        = 18 // DRBD's fence constraint outlasts the removal of its resource
 	FormatStorage           = 18 // the file systems and accounts with which a resource last served
 

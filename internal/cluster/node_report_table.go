@@ -17,6 +17,7 @@ var (
 
 	conditionReport  = declareReport("#private-#condition-", jsonCodec[ResourceCondition](), noPlan)
 	unrecordedReport = declareReport("#disks-unrecorded-", flagCodec, causesPlan) // ResourceCondition.DisksUnrecorded
+	upgradingReport  = declareReport("#upgrading-", flagCodec, causesPlan)        // ResourceCondition.Upgrading
 	definitionReport = declareReport("#vm-", jsonCodec[VMDefinition](), causesPlan)
 
 	storageReport = declareReport("#private-#storage-", jsonCodec[StorageReport](), noPlan)
@@ -25,6 +26,9 @@ var (
 	copyLagReport   = declareReport("#lag-", textCodec, causesPlan)
 	copySlotsReport = declareReport("#slots-", textCodec, causesPlan)
 )
+
+// By primitive, in Unix seconds. Apply derives it from the results that the node reports.
+var failedStartReport = declareReport("#start-failed-", jsonCodec[int64](), causesPlan|outlastsBoot)
 
 // By imageKey. There is none until the node's first attempt to get the image has ended.
 var imageReport = declareReport("#image-", imageCodec, causesPlan)

@@ -29,6 +29,10 @@ type ResourceCondition struct {
 	AnonymousVolumes string `json:"anonymous_volumes,omitempty"`
 	// VolumeHolders are the containers that keep them, separated by blanks.
 	VolumeHolders string `json:"volume_holders,omitempty"`
+	// Upgrading: the package manager has stopped the unit. That is no failure, but it serves no client.
+	Upgrading bool `json:"upgrading,omitempty"`
+	// AgentMissing is why the agent of the running resource cannot be executed any more.
+	AgentMissing string `json:"agent_missing,omitempty"`
 }
 
 // PauseCause is a fault for which a guest is left paused, because a restart would discard its memory.
@@ -63,6 +67,9 @@ func (m *Member) Condition(id string) ResourceCondition {
 	return c
 }
 
+// Upgrading is that field of the Condition, at less cost.
+func Upgrading(m *Member, id string) bool { return upgradingReport.Has(m, id) }
+
 // WithCondition returns the resources of which m has reported one.
 func (m *Member) WithCondition() (ids []string) {
 	return conditionReport.keys(m)
@@ -77,14 +84,15 @@ func (s *State) Frozen(id string) bool {
 
 // SetConditions returns the commands after which m has reported these conditions and no others.
 func (m *Member) SetConditions(conditions map[string]ResourceCondition) []Command {
-	values, unrecorded := map[string]ResourceCondition{}, map[string]bool{}
+	values, unrecorded, upgrading := map[string]ResourceCondition{}, map[string]bool{}, map[string]bool{}
 	for id, c := range conditions {
 		unrecorded[id] = c.DisksUnrecorded
+		upgrading[id] = c.Upgrading
 		if c != (ResourceCondition{}) {
 			values[id] = c
 		}
 	}
-	return append(conditionReport.replace(m, values), unrecordedReport.replace(m, unrecorded)...)
+	return slices.Concat(conditionReport.replace(m, values), unrecordedReport.replace(m, unrecorded), upgradingReport.replace(m, upgrading))
 }
 
 // OfCondition returns the resource whose condition c reports, if it reports one.

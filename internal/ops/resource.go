@@ -184,6 +184,7 @@ func forget(onlyFailures bool) func(*Change) error {
 func failing(s *cluster.State) (names []string) {
 	for i := range s.Members {
 		names = append(names, cluster.FailingOn(&s.Members[i])...)
+		names = append(names, cluster.FailedStarts(&s.Members[i])...)
 	}
 	for _, known := range s.Culprits {
 		names = append(names, known.Resource)

@@ -26,15 +26,22 @@ func checkInterpreter(path string) error {
 		return fmt.Errorf("%s has Windows line endings (CR LF): no interpreter is called %q", path, words[0]+"\r")
 	}
 	if _, err := os.Stat(words[0]); errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("%s needs %s, which is not installed", path, words[0])
+		return missing("%s needs %s, which is not installed", path, words[0])
 	}
 	if filepath.Base(words[0]) == "env" && len(words) == 2 {
 		if _, err := exec.LookPath(words[1]); errors.Is(err, exec.ErrNotFound) {
-			return fmt.Errorf("%s needs %s, which is not installed", path, words[1])
+			return missing("%s needs %s, which is not installed", path, words[1])
 		}
 	}
 	return nil
 }
+
+// missingError is an fs.ErrNotExist with its own text.
+type missingError struct{ error }
+
+func (missingError) Is(target error) bool { return target == fs.ErrNotExist }
+
+func missing(format string, args ...any) error { return missingError{fmt.Errorf(format, args...)} }
 
 // CheckDirect is CheckProgram for one that no shell is to run in place of its own interpreter.
 func CheckDirect(path string) error {

@@ -98,8 +98,11 @@ func (t *Table) startFaults(m *cluster.Member, id string) (f Fitness) {
 func (t *Table) runs(m *cluster.Member, id string) bool { return t.s.Presence(m, id) != cluster.Absent }
 
 // failedStart reports whether a start has failed on m, and the service has not worked there since.
-// It goes by the fail count, which outlasts a restart of the node's daemon.
+// For clones, and in older formats, only the fail count shows that.
 func (t *Table) failedStart(m *cluster.Member, id string) (at time.Time, failed bool) {
+	if at, failed := cluster.FailedStart(m, id); failed {
+		return at, !t.runs(m, id)
+	}
 	counter := cluster.Counter{Instance: id, Operation: "start"}
 	if count := m.FailCount(counter); count == "" || count == "0" || t.runs(m, id) {
 		return at, false

@@ -74,7 +74,8 @@ func adaptResources(s *cluster.State, resources []cluster.Resource) []cluster.Re
 			}
 		}
 	}
-	if len(set) == 0 && len(s.Culprits) == 0 {
+	agentless := withoutAgents(s)
+	if len(set) == 0 && len(s.Culprits) == 0 && len(agentless) == 0 {
 		return resources
 	}
 	var adapt func(resources []cluster.Resource) []cluster.Resource
@@ -87,6 +88,8 @@ func adaptResources(s *cluster.State, resources []cluster.Resource) []cluster.Re
 			}
 			if known := s.Culprit(r.ID); known != nil {
 				blockInsteadOfFencing(s, known, r)
+			} else if agentless[r.ID] {
+				blockInsteadOfFencing(s, &cluster.Culprit{Resource: r.ID}, r)
 			}
 			r.Children = adapt(r.Children)
 		}

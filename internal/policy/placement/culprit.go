@@ -35,6 +35,20 @@ func blockInsteadOfFencing(s *cluster.State, c *cluster.Culprit, r *cluster.Reso
 	}
 }
 
+// withoutAgents returns the resources of which an operation has failed because its agent was removed.
+// That is no evidence against the host, so it costs none (SAFETY.md 11).
+func withoutAgents(s *cluster.State) map[string]bool {
+	ids := map[string]bool{}
+	for i := range s.Members {
+		for k := range s.Members[i].History {
+			if h := &s.Members[i].History[k]; cluster.FailedWithoutAgent(h) && h.Active() {
+				ids[cluster.ConfiguredID(h.ID)] = true
+			}
+		}
+	}
+	return ids
+}
+
 // blocksOneInstance tells whether the failed stop is block enough: the other instances of a clone
 // go on, since no node has been fenced for it.
 func blocksOneInstance(s *cluster.State, c *cluster.Culprit) bool {
@@ -47,7 +61,8 @@ func blocksOneInstance(s *cluster.State, c *cluster.Culprit) bool {
 func blockedHistory(s *cluster.State, histories []cluster.ResourceHistory) []cluster.ResourceHistory {
 	blocked := func(h cluster.ResourceHistory) bool {
 		known := s.Culprit(cluster.ConfiguredID(h.ID))
-		return known != nil && known.Blocked != "" && s.Config.FindResource(known.Resource) == nil
+		isBlocked := known != nil && known.Blocked != "" || cluster.FailedWithoutAgent(&h)
+		return isBlocked && s.Config.FindResource(cluster.ConfiguredID(h.ID)) == nil
 	}
 	if !slices.ContainsFunc(histories, blocked) {
 		return histories

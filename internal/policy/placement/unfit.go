@@ -27,11 +27,8 @@ func unfitBans(s *cluster.State, table *fitness.Table, now time.Time) (present, 
 					fallthrough
 				case obstacle == fitness.Unstartable, obstacle == fitness.Outdated && !m.MayRun(e.Resource):
 					present = append(present, ban)
-				case obstacle == fitness.FailedStart && (s.Agreed().StartFailureFatal || m.HistoryOf(e.Resource).StartedUnhealthy()):
-					if ban.Until = e.Failed.Add(cluster.FailureBan); m.HistoryOf(e.Resource).StartedUnhealthy() {
-						ban.Cause = cluster.BanUnhealthy
-					}
-					if m.FailCount(cluster.Counter{Instance: e.Resource, Operation: "start"}) != cluster.Infinity { // which excludes the node
+				case obstacle == fitness.FailedStart:
+					if ban, applies := failedStartBan(s, m, e, now); applies {
 						starts = append(starts, ban)
 					}
 				case obstacle == fitness.Unreachable && !isAnchored(s, m, e.Resource):
@@ -40,7 +37,7 @@ func unfitBans(s *cluster.State, table *fitness.Table, now time.Time) (present, 
 			}
 		}
 	}
-	return append(present, network...), inRetryOrder(starts, now)
+	return append(present, network...), inRetryOrder(starts)
 }
 
 // isSentTo reports whether an administrator is moving a service, or the one behind its address, to
@@ -63,16 +60,40 @@ func isAnchored(s *cluster.State, m *cluster.Member, address string) bool {
 	return slices.ContainsFunc(s.Agreed().ServiceOf(address).Parts, m.MayRun)
 }
 
-// inRetryOrder orders the bans of failed starts. A resource that fails everywhere stays on the node
-// that it tried last, until a ban has expired; the one that expired first is then lifted first.
-func inRetryOrder(bans []cluster.SoftBan, now time.Time) []cluster.SoftBan {
-	slices.SortStableFunc(bans, func(a, b cluster.SoftBan) int { return a.Until.Compare(b.Until) })
-	expired := 0
-	for ; expired < len(bans) && !now.Before(bans[expired].Until); expired++ {
-		bans[expired].Until, bans[expired].Weak = time.Time{}, true
+// failedStartBan keeps a primitive off a node where its start has failed. Time only makes the ban weak:
+// the node gets another attempt if no other can run the primitive, but takes it from none.
+func failedStartBan(s *cluster.State, m *cluster.Member, e fitness.Evidence, now time.Time) (ban cluster.SoftBan, applies bool) {
+	ban = cluster.SoftBan{Resource: e.Resource, Node: m.Name, Cause: cluster.BanUnfit, Until: e.Failed.Add(cluster.FailureBan), Weak: true}
+	_, recorded := cluster.FailedStart(m, e.Resource)
+	count := m.FailCount(cluster.Counter{Instance: e.Resource, Operation: "start"})
+	switch {
+	case count == "" || count == cluster.Infinity: // the latter excludes the node, but may expire in this plan
+		return ban, recorded
+	case m.HistoryOf(e.Resource).StartedUnhealthy():
+		ban.Cause = cluster.BanUnhealthy
+	case !s.Agreed().StartFailureFatal: // it is retried in place, up to migration_threshold
+		runsElsewhere := slices.ContainsFunc(s.Members, func(other cluster.Member) bool { return s.Presence(&other, e.Resource) != cluster.Absent })
+		return ban, recorded && runsElsewhere
 	}
-	slices.Reverse(bans[:expired])
-	return slices.Concat(bans[expired:], bans[:expired])
+	ban.Weak = !now.Before(ban.Until)
+	return ban, true
+}
+
+// inRetryOrder orders the bans of failed starts. A resource that fails everywhere stays on the node
+// that it tried last, until a ban has become weak; the oldest of those is then lifted first.
+func inRetryOrder(bans []cluster.SoftBan) []cluster.SoftBan {
+	slices.SortStableFunc(bans, func(a, b cluster.SoftBan) int { return a.Until.Compare(b.Until) })
+	var firm, weak []cluster.SoftBan
+	for _, ban := range bans {
+		if ban.Weak {
+			ban.Until = time.Time{}
+			weak = append(weak, ban)
+		} else {
+			firm = append(firm, ban)
+		}
+	}
+	slices.Reverse(weak)
+	return append(firm, weak...)
 }
 
 // mustLeave reports whether a primitive runs on a node that its clients should leave.
