@@ -63,6 +63,7 @@ func withCloneMeta(meta, started []cluster.NVPair) []cluster.NVPair {
 // has found, before anyone is told: nobody here started that, or has said so yet (a
 // virtual machine that has arrived, what people started by hand).
 func (r *Runner) noteResult(op event.Operation, result event.Result) {
+	defer r.noteAnswer(op, result)
 	ok := result.Status == cluster.StatusDone && result.Code == cluster.CodeOK
 	switch {
 	case op.Action == "start" && !ok:
@@ -92,6 +93,7 @@ func (r *Runner) noteResult(op event.Operation, result event.Result) {
 
 // forgetActive removes the record of what is not active any more.
 func (r *Runner) forgetActive(name string) {
+	r.missingAgents.Delete(name)
 	if err := r.active.Remove(name); err != nil {
 		r.o.Log.Error("cannot remove the record of a stopped resource; a restarted daemon would check it again", "resource", name, "error", err)
 	}

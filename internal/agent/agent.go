@@ -78,6 +78,8 @@ type Options struct {
 	DialTarget  plugin.DialTarget
 	Disks       plugin.DiskRecords
 
+	// ConfiguresUnit reports whether a resource runs a systemd unit; may be nil.
+	ConfiguresUnit func(unit string) bool
 	// HoldFiles keeps the files of a resource complete during its start; may be nil.
 	HoldFiles func(ctx context.Context, resource string) (release func(), err error)
 
@@ -101,6 +103,8 @@ type Runner struct {
 	metadata  metadataCache
 	validated sync.Map      // of verdict, by resource
 	learnt    atomic.Uint64 // revision of the configuration whose agents are known
+
+	missingAgents sync.Map // why, by the name of an active resource
 
 	mu        sync.Mutex
 	working   sync.WaitGroup // operations and fence calls, up to their report
@@ -162,7 +166,7 @@ func (r *Runner) open(gone bool) (err error) {
 	if r.active, err = openRecords(filepath.Join(o.Run, "active"), o.Boot); err != nil {
 		return err
 	}
-	r.systemd = systemd.New(o.Notices)
+	r.systemd = systemd.New(systemd.Options{Notices: o.Notices, Changed: o.Found, Granted: o.Granted, IsResource: o.ConfiguresUnit})
 	return r.openBuiltins()
 }
 
@@ -195,6 +199,9 @@ func (o *Options) complete() error {
 	o.places()
 	if o.Notices == nil {
 		o.Notices = func(event.ResourceNotice) {}
+	}
+	if o.Found == nil {
+		o.Found = func() {}
 	}
 	if o.Holds == nil {
 		o.Holds = func(event.AddressHeld) {}

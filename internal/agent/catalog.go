@@ -11,7 +11,6 @@ import (
 	"linuxha/internal/agent/systemd"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
-	"linuxha/internal/core/event"
 )
 
 // Catalog knows the agents of this host. It needs no daemon, and writes nothing.
@@ -21,7 +20,7 @@ type Catalog struct{ runner *Runner }
 func OpenCatalog() *Catalog {
 	r := &Runner{}
 	r.o.places()
-	r.systemd = systemd.New(func(event.ResourceNotice) {})
+	r.systemd = systemd.New(systemd.Options{})
 	return &Catalog{r}
 }
 

@@ -19,13 +19,19 @@ func (r *Runner) Receive(ctx context.Context, agent cluster.Agent, resource stri
 	return receiver.Receive(ctx, resource)
 }
 
-// Conditions returns what the built-in agents report about their resources, by resource.
+// Conditions returns what the agents report about their resources, by resource.
 func (r *Runner) Conditions() map[string]cluster.ResourceCondition {
 	all := map[string]cluster.ResourceCondition{}
 	for _, a := range r.builtins {
 		if reporter, ok := a.(plugin.Reporter); ok {
 			maps.Copy(all, reporter.Conditions())
 		}
+	}
+	for _, id := range r.systemd.Upgrading() {
+		all[id] = cluster.ResourceCondition{Upgrading: true}
+	}
+	for name, why := range r.missingAgents.Range {
+		all[cluster.ConfiguredID(name.(string))] = cluster.ResourceCondition{AgentMissing: why.(string)}
 	}
 	return all
 }

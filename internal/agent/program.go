@@ -130,8 +130,9 @@ func (r *Runner) environ() []string {
 func (r *Runner) runOCF(ctx context.Context, op event.Operation, rec *record) event.Result {
 	path, err := ocf.Path(r.o.OCFRoot, op.Agent)
 	if err != nil {
-		return notInstalled(err)
+		return r.withoutAgent(op, rec, err)
 	}
+	r.missingAgents.Delete(op.Name)
 	host, args := r.ocfHost(), []string{path, op.Action}
 	host.Syslog = host.Syslog && !rec.Test
 	if rec.traced {
@@ -165,8 +166,9 @@ func (r *Runner) ocfHost() ocf.Host {
 func (r *Runner) runLSB(ctx context.Context, op event.Operation, rec *record) event.Result {
 	path, err := lsb.Path(r.o.InitDir, op.Agent)
 	if err != nil {
-		return notInstalled(err)
+		return r.withoutAgent(op, rec, err)
 	}
+	r.missingAgents.Delete(op.Name)
 	argument, ok := lsb.Action(op.Action)
 	if !ok {
 		return notSupported(op)

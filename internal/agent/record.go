@@ -21,6 +21,7 @@ type record struct {
 	Fence     string           `json:"fence,omitempty"`  // a fence call: action and target
 	Failed    bool             `json:"failed,omitempty"` // an active resource's start did not succeed
 	Before    bool             `json:"before,omitempty"` // it was, or may have been, active before that start
+	Answer    *int             `json:"answer,omitempty"` // the code with which its agent last found it working
 	Boot      string           `json:"boot"`
 	Process   *spawn.ID        `json:"process,omitempty"`  // nil: nothing outside the daemon
 	Deadline  time.Duration    `json:"deadline,omitempty"` // on the boot-time clock; that of the operation's time-out

@@ -2,6 +2,7 @@ package agent
 
 import (
 	"context"
+	"slices"
 
 	"linuxha/internal/agent/systemd"
 	"linuxha/internal/core/event"
@@ -16,6 +17,17 @@ func (r *Runner) InspectUnit(ctx context.Context, name string) (systemd.State, e
 func (r *Runner) ReleaseUnit(ctx context.Context, name string) (active bool, err error) {
 	return r.systemd.Release(ctx, name)
 }
+
+// GuardUnits keeps anything but the cluster from starting the exclusive ones of these units.
+func (r *Runner) GuardUnits(ctx context.Context, uses []systemd.Use) error {
+	return r.systemd.Guard(ctx, uses)
+}
+
+// Upgrading reports whether the package manager has stopped a resource's unit.
+func (r *Runner) Upgrading(id string) bool { return slices.Contains(r.systemd.Upgrading(), id) }
+
+// DisturbedByUpgrade reports whether a resource is Upgrading, or has only just been.
+func (r *Runner) DisturbedByUpgrade(id string) bool { return r.systemd.DisturbedByUpgrade(id) }
 
 func (r *Runner) runUnit(ctx context.Context, op event.Operation) event.Result {
 	return r.systemd.RunUnlessReleased(ctx, op, func() bool { return r.o.Configured != nil && !r.o.Configured(op.Resource) })

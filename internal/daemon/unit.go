@@ -13,7 +13,6 @@ import (
 	"linuxha/internal/agent/sites"
 	"linuxha/internal/agent/systemd"
 	"linuxha/internal/cluster"
-	"linuxha/internal/config"
 	"linuxha/internal/core/event"
 )
 
@@ -33,6 +32,8 @@ func (d *Daemon) answerUnit(ctx context.Context, by string, q *client.UnitQuesti
 		return nil, err
 	}
 	facts := &client.UnitFacts{Installed: s.Loaded, Active: s.Active, Enabled: s.Enabled, Listens: s.Listens}
+	facts.ID, facts.Static, facts.Wrapper, facts.StartTimeout, facts.ListensUDP = s.ID, s.Static, s.Wrapper, s.StartTimeout, s.ListensUDP
+	facts.Parts, facts.TriggeredBy, facts.Triggers, facts.Dependents = s.Parts, s.TriggeredBy, s.Triggers, s.Dependents
 	facts.ConfigDirectory = sites.ConfigDirectory(s.Command)
 	if err := l.findData(ctx, q, facts); err != nil {
 		return nil, err
@@ -93,8 +94,7 @@ func bindsNonlocal(address netip.Addr) bool {
 
 // handOverUnit gives a configured unit to the cluster or, with release, back to systemd.
 func (d *Daemon) handOverUnit(ctx context.Context, l *life, by, unit string, release bool) (*client.UnitFacts, error) {
-	state, _ := d.State()
-	if !slices.ContainsFunc(config.Uses(&state.Config), func(u config.Use) bool { return u.Agent.MayBeUnit() && systemd.Unit(u.Agent.Type) == unit }) {
+	if !d.configuresUnit(unit) {
 		return nil, event.Refuse(cluster.RefusedNotFound, "no resource runs the unit %.60q", unit)
 	}
 	text := fmt.Sprintf("%s disables %s at boot on %s", by, unit, d.settings.Node)

@@ -50,6 +50,11 @@ func unanswered(err error) bool {
 	}
 }
 
+func hasSystemd() bool {
+	_, err := os.Stat("/run/systemd/system")
+	return err == nil
+}
+
 // connect returns the connection to systemd.
 func (a *Agent) connect(ctx context.Context) (*dbus.Conn, error) {
 	select {
@@ -64,7 +69,7 @@ func (a *Agent) connect(ctx context.Context) (*dbus.Conn, error) {
 	if a.conn != nil && a.conn.Connected() {
 		return a.conn, nil
 	}
-	if _, err := os.Stat("/run/systemd/system"); err != nil {
+	if !hasSystemd() {
 		return nil, errNoSystemd
 	}
 	// The connection outlives the operation; dialling must not.

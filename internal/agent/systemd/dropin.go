@@ -33,10 +33,7 @@ const order = "Before=ha.service\n"
 
 func writeDropIn(unit, text string) error {
 	os.Remove(releasePath(unit)) // the unit is the cluster's again
-	if err := os.MkdirAll(filepath.Dir(dropInPath(unit)), 0o755); err != nil {
-		return err
-	}
-	return os.WriteFile(dropInPath(unit), []byte(text), 0o644)
+	return writeRunFile(dropInPath(unit), text)
 }
 
 // completeDropIn adds the order to the drop-in of a unit that the cluster has started.

@@ -20,11 +20,19 @@ var _ plugin.Finder = (*Agent)(nil)
 // Prepare checks that systemd can load the unit and those that it requires, and that its programs,
 // environment files and working directory exist. It runs none of the unit's commands.
 func (a *Agent) Prepare(ctx context.Context, op event.Operation) (problems []cluster.AgentProblem) {
-	unit := Unit(op.Agent.Type)
-	properties, err := a.properties(ctx, unit)
+	s, err := a.withParts(ctx, Unit(op.Agent.Type))
 	if err != nil {
 		return []cluster.AgentProblem{{Text: err.Error(), Remark: !errors.Is(err, errNoSystemd)}}
 	}
+	for i, m := range s {
+		if isOptional := i > 0 && (m.isTask() || len(m.ownConditions()) > 0); !isOptional {
+			problems = append(problems, a.prepareUnit(ctx, m.name, m.properties)...)
+		}
+	}
+	return problems
+}
+
+func (a *Agent) prepareUnit(ctx context.Context, unit string, properties map[string]any) (problems []cluster.AgentProblem) {
 	if state := properties["LoadState"]; state != "loaded" {
 		return []cluster.AgentProblem{{Text: fmt.Sprintf("unit %s is %s", unit, state)}}
 	}
@@ -144,12 +152,11 @@ func checkProgram(path string) error {
 	return fmt.Errorf("there is no program %s", path)
 }
 
-// Find reports whether the unit is active.
+// Find reports whether the unit or one of its parts is active.
 func (a *Agent) Find(ctx context.Context, op event.Operation) (string, error) {
-	unit := Unit(op.Agent.Type)
-	state, err := a.property(ctx, unit, "ActiveState")
-	if state != "active" && state != "reloading" {
-		return "", err
+	s, err := a.withParts(ctx, Unit(op.Agent.Type))
+	if i := slices.IndexFunc(s, member.runs); i >= 0 {
+		return "systemctl stop " + s[i].name, nil
 	}
-	return "systemctl stop " + unit, nil
+	return "", err
 }

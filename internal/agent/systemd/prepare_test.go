@@ -38,7 +38,7 @@ func testPrepare(t *testing.T) {
 	if out, err := exec.Command("systemctl", "mask", "masked").CombinedOutput(); err != nil { // it reloads, too
 		t.Fatalf("%v\n%s", err, out)
 	}
-	agent := New(func(event.ResourceNotice) {})
+	agent := New(Options{})
 	t.Cleanup(agent.Close)
 	for _, c := range cases {
 		got := agent.Prepare(t.Context(), event.Operation{Agent: cluster.Agent{Class: "systemd", Type: c.unit}})

@@ -60,7 +60,7 @@ func (a *Agent) RunUnlessReleased(ctx context.Context, op event.Operation, remov
 	if state, _ := a.property(ctx, unit, "ActiveState"); isRunning(state) {
 		_ = systemctl(ctx, "enable", unit) // 'ha unprotect' verifies it
 	}
-	a.watch(unit, "")
+	a.watch(op.Name, nil)
 	a.removeDropIn(ctx, unit) // a failed reload is no reason to fence the node
 	return event.Result{Code: code}
 }

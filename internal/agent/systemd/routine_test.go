@@ -31,7 +31,7 @@ func newHost(t *testing.T, units map[string]string) *host {
 		}
 	}
 	h.systemctl("daemon-reload")
-	h.agent = New(func(n event.ResourceNotice) { h.notices <- n })
+	h.agent = New(Options{Notices: func(n event.ResourceNotice) { h.notices <- n }})
 	t.Cleanup(h.agent.Close)
 	return h
 }
@@ -148,7 +148,7 @@ func testBusRestart(t *testing.T) {
 	overBus := func() {
 		h.systemctl("reset-failed")
 		h.systemctl("start", "dbus.socket", "dbus.service")
-		h.agent = New(h.agent.notices)
+		h.agent = New(h.agent.o)
 		t.Cleanup(h.agent.Close)
 	}
 	h.expect("good", "start", cluster.CodeOK)

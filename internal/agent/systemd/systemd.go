@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"maps"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -20,9 +21,17 @@ import (
 	"linuxha/internal/host/cadence"
 )
 
+// Options connect an Agent to the daemon.
+type Options struct {
+	Notices    func(event.ResourceNotice) // has a resource monitored at once
+	Changed    func()                     // Upgrading may have changed; it must not block
+	Granted    func(event.Operation) bool // whether this node may start the instance again in place; may be nil
+	IsResource func(unit string) bool     // whether the configuration names a unit; may be nil
+}
+
 // Agent runs the operations of class systemd. It connects when it is first needed.
 type Agent struct {
-	notices func(event.ResourceNotice)
+	o Options
 
 	life context.Context // of all connections
 	end  context.CancelFunc
@@ -30,13 +39,21 @@ type Agent struct {
 	connecting chan struct{} // a lock on conn that can be waited for with a timeout
 	conn       *dbus.Conn
 
-	mu      sync.Mutex
-	watched map[string]string // resource by unit
+	guardsUnread bool // systemd has not been reloaded since Guard changed them
+
+	mu         sync.Mutex         // guards the fields below, and the markers
+	watched    map[string]string  // resource by unit
+	endedByJob map[string]bool    // of the watched units that are down
+	lifted     map[string]bool    // Use.Lifted, by unit
+	upgrades   map[string]upgrade // the latest of each resource
 }
 
-// New returns the agent.
-func New(notices func(event.ResourceNotice)) *Agent {
-	a := &Agent{notices: notices, connecting: make(chan struct{}, 1), watched: make(map[string]string)}
+// New returns the agent. One that runs no operations needs no options.
+func New(o Options) *Agent {
+	a := &Agent{
+		o: o, connecting: make(chan struct{}, 1),
+		watched: map[string]string{}, endedByJob: map[string]bool{}, lifted: map[string]bool{}, upgrades: map[string]upgrade{},
+	}
 	a.life, a.end = context.WithCancel(context.Background())
 	return a
 }
@@ -52,14 +69,11 @@ func (a *Agent) follow(conn *dbus.Conn, updates <-chan *dbus.PropertiesUpdate, p
 		select {
 		case u := <-updates:
 			state, ok := u.Changed["ActiveState"].Value().(string)
-			if !ok || !down(state) {
+			if !ok {
 				continue
 			}
-			a.mu.Lock()
-			resource := a.watched[u.UnitName]
-			a.mu.Unlock()
-			if resource != "" {
-				a.notices(event.ResourceNotice{Name: resource, Reason: fmt.Sprintf("unit %s is %s", u.UnitName, state)})
+			if resource := a.noteState(u.UnitName, state, isJob(u.Changed["Job"].Value())); resource != "" && down(state) {
+				a.o.Notices(event.ResourceNotice{Name: resource, Reason: fmt.Sprintf("unit %s is %s", u.UnitName, state)})
 			}
 		case <-problems:
 		case <-check.C:
@@ -73,6 +87,19 @@ func (a *Agent) follow(conn *dbus.Conn, updates <-chan *dbus.PropertiesUpdate, p
 	}
 }
 
+// noteState keeps how a watched unit has begun to go down, which systemd forgets. It returns its resource.
+func (a *Agent) noteState(unit, state string, hasJob bool) (resource string) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	resource = a.watched[unit]
+	if _, wasDown := a.endedByJob[unit]; resource == "" || !down(state) {
+		delete(a.endedByJob, unit)
+	} else if !wasDown {
+		a.endedByJob[unit] = hasJob
+	}
+	return resource
+}
+
 // noticeAll has every unit monitored after the connection was lost. That finds failures whose
 // signal was missed, and connects again.
 func (a *Agent) noticeAll() {
@@ -80,7 +107,7 @@ func (a *Agent) noticeAll() {
 	resources := slices.Collect(maps.Values(a.watched))
 	a.mu.Unlock()
 	for _, resource := range resources {
-		a.notices(event.ResourceNotice{Name: resource, Reason: "the connection to systemd was lost"})
+		a.o.Notices(event.ResourceNotice{Name: resource, Reason: "the connection to systemd was lost"})
 	}
 }
 
@@ -98,17 +125,20 @@ func Unit(name string) string {
 	return name + ".service"
 }
 
+// isUnitName follows systemd.unit(5). A template without an instance is no unit.
+var isUnitName = regexp.MustCompile(`^[\w:\\-][\w:.\\-]*(@[\w:.@\\-]+)?\.[a-z]+$`).MatchString
+
 // Run performs one operation. Of its Result, the identity and times are the caller's.
 func (a *Agent) Run(ctx context.Context, op event.Operation) event.Result {
 	unit := Unit(op.Agent.Type)
-	if strings.ContainsAny(unit, "/\x00") || strings.HasPrefix(unit, ".") {
+	if !isUnitName(unit) {
 		return notInstalled(fmt.Errorf("%q is not a valid unit name", unit))
 	}
 	switch op.Action {
 	case "start":
 		return a.start(ctx, op, unit)
 	case "stop":
-		return a.stop(ctx, unit)
+		return a.stop(ctx, op, unit)
 	case "monitor":
 		return a.monitor(ctx, op, unit)
 	case "reload", "reload-agent":
@@ -118,48 +148,100 @@ func (a *Agent) Run(ctx context.Context, op event.Operation) event.Result {
 }
 
 func (a *Agent) start(ctx context.Context, op event.Operation, unit string) event.Result {
-	if state, err := a.loadState(ctx, unit); err != nil {
+	s, err := a.withParts(ctx, unit)
+	if err != nil {
 		return failed(err)
-	} else if state != "loaded" {
+	}
+	if state := s[0].text("LoadState"); state != "loaded" {
 		return notInstalled(fmt.Errorf("unit %s is %s", unit, state))
 	}
-	if err := writeDropIn(unit, starting(unit)); err != nil {
+	if err := errors.Join(a.hold(unit), writeDropIn(unit, starting(unit))); err != nil {
 		return failed(err)
 	}
-	// The cluster paces its own attempts, and systemd's start limit would refuse the one after a repair.
-	_, _ = call(ctx, a, func(conn *dbus.Conn) (any, error) { return nil, conn.ResetFailedUnitContext(ctx, unit) })
+	if err := a.prepareStart(ctx, s); err != nil {
+		return failed(err)
+	}
 	result := a.job(ctx, "start", unit, (*dbus.Conn).StartUnitContext)
 	if err := a.completeDropIn(ctx, unit); err != nil && result.Code == cluster.CodeOK {
 		return failed(err)
 	}
-	if result.Code == cluster.CodeOK {
-		a.watch(unit, op.Name)
+	if result.Code != cluster.CodeOK {
+		return result
 	}
+	if len(s) > 1 { // a wrapper's job succeeds even if those of its parts fail
+		if s, err = a.settled(ctx, unit); err != nil {
+			return failed(err)
+		}
+		if s.fault() != "" {
+			return event.Result{Code: cluster.CodeError, Reason: s.fault()}
+		}
+	}
+	a.watch(op.Name, s)
 	return result
 }
 
-func (a *Agent) stop(ctx context.Context, unit string) event.Result {
-	a.watch(unit, "")
-	properties, err := a.properties(ctx, unit)
+// prepareStart queues the triggers that have stopped with a service: a socket cannot start after it.
+func (a *Agent) prepareStart(ctx context.Context, s service) error {
+	triggers, err := a.related(ctx, s, "TriggeredBy")
+	if err != nil {
+		return err
+	}
+	triggers = slices.DeleteFunc(triggers, func(m member) bool {
+		belongsHere := isHeld(m.name) || m.isWanted() && !a.isResource(m)
+		return m.runs() || !belongsHere
+	})
+	// The cluster paces its own attempts, and systemd's start limit would refuse the one after a repair.
+	for _, m := range slices.Concat(triggers, s) {
+		_, _ = call(ctx, a, func(conn *dbus.Conn) (any, error) { return nil, conn.ResetFailedUnitContext(ctx, m.name) })
+	}
+	for _, m := range triggers {
+		if _, err := call(ctx, a, func(conn *dbus.Conn) (int, error) { return conn.StartUnitContext(ctx, m.name, "replace", nil) }); err != nil {
+			return fmt.Errorf("start %s: %w", m.name, err)
+		}
+	}
+	return nil
+}
+
+func (a *Agent) stop(ctx context.Context, op event.Operation, unit string) event.Result {
+	a.watch(op.Name, nil)
+	a.endUpgrade(op.Resource, unit)
+	s, err := a.withParts(ctx, unit)
 	if err != nil {
 		return failed(err)
 	}
-	if properties["LoadState"] == "not-found" {
-		return event.Result{}
-	}
 	// The drop-in goes first: while ha.service itself stops, a unit that is ordered
 	// before it could not stop until the daemon has ended, which waits for the unit.
-	if err := a.removeDropIn(ctx, unit); err != nil {
+	if err := errors.Join(a.unhold(unit), a.removeDropIn(ctx, unit)); err != nil {
 		return failed(err)
+	}
+	family, err := a.family(ctx, s)
+	if err != nil {
+		return failed(err)
+	}
+	for _, m := range family {
+		if result := a.stopUnit(ctx, m); result.Code != cluster.CodeOK {
+			return result
+		}
+	}
+	return event.Result{}
+}
+
+// stopUnit stops one unit of a family, and waits for the end of its processes.
+func (a *Agent) stopUnit(ctx context.Context, m member) event.Result {
+	if m.text("LoadState") == "not-found" && m.stopped() {
+		return event.Result{}
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	go a.unblockStop(ctx, unit)
-	if result := a.job(ctx, "stop", unit, (*dbus.Conn).StopUnitContext); result.Code != cluster.CodeOK {
-		return result
+	go a.unblockStop(ctx, m.name)
+	if result := a.job(ctx, "stop", m.name, (*dbus.Conn).StopUnitContext); result.Code != cluster.CodeOK {
+		// systemd refuses the job for a relative that may only stop with its unit, and has.
+		if state, err := a.settledState(ctx, m.name); err != nil || state != "inactive" {
+			return result
+		}
 	}
-	if group, _ := properties["ControlGroup"].(string); strings.HasSuffix(unit, ".service") { // a mount's cgroup may keep a helper that other mounts share
-		if err := a.awaitProcesses(ctx, unit, group); err != nil {
+	if strings.HasSuffix(m.name, ".service") { // a mount's cgroup may keep a helper that other mounts share
+		if err := a.awaitProcesses(ctx, m.name, m.text("ControlGroup")); err != nil {
 			return failed(err)
 		}
 	}
@@ -167,26 +249,47 @@ func (a *Agent) stop(ctx context.Context, unit string) event.Result {
 }
 
 func (a *Agent) monitor(ctx context.Context, op event.Operation, unit string) event.Result {
-	state, err := a.settledState(ctx, unit)
+	s, err := a.withParts(ctx, unit)
+	if err == nil && s.fault() != "" {
+		if a.awaitsUpgrade(ctx, op, s) {
+			return event.Result{}
+		}
+		s, err = a.settled(ctx, unit)
+	}
 	if err != nil {
 		return failed(err)
 	}
-	if state == "active" || state == "reloading" {
-		if err := a.completeDropIn(ctx, unit); err != nil { // of a start that an earlier daemon began
+	a.endUpgrade(op.Resource, unit)
+	if s.fault() == "" {
+		return a.foundRunning(ctx, op, s)
+	}
+	a.watch(op.Name, nil)
+	if op.Interval == 0 && !s.partlyRuns() { // no stop follows such a probe
+		if err := a.unhold(unit); err != nil {
 			return failed(err)
 		}
-		if op.Interval > 0 && !slices.Contains(op.Meta, unmanaged) {
-			a.adoptUnit(ctx, unit)
-		}
-		a.watch(unit, op.Name)
-		return event.Result{}
 	}
-	a.watch(unit, "")
-	load, err := a.loadState(ctx, unit)
-	if err == nil && load == "not-found" && op.Interval == 0 {
-		return notInstalled(fmt.Errorf("unit %s is %s", unit, load))
+	switch {
+	case s.partlyRuns():
+		return event.Result{Code: cluster.CodeError, Reason: s.fault()}
+	case s[0].text("LoadState") == "not-found" && op.Interval == 0:
+		return notInstalled(fmt.Errorf("unit %s is not-found", unit))
 	}
-	return event.Result{Code: cluster.CodeNotRunning, Reason: fmt.Sprintf("unit %s is %s", unit, state)}
+	return event.Result{Code: cluster.CodeNotRunning, Reason: s.fault()}
+}
+
+// foundRunning completes a monitor of a service that runs.
+func (a *Agent) foundRunning(ctx context.Context, op event.Operation, s service) event.Result {
+	unit := s[0].name
+	_ = a.hold(unit)                                    // no failure of the service; the next monitor tries again
+	if err := a.completeDropIn(ctx, unit); err != nil { // of a start that an earlier daemon began
+		return failed(err)
+	}
+	if op.Interval > 0 && !slices.Contains(op.Meta, unmanaged) {
+		a.adoptUnit(ctx, unit)
+	}
+	a.watch(op.Name, s)
+	return event.Result{}
 }
 
 // settledState returns the state of a unit once it is either up or down.
@@ -202,14 +305,13 @@ func (a *Agent) settledState(ctx context.Context, unit string) (string, error) {
 	}
 }
 
-// watch makes resource the one that is told of unit, "" nobody.
-func (a *Agent) watch(unit, resource string) {
+// watch has a resource monitored when one of these units goes down, and no other.
+func (a *Agent) watch(resource string, s service) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if resource == "" {
-		delete(a.watched, unit)
-	} else {
-		a.watched[unit] = resource
+	maps.DeleteFunc(a.watched, func(_, r string) bool { return r == resource })
+	for _, m := range s {
+		a.watched[m.name] = resource
 	}
 }
 
@@ -230,7 +332,7 @@ func (a *Agent) Active(ctx context.Context, name string) bool {
 // deactivating does not count: an administrator may be restarting it.
 func (a *Agent) AwaitExit(ctx context.Context, name string) bool {
 	for cadence.Sleep(ctx, pollPause) {
-		if state, err := a.property(ctx, Unit(name), "ActiveState"); err == nil && (state == "inactive" || state == "failed") {
+		if s, err := a.withParts(ctx, Unit(name)); err == nil && s.fault() != "" && !s.changing() {
 			return true
 		}
 	}

@@ -175,7 +175,7 @@ func testUnits(t *testing.T) {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	notices := make(chan event.ResourceNotice, 100)
-	agent := New(func(n event.ResourceNotice) { notices <- n })
+	agent := New(Options{Notices: func(n event.ResourceNotice) { notices <- n }})
 	t.Cleanup(agent.Close)
 	run := func(unit, action string, code int) event.Result {
 		t.Helper()
@@ -212,7 +212,7 @@ func testUnits(t *testing.T) {
 
 	// A daemon that was restarted watches it again.
 	agent.Close()
-	agent = New(func(n event.ResourceNotice) { notices <- n })
+	agent = New(Options{Notices: func(n event.ResourceNotice) { notices <- n }})
 	t.Cleanup(agent.Close)
 	run("thing", "monitor", cluster.CodeOK)
 	for len(notices) > 0 {
@@ -292,7 +292,7 @@ func TestWithoutSystemd(t *testing.T) {
 	if _, err := os.Stat("/run/systemd/system"); err == nil {
 		t.Skip("this host runs systemd")
 	}
-	a := New(func(event.ResourceNotice) {})
+	a := New(Options{})
 	defer a.Close()
 	r := a.Run(context.Background(), event.Operation{Agent: cluster.Agent{Class: "systemd", Type: "nginx"}, Action: "start"})
 	if r.Code != cluster.CodeNotInstalled || !strings.Contains(r.Reason, "does not run systemd") {

@@ -3,6 +3,7 @@ package systemd
 import (
 	"context"
 	"math"
+	"strings"
 	"time"
 
 	"linuxha/internal/cluster"
@@ -28,13 +29,22 @@ func (t Timeout) Exceeds(limit time.Duration) bool {
 	return t.Setting != "" && (t.Step > limit || t.Step == 0 && t.Default > limit)
 }
 
-// Timeouts returns those of a unit's start and stop, by action.
+// Timeouts returns those of a unit's start and stop, by action. The stop includes the other services of its family.
 func (a *Agent) Timeouts(ctx context.Context, name string) (map[string]Timeout, error) {
-	properties, err := a.properties(ctx, Unit(name))
+	s, err := a.withParts(ctx, Unit(name))
 	if err != nil {
 		return nil, err
 	}
-	return timeoutsOf(properties), nil
+	timeouts := timeoutsOf(s[0].properties)
+	family, err := a.family(ctx, s)
+	stop := timeouts["stop"]
+	for _, m := range family {
+		if m.name != s[0].name && strings.HasSuffix(m.name, ".service") {
+			stop.Default = min(stop.Default+timeoutsOf(m.properties)["stop"].Default, cluster.MaxUnitTimeout)
+		}
+	}
+	timeouts["stop"] = stop
+	return timeouts, err
 }
 
 // timeoutsOf counts the steps of a unit's start and stop. systemd restarts its timer for each

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"linuxha/client"
+	"linuxha/internal/agent/systemd"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/settings"
 	"linuxha/internal/host/atomicfile"
@@ -93,7 +94,7 @@ func act(ctx context.Context, action string, parked bool) error {
 	case Mask:
 		return mask(ctx)
 	case ReturnUnits:
-		return moveDropIns(ctx, ours, pacemakers)
+		return errors.Join(systemd.RemoveGuards(ctx), moveDropIns(ctx, ours, pacemakers))
 	case EnablePacemaker: // it requires Corosync
 		return systemctl(ctx, "enable", pacemakerUnit)
 	case ResumePacemaker, Retire:

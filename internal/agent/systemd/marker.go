@@ -1,0 +1,69 @@
+package systemd
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+)
+
+// A guarded unit can start only while its marker exists. The marker has a text while the cluster runs
+// the unit here, and is empty while the guard is merely lifted. It outlasts the daemon, but not the boot.
+
+const markerDir = "/run/ha/units"
+
+func markerPath(unit string) string { return filepath.Join(markerDir, unit) }
+
+// isHeld reports whether the cluster runs a unit on this host.
+func isHeld(unit string) bool {
+	info, err := os.Stat(markerPath(unit))
+	return err == nil && info.Size() > 0
+}
+
+// hold marks a unit as one that the cluster runs here.
+func (a *Agent) hold(unit string) error {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if isHeld(unit) {
+		return nil
+	}
+	return writeRunFile(markerPath(unit), "the cluster runs this unit here\n")
+}
+
+// unhold undoes hold.
+func (a *Agent) unhold(unit string) error {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return setUnheldMarker(unit, a.lifted[unit])
+}
+
+// lift updates the marker of a unit that is not held. One that runs keeps it until the cluster stops it.
+func (a *Agent) lift(unit string, lifted, runs bool) error {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.lifted[unit] = lifted; isHeld(unit) {
+		return nil
+	}
+	return setUnheldMarker(unit, lifted || runs)
+}
+
+func setUnheldMarker(unit string, exists bool) error {
+	if exists {
+		return writeRunFile(markerPath(unit), "")
+	}
+	return removeIfExists(markerPath(unit))
+}
+
+func writeRunFile(path, text string) error {
+	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
+		return err
+	}
+	return os.WriteFile(path, []byte(text), 0o644)
+}
+
+func removeIfExists(path string) error {
+	if err := os.Remove(path); !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	return nil
+}

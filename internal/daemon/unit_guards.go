@@ -1,0 +1,132 @@
+package daemon
+
+import (
+	"context"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"linuxha/internal/agent/systemd"
+	"linuxha/internal/cluster"
+	"linuxha/internal/compat/migrate/host"
+	"linuxha/internal/compat/migrate/steps"
+	"linuxha/internal/config"
+)
+
+// guardPause is how often the guards are renewed: a unit can get new parts, and a rule can begin a maintenance.
+const guardPause = time.Minute
+
+// guardInputs is what the guards depend on, besides the time and the units themselves.
+type guardInputs struct {
+	revision             uint64
+	maintenance, removed bool
+}
+
+// guardUnits keeps the drop-ins of the exclusive units in step with the configuration.
+func (l *life) guardUnits() {
+	if l.d.root.path() != "/" { // the host's units belong to its own daemon
+		return
+	}
+	ctx, cancel := l.context()
+	defer cancel()
+	var applied guardInputs
+	var renewal <-chan time.Time
+	due, wasEnabled := true, false
+	for {
+		changed := l.d.Changed()
+		state, local := l.d.State()
+		inputs := guardInputs{state.Revision, state.InMaintenance(local.Incarnation), local.Removed != ""}
+		// Before that format, the node may return to a release that writes no markers.
+		current := reportingMember(state, local) != nil && state.FormatInUse() >= cluster.FormatExclusiveUnits
+		if (current || inputs.removed) && (due || inputs != applied) {
+			var uses []systemd.Use
+			if !inputs.removed && !l.d.leavesUnitsToPacemaker(state) {
+				uses = unitUses(state, local.Incarnation, time.Now(), l.runner.Unit)
+			}
+			applied, due, renewal = inputs, false, nil
+			if done := l.applyGuards(ctx, uses); !done || len(uses) > 0 {
+				renewal = time.After(guardPause)
+			}
+			wasEnabled = wasEnabled || startsAtBoot()
+		}
+		select {
+		case <-changed:
+		case <-renewal:
+			due = true
+		case <-l.ended:
+			if wasEnabled && !startsAtBoot() {
+				l.d.removeGuards()
+			}
+			return
+		}
+	}
+}
+
+func (l *life) applyGuards(ctx context.Context, uses []systemd.Use) (done bool) {
+	ctx, cancel := context.WithTimeout(ctx, guardPause)
+	defer cancel()
+	why := ""
+	if err := l.runner.GuardUnits(ctx, uses); err != nil {
+		why = err.Error()
+	}
+	l.guardError.Store(why)
+	return why == ""
+}
+
+// removeGuards follows 'systemctl disable --now ha', the first step in removing a node. No daemon
+// will run here to learn of the second.
+func (d *Daemon) removeGuards() {
+	ctx, cancel := context.WithTimeout(context.Background(), guardPause)
+	defer cancel()
+	if err := systemd.RemoveGuards(ctx); err != nil {
+		d.log.Error("cannot remove the drop-ins of the exclusive units", "error", err)
+	}
+}
+
+// startsAtBoot does not ask systemd, whose bus may be gone during a shutdown.
+func startsAtBoot() bool {
+	links, _ := filepath.Glob("/etc/systemd/system/*.wants/" + unitName) // the pattern is valid
+	return len(links) > 0
+}
+
+// leavesUnitsToPacemaker reports whether 'ha migrate' has handed the services back, or not yet taken them.
+func (d *Daemon) leavesUnitsToPacemaker(state *cluster.State) bool {
+	record, _ := handoverNode{d}.Load() // 'ha migrate' reports a damaged file
+	phase := steps.Phase(record.Phase)
+	return phase != steps.None && !phase.WithHA() && host.Paused(&state.Config)
+}
+
+// unitUses returns the units that a node may run, each once.
+func unitUses(s *cluster.State, self cluster.Incarnation, now time.Time, unitOf func(cluster.Agent) string) (uses []systemd.Use) {
+	if s.IsWitness(s.Member(self.Node)) {
+		return nil
+	}
+	options := s.Config.At(now)
+	paused := options.Cluster().Maintenance || s.InMaintenance(self)
+	permanent := s.Config // 'ha resource ban' often moves a service, so that node still needs its guard
+	permanent.Locations = slices.DeleteFunc(slices.Clone(permanent.Locations), func(l cluster.Location) bool {
+		return l.ID == cluster.Hold{Resource: l.Resource, Node: l.Node}.Constraint()
+	})
+	for _, u := range config.Uses(&permanent) {
+		unit := unitOf(u.Agent)
+		if unit == "" || !u.MayRun(self.Node) {
+			continue
+		}
+		i := slices.IndexFunc(uses, func(known systemd.Use) bool { return known.Unit == unit })
+		if i < 0 {
+			i, uses = len(uses), append(uses, systemd.Use{Unit: unit, Exclusive: true})
+		}
+		meta := options.Resource(cluster.PathTo(s.Config.Resources, u.Resource))
+		uses[i].Exclusive = uses[i].Exclusive && s.Exclusive(u.Resource)
+		uses[i].Lifted = uses[i].Lifted || paused || meta.Maintenance || !meta.Managed
+	}
+	return uses
+}
+
+// configuresUnit reports whether a resource runs a unit.
+func (d *Daemon) configuresUnit(unit string) bool {
+	state, _ := d.State()
+	return slices.ContainsFunc(config.Uses(&state.Config), func(u config.Use) bool {
+		return u.Agent.MayBeUnit() && systemd.Unit(u.Agent.Type) == unit
+	})
+}
