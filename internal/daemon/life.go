@@ -49,11 +49,13 @@ type life struct {
 	members    chan []cluster.Member // the newest, to be written down
 	work       chan func()           // what touches agents, in order
 
-	runner   *agent.Runner
-	tickler  *tickle.Tickler
-	gates    *gate.Servers
-	relay    *relay.Relay
-	surveyor *survey.Surveyor
+	runner     *agent.Runner
+	tickler    *tickle.Tickler
+	gates      *gate.Servers
+	relay      *relay.Relay
+	surveyor   *survey.Surveyor
+	guardError atomic.Value // a string; see guardUnits
+
 	spare    atomic.Pointer[spare.Findings]  // nil until the first inspection
 	watchdog atomic.Pointer[watchdog.Device] // nil: none is armed
 	links    *link.Links                     // nil until the incarnation is durable
@@ -166,6 +168,8 @@ func (l *life) run(ctx context.Context, restarted bool) (_ *event.Exit, err erro
 		Disks:      diskRecords{l},
 		HoldFiles:  d.files.Hold,
 		Members:    d.members, Checks: l.checks, Health: l.health, GatewayLost: l.gatewayLost,
+
+		ConfiguresUnit: d.configuresUnit,
 	})
 	if errors.Is(err, agent.ErrNotKnown) {
 		d.reset(err.Error())
@@ -186,6 +190,7 @@ func (l *life) run(ctx context.Context, restarted bool) (_ *event.Exit, err erro
 	l.working.Go(l.tellTroubles)
 	l.working.Go(l.followChecks)
 	l.working.Go(l.followClaims)
+	l.working.Go(l.guardUnits)
 	l.working.Go(l.publishReports)
 	l.working.Go(l.watchStorage)
 	l.working.Go(func() { l.gates.Run(l.ended) })

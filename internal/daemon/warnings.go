@@ -72,6 +72,7 @@ func (l *life) addHostFacts(h *health.Host) {
 	h.Unrouted = l.unroutedLikePeers()
 	h.PlanningError = l.schedule.recentFailure()
 	l.addSpareFacts(h)
+	h.GuardError, _ = l.guardError.Load().(string)
 }
 
 const (

@@ -276,6 +276,10 @@ func testUnits(t *testing.T) {
 	t.Run("timeouts", testTimeouts)
 	t.Run("remaining processes", testRemainingProcesses)
 	t.Run("end after a reload", testEndAfterReload)
+	t.Run("wrapper", testWrapper)
+	t.Run("triggers", testTriggers)
+	t.Run("guard", testGuard)
+	t.Run("package upgrade", testUpgrade)
 	t.Run("daemon-reexec", testReexec)
 	t.Run("D-Bus restart", testBusRestart)
 }

@@ -267,6 +267,9 @@ func (a *agents) effect(op event.Operation, fault agentFault, peer target) event
 	if a.missing(op) || fault == agentNotInstalled {
 		return event.Result{Code: cluster.CodeNotInstalled, Reason: "there is no such agent"}
 	}
+	if fault == agentRemoved {
+		return event.Result{Code: cluster.CodeNotInstalled, Status: cluster.StatusNotInstalled, Reason: cluster.AgentRemoved + "there is no such file"}
+	}
 	delete(a.unnoticed, op.Name)
 	failed := func(why string) event.Result { return event.Result{Code: 1, Reason: why} }
 	if a.modelled(op.Name) && fault != agentFails {

@@ -35,6 +35,7 @@ const (
 	agentSlow
 	agentHangs
 	agentNotInstalled
+	agentRemoved // while its resource runs
 )
 
 // agentTrouble makes the next matching operation go wrong.

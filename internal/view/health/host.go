@@ -39,6 +39,7 @@ type Host struct {
 	BlackHoles     []BlackHole
 	OwnAddresses   []OwnAddress
 	UnboundPorts   map[uint16]error // the health ports that are not open
+	GuardError     string           // why the drop-ins of exclusive units are not up to date
 	Strays         []Stray
 	Managers       Managers
 	SilentGateways []string // of virtual IPs: lost here, and reached by no other node
