@@ -1,7 +1,9 @@
 package agent
 
 import (
+	"linuxha/internal/agent/sites"
 	"linuxha/internal/agent/storage"
+	"linuxha/internal/agent/systemd"
 	"linuxha/internal/cluster"
 )
 
@@ -13,5 +15,8 @@ func (r *Runner) newInspector() *storage.Inspector {
 	if state == nil {
 		state = func() *cluster.State { return &cluster.State{} }
 	}
-	return storage.New(storage.Host{Node: r.o.Node, State: state, Footprint: r.systemd.Footprint, Manages: r.manages, Log: r.o.Log})
+	return storage.New(storage.Host{
+		Node: r.o.Node, State: state, Footprint: r.systemd.Footprint, Manages: r.manages, Log: r.o.Log,
+		IsWebServer: func(c systemd.Command) bool { return sites.Recognize(c) != nil },
+	})
 }

@@ -14,6 +14,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"linuxha/internal/agent/storage"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/settings"
 	"linuxha/internal/host/spawn"
@@ -129,7 +130,10 @@ func write(directory string) error {
 	if _, err := file.Write([]byte(strings.Repeat("ha-check", blockSize/8))); err != nil {
 		return err
 	}
-	return file.Sync()
+	if err := file.Sync(); err != nil || !storage.IsFull(&fs) {
+		return err
+	}
+	return syscall.ENOSPC // this write has used the blocks that are reserved for root
 }
 
 // read reads a block from a device, past the page cache.

@@ -11,7 +11,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"linuxha/internal/agent/sites"
 	"linuxha/internal/agent/systemd"
 	"linuxha/internal/cluster"
 )
@@ -27,11 +26,12 @@ const (
 
 // Host is what an Inspector needs of its node.
 type Host struct {
-	Node      string
-	State     func() *cluster.State
-	Footprint func(ctx context.Context, unit string) (systemd.Footprint, error)
-	Manages   func(cluster.AgentUse) bool // the cluster has started or found it here
-	Log       *slog.Logger
+	Node        string
+	State       func() *cluster.State
+	Footprint   func(ctx context.Context, unit string) (systemd.Footprint, error)
+	Manages     func(cluster.AgentUse) bool // the cluster has started or found it here
+	IsWebServer func(systemd.Command) bool
+	Log         *slog.Logger
 }
 
 // Inspector watches the storage of a node's resources, and guards their starts and stops.
@@ -136,7 +136,7 @@ func (i *Inspector) inspectHeld(ctx context.Context, t task, w *watch) {
 	}
 	if searchDue {
 		w.searched = time.Now()
-		t.FindData = !t.Unit.Started.IsZero() && sites.Recognize(t.Unit.Command) == nil
+		t.FindData = !t.Unit.Started.IsZero() && !i.host.IsWebServer(t.Unit.Command)
 	}
 	if ctx.Err() != nil || t.Mount == nil && t.Data == nil && !t.Identify && !t.FindData {
 		return
@@ -180,10 +180,25 @@ func (i *Inspector) Prepare(ctx context.Context, use cluster.AgentUse) []cluster
 		return nil
 	}
 	_, now := i.refresh(ctx, use.Resource, 0)
+	if now.Stray != "" && i.mountedElsewhere(state, t) {
+		now.Obstacle = "its disk is already mounted at " + now.Stray
+	}
 	if now.Obstacle == "" {
 		return nil
 	}
 	return []cluster.AgentProblem{{Resource: use.Resource, Text: now.Obstacle, Remark: true, Lacks: cluster.FromAdministrator}}
+}
+
+// IsFull inspects at once whether a running primitive, or a mount before it, has no space left.
+func (i *Inspector) IsFull(ctx context.Context, id string) bool {
+	state := i.host.State()
+	return slices.ContainsFunc(i.layoutOf(ctx, state).subjects, func(s subject) bool {
+		if s.Resource != id && (s.Mount == nil || !slices.Contains(state.Config.Dependents()(s.Resource), id)) {
+			return false
+		}
+		_, now := i.refresh(ctx, s.Resource, diskPause)
+		return now.Full != nil
+	})
 }
 
 var fstabJob = newInspectionJob("fstab", (*inspection).checkFstab)

@@ -3,9 +3,11 @@ package storage
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/host/cadence"
 )
 
 func succeeded(r event.Result) bool {
@@ -87,6 +89,9 @@ func (i *Inspector) start(ctx context.Context, state *cluster.State, t task, for
 	if found.Mounted && former.Stray != "" && t.Record.MountedTwice != "" {
 		return refusal(t.Mount.Device + " was mounted here while another node wrote to it; check it with fsck")
 	}
+	if node := i.awaitStrays(ctx, t); node != "" {
+		return refusal("its disk is mounted on " + node + " outside the cluster's control; unmount it there")
+	}
 	result := run()
 	if succeeded(result) && t.hasDisk() { // the device may only just have appeared
 		if found := i.verify(ctx, state, t); found.Obstacle != "" {
@@ -94,6 +99,28 @@ func (i *Inspector) start(ctx context.Context, state *cluster.State, t task, for
 		}
 	}
 	return result
+}
+
+// awaitStrays returns a node on which the disk was left mounted by hand. It first waits for that node's
+// next report. After a double mount, a refusal would prevent nothing and only add an outage.
+func (i *Inspector) awaitStrays(ctx context.Context, t task) (node string) {
+	if !t.hasDisk() || t.Record.MountedTwice != "" {
+		return ""
+	}
+	ctx, cancel := context.WithTimeout(ctx, 2*diskPause)
+	defer cancel()
+	for {
+		members := i.host.State().Members
+		n := slices.IndexFunc(members, func(m cluster.Member) bool {
+			return m.Name != i.host.Node && m.State == cluster.NodeOnline && cluster.StorageOn(&m, t.Resource).Stray != ""
+		})
+		if n < 0 {
+			return ""
+		}
+		if !cadence.Sleep(ctx, releasePause) {
+			return members[n].Name
+		}
+	}
 }
 
 func (i *Inspector) verify(ctx context.Context, state *cluster.State, t task) findings {

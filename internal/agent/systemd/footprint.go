@@ -23,21 +23,17 @@ type Footprint struct {
 
 // Footprint reads it without touching that storage.
 func (a *Agent) Footprint(ctx context.Context, name string) (f Footprint, err error) {
-	p, err := a.properties(ctx, Unit(name))
+	units, err := a.withParts(ctx, Unit(name))
 	if err != nil {
 		return f, err
 	}
-	text := func(name string) string { s, _ := p[name].(string); return s }
+	p, text := units[0].properties, units[0].text
 	f = Footprint{Command: commandOf(p), What: text("What"), Where: text("Where"), Type: text("Type"), Options: text("Options")}
 	if micros, _ := p["InactiveExitTimestamp"].(uint64); micros > 0 {
 		f.Started = time.UnixMicro(int64(micros))
 	}
-	f.add(p)
-	for _, part := range names(p, "ConsistsOf") {
-		if p, err = a.properties(ctx, part); err != nil {
-			return Footprint{}, err
-		}
-		f.add(p)
+	for _, m := range units {
+		f.add(m.properties)
 	}
 	return f, nil
 }

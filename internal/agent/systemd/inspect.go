@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"io/fs"
 	"maps"
 	"net/netip"
 	"os"
@@ -92,23 +91,14 @@ func byPort(list []netip.AddrPort) []netip.AddrPort {
 // socketsOf returns the inodes of the sockets that the processes of a cgroup have open.
 func socketsOf(group string) map[string]bool {
 	inodes := map[string]bool{}
-	for _, root := range []string{"/sys/fs/cgroup", "/sys/fs/cgroup/systemd"} { // versions 2 and 1
-		filepath.WalkDir(filepath.Join(root, group), func(path string, entry fs.DirEntry, err error) error {
-			if err != nil || entry.Name() != "cgroup.procs" {
-				return nil
+	for _, pid := range processesOf(group) {
+		files, _ := filepath.Glob(fmt.Sprintf("/proc/%d/fd/*", pid))
+		for _, file := range files {
+			target, _ := os.Readlink(file)
+			if inode, ok := strings.CutPrefix(target, "socket:["); ok {
+				inodes[strings.TrimSuffix(inode, "]")] = true
 			}
-			pids, _ := os.ReadFile(path) // processes come and go
-			for pid := range strings.FieldsSeq(string(pids)) {
-				files, _ := filepath.Glob("/proc/" + pid + "/fd/*")
-				for _, file := range files {
-					target, _ := os.Readlink(file)
-					if inode, ok := strings.CutPrefix(target, "socket:["); ok {
-						inodes[strings.TrimSuffix(inode, "]")] = true
-					}
-				}
-			}
-			return nil
-		})
+		}
 	}
 	return inodes
 }

@@ -35,11 +35,14 @@ func (t *Table) assurances(v *cluster.Service, m *cluster.Member) (f Fitness) {
 			add(Validate, id, "")
 		case t.validations[id] != "":
 			add(Validate, id, fmt.Sprintf("the configuration of %s (%s)", id, cmp.Or(x.Reason, "validate has not run yet")))
-		case !runs && agent != cluster.VirtualIPAgent:
+		case !runs && agent != cluster.VirtualIPAgent && !cluster.IsMountAgent(agent):
 			add(Validate, id, fmt.Sprintf("the configuration of %s (it has no validate)", id))
 		}
 		if runs && len(t.s.Config.ChecksOf(r)) > 0 {
 			add(Check, id, "")
+		}
+		if doubt, hasStorage := t.storageDoubt(m, id, agent); hasStorage {
+			add(Copy, id, doubt)
 		}
 		if t.s.Agreed().IsReplicated(id) {
 			add(Copy, id, "")
@@ -62,5 +65,7 @@ func (t *Table) assurances(v *cluster.Service, m *cluster.Member) (f Fitness) {
 			add(Probe, t.front(v), fmt.Sprintf("its ports (%s)", cmp.Or(r.Text, "no peer has probed them")))
 		}
 	}
-	return f
+	// A directory is no better verified than the disk below it.
+	doubted := f.only(Copy).Verdict() != Fit
+	return slices.DeleteFunc(f, func(e Evidence) bool { return doubted && e.Source == Copy && e.Verdict == Fit })
 }

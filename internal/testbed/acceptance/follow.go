@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -31,8 +32,8 @@ if [ ! -d /run/systemd/system ]; then
 fi
 `
 
-// Follow does on a lab's bare hosts what a page of docs/recipes says.
-func Follow(t *testing.T, l *lab.Lab, page string) {
+// Follow does on a lab's bare hosts what a page of docs/recipes says, or only some of its sections.
+func Follow(t *testing.T, l *lab.Lab, page string, sections ...string) {
 	t.Helper()
 	text, err := os.ReadFile(filepath.Join("..", "..", "..", "docs", "recipes", page))
 	if err != nil {
@@ -43,6 +44,9 @@ func Follow(t *testing.T, l *lab.Lab, page string) {
 		t.Fatalf("%s: %v", page, err)
 	}
 	for _, s := range steps {
+		if sections != nil && !slices.Contains(sections, sectionAt(string(text), s.line)) {
+			continue
+		}
 		for _, host := range s.hosts {
 			if s.file != "" {
 				_, err = shell(t.Context(), l, host, `cd /root; printf %s "$2" >"$1"`, s.file, s.text)

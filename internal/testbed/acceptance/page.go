@@ -19,6 +19,16 @@ type step struct {
 
 var stepHead = regexp.MustCompile(`^# (?:(\S+) )?on (\w+(?:(?:, | and )\w+)*)$`)
 
+// sectionAt returns the heading above a line.
+func sectionAt(page string, line int) (section string) {
+	for _, text := range strings.Split(page, "\n")[:line] {
+		if heading, is := strings.CutPrefix(text, "## "); is {
+			section = heading
+		}
+	}
+	return section
+}
+
 // parsePage returns the steps of a recipe. Every fenced block has to be one, so that a
 // typing error cannot take it out of the test; examples that are not to run are indented.
 func parsePage(page string) ([]step, error) {

@@ -15,7 +15,8 @@ const (
 	drbdIsPrimary = `exec grep ro:Primary/ /proc/drbd`
 	// The copies are equal, and DRBD's handler no longer forbids the other one.
 	drbdRedundant = `grep 'cs:Connected.*ds:UpToDate/UpToDate' /proc/drbd
-		config=$(ha config show --json); [[ $config != *drbd-fence-by-handler* ]]`
+		config=$(ha config show --json); [[ $config != *drbd-fence-by-handler* ]]
+		status=$(ha status); [[ $status != *"no usable second copy"* ]]`
 )
 
 // onDRBD returns two hosts that have followed drbd.md.

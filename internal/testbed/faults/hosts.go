@@ -59,7 +59,7 @@ func boot(t *testing.T, s Service, takeover Takeover) hosts {
 	}
 	booting.Lock()
 	defer booting.Unlock()
-	l := labtest.Up(t, lab.Spec{Nodes: s.Nodes + 1, Links: 1, Systemd: true})
+	l := labtest.Up(t, lab.Spec{Nodes: s.Nodes + 1, Links: 1, Systemd: true, DataDisk: s.DataDisk})
 	h := hosts{t, l, s, l.Nodes()[:s.Nodes], l.Nodes()[s.Nodes], takeover}
 	h.run("ip address add "+clientAddress+"/32 dev lo", lab.Client)
 	h.run(network+s.Install(t, l), l.Nodes()...)

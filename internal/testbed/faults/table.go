@@ -15,6 +15,8 @@ import (
 // which is false on the reference host.
 type Service struct {
 	Nodes int
+	// DataDisk is that of lab.Spec.
+	DataDisk int
 	// Functions precedes every script.
 	Functions string
 	// Install returns the script that sets up the service on a host. It may share files first.

@@ -67,15 +67,6 @@ func findInvalidConfigurations(f *facts) (out []problem) {
 	return out
 }
 
-func findStorageWarnings(f *facts) (out []problem) {
-	f.eachFinding(func(id, node string, x cluster.Finding) {
-		if x.State == cluster.CheckWarns {
-			out = append(out, problem{object: id, resource: id, text: fmt.Sprintf("%s on %s: %s", id, node, x.Reason), hint: "check that file system and its disks"})
-		}
-	})
-	return out
-}
-
 func findLostGateways(f *facts) []problem {
 	return f.eachNode(func(m *cluster.Member, _ *client.Node) (out []problem) {
 		var gateways []string

@@ -8,6 +8,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/report"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/policy/fitness"
 )
 
@@ -29,10 +30,29 @@ func (m *Model) settleWithoutUnfitSpares() {
 		}
 	}
 	m.settle()
+	m.distrustCopies()
 	for _, x := range later {
 		if at := (Place{x.Resource, x.Node}); m.up[at] == cluster.Absent && m.Unable[at] == "" {
 			m.Unable[at] = x.Text
 			m.config.Locations = append(m.config.Locations, ban(unable, at))
+		}
+	}
+}
+
+// distrustCopies keeps a forecast from promoting a replica whose score is only that of a last resort.
+func (m *Model) distrustCopies() {
+	for _, v := range m.agreed.Services() {
+		for i := 0; v.Promotable && i < len(m.State.Members); i++ {
+			n := &m.State.Members[i]
+			for _, id := range v.Parts {
+				at := Place{id, n.Name}
+				if why := m.fitness.UnusableCopy(n, id); why != "" && m.up[at] == cluster.Present {
+					m.Unable[at] = "its copy " + why
+					never := ban(unable, Place{v.ID, n.Name})
+					never.Role = settings.RolePromoted.String()
+					m.config.Locations = append(m.config.Locations, never)
+				}
+			}
 		}
 	}
 }

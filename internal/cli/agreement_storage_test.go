@@ -1,0 +1,53 @@
+package cli
+
+import (
+	"fmt"
+
+	"linuxha/internal/cluster"
+)
+
+func storageOn(node string, r cluster.StorageReport) func(*world) {
+	return func(w *world) {
+		w.applyAll(cluster.SetStorageReports(w.state.Member(node), map[string]cluster.StorageReport{"a": r}))
+	}
+}
+
+// mirror has DRBD's primary on alpha, and a replica on beta to which the agent gives a score.
+func mirror(params, score string) func(*world) {
+	return func(w *world) {
+		w.attribute("alpha", "master-r0", "10000")
+		w.add(fmt.Sprintf(`resource "r0" {
+  agent  = "ocf:linbit:drbd"
+  params = { drbd_resource = "r0", %s }
+}
+clone "mirror" {
+  resource   = "r0"
+  promotable = true
+}`, params))
+		w.attribute("beta", "master-r0", score)
+	}
+}
+
+var storageSituations = []situation{
+	{name: "a spare has the disk mounted", cause: storageOn("beta", cluster.StorageReport{Stray: "/mnt"}),
+		grade: critical, problems: "stray-mount", alerts: "stray-mount", site: "degraded here", primary: true, unready: true},
+	{name: "a disk has been mounted twice", cause: func(w *world) {
+		w.apply(cluster.Command{Storage: &cluster.StorageRecord{Resource: "a", MountedTwice: "beta"}})
+	}, grade: critical, problems: "mounted-twice", alerts: "mounted-twice", site: "degraded here", primary: true, unready: true},
+	{name: "fstab mounts the disk", cause: storageOn("beta", cluster.StorageReport{Fstab: "/srv"}),
+		grade: critical, problems: "fstab", alerts: "fstab", site: "degraded here", primary: true, unready: true},
+	{name: "the disk is full", cause: storageOn("alpha", cluster.StorageReport{Full: []string{"/srv"}}),
+		grade: critical, problems: "data-unwritable", alerts: "data-unwritable", site: "degraded here", primary: true, unready: true},
+	{name: "a data directory has lost its mount", cause: storageOn("alpha", cluster.StorageReport{Unshared: []string{"/srv"}}),
+		grade: critical, problems: "data-unshared", alerts: "data-unshared", site: "degraded here", primary: true, unready: true},
+	{name: "a unit writes local files", cause: storageOn("alpha", cluster.StorageReport{LocalData: []string{"/var/lib/a"}}),
+		grade: warning, problems: "local-data", alerts: "local-data", site: "degraded here", primary: true, unready: true},
+	{name: "DRBD has two copies", pair: true, cause: mirror("", "10000"), grade: healthy, site: "ok here", primary: true},
+	{name: "DRBD has scores of its own", pair: true, cause: mirror(`adjust_master_score = "0 0 5 10"`, "10"), grade: healthy, site: "ok here", primary: true},
+	{name: "DRBD's replica has no disk", pair: true, cause: mirror("", "10"),
+		grade: warning, problems: "single-copy", alerts: "single-copy", site: "ok here", primary: true, unready: true},
+	{name: "DRBD's replica is disconnected", pair: true, cause: mirror("", "1000"),
+		grade: warning, problems: "single-copy", alerts: "single-copy", site: "ok here", primary: true, unready: true},
+	{name: "an agent rules out its only replica", pair: true, cause: func(w *world) { w.attribute("beta", "master-pg", "-INFINITY") },
+		grade: warning, problems: "single-copy", alerts: "single-copy", site: "ok here", primary: true, unready: true},
+}

@@ -1,0 +1,68 @@
+package fitness
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
+)
+
+// storageDoubt returns what a spare has left out of the inspection of a primitive's storage, if it has any.
+func (t *Table) storageDoubt(m *cluster.Member, id string, agent cluster.Agent) (doubt string, hasStorage bool) {
+	hasStorage = cluster.InspectsStorage(t.s, id) && (cluster.IsMountAgent(agent) || cluster.DataDirectories(t.s, id) != nil)
+	if !hasStorage || t.runs(m, id) {
+		return "", false
+	}
+	r := cluster.StorageOn(m, id)
+	if r.Verified {
+		return "", true
+	}
+	if m.IsUnprepared(id) {
+		return "", false // that fault has the reason
+	}
+	return fmt.Sprintf("the storage of %s (%s)", id, cmp.Or(r.Unverified, "it has not been inspected")), true
+}
+
+// UnusableCopy returns why the agent of a promotable clone does not trust the copy on m, or "".
+// Without a primary there is no verdict, because agents then rate the copies by other rules.
+func (t *Table) UnusableCopy(m *cluster.Member, id string) string {
+	v := t.s.Agreed().ServiceOf(id)
+	if v == nil || !v.Promotable || t.s.Agreed().IsReplicated(id) || !t.runs(m, id) || !t.s.Facts.Service(v).Serving() {
+		return ""
+	}
+	text := t.s.PromotionScore(id, m.Name)
+	score, primary := settings.ScoreOr(text, 0), t.s.Presence(m, id) == cluster.Primary
+	upToDate, connected, isDRBD := t.drbdScores(id)
+	fences := func(l cluster.Location) bool { return cluster.IsDRBDFence(l) && l.Resource == v.ID }
+	switch {
+	case !isDRBD && !primary && score < 0:
+		return "cannot be promoted: its agent has set the score " + text
+	case !isDRBD:
+	case score < upToDate:
+		return "is outdated, inconsistent or without a disk"
+	case primary:
+	case slices.ContainsFunc(t.s.Config.Locations, fences):
+		return "is outdated: DRBD has fenced it"
+	case score < connected && t.hasTwoCopies(v): // with more, the unknown peer may be another replica
+		return "is not connected to the primary"
+	}
+	return ""
+}
+
+// drbdScores returns what DRBD's agent gives to an up-to-date disk, and to one that also knows all its peers.
+func (t *Table) drbdScores(id string) (upToDate, connected int, isDRBD bool) {
+	r := t.s.Config.FindResource(id)
+	agent, _ := t.s.Config.FenceParams(r)
+	upToDate, connected = 1000, 10000
+	if scores := strings.Fields(t.s.Config.Param(r, "adjust_master_score")); len(scores) == 4 {
+		upToDate, connected = settings.ScoreOr(scores[2], upToDate), settings.ScoreOr(scores[3], connected)
+	}
+	return upToDate, connected, agent.Provider == "linbit" && agent.Type == "drbd"
+}
+
+func (t *Table) hasTwoCopies(v *cluster.Service) bool {
+	return len(t.s.Members) == 2 || cluster.Value(t.s.Config.FindResource(v.ID).Meta, settings.CloneMax.Name) == "2"
+}

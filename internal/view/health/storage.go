@@ -1,0 +1,148 @@
+package health
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/policy/fitness"
+	"linuxha/internal/view/readiness"
+)
+
+// eachStorage collects the problems in the reports of online nodes. The resources on one file system
+// report the same, which counts once.
+func (f *facts) eachStorage(find func(id, node string, r cluster.StorageReport) []problem) (out []problem) {
+	for i := range f.State.Members {
+		m := &f.State.Members[i]
+		for _, id := range cluster.WithStorageReport(m) {
+			if m.State != cluster.NodeOnline || !cluster.InspectsStorage(f.State, id) {
+				continue
+			}
+			for _, p := range find(id, m.Name, cluster.StorageOn(m, id)) {
+				p.object, p.resource, p.resources = id+" on "+m.Name, id, f.State.Config.Dependents()(id)
+				if !slices.ContainsFunc(out, func(known problem) bool { return known.text == p.text }) {
+					out = append(out, p)
+				}
+			}
+		}
+	}
+	return out
+}
+
+func findStrayMounts(f *facts) []problem {
+	return f.eachStorage(func(id, node string, r cluster.StorageReport) []problem {
+		if r.Stray == "" {
+			return nil
+		}
+		p := problem{
+			text: fmt.Sprintf("the disk of %s is mounted on %s outside the cluster's control, at %s", id, node, r.Stray),
+			hint: "unmount it on " + node + "; two mounts at once corrupt a file system",
+		}
+		if on := f.State.ActiveOn(f.State.Config.FindResource(id)); len(on) > 0 {
+			p.text += ", and also on " + readiness.List(on)
+		} else {
+			p.severity = warning // as for a repair
+		}
+		return []problem{p}
+	})
+}
+
+func findDoubleMounts(f *facts) (out []problem) {
+	for _, r := range f.State.Storage {
+		out = append(out, when(r.MountedTwice != "", problem{
+			object: r.Resource, resource: r.Resource,
+			text: fmt.Sprintf("the disk of %s has been mounted on %s and another node at once, and may be damaged", r.Resource, r.MountedTwice),
+			hint: fmt.Sprintf("run 'ha resource stop %s', check the disk with fsck, start it again, and run 'ha resource cleanup %[1]s'", r.Resource),
+		})...)
+	}
+	return out
+}
+
+func findAutomaticMounts(f *facts) []problem {
+	return f.eachStorage(func(id, node string, r cluster.StorageReport) []problem {
+		return when(r.Fstab != "", problem{
+			text: fmt.Sprintf("/etc/fstab on %s mounts %s automatically, even while %s runs on another node", node, r.Fstab, id),
+			hint: "remove that line, or give it the option noauto and no automount",
+		})
+	})
+}
+
+func findUnwritableData(f *facts) []problem {
+	return f.eachStorage(func(id, node string, r cluster.StorageReport) (out []problem) {
+		for _, path := range r.Full {
+			out = append(out, problem{
+				text: fmt.Sprintf("the file system %s on %s is full", path, node),
+				hint: "free space or inodes, or enlarge it; a move would not help",
+			})
+		}
+		for _, path := range r.ReadOnly {
+			out = append(out, problem{
+				text: fmt.Sprintf("the file system %s on %s has become read-only", path, node),
+				hint: "look for disk errors with dmesg, then run 'ha resource restart " + id + "'",
+			})
+		}
+		return out
+	})
+}
+
+func findUnsharedData(f *facts) []problem {
+	return f.eachStorage(func(id, node string, r cluster.StorageReport) []problem {
+		return when(r.Unshared != nil, problem{
+			text: fmt.Sprintf("the data of %s in %s on %s is not on shared storage", id, readiness.List(r.Unshared), node),
+			hint: "stop it, save what it has written there, and mount its storage again",
+		})
+	})
+}
+
+func findLocalData(f *facts) []problem {
+	return f.eachStorage(func(id, node string, r cluster.StorageReport) []problem {
+		return when(r.LocalData != nil, problem{
+			text: fmt.Sprintf("%s writes files in %s on %s, which a failover would leave behind", id, readiness.List(r.LocalData), node),
+			hint: `move them to shared storage, or if it can do without them, give it meta = { data = "none" }`,
+		})
+	})
+}
+
+// findStorageWarnings reports the results of path checks that cause no recovery.
+func findStorageWarnings(f *facts) (out []problem) {
+	f.eachFinding(func(id, node string, x cluster.Finding) {
+		full := strings.HasSuffix(x.Reason, "no space left on device")
+		if x.State != cluster.CheckWarns || full && cluster.DiskIsFull(f.State, f.State.Member(node), id) {
+			return
+		}
+		p := problem{object: id, resource: id, text: fmt.Sprintf("%s on %s: %s", id, node, x.Reason), hint: "check that file system and its disks"}
+		if full {
+			p.severity = critical
+		}
+		out = append(out, p)
+	})
+	return out
+}
+
+// findSingleCopies finds the promotable clones whose other instances run, but could not take over.
+func findSingleCopies(f *facts) (out []problem) {
+	for _, v := range f.State.Agreed().Services() {
+		if !v.Promotable || !f.active() {
+			continue
+		}
+		table := fitness.In(f.State)
+		for _, id := range v.Parts {
+			var faults []string
+			nodes := f.State.ActiveOn(f.State.Config.FindResource(id))
+			for _, node := range nodes {
+				if why := table.UnusableCopy(f.State.Member(node), id); why != "" {
+					faults = append(faults, "the one on "+node+" "+why)
+				}
+			}
+			if faults != nil && len(nodes)-len(faults) < 2 {
+				out = append(out, problem{
+					object: v.ID, resource: id, resources: f.State.Config.Dependents()(id),
+					text: fmt.Sprintf("%s has no usable second copy: %s", v.ID, strings.Join(faults, "; ")),
+					hint: "check the replication there, for DRBD with 'drbdadm status'; this ends at the first monitor after the resync",
+				})
+			}
+		}
+	}
+	return out
+}
