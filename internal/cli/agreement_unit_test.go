@@ -9,7 +9,7 @@ var unitSituations = []situation{
 		grade: warning, problems: "package-upgrade", alerts: "package-upgrade", site: "ok here", primary: true},
 	{name: "a failed start has outlasted its fail count", cause: func(w *world) {
 		w.applyAll([]cluster.Command{{Attribute: &cluster.AttributeChange{Node: "gamma", Name: "#start-failed-b", Value: "1"}}})
-	}, grade: warning, problems: "failed-start", alerts: "failed-start", site: "ok here", primary: true},
+	}, grade: warning, problems: "failed-start", alerts: "failed-start", site: "degraded here", primary: true},
 	{name: "a drop-in cannot be written", cause: func(w *world) {
 		w.host.GuardError = "read-only file system"
 		w.report(w.hostFacts())

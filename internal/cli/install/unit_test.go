@@ -233,9 +233,10 @@ func (h *hosts) refusedRemoval() {
 }
 
 func (h *hosts) removal() {
-	left := h.sh(`dpkg -L linux-ha | grep -w _*ha >/tmp/files; dpkg --no-triggers --purge linux-ha >&2
+	left := h.sh(`[ -s /etc/systemd/system/shop.service.d/50-linux-ha-exclusive.conf ]
+		dpkg -L linux-ha | grep -w _*ha >/tmp/files; dpkg --no-triggers --purge linux-ha >&2
 		[ -s /etc/ha/node.json ]; [ -s /var/lib/ha/cluster.hcl ]
-		find /etc/systemd -name 'ha.*'; ls -d $(cat /tmp/files) || true; pgrep -x ha || true`)
+		find /etc/systemd -name 'ha.*' -o -name '*linux-ha*'; ls -d $(cat /tmp/files) || true; pgrep -x ha || true`)
 	if left != "" {
 		h.Errorf("left: %s", left)
 	}

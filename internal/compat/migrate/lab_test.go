@@ -55,6 +55,7 @@ func TestMigrateAndBack(t *testing.T) {
 				s.awaitService()
 				s.sh("host2", "systemctl unmask pacemaker; systemctl disable pacemaker") // as the hint of other-manager says
 				s.undisturbed(s.migrateBack)
+				s.everywhere("! ls /etc/systemd/system/*.d/50-linux-ha-exclusive.conf")
 				s.awaitService()
 				s.failOver()
 			})

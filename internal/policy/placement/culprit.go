@@ -49,6 +49,18 @@ func withoutAgents(s *cluster.State) map[string]bool {
 	return ids
 }
 
+// blockRemovedWithoutAgent does the same for resources that have left the configuration.
+func blockRemovedWithoutAgent(histories []cluster.ResourceHistory) []cluster.ResourceHistory {
+	for i := range histories {
+		if cluster.FailedWithoutAgent(&histories[i]) {
+			block := settings.OnFailure.As(string(settings.FailBlock))
+			histories = slices.Clone(histories)
+			histories[i].Stop = &cluster.Operation{Name: "stop", Interval: "0s", Attrs: []cluster.NVPair{block}}
+		}
+	}
+	return histories
+}
+
 // blocksOneInstance tells whether the failed stop is block enough: the other instances of a clone
 // go on, since no node has been fenced for it.
 func blocksOneInstance(s *cluster.State, c *cluster.Culprit) bool {
@@ -61,8 +73,7 @@ func blocksOneInstance(s *cluster.State, c *cluster.Culprit) bool {
 func blockedHistory(s *cluster.State, histories []cluster.ResourceHistory) []cluster.ResourceHistory {
 	blocked := func(h cluster.ResourceHistory) bool {
 		known := s.Culprit(cluster.ConfiguredID(h.ID))
-		isBlocked := known != nil && known.Blocked != "" || cluster.FailedWithoutAgent(&h)
-		return isBlocked && s.Config.FindResource(cluster.ConfiguredID(h.ID)) == nil
+		return known != nil && known.Blocked != "" && s.Config.FindResource(known.Resource) == nil
 	}
 	if !slices.ContainsFunc(histories, blocked) {
 		return histories

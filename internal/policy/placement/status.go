@@ -60,6 +60,7 @@ func Status(s *cluster.State, now time.Time) *cluster.Status {
 func NodeStatus(s *cluster.State, m *cluster.Member) cluster.NodeStatus {
 	st := cluster.NodeStatus{ID: m.Name, Name: m.Name, Detached: m.Detached, History: blockedHistory(s, withOrphans(s, m, withoutPastMigrations(withRetriedStarts(s, m.KnownHistory()))))}
 	st.History = withoutBypassed(s, m, st.History)
+	st.History = blockRemovedWithoutAgent(st.History)
 	st.MustProbe = m.MustProbe
 	if n := s.Config.FindNode(m.Name); n != nil && n.ID != "" {
 		st.ID = n.ID

@@ -52,7 +52,7 @@ group "site" { members = ["vip", "app"] }
 	labtest.Shell(t, l, "host1", "ha wait site started; ha resource move site host1; ha wait")
 	await("metrics", ready+"1", true)
 
-	labtest.Shell(t, l, "host2", "systemctl start app; mv /usr/sbin/app /root; ip address add 10.77.1.100/24 dev link1")
+	labtest.Shell(t, l, "host2", "mkdir -p /run/ha/units; touch /run/ha/units/app.service; systemctl start app; mv /usr/sbin/app /root; ip address add 10.77.1.100/24 dev link1")
 	await("status --json", "stray-instance", true)
 	await("status --json", "cannot-start", true)
 	await("metrics", ready+"0", true) // the forecast is cached for longer than this waits

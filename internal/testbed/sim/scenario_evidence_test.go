@@ -57,6 +57,8 @@ func TestTimeProvesNoRepair(t *testing.T) {
 	for name, repair := range map[string]func(s *stage, home int){
 		"a cleanup, but no reboot": func(s *stage, home int) {
 			s.crash(home)
+			s.staysPut(20)
+			s.boot(home)
 			s.staysPut(60)
 			s.await(30, "the node is back", func() bool { return s.member(home).State == cluster.NodeOnline })
 			s.wish(s.leader(), cleanUpR1)

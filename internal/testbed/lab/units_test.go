@@ -1,0 +1,163 @@
+package lab_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"linuxha/internal/testbed/lab"
+	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
+)
+
+// appPackage has a unit. Its script stops the unit, waits while /run/slow exists, and with /run/restart starts it.
+const appPackage = `mkdir -p /root/app/DEBIAN /root/app/usr/lib/systemd/system; cd /root/app
+printf '[Service]\nExecStart=/bin/sleep infinity\n' >usr/lib/systemd/system/app.service
+printf 'Package: app\nVersion: 1\nArchitecture: all\nMaintainer: test\nDescription: test\n' >DEBIAN/control
+install /dev/stdin DEBIAN/postinst <<'END'
+#!/bin/sh -e
+systemctl daemon-reload
+systemctl stop app
+while [ -e /run/slow ]; do sleep 0.1; done
+[ ! -e /run/restart ] || systemctl restart app
+END
+dpkg-deb --build . /root/app.deb
+`
+
+const installApp = "dpkg --no-triggers --force-unsafe-io --install /root/app.deb"
+
+type unitLab struct {
+	*testing.T
+	lab *lab.Lab
+}
+
+func newUnitLab(t *testing.T) unitLab {
+	labtest.NeedPrograms(t, "dpkg")
+	u := unitLab{t, labtest.UpWithSystemd(t, lab.Spec{Nodes: 2, Links: 1})}
+	for _, host := range u.lab.Nodes() {
+		u.on(host, appPackage+installApp)
+	}
+	must(t, u.lab.Form(t.Context(), "patient"))
+	return u
+}
+
+func (u unitLab) on(host, script string) string {
+	u.Helper()
+	return labtest.Shell(u, u.lab, host, script)
+}
+
+func (u unitLab) succeeds(host, script string) func() bool {
+	return func() bool {
+		time.Sleep(200 * time.Millisecond)
+		_, _, err := u.lab.Output(u.Context(), host, "sh", "-ec", script)
+		return err == nil
+	}
+}
+
+func (u unitLab) await(host, script string) {
+	u.Helper()
+	labtest.Eventually(u, time.Minute, script+" on "+host, u.succeeds(host, script))
+}
+
+func (u unitLab) apply(config string) {
+	u.Helper()
+	must(u.T, u.lab.WriteFile(u.Context(), "host1", "/root/cluster.hcl", u.lab.BaseConfig("patient")+config))
+	u.on("host1", "ha apply --yes --force /root/cluster.hcl; ha wait")
+}
+
+// upgradeSlowly calls meanwhile when the package has stopped the unit. Nothing may fail.
+func (u unitLab) upgradeSlowly(host string, meanwhile func()) {
+	u.Helper()
+	u.on(host, "touch /run/slow; systemd-run "+installApp)
+	u.await(host, "ha status --json | grep package-upgrade")
+	meanwhile()
+	u.on(host, "rm /run/slow")
+	u.await(host, "systemctl is-active app; ha check")
+	if events := u.on(host, "ha events"); strings.Contains(events, "of app failed") {
+		u.Errorf("the upgrade has counted as a failure:\n%s", events)
+	}
+}
+
+func TestOnlyTheClusterStartsAnExclusiveUnit(t *testing.T) {
+	tier.Release(t)
+	const app = "resource \"app\" {\n agent = \"systemd:app\"\n check { command = \"systemctl is-active app\" }\n}\n"
+	const guarded = "systemctl show -p DropInPaths app | grep exclusive; test ! -e /run/ha/units/app.service"
+	const starts = "systemctl start app; systemctl is-active app; systemctl stop app"
+	u := newUnitLab(t)
+	u.on("host1", "systemctl start app")
+	u.apply(app)
+	u.await("host2", guarded)
+	u.on("host2", "! systemctl start app")
+	u.on("host2", "touch /run/restart; "+installApp+"; ! systemctl is-active app")
+
+	u.upgradeSlowly("host1", func() {
+		labtest.Holds(t, 8*time.Second, "the unit stays stopped", u.succeeds("host1", "! systemctl is-active app"))
+		t.Log(u.on("host1", "ha status; ha check || true; systemctl reload ha"))
+		labtest.Holds(t, 8*time.Second, "so it does with a new daemon", u.succeeds("host1", "! systemctl is-active app"))
+	})
+
+	u.on("host1", "ha resource maintenance app on; systemctl stop app")
+	u.await("host2", "systemctl start app")
+	u.on("host1", "ha resource maintenance app off; ha wait")
+	u.await("host1", guarded)
+	u.await("host2", "systemctl is-active app")
+
+	u.on("host1", "systemctl stop ha; ! systemctl start app")
+	u.on("host1", "systemctl start ha; ha wait host1 online")
+	u.apply("")
+	u.await("host1", starts)
+
+	u.on("host1", "systemctl start app")
+	u.apply(app)
+	u.await("host2", guarded)
+	u.on("host2", "systemctl disable --now ha")
+	u.on("host1", "ha node remove --yes host2")
+	u.on("host2", starts)
+}
+
+func TestTrafficLeavesAPackageUpgrade(t *testing.T) {
+	tier.Release(t)
+	const holds = "ip address | grep 10.77.1.100/"
+	u := newUnitLab(t)
+	for _, takeover := range []string{"vrrp", "fence"} {
+		u.apply(`resource "app" { agent = "systemd:app" }
+clone "apps" {
+  resource = "app"
+  meta     = { stateless = true }
+}
+resource "` + takeover + `-ip" {
+  agent  = "ha:ip"
+  params = { address = "10.77.1.100/24", serves = "apps", takeover = "` + takeover + `" }
+}
+`)
+		u.await("host1", "ha check")
+		holder, other := "host1", "host2"
+		if u.succeeds(other, holds)() {
+			holder, other = other, holder
+		}
+		u.upgradeSlowly(holder, func() { u.await(other, holds) })
+	}
+}
+
+func TestAnAgentIsRemovedWhileItsResourceRuns(t *testing.T) {
+	tier.Release(t)
+	const agent, runs = "/usr/lib/ocf/resource.d/heartbeat/Dummy", "test -e /run/thing"
+	labtest.NeedPrograms(t, agent)
+	u := newUnitLab(t)
+	u.on("host1", "touch /run/thing")
+	u.apply(`resource "thing" {
+  agent  = "ocf:heartbeat:Dummy"
+  params = { state = "/run/thing" }
+  op "monitor" { interval = "1s" }
+}
+`)
+	u.on("host1", "mv "+agent+" /root")
+	u.await("host2", "ha check | grep 'CRITICAL.*thing cannot be monitored or stopped on host1'")
+	u.on("host1", "systemctl reload ha; ha wait host1 online; ha wait; ! ha events | grep failed")
+	u.on("host1", "ha node standby host1 --wait 0")
+	u.await("host2", "ha status | grep 'thing is blocked'")
+	labtest.Holds(t, 5*time.Second, "host1 is not fenced", u.succeeds("host1", runs))
+	t.Log(u.on("host2", "ha status; ! "+runs))
+	u.on("host1", "mv /root/Dummy "+agent+"; ha resource cleanup thing")
+	u.await("host2", runs+"; ! ha status --json | grep agent-missing")
+}
