@@ -27,10 +27,12 @@ every receiver restores its files. A node that is down catches up when it return
 		Example: "  ha files push nginx\n  ha files push nginx --dry-run",
 	}), withFilesChange(client.FilesRollback, &cobra.Command{
 		Use:   "rollback NAME",
-		Short: "Restore the files from before the last push on all nodes",
-		Long: `Install the previous version on all nodes, including this one, in the same steps as a push. A second
-rollback undoes the first. On a node with edits that were not pushed, it returns to the last push instead,
-and needs --force.`,
+		Short: "Undo this node's edits, or else the last push",
+		Long: `On a node with edits that were not pushed, return that node to the version on which all nodes last
+agreed. This needs --force.
+
+Otherwise undo the last push on all nodes, in the same steps as a push. Only the files that it changed
+are restored, and a second rollback undoes the first. Replaced files are saved in both cases.`,
 		Example: "  ha files rollback nginx",
 	}))
 	return cmd
@@ -109,11 +111,11 @@ func withFilesChange(action client.FilesAction, cmd *cobra.Command) *cobra.Comma
 	asJSON := addJSON(cmd)
 	yes := cmd.Flags().BoolP("yes", "y", false, "do not ask")
 	dryRun := cmd.Flags().Bool("dry-run", false, "only list the changes")
-	force := cmd.Flags().Bool("force", false, "overwrite files that were edited on a node since the last push, and ignore maintenance")
+	force := cmd.Flags().Bool("force", false, "save and overwrite files that were edited on a node, and ignore maintenance")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		r := client.FilesRequest{Action: action, Set: args[0], Force: *force, DryRun: *dryRun || !*yes}
 		plan, err := changeFiles(cmd, r, *asJSON)
-		if err != nil || *dryRun || *yes || plan.Version == 0 {
+		if err != nil || *dryRun || *yes || plan.Version == 0 && !plan.UndoesEdits {
 			return err
 		}
 		if err := confirm(cmd, "install this?"); err != nil {
@@ -137,6 +139,9 @@ func changeFiles(cmd *cobra.Command, r client.FilesRequest, asJSON bool) (plan *
 			printFilesPlan(out, r.Action, plan)
 		case u.Step != "":
 			fmt.Fprintf(out, "%s: %s\n", u.Node, withoutControls(u.Step))
+		case u.Done && plan.UndoesEdits && r.DryRun:
+		case u.Done && plan.UndoesEdits:
+			fmt.Fprintf(out, "The edits on %s are undone.\n", plan.From)
 		case u.Done && plan.Version == 0:
 			fmt.Fprintln(out, "Nothing has changed since the last push.")
 		case u.Done && !r.DryRun:
@@ -150,7 +155,9 @@ func changeFiles(cmd *cobra.Command, r client.FilesRequest, asJSON bool) (plan *
 
 func printFilesPlan(out io.Writer, action client.FilesAction, plan *client.FilesPlan) {
 	s, source := styleOf(out), plan.From
-	if action == client.FilesRollback {
+	if plan.UndoesEdits {
+		source = "agreed version"
+	} else if action == client.FilesRollback {
 		source = "previous version"
 	}
 	if len(plan.Nodes) == 0 {
@@ -185,6 +192,12 @@ func printFilesPlan(out io.Writer, action client.FilesAction, plan *client.Files
 		if n.Omitted > 0 {
 			fmt.Fprintf(out, "  and %d more\n", n.Omitted)
 		}
+		for _, text := range n.Warnings {
+			fmt.Fprintln(out, s.warn("  warning: "+text))
+		}
+	}
+	if len(plan.Excluded) > 0 {
+		fmt.Fprintln(out, "Excluded, and neither compared nor copied: "+withoutControls(strings.Join(plan.Excluded, ", ")))
 	}
 	if plan.Warning != "" {
 		fmt.Fprintln(out, s.warn("warning: "+plan.Warning))

@@ -1,25 +1,18 @@
 package daemon
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"slices"
 	"time"
 
-	"linuxha/internal/agent/check"
 	"linuxha/internal/cluster"
 	"linuxha/internal/daemon/files"
 	"linuxha/internal/policy/fitness"
 )
 
-const (
-	reloadTime = 100 * time.Second
-	// reloadSettle is the wait before a check: most servers load their files after the reload has returned.
-	reloadSettle   = time.Second
-	reloadAttempts = 3
-)
+const reloadTime = 100 * time.Second
 
 var errRestarting = errors.New("the daemon is restarting")
 
@@ -87,46 +80,6 @@ func (f fileService) Reload(ctx context.Context, resource string) (result files.
 	return result, nil
 }
 
-// Checks leaves out those that fail already, since a dead backend must not block a new certificate.
-func (f fileService) Checks(ctx context.Context, resource string, hasNewFiles bool) func() (string, error) {
-	var passing []func() (reason string)
-	note := "checked"
-	l := f.d.life.Load()
-	if l == nil {
-		return func() (string, error) { return "", errRestarting }
-	}
-	state, primitives := f.primitives(resource)
-	_, local := f.d.State()
-	service := state.Agreed().ServiceOf(resource)
-	suspect := hasNewFiles && local.Quorate && fitness.In(state).ServesBesides(service, local.Node)
-	for _, r := range primitives {
-		active, promoted := l.checks.Runs(r.ID)
-		restarting := service != nil && service.IsPlainClone() && l.checks.Findings()[r.ID].Withdrawn()
-		if !active && !(suspect && restarting) {
-			continue
-		}
-		passing = append(passing, func() string {
-			if active, _ := l.checks.Runs(r.ID); !active {
-				return r.ID + " has stopped"
-			}
-			return ""
-		})
-		for _, c := range state.Config.ChecksOf(r) {
-			switch try := func() string { return check.Try(ctx, c) }; {
-			case !c.AppliesTo(promoted):
-			case suspect, try() == "":
-				passing = append(passing, try)
-			default:
-				note = "not fully checked (a check failed before the push)"
-			}
-		}
-	}
-	if passing == nil {
-		return func() (string, error) { return "", nil }
-	}
-	return func() (string, error) { return note, awaitChecks(ctx, passing) }
-}
-
 // Serves goes by the last known placement if there is no quorum.
 func (f fileService) Serves(resource, node string) bool {
 	state, local := f.d.State()
@@ -134,22 +87,6 @@ func (f fileService) Serves(resource, node string) bool {
 		return f.Load(resource, node) > 0
 	}
 	return fitness.In(state).Serves(state.Agreed().ServiceOf(resource), node)
-}
-
-func awaitChecks(ctx context.Context, checks []func() (reason string)) error {
-	var first, reason string // later ones may only show the cluster's reaction to the first
-	for range reloadAttempts {
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-time.After(reloadSettle):
-		}
-		if !slices.ContainsFunc(checks, func(try func() string) bool { reason = try(); return reason != "" }) {
-			return nil
-		}
-		first = cmp.Or(first, reason)
-	}
-	return errors.New("a check fails with the new files: " + first)
 }
 
 // Load counts the resource and its virtual IPs.

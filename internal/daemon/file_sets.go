@@ -25,6 +25,11 @@ func (d *Daemon) newFileKeeper() *files.Keeper {
 		Dial: func(ctx context.Context, node string) (net.Conn, error) {
 			return d.connect(ctx, state().Member(node), stream.ProtocolFiles)
 		},
+		Announce: func(ctx context.Context, text string) {
+			ctx, cancel := context.WithTimeout(ctx, tellTime)
+			defer cancel()
+			d.announceOrLog(ctx, cluster.Event{Kind: "node", Text: text})
+		},
 		Changed: func() {
 			if l := d.life.Load(); l != nil {
 				l.noteFinding()
@@ -81,28 +86,38 @@ func (d *Daemon) Files(ctx context.Context, by string, r client.FilesRequest, te
 		}
 		return err
 	}
-	began := false
+	began, undoesEdits := false, false
 	version, err := d.files.Push(ctx, r, func(u client.FilesUpdate) {
 		began = began || u.Step != ""
+		undoesEdits = undoesEdits || u.Plan != nil && u.Plan.UndoesEdits
 		tell(u)
 	})
 	if !began {
 		return err
 	}
 	e := cluster.Event{Kind: "node", Details: cluster.Ordered(by), Text: fmt.Sprintf("the %s of the files %s by %s ", r.Action, r.Set, by)}
-	if err != nil {
+	switch {
+	case err != nil:
 		e.Severity, e.Text = "warning", e.Text+"has failed" // the error may quote a file
-	} else {
+	case undoesEdits:
+		e.Text += "has undone the edits on " + d.settings.Node
+	default:
 		e.Text += fmt.Sprintf("has installed version %d on %s", version.Number, strings.Join(version.Nodes, ", "))
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), tellTime)
 	defer cancel()
-	if _, local := d.State(); !local.CanCommit() || d.announce(ctx, e) != nil {
-		d.log.Info(e.Text)
-	} else {
+	if d.announceOrLog(ctx, e) {
 		d.awaitFileReports(ctx, r.Set, version)
 	}
 	return err
+}
+
+func (d *Daemon) announceOrLog(ctx context.Context, e cluster.Event) (announced bool) {
+	if _, local := d.State(); local.CanCommit() && d.announce(ctx, e) == nil {
+		return true
+	}
+	d.log.Info(e.Text)
+	return false
 }
 
 // awaitFileReports lets the next command see the result of a push.

@@ -84,14 +84,7 @@ func TestTheSenderIsLostAtEachStep(t *testing.T) {
 
 func TestTheDiskFillsAtEachStep(t *testing.T) {
 	t.Parallel()
-	if os.Getenv("OWN_MOUNTS") == "" {
-		cmd := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$")
-		cmd.Env, cmd.SysProcAttr = append(os.Environ(), "OWN_MOUNTS=1"), &syscall.SysProcAttr{Unshareflags: syscall.CLONE_NEWNS}
-		if out, err := cmd.CombinedOutput(); cmd.Process == nil {
-			t.Skip("cannot make a mount namespace: ", err)
-		} else if err != nil {
-			t.Fatalf("%v\n%s", err, out)
-		}
+	if !hasOwnMounts(t) {
 		return
 	}
 	r, a, b, c := newRig(t)
@@ -132,4 +125,38 @@ func TestTheDiskFillsAtEachStep(t *testing.T) {
 		t.Errorf("outcomes: %v", outcomes)
 	}
 	r.fails(a.push(), "of free space")
+}
+
+func TestAnUndoOnAFullDiskLeavesARepairInPlace(t *testing.T) {
+	t.Parallel()
+	if !hasOwnMounts(t) {
+		return
+	}
+	r, a, b, _ := newRig(t)
+	r.deploy("echo old >other")
+	r.must(syscall.Mount("tmpfs", b.Dir, "tmpfs", 0, "size=64m"))
+	defer syscall.Unmount(b.Dir, syscall.MNT_DETACH)
+	a.sh("echo invalid-on-c >main; echo new >other")
+	r.onStep = func(u client.FilesUpdate) {
+		if u.Node == "c" && u.Step == "staging" {
+			b.sh("echo repair >other; mount -o remount,size=1m " + b.Dir)
+		}
+	}
+	r.fails(a.push(), "invalid")
+	b.prints("cat main other "+saved+"other", "v0\nrepair\nold")
+}
+
+// hasOwnMounts repeats a test in a mount namespace, and is true only there.
+func hasOwnMounts(t *testing.T) bool {
+	if os.Getenv("OWN_MOUNTS") == "" {
+		cmd := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$")
+		cmd.Env, cmd.SysProcAttr = append(os.Environ(), "OWN_MOUNTS=1"), &syscall.SysProcAttr{Unshareflags: syscall.CLONE_NEWNS}
+		if out, err := cmd.CombinedOutput(); cmd.Process == nil {
+			t.Skip("cannot make a mount namespace: ", err)
+		} else if err != nil {
+			t.Fatalf("%v\n%s", err, out)
+		}
+		return false
+	}
+	return true
 }

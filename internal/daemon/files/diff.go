@@ -40,19 +40,20 @@ func (k *Keeper) Diff(ctx context.Context, r client.FilesRequest) (_ *client.Fil
 	if err != nil {
 		return nil, err
 	}
-	plan, shown := &client.FilesPlan{Set: block.ID, From: k.Node, Nodes: g.skipped}, 0
+	plan, shown := &client.FilesPlan{Set: block.ID, From: k.Node, Nodes: g.skipped, Excluded: block.Exclude}, 0
 	for _, m := range g.others() {
 		theirs, err := m.call(scan)
-		var pushed message
+		var current message
 		if err == nil && block.ID != "" {
-			pushed, err = m.call(message{Op: opCurrent, Set: block.ID})
+			current, err = m.call(message{Op: opCurrent, Set: block.ID, KeepsACLs: true})
 		}
 		if err != nil {
 			plan.Nodes = append(plan.Nodes, client.NodeFiles{Node: m.node, Skipped: err.Error()})
 			continue
 		}
-		changes := tree.Compare(theirs.Tree, own.Tree)
-		n := describe(m.node, changes, theirs.Tree.Overlay(pushed.Tree))
+		changes := tree.Compare(theirs.Tree.Unmask(own.Tree), own.Tree)
+		n := describe(m.node, changes, theirs.Tree.Overlay(current.Tree).Unmask(own.Tree))
+		n.Warnings = differentACLs(theirs.Tree, own.Tree)
 		for i := range n.Changes {
 			if c := changes[i]; block.ID != "" && c.Old.Kind == tree.File && c.New.Kind == tree.File && c.Old.Sum != c.New.Sum && shown < maxShown {
 				addTexts(&n.Changes[i], c.New, m, g.self)
@@ -121,7 +122,7 @@ func publicText(d tree.Disk, t tree.Tree, name string) (string, error) {
 
 // describe lists a node's changes. It sorts them, so that the limit cuts off the harmless ones.
 func describe(node string, changes []tree.Change, unedited tree.Tree) client.NodeFiles {
-	edited := func(c tree.Change) bool { return unedited.Find(c.Path()) != c.Old }
+	edited := func(c tree.Change) bool { return !c.Old.Same(unedited.Find(c.Path())) }
 	harm := func(c tree.Change) int {
 		return slices.Index([]bool{edited(c), c.New.Kind == "", c.Old.Kind != "", true}, true)
 	}

@@ -2,6 +2,7 @@ package files
 
 import (
 	"cmp"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"time"
@@ -12,52 +13,92 @@ import (
 
 const editsDir = "edits"
 
-// keepEdits saves files that are in no version and are about to be overwritten, under their own
-// names. Only the administrator deletes them.
-func (s store) keepEdits(edits []tree.Entry, from tree.Disk) error {
-	when := time.Now().UTC().Format("20060102-150405.000")
+// saveEdits copies files and links that are about to be overwritten, under their own names. It
+// returns their new directory, or "" if there are none.
+func (s store) saveEdits(edits []tree.Entry, from tree.Disk) (dir string, err error) {
+	if len(edits) == 0 {
+		return "", nil
+	}
+	if err := cmp.Or(s.checkRoom(edits), os.MkdirAll(s.path(editsDir), 0o700)); err != nil {
+		return "", err
+	}
+	dir, err = os.MkdirTemp(s.path(editsDir), time.Now().UTC().Format("20060102-150405.000-"))
+	if err != nil {
+		return "", err
+	}
 	for _, e := range edits {
-		if e.Kind != tree.File {
-			continue
+		if err := saveEntry(filepath.Join(dir, e.Path), e, from); err != nil {
+			return "", cmp.Or(tree.Failure("save", e.Path, err), os.RemoveAll(dir))
 		}
-		name := s.path(editsDir, when, e.Path)
-		if err := os.MkdirAll(filepath.Dir(name), 0o700); err != nil {
-			return tree.Failure("keep", e.Path, err)
+	}
+	return dir, cmp.Or(syncAll(dir), atomicfile.Sync(s.path(editsDir)), atomicfile.Sync(s.dir))
+}
+
+func saveEntry(name string, e tree.Entry, from tree.Disk) error {
+	if err := os.MkdirAll(filepath.Dir(name), 0o700); err != nil {
+		return err
+	}
+	if e.Kind == tree.Link {
+		return os.Symlink(e.Target, name)
+	}
+	f, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	if err != nil {
+		return err
+	}
+	return tree.Fill(f, e, from.Read)
+}
+
+func syncAll(dir string) error {
+	return filepath.WalkDir(dir, func(name string, e fs.DirEntry, err error) error {
+		if err != nil || e.Type() == fs.ModeSymlink {
+			return err
 		}
-		f, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
-		if err == nil {
-			err = tree.Fill(f, e, from.Read)
+		return atomicfile.Sync(name)
+	})
+}
+
+// overwritten returns what the swap destroys, apart from pushed files that a newer push supersedes.
+func (s *session) overwritten() (entries []tree.Entry) {
+	for _, c := range s.swap.Changes {
+		isLost := c.Old.Sum != "" && c.Old.Sum != c.New.Sum || c.Old.Target != "" && c.Old.Target != c.New.Target
+		wasPushed := c.Old.Same(s.base.Installed.Find(c.Path())) && c.Old.Same(s.agreed.Find(c.Path()))
+		if isLost && (!wasPushed || s.goesBack) {
+			entries = append(entries, c.Old)
 		}
-		for ; name != filepath.Dir(s.dir); name = filepath.Dir(name) {
-			err = cmp.Or(err, atomicfile.Sync(name))
-		}
-		if err != nil {
-			return tree.Failure("keep", e.Path, err)
-		}
+	}
+	return entries
+}
+
+// savedNote tells where the overwritten files are, or returns "".
+func (s *session) savedNote() string {
+	if s.saved == "" {
+		return ""
+	}
+	return "the replaced files are saved in " + s.saved
+}
+
+// dropNeedlessCopies removes what an undone push has saved, or each retry would add to it.
+func (s *session) dropNeedlessCopies() error {
+	if committed := s.base == s.next; committed || s.saved == "" {
+		return nil
+	}
+	if now, err := s.scan(); err != nil || !now.Same(s.found) {
+		return nil // an original may be gone
+	}
+	return os.RemoveAll(s.saved)
+}
+
+// saveRepairs saves what was edited between a swap and its undo. If it cannot, as on a full disk, it
+// returns those files, which the undo then has to leave in place.
+func (k *Keeper) saveRepairs(s *set, swap *tree.Swap) (unsaved []tree.Entry) {
+	disk := k.disk(swap.Scope)
+	edits := swap.Edits(disk)
+	switch dir, err := s.saveEdits(edits, disk); {
+	case err != nil:
+		k.Log.Error("files that were edited during a push cannot be saved, and are not restored", "error", err)
+		return edits
+	case dir != "":
+		k.Log.Warn("files that were edited during a push are saved", "directory", dir)
 	}
 	return nil
-}
-
-// keepOverwritten saves the edits that a forced push replaces.
-func (s *session) keepOverwritten() error {
-	var edits []tree.Entry
-	unedited := s.unedited()
-	for _, c := range s.swap.Changes {
-		if c.Old.Sum != unedited.Find(c.Path()).Sum {
-			edits = append(edits, c.Old)
-		}
-	}
-	return s.set.keepEdits(edits, s.files())
-}
-
-// keepRepairs saves the files that were edited between a swap and its undo.
-func (s *set) keepRepairs(swap *tree.Swap, disk tree.Disk) error {
-	now, err := s.scanner.Scan(disk)
-	var edits []tree.Entry
-	for _, c := range swap.Changes {
-		if e := now.Find(c.Path()); e.Sum != c.Old.Sum && e.Sum != c.New.Sum {
-			edits = append(edits, e)
-		}
-	}
-	return cmp.Or(err, s.keepEdits(edits, disk))
 }

@@ -8,6 +8,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/daemon/files/tree"
 )
 
 // group is the connections to the nodes that keep a set.
@@ -20,7 +21,8 @@ type group struct {
 type member struct {
 	peer
 	node    string
-	opened  message // the answer to opOpen
+	opened  message   // the answer to opOpen
+	found   tree.Tree // its files; zero for this node
 	changes int
 	touched bool // it was asked to install
 }

@@ -1,6 +1,9 @@
 // Package files keeps the files of a files block the same on all nodes: it compares them, pushes a
 // version to one node after the other, and lets a node that was down catch up.
 //
+// The current version of a path is the last one on which all nodes agreed, whether a push or another
+// tool wrote it. Whatever differs from that on a node is an edit.
+//
 // A push needs no quorum. It holds a session on each reachable node, and succeeds when the sender
 // stores its record. A node whose session ends before its own commit restores its files; if the
 // push did succeed, it then catches up like a node that was down.
@@ -29,7 +32,7 @@ type Service interface {
 	Validate(ctx context.Context, resource string) (note string, err error)
 	Reload(ctx context.Context, resource string) (Reloaded, error)
 	// Checks returns a function that repeats the health checks that pass now. If the node has the
-	// new files already, they may be why a check fails, so that counts too while another node is healthy.
+	// new files already, they may be why a check fails, so that counts too if another node passes it.
 	Checks(ctx context.Context, resource string, hasNewFiles bool) func() (note string, err error)
 	// Load ranks a node by how much clients depend on it. It is 0 where the resource does not run.
 	Load(resource, node string) int
@@ -39,14 +42,15 @@ type Service interface {
 
 // Options connect a Keeper to the daemon.
 type Options struct {
-	Node    string
-	Root    string // as in tree.Disk
-	Dir     string // for the stored versions
-	State   func() *cluster.State
-	Dial    func(ctx context.Context, node string) (net.Conn, error) // to that node's Serve
-	Service Service
-	Changed func() // Reports has changed; it must not block
-	Log     *slog.Logger
+	Node     string
+	Root     string // as in tree.Disk
+	Dir      string // for the stored versions
+	State    func() *cluster.State
+	Dial     func(ctx context.Context, node string) (net.Conn, error) // to that node's Serve
+	Service  Service
+	Changed  func()                                 // Reports has changed; it must not block
+	Announce func(ctx context.Context, text string) // records an event
+	Log      *slog.Logger
 }
 
 // Keeper keeps the sets of one node. Its methods may be called from any goroutine.
@@ -139,6 +143,9 @@ func (s *set) committed() (*record, error) {
 		if err := s.load(recordFile, r); err != nil {
 			return nil, err
 		}
+		if r.Installed.IsZero() && r.Version.Number > 0 { // release 0.6 has written it
+			r.Installed = r.Current
+		}
 		s.record.CompareAndSwap(nil, r)
 	}
 	return s.record.Load(), nil
@@ -207,10 +214,7 @@ func (k *Keeper) settleLocked(ctx context.Context, s *set) error {
 	disk := k.disk(j.Swap.Scope)
 	var reloadErr error
 	if s.needsUndo() && len(j.Swap.Changes) > 0 {
-		if err := s.keepRepairs(&j.Swap, disk); err != nil { // a full disk must not prevent the undo
-			k.Log.Error("edits that were made during a push may be lost", "error", err)
-		}
-		if err := j.Swap.Undo(disk); err != nil {
+		if err := j.Swap.Undo(disk, k.saveRepairs(s, &j.Swap)); err != nil {
 			return err
 		}
 		// Some servers exit when they reload an invalid configuration, and the push may have been its repair.

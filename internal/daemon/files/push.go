@@ -1,6 +1,7 @@
 package files
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -23,12 +24,13 @@ type push struct {
 	own  *session
 	tell func(client.FilesUpdate)
 
+	role    role // of this node
 	target  tree.Tree
 	source  string // the node that has the target's contents
 	version cluster.FilesVersion
 }
 
-// Push installs this node's files, or for a rollback the previous version, on all reachable nodes.
+// Push installs this node's files, or undoes the last push, on all reachable nodes.
 // It returns the new version, which is zero if there is none.
 func (k *Keeper) Push(ctx context.Context, r client.FilesRequest, tell func(client.FilesUpdate)) (none cluster.FilesVersion, err error) {
 	block, err := k.block(r.Set)
@@ -60,18 +62,46 @@ func (p *push) prepare(ctx context.Context, block cluster.FileSet) (needed bool,
 		}
 	}
 	p.own = p.self.peer.(*handler).session
-	if err := p.chooseVersion(); err != nil {
+	if err := p.compare(); err != nil {
 		return false, err
 	}
-	if p.Action == client.FilesRollback {
-		err = p.choosePrevious()
-	} else {
+	switch {
+	case p.Action == client.FilesPush:
 		err = p.chooseOwn(ctx)
+	case !p.own.found.Same(p.withoutEdits()):
+		p.chooseAgreed()
+	default:
+		err = p.choosePrevious()
 	}
 	if err != nil {
 		return false, err
 	}
 	return p.plan()
+}
+
+// compare reads the other nodes' files. What they all have is no edit of this node, even if it was
+// deployed a moment ago, or while another node is down.
+func (p *push) compare() error {
+	var trees []tree.Tree
+	newcomers := cluster.FilesNewcomers(p.own.State(), p.own.block)
+	byDigest := map[string]tree.Tree{p.self.opened.Text: p.own.found}
+	for _, m := range p.others() {
+		if byDigest[m.opened.Text].IsZero() {
+			answer, err := m.ask(message{Op: opScan, Set: p.Set})
+			if err != nil {
+				return err
+			}
+			byDigest[m.opened.Text] = answer.Tree
+		}
+		m.found = byDigest[m.opened.Text]
+		if !slices.Contains(newcomers, m.node) {
+			trees = append(trees, m.found.Unmask(p.own.found))
+		}
+	}
+	if len(trees) > 0 {
+		p.own.agreed = p.own.agreed.Agree(p.own.found, trees...)
+	}
+	return nil
 }
 
 // chooseVersion makes a version that supersedes all known ones, if this node may.
@@ -81,6 +111,9 @@ func (p *push) chooseVersion() error {
 		if v := m.opened.Version; v.Compare(own) > 0 && v.Includes(own) {
 			return fmt.Errorf("%s has missed version %d; wait until it has caught up (see 'ha status'), or push from %s", p.self.node, v.Number, m.node)
 		}
+	}
+	if p.own.isNewcomer() && !p.Force {
+		return fmt.Errorf("%s is new, and has not received these files (see 'ha status'); push from another node, or use --force to replace theirs", p.self.node)
 	}
 	p.version = cluster.FilesVersion{From: p.self.node, Time: time.Now().UTC(), After: map[string]uint64{}}
 	for _, m := range p.members {
@@ -101,7 +134,10 @@ func (p *push) chooseVersion() error {
 }
 
 func (p *push) chooseOwn(ctx context.Context) error {
-	p.target = p.own.found
+	if err := p.chooseVersion(); err != nil {
+		return err
+	}
+	p.role, p.target = sends, p.own.found
 	if i := slices.IndexFunc(p.target.Scope.Paths, p.target.Lacks); i >= 0 {
 		return fmt.Errorf("%s is missing or empty on %s; push from another node, or remove it from paths", tree.Quote(p.target.Scope.Paths[i]), p.self.node)
 	}
@@ -111,50 +147,29 @@ func (p *push) chooseOwn(ctx context.Context) error {
 	return nil
 }
 
-// choosePrevious asks all nodes: the sender of the first push has no previous version, and a node
-// that has caught up may have skipped it.
-func (p *push) choosePrevious() error {
-	if p.target = p.own.unedited(); !slices.Equal(p.target.Entries, p.own.found.Entries) {
-		return nil // what precedes this node's edits is the last push, and not the one before
-	}
-	var best message
-	for _, m := range append([]*member{p.self}, p.others()...) {
-		previous, err := m.ask(message{Op: opPrevious, Set: p.Set})
-		if err != nil {
-			return err
-		}
-		if len(previous.Tree.Entries) > 0 && m.opened.Version.Compare(p.own.base.Version) == 0 && (best.Tree.Entries == nil || previous.Version.Number > best.Version.Number) {
-			best, p.source = previous, m.node
-		}
-	}
-	if best.Tree.Entries == nil {
-		return errors.New("no reachable node has a previous version; to undo edits here, push from a node that has the right files")
-	}
-	// Like a push, a rollback never empties a path.
-	previous := tree.Tree{Scope: best.Tree.Scope}
-	previous.Scope.Paths = slices.DeleteFunc(slices.Clone(previous.Scope.Paths), best.Tree.Lacks)
-	p.target = p.own.unedited().Overlay(previous.Overlay(best.Tree))
-	return nil
-}
-
 func (p *push) plan() (needed bool, refusal error) {
-	plan := &client.FilesPlan{Set: p.Set, From: p.self.node, Nodes: p.skipped}
+	plan := &client.FilesPlan{Set: p.Set, From: p.self.node, Nodes: p.skipped, Excluded: p.own.block.Exclude, UndoesEdits: p.role == undoesEdits}
 	base, digests := p.own.base, p.target.Digest()
-	needed = !slices.Equal(base.Current.Entries, p.target.Entries) || p.version.Number > base.Version.Number+1
+	// After a deployment the nodes agree, but may not have reloaded.
+	needed = !base.Installed.Unmask(p.own.found).Same(p.target) || !base.Current.Same(p.target) || p.version.Number > base.Version.Number+1
 	for _, m := range p.members {
-		answer, err := m.ask(message{Op: opPlan, Tree: p.target})
+		answer, err := m.ask(message{Op: opPlan, Tree: p.target, Role: p.roleOf(m)})
 		if err != nil {
 			return false, err
 		}
 		n := answer.Plan
 		m.changes, digests = len(n.Changes)+n.Omitted, digests+m.node+m.opened.Text
-		needed = needed || m.changes > 0 || m.opened.Version.Compare(base.Version) != 0 || !base.Version.Includes(m.opened.Missed)
+		needed = needed || m.changes > 0 || !p.hasLastPush(m) || !base.Version.Includes(m.opened.Missed)
 		if m != p.self || m.changes > 0 {
 			plan.Nodes = append(plan.Nodes, n)
 		}
 		if name := firstEdit(n); name != "" && !p.Force {
-			refusal = fmt.Errorf("%s was edited on %s since the last push; see 'ha files diff %s'; --force overwrites it", name, m.node, p.Set)
+			refusal = fmt.Errorf("%s was edited on %s; see 'ha files diff %s'; --force saves a copy and overwrites it", name, m.node, p.Set)
 		}
+		refusal = cmp.Or(p.checkACLs(m), refusal)
+	}
+	if p.role == rollsBack && !slices.ContainsFunc(p.members, func(m *member) bool { return m.changes > 0 }) {
+		return false, errNoPrevious
 	}
 	if plan.Digest = fmt.Sprintf("%.16x", sha256.Sum256([]byte(digests))); p.Expect != "" && p.Expect != plan.Digest {
 		return false, errors.New("the files have changed since they were listed; try again")
@@ -167,11 +182,41 @@ func (p *push) plan() (needed bool, refusal error) {
 	return needed, refusal
 }
 
+func (p *push) roleOf(m *member) role {
+	switch {
+	case m == p.self:
+		return p.role
+	case p.role == sends:
+		return receives
+	case !p.hasLastPush(m):
+		return catchesUp
+	}
+	return rollsBack
+}
+
+func (p *push) hasLastPush(m *member) bool { return m.opened.Version.Compare(p.own.base.Version) == 0 }
+
+func (p *push) checkACLs(m *member) error {
+	if m.opened.KeepsACLs {
+		return nil
+	}
+	for _, c := range tree.Compare(m.found, p.target) {
+		if c.New.HasACL() {
+			return errErasesACL(m.node, c.New)
+		}
+	}
+	return nil
+}
+
+func errErasesACL(node string, e tree.Entry) error {
+	return fmt.Errorf("%s runs an older version of ha, which would erase the ACL of %s; upgrade it first", node, tree.Quote(e.Path))
+}
+
 // warning never becomes a refusal: a reload stops nothing, and the push may be the repair.
 func (p *push) warning() string {
 	resource := p.own.block.Resource
 	serving := slices.DeleteFunc(slices.Clone(p.members), func(m *member) bool { return !p.own.Service.Serves(resource, m.node) })
-	if len(serving) != 1 {
+	if len(serving) != 1 || p.role == undoesEdits {
 		return ""
 	}
 	return fmt.Sprintf("only %s serves %s, so no spare can try these files first", serving[0].node, resource)
@@ -199,7 +244,9 @@ func (p *push) step(m *member, text string) { p.tell(client.FilesUpdate{Node: m.
 
 // distribute ends with the commit that decides the push.
 func (p *push) distribute(ctx context.Context) error {
-	p.step(p.self, fmt.Sprintf("storing version %d", p.version.Number))
+	if p.role != undoesEdits {
+		p.step(p.self, fmt.Sprintf("storing version %d", p.version.Number))
+	}
 	if _, err := p.self.ask(message{Op: opStage, Version: p.version, Source: p.source}); err != nil {
 		return err
 	}
@@ -223,7 +270,17 @@ func (p *push) distribute(ctx context.Context) error {
 		}
 		p.step(m, answer.Text)
 	}
-	_, err := p.self.ask(message{Op: opCommit})
+	if err := p.commit(p.self); err != nil {
+		return fmt.Errorf("%s: %w", p.self.node, err)
+	}
+	return nil
+}
+
+func (p *push) commit(m *member) error {
+	answer, err := m.call(message{Op: opCommit})
+	if err == nil && answer.Text != "" {
+		p.step(m, answer.Text)
+	}
 	return err
 }
 
@@ -231,7 +288,7 @@ func (p *push) distribute(ctx context.Context) error {
 func (p *push) finish(committed bool) {
 	for _, m := range append(p.others(), p.self) {
 		if committed && m != p.self {
-			if _, err := m.call(message{Op: opCommit}); err != nil {
+			if err := p.commit(m); err != nil {
 				p.step(m, "will catch up later: "+err.Error())
 				continue
 			}
@@ -248,46 +305,4 @@ func (p *push) finish(committed bool) {
 			p.step(m, p.settleSender())
 		}
 	}
-}
-
-// settleSender leaves the sender's edits in place after a failure, unless they have broken its service.
-func (p *push) settleSender() (outcome string) {
-	const keeps = "keeps the new files; correct them and push again, or "
-	switch {
-	case p.own.base.Version.Number == 0:
-		return keeps + "push from another node"
-	case !p.own.harmed || !p.own.report().Edited:
-		return keeps + "run 'ha files rollback " + p.Set + " --force' here"
-	}
-	if err := p.own.revert(context.Background(), p.Set); err != nil {
-		return "cannot return to the last push: " + err.Error()
-	}
-	outcome = fmt.Sprintf("restored version %d; your edits are saved in %s", p.own.base.Version.Number, p.own.set.path(editsDir))
-	if r, err := p.own.Service.Reload(context.Background(), p.own.block.Resource); err != nil {
-		outcome += "; " + err.Error()
-	} else if len(r.Stale) > 0 {
-		outcome += "; " + r.note()
-	}
-	return outcome
-}
-
-// revert returns this node alone to the last push. It commits without a reload or a check,
-// so that a service that is still recovering cannot bring the broken files back.
-func (k *Keeper) revert(ctx context.Context, id string) (err error) {
-	s, err := k.open(ctx, id)
-	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, s.close()) }()
-	if _, err := s.plan(s.base.Current); err != nil {
-		return err
-	}
-	if err := s.stage(ctx, s.base.Version, k.Node); err != nil {
-		return err
-	}
-	if _, err := s.replaceAndValidate(ctx); err != nil {
-		return err
-	}
-	s.reloaded.Stale = s.set.stale()
-	return s.commit()
 }

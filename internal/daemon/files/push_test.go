@@ -27,9 +27,7 @@ const (
 func TestPushAndRollbackWithOddNamesAndLinks(t *testing.T) {
 	t.Parallel()
 	r, a, b, c := newRig(t)
-	for _, h := range r.hosts {
-		h.sh(oldFiles + "; mkdir ../../outside; cp local ../../outside/f")
-	}
+	r.deploy(oldFiles + "; mkdir ../../outside; cp local ../../outside/f")
 	before := a.listing()
 	a.sh(newFiles + `; for n in 'a b' 'line\nbreak' '\377\033[2J' '-rf' '*' to-dir.x to-dir/x; do echo "$n" >"$(printf "./$n")"; done
 		: >empty; ln -s /nowhere dangling; head -c 200000 /dev/urandom >big; [ $(id -u) != 0 ] || chown -h daemon:4711 big link to-dir; chmod 4710 big`)
@@ -53,7 +51,7 @@ func TestPushAndRollbackWithOddNamesAndLinks(t *testing.T) {
 	r.have(before, a, b, c)
 	r.must(c.rollback())
 	r.have(after, a, b, c)
-	if got := b.sh("cat local ../../outside/*; find ../../store -perm /077"); got != "b\nb" {
+	if got := b.sh("cat local ../../outside/*; find ../../store ! -type l -perm /077"); got != "b\nb" {
 		t.Errorf("files outside the set were changed, or the store is readable: %s", got)
 	}
 }
@@ -110,7 +108,7 @@ func TestAReceiverRefusesBadTrees(t *testing.T) {
 		e.Kind = tree.Directory
 		link := s.found.Entries[0]
 		link.Path, link.Kind, link.Target = "/etc/site/out", tree.Link, ".."
-		_, err := s.plan(tree.Tree{Scope: s.found.Scope, Entries: append(slices.Clone(s.found.Entries), link, e)})
+		_, err := s.plan(tree.Tree{Scope: s.found.Scope, Entries: append(slices.Clone(s.found.Entries), link, e)}, receives)
 		return err
 	}
 	for _, name := range []string{"/etc/site2", "/etc/site/z/../../x", "/etc/site/local"} {
@@ -143,13 +141,10 @@ func TestEditsAreKept(t *testing.T) {
 	if r.onStep = nil; b.main() != "v1" || c.main() != "late" {
 		t.Errorf("b has %s, c has %s", b.main(), c.main())
 	}
-	r.must(a.do(client.FilesRequest{Action: client.FilesRollback, Force: true}))
-	if got := c.sh("cat main ../../store/files/site/edits/*/etc/site/main"); !strings.HasPrefix(got, "v1\n") || !strings.HasSuffix(got, "late") {
-		t.Errorf("after the rollback of edits, c has %q", got)
-	}
-	if r.must(a.rollback()); c.main() != "v0" {
-		t.Errorf("repeated pushes have displaced the previous version: %s", c.main())
-	}
+	r.must(a.forceRollback())
+	a.prints("cat main "+saved+"main", "v1\nv2")
+	b.prints("cat main "+saved+"main", "v1\nmine")
+	c.prints("cat main", "late")
 }
 
 func TestAChangedBlock(t *testing.T) {
@@ -327,16 +322,14 @@ func TestAHostFromAnotherClusterChangesNothing(t *testing.T) {
 func TestAnUndoKeepsARepair(t *testing.T) {
 	t.Parallel()
 	r, a, b, _ := newRig(t)
-	a.sh("echo invalid-on-c >main")
+	a.sh("echo invalid-on-c >main; ln -s main link")
 	r.onStep = func(u client.FilesUpdate) {
 		if u.Node == "c" && u.Step == "staging" {
-			b.sh("echo repair >main")
+			b.sh("echo repair >main; ln -sfn mine link")
 		}
 	}
 	r.fails(a.push(), "invalid")
-	if got := b.sh("cat main ../../store/files/site/edits/*/etc/site/main"); got != "v0\nrepair" {
-		t.Errorf("b has %q", got)
-	}
+	b.prints("cat main "+saved+"main; readlink "+saved+"link", "v0\nrepair\nmine")
 }
 
 func TestLinksAboveAPath(t *testing.T) {
@@ -403,9 +396,10 @@ func TestDiffShowsWhenCertificatesExpire(t *testing.T) {
 	}
 }
 
-func TestASenderThatItsEditsBreakReturnsToTheLastPush(t *testing.T) {
+func TestASenderThatItsEditsBreakReturnsToTheAgreedVersion(t *testing.T) {
 	t.Parallel()
 	r, a, b, c := newRig(t)
+	r.watch()
 	a.sh("echo v1 >main")
 	r.must(a.push())
 	pushed := a.listing()
@@ -418,9 +412,9 @@ func TestASenderThatItsEditsBreakReturnsToTheLastPush(t *testing.T) {
 	plan, err := a.request(t.Context(), client.FilesRequest{Action: client.FilesPush})
 	r.fails(err, "failed on a")
 	r.have(pushed, a, b, c)
-	saved := a.sh("cat ../../store/files/site/edits/*/etc/site/*")
-	if saved != "unhealthy-on-a\nkey" || r.reloads[len(r.reloads)-1] != "a:v1" || !strings.Contains(plan.Warning, "only a serves web") {
-		t.Errorf("saved %q; reloads %v; warning %q", saved, r.reloads, plan.Warning)
+	edits := a.sh("cat " + saved + "*")
+	if edits != "unhealthy-on-a\nkey" || r.reloads[len(r.reloads)-1] != "a:v1" || !strings.Contains(plan.Warning, "only a serves web") {
+		t.Errorf("saved %q; reloads %v; warning %q", edits, r.reloads, plan.Warning)
 	}
 	if r.must(a.rollback()); a.main() != "v0" {
 		t.Errorf("the previous version has %s", a.main())

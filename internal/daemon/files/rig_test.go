@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"math/rand/v2"
 	"net"
 	"os"
 	"os/exec"
@@ -25,6 +26,7 @@ type rig struct {
 
 	mu      sync.Mutex
 	reloads []string // "node:contents of main"
+	events  []string
 	onStep  func(client.FilesUpdate)
 }
 
@@ -38,19 +40,39 @@ type host struct {
 }
 
 func newRig(t testing.TB) (r *rig, a, b, c *host) {
-	r = &rig{TB: t, hosts: map[string]*host{}, state: &cluster.State{Config: cluster.Config{
+	r = &rig{TB: t, hosts: map[string]*host{}, state: &cluster.State{Format: cluster.Format, Config: cluster.Config{
 		Resources: []cluster.Resource{{ID: "web", Kind: cluster.Primitive}},
 		Files:     []cluster.FileSet{{ID: "site", Resource: "web", FileScope: cluster.FileScope{Paths: []string{"/etc/site"}, Exclude: []string{"/etc/site/local"}}}},
 	}}}
 	for _, name := range []string{"a", "b", "c"} {
-		r.state.Members = append(r.state.Members, cluster.Member{Name: name, State: cluster.NodeOnline})
-		h := r.boot(name, t.TempDir())
-		r.must(os.MkdirAll(h.Root+"/etc/site", 0o755))
-		h.sh("echo v0 >main; echo " + name + " >local")
-		r.hosts[name] = h
+		r.join(name)
 	}
 	t.Cleanup(r.serving.Wait)
 	return r, r.hosts["a"], r.hosts["b"], r.hosts["c"]
+}
+
+// join adds a new host, which replaces any of that name.
+func (r *rig) join(name string) *host {
+	r.remove(name)
+	r.state.Members = append(r.state.Members, cluster.Member{Name: name, RaftID: rand.Uint64(), State: cluster.NodeOnline})
+	h := r.boot(name, r.TempDir())
+	r.must(os.MkdirAll(h.Root+"/etc/site", 0o755))
+	h.sh("echo v0 >main; echo " + name + " >local")
+	r.hosts[name] = h
+	return h
+}
+
+func (r *rig) remove(name string) {
+	r.state.Members = slices.DeleteFunc(r.state.Members, func(m cluster.Member) bool { return m.Name == name })
+	delete(r.hosts, name)
+}
+
+// deploy changes all hosts, as another tool would, and lets them notice.
+func (r *rig) deploy(script string) {
+	for _, h := range r.hosts {
+		h.sh(script)
+	}
+	r.watch()
 }
 
 func (r *rig) boot(name, root string) *host {
@@ -58,6 +80,7 @@ func (r *rig) boot(name, root string) *host {
 	h.Keeper = New(Options{
 		Node: name, Root: root, Dir: root + "/store/files", State: func() *cluster.State { return r.state },
 		Dial: r.dial, Service: h, Changed: func() {}, Log: slog.New(slog.DiscardHandler),
+		Announce: func(_ context.Context, text string) { r.events = append(r.events, text) },
 	})
 	return h
 }
@@ -133,6 +156,17 @@ func (h *host) sh(script string) string {
 	return strings.TrimSpace(string(out))
 }
 
+func (h *host) prints(script, want string) {
+	if h.rig.Helper(); h.sh(script) != want {
+		h.rig.Fatalf("%s: %s prints\n%s\nwant\n%s", h.Node, script, h.sh(script), want)
+	}
+}
+
+// saved precedes the name of a saved file in a script.
+const saved = "../../store/files/site/edits/*/etc/site/"
+
+func (h *host) reported() cluster.FilesReport { return h.rig.state.Member(h.Node).Files("site") }
+
 // listing describes /etc without the code under test.
 func (h *host) listing() string {
 	return h.sh(`find .. ! -name local -printf '%p %y %m %u:%g %l\n' -type f -exec cksum {} + | LC_ALL=C sort`)
@@ -159,6 +193,10 @@ func (h *host) do(q client.FilesRequest) error {
 func (h *host) push() error     { return h.do(client.FilesRequest{Action: client.FilesPush}) }
 func (h *host) force() error    { return h.do(client.FilesRequest{Action: client.FilesPush, Force: true}) }
 func (h *host) rollback() error { return h.do(client.FilesRequest{Action: client.FilesRollback}) }
+
+func (h *host) forceRollback() error {
+	return h.do(client.FilesRequest{Action: client.FilesRollback, Force: true})
+}
 
 func (h *host) main() string {
 	text, _ := os.ReadFile(h.Root + "/etc/site/main")

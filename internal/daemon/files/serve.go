@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"slices"
 
 	"linuxha/internal/daemon/files/tree"
 )
@@ -58,13 +59,13 @@ func (h *handler) call(m message) (answer message, err error) {
 	case m.Op == opOpen && s == nil:
 		answer, err = h.begin(m)
 	case m.Op == opPlan && done == opOpen:
-		answer.Plan, err = s.plan(m.Tree)
+		answer.Plan, err = s.plan(m.Tree, m.Role)
 	case m.Op == opStage && done == opPlan:
 		err = s.stage(h.ctx, m.Version, m.Source)
 	case m.Op == opInstall && done == opStage:
 		answer.Text, err = s.install(h.ctx)
 	case m.Op == opCommit && done == opInstall:
-		err = s.commit()
+		answer.Text, err = s.savedNote(), s.commit()
 	case m.Op != opClose:
 		err = fmt.Errorf("unexpected request %.20q", m.Op)
 	case s != nil:
@@ -84,7 +85,7 @@ func (h *handler) begin(m message) (_ message, err error) {
 	if !s.block.Equal(m.Tree.Scope) {
 		return message{}, errors.New("it has another revision of the files block; try again")
 	}
-	return message{Version: s.base.Version, Missed: s.missed, Text: s.found.Digest()}, nil
+	return message{Version: s.base.Version, Missed: s.missed, Text: s.found.Digest(), KeepsACLs: true}, nil
 }
 
 func (h *handler) read(m message) (answer message, err error) {
@@ -111,8 +112,12 @@ func (h *handler) read(m message) (answer message, err error) {
 		answer.Tree = h.scanned
 	case opCurrent:
 		answer.Version, answer.Tree = r.Version, r.Current
+		oldReleaseCatchesUp := !m.KeepsACLs && h.scanned.IsZero() // a diff scans first
+		if i := slices.IndexFunc(r.Current.Entries, tree.Entry.HasACL); i >= 0 && oldReleaseCatchesUp {
+			err = errErasesACL("it", r.Current.Entries[i])
+		}
 	case opPrevious:
-		answer.Version.Number, answer.Tree = r.PreviousNumber, r.Previous
+		answer.Version.Number, answer.Tree, answer.Installed = r.PreviousNumber, r.Previous, r.Installed
 	case opFetch:
 		for i := 0; i < len(m.Tree.Entries) && err == nil; i++ {
 			err = s.read(h.contents, m.Tree.Entries[i])

@@ -9,7 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/daemon/files/tree"
 )
@@ -26,15 +25,18 @@ type session struct {
 	set   *set
 	block cluster.FileSet
 
-	base         *record
-	missed       cluster.FilesVersion
-	found        tree.Tree // on the disk at the start
-	pushed, want tree.Tree // they differ if the scope has changed since that push
-	next         *record
-	swap         *tree.Swap
-	loaded       bool // the service was told to load the new files
-	harmed       bool // it has failed its checks since
-	reloaded     Reloaded
+	base   *record
+	missed cluster.FilesVersion
+	found  tree.Tree // on the disk at the start
+	agreed tree.Tree // found, as it would be without this node's edits
+
+	intent
+	staged   bool
+	swap     *tree.Swap
+	saved    string // the directory with copies of the overwritten files
+	loaded   bool   // the service was told to load the new files
+	harmed   bool   // it has failed its checks since
+	reloaded Reloaded
 }
 
 func (k *Keeper) open(ctx context.Context, id string) (_ *session, err error) {
@@ -58,32 +60,29 @@ func (k *Keeper) open(ctx context.Context, id string) (_ *session, err error) {
 		s.set.busy.release()
 		return nil, err
 	}
+	s.agreed = s.found.Overlay(s.base.Current.Unmask(s.found))
 	return s, nil
 }
 
 func (s *session) files() tree.Disk         { return s.disk(s.block.FileScope) }
 func (s *session) scan() (tree.Tree, error) { return s.set.scanner.Scan(s.files()) }
 
-// unedited returns the files as they would be without the edits since the last push.
-func (s *session) unedited() tree.Tree { return s.found.Overlay(s.base.Current) }
-
-// plan sets the tree to install, and returns the changes.
-func (s *session) plan(pushed tree.Tree) (client.NodeFiles, error) {
-	s.pushed, s.want = pushed, s.found.Overlay(pushed)
-	return describe(s.Node, tree.Compare(s.found, s.want), s.unedited()), cmp.Or(pushed.Check(), s.want.Check())
+// isNewcomer reports whether this node has no version, and has to take that of the others.
+func (s *session) isNewcomer() bool {
+	return s.base.Current.IsZero() && slices.Contains(s.State().MissedPush(s.block), s.Node)
 }
 
 // stage stores the new and the previous version, and prepares the swap. source has the new contents.
-func (s *session) stage(ctx context.Context, version cluster.FilesVersion, source string) error {
-	s.next = &record{version, s.pushed, s.unedited(), s.base.Version.Number}
-	if slices.Equal(s.next.Previous.Entries, s.want.Entries) { // a repeated push must not displace the previous version
-		s.next.Previous, s.next.PreviousNumber = s.base.Previous, s.base.PreviousNumber
-	}
+func (s *session) stage(ctx context.Context, version cluster.FilesVersion, source string) (err error) {
+	s.next.Version, s.staged = version, true
 	if err := s.storeContents(ctx, source); err != nil {
 		return err
 	}
 	s.swap = tree.NewSwap(s.block.ID, s.found, s.want)
-	if err := cmp.Or(s.keepOverwritten(), s.set.save(stagedFile, journal{*s.swap, s.block.Resource}), s.set.save(nextFile, s.next)); err != nil {
+	if s.saved, err = s.set.saveEdits(s.overwritten(), s.files()); err != nil {
+		return err
+	}
+	if err := cmp.Or(s.set.save(stagedFile, journal{*s.swap, s.block.Resource}), s.set.save(nextFile, s.next)); err != nil {
 		return err
 	}
 	return s.swap.Stage(s.files(), func(w io.Writer, e tree.Entry) error { return cmp.Or(ctx.Err(), s.set.read(w, e)) })
@@ -91,7 +90,7 @@ func (s *session) stage(ctx context.Context, version cluster.FilesVersion, sourc
 
 // storeContents fetches only what this node does not have under any name.
 func (s *session) storeContents(ctx context.Context, source string) error {
-	lacking, err := s.set.lacking(s.found, s.pushed)
+	lacking, err := s.set.lacking(s.found, s.want, s.next.Current)
 	if err != nil {
 		return err
 	}
@@ -118,7 +117,7 @@ func (s *session) storeContents(ctx context.Context, source string) error {
 
 // install puts the staged version to use, and tells what that took.
 func (s *session) install(ctx context.Context) (string, error) {
-	check := s.Service.Checks(ctx, s.block.Resource, len(s.swap.Changes) == 0)
+	check := s.checks(ctx)
 	validated, err := s.replaceAndValidate(ctx)
 	if err := cmp.Or(ctx.Err(), err); err != nil {
 		return "", err
@@ -135,6 +134,14 @@ func (s *session) install(ctx context.Context) (string, error) {
 		notes = slices.Insert(notes, 0, "installed")
 	}
 	return cmp.Or(strings.Join(notes, ", "), "unchanged"), nil
+}
+
+// checks has none for a newcomer: it may have passed them with the package's default page.
+func (s *session) checks(ctx context.Context) func() (note string, err error) {
+	if s.isNewcomer() {
+		return func() (string, error) { return "", nil }
+	}
+	return s.Service.Checks(ctx, s.block.Resource, len(s.swap.Changes) == 0)
 }
 
 func (s *session) replaceAndValidate(ctx context.Context) (note string, err error) {
@@ -163,29 +170,33 @@ func (s *session) commit() error {
 	if err := s.set.rename(nextFile, recordFile); err != nil && s.set.has(nextFile) {
 		return err
 	}
-	s.base, s.found = s.next, s.want
+	s.base, s.found, s.agreed = s.next, s.want, s.want.Overlay(s.next.Current)
 	s.set.record.Store(s.next)
 	if err := s.set.setStale(s.reloaded.Stale); err != nil {
 		s.Log.Warn("cannot record which resources need a restart after a push", "resources", s.reloaded.Stale, "error", err)
 	}
-	s.publish(s.set, s.report())
+	r := s.report()
+	r.Lacks = firstMissing(s.found, s.agreed)
+	s.publish(s.set, r)
 	return nil
 }
 
 func (s *session) close() error {
 	defer s.set.busy.release()
-	if s.next == nil {
+	if !s.staged {
 		return nil
 	}
 	s.set.abandoned.Store(true)
 	// Pruning comes first, because it may free the space that a restored directory needs.
 	pruneErr := s.set.prune(s.base)
-	return cmp.Or(s.settle(context.Background(), s.set), pruneErr)
+	settleErr := s.settle(context.Background(), s.set)
+	return cmp.Or(settleErr, pruneErr, s.dropNeedlessCopies())
 }
 
 func (s *session) report() (r cluster.FilesReport) {
 	r.Version, r.Missed = s.base.Version, s.missed.Compare(s.base.Version) > 0
-	r.Digest, r.Edited = s.found.Digest(), !slices.Equal(s.found.Entries, s.unedited().Entries)
+	r.Digest, r.Edited = s.found.Digest(), !s.found.Same(s.agreed)
+	r.Parties = s.parties(s.block, s.base)
 	r.Stale = s.set.stale()
 	return r
 }

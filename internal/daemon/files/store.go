@@ -33,12 +33,17 @@ const (
 // reserve is the space that a push leaves for the cluster's state, which is on the same disk.
 const reserve = 32 << 20
 
-// record is what a node keeps of the last successful push.
+// record is what a node knows of the versions of a set. Release 0.6 reads and writes it too.
 type record struct {
-	Version        cluster.FilesVersion
-	Current        tree.Tree
-	Previous       tree.Tree
-	PreviousNumber uint64 // 0: what the node had before its first push
+	Version cluster.FilesVersion // of the last push
+	// Current has each path as all nodes last agreed on it. If they never did, it has the path as this
+	// node first found it.
+	Current tree.Tree
+
+	// The last push has turned Previous into Installed. The contents of Installed are not stored.
+	Installed, Previous tree.Tree
+	PreviousNumber      uint64
+	TookPart            bool // Previous is from just before that push, and not from before a catch-up
 }
 
 // store is the directory with the versions of one set.
@@ -116,26 +121,36 @@ func (s store) contents() (map[tree.Sum]bool, error) {
 
 // lacking returns one entry for each content of the trees that is not stored, if there is room for all.
 func (s store) lacking(trees ...tree.Tree) (entries []tree.Entry, err error) {
-	var disk unix.Statfs_t
-	if err := cmp.Or(s.create(), unix.Statfs(s.dir, &disk)); err != nil {
+	if err := s.create(); err != nil {
 		return nil, err
 	}
 	stored, err := s.contents()
 	if err != nil {
 		return nil, err
 	}
-	need := int64(reserve)
 	for _, t := range trees {
 		for _, e := range t.Entries {
 			if e.Kind == tree.File && !stored[e.Sum] {
-				entries, stored[e.Sum], need = append(entries, e), true, need+e.Size+4096
+				entries, stored[e.Sum] = append(entries, e), true
 			}
 		}
 	}
-	if free := int64(disk.Bavail) * int64(disk.Bsize); free < need {
-		return nil, fmt.Errorf("%s needs %d MiB of free space, and has %d MiB", s.dir, need>>20+1, free>>20)
+	return entries, s.checkRoom(entries)
+}
+
+func (s store) checkRoom(entries []tree.Entry) error {
+	var disk unix.Statfs_t
+	if err := unix.Statfs(s.dir, &disk); err != nil {
+		return err
 	}
-	return entries, nil
+	need := int64(reserve)
+	for _, e := range entries {
+		need += e.Size + 4096
+	}
+	if free := int64(disk.Bavail) * int64(disk.Bsize); free < need {
+		return fmt.Errorf("%s needs %d MiB of free space", s.dir, need>>20+1)
+	}
+	return nil
 }
 
 // add stores contents. A file gets its name only when it is durable.
@@ -187,7 +202,7 @@ func (s store) prune(r *record) error {
 	return err
 }
 
-// ForgetVersions makes a host that founds or joins a cluster one that has had no push. Otherwise
+// ForgetVersions makes a host that founds or joins a cluster one that has no version. Otherwise
 // the other nodes might catch up to a version from its former cluster.
 func ForgetVersions(dir string) error {
 	sets, err := os.ReadDir(dir)

@@ -21,9 +21,11 @@ const (
 
 // watch is the state of the background work on one set.
 type watch struct {
-	running sync.Mutex // guards the fields below
-	last    time.Time
-	outlook outlook
+	running    sync.Mutex // guards the fields below
+	last       time.Time
+	outlook    outlook
+	early      time.Time // of the last scan that only the peers' reports have caused
+	comparison comparison
 
 	// The last failure to catch up. Each attempt may reload the service, so they back off.
 	failure    error
@@ -41,6 +43,7 @@ type outlook struct {
 	reference   string // the node that all others compare their files with
 	digest      string // of reference
 	maintenance bool
+	peers       []peerFiles
 }
 
 // inMaintenance names what is in maintenance and concerns a node's copy of a set, or returns "".
@@ -59,17 +62,40 @@ func inMaintenance(state *cluster.State, block cluster.FileSet, node string) str
 
 func (k *Keeper) outlook(state *cluster.State, block cluster.FileSet) outlook {
 	o := outlook{block: block, maintenance: inMaintenance(state, block, k.Node) != ""}
-	for i := range state.Members {
-		m := &state.Members[i]
+	for _, m := range partiesIn(state, block) {
 		r, online := m.Files(block.ID), m.State == cluster.NodeOnline
-		if order := r.Version.Compare(o.newest); m.Name != k.Node && (order > 0 || order == 0 && online) {
-			o.newest, o.source = r.Version, m.Name
+		if !online {
+			r.Digest = ""
 		}
-		if o.reference == "" && online && r.Digest != "" {
+		if o.reference == "" && r.Digest != "" {
 			o.reference, o.digest = m.Name, r.Digest
+		}
+		if m.Name == k.Node {
+			continue
+		}
+		o.peers = append(o.peers, peerFiles{m.Name, r.Version, r.Digest})
+		hasVersion := r.Version.Number > 0 || r.Parties != nil
+		if order := r.Version.Compare(o.newest); hasVersion && (o.source == "" || order > 0 || order == 0 && online) {
+			o.newest, o.source = r.Version, m.Name
 		}
 	}
 	return o
+}
+
+// isDue reports whether to scan now. The peers' reports cause at most one further scan in a pause, or
+// nodes whose files keep changing would answer each other without end.
+func (w *watch) isDue(o outlook) bool {
+	withFormerPeers := o
+	withFormerPeers.peers = w.outlook.peers
+	switch {
+	case time.Since(w.last) >= scanPause, !reflect.DeepEqual(withFormerPeers, w.outlook):
+	case time.Since(w.early) >= scanPause && !reflect.DeepEqual(o.peers, w.outlook.peers):
+		w.early = time.Now()
+	default:
+		return false
+	}
+	w.last, w.outlook = time.Now(), o
+	return true
 }
 
 // Watch starts the scans and catch-ups that are due, and does not wait for them. Call it regularly,
@@ -91,10 +117,10 @@ func (k *Keeper) Watch(ctx context.Context) (active bool) {
 		go func() {
 			defer s.watch.running.Unlock()
 			o := k.outlook(state, block)
-			if time.Since(s.watch.last) < scanPause && reflect.DeepEqual(o, s.watch.outlook) {
+			if !s.watch.isDue(o) {
 				return
 			}
-			if s.watch.last, s.watch.outlook = time.Now(), o; err == nil {
+			if err == nil {
 				k.inspect(ctx, o)
 			} else if err := k.settle(ctx, s); err != nil {
 				k.Log.Error("cannot clean up after a push", "files", id, "error", headline(err))
@@ -132,7 +158,7 @@ func headline(err error) string {
 	return line
 }
 
-// inspect scans a set, catches up if it has to, and publishes the report.
+// inspect scans a set, catches up or records what the nodes agree on, and publishes the report.
 func (k *Keeper) inspect(ctx context.Context, o outlook) {
 	s, err := k.open(ctx, o.block.ID)
 	if errors.Is(err, errBusy) || ctx.Err() != nil && err != nil {
@@ -141,15 +167,21 @@ func (k *Keeper) inspect(ctx context.Context, o outlook) {
 		r := cluster.FilesReport{FilesSeen: cluster.FilesSeen{Error: headline(err)}}
 		if base, err := k.set(o.block.ID).committed(); err == nil {
 			r.Version, r.Missed = base.Version, o.newest.Compare(base.Version) > 0
+			r.Parties = k.parties(o.block, base)
 		}
 		k.publish(k.set(o.block.ID), r)
 		return
 	}
 	defer (&handler{Keeper: k, session: s}).close()
-	if o.newest.Compare(s.base.Version) > 0 {
+	var lacks string
+	if o.newest.Compare(s.base.Version) > 0 || s.isNewcomer() {
 		err = s.maybeCatchUp(ctx, o)
+		lacks = firstMissing(s.found, s.agreed)
+	} else {
+		lacks, err = s.agree(ctx, o.peers)
 	}
 	r := s.report()
+	r.Lacks = lacks
 	switch former := s.set.report.Load(); {
 	case err != nil:
 		r.Error = headline(err)
@@ -165,69 +197,14 @@ func (k *Keeper) inspect(ctx context.Context, o outlook) {
 }
 
 func (s *session) compareWith(ctx context.Context, node string) (d cluster.FilesDifference) {
-	ctx, cancel := context.WithTimeout(ctx, scanPause)
-	defer cancel()
-	theirs, err := s.ask(ctx, node, message{Op: opScan, Set: s.block.ID})
-	if err != nil || !theirs.Tree.Scope.Equal(s.found.Scope) {
+	theirs, err := s.scanOf(ctx, node)
+	if err != nil {
 		return cluster.FilesDifference{Node: node, Count: 1, Paths: []string{"the paths are not known yet"}}
 	}
-	changes := tree.Compare(s.found, theirs.Tree)
-	d = cluster.FilesDifference{Node: node, Digest: theirs.Tree.Digest(), Count: len(changes)}
+	changes := tree.Compare(s.found, theirs)
+	d = cluster.FilesDifference{Node: node, Digest: theirs.Digest(), Count: len(changes)}
 	for _, c := range changes[:min(len(changes), namedPaths)] {
 		d.Paths = append(d.Paths, tree.Quote(c.Path()))
 	}
 	return d
-}
-
-func (s *session) maybeCatchUp(ctx context.Context, o outlook) error {
-	if o.newest.Compare(s.missed) > 0 {
-		s.missed = o.newest
-		if err := s.set.save(missedFile, s.missed); err != nil {
-			return err
-		}
-		s.publish(s.set, s.report())
-	}
-	w, attempt := &s.set.watch, fmt.Sprint(o.newest, o.source, s.found.Digest())
-	switch {
-	case o.maintenance:
-		return errors.New("it waits for the end of maintenance")
-	case attempt != w.failedWith:
-		w.pause = scanPause / 4
-	case w.harmful, time.Now().Before(w.retry):
-		return w.failure
-	}
-	if w.failure = s.catchUp(ctx, o.source); w.failure == nil {
-		s.Log.Info("this node has caught up with a push", "files", s.block.ID, "version", s.base.Version.Number)
-		return nil
-	}
-	s.Log.Warn("this node cannot catch up with a push", "files", s.block.ID, "error", headline(w.failure))
-	w.pause = min(2*w.pause, maxRetryPause)
-	w.failedWith, w.harmful, w.retry = attempt, s.loaded && ctx.Err() == nil, time.Now().Add(w.pause)
-	return w.failure
-}
-
-func (s *session) catchUp(ctx context.Context, source string) error {
-	ctx, cancel := context.WithTimeout(ctx, pushTime)
-	defer cancel()
-	current, err := s.ask(ctx, source, message{Op: opCurrent, Set: s.block.ID})
-	if err != nil {
-		return err
-	}
-	if !current.Version.Includes(s.base.Version) {
-		return fmt.Errorf("%s and %s have pushed without knowing of each other", s.base.Version.From, current.Version.From)
-	}
-	n, err := s.plan(current.Tree)
-	if err != nil {
-		return err
-	}
-	if name := firstEdit(n); name != "" {
-		return fmt.Errorf("%s was edited there", name)
-	}
-	if err := s.stage(ctx, current.Version, source); err != nil {
-		return err
-	}
-	if _, err := s.install(ctx); err != nil {
-		return err
-	}
-	return s.commit()
 }

@@ -29,16 +29,16 @@ const (
 	// These only read.
 	opScan     op = "scan"     // Set or Tree.Scope → Tree
 	opShow     op = "show"     // Tree.Entries[0].Path, after a scan → Text
-	opCurrent  op = "current"  // Set → Version, Tree
-	opPrevious op = "previous" // Set → Version.Number, Tree
+	opCurrent  op = "current"  // Set, KeepsACLs → Version, Tree
+	opPrevious op = "previous" // Set → Version.Number, Tree, Installed
 	opFetch    op = "fetch"    // Set, Tree.Entries → messages with Data
 
 	// These are the steps of a session.
-	opOpen    op = "open"    // Set, Tree.Scope → Version, Missed, and the digest in Text
-	opPlan    op = "plan"    // Tree → Plan
+	opOpen    op = "open"    // Set, Tree.Scope → Version, Missed, KeepsACLs, and the digest in Text
+	opPlan    op = "plan"    // Tree, Role → Plan
 	opStage   op = "stage"   // Version, Source
 	opInstall op = "install" // → Text
-	opCommit  op = "commit"
+	opCommit  op = "commit"  // → Text
 	opClose   op = "close"
 )
 
@@ -47,7 +47,9 @@ type message struct {
 	Op              op
 	Set, Source     string
 	Version, Missed cluster.FilesVersion
-	Tree            tree.Tree
+	Tree, Installed tree.Tree
+	Role            role
+	KeepsACLs       bool // release 0.6 does not
 	Plan            client.NodeFiles
 	Data            []byte
 	Text, Error     string

@@ -51,11 +51,11 @@ const (
 // because nginx closes idle connections at a reload, and wrk does not retry as browsers do.
 func protectedNginx(t *testing.T) (f filesLab, holder, spare string) {
 	Need(t, "nginx-light", "curl")
-	return protectedPair(t, "nginx", `mkdir -p /var/log/nginx /srv/www; cd /etc/nginx; echo "# $(hostname)" >conf.d/local.conf
+	return protectedPair(t, "nginx", `mkdir -p /var/log/nginx /srv/www; cd /etc/nginx
 echo 'server { listen 80; root /srv/www; access_log off; keepalive_timeout 0;
 location = / { return 200; }
 location /word { return 200 one; }
-}' >sites-available/default`, "excluded: /etc/nginx/conf.d/local.conf")
+}' >sites-available/default`)
 }
 
 func protectedPair(t *testing.T, unit, configure string, want ...string) (f filesLab, holder, spare string) {
@@ -175,7 +175,7 @@ func TestFilesFaults(t *testing.T) {
 	// A spare that has broken itself does not pass that on.
 	f.run(spare, editSite("200;", "500;")+"systemctl reload nginx")
 	f.await(spare, "! curl -fs localhost")
-	f.run(spare, "! ha files push nginx --yes", "failed on "+spare, spare+": restored version 1")
+	f.run(spare, "! ha files push nginx --yes", "failed on "+spare, spare+": restored the agreed version")
 	f.await(holder, filesSettled)
 
 	// The sender loses power while the receiver runs the new files.
@@ -200,8 +200,8 @@ func TestFilesFaults(t *testing.T) {
 func TestFilesPushWithoutASpare(t *testing.T) {
 	tier.Release(t)
 	f, holder, spare := protectedNginx(t)
-	f.run(holder, "ha files push nginx --yes; ha node standby "+spare+"; ha wait")
-	f.run(holder, editSite("200;", "404;")+"time ! ha files push nginx --yes", "no spare can try", holder+": restored version 1")
+	f.run(holder, "ha node standby "+spare+"; ha wait")
+	f.run(holder, editSite("200;", "404;")+"time ! ha files push nginx --yes", "no spare can try", holder+": restored the agreed version")
 	f.await(lab.Client, "date +%T.%1N; curl -fsS 10.77.1.100")
 	f.run(holder, "ha events | tail; ha files diff; grep -r 404 /var/lib/ha/files/nginx/edits")
 }
@@ -244,7 +244,7 @@ echo '{"pebble": {"listenAddress": ":14000", "certificate": "/etc/pebble.pem", "
 		}
 		return strings.TrimSpace(after)
 	}
-	f.run(spare, "systemctl start certbot; ha files diff")
+	f.run(spare, "touch /etc/letsencrypt/stray; systemctl start certbot; rm /etc/letsencrypt/stray; ha files diff")
 	renewed := renew(holder)
 	f.run(spare, serial("127.0.0.1"), renewed)
 	f.must(f.Crash(holder))
@@ -255,6 +255,13 @@ echo '{"pebble": {"listenAddress": ":14000", "certificate": "/etc/pebble.pem", "
 	f.await(holder, serial("127.0.0.1")+" | grep "+renewed)
 	f.await(spare, filesSettled)
 	f.run(spare, "ha files diff")
+
+	// A certificate that cannot be renewed holds no other one back.
+	for _, host := range f.Nodes() {
+		f.run(host, "touch /etc/letsencrypt/renewal/retired.example.org.conf")
+	}
+	f.run(spare, holdsAddress+"; systemctl start certbot || echo failed; ha files diff", "failed")
+	f.run(holder, serial("127.0.0.1")+" | grep -v "+renewed)
 }
 
 // stopAtChmod has the kernel stop some threads at the moment when a directory's attributes change.

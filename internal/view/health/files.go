@@ -25,13 +25,17 @@ func (f *facts) eachFilesReport(find func(id, node string, r cluster.FilesReport
 
 func findMissedPushes(f *facts) []problem {
 	return f.eachFilesReport(func(id, node string, r cluster.FilesReport, missed bool) (text, hint string) {
-		switch {
-		case !missed:
+		if !missed {
 			return "", ""
-		case r.Error == "":
-			return fmt.Sprintf("%s has missed a push of the files %s", node, id), "wait until it has caught up"
 		}
-		return fmt.Sprintf("%s has missed a push of the files %s, and cannot catch up: %s", node, id, r.Error),
+		text = fmt.Sprintf("%s has missed a push of the files %s", node, id)
+		if slices.Contains(cluster.FilesNewcomers(f.State, *f.State.Config.FileSet(id)), node) {
+			text = fmt.Sprintf("%s has not yet received the files %s", node, id)
+		}
+		if r.Error == "" {
+			return text, "wait until it has caught up"
+		}
+		return text + ", and cannot catch up: " + r.Error,
 			fmt.Sprintf("fix that, or run 'ha files push %s --force' on the node that has the right files", id)
 	})
 }
@@ -53,14 +57,20 @@ func findDifferentFiles(f *facts) []problem {
 		if more := d.Count - len(d.Paths); more > 0 {
 			text += fmt.Sprintf(" and %d more", more)
 		}
-		sender := "the node that has the right files"
-		if r.Edited && !theirs.Edited {
-			sender = node + ", where they were edited"
-		} else if theirs.Edited && !r.Edited {
-			sender = d.Node + ", where they were edited"
+		switch {
+		case r.Edited == theirs.Edited:
+			return text, fmt.Sprintf("see 'ha files diff %s'; run 'ha files push %[1]s' on the node that has the right files, or exclude them with 'ha config edit'", id)
+		case r.Edited:
+			return text, eitherDirection(id, node, d.Node)
 		}
-		return text, fmt.Sprintf("see 'ha files diff %s', then run 'ha files push %[1]s' on %s", id, sender)
+		return text, eitherDirection(id, d.Node, node)
 	})
+}
+
+// eitherDirection recommends neither node: the change may be an edit, or damage.
+func eitherDirection(id, changed, unchanged string) string {
+	return fmt.Sprintf("they were changed on %[2]s (see 'ha files diff %[1]s'); to undo that, run 'ha files push %[1]s --force' on %[3]s; "+
+		"to keep it, run 'ha files push %[1]s' on %[2]s", id, changed, unchanged)
 }
 
 func findUnloadedFiles(f *facts) []problem {

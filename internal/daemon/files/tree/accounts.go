@@ -6,50 +6,73 @@ import (
 	"strconv"
 )
 
-type (
-	ownerIDs   struct{ user, group int }
-	ownerNames struct{ user, group string }
-)
+type ownerIDs struct{ user, group int }
 
-// accounts translates owners, and remembers the results for one scan or installation.
-type accounts struct {
-	names map[ownerIDs]ownerNames
-	ids   map[ownerNames]ownerIDs
+// accounts translates users and groups, and remembers the results for one scan or installation.
+type accounts struct{ users, groups *register }
+
+// register is the users or the groups of this host. An account without a name goes by its number.
+type register struct {
+	name   func(id int) string
+	number func(name string) string
 }
 
-func newAccounts() accounts { return accounts{map[ownerIDs]ownerNames{}, map[ownerNames]ownerIDs{}} }
-
-func (a accounts) namesOf(ids ownerIDs) ownerNames {
-	names, known := a.names[ids]
-	if !known {
-		names = ownerNames{strconv.Itoa(ids.user), strconv.Itoa(ids.group)}
-		if u, err := user.LookupId(names.user); err == nil {
-			names.user = u.Username
-		}
-		if g, err := user.LookupGroupId(names.group); err == nil {
-			names.group = g.Name
-		}
-		a.names[ids] = names
+func newAccounts() accounts {
+	return accounts{
+		users:  &register{cached(userName), cached(userNumber)},
+		groups: &register{cached(groupName), cached(groupNumber)},
 	}
-	return names
+}
+
+func cached[K comparable](lookUp func(K) string) func(K) string {
+	results := map[K]string{}
+	return func(key K) string {
+		if results[key] == "" {
+			results[key] = lookUp(key)
+		}
+		return results[key]
+	}
+}
+
+func userName(id int) string {
+	if u, err := user.LookupId(strconv.Itoa(id)); err == nil {
+		return u.Username
+	}
+	return strconv.Itoa(id)
+}
+
+func groupName(id int) string {
+	if g, err := user.LookupGroupId(strconv.Itoa(id)); err == nil {
+		return g.Name
+	}
+	return strconv.Itoa(id)
+}
+
+func userNumber(name string) string {
+	if u, err := user.Lookup(name); err == nil {
+		return u.Uid
+	}
+	return name
+}
+
+func groupNumber(name string) string {
+	if g, err := user.LookupGroup(name); err == nil {
+		return g.Gid
+	}
+	return name
+}
+
+// id does not accept a number that has a name only on this host: that is another account.
+func (r *register) id(name string) (id int, exists bool) {
+	id, err := strconv.Atoi(r.number(name))
+	return id, err == nil && r.name(id) == name
 }
 
 func (a accounts) idsOf(e Entry) (ownerIDs, error) {
-	names := ownerNames{e.User, e.Group}
-	ids, known := a.ids[names]
-	if known {
-		return ids, nil
+	uid, hasUser := a.users.id(e.User)
+	gid, hasGroup := a.groups.id(e.Group)
+	if !hasUser || !hasGroup {
+		return ownerIDs{}, fmt.Errorf("its owner %s does not exist on this node; create that user and group", Quote(e.User+":"+e.Group))
 	}
-	if u, err := user.Lookup(e.User); err == nil {
-		e.User = u.Uid
-	}
-	if g, err := user.LookupGroup(e.Group); err == nil {
-		e.Group = g.Gid
-	}
-	// A number that has a name only on this host is another account.
-	if _, err := fmt.Sscan(e.User+" "+e.Group, &ids.user, &ids.group); err != nil || a.namesOf(ids) != names {
-		return ids, fmt.Errorf("its owner %s does not exist on this node; create that user and group", Quote(names.user+":"+names.group))
-	}
-	a.ids[names] = ids
-	return ids, nil
+	return ownerIDs{uid, gid}, nil
 }

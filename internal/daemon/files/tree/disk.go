@@ -98,6 +98,15 @@ func withDirectory(parent int, name string, flags int, use func(fd int) error) e
 	return use(fd)
 }
 
+func withFile(dir int, name string, use func(*os.File) error) error {
+	f, err := openAt(dir, name, unix.O_NONBLOCK) // it may have become a FIFO
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	return use(f)
+}
+
 func list(dir int) ([]string, error) {
 	f, err := openAt(dir, ".", unix.O_DIRECTORY)
 	if err != nil {
@@ -110,12 +119,7 @@ func list(dir int) ([]string, error) {
 // Read copies a file that still matches its entry.
 func (d Disk) Read(w io.Writer, e Entry) error {
 	return d.in(path.Dir(e.Path), func(dir int) error {
-		f, err := openAt(dir, path.Base(e.Path), unix.O_NONBLOCK) // it may have become a FIFO
-		if err != nil {
-			return err
-		}
-		defer f.Close()
-		return Copy(w, f, e)
+		return withFile(dir, path.Base(e.Path), func(f *os.File) error { return Copy(w, f, e) })
 	})
 }
 

@@ -1,6 +1,7 @@
 package tree
 
 import (
+	"cmp"
 	"errors"
 	"io"
 	"os"
@@ -23,11 +24,17 @@ var errDatabase = errors.New("it is part of a database; remove it from the files
 
 // Scanner reads trees. It reads the contents only of files that have changed since its last scan.
 type Scanner struct {
-	mu   sync.Mutex
-	sums map[stamp]Sum
+	mu       sync.Mutex
+	readings map[stamp]reading
 }
 
-// stamp changes with a file's contents. Unlike the modification time, no program can set it back.
+// reading is what a scan has to open a file or directory for.
+type reading struct {
+	sum             Sum
+	acl, defaultACL []byte
+}
+
+// stamp changes with a file's contents and ACLs. Unlike the modification time, no program can set it back.
 type stamp struct {
 	device, inode uint64
 	size, changed int64
@@ -38,10 +45,10 @@ const stampResolution = time.Second
 
 type scan struct {
 	Tree
-	known, sums map[stamp]Sum
-	settled     int64
-	accounts    accounts
-	size        tally
+	known, readings map[stamp]reading
+	settled         int64
+	accounts        accounts
+	size            tally
 }
 
 // Scan returns what is on the disk now. A path that does not exist has no entries.
@@ -49,10 +56,10 @@ func (s *Scanner) Scan(d Disk) (Tree, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	x := scan{
-		Tree: Tree{d.Scope, make([]Entry, 0, len(s.sums)*9/8)}, known: s.sums, sums: make(map[stamp]Sum, len(s.sums)),
+		Tree: Tree{d.Scope, make([]Entry, 0, len(s.readings)*9/8)}, known: s.readings, readings: make(map[stamp]reading, len(s.readings)),
 		settled: time.Now().Add(-stampResolution).UnixNano(), accounts: newAccounts(),
 	}
-	defer func() { s.sums = x.sums }()
+	defer func() { s.readings = x.readings }()
 	for _, root := range d.Scope.Paths {
 		err := Failure("copy", root, d.checkRoot(root))
 		if err == nil {
@@ -119,8 +126,8 @@ func (x *scan) describe(dir int, base string) (e Entry, err error) {
 	if err := unix.Fstatat(dir, base, &st, unix.AT_SYMLINK_NOFOLLOW); err != nil {
 		return e, err
 	}
-	owner := x.accounts.namesOf(ownerIDs{int(st.Uid), int(st.Gid)})
-	e = Entry{Mode: st.Mode & 0o7777, User: owner.user, Group: owner.group}
+	e = Entry{Mode: st.Mode & 0o7777, User: x.accounts.users.name(int(st.Uid)), Group: x.accounts.groups.name(int(st.Gid))}
+	e.Local.Known = true
 	switch kind := st.Mode & unix.S_IFMT; {
 	case slices.Contains(databaseMarks, base):
 		return e, errDatabase
@@ -134,33 +141,42 @@ func (x *scan) describe(dir int, base string) (e Entry, err error) {
 		}
 		e.Kind, e.Target = Link, string(target[:n])
 	case kind == unix.S_IFREG:
-		if e.Kind, e.Size = File, st.Size; x.size.bytes+e.Size <= MaxBytes { // otherwise the tally refuses it
-			e.Sum, err = x.sum(dir, base, stamp{uint64(st.Dev), st.Ino, st.Size, st.Ctim.Nano()})
-		}
+		e.Kind, e.Size, e.Local.HardLinked = File, st.Size, st.Nlink > 1
 	default:
 		return e, errors.New("it is a socket, pipe or device; add it to exclude")
 	}
+	if e.Kind == Link || x.size.bytes+e.Size > MaxBytes { // the tally refuses the latter
+		return e, nil
+	}
+	r, err := x.read(dir, base, stamp{uint64(st.Dev), st.Ino, st.Size, st.Ctim.Nano()})
+	e.Sum, e.Local.ACL, e.Local.DefaultACL = r.sum, x.accounts.decodeACL(r.acl), x.accounts.decodeACL(r.defaultACL)
+	e.Mode = e.Local.ACL.unmask(e.Mode)
 	return e, err
 }
 
-func (x *scan) sum(dir int, base string, s stamp) (Sum, error) {
-	sum, known := x.known[s]
+func (x *scan) read(dir int, base string, s stamp) (r reading, err error) {
+	r, known := x.known[s]
 	if !known {
-		f, err := openAt(dir, base, unix.O_NONBLOCK)
-		if err != nil {
-			return "", err
-		}
-		defer f.Close()
-		var st unix.Stat_t
-		if err := unix.Fstat(int(f.Fd()), &st); err != nil || st.Ino != s.inode { // the owner and mode are another file's
-			return "", ErrChanged
-		}
-		if sum, err = copyAndSum(io.Discard, f, s.size); err != nil {
-			return "", err
-		}
+		err = withFile(dir, base, func(f *os.File) error { return r.fill(f, s) })
 	}
-	if s.changed < x.settled {
-		x.sums[s] = sum
+	if err == nil && s.changed < x.settled {
+		x.readings[s] = r
 	}
-	return sum, nil
+	return r, err
+}
+
+func (r *reading) fill(f *os.File, s stamp) error {
+	var st unix.Stat_t
+	fd := int(f.Fd())
+	if err := unix.Fstat(fd, &st); err != nil || st.Ino != s.inode { // the owner and mode are another file's
+		return ErrChanged
+	}
+	var aclErr, err error
+	r.acl, aclErr = readAttribute(fd, accessAttribute)
+	if st.Mode&unix.S_IFMT == unix.S_IFDIR {
+		r.defaultACL, err = readAttribute(fd, defaultAttribute)
+	} else {
+		r.sum, err = copyAndSum(io.Discard, f, s.size)
+	}
+	return cmp.Or(aclErr, err)
 }

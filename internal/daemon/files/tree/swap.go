@@ -43,7 +43,11 @@ func (s side) file(change int) string { return string(s) + strconv.Itoa(change) 
 // NewSwap plans the way from one tree to another of the same scope. Concurrent swaps need different names.
 func NewSwap(name string, from, to Tree) *Swap {
 	s := &Swap{Scope: from.Scope, Changes: Compare(from, to)}
-	for _, c := range s.Changes {
+	for i, c := range s.Changes {
+		if c.Old.Kind == c.New.Kind {
+			s.Changes[i].New.Local = c.Old.Local // it keeps this host's ACLs
+		}
+		s.Changes[i].New.Local.Known = true
 		dir := c.Path()
 		for s.Scope.Covers(dir) && (from.Find(dir).Kind != Directory || to.Find(dir).Kind != Directory) {
 			dir = path.Dir(dir)
@@ -81,7 +85,7 @@ func (s *Swap) Stage(d Disk, contents Source) error {
 			if err := create(work, newSide.file(i), c.New, owners, contents); err != nil || c.Old.Kind == "" || c.Old.Kind == Directory {
 				return err
 			}
-			return d.in(path.Dir(c.Path()), func(dir int) error { return unix.Linkat(dir, path.Base(c.Path()), work, oldSide.file(i), 0) })
+			return s.keepOld(d, work, i)
 		})
 		if err != nil {
 			return Failure("write", c.Path(), err)
@@ -89,12 +93,27 @@ func (s *Swap) Stage(d Disk, contents Source) error {
 	}
 	for i, c := range s.Changes {
 		if c.New.Kind == File {
-			if err := d.inWork(s.Work[i], func(work int) error { return syncAt(work, newSide.file(i)) }); err != nil {
+			if err := d.inWork(s.Work[i], func(work int) error { return withFile(work, newSide.file(i), (*os.File).Sync) }); err != nil {
 				return Failure("write", c.Path(), err)
 			}
 		}
 	}
 	return s.syncDirectories(d)
+}
+
+// keepOld links to the old file of a change, and passes its attributes on to the new one.
+func (s *Swap) keepOld(d Disk, work, i int) error {
+	c := s.Changes[i]
+	err := d.in(path.Dir(c.Path()), func(dir int) error { return unix.Linkat(dir, path.Base(c.Path()), work, oldSide.file(i), 0) })
+	if errors.Is(err, unix.EXDEV) {
+		return errors.New("it is on a mount of its own; unmount or exclude it")
+	}
+	if err != nil || c.Old.Kind != File || c.New.Kind != File {
+		return err
+	}
+	return withFile(work, oldSide.file(i), func(from *os.File) error {
+		return withFile(work, newSide.file(i), func(to *os.File) error { return keepAttributes(int(from.Fd()), int(to.Fd())) })
+	})
 }
 
 func create(work int, name string, e Entry, owners accounts, contents Source) error {
@@ -105,23 +124,17 @@ func create(work int, name string, e Entry, owners accounts, contents Source) er
 	if err != nil || e.Kind == Directory {
 		return err
 	}
-	chown := func() error { return unix.Fchownat(work, name, owner.user, owner.group, unix.AT_SYMLINK_NOFOLLOW) }
 	if e.Kind == Link {
-		return cmp.Or(unix.Symlinkat(e.Target, work, name), chown())
+		return cmp.Or(unix.Symlinkat(e.Target, work, name), unix.Fchownat(work, name, owner.user, owner.group, unix.AT_SYMLINK_NOFOLLOW))
 	}
 	f, err := openAt(work, name, unix.O_WRONLY|unix.O_CREAT|unix.O_EXCL)
 	if err != nil {
 		return err
 	}
-	return cmp.Or(Fill(f, e, contents), chown(), unix.Fchmodat(work, name, e.Mode, 0)) // chown clears setuid
-}
-
-func syncAt(dir int, name string) error {
-	f, err := openAt(dir, name, 0)
-	if err != nil {
+	if err := Fill(f, e, contents); err != nil {
 		return err
 	}
-	return cmp.Or(f.Sync(), f.Close())
+	return withFile(work, name, func(f *os.File) error { return owners.setAccess(int(f.Fd()), e) })
 }
 
 func (s *Swap) syncDirectories(d Disk) error {
@@ -137,72 +150,6 @@ func (s *Swap) syncDirectories(d Disk) error {
 		}
 	}
 	return nil
-}
-
-// Install puts the staged files in place, durably.
-func (s *Swap) Install(d Disk) error { return s.turnTo(d, newSide) }
-
-// Undo restores the old files after any part of Install.
-func (s *Swap) Undo(d Disk) error { return s.turnTo(d, oldSide) }
-
-func (s *Swap) turnTo(d Disk, to side) error {
-	for _, c := range slices.Backward(s.Changes) {
-		want := to.of(c).Kind
-		err := d.in(path.Dir(c.Path()), func(dir int) error { return d.makeWay(dir, path.Base(c.Path()), want) })
-		switch occupied := errors.Is(err, unix.ENOTEMPTY); {
-		case err == nil, absent(err):
-		case occupied && to == oldSide && want == "": // another program has used the new directory
-		case occupied:
-			return Failure("delete", c.Path(), errors.New("it contains excluded files; exclude the directory too, or remove them"))
-		default:
-			return Failure("delete", c.Path(), err)
-		}
-	}
-	owners := newAccounts()
-	for i, c := range s.Changes {
-		e := to.of(c)
-		if e.Kind == "" {
-			continue
-		}
-		d.step()
-		err := d.in(path.Dir(e.Path), func(dir int) error {
-			if e.Kind == Directory {
-				return makeDirectory(dir, e, owners)
-			}
-			return d.inWork(s.Work[i], func(work int) error { return unix.Renameat(work, to.file(i), dir, path.Base(e.Path)) })
-		})
-		if undoneBefore := to == oldSide && absent(err); err != nil && !undoneBefore {
-			return Failure("replace", e.Path, err)
-		}
-	}
-	return s.syncDirectories(d)
-}
-
-// makeWay deletes what is not wanted, or what a rename could not replace.
-func (d Disk) makeWay(dir int, base string, want Kind) error {
-	var st unix.Stat_t
-	err := unix.Fstatat(dir, base, &st, unix.AT_SYMLINK_NOFOLLOW)
-	isDirectory := st.Mode&unix.S_IFMT == unix.S_IFDIR
-	if err != nil || want != "" && isDirectory == (want == Directory) {
-		return err
-	}
-	if d.step(); isDirectory {
-		return unix.Unlinkat(dir, base, unix.AT_REMOVEDIR)
-	}
-	return unix.Unlinkat(dir, base, 0)
-}
-
-func makeDirectory(parent int, e Entry, owners accounts) error {
-	owner, err := owners.idsOf(e)
-	if err != nil {
-		return err
-	}
-	if err := unix.Mkdirat(parent, path.Base(e.Path), 0o700); err != nil && !errors.Is(err, unix.EEXIST) {
-		return err
-	}
-	return withDirectory(parent, path.Base(e.Path), unix.O_NOFOLLOW, func(fd int) error {
-		return cmp.Or(unix.Fchown(fd, owner.user, owner.group), unix.Fchmod(fd, e.Mode))
-	})
 }
 
 // Clean removes the work directories.

@@ -38,12 +38,29 @@ type Sum string
 type Entry struct {
 	Path        string
 	Kind        Kind
-	Mode        uint32
+	Mode        uint32 // the group's bits are those of the owning group, and never an ACL's mask
 	User, Group string // numbers if they have no name
 	Size        int64
 	Sum         Sum
 	Target      string
+	Local       Local
 }
+
+// Local is the part of an entry that may differ between hosts with the same files.
+type Local struct {
+	Known           bool // it is false in the entries of release 0.6
+	ACL, DefaultACL ACL
+	HardLinked      bool
+}
+
+// Same reports whether two entries differ at most in their Local part.
+func (e Entry) Same(o Entry) bool {
+	e.Local = o.Local
+	return e == o
+}
+
+// HasACL reports whether the entry has an access or a default ACL.
+func (e Entry) HasACL() bool { return e.Local.ACL != "" || e.Local.DefaultACL != "" }
 
 // Tree is everything in a scope, sorted by path. A directory therefore precedes its contents.
 type Tree struct {
@@ -61,7 +78,13 @@ func (t Tree) Find(name string) Entry {
 	return Entry{}
 }
 
-// Digest is equal for trees with equal entries.
+// Same reports whether Compare would find no change.
+func (t Tree) Same(o Tree) bool { return slices.EqualFunc(t.Entries, o.Entries, Entry.Same) }
+
+// IsZero tells the absence of a tree from a tree without files.
+func (t Tree) IsZero() bool { return len(t.Scope.Paths) == 0 }
+
+// Digest is equal for trees that are the Same.
 func (t Tree) Digest() string {
 	h := sha256.New()
 	var line []byte
@@ -154,7 +177,7 @@ func Compare(from, to Tree) (changes []Change) {
 		default:
 			c, a, b = Change{a[0], b[0]}, a[1:], b[1:]
 		}
-		if c.Old != c.New {
+		if !c.Old.Same(c.New) {
 			changes = append(changes, c)
 		}
 	}

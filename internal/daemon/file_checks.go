@@ -1,0 +1,110 @@
+package daemon
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"strings"
+	"time"
+
+	"linuxha/internal/agent/check"
+	"linuxha/internal/cluster"
+	"linuxha/internal/host/cadence"
+	"linuxha/internal/policy/fitness"
+)
+
+const (
+	// reloadSettle is the wait before a check: most servers load their files after the reload has returned.
+	reloadSettle   = time.Second
+	reloadAttempts = 3
+)
+
+// pushChecks judges whether new files have harmed a resource on this node.
+type pushChecks struct {
+	life        *life
+	hasNewFiles bool
+	running     []string // primitives
+	checks      []pushCheck
+}
+
+type pushCheck struct {
+	cluster.Check
+	primitive    string
+	passedBefore bool
+}
+
+// Checks leaves out those that fail already, since a dead backend must not block a new certificate.
+func (f fileService) Checks(ctx context.Context, resource string, hasNewFiles bool) func() (string, error) {
+	l := f.d.life.Load()
+	if l == nil {
+		return func() (string, error) { return "", errRestarting }
+	}
+	p := pushChecks{life: l, hasNewFiles: hasNewFiles}
+	state, primitives := f.primitives(resource)
+	for _, r := range primitives {
+		active, promoted := l.checks.Runs(r.ID)
+		if !active && !p.mayHaveCausedRestart(r.ID) {
+			continue
+		}
+		p.running = append(p.running, r.ID)
+		for _, c := range state.Config.ChecksOf(r) {
+			if c.AppliesTo(promoted) {
+				p.checks = append(p.checks, pushCheck{c, r.ID, check.Try(ctx, c) == ""})
+			}
+		}
+	}
+	return func() (string, error) { return p.await(ctx) }
+}
+
+// mayHaveCausedRestart reports whether the new files may be why an instance is between two starts.
+func (p pushChecks) mayHaveCausedRestart(id string) bool {
+	state, local := p.life.d.State()
+	service := state.Agreed().ServiceOf(id)
+	restarting := service.IsPlainClone() && p.life.checks.Findings()[id].Withdrawn()
+	return restarting && p.hasNewFiles && local.Quorate && fitness.In(state).ServesBesides(service, local.Node)
+}
+
+// counts reads the newest state, because the other nodes may only just have noticed a shared failure.
+func (p pushChecks) counts(c pushCheck) bool {
+	state, local := p.life.d.State()
+	suspect := p.hasNewFiles && local.Quorate
+	return c.passedBefore || suspect && cluster.PassesElsewhere(state, local.Node, c.primitive, cluster.CheckKey(c.Check))
+}
+
+func (p pushChecks) await(ctx context.Context) (note string, err error) {
+	if len(p.running) == 0 {
+		return "", nil
+	}
+	var first error // later ones may only show the cluster's reaction to the first
+	for range reloadAttempts {
+		if !cadence.Sleep(ctx, reloadSettle) {
+			return "", ctx.Err()
+		}
+		if note, err = p.try(ctx); err == nil {
+			return note, nil
+		}
+		first = cmp.Or(first, err)
+	}
+	return "", fmt.Errorf("a check fails with the new files: %w", first)
+}
+
+func (p pushChecks) try(ctx context.Context) (note string, err error) {
+	for _, id := range p.running {
+		if active, _ := p.life.checks.Runs(id); !active {
+			return "", fmt.Errorf("%s has stopped", id)
+		}
+	}
+	var skipped []string
+	for _, c := range p.checks {
+		if !p.counts(c) {
+			skipped = append(skipped, cluster.CheckName(c.Check))
+		} else if reason := check.Try(ctx, c.Check); reason != "" {
+			return "", fmt.Errorf("%s\n  if that is intended, change the check of %s first with 'ha config edit', so that it accepts the old and the new answer",
+				reason, cluster.CheckName(c.Check))
+		}
+	}
+	if len(skipped) > 0 {
+		return "not fully checked (" + strings.Join(skipped, ", ") + " failed before the push)", nil
+	}
+	return "checked", nil
+}
