@@ -1,0 +1,127 @@
+package storage
+
+import (
+	"context"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"golang.org/x/sys/unix"
+)
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestAutomaticMount(t *testing.T) {
+	m := Mount{Device: "-L data", Directory: "/srv/my data/"}
+	for line, want := range map[string]string{
+		`LABEL="data" /a ext4`:                          "/a",
+		"/dev/disk/by-label/data /a ext4 nofail 0 0":    "/a",
+		"UUID=12 /a ext4 defaults":                      "/a",
+		`/dev/other /srv/my\040data xfs defaults`:       "/srv/my data",
+		"LABEL=data /a ext4 noauto,x-systemd.automount": "/a",
+		"LABEL=data /a ext4 noauto_da_alloc":            "/a",
+		"LABEL=data /a ext4 rw,noauto":                  "",
+		"#LABEL=data /a ext4 defaults":                  "",
+		"UUID=13 /srv ext4 defaults":                    "",
+	} {
+		if got := automaticMount("\n"+line, m, "UUID=12"); got != want {
+			t.Errorf("%s: got %q, want %q", line, got, want)
+		}
+	}
+}
+
+func TestOnlyWholeWritableDevicesAreDisks(t *testing.T) {
+	for m, want := range map[Mount]bool{
+		{Device: "/dev/a", Options: "errors=remount-ro"}: true,
+		{Device: "--uuid=1"}:                             true,
+		{Device: "/dev/a", Options: "ro"}:                false,
+		{Device: "/dev/a", Options: "subvol=a"}:          false,
+		{Device: "/dev/a", Type: "gfs2"}:                 false,
+		{Device: "/dev/shm/a", Options: "bind"}:          false,
+		{Device: "filer:/a"}:                             false,
+	} {
+		if m.isDisk() != want {
+			t.Errorf("%+v: want %t", m, want)
+		}
+	}
+}
+
+func TestDataAtAStart(t *testing.T) {
+	link := filepath.Join(t.TempDir(), "link")
+	must(t, os.Symlink("/x/nfs/app", link))
+	must(t, os.Symlink("link.loop", link+".loop"))
+	for _, c := range []struct{ path, recorded, want string }{
+		{"/x/nfs/app", "filer:/a/app", ""},
+		{link, "filer:/a/app", ""},
+		{"/x/nfs/app", "filer:/b/app", "not the file system that last served"},
+		{"/x/mounted/app", "", ""},
+		{"/x/unmounted/app", "", "not on shared storage"},
+		{"/x/nfs2", "", "not on shared storage"},
+		{link + ".loop", "", "not on shared storage"},
+	} {
+		in := inspection{table: mountTable{
+			{Mountpoint: "/x", FSType: "ext4"},
+			{Mountpoint: "/x/mounted", FSType: "ext4"},
+			{Mountpoint: "/x/nfs", FSType: "nfs4", Source: "filer:/a", Root: "/"},
+		}}
+		in.Mounts = []Mount{{Directory: "/x/mounted"}, {Directory: "/x/unmounted"}}
+		in.Data, in.Record.FileSystems = []string{c.path}, map[string]string{c.path: c.recorded}
+		in.atStart()
+		if got := in.found.Obstacle; !strings.Contains(got, c.want) || c.want == "" && got != "" {
+			t.Errorf("%+v: got %q", c, got)
+		}
+	}
+}
+
+func TestReadIdentity(t *testing.T) {
+	const id = "01234567-89ab-4def-8123-456789abcdef"
+	image := filepath.Join(t.TempDir(), "image")
+	must(t, os.WriteFile(image, make([]byte, 4<<20), 0o600))
+	blank, err := readIdentity(image)
+	if err != nil || exec.Command("/sbin/mkfs.ext4", "-qF", "-U", id, image).Run() != nil {
+		t.Skip("it needs mkfs.ext4, and direct I/O in the temporary directory")
+	}
+	if got, err := readIdentity(image); got != "UUID="+id || blank != "" {
+		t.Errorf("got %q (%v), and %q while it was blank", got, err, blank)
+	}
+}
+
+func TestIsFull(t *testing.T) {
+	for fs, want := range map[unix.Statfs_t]bool{
+		{Blocks: 1e6, Bfree: 5e4}:              true, // only root's reserve is left
+		{Blocks: 1e6, Bavail: 1e5, Files: 100}: true,
+		{Blocks: 1e6, Bavail: 1e3}:             false,
+		{}:                                     false,
+	} {
+		if IsFull(&fs) != want {
+			t.Errorf("%+v: want %t", fs, want)
+		}
+	}
+}
+
+var readJob = newJob("read", os.ReadFile)
+
+func TestHungStorageBlocksOnlyItsOwnJob(t *testing.T) {
+	fifo := filepath.Join(t.TempDir(), "fifo")
+	must(t, unix.Mkfifo(fifo, 0o600))
+	var p pool
+	defer p.close()
+	short, cancel := context.WithTimeout(t.Context(), time.Millisecond)
+	defer cancel()
+	for _, ctx := range []context.Context{short, t.Context()} {
+		if _, err := readJob.run(ctx, &p, "a", fifo); err != errHangs {
+			t.Errorf("got %v", err)
+		}
+	}
+	_, err := readJob.run(t.Context(), &p, "b", os.DevNull)
+	must(t, err)
+	must(t, os.WriteFile(fifo, nil, 0))
+}

@@ -1,0 +1,120 @@
+package acceptance
+
+import (
+	"testing"
+
+	"linuxha/internal/testbed/lab"
+	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
+)
+
+const byFilesystem = `agent = "ocf:heartbeat:Filesystem"
+  params = { device = "/dev/shared", directory = "/srv/data", fstype = "ext4" }`
+
+// mountFunctions precede the scripts of these tests. A sandbox has a private copy of the mount.
+const mountFunctions = `set -x
+shows() { for i in $(seq 120); do ! ha $1 | grep "$2" || return 0; sleep 0.5; done; ha $1; ha events; false; }
+sandbox() { systemd-run -q -u $1 -p Type=forking unshare --mount $3 env -C $2 setsid -f sleep infinity; }
+released() { ! grep -s /srv/data /proc/[0-9]*/mounts; }
+`
+
+// handWritten returns a shell on two hosts, of which host1 runs a unit on the shared disk.
+func handWritten(t *testing.T, mount string) func(host, script string) {
+	Need(t, "resource-agents", "psmisc")
+	l := labtest.UpWithSystemd(t, lab.Spec{Nodes: 2, Links: 1, DataDisk: 32})
+	on := func(host, script string) {
+		t.Helper()
+		output, err := shell(t.Context(), l, host, mountFunctions+script)
+		if t.Log(output); err != nil {
+			t.Fatal(err)
+		}
+	}
+	Follow(t, l, "application.md", "The cluster")
+	for _, host := range l.Nodes() {
+		on(host, `mkdir /srv/data; cd /etc/systemd/system
+			printf '[Mount]\nWhat=/dev/shared\nWhere=/srv/data\n' >srv-data.mount
+			printf '[Service]\nStateDirectory=app\nExecStart=sh -c "exec sleep infinity 3>>/srv/data/rows"\n' >app.service
+			systemctl daemon-reload`)
+	}
+	labtest.MoveToSharedDisk(t, l, "host1", "/srv/data")
+	on("host1", `cat >/root/cluster.d/app.hcl <<END
+resource "data" {
+  `+mount+`
+  op "stop" { on_fail = "block" }
+}
+resource "app" { agent = "systemd:app" }
+group "service" { members = ["data", "app"] }
+END
+		ha apply --yes /root/cluster.d
+		shows ready ' verified: .*data'`)
+	return on
+}
+
+func TestSharedDiskIsReleasedAndRecognized(t *testing.T) {
+	tier.CI(t)
+	on := handWritten(t, byFilesystem)
+	on("host1", `sandbox idle /; sandbox busy /srv/data
+		ha resource move --wait 1m service host2
+		released
+		systemctl is-active idle`)
+	// Under the disk's name, host1 now has one that it uses for something else.
+	on("host1", `mkfs.ext4 -q /dev/local; mount /dev/local /mnt; mount --bind /dev/local /dev/shared
+		ha node standby host2 || true
+		shows events "to accept it, run 'ha resource cleanup service'"
+		ha wait || true
+		released
+		test ! -e /mnt/rows
+		umount /mnt
+		ha resource cleanup service
+		shows check standby; ha wait
+		test -e /srv/data/rows`)
+}
+
+func TestSharedDiskInAUserNamespace(t *testing.T) {
+	tier.Release(t)
+	on := handWritten(t, byFilesystem)
+	on("host1", `sandbox locked / --map-root-user
+		ha resource move --wait 1m service host2
+		released`)
+}
+
+func TestSharedDiskWithAMountUnit(t *testing.T) {
+	tier.Release(t)
+	on := handWritten(t, `agent = "systemd:srv-data.mount"`)
+	on("host1", `sandbox busy /srv/data
+		ha resource stop service || true
+		shows events 'still mounted at /srv/data .* in use by "sleep"'
+		systemctl is-active busy`)
+}
+
+func TestSharedDiskLeftMounted(t *testing.T) {
+	tier.Release(t)
+	on := handWritten(t, byFilesystem)
+	on("host2", `ha resource stop service; ha wait
+		mount /dev/shared /mnt
+		shows status "outside the cluster's control"
+		ha resource start service || true
+		shows events 'its disk is mounted on host2'`)
+	on("host1", "released")
+}
+
+func TestSharedDiskFoundTwiceByAProbe(t *testing.T) {
+	tier.Release(t)
+	on := handWritten(t, byFilesystem)
+	on("host2", `mount -o ro,noload /dev/shared /srv/data
+		ha resource probe data; ha wait
+		shows check 'may be damaged'
+		ha resource cleanup data
+		shows "`+labtest.Check+`" OK`)
+}
+
+func TestSharedDiskBesideLocalData(t *testing.T) {
+	tier.Release(t)
+	on := handWritten(t, byFilesystem)
+	on("host1", `ha `+labtest.Check+`
+		date >/var/lib/app/state
+		shows check 'app writes files in /var/lib/app on host1'
+		sed -i 's/{ \(agent = "systemd:app"\) }/{\n\1\nmeta = { data = "none" }\n}/' /root/cluster.d/app.hcl
+		ha apply --yes /root/cluster.d
+		shows "`+labtest.Check+`" OK`)
+}
