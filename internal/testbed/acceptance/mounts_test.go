@@ -46,7 +46,7 @@ resource "app" { agent = "systemd:app" }
 group "service" { members = ["data", "app"] }
 END
 		ha apply --yes /root/cluster.d
-		shows ready ' verified: .*data'`)
+		shows ready '  verified: .*data'`)
 	return on
 }
 
@@ -58,7 +58,7 @@ func TestSharedDiskIsReleasedAndRecognized(t *testing.T) {
 		released
 		systemctl is-active idle`)
 	// Under the disk's name, host1 now has one that it uses for something else.
-	on("host1", `mkfs.ext4 -q /dev/local; mount /dev/local /mnt; mount --bind /dev/local /dev/shared
+	on("host1", `mkfs.ext4 -q /dev/local; mount /dev/local /mnt; ln -f /dev/local /dev/shared
 		ha node standby host2 || true
 		shows events "to accept it, run 'ha resource cleanup service'"
 		ha wait || true

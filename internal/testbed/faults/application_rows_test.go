@@ -39,12 +39,12 @@ var applicationFaults = []faults.Row{
 	{Name: "path-lost", On: onSpare, Do: "disk_offset 2**40", Then: "shows 'cannot read /dev/shared'", Undo: "disk_offset 0; revive"},
 	{
 		Name: "device-missing", On: onSpare, Harmless: true,
-		Do: "mount --bind /dev/null /dev/shared", Then: "shows 'no block device /dev/shared'", Undo: "umount /dev/shared",
+		Do: "mv /dev/shared /dev/gone", Then: "shows 'no block device /dev/shared'", Undo: "mv /dev/gone /dev/shared",
 	},
 	{
 		Name: "devices-swapped", On: onSpare, Harmless: true,
 		Prepare: "! $CLUSTERED || mkfs.ext4 -q /dev/local",
-		Do:      "mount --bind /dev/local /dev/shared", Then: "shows 'not the file system that last served'", Undo: "umount -l /dev/shared",
+		Do:      "ln --backup /dev/local /dev/shared", Then: "shows 'not the file system that last served'", Undo: "mv /dev/shared~ /dev/shared",
 	},
 	{
 		Name: "other-user-id", On: onSpare, Harmless: true,

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+
+	"golang.org/x/sys/unix"
 )
 
 // The disks that Spec.DataDisk gives to each node. They are blank at first.
@@ -28,6 +30,16 @@ func (a *diskArray) attachDataDisks(spec Spec, dir directory) error {
 		}
 	}
 	return nil
+}
+
+// disk gives a host one of the machine's block devices. A bind mount would not do: the Filesystem agent
+// unmounts everything that has its device's name.
+func (m *mounter) disk(device, path string) {
+	var stat unix.Stat_t
+	m.do("examine "+device, unix.Stat(device, &stat))
+	if m.err == nil {
+		m.do("make "+path, unix.Mknod(path, unix.S_IFBLK|0o600, int(stat.Rdev)))
+	}
 }
 
 func attachSparseFile(path string, size int64) (*loopDevice, error) {

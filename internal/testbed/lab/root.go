@@ -165,9 +165,7 @@ func (m *mounter) deviceFiles(spec initSpec, dir hostDirectory) {
 		m.bind("/dev/"+name, filepath.Join(dev, name))
 	}
 	for name, device := range spec.Disks {
-		path := dev + strings.TrimPrefix(name, "/dev")
-		m.write(path, "", 0o600)
-		m.bind(device, path)
+		m.disk(device, dev+strings.TrimPrefix(name, "/dev"))
 	}
 	options := "newinstance,ptmxmode=0666,mode=0620"
 	if !spec.Unprivileged {
