@@ -28,6 +28,7 @@ import (
 	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/core/event"
 	"linuxha/internal/host/spawn"
+	"linuxha/internal/policy/traffic"
 )
 
 // Options configure a Runner. Only Node, Run, Results and Fenced are required.
@@ -66,8 +67,10 @@ type Options struct {
 	Replicated func(event.ReplicaChanged)   // may be nil
 
 	Checks *check.Supervisor // nil: no health checks are run
-	// Health, GatewayLost, Members, Secrets, Configured, Granted, Revoked, DialTarget and Disks are passed on to the built-in agents; they may be nil.
+	// Health, Compare, Restarting, GatewayLost, Members, Secrets, Configured, Granted, Revoked, DialTarget and Disks are passed on to the built-in agents; they may be nil.
 	Health      func(id string) plugin.Health
+	Compare     func(id, address string) traffic.Judgement
+	Restarting  func() bool
 	GatewayLost func(id string) bool
 	Reports     func() []event.Replica
 	Members     func() []plugin.Member
@@ -211,6 +214,12 @@ func (o *Options) complete() error {
 	}
 	if o.Health == nil {
 		o.Health = func(string) plugin.Health { return plugin.Absent }
+	}
+	if o.Compare == nil {
+		o.Compare = func(string, string) traffic.Judgement { return traffic.Judgement{} }
+	}
+	if o.Restarting == nil {
+		o.Restarting = func() bool { return false }
 	}
 	if o.GatewayLost == nil {
 		o.GatewayLost = func(string) bool { return false }

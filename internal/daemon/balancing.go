@@ -70,7 +70,7 @@ func (b *balancing) goals() (goals []balancer.Goal, known bool) {
 		// This is read before the health: a probe that ends in between must not make the instance look absent.
 		unprobed := slices.ContainsFunc(served.Parts, func(part string) bool { _, found := b.found.Load(part); return !found })
 		g := balancer.Goal{
-			Balancer: c, Health: b.l.health(c.Serves), Vacated: state.Vacates(self.Name, served.Parts[0]), CutOff: lost != nil && (*lost)[c.ID] != "",
+			Balancer: c, Health: b.l.comparing.health(c.Serves, c.ID), Vacated: state.Vacates(self.Name, served.Parts[0]), CutOff: lost != nil && (*lost)[c.ID] != "",
 			Peers: map[string]cluster.Backend{}, RollsAt: state.RollsAt(served),
 			Monitored: func() bool {
 				monitors := state.Monitors(local.Incarnation, time.Now())
@@ -135,7 +135,7 @@ func (b *balancing) run(op event.Operation) {
 			b.Sync() // the server may bind to the address
 			l.do(func() { l.runner.Run(op) })
 		}()
-	case op.Action == "stop" && op.Order != 0 && mayWait() && l.health(served.ID) == plugin.Healthy:
+	case op.Action == "stop" && op.Order != 0 && mayWait() && l.comparing.health(served.ID, "") == plugin.Healthy:
 		go func() {
 			ctx, cancel := l.context()
 			defer cancel()

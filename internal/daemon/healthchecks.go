@@ -34,11 +34,15 @@ func (l *life) newSupervisor() *check.Supervisor {
 			loaded()
 			return l.checksNow()
 		},
-		Reported: func(id string) cluster.Finding {
+		Reported: func(id, key string) cluster.Finding {
 			if state, _ := l.d.State(); state.Member(node) != nil && state.Member(node).Incarnation.Boot == l.d.boot {
-				return state.Finding(state.Member(node), id)
+				return cluster.CheckFinding(state, state.Member(node), id, key)
 			}
 			return cluster.Finding{}
+		},
+		FailsEverywhere: func(id, key string) bool {
+			state, local := l.d.State()
+			return local.CanCommit() && fitness.FailsEverywhere(state, node, id, key)
 		},
 		Vacated: func(id string) bool {
 			state, _ := l.d.State()
@@ -49,6 +53,7 @@ func (l *life) newSupervisor() *check.Supervisor {
 		Decide:  l.decideRecovery,
 		Notices: func(n event.ResourceNotice) { l.post(n) },
 		Changed: l.noteFinding,
+		Compare: func() { wake(l.comparing.askNow) },
 		Log:     l.d.log,
 	})
 }
@@ -66,43 +71,16 @@ func (l *life) checksNow() map[string]cluster.NodeChecks {
 
 // health returns that of the worst part of a resource, group or clone on this node.
 func (l *life) health(id string) plugin.Health {
-	state, local := l.d.State()
+	state, _ := l.d.State()
 	parts, health := []string{id}, plugin.Healthy
 	v := state.Agreed().ServiceOf(id)
 	if v != nil && v.ID == id {
 		parts = v.Parts
 	}
-	if local.CanCommit() && l.isUnreachable(state, v) {
-		health = plugin.Unhealthy
-	}
 	for _, part := range parts {
 		health = min(health, l.checks.Health(part))
 	}
 	return health
-}
-
-// ownFitness has the services whose clients should avoid this node in one state, by its peers'
-// probes and their versions of its files.
-type ownFitness struct {
-	state       *cluster.State
-	unreachable map[*cluster.Service]bool
-}
-
-// isUnreachable is the part of this node's fitness that only its peers know. VRRP and the balancer
-// get the rest, its checks and its gateway, without the delay of a commit, and without quorum.
-func (l *life) isUnreachable(state *cluster.State, v *cluster.Service) bool {
-	f := l.fitness.Load()
-	if f == nil || f.state != state {
-		f = &ownFitness{state, map[*cluster.Service]bool{}}
-		table := fitness.In(state)
-		for _, v := range state.Agreed().Services() {
-			if table.Diversion(v, l.d.settings.Node) != "" {
-				f.unreachable[v] = true
-			}
-		}
-		l.fitness.Store(f)
-	}
-	return f.unreachable[v]
 }
 
 // wake signals a loop without waiting for it.
@@ -129,6 +107,7 @@ func (l *life) followChecks() {
 		if state.Revision != revision {
 			revision = state.Revision
 			l.checks.Refresh()
+			wake(l.comparing.askNow) // a service that fails may have a new address
 			l.noteFinding()
 		}
 		canReport := reportingMember(state, local) != nil
@@ -165,7 +144,7 @@ func (l *life) awaitApplied(ctx context.Context, index uint64) {
 // withOwnFindings adds what this node has found and cannot commit.
 func (d *Daemon) withOwnFindings(state *cluster.State, local *event.Local) *cluster.State {
 	if l := d.life.Load(); l != nil && !local.CanCommit() {
-		return l.withOwnClaims(state, local).WithFindings(local.Node, l.checks.Findings())
+		return cluster.WithCheckReports(l.withOwnClaims(state, local), local.Node, l.comparing.reports())
 	}
 	return state
 }

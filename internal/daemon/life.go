@@ -65,7 +65,7 @@ type life struct {
 	tiebreaker   *caller.Caller
 	checks       *check.Supervisor
 	validator    *check.Validator
-	fitness      atomic.Pointer[ownFitness]
+	comparing    *comparing
 	episodes     atomic.Pointer[fitness.Episodes]
 	balancing    *balancing
 	configured   atomic.Pointer[configuredChecks]
@@ -135,6 +135,7 @@ func (d *Daemon) newLife(c event.Machine) *life {
 	}
 	l.tickler, l.gates = d.newTickler(), l.newGates()
 	l.episodes.Store(&fitness.Episodes{})
+	l.comparing = &comparing{l: l, askNow: make(chan struct{}, 1)}
 	l.validator = check.NewValidator(l.noteFinding, d.log)
 	l.checks, l.tiebreaker, l.relay = l.newSupervisor(), caller.New(), l.newRelay()
 	return l
@@ -167,6 +168,8 @@ func (l *life) run(ctx context.Context, restarted bool) (_ *event.Exit, err erro
 		DialTarget: l.relay.Dial,
 		Disks:      diskRecords{l},
 		HoldFiles:  d.files.Hold,
+		Compare:    l.comparing.judge,
+		Restarting: d.restarts.Load,
 		Members:    d.members, Checks: l.checks, Health: l.health, GatewayLost: l.gatewayLost,
 
 		ConfiguresUnit: d.configuresUnit,
@@ -199,6 +202,7 @@ func (l *life) run(ctx context.Context, restarted bool) (_ *event.Exit, err erro
 	l.working.Go(l.balancing.keep)
 	go l.watchGateways()
 	go l.probePeers()
+	go l.comparing.keepAsking()
 	go l.observeDrills()
 	go l.takeRebootTurns()
 	go l.watchSpare()

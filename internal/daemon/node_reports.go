@@ -83,7 +83,7 @@ func (l *life) reportChanges(state *cluster.State, m *cluster.Member) []cluster.
 		return nil
 	}
 	return slices.Concat(
-		m.SetFindings(l.checks.Findings()),
+		cluster.SetCheckReports(state, m, l.comparing.reports()),
 		l.validationChanges(m),
 		l.claimChanges(state, m),
 		l.balancing.commands(m),

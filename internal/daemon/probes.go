@@ -184,7 +184,7 @@ func (l *life) describeHost(id string) *portprobe.Host {
 	}
 	h.Runs = !slices.ContainsFunc(e.Served.Parts, func(part string) bool {
 		active, _ := l.checks.Runs(part)
-		return !active || l.checks.Health(part) != plugin.Healthy
+		return !active || l.checks.Health(part) != plugin.Healthy && !l.checks.Results([]string{part}).Serves()
 	})
 	return h
 }

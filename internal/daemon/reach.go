@@ -20,12 +20,15 @@ type reachQuestion struct {
 	Disks    []check.Disk `json:"disks,omitempty"`
 	Routes   []string     `json:"routes,omitempty"`   // the default routes of these virtual IPs
 	Endpoint string       `json:"endpoint,omitempty"` // a virtual IP whose probe of that node has failed
+
+	Results serviceResults `json:"results,omitempty"` // of the services whose checks fail here
 }
 
 type reachAnswer struct {
 	Gateways []string        `json:"gateways,omitempty"`
 	Disks    bool            `json:"disks,omitempty"`
 	Host     *portprobe.Host `json:"host,omitempty"`
+	Results  serviceResults  `json:"results,omitempty"`
 }
 
 const (
@@ -77,6 +80,7 @@ func (d *Daemon) serveReach(conn *tls.Conn, peer string) {
 	q.Gateways = slices.DeleteFunc(q.Gateways, func(id string) bool { return slices.Contains(q.Routes, id) })
 	answer := reachAnswer{Gateways: l.gateways.Steady(q.Gateways), Disks: len(q.Disks) > 0 && !local.Disk.Stalled() && check.Read(ctx, q.Disks)}
 	answer.Gateways, answer.Host = append(answer.Gateways, l.gateways.Routed(q.Routes)...), l.describeHost(q.Endpoint)
+	answer.Results = l.comparing.answer(ctx, peer, q.Results)
 	if err := json.NewEncoder(conn).Encode(answer); err != nil {
 		d.log.Debug("cannot answer a query about gateways or disks", "from", peer, "error", err)
 	}

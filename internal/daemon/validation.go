@@ -93,7 +93,8 @@ func (l *life) decideRecovery(ctx context.Context, f fitness.Failure) fitness.De
 		state, local := l.d.State()
 		return fitness.DecideRecovery(fitness.Situation{
 			Failure: f, State: state, Now: time.Now(), Node: local.Node, Quorate: local.Quorate, Unwritable: local.Unwritable, Invalid: invalid(), Episodes: l.episodes.Load().Next(state, time.Now()),
-			Holders: func(address string) []string { return l.d.View().Holders(address) },
+			Reprieve: l.comparing.reprieve(f),
+			Holders:  func(address string) []string { return l.d.View().Holders(address) },
 		})
 	}
 	if d := decide(); d.Leave != "" {

@@ -3,6 +3,7 @@ package check
 import (
 	"cmp"
 	"context"
+	"maps"
 	"time"
 
 	"linuxha/internal/cluster"
@@ -24,7 +25,10 @@ func (s *Supervisor) Around(ctx context.Context, op event.Operation, perform fun
 
 // update changes an instance, and then its watches. It returns the instance.
 func (s *Supervisor) update(op event.Operation, startLimit time.Duration, change func(*instance)) *instance {
-	checks, reported := s.o.Checks()[op.Resource], s.o.Reported(op.Resource)
+	checks, reported := s.o.Checks()[op.Resource], findings{}
+	for _, c := range checks.Checks {
+		reported.add(resultOf(c, s.o.Reported(op.Resource, cluster.CheckKey(c))))
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	i := s.instances[op.Resource][op.Name]
@@ -35,9 +39,10 @@ func (s *Supervisor) update(op event.Operation, startLimit time.Duration, change
 		}
 		s.instances[op.Resource][op.Name] = i
 	}
-	before := i.finding()
+	before, wasActive := i.findings(), i.active
 	change(i)
-	if s.reconcile(i, checks, startLimit); i.finding() != before {
+	s.reconcile(i, checks, startLimit)
+	if !maps.Equal(i.findings(), before) || len(before) > 0 && i.active != wasActive {
 		s.o.Changed()
 	}
 	return i
@@ -85,7 +90,7 @@ func (s *Supervisor) awaitPass(ctx context.Context, i *instance) (reason string)
 	began := time.Now()
 	for pause := time.Millisecond; ; pause = min(2*pause, 50*time.Millisecond) {
 		s.mu.Lock()
-		w := i.find(func(w *watch) bool { return w.Restarts() && !w.healthy() })
+		w := s.awaited(i)
 		var timedOut *fitness.Failure
 		if w == nil {
 			i.backoff = 0
@@ -108,6 +113,21 @@ func (s *Supervisor) awaitPass(ctx context.Context, i *instance) (reason string)
 		}
 		cadence.Sleep(ctx, pause)
 	}
+}
+
+// awaited returns a check that a start still waits for, or nil. Once the instance serves some page,
+// a check that fails on the other nodes too has no more time.
+func (s *Supervisor) awaited(i *instance) *watch {
+	for _, w := range i.watches {
+		switch {
+		case !w.Restarts() || w.healthy():
+		case w.latest != "" && !w.insists && i.results().Serves() && s.o.FailsEverywhere(i.resource, w.recent.Key):
+			w.grace = time.Now()
+		default:
+			return w
+		}
+	}
+	return nil
 }
 
 // monitor learns the role from the agent. A recurring monitor also fails by a check, and then does
@@ -135,6 +155,9 @@ func (s *Supervisor) monitor(ctx context.Context, op event.Operation, perform fu
 	result := perform(ctx)
 	s.update(op, 0, func(i *instance) {
 		i.interrupt = nil
+		if op.Interval == 0 {
+			i.probed = time.Now()
+		}
 		if consult(i); failure != nil || result.Status == cluster.StatusCancelled {
 			return
 		}

@@ -45,19 +45,19 @@ func (p Prober) probePath(ctx context.Context, c cluster.Check, report func(outc
 			case err == nil:
 				report(outcome{})
 			case err == syscall.ENOSPC || err == syscall.EDQUOT || err == errNotRun: // no recovery would help
-				report(outcome{warned, fmt.Sprintf("%s failed: %v", subject, err)})
+				report(outcome{verdict: warned, reason: fmt.Sprintf("%s failed: %v", subject, err)})
 			default:
-				report(outcome{failed, fmt.Sprintf("%s failed: %v", subject, err)})
+				report(outcome{verdict: failed, reason: fmt.Sprintf("%s failed: %v", subject, err)})
 			}
 			return
 		case <-late:
-			report(outcome{slow, fmt.Sprintf("%s has taken more than %v", subject, slowWrite)})
+			report(outcome{verdict: slow, reason: fmt.Sprintf("%s has taken more than %v", subject, slowWrite)})
 		case <-timeout:
 			reason := fmt.Sprintf("%s timed out after %s", subject, settings.DurationText(c.Timeout))
 			if disks := disksOf(sysfs, device.String()); len(disks) > 0 && p.Reachable(ctx, disks) {
-				report(outcome{failed, reason})
+				report(outcome{verdict: failed, reason: reason})
 			} else {
-				report(outcome{stalled, reason + "; no other node is known to reach that storage, so it is not recovered"})
+				report(outcome{verdict: stalled, reason: reason + "; no other node is known to reach that storage, so it is not recovered"})
 			}
 			late, timeout = nil, time.After(stalledPause)
 		}

@@ -43,13 +43,14 @@ func (p Prober) probe(ctx context.Context, c cluster.Check, report func(outcome)
 	} else if c.TCP != "" {
 		run = connect
 	}
+	timeoutSymptom := watchServer(ctx, c)
 	switch subject, err := run(ctx, c); {
 	case err == nil:
 		report(outcome{})
 	case errors.Is(err, context.DeadlineExceeded) || ctx.Err() != nil:
-		report(outcome{failed, fmt.Sprintf("%s timed out after %s", subject, settings.DurationText(c.Timeout))})
+		report(outcome{failed, fmt.Sprintf("%s timed out after %s", subject, settings.DurationText(c.Timeout)), timeoutSymptom()})
 	default:
-		report(outcome{failed, subject + " " + err.Error()})
+		report(outcome{failed, subject + " " + err.Error(), symptomOf(c, err)})
 	}
 }
 
@@ -101,7 +102,7 @@ func get(ctx context.Context, c cluster.Check) (subject string, err error) {
 	}
 	defer response.Body.Close()
 	if ok, _ := c.Accepts(response.StatusCode); !ok {
-		return subject, fmt.Errorf("returned %d", response.StatusCode)
+		return subject, wrongStatus(response.StatusCode)
 	}
 	body, err := io.ReadAll(io.LimitReader(response.Body, maxBody))
 	switch {
@@ -166,7 +167,7 @@ func networkError(err error) error {
 	if errors.Is(err, context.DeadlineExceeded) {
 		return err
 	}
-	return errors.New("got no complete response")
+	return errIncomplete
 }
 
 func connect(ctx context.Context, c cluster.Check) (subject string, err error) {

@@ -16,6 +16,7 @@ import (
 	"linuxha/internal/core/event"
 	"linuxha/internal/host/cadence"
 	"linuxha/internal/policy/fitness"
+	"linuxha/internal/policy/traffic"
 )
 
 // Options connect a Supervisor to the daemon. All are required.
@@ -23,15 +24,18 @@ type Options struct {
 	Prober
 	// Checks returns those that are configured now, by resource.
 	Checks func() map[string]cluster.NodeChecks
-	// Reported returns what an earlier daemon has found of a resource.
-	Reported func(resource string) cluster.Finding
+	// Reported returns what an earlier daemon has found of the check with a key.
+	Reported func(resource, key string) cluster.Finding
+	// FailsEverywhere tells whether the other instances serve without passing that check.
+	FailsEverywhere func(resource, key string) bool
 	// Vacated tells whether a resource is about to be stopped here.
 	Vacated func(resource string) bool
 	// Decide tells whether stopping an instance can help. It may run validate until ctx ends.
 	Decide func(ctx context.Context, f fitness.Failure) fitness.Decision
 
 	Notices func(event.ResourceNotice) // has a resource monitored at once
-	Changed func()                     // Findings has changed; it must not block
+	Changed func()                     // Reports has changed; it must not block
+	Compare func()                     // Results has news for the peers; it must not block
 	Log     *slog.Logger
 }
 
@@ -49,8 +53,11 @@ type instance struct {
 	name, resource   string
 	active, promoted bool
 	busy             bool // an operation is changing it
+	paused           bool // by maintenance: only the checks that fail are probed
 	watches          map[cluster.Check]*watch
-	last             cluster.Finding // stands while nothing watches it
+	last             findings        // stand while nothing watches it
+	suspended        []traffic.Check // likewise
+	probed           time.Time       // its last probe operation
 	ended            time.Time       // its last operation other than a monitor
 	interrupt        func()          // ends the recurring monitor in progress
 	exit             string          // how its process has ended since the last operation began
@@ -62,6 +69,9 @@ type watch struct {
 	tracker
 	latest string // the reason of the newest outcome
 	cancel func()
+
+	retry   chan struct{} // ends the pause before the next probe
+	retried chan struct{} // is closed after that probe; nil if no peer waits for it
 }
 
 // keepFinding is how long the finding of a stopped instance stands. It outlasts the longest restart
@@ -89,7 +99,7 @@ func (s *Supervisor) Refresh() {
 	for resource, instances := range s.instances {
 		for name, i := range instances {
 			s.reconcile(i, checks[resource], 0)
-			if !i.active && !i.busy && (i.last.State == "" || time.Since(i.ended) > keepFinding) {
+			if !i.active && !i.busy && (len(i.last) == 0 || time.Since(i.ended) > keepFinding) {
 				delete(instances, name)
 			}
 		}
@@ -101,22 +111,11 @@ func (s *Supervisor) Refresh() {
 
 // Findings returns the worst finding of each resource that has any.
 func (s *Supervisor) Findings() map[string]cluster.Finding {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	findings := map[string]cluster.Finding{}
-	for resource, instances := range s.instances {
-		for _, i := range instances {
-			if f := i.finding(); f.State != "" && worse(f, findings[resource]) {
-				findings[resource] = f
-			}
-		}
+	worst := map[string]cluster.Finding{}
+	for resource, r := range s.Reports() {
+		worst[resource] = r.Finding()
 	}
-	return findings
-}
-
-// worse is a total order, so that the order of a map does not change what is reported.
-func worse(f, than cluster.Finding) bool {
-	return f.Worse(than) || f.State == than.State && f.Reason < than.Reason
+	return worst
 }
 
 // Health returns that of a primitive's best instance.
@@ -126,7 +125,7 @@ func (s *Supervisor) Health(resource string) (health plugin.Health) {
 	for _, i := range s.instances[resource] {
 		switch {
 		case !i.active:
-		case i.last.Withdrawn() || i.find(func(w *watch) bool { return !w.healthy() }) != nil:
+		case i.results().Failed() != nil:
 			health = plugin.Unhealthy
 		default:
 			return plugin.Healthy
@@ -145,16 +144,6 @@ func (s *Supervisor) Runs(resource string) (active, promoted bool) {
 	return active, promoted
 }
 
-func (i *instance) finding() cluster.Finding {
-	worst := i.last
-	for _, w := range i.watches {
-		if worse(w.finding, worst) {
-			worst = w.finding
-		}
-	}
-	return worst
-}
-
 func (i *instance) find(match func(*watch) bool) *watch {
 	for _, w := range i.watches {
 		if match(w) {
@@ -168,12 +157,14 @@ func (i *instance) find(match func(*watch) bool) *watch {
 // start or promotion, new ones have the time startLimit to pass.
 func (s *Supervisor) reconcile(i *instance, configured cluster.NodeChecks, startLimit time.Duration) {
 	checks := configured.Checks
-	if configured.Paused && !i.finding().Withdrawn() { // maintenance must not return traffic to an unhealthy instance
+	found := i.findings()
+	i.paused = configured.Paused
+	if configured.Paused && !slices.ContainsFunc(found.sorted(), cluster.CheckResult.Fails) { // maintenance must not return traffic to an unhealthy instance
 		checks = nil
 	}
 	runs := i.active && !i.busy && !s.closed
 	if !runs && len(checks) > 0 {
-		i.last = i.finding()
+		i.last, i.suspended = found, i.results().Checks
 	}
 	for c, w := range i.watches {
 		if !runs || !c.AppliesTo(i.promoted) || !slices.Contains(checks, c) {
@@ -183,17 +174,18 @@ func (s *Supervisor) reconcile(i *instance, configured cluster.NodeChecks, start
 	}
 	for _, c := range checks {
 		if runs && c.AppliesTo(i.promoted) && i.watches[c] == nil {
-			w := &watch{tracker: newTracker(c, i.last)}
+			w := &watch{tracker: newTracker(c, i.last.of(cluster.CheckKey(c))), retry: make(chan struct{}, 1)}
 			if startLimit > 0 {
 				w.start(time.Now(), startLimit)
 			}
 			ctx, cancel := context.WithCancel(context.Background())
 			i.watches[c], w.cancel = w, cancel
 			go s.run(ctx, i, w)
+			s.o.Compare()
 		}
 	}
 	if runs || len(checks) == 0 {
-		i.last = cluster.Finding{}
+		i.last, i.suspended = nil, nil
 	}
 }
 
@@ -201,12 +193,39 @@ func (s *Supervisor) reconcile(i *instance, configured cluster.NodeChecks, start
 func (s *Supervisor) run(ctx context.Context, i *instance, w *watch) {
 	for ctx.Err() == nil {
 		began := time.Now()
-		s.o.probe(ctx, w.Check, func(o outcome) { s.take(ctx, i, w, o) })
+		retried, paused := s.beginProbe(i, w)
+		if !paused {
+			s.o.probe(ctx, w.Check, func(o outcome) { s.take(ctx, i, w, o) })
+		}
+		if retried != nil {
+			close(retried)
+		}
 		s.mu.Lock()
-		next := began.Add(w.pause(began))
+		next, failing := began.Add(w.pause(began)), w.fails > 0
 		s.mu.Unlock()
-		cadence.Sleep(ctx, time.Until(next))
+		retry := w.retry
+		if failing { // a peer has asked during the probe that failed
+			retry = nil
+		}
+		select {
+		case <-ctx.Done():
+		case <-time.After(time.Until(next)):
+		case <-retry:
+			cadence.Sleep(ctx, time.Until(began.Add(retryGap)))
+		}
 	}
+}
+
+// beginProbe takes the request of the peers that wait for the next probe, if there is one.
+func (s *Supervisor) beginProbe(i *instance, w *watch) (retried chan struct{}, paused bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	select {
+	case <-w.retry:
+	default:
+	}
+	retried, w.retried = w.retried, nil
+	return retried, i.paused && w.healthy()
 }
 
 func (s *Supervisor) take(ctx context.Context, i *instance, w *watch, o outcome) {
@@ -215,14 +234,18 @@ func (s *Supervisor) take(ctx context.Context, i *instance, w *watch, o outcome)
 		s.mu.Unlock()
 		return
 	}
-	before := w.finding
+	before, was := w.finding, w.summary()
 	w.add(time.Now(), o)
 	w.latest = o.reason
+	isNews := w.isFalling() || w.summary().Failed != was.Failed
 	after, undecided, failure := w.finding, o.verdict == failed && w.needsDecision(), w.failure(i.resource, time.Now())
 	s.mu.Unlock()
 
+	if isNews {
+		s.o.Compare()
+	}
 	if after != before {
-		s.o.Log.Info("a health check has changed", "resource", i.name, "state", cmp.Or(after.State, "passing"), "reason", after.Reason)
+		s.o.Log.Info("a health check has changed", "resource", i.name, "check", cluster.CheckName(w.Check), "state", cmp.Or(after.State, "passing"), "reason", after.Reason)
 		s.o.Changed()
 	}
 	if !undecided {

@@ -25,6 +25,7 @@ type site struct {
 	checks          atomic.Pointer[[]cluster.Check]
 	decision        atomic.Pointer[fitness.Decision]
 	vacated, paused atomic.Bool
+	shared          atomic.Bool
 	notices         chan event.ResourceNotice
 }
 
@@ -43,13 +44,14 @@ func newSite(t *testing.T, c cluster.Check, reported cluster.Finding) *site {
 		Checks: func() map[string]cluster.NodeChecks {
 			return map[string]cluster.NodeChecks{"web": {Checks: *s.checks.Load(), Paused: s.paused.Load()}}
 		},
-		Reported: func(string) cluster.Finding { return reported },
-		Vacated:  func(string) bool { return s.vacated.Load() },
+		FailsEverywhere: func(string, string) bool { return s.shared.Load() },
+		Reported:        func(string, string) cluster.Finding { return reported },
+		Vacated:         func(string) bool { return s.vacated.Load() },
 		Decide: func(context.Context, fitness.Failure) fitness.Decision {
 			return *cmp.Or(s.decision.Load(), &fitness.Decision{})
 		},
 		Notices: func(n event.ResourceNotice) { s.notices <- n },
-		Changed: func() {}, Log: slog.New(slog.DiscardHandler),
+		Changed: func() {}, Compare: func() {}, Log: slog.New(slog.DiscardHandler),
 	})
 	t.Cleanup(s.Close)
 	return s

@@ -5,6 +5,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/policy/fitness"
+	"linuxha/internal/policy/traffic"
 )
 
 // verdict is the kind of an outcome.
@@ -21,7 +22,8 @@ const (
 // outcome is the result of one probe.
 type outcome struct {
 	verdict
-	reason string
+	reason  string
+	symptom traffic.Symptom
 }
 
 // tracker turns the outcomes of one check into a finding, by its rise and fall.
@@ -30,6 +32,7 @@ type tracker struct {
 	finding       cluster.Finding
 	passes, fails int  // in a row
 	inherited     bool // the finding is not from this tracker's outcomes
+	recent        traffic.Check
 	recovery      fitness.Confirmation
 	insists       bool // on_fail is set explicitly
 	// unproven: it has not passed since a start, or not for long if it failed before that.
@@ -43,7 +46,8 @@ type tracker struct {
 
 // newTracker continues from what was last found of an instance.
 func newTracker(c cluster.Check, last cluster.Finding) tracker {
-	return tracker{Check: c.WithDefaults(), finding: last, inherited: true, insists: c.OnFail != ""}
+	recent := traffic.Check{Key: cluster.CheckKey(c), Page: c.HTTP != ""}
+	return tracker{Check: c.WithDefaults(), recent: recent, finding: last, inherited: true, insists: c.OnFail != ""}
 }
 
 // start expects a first pass within limit. A check that cannot fail the start gets only its usual time.
@@ -66,6 +70,7 @@ func (t *tracker) add(now time.Time, o outcome) {
 		return
 	}
 	t.passes = 0
+	t.recent.Fail(now, o.symptom, t.Fall)
 	if t.starting && now.Before(t.grace) {
 		if t.finding.State == cluster.CheckFailed { // the restart has not helped so far
 			t.find(cluster.CheckFailed, o.reason)
@@ -87,6 +92,7 @@ func (t *tracker) add(now time.Time, o outcome) {
 const quietStart = time.Second
 
 func (t *tracker) pass(now time.Time, o outcome) {
+	t.recent.Pass(now, t.Rise)
 	if t.finding.State == cluster.CheckFailed {
 		t.provenAt = now.Add(fitness.CuredAfter)
 	}
@@ -111,6 +117,17 @@ func (t *tracker) find(state cluster.CheckState, reason string) {
 // healthy tells whether the instance may get traffic.
 func (t *tracker) healthy() bool { return !t.starting && !t.finding.Withdrawn() }
 
+// summary returns what the comparison with other nodes needs.
+func (t *tracker) summary() traffic.Check {
+	c := t.recent
+	c.Failed = !t.healthy()
+	c.Inherited = c.Failed && (t.starting || t.inherited)
+	return c
+}
+
+// isFalling reports whether the last probe is one of those on which a failover waits.
+func (t *tracker) isFalling() bool { return t.fails > 0 && t.fails <= max(t.Fall, 2) }
+
 // failsMonitor tells whether the instance is to be recovered.
 func (t *tracker) failsMonitor() bool { return t.recovery.Confirmed }
 
@@ -118,13 +135,19 @@ func (t *tracker) failsMonitor() bool { return t.recovery.Confirmed }
 func (t *tracker) needsDecision() bool { return t.Restarts() && t.fails >= t.Fall && !t.failsMonitor() }
 
 func (t *tracker) failure(resource string, now time.Time) fitness.Failure {
-	return fitness.Failure{Resource: resource, Futile: t.unproven && now.Sub(t.grace) < fitness.RetryAfter, Insists: t.insists}
+	return fitness.Failure{Resource: resource, Check: t.recent.Key, Futile: t.unproven && now.Sub(t.grace) < fitness.RetryAfter, Insists: t.insists}
 }
+
+// secondLook is the pause before a second probe, which traffic needs to move even if fall is 1.
+const secondLook = 200 * time.Millisecond
 
 // pause returns the time from the beginning of a probe to the next one.
 func (t *tracker) pause(now time.Time) time.Duration {
 	if t.starting {
 		return min(max(now.Sub(t.began)/4, 10*time.Millisecond), t.Interval)
+	}
+	if t.Fall == 1 && t.fails == 1 {
+		return min(secondLook, t.Interval)
 	}
 	return t.Interval
 }

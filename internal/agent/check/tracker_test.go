@@ -35,7 +35,7 @@ func TestTracker(t *testing.T) {
 			x.start(now, c.start)
 		}
 		for _, o := range c.outcomes {
-			x.add(now, outcome{map[rune]verdict{'w': warned, 'l': slow, 's': stalled, '-': failed}[o], "why"})
+			x.add(now, outcome{verdict: map[rune]verdict{'w': warned, 'l': slow, 's': stalled, '-': failed}[o], reason: "why"})
 			switch now = now.Add(time.Second); {
 			case x.needsDecision():
 				got += "R"

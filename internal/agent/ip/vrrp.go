@@ -20,7 +20,7 @@ import (
 // speaking is the record of a speaker that was started and not stopped.
 type speaking struct {
 	Boot string `json:"boot"`
-	Kept bool   `json:"kept,omitempty"` // the daemon exited as the holder, and no peer took over
+	speaker.Tenure
 }
 
 func openSpeaking(o Options) (*records.Store[speaking], error) {
@@ -73,7 +73,7 @@ func (a *Agent) runSpeaker(op event.Operation, c config) event.Result {
 		a.speakers.Reload(s, r)
 		return event.Result{}
 	case op.Action == "start":
-		if err := a.startSpeaker(s, r, false); err != nil {
+		if err := a.startSpeaker(s, r, speaker.Tenure{}); err != nil {
 			return failed(err)
 		}
 		return event.Result{}
@@ -96,7 +96,7 @@ func (a *Agent) speakerLeft(resource string) (bool, error) {
 	return speaker.Left(resource)
 }
 
-func (a *Agent) startSpeaker(s speaker.Config, r *router, holding bool) error {
+func (a *Agent) startSpeaker(s speaker.Config, r *router, former speaker.Tenure) error {
 	if a.o.Host.Members == nil {
 		return errors.New("a VRRP speaker runs only in the daemon")
 	}
@@ -112,7 +112,7 @@ func (a *Agent) startSpeaker(s speaker.Config, r *router, holding bool) error {
 	if err := a.speaking.Put(s.Resource, speaking{Boot: a.o.Boot}); err != nil {
 		return err
 	}
-	return a.speakers.Start(s, r, holding)
+	return a.speakers.Start(s, r, former)
 }
 
 // resumeSpeakers restarts those of the previous daemon. It needs no quorum or probe.
@@ -128,7 +128,7 @@ func (a *Agent) resumeSpeakers() {
 			err = fmt.Errorf("the file of parameter %s cannot be read", op.Params[i].Name)
 		}
 		if err == nil {
-			err = a.startSpeaker(s, r, record.Kept)
+			err = a.startSpeaker(s, r, record.Tenure)
 		}
 		if err != nil {
 			a.o.Log.Error("cannot resume a VRRP speaker", "resource", op.Name, "error", err)
@@ -138,8 +138,8 @@ func (a *Agent) resumeSpeakers() {
 
 // closeSpeakers hands the addresses over for a daemon that exits.
 func (a *Agent) closeSpeakers() {
-	a.speakers.Close(func(resource string) {
-		if err := a.speaking.Put(resource, speaking{Boot: a.o.Boot, Kept: true}); err != nil {
+	a.speakers.Close(func(resource string, tenure speaker.Tenure) {
+		if err := a.speaking.Put(resource, speaking{Boot: a.o.Boot, Tenure: tenure}); err != nil {
 			a.o.Log.Warn("the next daemon will hold a new election for a virtual IP", "resource", resource, "error", err)
 		}
 	})

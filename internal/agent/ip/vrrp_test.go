@@ -19,6 +19,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/driver/gate"
+	"linuxha/internal/policy/traffic"
 	"linuxha/internal/policy/vrrp"
 )
 
@@ -32,6 +33,8 @@ func speakingWorld(t *testing.T, lost bool) (w *world, holds *atomic.Bool) {
 	o.Lost, o.Host = lost, plugin.Host{
 		Node: "alpha", Log: slog.New(slog.DiscardHandler),
 		Members:     func() []plugin.Member { return []plugin.Member{{Name: "alpha"}} },
+		Compare:     func(string, string) traffic.Judgement { return traffic.Judgement{} },
+		Restarting:  func() bool { return false },
 		Health:      func(string) plugin.Health { return plugin.Healthy },
 		GatewayLost: func(string) bool { return false },
 		Holds:       func(e event.AddressHeld) { holds.Store(e.Holds) },

@@ -13,6 +13,7 @@ import (
 	"linuxha/internal/cluster/replication"
 	"linuxha/internal/core/event"
 	"linuxha/internal/host/spawn"
+	"linuxha/internal/policy/traffic"
 )
 
 // Agent manages all resources of one built-in type on this node. Its methods are called
@@ -78,6 +79,10 @@ type Host struct {
 	Agent func(cluster.Agent) Agent
 	// Health tells from memory how a resource, group or clone does on this node.
 	Health func(id string) Health
+	// Compare tells from memory how that compares with the other nodes, for the holder of a virtual IP.
+	Compare func(id, address string) traffic.Judgement
+	// Restarting tells whether another daemon follows this one at once.
+	Restarting func() bool
 	// GatewayLost tells whether the gateway of a virtual IP used to answer, and no longer does.
 	GatewayLost func(id string) bool
 	// Members returns the nodes that run resources, this one included. It is nil outside a daemon.

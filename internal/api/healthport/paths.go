@@ -63,6 +63,7 @@ func Judge(v *status.View, resource, target string) Reply {
 		return Reply{Code: http.StatusOK}
 	case !hasRoles(v, resource):
 		wanted, known = running, path == "" || path == "health" || path == "readiness"
+		q.Relative = path == ""
 	case v.Database(resource) == nil: // only a built-in database says which replicas confirm
 		known = known && (wanted&replica == 0 || wanted&replica == replica)
 	}

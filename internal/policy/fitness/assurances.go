@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/policy/portprobe"
@@ -39,7 +40,7 @@ func (t *Table) assurances(v *cluster.Service, m *cluster.Member) (f Fitness) {
 			add(Validate, id, fmt.Sprintf("the configuration of %s (it has no validate)", id))
 		}
 		if runs && len(t.s.Config.ChecksOf(r)) > 0 {
-			add(Check, id, "")
+			add(Check, id, t.sharedFailures(m, id))
 		}
 		if doubt, hasStorage := t.storageDoubt(m, id, agent); hasStorage {
 			add(Copy, id, doubt)
@@ -68,4 +69,18 @@ func (t *Table) assurances(v *cluster.Service, m *cluster.Member) (f Fitness) {
 	// A directory is no better verified than the disk below it.
 	doubted := f.only(Copy).Verdict() != Fit
 	return slices.DeleteFunc(f, func(e Evidence) bool { return doubted && e.Source == Copy && e.Verdict == Fit })
+}
+
+// sharedFailures names the checks that fail on m although they are no fault of it, or returns "".
+func (t *Table) sharedFailures(m *cluster.Member, id string) string {
+	var names []string
+	for _, r := range cluster.ReportedChecks(t.s, m, id).Results {
+		if r.Fails() {
+			names = append(names, r.Name)
+		}
+	}
+	if names == nil {
+		return ""
+	}
+	return strings.Join(names, ", ") + " (failing on all nodes)"
 }

@@ -6,6 +6,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/settings"
 	"linuxha/internal/policy/portprobe"
+	"linuxha/internal/policy/traffic"
 )
 
 // departure has what the rules of MayStop need to know: which instances a stop takes off its node,
@@ -112,12 +113,20 @@ func (d departure) replacedOnOneOf(nodes []string, ids ...string) bool {
 func (d departure) replacedOn(node string, ids ...string) bool {
 	for _, id := range ids {
 		stays := slices.Contains(d.after.placed[id], node) && !slices.Contains(d.before.stopped[id], node)
-		failsAlike := d.failsOnlyChecks(id, d.Node) && d.failsOnlyChecks(id, node)
-		if !stays || !d.works(id, node) && !failsAlike || d.isWorse(id, node) {
+		if !stays || !d.works(id, node) && !d.failsNoWorse(id, node) || d.isWorse(id, node) {
 			return false
 		}
 	}
 	return true
+}
+
+// failsNoWorse reports whether a primitive fails checks on a node, and yet replaces the one that stops.
+func (d departure) failsNoWorse(id, node string) bool {
+	if !d.failsOnlyChecks(id, d.Node) || !d.failsOnlyChecks(id, node) || d.s.StopIsPlanned(node, id) {
+		return false
+	}
+	v := d.s.Agreed().ServiceOf(id)
+	return traffic.Replaces(d.standing(v, d.s.Member(node)), d.standing(v, d.s.Member(d.Node)))
 }
 
 // isWorse ignores a fault that both nodes have, because the stop may be its repair.

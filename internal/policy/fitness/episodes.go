@@ -16,10 +16,11 @@ const (
 	CuredAfter = 10 * time.Second
 )
 
-// Episodes are the failures of all instances, as one node has seen them, until they are cured.
+// Episodes are the failures of all checks on all nodes, as one node has seen them, until they are cured.
 type Episodes map[instance]episode
 
-type instance struct{ resource, node string }
+// instance has no check if its node reports no details.
+type instance struct{ resource, check, node string }
 
 type episode struct {
 	began, ended time.Time // ended is zero while it fails
@@ -41,24 +42,40 @@ func (all Episodes) Next(s *cluster.State, now time.Time) Episodes {
 		m := &s.Members[i]
 		for _, a := range m.Attributes {
 			if id, is := (&cluster.AttributeChange{Name: a.Name}).OfFinding(); is && s.Finding(m, id).State == cluster.CheckFailed {
-				next[instance{id, m.Name}] = episode{began: next.began(id, m.Name, now)}
+				for _, key := range failedKeys(s, m, id) {
+					i := instance{id, key, m.Name}
+					next[i] = episode{began: cmp.Or(next[i].began, now)}
+				}
 			}
 		}
 	}
 	return next
 }
 
-func (all Episodes) began(resource, node string, now time.Time) time.Time {
-	return cmp.Or(all[instance{resource, node}].began, now)
+func failedKeys(s *cluster.State, m *cluster.Member, id string) (keys []string) {
+	for _, r := range cluster.ReportedChecks(s, m, id).Results {
+		if r.State == cluster.CheckFailed {
+			keys = append(keys, r.Key)
+		}
+	}
+	if keys == nil {
+		return []string{""}
+	}
+	return keys
 }
 
-// open reports whether an instance has failed, and is not cured yet.
-func (all Episodes) open(resource, node string, now time.Time) bool {
-	e, failed := all[instance{resource, node}]
-	return failed && !e.cured(now)
+func (all Episodes) of(f Failure, node string) episode {
+	return cmp.Or(all[instance{f.Resource, f.Check, node}], all[instance{f.Resource, "", node}])
+}
+
+// open reports whether a check has failed on a node, and is not cured yet.
+func (all Episodes) open(f Failure, node string, now time.Time) bool {
+	e := all.of(f, node)
+	return !e.began.IsZero() && !e.cured(now)
 }
 
 // alike reports whether the failure on another node may have the same cause as that on this one.
-func (all Episodes) alike(resource, other, node string, now time.Time) bool {
-	return all.began(resource, node, now).Sub(all.began(resource, other, now)) < unrelatedAfter
+func (all Episodes) alike(f Failure, other, node string, now time.Time) bool {
+	here, there := cmp.Or(all.of(f, node).began, now), cmp.Or(all.of(f, other).began, now)
+	return here.Sub(there) < unrelatedAfter
 }

@@ -19,8 +19,10 @@ func (t *Table) Faults(v *cluster.Service, node string) (f Fitness) {
 	for _, id := range t.parts(v) {
 		if len(m.Attributes) > 0 {
 			f = append(f, t.startFaults(m, id)...)
-			if x := t.s.Finding(m, id); x.Withdrawn() && t.findingStands(m, id) {
-				f = append(f, fault(Check, id, "%s fails its health check: %s", id, x.Reason))
+			if x := cluster.OwnFinding(t.s, m, id); x.Withdrawn() && t.findingStands(m, id) {
+				e := fault(Check, id, "%s fails its health check: %s", id, x.Reason)
+				e.Advisory = cluster.ReportedChecks(t.s, m, id).Keeps
+				f = append(f, e)
 			}
 		}
 		if t.FilesBehind(id, node) {

@@ -99,17 +99,6 @@ type Table struct {
 	files       map[place]filesGap
 }
 
-// Diversion returns why a clone's clients should avoid a node although its own checks pass, or "".
-func (t *Table) Diversion(v *cluster.Service, node string) string {
-	if !v.IsPlainClone() {
-		return ""
-	}
-	if f := t.Faults(v, node).only(Files, Probe); f.Diverts() {
-		return f.Reason()
-	}
-	return ""
-}
-
 // In returns the table of a state.
 func In(s *cluster.State) *Table {
 	t := &Table{s, s.Config.Validations(), map[*cluster.Service][]string{}, map[*cluster.Service][]*cluster.Service{}, filesGaps(s)}

@@ -37,9 +37,17 @@ func (t *Table) servesNothing(id, node string) bool {
 	case m == nil, t.Faults(v, node).only(Gateway, Probe).Diverts():
 		return true
 	case isStarted(m, id) && t.s.Finding(m, id).Withdrawn():
-		return t.ServesBesides(v, node)
+		return t.isSuperseded(v, m)
 	}
 	return !t.runs(m, id)
+}
+
+// isSuperseded reports whether a node that Serves is better than m, and has its clients.
+func (t *Table) isSuperseded(v *cluster.Service, m *cluster.Member) bool {
+	if v.IsPlainClone() && !t.Yields(v, "", m) {
+		return false
+	}
+	return t.ServesBesides(v, m.Name)
 }
 
 // failsOnlyChecks reports whether a primitive runs on an online node, and is unhealthy there. It may
@@ -86,10 +94,6 @@ func (f Fitness) Firewalled() bool { return f.Unfit() && f.only(Probe).Reason() 
 
 // MissingPrerequisites returns the faults that not even a forced move overcomes.
 func (f Fitness) MissingPrerequisites() Fitness { return f.only(Prepare) }
-
-// RepelsAddress reports whether a virtual IP should prefer another instance of the clone. The network
-// and the claim have scores of their own.
-func (f Fitness) RepelsAddress() bool { return f.only(Check, Probe, Files).Diverts() }
 
 // Unmodelled returns the faults that a forecast does not derive from its own model.
 func (f Fitness) Unmodelled() Fitness { return f.only(Validate, Start, Check, Claim, Probe, Files) }

@@ -14,6 +14,7 @@ import (
 // Failure is a check that has failed often enough to count as a failed monitor.
 type Failure struct {
 	Resource string
+	Check    string // its key
 	// Futile: the instance was started less than RetryAfter ago, and has not been cured since.
 	Futile bool
 	// Insists: the check itself sets on_fail = "restart".
@@ -34,6 +35,7 @@ type Situation struct {
 	Quorate  bool // otherwise State says nothing of the other nodes
 	Invalid  bool // validate fails on this node
 	Episodes Episodes
+	Reprieve string // see traffic.Comparison.Reprieve
 	// Unwritable: failed disks block commits, so the other nodes decide without sharing their results.
 	Unwritable bool
 	// Holders returns the nodes that hold a VRRP address.
@@ -55,9 +57,9 @@ func DecideRecovery(x Situation) Decision {
 	var failing []*cluster.Member
 	healthy, spare := false, false
 	for _, m := range others {
-		if x.State.Finding(m, x.Resource).Withdrawn() {
+		if cluster.CheckFinding(x.State, m, x.Resource, x.Check).Withdrawn() {
 			failing = append(failing, m)
-		} else if table.works(x.Resource, m.Name) {
+		} else if table.works(x.Resource, m.Name) || table.failsOnlyChecks(x.Resource, m.Name) {
 			healthy = true
 		}
 		spare = spare || x.mayTakeOver(m, table.Faults(v, m.Name))
@@ -70,18 +72,20 @@ func DecideRecovery(x Situation) Decision {
 		return Decision{Leave: "validate fails, so it would not start again"}
 	case !coordinated:
 		return Decision{}
+	case x.Reprieve != "" && !x.hasFollowers(v):
+		return Decision{Leave: x.Reprieve}
 	case x.Futile && !healthy:
 		return Decision{Leave: "a restart has not helped"}
 	case x.Unwritable && x.holds(x.Node, v): // the address would have left for a healthy instance
 		return Decision{Leave: "it still holds the address, so the cause is probably shared"}
 	}
 	for _, m := range others {
-		if !slices.Contains(failing, m) && x.Episodes.open(x.Resource, m.Name, x.Now) && x.Episodes.alike(x.Resource, m.Name, x.Node, x.Now) {
+		if !slices.Contains(failing, m) && x.Episodes.open(x.Failure, m.Name, x.Now) && x.Episodes.alike(x.Failure, m.Name, x.Node, x.Now) {
 			return Decision{Leave: fmt.Sprintf("it has only just recovered on %s", m.Name)}
 		}
 	}
 	for _, m := range failing {
-		if x.Episodes.alike(x.Resource, m.Name, x.Node, x.Now) && m.Validation(x.Resource).State != cluster.ValidationFailed && x.goesFirst(m, v) {
+		if x.Episodes.alike(x.Failure, m.Name, x.Node, x.Now) && m.Validation(x.Resource).State != cluster.ValidationFailed && x.goesFirst(m, v) {
 			return Decision{Leave: fmt.Sprintf("it fails on %s too, so the cause is probably shared", m.Name)}
 		}
 	}

@@ -10,7 +10,7 @@ import (
 // provider's, so it stays if any other resource would have to move or restart with it.
 func leaveFailedClaims(s *cluster.State, c *cluster.Config, ip cluster.VirtualIP) {
 	if ip.Claimed && movesAlone(s, ip) {
-		prefer(s, c, ip.ID, "can-claim", healthScore, func(m *cluster.Member) bool { return !m.CannotClaim(ip.ID) })
+		prefer(s, c, ip.ID, "can-claim", claimScore, func(m *cluster.Member) bool { return !m.CannotClaim(ip.ID) })
 	}
 }
 

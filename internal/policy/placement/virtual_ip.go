@@ -12,10 +12,12 @@ import (
 // The scores of the nodes that a virtual IP prefers. They outweigh any usual stickiness or
 // location, but not a move. They are positive, so an address stays if no node has them.
 const (
+	tieScore     = 20_000
 	peersScore   = 25_000
 	runningScore = 50_000
 	healthScore  = 100_000
 	gatewayScore = 200_000
+	claimScore   = gatewayScore // either outweighs all the others together
 )
 
 // placeVirtualIPs adds the constraints that keep each address with what it serves, and where its
@@ -68,9 +70,12 @@ func placeVirtualIPs(s *cluster.State, c *cluster.Config) {
 // preferReadyInstances steers an address to the instances of a clone that work now. It reports
 // whether it has, so that the address need not wait for the others.
 func preferReadyInstances(s *cluster.State, table *fitness.Table, c *cluster.Config, address string, served *cluster.Service) bool {
-	ready := func(m *cluster.Member) bool { return s.ServesAll(m, served.Parts) }
-	healthy := func(m *cluster.Member) bool {
-		return !table.Faults(served, m.Name).RepelsAddress()
+	healthy := func(m *cluster.Member) bool { return !table.Yields(served, address, m) }
+	ties := func(m *cluster.Member) bool { return table.Ties(served, address, m) }
+	ready := func(m *cluster.Member) bool { return s.ServesAll(m, served.Parts) || ties(m) }
+	keeps := func(m *cluster.Member) bool { return ties(m) && s.Presence(m, address) != cluster.Absent }
+	if slices.ContainsFunc(s.Members, func(m cluster.Member) bool { return keeps(&m) }) {
+		prefer(s, c, address, "no-better-node", tieScore, keeps)
 	}
 	if prefer(s, c, address, "healthy", healthScore, healthy) {
 		prefer(s, c, address, "running", runningScore, ready)

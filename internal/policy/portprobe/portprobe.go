@@ -35,7 +35,8 @@ type Result struct {
 	Verdict Verdict
 	Text    string // such as "port 443 does not answer host1"
 	// Diverts: it is Closed, and the address or share of this stateless service should leave the node.
-	Diverts bool
+	Diverts     bool
+	ClosedPorts []uint16
 	// Answering are the ports that are open, and AnsweredTo the nodes that have seen that.
 	Answering  []uint16
 	AnsweredTo []string
@@ -130,7 +131,11 @@ func tenure(s *cluster.State, e *cluster.Endpoint, m *cluster.Member) int64 {
 
 // runs reports whether the ports are expected to accept connections on m.
 func runs(s *cluster.State, e *cluster.Endpoint, m *cluster.Member) bool {
-	return e.HealthPort || e.Managed && s.ServesAll(m, e.Served.Parts) && !s.InMode(m.Name, cluster.HoldMaintenance)
+	isDown := func(id string) bool {
+		servesInPart := cluster.ServesInPart(s, m, id) && s.Presence(m, id) != cluster.Absent
+		return !servesInPart && !s.ServesAll(m, []string{id})
+	}
+	return e.HealthPort || e.Managed && !slices.ContainsFunc(e.Served.Parts, isDown) && !s.InMode(m.Name, cluster.HoldMaintenance)
 }
 
 // receives reports whether m is expected to answer at the virtual IP.
@@ -190,6 +195,7 @@ func judge(s *cluster.State, e *cluster.Endpoint, m *cluster.Member, reports []r
 	public := func(port uint16) bool { return slices.Contains(WorkingPorts(s, e), port) }
 	switch r.Answering, r.AnsweredTo = by[open].ports, by[open].probers; {
 	case by[closed].ports != nil:
+		r.ClosedPorts = by[closed].ports
 		r.Verdict, r.Text = Closed, by[closed].text("does not answer", "do not answer")
 	case by[pending].ports != nil:
 		r.Verdict, r.Text = Pending, by[pending].text("is yet to be probed by", "are yet to be probed by")

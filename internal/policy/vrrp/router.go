@@ -32,7 +32,8 @@ type Settings struct {
 	Interval     time.Duration
 	Preempt      bool
 	PreemptDelay time.Duration
-	Foreign      bool // peers may run another implementation
+	Patience     time.Duration // before it preempts a degraded master
+	Foreign      bool          // peers may run another implementation
 }
 
 // Router is this host's part in one virtual router. A Group drives it.
@@ -120,7 +121,7 @@ func (r *Router) takeoverAt(priority uint8, eligible time.Duration) time.Duratio
 		switch {
 		case other.priority >= priority:
 		case other.priority == Lowest:
-			end = min(end, max(other.since, eligible))
+			end = min(end, max(other.since, eligible)+r.Patience)
 		case r.Preempt:
 			end = min(end, max(other.since, eligible+r.PreemptDelay))
 		}

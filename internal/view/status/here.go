@@ -3,9 +3,11 @@ package status
 import (
 	"cmp"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/policy/fitness"
 )
@@ -15,6 +17,8 @@ type Question struct {
 	Resource string
 	Role     string  // promoted, unpromoted, or "" for either
 	MaxLag   *uint64 // of a database's replica, in bytes
+	// Relative accepts an instance of a clone that fails a check, unless another one is better.
+	Relative bool
 }
 
 // Answer says whether a load balancer should send clients to the answering node.
@@ -29,7 +33,7 @@ type Answer struct {
 // nodes serves while it fences the other, and a node that has to stop says no when it has.
 func (v *View) Here(q Question) Answer {
 	where := strings.TrimSpace(q.Role + " here")
-	if r := v.Resource(q.Resource); r == nil || !RunsOn(r, v.Node, q.Role) {
+	if r := v.Resource(q.Resource); r == nil || !RunsOn(r, v.Node, q.Role) && !(q.Relative && v.answersHere(r)) {
 		return Answer{Text: q.Resource + " does not run " + where, Provisional: v.startsUp()}
 	}
 	why := cmp.Or(v.gated(q.Resource), v.Unserved(q.Resource, v.Node, q.Role))
@@ -45,9 +49,25 @@ func (v *View) Here(q Question) Answer {
 	return Answer{Text: q.Resource + " runs " + where + ", but " + why, Provisional: v.startsUp() || why == lagUnknown && !v.outdated()}
 }
 
+// answersHere reports whether all of r works on this node, or only fails checks without yielding.
+func (v *View) answersHere(r *client.Resource) bool {
+	if len(r.Members) > 0 {
+		return !slices.ContainsFunc(r.Members, func(m client.Resource) bool { return !v.answersHere(&m) })
+	}
+	failsOnlyChecks := func(i client.Instance) bool {
+		return i.Node == v.Node && i.Failed == client.FailedCheck && !i.Unknown && !i.Stopping
+	}
+	if !slices.ContainsFunc(r.On, failsOnlyChecks) || !v.State.Agreed().ServiceOf(r.ID).IsPlainClone() {
+		return RunsOn(r, v.Node, "")
+	}
+	report := cluster.ReportedChecks(v.State, v.State.Member(v.Node), r.ID)
+	return report.Results != nil && !report.Silent && !report.Yields
+}
+
 // mayDivert saves most checks the fitness table, whose cost grows with the configuration.
 func (v *View) mayDivert(service *cluster.Service) bool {
-	return service.IsPlainClone() && (len(v.State.Config.Files) > 0 || len(v.State.Agreed().EndpointsOf(service)) > 0)
+	fails := v.State.Withdrawn(v.State.Member(v.Node), service.Parts)
+	return service.IsPlainClone() && (fails || len(v.State.Config.Files) > 0 || len(v.State.Agreed().EndpointsOf(service)) > 0)
 }
 
 // startsUp reports whether the answering daemon does not yet know what its predecessor knew.

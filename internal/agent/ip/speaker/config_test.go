@@ -9,6 +9,7 @@ import (
 
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/cluster"
+	"linuxha/internal/policy/traffic"
 	"linuxha/internal/policy/vrrp"
 )
 
@@ -139,6 +140,7 @@ func TestFitness(t *testing.T) {
 		known := slices.Clone(members)
 		known[1].Heard = !c.alone
 		s := speaker{addresses: claimable{}, config: config, members: known, host: plugin.Host{
+			Compare:     func(string, string) traffic.Judgement { return traffic.Judgement{} },
 			Health:      func(id string) plugin.Health { return map[string]plugin.Health{"web": c.service, "site": c.own}[id] },
 			GatewayLost: func(string) bool { return c.noGateway }, Members: func() []plugin.Member { return known },
 		}}

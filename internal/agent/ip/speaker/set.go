@@ -59,10 +59,10 @@ func NewSet(host plugin.Host) *Set {
 	return set
 }
 
-// Start starts a speaker as a backup, after removing what an earlier one has left. If holding,
-// it continues as the master that an exiting daemon has kept.
-func (set *Set) Start(c Config, addresses Addresses, holding bool) error {
-	if !holding {
+// Start starts a speaker as a backup, after removing what an earlier one has left. If that has
+// kept the addresses, it continues as the master.
+func (set *Set) Start(c Config, addresses Addresses, former Tenure) error {
+	if !former.Kept {
 		if err := addresses.Remove(); err != nil {
 			return err
 		}
@@ -79,14 +79,15 @@ func (set *Set) Start(c Config, addresses Addresses, holding bool) error {
 	if !c.addressless {
 		s.loadGate()
 	}
-	if holding {
+	if former.Kept {
+		s.resumed = gate.Now() < former.PausedUntil
 		s.grace, s.guarded, s.keeper.present, s.keeper.notified = gate.Now()+plugin.ProbeGrace, true, true, vrrp.Master
 	}
 	set.mu.Lock()
 	set.speakers[c.Resource] = s // before the survey, so that no change is missed
 	set.mu.Unlock()
 	s.keeper.survey()
-	s.election.join(s, holding)
+	s.election.join(s, former.Kept)
 	go s.keeper.run()
 	go socket.watch(func() { s.election.update(func() {}) })
 	return nil
@@ -225,9 +226,9 @@ func (s *speaker) end(ctx context.Context, state vrrp.State) {
 	s.keeper.notifier.finish(ctx)
 }
 
-// Close ends all speakers for a daemon that exits. Each master hands its addresses over. If no
-// peer takes them they stay, behind a gate that is open permanently, and kept gets the resource.
-func (set *Set) Close(kept func(resource string)) {
+// Close ends all speakers for a daemon that exits. Each master pauses, or hands its addresses over.
+// If no peer takes them they stay, behind a gate that is open permanently, and kept gets the resource.
+func (set *Set) Close(kept func(resource string, t Tenure)) {
 	set.mu.Lock()
 	elections := map[*election][]*speaker{}
 	for _, resource := range slices.Sorted(maps.Keys(set.speakers)) {
@@ -243,24 +244,29 @@ func (set *Set) Close(kept func(resource string)) {
 			for _, s := range speakers {
 				s.keeper.stop()
 			}
-			keep := e.handOver()
+			tenure := e.pause()
+			if !tenure.Kept {
+				tenure.Kept = e.handOver()
+				for _, s := range speakers {
+					e.quit(s)
+				}
+			}
 			for _, s := range speakers {
-				e.quit(s)
-				all.Go(func() { s.leave(keep, kept) })
+				all.Go(func() { s.leave(tenure, kept) })
 			}
 		})
 	}
 	all.Wait()
 }
 
-func (s *speaker) leave(keep bool, kept func(resource string)) {
+func (s *speaker) leave(tenure Tenure, kept func(resource string, t Tenure)) {
 	state := s.keeper.notified
-	if keep && s.keeper.present {
+	if tenure.Kept && s.keeper.present {
 		s.keeper.guard(false)
 		s.addresses.Announce()
 		s.release()
 		s.log.Info("no peer took over the virtual IP, so it stays here without a speaker")
-		kept(s.config.Resource)
+		kept(s.config.Resource, tenure)
 	} else {
 		err := s.giveUp()
 		if err == nil {

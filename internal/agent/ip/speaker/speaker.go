@@ -11,6 +11,7 @@ import (
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/core/event"
 	"linuxha/internal/driver/gate"
+	"linuxha/internal/policy/traffic"
 	"linuxha/internal/policy/vrrp"
 )
 
@@ -21,6 +22,9 @@ const (
 	complaintGap = time.Minute
 	// membersPoll is how often a speaker looks for changes of the cluster's members.
 	membersPoll = time.Second
+	// tiePatience is how long a node that is no better waits before it preempts a degraded holder.
+	// Two nodes lose and regain each other's results at slightly different moments.
+	tiePatience = traffic.Poll + traffic.AnswerTime
 )
 
 // speaker is this host's part in one virtual router. This file has what it does in a turn of its
@@ -39,10 +43,12 @@ type speaker struct {
 	addresses  Addresses
 	router     vrrp.Router
 	route      route
-	problem    error         // why this host cannot hold the addresses
-	guarded    bool          // the addresses may be present, so the gate follows the election
-	grace      time.Duration // until then a restarted daemon may not have probed the service
-	condition  string        // why it is not fit, as last logged
+	problem    error           // why this host cannot hold the addresses
+	guarded    bool            // the addresses may be present, so the gate follows the election
+	grace      time.Duration   // until then a restarted daemon may not have probed the service
+	resumed    bool            // it holds the addresses through a pause, and so is fit during the grace
+	verdict    traffic.Verdict // the worse one of the service and of the address itself
+	condition  string          // why it is not fit, as last logged
 	members    []plugin.Member
 	nextPoll   time.Duration // of the members
 	complained time.Duration
@@ -67,9 +73,13 @@ func (s *speaker) assess() vrrp.Fitness {
 			s.nextPoll = now + membersPoll
 		}
 	}
-	s.router.Settings = vrrp.Settings{Source: s.route.source, Priority: s.config.priority(s.host.Node, s.members),
-		Interval: s.config.advert.Interval, Preempt: s.config.preempt, PreemptDelay: s.config.preemptDelay, Foreign: s.config.foreign}
 	fitness, condition := s.fitness()
+	s.router.Settings = vrrp.Settings{Source: s.route.source, Priority: s.config.priority(s.host.Node, s.members),
+		Interval: s.config.advert.Interval, PreemptDelay: s.config.preemptDelay, Foreign: s.config.foreign}
+	s.router.Preempt = s.config.preempt && s.verdict == traffic.Passes // after a tie the address stays
+	if s.verdict == traffic.Ties {
+		s.router.Patience = tiePatience
+	}
 	if condition != s.condition {
 		s.condition = condition
 		s.log.Info([...]string{vrrp.Unfit: "this node cannot hold the virtual IP", vrrp.Degraded: "this node holds the virtual IP only if no healthy node can",
@@ -81,10 +91,9 @@ func (s *speaker) assess() vrrp.Fitness {
 func sameMember(a, b plugin.Member) bool { return a.Name == b.Name && slices.Equal(a.Links, b.Links) }
 
 func (s *speaker) fitness() (vrrp.Fitness, string) {
-	service, own := plugin.Healthy, s.host.Health(s.config.Resource)
-	if s.config.serves != "" {
-		service = s.host.Health(s.config.serves)
-	}
+	service, serviceVerdict := s.health(s.config.serves)
+	own, ownVerdict := s.health(s.config.Resource)
+	s.verdict = min(serviceVerdict, ownVerdict)
 	if min(service, own) == plugin.Healthy {
 		s.grace = 0
 	}
@@ -94,6 +103,7 @@ func (s *speaker) fitness() (vrrp.Fitness, string) {
 		return vrrp.Unfit, s.problem.Error()
 	case noGateway && len(s.members) > 1 && s.reachable() == 0:
 		return vrrp.Unfit, "neither the gateway nor another node is reachable"
+	case gate.Now() < s.grace && s.resumed && serviceVerdict != traffic.Yields:
 	case gate.Now() < s.grace:
 		return vrrp.Degraded, "the restarted daemon has not found the service healthy yet"
 	case service == plugin.Absent:
@@ -108,6 +118,30 @@ func (s *speaker) fitness() (vrrp.Fitness, string) {
 		return vrrp.Degraded, "the gateway does not answer"
 	}
 	return vrrp.Fit, ""
+}
+
+// health returns how a resource counts in the election. A failed check does not count while no other
+// router is better, unless vrrp_unhealthy = "fault".
+func (s *speaker) health(id string) (plugin.Health, traffic.Verdict) {
+	if id == "" {
+		return plugin.Healthy, traffic.Passes
+	}
+	health, j := s.host.Health(id), s.host.Compare(id, s.config.Resource)
+	switch {
+	case health == plugin.Absent:
+	case j.Verdict == traffic.Yields:
+		health = plugin.Unhealthy
+	case j.Verdict == traffic.Unknown && health == plugin.Healthy:
+		j.Verdict = traffic.Passes
+	case j.Keeps() && s.config.unhealthy != vrrp.Unfit && !s.hasStrangers(j.Speakers):
+		health = plugin.Healthy
+	}
+	return health, j.Verdict
+}
+
+// hasStrangers reports whether more routers may take part than the speakers that share their results.
+func (s *speaker) hasStrangers(speakers int) bool {
+	return s.config.foreign && (s.config.multicast.IsValid() || len(s.route.to) > speakers)
 }
 
 // reachable returns the number of other members whose heartbeats arrive.
@@ -154,15 +188,18 @@ func (s *speaker) listen() {
 // send sends those of a step's advertisements that are this speaker's.
 func (s *speaker) send(sends []vrrp.Send) {
 	for _, send := range sends {
-		if send.Router != &s.router {
-			continue
+		if send.Router == &s.router {
+			s.advertise(send.Priority, s.config.advert.Interval)
 		}
-		advert := s.config.advert
-		advert.Priority = send.Priority
-		for _, to := range s.route.to {
-			if err := s.socket.send(advert.Marshal(s.route.source, to), s.route.link, s.route.source, to); err != nil && s.problem == nil {
-				s.complain(fmt.Errorf("cannot advertise to %v: %w", to, err))
-			}
+	}
+}
+
+func (s *speaker) advertise(priority uint8, interval time.Duration) {
+	advert := s.config.advert
+	advert.Priority, advert.Interval = priority, interval
+	for _, to := range s.route.to {
+		if err := s.socket.send(advert.Marshal(s.route.source, to), s.route.link, s.route.source, to); err != nil && s.problem == nil {
+			s.complain(fmt.Errorf("cannot advertise to %v: %w", to, err))
 		}
 	}
 }

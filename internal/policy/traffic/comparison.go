@@ -1,0 +1,146 @@
+package traffic
+
+import (
+	"maps"
+	"slices"
+	"time"
+)
+
+const (
+	// Poll is how often a node asks its peers while its results are Suspect. It also asks at each of
+	// the probes that lead to a failure.
+	Poll = time.Second
+	// AnswerTime is how long a peer may take to answer.
+	AnswerTime = 2 * time.Second
+	// freshFor is how long the results of a reachable peer count.
+	freshFor = 5 * time.Second
+)
+
+// Comparison is what one node knows of one service, here and on its peers.
+//
+// Its driver calls Observe before each other call. While its results are Suspect, it sends Message to
+// the peers. Those Hear it, probe the checks in Retry, and answer with their own Message.
+type Comparison struct {
+	own    Results
+	around Surroundings
+	peers  map[string]*peer
+
+	relief   relief
+	relieved failures // that have ended here, from the loss of the traffic
+	load     failures
+}
+
+// Surroundings is what the replicated state and the heartbeats add to the results.
+type Surroundings struct {
+	Node  string
+	Peers []Peer // the other nodes that may be running the service
+	// Addresses are the virtual IPs in front of the service. "" stands for the nodes' own addresses.
+	Addresses []string
+	// Reported returns a standing by the state. It is nil while that may be outdated.
+	Reported func(node, address string) Standing
+}
+
+// Peer is another node.
+type Peer struct {
+	Name      string
+	Reachable bool
+}
+
+// peer has the last results of another node, and what they show of the checks that fail here.
+type peer struct {
+	Results
+	passed map[string]time.Time // its first pass since the check began to fail here
+	shown  map[string]bool      // the check has failed here after that, too
+}
+
+// NewComparison returns one that knows nothing.
+func NewComparison() *Comparison {
+	return &Comparison{peers: map[string]*peer{}, relieved: failures{}, load: failures{}}
+}
+
+// Observe takes this node's present results. Their time is that of the calls that follow.
+func (c *Comparison) Observe(own Results, around Surroundings) {
+	c.own, c.around = own, around
+	c.update()
+}
+
+// Message returns this node's results for its peers.
+func (c *Comparison) Message() Results {
+	r := c.own
+	r.Relieved, r.Load = c.relieved, c.load
+	for _, x := range r.Checks {
+		if !x.FirstFail.IsZero() && !c.isLoad(x) && !c.isShown(x.Key) {
+			r.Retry = append(r.Retry, x.Key)
+		}
+	}
+	return r.takenAt(r.Taken)
+}
+
+// Hear takes the message with which a peer asks.
+func (c *Comparison) Hear(from string, theirs Results) { c.Answered(from, Results{}, theirs) }
+
+// Answered takes a peer's answer to a question. A failure counts against this node only if it was
+// there both before and after the peer passed, and the peer still passes. Otherwise the two may
+// merely have noticed a shared fault, or its end, at different moments.
+func (c *Comparison) Answered(from string, question, answer Results) {
+	p := c.peers[from]
+	if p == nil {
+		p = &peer{passed: map[string]time.Time{}, shown: map[string]bool{}}
+		c.peers[from] = p
+	}
+	p.Results = answer.takenAt(c.own.Taken)
+	for _, x := range question.Checks {
+		p.compare(x)
+	}
+	c.update()
+}
+
+// compare takes one of the asking node's checks.
+func (p *peer) compare(x Check) {
+	theirs := p.check(x.Key)
+	if x.Inherited && !theirs.Failed {
+		p.shown[x.Key] = true
+	}
+	first := slices.IndexFunc(theirs.Passes, x.FirstFail.Before)
+	if x.FirstFail.IsZero() || first < 0 {
+		delete(p.passed, x.Key)
+		return
+	}
+	if !p.passed[x.Key].After(x.FirstFail) {
+		p.passed[x.Key] = theirs.Passes[first]
+	}
+	if x.Failed && x.LastFail.After(p.passed[x.Key]) {
+		p.shown[x.Key] = true
+	}
+}
+
+// update drops the evidence that newer results have superseded, and draws the conclusions about load.
+func (c *Comparison) update() {
+	for _, p := range c.peers {
+		failsThere := func(key string) bool { return !p.Runs || p.check(key).Failed }
+		maps.DeleteFunc(p.passed, func(key string, _ time.Time) bool { return failsThere(key) || !c.own.check(key).suspect() })
+		maps.DeleteFunc(p.shown, func(key string, _ bool) bool { return failsThere(key) || !c.own.check(key).Failed })
+	}
+	c.findLoad()
+	c.followRelief()
+}
+
+// fresh returns what is known of a peer, or nil if that is too old.
+func (c *Comparison) fresh(p Peer) *peer {
+	if known := c.peers[p.Name]; known != nil && p.Reachable && c.own.Taken.Sub(known.Taken) < freshFor {
+		return known
+	}
+	return nil
+}
+
+func (c *Comparison) anyPeer(match func(*peer) bool) bool {
+	return slices.ContainsFunc(c.around.Peers, func(p Peer) bool { return c.fresh(p) != nil && match(c.fresh(p)) })
+}
+
+func (c *Comparison) isShown(key string) bool {
+	return c.anyPeer(func(p *peer) bool { return p.shown[key] })
+}
+
+func (c *Comparison) passedElsewhere(key string) bool {
+	return c.anyPeer(func(p *peer) bool { return p.shown[key] || !p.passed[key].IsZero() })
+}

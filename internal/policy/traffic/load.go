@@ -1,0 +1,127 @@
+package traffic
+
+import (
+	"maps"
+	"slices"
+	"time"
+)
+
+// A failure is load if it follows the traffic: it ends by itself on the node that the traffic has
+// left, and appears on the next one. A further move or a restart would only cut connections.
+const (
+	// RecoveryTime is how long an instance that has lost its traffic is not restarted.
+	RecoveryTime = 30 * time.Second
+	// followTime is how soon after the move the failure has to appear on the next node.
+	followTime = 2 * time.Minute
+	// LoadTime is how long it then counts as load.
+	LoadTime = 10 * time.Minute
+)
+
+// failure is what has to be the same on both nodes. It is "" if load cannot explain it.
+type failure string
+
+// failure makes all timeouts one, since the sites of a server wait in the same queues.
+func (c Check) failure() failure {
+	switch c.Symptom {
+	case Other, NoAnswer:
+		return ""
+	case Timeout:
+		return failure(Timeout)
+	}
+	return failure(c.Key + " " + string(c.Symptom))
+}
+
+// failures have the time from which each one counts.
+type failures map[failure]time.Time
+
+func (all failures) has(f failure) bool { return !all[f].IsZero() }
+
+// add does not prolong a failure that is there already.
+func (all failures) add(f failure, at time.Time) {
+	if !all.has(f) {
+		all[f] = at
+	}
+}
+
+// expire removes those that are older than limit, or than the last cleanup.
+func (all failures) expire(own Results, limit time.Duration) {
+	maps.DeleteFunc(all, func(_ failure, at time.Time) bool { return own.Taken.Sub(at) >= limit || at.Before(own.Probed) })
+}
+
+func (all failures) shifted(shift func(time.Time) time.Time) failures {
+	out := failures{}
+	for f, at := range all {
+		out[f] = shift(at)
+	}
+	return out
+}
+
+// relief follows one instance from the loss of its traffic to its recovery.
+type relief struct {
+	held, lost time.Time          // when it last had traffic, and when that left
+	suffers    map[string]failure // by check, since then
+}
+
+// followRelief notes when this node loses its traffic, and which failures end afterwards.
+func (c *Comparison) followRelief() {
+	r, now := &c.relief, c.own.Taken
+	inherited := slices.ContainsFunc(c.own.Checks, func(x Check) bool { return x.Inherited })
+	switch yields := c.own.Suspect() && c.anyVerdict(Yields); {
+	case !c.own.Runs || inherited:
+		*r = relief{}
+	case yields && now.Sub(r.held) < freshFor:
+		*r = relief{lost: now, suffers: map[string]failure{}}
+	case !yields && c.own.HasTraffic:
+		r.held = now
+	}
+	if r.lost.IsZero() || r.lost.Before(c.own.Started) {
+		return
+	}
+	for _, x := range c.own.Checks {
+		f, suffered := r.suffers[x.Key]
+		switch {
+		case x.suspect() && c.passedElsewhere(x.Key):
+			r.suffers[x.Key] = x.failure()
+		case suffered && !x.suspect():
+			delete(r.suffers, x.Key)
+			c.relieved[f] = r.lost
+		}
+	}
+	if len(r.suffers) == 0 {
+		r.lost = time.Time{}
+	}
+}
+
+// findLoad looks for this node's failures among those that have ended on a peer, and adopts the peers' findings.
+func (c *Comparison) findLoad() {
+	for _, name := range slices.Sorted(maps.Keys(c.peers)) {
+		p := c.peers[name]
+		p.Relieved.expire(c.own, followTime)
+		for _, x := range c.own.Checks {
+			if f := x.failure(); f != "" && x.Failed && c.own.HasTraffic && p.Relieved.has(f) {
+				c.load.add(f, c.own.Taken)
+			}
+		}
+		p.Load.expire(c.own, LoadTime)
+		for f, at := range p.Load {
+			c.load.add(f, at)
+		}
+	}
+	c.load.expire(c.own, LoadTime)
+	c.relieved.expire(c.own, followTime)
+}
+
+// isLoad reports whether a check's failure counts as load. On a node without clients it cannot be.
+func (c *Comparison) isLoad(x Check) bool { return c.own.HasTraffic && c.load.has(x.failure()) }
+
+// Reprieve returns why a failed check should not restart this node's instance now, or "".
+func (c *Comparison) Reprieve(key string) string {
+	isReplaced := c.anyPeer(func(p *peer) bool { return p.Runs && !p.Silent() })
+	switch {
+	case c.isLoad(c.own.check(key)):
+		return "the cause is load"
+	case isReplaced && c.own.Taken.Sub(c.relief.lost) < RecoveryTime:
+		return "it may recover without its traffic"
+	}
+	return ""
+}
