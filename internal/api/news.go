@@ -59,11 +59,11 @@ func digestOf(state *cluster.State, local *event.Local, warnings []client.Warnin
 		}
 	})
 	steady.Apart, steady.Contact, steady.Age, steady.InFlight = 0, 0, 0, nil
-	var findings []cluster.Finding // without quorum they change, although the index does not
+	var findings []any // without quorum they change, although the index does not
 	if m := state.Member(local.Node); m != nil && !local.Quorate {
 		for _, v := range state.Agreed().Services() {
 			for _, id := range v.Parts {
-				findings = append(findings, state.Finding(m, id))
+				findings = append(findings, state.Finding(m, id), cluster.ReportedChecks(state, m, id))
 			}
 		}
 	}

@@ -43,19 +43,24 @@ as uptime, because an outage may have gone unrecorded.`,
 		}
 		warnOfMissingHistory(cmd, status)
 		var v struct {
-			Services []timeline.Availability `json:"services"`
-			Outages  []timeline.Outage       `json:"outages,omitempty"`
+			Services    []timeline.Availability `json:"services"`
+			Outages     []timeline.Outage       `json:"outages,omitempty"`
+			Sites       []timeline.Availability `json:"sites,omitempty"`
+			SiteOutages []timeline.Outage       `json:"site_outages,omitempty"`
 		}
 		if v.Services, err = connect().Availability(ctx, since); err != nil {
 			return err
 		}
+		past, err := connect().Timeline(ctx, since, status.Time)
+		if err != nil {
+			return err
+		}
+		v.Sites = past.Sites
 		if service != "" {
-			past, err := connect().Timeline(ctx, since, status.Time)
-			if err != nil {
-				return err
-			}
-			v.Services = slices.DeleteFunc(v.Services, func(a timeline.Availability) bool { return a.Service != service })
-			v.Outages = slices.DeleteFunc(past.Outages, func(o timeline.Outage) bool { return o.Service != service })
+			other := func(a timeline.Availability) bool { return a.Service != service }
+			ofOther := func(o timeline.Outage) bool { return o.Service != service }
+			v.Services, v.Sites = slices.DeleteFunc(v.Services, other), slices.DeleteFunc(v.Sites, other)
+			v.Outages, v.SiteOutages = slices.DeleteFunc(past.Outages, ofOther), slices.DeleteFunc(past.SiteOutages, ofOther)
 		}
 		switch p := (readyText{out, styleOf(out)}); {
 		case *asJSON:
@@ -63,12 +68,25 @@ as uptime, because an outage may have gone unrecorded.`,
 		case len(v.Services) == 0:
 			fmt.Fprintln(out, "there is no record of", cmp.Or(service, "any service"), "yet: recording begins when a service first runs")
 		default:
-			p.availability(v.Services, status.Time)
-			p.outages(v.Outages)
+			p.availability(withSites(v.Services, v.Sites), status.Time)
+			p.outages(slices.Concat(v.Outages, v.SiteOutages))
 		}
 		return nil
 	}
 	return cmd
+}
+
+// withSites puts the sites after their services.
+func withSites(services, sites []timeline.Availability) (rows []timeline.Availability) {
+	for _, service := range services {
+		rows = append(rows, service)
+		for _, site := range sites {
+			if site.Service == service.Service {
+				rows = append(rows, site)
+			}
+		}
+	}
+	return rows
 }
 
 func (p readyText) availability(services []timeline.Availability, now time.Time) {
@@ -87,7 +105,10 @@ func (p readyText) availability(services []timeline.Availability, now time.Time)
 	}
 	p.heading(t, titles...)
 	for _, a := range services {
-		drill := "never"
+		name, drill := a.Service, "never"
+		if a.Site != "" {
+			name, drill = "  "+a.Site, ""
+		}
 		if d := a.LastDrill; d != nil {
 			drill = string(d.Result) + " " + ago(now, d.Ended)
 		}
@@ -95,7 +116,7 @@ func (p readyText) availability(services []timeline.Availability, now time.Time)
 		if a.Unobserved > 0 {
 			bound, unobserved = ">= ", readiness.Length(a.Unobserved)
 		}
-		row := []string{a.Service, span(now.Sub(a.From)), bound + percent(a.Ratio), bound + percent(a.RatioWanted), down(a.Unplanned), down(a.Planned), drill, unobserved}
+		row := []string{name, span(now.Sub(a.From)), bound + percent(a.Ratio), bound + percent(a.RatioWanted), down(a.Unplanned), down(a.Planned), drill, unobserved}
 		t.add(row[:len(titles)]...)
 	}
 	if t.print(p.out); gaps {
@@ -107,6 +128,7 @@ func (p readyText) outages(outages []timeline.Outage) {
 	if len(outages) == 0 {
 		return
 	}
+	slices.SortStableFunc(outages, func(a, b timeline.Outage) int { return a.Began.Compare(b.Began) })
 	t := &table{}
 	p.heading(t, "BEGAN", "DOWNTIME", "KIND", "FROM", "TO", "WHY")
 	for _, o := range outages {

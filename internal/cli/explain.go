@@ -49,7 +49,9 @@ func newExplain() *cobra.Command {
 			return printJSON(cmd.OutOrStdout(), reasons)
 		}
 		printReasons(cmd.OutOrStdout(), styleOf(cmd.OutOrStdout()), now, r, reasons)
-		printTroubles(cmd.OutOrStdout(), styleOf(cmd.OutOrStdout()), known(now, r))
+		checked := checkedFor(now, r)
+		printChecks(cmd.OutOrStdout(), styleOf(cmd.OutOrStdout()), checked)
+		printTroubles(cmd.OutOrStdout(), styleOf(cmd.OutOrStdout()), append(checkProblems(now, checked), known(now, r)...))
 		printJournals(cmd.Context(), cmd.OutOrStdout(), styleOf(cmd.OutOrStdout()), now, r)
 		return nil
 	}

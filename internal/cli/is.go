@@ -188,6 +188,9 @@ func outageNote(s *client.Status, r *client.Resource) string {
 	if outage := status.OutageOf(s, r); outage != "" {
 		return ", but " + outage
 	}
+	if slices.ContainsFunc(primitivesOf(r), servesInPart) {
+		return ", but not all of its checks pass"
+	}
 	return ""
 }
 

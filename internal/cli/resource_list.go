@@ -29,11 +29,28 @@ func newResourceList() *cobra.Command {
 	return cmd
 }
 
+// resourceTable lists a virtual IP below the service that it serves.
 func resourceTable(st style, s *client.Status) *table {
 	t := &table{}
 	t.add(st.bold("RESOURCE"), st.bold("STATE"), st.bold("NODE"), st.bold("AGENT"))
+	serves, addresses := map[string]string{}, map[string][]*client.Resource{}
+	for _, x := range s.Services {
+		serves[x.ID] = x.Serves
+	}
+	var top []*client.Resource
 	for i := range s.Resources {
-		resourceRows(t, st, &s.Resources[i], s.Moved, 0)
+		r := &s.Resources[i]
+		if served := serves[r.ID]; served != "" {
+			addresses[served] = append(addresses[served], r)
+		} else {
+			top = append(top, r)
+		}
+	}
+	for _, r := range top {
+		resourceRows(t, st, r, s.Moved, 0)
+		for _, address := range addresses[r.ID] {
+			resourceRows(t, st, address, s.Moved, 1)
+		}
 	}
 	return t
 }

@@ -116,6 +116,7 @@ func printStatus(out io.Writer, st style, s *client.Status) {
 		long = len(t.rows) > screenRows
 		printBalancers(out, s.Resources, s.Time)
 		printDatabases(out, st, s.Databases)
+		printChecks(out, st, withFailingSites(s))
 	}
 	if slices.ContainsFunc(s.Nodes, func(n client.Node) bool { return n.State == "unclean" && !n.Bypassed }) {
 		fmt.Fprintln(out, st.faint("\nAn unclean node may still run services that the cluster cannot stop."))
@@ -372,7 +373,9 @@ func resourceRows(t *table, st style, r *client.Resource, moved []cluster.Move, 
 		if i.Unknown {
 			name += "?"
 		}
-		if i.Failed == client.FailedCheck {
+		if i.ServesInPart {
+			name += " (in part)"
+		} else if i.Failed == client.FailedCheck {
 			name += " (unhealthy)"
 		} else if i.Failed != "" && len(r.On) > 1 {
 			name += " (failed)"
@@ -392,6 +395,9 @@ func resourceRows(t *table, st style, r *client.Resource, moved []cluster.Move, 
 		on = r.Starting
 	}
 	agent := strings.TrimPrefix(r.Agent, "stonith:") // as it is written in a configuration
+	if r.Address != "" {
+		agent += " " + r.Address
+	}
 	if r.Takeover != "" {
 		agent += ", " + r.Takeover
 	}

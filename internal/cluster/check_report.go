@@ -182,20 +182,25 @@ func OwnFinding(s *State, m *Member, id string) Finding {
 	return report.Finding()
 }
 
-// checkEvents records the checks that fail or recover while the instance stays unhealthy, before c is
-// applied. findingEvent records the first failure and the last recovery.
+// checkEvents records the checks that fail or recover, before c is applied. findingEvent records the
+// last recovery, and a first failure that leaves no page served.
 func (a *applier) checkEvents(m *Member, c *AttributeChange) {
 	id, is := checksReport.Key(c.Name)
 	if !is {
 		return
 	}
 	was, now := ReportedChecks(a.s, m, id), checksReport.codec.decode(c.Value)
-	if was.Finding().State != CheckFailed || now.Finding().State != CheckFailed {
+	inPart := now.Serves && a.s.Agreed().ServiceOf(id).IsPlainClone()
+	if was.Finding().State != CheckFailed && !inPart || now.Finding().State != CheckFailed {
 		return
 	}
 	for _, r := range now.Results {
-		if r.State == CheckFailed && was.Result(r.Key).State != CheckFailed {
-			text := fmt.Sprintf("%s fails on %s: %s", r.Name, m.Name, r.Reason)
+		if before := was.Result(r.Key); r.State == CheckFailed && (before.State != CheckFailed || before.Load != r.Load) {
+			verb := "fails"
+			if r.Load {
+				verb = "is overloaded"
+			}
+			text := fmt.Sprintf("%s %s on %s: %s", r.Name, verb, m.Name, r.Reason)
 			a.event(Event{Kind: "resource", Severity: "warning", Node: m.Name, Resource: id, Text: text})
 		}
 	}

@@ -83,6 +83,8 @@ func (a *applier) findingEvent(m *Member, c *AttributeChange) {
 	switch {
 	case now.State == was.State || now.State == CheckStarting:
 		return
+	case now.State == CheckFailed && ServesInPart(a.s, m, id): // checkEvents has named the site
+		return
 	case now.State == CheckFailed:
 		e.Severity, e.Text = "warning", now.Describe(id, m.Name)
 	case now.State == CheckWarns:

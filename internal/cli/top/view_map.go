@@ -159,7 +159,9 @@ func hosts(on []client.Instance) (names []string) {
 		if i.Role == "promoted" {
 			i.Node += " (promoted)"
 		}
-		if i.Failed == client.FailedCheck {
+		if i.ServesInPart {
+			i.Node += " (in part)"
+		} else if i.Failed == client.FailedCheck {
 			i.Node += " (unhealthy)"
 		}
 		if i.Paused {
@@ -183,6 +185,8 @@ func placeMark(on []client.Instance, node, next string) line {
 		case i.Node != node:
 		case i.Unknown:
 			return warn.say("? maybe")
+		case i.ServesInPart:
+			return warn.say("● in part")
 		case i.Failed == client.FailedCheck:
 			return bad.say("■ unhealthy")
 		case i.Failed != "":

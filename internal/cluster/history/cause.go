@@ -183,9 +183,9 @@ func evictionCause(s *cluster.State, m *cluster.Member, v *cluster.Service) stri
 	if s.RunsBehindLostGateway(m, v) || slices.ContainsFunc(v.Parts, func(id string) bool { return s.LostItsClients(m, id) }) {
 		return m.Name + " lost the clients' network"
 	}
+	failsOnlyHere := func(id string) bool { return cluster.OwnFinding(s, m, id).Withdrawn() }
 	for _, id := range v.Parts {
-		if s.FailsBehind(m, id) {
-			served, _ := s.Behind(id)
+		if served, _ := s.Behind(id); served != nil && slices.ContainsFunc(served.Parts, failsOnlyHere) {
 			return served.ID + " was unhealthy on " + m.Name
 		}
 	}

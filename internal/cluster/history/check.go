@@ -8,20 +8,20 @@ import (
 
 // finding records what a changed finding does to its service.
 func (c *recorder) finding(x *cluster.AttributeChange) {
-	id, is := x.OfFinding()
+	id, is := cluster.OfChecks(c.s, x)
 	m := c.s.Member(x.Node)
 	if !is || m == nil {
 		return
 	}
 	var outage *cluster.Span
-	if f := c.s.Finding(m, id); f.State == cluster.CheckFailed {
-		outage = c.unhealthy(id, m, f)
+	if cluster.DownByChecks(c.s, m, id) {
+		outage = c.unhealthy(id, m)
 	}
 	c.update(c.s.Agreed().ServiceOf(id), outage)
 }
 
-func (c *recorder) unhealthy(id string, m *cluster.Member, f cluster.Finding) *cluster.Span {
-	return &cluster.Span{From: c.time, State: cluster.SpanUnplanned, Why: f.Describe(id, m.Name)}
+func (c *recorder) unhealthy(id string, m *cluster.Member) *cluster.Span {
+	return &cluster.Span{From: c.time, State: cluster.SpanUnplanned, Why: c.s.Finding(m, id).Describe(id, m.Name)}
 }
 
 // followChecks makes the planned outage of a stateless service, or of its VRRP address, unplanned
@@ -46,8 +46,8 @@ func (c *recorder) failedCheck(v *cluster.Service) *cluster.Span {
 	for i := 0; v != nil && i < len(c.s.Members); i++ {
 		m := &c.s.Members[i]
 		for _, id := range v.Parts {
-			if f := c.s.Finding(m, id); f.State == cluster.CheckFailed && m.State == cluster.NodeOnline && !c.s.Vacates(m.Name, id) {
-				return c.unhealthy(id, m, f)
+			if cluster.DownByChecks(c.s, m, id) && m.State == cluster.NodeOnline && !c.s.Vacates(m.Name, id) {
+				return c.unhealthy(id, m)
 			}
 		}
 	}

@@ -76,6 +76,7 @@ func Follow(past cluster.Chronicle, step Step) cluster.Chronicle {
 	}
 	c.followHalts()
 	c.followUnserved()
+	c.followSites()
 	c.linkOutages()
 	c.followDrill()
 	return c.Chronicle

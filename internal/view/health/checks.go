@@ -27,6 +27,9 @@ func findUnhealthy(f *facts) (out []problem) {
 		p := problem{object: id, resource: id, hint: "check the service's log on " + node + "; this ends when its checks pass"}
 		switch x.State {
 		case cluster.CheckFailed:
+			if servesInPart(*f.Primitive(id), node) {
+				return
+			}
 			p.text = fmt.Sprintf("%s on %s is unhealthy: %s", id, node, x.Reason)
 			if why := f.notRestarted(id, node); why != "" {
 				p.hint = "it is not restarted: " + why + "; " + p.hint
@@ -38,7 +41,7 @@ func findUnhealthy(f *facts) (out []problem) {
 		}
 		out = append(out, p)
 	})
-	return out
+	return append(out, f.failingSites()...)
 }
 
 // notRestarted says why a failed check leaves an instance running, or returns "".

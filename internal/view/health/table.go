@@ -16,6 +16,8 @@ const (
 	Blocked     = "blocked"
 	CrashLoop   = "crash-loop"
 	Detached    = "detached"
+	Unhealthy   = "unhealthy"
+	Overloaded  = "overloaded"
 	AlertFails  = "alert-fails"
 
 	TiebreakerDegraded = "tiebreaker-degraded"
@@ -166,8 +168,10 @@ var table = []kind{
 		meaning: "A stop failed.", action: "[Stop it by hand](../operate/troubleshooting.md#a-service-is-blocked)."},
 	{code: instanceFails, severity: critical, delay: failover, flags: tabled, find: findFailedInstances,
 		meaning: "An instance has failed or is on a lost node, while another one works, none is required, or the resource is unmanaged. An outage if the only one has failed on a node in maintenance.", action: diagnose},
-	{code: "unhealthy", severity: critical, flags: quietWarning | unready, find: findUnhealthy,
-		meaning: "A [health check](../concepts/checks.md) fails. A warning without an alert while a start waits for the first pass.", action: "Check the service's log on that node."},
+	{code: Unhealthy, severity: critical, flags: quietWarning | unready, find: findUnhealthy,
+		meaning: "A [health check](../concepts/checks.md) fails. While a clone still serves other sites, each failing site is one problem for all nodes. A warning without an alert while a start waits for the first pass.", action: "Check the service's log on that node."},
+	{code: Overloaded, severity: critical, flags: unready, find: findOverload,
+		meaning: "The failure of a [health check](../concepts/checks.md) has followed the traffic to another node, so its cause is load. It moves and restarts nothing.", action: "Add workers, or reduce the load. If the cause is not load, run `ha resource probe`."},
 	{code: "validate-failed", severity: warning, flags: unready, find: findInvalidConfigurations,
 		meaning: "A resource's [`validate` command](../concepts/fitness.md#validate) fails on a node, so it would not start there.", action: "Run that command on the node, and correct the service's configuration."},
 	{code: "files-missed", severity: warning, delay: failover, flags: unready, find: findMissedPushes,

@@ -50,8 +50,8 @@ func (v *View) CheckedOn(p Primitive) []string {
 // Works reports whether an instance is known to serve in its role.
 func Works(i client.Instance) bool { return !Broken(i) && !i.Stopping }
 
-// Broken reports whether an instance has failed, or may have.
-func Broken(i client.Instance) bool { return i.Unknown || i.Failed != "" }
+// Broken reports whether an instance has failed as a whole, or may have.
+func Broken(i client.Instance) bool { return i.Unknown || i.Failed != "" && !i.ServesInPart }
 
 // Resource returns the resource, group or clone called id, or nil.
 func (v *View) Resource(id string) *client.Resource { return Find(v.Resources, id) }
@@ -70,14 +70,14 @@ func Find(resources []client.Resource, id string) *client.Resource {
 }
 
 // RunsOn reports whether all of r is known to work on a node: promoted, unpromoted, or with any
-// other value of role in either.
+// other value of role in either. All its checks must pass.
 func RunsOn(r *client.Resource, node, role string) bool {
 	if len(r.Members) > 0 {
 		return !slices.ContainsFunc(r.Members, func(m client.Resource) bool { return !RunsOn(&m, node, role) })
 	}
 	return slices.ContainsFunc(r.On, func(i client.Instance) bool {
 		promoted := i.Role == "promoted"
-		return i.Node == node && Works(i) && (role != "promoted" || promoted) && (role != "unpromoted" || !promoted)
+		return i.Node == node && Works(i) && !i.ServesInPart && (role != "promoted" || promoted) && (role != "unpromoted" || !promoted)
 	})
 }
 
@@ -158,6 +158,7 @@ func (d *resourceReader) readNode(m *cluster.Member, n *client.Node) {
 		id := cluster.ConfiguredID(h.ID)
 		if f := d.State.Finding(m, id); f.State == cluster.CheckFailed {
 			i.Failed, i.Unhealthy = cmp.Or(i.Failed, client.FailedCheck), f.Reason
+			i.ServesInPart = i.Failed == client.FailedCheck && cluster.ServesInPart(d.State, m, id)
 		}
 		d.on[id] = append(d.on[id], i)
 	}
@@ -233,6 +234,7 @@ func (d *resourceReader) describePrimitive(p Primitive, path []*cluster.Resource
 	// Replicas on nodes in maintenance do not keep the cluster from promoting another instance.
 	serves := slices.ContainsFunc(p.On, func(i client.Instance) bool { return i.Role != "unpromoted" })
 	p.Maintenance = p.Maintenance || serves && !slices.ContainsFunc(p.On, func(i client.Instance) bool { return !d.unmonitored[i.Node] })
+	p.Checks = d.checks(p)
 	mayRun, mayPromote := allowedByTickets(d.State, path)
 	d.stopped = d.stopped || p.Options.Target == settings.RoleStopped || !mayRun
 	p.Stopped = d.stopped
@@ -270,7 +272,7 @@ func (d *resourceReader) stateOf(p *Primitive) string {
 			one = "unknown"
 		case i.Failed == "stop":
 			return "blocked"
-		case i.Failed != "":
+		case Broken(i):
 			one = "failed"
 		case i.Stopping:
 			stopping, demoting = true, demoting || i.Role == "promoted"

@@ -124,7 +124,7 @@ func stopsSome(members []Primitive, unmonitored map[string]bool) bool {
 func (v *View) impaired(x *client.ServiceStatus, members []Primitive) bool {
 	missing := len(x.On)+len(x.Replicas) < v.survey.cloneMax[x.ID]
 	for _, p := range members {
-		if slices.ContainsFunc(p.On, func(i client.Instance) bool { return Broken(i) || i.Degraded || i.Paused }) {
+		if slices.ContainsFunc(p.On, func(i client.Instance) bool { return Broken(i) || i.ServesInPart || i.Degraded || i.Paused }) {
 			return true
 		}
 		for node := range p.FailCounts {

@@ -134,3 +134,39 @@ func TestAStartThatWaitedForABackendIsNoMeasurement(t *testing.T) {
 	took(200, "100000", 5*time.Second)
 	took(300, "200", 200*time.Millisecond)
 }
+
+func TestOneOfTwoSitesIsDown(t *testing.T) {
+	blog := cluster.Check{HTTP: "/", Host: "blog.test"}
+	s := beginSite(t)
+	s.configure(10, services+strings.Replace(site, "  check", "check {\nhttp = \"/\"\nhost = \"blog.test\"\n}\ncheck", 1))
+	fail := func(n int, node string, serves bool) {
+		results := []cluster.CheckResult{{Key: cluster.CheckKey(blog), Name: "blog.test", State: cluster.CheckFailed, Reason: "503"}}
+		s.at(n, cluster.SetCheckReports(s.state, s.state.Member(node), map[string]cluster.CheckReport{"nginx": {Results: results, Serves: serves}})...)
+	}
+	fail(15, "b", true) // no client notices
+	fail(20, "a", true)
+	if text := s.state.Events[len(s.state.Events)-1].Text; text != "blog.test fails on a: 503" {
+		t.Errorf("the event is %q", text)
+	}
+	fail(30, "a", false)
+	fail(30, "b", false)
+	fail(35, "a", true)
+	s.at(40, cluster.SetCheckReports(s.state, s.state.Member("b"), nil)...)
+	s.holds(50, "b", "ip")
+	s.holds(50, "a")
+
+	past := Read(s.state, epoch, second(110), second(110), time.Time{})
+	var got []string
+	for _, a := range append(Availabilities(s.state, epoch, second(110), time.Time{}), past.Sites...) {
+		if a.Service == "front" {
+			got = append(got, fmt.Sprint(a.Site, ":", a.Unplanned.Total))
+		}
+	}
+	if strings.Join(got, " ") != ":5s blog.test:30s" || len(past.SiteOutages) != 2 || past.SiteOutages[0].Why != "blog.test failed: 503" {
+		t.Errorf("%q, %+v", got, past.SiteOutages)
+	}
+	s.configure(60, services+site)
+	if len(s.state.Chronicle.Sites) != 0 {
+		t.Error("the record outlasts its check")
+	}
+}
