@@ -32,6 +32,7 @@ func TestADatabaseInABrowser(t *testing.T) {
 	v.signIn("host3")
 	v.show("now?about=service:db")
 	v.sees("aside", "1 replica confirms each commit.*"+replica+" streaming, confirms lag .*host=10.77.1.100 port=5433")
+	v.sees("tr", "db .* replica on "+replica+" 10.77.1.100 on "+primary)
 	v.screenshot("healthy")
 
 	v.ha(primary, "postgres", "psql", "db", "--", "-c", "create table t as select repeat('x', 1000) from generate_series(1, 100000)")

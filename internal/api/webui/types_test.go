@@ -35,7 +35,7 @@ func TestNewSourceIsTyped(t *testing.T) {
 // TestTypesMatchTheAPI fails if api.ts declares a field that the server does not send.
 func TestTypesMatchTheAPI(t *testing.T) {
 	sent := map[string][]string{}
-	for _, response := range []any{client.Answer{}, client.News{}, client.Readiness{}, client.Verdict{}, client.Former{}} {
+	for _, response := range []any{client.Answer{}, client.News{}, client.Readiness{}, client.Verdict{}, client.Former{}, client.Timeline{}} {
 		collectFields(reflect.TypeOf(response), sent)
 	}
 	text, err := os.ReadFile(source + "/lib/api.ts")

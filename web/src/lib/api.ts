@@ -68,12 +68,35 @@ export interface Resource {
   starting_on?: string[];
   maintenance?: boolean;
   members?: Resource[];
+  checks?: CheckStatus[];
+  address?: string;
   takeover?: string;
   backups?: string[];
   unfit?: string[];
   held_outside?: boolean;
   backends?: Backend[];
   migration?: { summary: string };
+}
+
+export interface CheckStatus {
+  name: string;
+  results?: CheckResult[];
+}
+
+export interface CheckResult {
+  node: string;
+  state: string;
+  reason?: string;
+}
+
+export interface Timeline {
+  sites?: Availability[];
+}
+
+export interface Availability {
+  service: string;
+  site?: string;
+  ratio: number;
 }
 
 export interface Backend {
@@ -101,6 +124,7 @@ export interface ServiceStatus {
   stateless?: boolean;
   unmanaged?: boolean;
   unserved?: string;
+  serves?: string;
   on?: string[];
   replicas?: string[];
   maybe_on?: string[];

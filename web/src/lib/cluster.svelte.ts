@@ -5,12 +5,17 @@ import { healthOf, risksOf } from './health.ts';
 import { live } from './live.svelte.js';
 import { Query } from './query.svelte.js';
 import { found } from './route.svelte.js';
-import { servicesOf, type ServiceView } from './services.ts';
+import { servicesOf, urgency, withAddresses, type ServiceView } from './services.ts';
 import { worstFirst } from './words.js';
 
 export const [useCluster, shareCluster] = createContext<Cluster>();
 
-const urgency = ({ mark }: ServiceView) => ({ bad: 0, unknown: 0, warn: 1 })[mark] ?? 2;
+/** Returns the services that match the search. In a long list those with problems come first. */
+function matching(all: ServiceView[]) {
+  const addresses = (s: ServiceView) => [...s.primitives, ...s.addresses].flatMap((p) => p.address ?? []);
+  const services = all.filter((s) => found(...s.names, ...s.on, ...addresses(s), ...s.checks.map((c) => c.name)));
+  return services.length > 12 ? services.sort((a, b) => urgency(a) - urgency(b)) : services;
+}
 
 export class Cluster {
   services = $derived(servicesOf(live.status));
@@ -22,11 +27,11 @@ export class Cluster {
     this.stateless ? 'all services are stateless' : live.status.fencing_optional ? 'databases use promote_after' : '',
   );
 
-  /** The services that match the search. In a long list those with problems come first. */
-  shown = $derived.by(() => {
-    const services = this.services.filter((s) => found(...s.names, ...s.on));
-    return services.length > 12 ? services.sort((a, b) => urgency(a) - urgency(b)) : services;
-  });
+  shown = $derived(matching(this.services));
+
+  /** The services as their clients see them: each together with its virtual IPs. */
+  joined = $derived(withAddresses(this.services));
+  joinedShown = $derived(matching(this.joined));
 
   links = $derived(
     Array.from({ length: Math.max(0, ...live.status.nodes.map((n) => n.addresses?.length ?? 0)) }, (_, i) => i + 1),

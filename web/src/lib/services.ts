@@ -1,5 +1,5 @@
 // Joins what the status reports about each service. The daemon decides its health; this only arranges it.
-import type { Backend, Database, Failure, Resource, ServiceStatus, Status } from './api.ts';
+import type { Backend, CheckStatus, Database, Failure, Resource, ServiceStatus, Status } from './api.ts';
 import { list } from './format.js';
 import { levelMark } from './words.js';
 
@@ -28,6 +28,12 @@ export interface ServiceView extends Omit<Resource, 'on'> {
   backends: Backend[];
   database?: Database;
   unserved?: string;
+  /** Those of all its primitives. */
+  checks: CheckStatus[];
+  /** Of a virtual IP: the service behind it. */
+  serves?: string;
+  /** The virtual IPs that serve it, once withAddresses has joined them. */
+  addresses: ServiceView[];
 }
 
 /** Returns the word and the mark for a service's state and level. */
@@ -127,6 +133,9 @@ export function servicesOf(status: Status): ServiceView[] {
       movable: kind !== 'clone' && !resource.takeover,
       restarting,
       unserved: service.unserved,
+      checks: primitives.flatMap((p) => p.checks ?? []),
+      serves: service.serves,
+      addresses: [],
       stateless: Boolean(service.stateless),
       unhealthy: primitives
         .flatMap((p) => p.on ?? [])
@@ -134,6 +143,22 @@ export function servicesOf(status: Status): ServiceView[] {
       backends: primitives.flatMap((p) => p.backends ?? []),
       database: status.databases?.find(({ id }) => id === service.id),
     };
+  });
+}
+
+/** Sorts the services that need attention first. */
+export const urgency = ({ mark }: ServiceView) => ({ bad: 0, unknown: 0, warn: 1 })[mark] ?? 2;
+
+/** Makes one entry of each service and its virtual IPs, with the worst health among them. */
+export function withAddresses(services: ServiceView[]): ServiceView[] {
+  const byServed = Map.groupBy(services, ({ serves }) => serves);
+  return (byServed.get(undefined) ?? []).map((service) => {
+    const addresses = byServed.get(service.id) ?? [];
+    const parts = [service, ...addresses];
+    // An address is down while its service is stopped on purpose, and that is no problem.
+    const { health, mark } = service.mark === 'off' ? service : parts.toSorted((a, b) => urgency(a) - urgency(b))[0];
+    const failures = parts.flatMap((part) => part.failures);
+    return { ...service, addresses, health, mark, failures, names: parts.flatMap((part) => part.names) };
   });
 }
 

@@ -22,12 +22,12 @@
         name: 'Services',
         screen: 'map',
         ...tally(
-          cluster.services.map((s) => (s.on.length && s.mark !== 'bad' ? 'serving' : s.health)),
+          cluster.joined.map((s) => (s.on.length && s.mark !== 'bad' ? 'serving' : s.health)),
           'serving',
         ),
       };
     const good = live.status.level ? 'healthy' : 'started'; // a node of 0.4 reports no health
-    const states = cluster.services.map((service) => service.health);
+    const states = cluster.joined.map((service) => service.health);
     return { name: 'Services', screen: 'map', ...tally(states, good) };
   }
 

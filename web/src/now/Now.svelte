@@ -4,6 +4,7 @@
   import { live } from '../lib/live.svelte.js';
   import { href } from '../lib/route.svelte.js';
   import type { ServiceView } from '../lib/services.ts';
+  import Checks from '../parts/Checks.svelte';
   import Events from '../parts/Events.svelte';
   import Some from '../parts/Some.svelte';
   import Facts from './Facts.svelte';
@@ -15,6 +16,7 @@
   import Services from './Services.svelte';
 
   const cluster = useCluster();
+  const checked = $derived(cluster.joinedShown.filter((s) => s.checks.some((check) => check.results)));
   const none = $derived(
     cluster.services.length
       ? 'No service matches the search.'
@@ -29,10 +31,20 @@
     {#if live.status.reboot}<Reboot reboot={live.status.reboot} />{/if}
     <section>
       <h2>Services</h2>
-      <Some items={cluster.shown} first={20} {none}>
+      <Some items={cluster.joinedShown} first={20} {none}>
         {#snippet children(services: ServiceView[])}<Services {services} />{/snippet}
       </Some>
     </section>
+    {#if checked.length}
+      <section>
+        <h2>Health checks</h2>
+        <Some items={checked} first={3}>
+          {#snippet children(services: ServiceView[])}
+            {#each services as service (service.id)}<Checks {service} />{/each}
+          {/snippet}
+        </Some>
+      </section>
+    {/if}
     <section>
       <h2>Nodes</h2>
       <Nodes />

@@ -1,4 +1,4 @@
-<!-- Where each service runs, its health, and its fail counts. -->
+<!-- Where each service runs, its health, its virtual IPs and its fail counts. -->
 <script lang="ts">
   import { list } from '../lib/format.js';
   import { route } from '../lib/route.svelte.js';
@@ -20,39 +20,58 @@
     unfit: 'unfit on',
     unknown: 'may run on',
   };
+  const hasAddresses = $derived(services.some((s) => s.addresses.length || s.primitives.some((p) => p.address)));
   const nodesWith = ({ places }: ServiceView, mark: string) => [...places.keys()].filter((n) => places.get(n) === mark);
 </script>
 
-<table aria-label="Services">
+{#snippet nodes(service: ServiceView)}
+  {@const { kind, on } = service}
+  {#if on.length}
+    {list(on)}{#if kind === 'promotable'}<span class="soft">&nbsp;(primary)</span>{/if}
+  {:else if !service.places.size}<span class="soft">–</span>{/if}
+  {#each Object.entries(otherPlaces) as [place, words]}
+    {@const nodes = list(nodesWith(service, place))}
+    {#if nodes}<span class="line" class:other={on.length}>{words} {nodes}</span>{/if}
+  {/each}
+  {#if service.backends.length}<span class="line other">
+      balances {list(service.backends.map(backendText), 8)}
+    </span>{/if}
+{/snippet}
+
+<table class:hasAddresses aria-label="Services">
   <thead>
     <tr>
       <th scope="col">Service</th>
       <th scope="col">Health</th>
       <th scope="col">Runs on</th>
+      {#if hasAddresses}<th scope="col" class="addresses">Virtual IP</th>{/if}
       <th scope="col">Fail counts</th>
     </tr>
   </thead>
   <tbody>
     {#each services as service (service.id)}
-      {@const { id, kind, mark, health, on, remarks, failures } = service}
+      {@const { id, mark, health, remarks, failures } = service}
       <tr class:picked={route.params.about === `service:${id}`}>
         <th scope="row"><Name kind="service" name={id} /><small class="clip">{service.madeOf}</small></th>
         <td>
           <Mark is={mark} />
           <b class={mark}>{health}</b><small>{remarks.join(', ')}</small>
         </td>
-        <td>
-          {#if on.length}
-            {list(on)}{#if kind === 'promotable'}<span class="soft">&nbsp;(primary)</span>{/if}
-          {:else if !service.places.size}<span class="soft">–</span>{/if}
-          {#each Object.entries(otherPlaces) as [place, words]}
-            {@const nodes = list(nodesWith(service, place))}
-            {#if nodes}<span class="line" class:other={on.length}>{words} {nodes}</span>{/if}
-          {/each}
-          {#if service.backends.length}<span class="line other">
-              balances {list(service.backends.map(backendText), 8)}
-            </span>{/if}
-        </td>
+        <td> {@render nodes(service)}</td>
+        {#if hasAddresses}
+          <td class="addresses">
+            {#each service.primitives as { address }}{#if address}<b class="line">{address}</b>{/if}{/each}
+            {#each service.addresses as ip (ip.id)}
+              <div>
+                <Name kind="service" name={ip.id} label={ip.address} />
+                {#if ip.mark !== 'ok'}<b class={ip.mark}>{ip.health}</b>{/if}
+                {#if ip.on.length}on{/if}
+                {@render nodes(ip)}
+                <small>{ip.remarks.join(', ')}</small>
+              </div>
+            {/each}
+          </td>
+        {/if}
         <td class="failures" class:none={!failures.length}>
           {#each failures.slice(0, MOST_FAILURES) as { resource, node, operation, count, bars }}
             <span class="line">
@@ -79,6 +98,12 @@
   thead th:last-child {
     width: 32%;
   }
+  .hasAddresses thead th:last-child {
+    width: 18%;
+  }
+  th.addresses {
+    width: 26%;
+  }
   .line {
     display: block;
   }
@@ -90,7 +115,7 @@
   .picked {
     background: var(--picked);
   }
-  /* The fail counts move to a line of their own. */
+  /* The addresses and fail counts move to lines of their own. */
   @container (width < 600px) {
     tr {
       display: grid;
@@ -105,6 +130,7 @@
       padding: 0;
       border: 0;
     }
+    .addresses,
     .failures {
       grid-column: 1 / -1;
     }
@@ -112,6 +138,7 @@
       content: 'Fail count ';
     }
     thead th:last-child,
+    th.addresses,
     .none {
       display: none;
     }

@@ -1,6 +1,7 @@
 <script>
   import { count, moment, percent, span } from '../lib/format.js';
   import { Query } from '../lib/query.svelte.js';
+  import SiteAvailability from './SiteAvailability.svelte';
 
   let { service } = $props();
   const all = new Query(() => '/v1/availability', { pause: 2000, every: 5000 });
@@ -14,6 +15,7 @@
     <h2>Since {moment(record.from)}</h2>
     <ul class="rows">
       <li><span class="grow">Available</span><b>{record.unobserved ? 'at least ' : ''}{percent(record.ratio)}</b></li>
+      {#if service.checks.length}<SiteAvailability service={service.id} />{/if}
       <li><span class="grow">Unplanned downtime</span>{sum(record.unplanned)}</li>
       <li><span class="grow">Planned downtime</span>{sum(record.planned)}</li>
       {#if record.unobserved}<li>

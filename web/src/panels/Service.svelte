@@ -5,6 +5,7 @@
   import Events from '../parts/Events.svelte';
   import Forecast from '../parts/Forecast.svelte';
   import Mark from '../parts/Mark.svelte';
+  import Name from '../parts/Name.svelte';
   import Some from '../parts/Some.svelte';
   import Availability from './Availability.svelte';
   import Failures from './Failures.svelte';
@@ -24,6 +25,10 @@
 </script>
 
 <p><Mark is={service.mark} /> {service.text}<small>{service.kind}: {service.madeOf}</small></p>
+{#if service.serves}<p>{service.address ?? 'It'} serves <Name kind="service" name={service.serves} /></p>{/if}
+{#each cluster.services.filter((s) => s.serves === service.id) as ip (ip.id)}
+  <p><Mark is={ip.mark} /> <Name kind="service" name={ip.id} label={ip.address} /> {ip.text}</p>
+{/each}
 {#if service.unserved}<p class="bad">Its clients are not served: {service.unserved}.</p>{/if}
 <ServiceOrders {service} />
 <Traffic {service} />

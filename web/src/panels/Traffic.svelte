@@ -1,13 +1,20 @@
-<!-- The health checks that fail, and the backends of a balancer. -->
+<!-- The health checks, and the backends of a balancer. -->
 <script lang="ts">
   import type { ServiceView } from '../lib/services.ts';
+  import Checks from '../parts/Checks.svelte';
   import Mark from '../parts/Mark.svelte';
 
   let { service }: { service: ServiceView } = $props();
   const marks: Record<string, string> = { serving: 'ok', draining: 'busy' };
 </script>
 
-{#if service.unhealthy.length}
+{#if service.checks.some((check) => check.results)}
+  <section>
+    <h2>Health checks</h2>
+    <Checks {service} mostNodes={3} />
+  </section>
+{:else if service.unhealthy.length}
+  <!-- A node of 0.6 reports only one reason. -->
   <section>
     <h2>Failing health checks</h2>
     <ul class="rows">

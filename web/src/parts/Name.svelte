@@ -2,11 +2,13 @@
 <script>
   import { href, route } from '../lib/route.svelte.js';
 
-  let { kind, name } = $props();
+  let { kind, name, label = undefined } = $props();
   const about = $derived(`${kind}:${name}`);
 </script>
 
-<a href={href({ about })} aria-current={route.params.about === about}>{kind === 'network' ? `link ${name}` : name}</a>
+<a href={href({ about })} aria-current={route.params.about === about}>
+  {kind === 'network' ? `link ${name}` : (label ?? name)}
+</a>
 
 <style>
   a {
