@@ -46,11 +46,15 @@ func findUnhealthy(f *facts) (out []problem) {
 
 // notRestarted says why a failed check leaves an instance running, or returns "".
 func (f *facts) notRestarted(id, node string) string {
-	if !slices.ContainsFunc(f.State.Config.ChecksOf(f.State.Config.FindResource(id)), func(c cluster.Check) bool { return c.OnFail == "" }) {
+	checks := f.State.Config.ChecksOf(f.State.Config.FindResource(id))
+	i := slices.IndexFunc(checks, func(c cluster.Check) bool {
+		return c.OnFail == "" && cluster.CheckFinding(f.State, f.State.Member(node), id, cluster.CheckKey(c)).Withdrawn()
+	})
+	if i < 0 {
 		return ""
 	}
 	return fitness.DecideRecovery(fitness.Situation{
-		Failure: fitness.Failure{Resource: id}, State: f.State, Now: f.Time, Node: node, Quorate: f.Quorate, Unwritable: f.Local.Unwritable, Holders: f.Holders,
+		Failure: fitness.Failure{Resource: id, Check: cluster.CheckKey(checks[i])}, State: f.State, Now: f.Time, Node: node, Quorate: f.Quorate, Unwritable: f.Local.Unwritable, Holders: f.Holders,
 		Invalid: f.State.Member(node).Validation(id).State == cluster.ValidationFailed,
 	}).Leave
 }
