@@ -17,6 +17,8 @@ type UnitQuestion struct {
 	OwnAddress bool `json:"own_address,omitempty"`
 	// Configured: Address is a virtual IP of the cluster already, so it need not be free.
 	Configured bool `json:"configured,omitempty"`
+	// NoSites omits the survey of its sites.
+	NoSites bool `json:"no_sites,omitempty"`
 	// Commands are health checks to try once, if the unit is active.
 	Commands []string `json:"commands,omitempty"`
 	// FindData asks for DataSigns, and for what each directory in Data lies on.
@@ -54,6 +56,7 @@ type UnitFacts struct {
 	NonlocalBind   bool   `json:"nonlocal_bind,omitempty"`   // programs may bind it while another node has it
 
 	ListensUDP     []netip.AddrPort  `json:"listens_udp,omitempty"`
+	HostPorts      []uint16          `json:"host_ports,omitempty"`      // on which any program of the host listens by TCP
 	StartTimeout   time.Duration     `json:"start_timeout,omitempty"`   // that the cluster uses by default
 	FailedCommands map[string]string `json:"failed_commands,omitempty"` // those of the question, each with the reason
 
