@@ -29,6 +29,9 @@ func (s *server) drill(w http.ResponseWriter, r *http.Request) {
 	if err == nil && !q.DryRun {
 		err = s.beginDrill(context.WithoutCancel(r.Context()), before, &plan.Drill) // a client that goes must not leave half of it
 	}
+	if err == nil && q.DryRun {
+		plan.LeftOut = s.Forecaster().LeftOut(r.Context(), &plan.Drill)
+	}
 	answerUnless(w, plan, err)
 }
 

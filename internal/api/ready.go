@@ -19,10 +19,15 @@ func (s *server) readiness(w http.ResponseWriter, r *http.Request) {
 		answer(w, http.StatusOK, withVerdict(s.Forecaster().Current(r.Context(), pairs), s.Warnings()))
 		return
 	}
+	surveys := s.Forecaster().SurveySites(r.Context(), func(string) bool { return true })
 	result, err := s.Forecaster().Fresh(r.Context(), depthOf(r), pairs)
 	if err != nil {
 		refuse(w, refusalOf("this node", err))
 		return
+	}
+	for i := range result.Services {
+		service := &result.Services[i]
+		service.UncheckedSites, service.SitesUnknown = surveys[service.ID].Unchecked, surveys[service.ID].Unknown
 	}
 	answer(w, http.StatusOK, withVerdict(result, s.Warnings()))
 }
@@ -31,6 +36,9 @@ func (s *server) readiness(w http.ResponseWriter, r *http.Request) {
 func withVerdict(r *forecast.Result, host []client.Warning) *client.Readiness {
 	judged := health.Of(r.View, host)
 	verdict := judged.Verdict(&health.Forecast{Report: &r.Report, Applies: r.Foreseen})
+	if !health.IsProblem(verdict.Trouble) {
+		verdict.Text += readiness.Reservation(r.Services)
+	}
 	return &client.Readiness{Report: judged.Readiness(r.Report), Stale: r.Stale, Verdict: verdict}
 }
 

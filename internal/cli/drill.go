@@ -77,6 +77,7 @@ The exit code is 1 if the drill is refused or fails.`,
 				return err
 			}
 		}
+		leftOut := plan.LeftOut
 		if plan, err = connect().Drill(ctx, client.DrillRequest{Service: service, Fence: *fence, Watch: *watch, Consent: plan.Consent}); err != nil {
 			return err
 		}
@@ -91,6 +92,10 @@ The exit code is 1 if the drill is refused or fails.`,
 			return fmt.Errorf("the drill failed: %s\nrun 'ha ready' for the next steps", d.Error)
 		}
 		fmt.Fprintf(text.out, "%s %s took %s over. It was down for %s; %s was expected.\n", text.good("Passed:"), d.To, d.Service, readiness.Length(d.Outage), readiness.Length(d.Expected))
+		if leftOut != nil {
+			fmt.Fprintln(text.out, "Not tested, for lack of a check:")
+			text.items(leftOut)
+		}
 		if d.Observed {
 			fmt.Fprintf(text.out, "Measured from %s; %s answered before and after.\n", d.Observer, readiness.List(d.Addresses))
 			if d.Observer == d.To {

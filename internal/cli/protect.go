@@ -1,20 +1,23 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
+	"os/exec"
+	"path"
 	"slices"
 	"strings"
 	"time"
+	"unicode"
 
 	"github.com/spf13/cobra"
 
 	"linuxha/client"
 	"linuxha/internal/cli/protect"
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/report"
 	"linuxha/internal/config"
 )
 
@@ -29,65 +32,130 @@ const leastVerifyTime = 3 * time.Second
 
 func newProtect() *cobra.Command {
 	cmd := &cobra.Command{
-		Use:   "protect UNIT --address IP",
-		Short: "Make a running systemd unit highly available on a virtual IP",
-		Long: "Take over a running systemd unit without restarting it, and give it a virtual IP and health checks. The command prints the\n" +
-			"configuration that it adds, asks, applies it, and disables the unit at boot. Every node must be online and have the unit.\n\n" +
-			"A stateless unit runs on all nodes; nginx, apache2, httpd, haproxy and caddy count as stateless. Any other unit runs on one node\n" +
-			"at a time, and its data is not copied.\n\n" +
+		Use:   "protect UNIT... --address IP",
+		Short: "Make a running systemd service highly available on a virtual IP",
+		Long: "Take over running systemd units without restarting them, and give them a virtual IP and health checks. The command prints the\n" +
+			"configuration that it adds, asks, applies it, and disables the units at boot. Every node must be online and have the units.\n" +
+			"Several units form one group, and start in the order given. Their active sockets are included.\n\n" +
+			"A stateless service runs on all nodes; nginx, apache2, httpd, haproxy and caddy count as stateless. Any other runs on one node\n" +
+			"at a time. If it shows signs of data, it needs --data or --no-data. A --data directory must be on a mounted shared disk, a\n" +
+			"network file system, or a file system that the cluster mounts. Nothing is formatted or copied.\n\n" +
 			"For nginx, Apache and HAProxy it checks the front page and the certificate of each port and virtual host, at most 10 in all,\n" +
-			"and refuses nodes that answer differently. --check selects other pages; each node requests them from itself.\n\n" +
+			"and refuses nodes that answer differently. --check selects other pages, or adds a command that tests the first unit.\n\n" +
+			"Repeat the command to update the checks after the sites have changed, or to add a unit, directory or address. It shows and\n" +
+			"applies only the difference, and keeps your own settings.\n\n" +
 			"If the cluster can fence every node, the address has only one holder at any time (--takeover fence). Otherwise the nodes can\n" +
 			"elect the holder by VRRP, for a stateless unit. That needs its own confirmation or --takeover vrrp; --yes does not imply it.\n\n" +
 			"A cloud network does not notice that an address has moved. There, add --claim with a command that tells the provider, and omit\n" +
 			"--address if the hosts need none. Or use the provider's load balancer, with --health-port in place of --address.\n\n" +
 			"The exit code is 3 if the configuration was applied, but the address does not have exactly one holder and a fit backup, or\n" +
 			"does not answer the other nodes although the hosts' own addresses do, or the unit could not be disabled. If you interrupt the\n" +
-			"command after it has applied the configuration, run 'systemctl disable UNIT' on each node. 'ha unprotect' undoes it.",
+			"command after it has applied the configuration, run it again. 'ha unprotect' undoes it.",
 		Example: "  ha protect nginx --address 10.0.1.100\n  ha protect apache2 --address 10.0.1.100 --check https://www.example.org/healthz\n" +
+			"  ha protect myapp worker cleanup.timer --address 10.0.1.101 --data /var/lib/myapp --check 'myapp ping'\n" +
 			"  ha protect myapp --address 10.0.1.101 --stateless --takeover vrrp --yes\n" +
 			"  ha protect nginx --address 203.0.113.10 --claim /usr/local/sbin/claim-address\n  ha protect nginx --health-port 62500",
-		Args: cobra.ExactArgs(1),
+		Args: cobra.MinimumNArgs(1),
 	}
 	o := addProposal(cmd)
-	address := cmd.Flags().String("address", "", "an unused address for the virtual IP")
-	claim := cmd.Flags().String("claim", "", "a `COMMAND` that makes the network deliver the address to the node that runs it")
-	verify := cmd.Flags().String("verify", "", "a `COMMAND` that exits with 0 if the address is delivered to its node, and with 10 if elsewhere")
-	healthPort := cmd.Flags().Uint16("health-port", 0, "answer a load balancer's HTTP checks on this unused `PORT`, and add no virtual IP")
-	stateless := cmd.Flags().Bool("stateless", false, "the unit keeps no data, and may run on all nodes; --stateless=false for the opposite")
-	takeover := cmd.Flags().String("takeover", "", "fence or vrrp")
-	checks := cmd.Flags().StringArray("check", nil, "check this `URL` in place of the front pages; can be repeated")
-	cmd.Flags().MarkHidden("allow-removal")
-	cmd.Flags().MarkHidden("confirm-within")
-	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		r := protect.Request{Unit: args[0], Address: *address, Claim: *claim, Verify: *verify, HealthPort: *healthPort,
-			Takeover: protect.Takeover(*takeover), Now: time.Now()}
-		if r.Stateless = *stateless; !cmd.Flags().Changed("stateless") {
-			r.Stateless = protect.KnownStateless(r.Unit)
+	var r protect.Request
+	f := cmd.Flags()
+	addresses := f.StringArray("address", nil, "an unused `IP` address for the virtual IP, or that of a service to join")
+	f.StringVar(&r.Claim, "claim", "", "a `COMMAND` that makes the network deliver the address to the node that runs it")
+	f.StringVar(&r.Verify, "verify", "", "a `COMMAND` that exits with 0 if the address is delivered to its node, and with 10 if elsewhere")
+	f.Uint16Var(&r.HealthPort, "health-port", 0, "answer a load balancer's HTTP checks on this unused `PORT`, and add no virtual IP")
+	f.BoolVar(&r.Stateless, "stateless", false, "the service keeps no data, and may run on all nodes; --stateless=false for the opposite")
+	f.StringVar((*string)(&r.Takeover), "takeover", "", "fence or vrrp")
+	checks := f.StringArray("check", nil, "check this `URL` in place of the front pages, or run this command as a check; can be repeated")
+	data := f.StringArray("data", nil, "a `DIRECTORY` with the service's data, on storage that all nodes can use; can be repeated")
+	f.BoolVar(&r.NoData, "no-data", false, "a failover may leave the service's files behind")
+	f.MarkHidden("allow-removal")
+	f.MarkHidden("confirm-within")
+	cmd.RunE = func(cmd *cobra.Command, units []string) error {
+		r.Unit, r.StatelessGiven, r.Now = protect.ShortName(units[0]), f.Changed("stateless"), time.Now()
+		if len(*addresses) > 0 {
+			r.Address = (*addresses)[0]
 		}
-		if _, err := config.ParseAgent("systemd:" + r.Unit); err != nil {
-			return usage("%q is not the name of a systemd unit", r.Unit)
-		}
-		if err := checkFront(cmd, r); err != nil {
-			return err
-		}
-		if !slices.Contains([]protect.Takeover{"", protect.Fence, protect.VRRP}, r.Takeover) {
+		switch {
+		case len(*addresses) > 1:
+			return usage("--address can be used once; repeat the command for each further address")
+		case !slices.Contains([]protect.Takeover{"", protect.Fence, protect.VRRP}, r.Takeover):
 			return usage("--takeover is fence or vrrp, not %q", r.Takeover)
-		}
-		for _, text := range *checks {
-			if _, err := (cluster.Check{HTTP: text}).Validate(); err != nil {
-				return usage("--check needs a URL without a password, such as https://www.example.org/healthz, or a path on port 80")
-			}
-			if r.Checks = append(r.Checks, text); len(r.Checks) > protect.MostChecks {
-				return usage("--check can be used at most %d times", protect.MostChecks)
-			}
-		}
-		if *o.within > 0 {
+		case *o.within > 0:
 			return usage("--confirm-within cannot be used here: a rollback would stop the unit")
 		}
-		return o.protect(r)
+		if err := cmp.Or(checkUnitNames(units), checkFront(cmd, r), readChecks(&r, *checks), readData(&r, *data)); err != nil {
+			return err
+		}
+		return o.protect(r, units)
 	}
 	return cmd
+}
+
+func checkUnitNames(units []string) error {
+	if len(units) > protect.MostUnits {
+		return usage("name at most %d units", protect.MostUnits)
+	}
+	for _, unit := range units {
+		if _, err := config.ParseAgent("systemd:" + unit); err != nil {
+			return usage("%q is not the name of a systemd unit", unit)
+		}
+	}
+	return nil
+}
+
+// readChecks sorts the values of --check into URLs and commands.
+func readChecks(r *protect.Request, values []string) error {
+	if len(values) > protect.MostChecks {
+		return usage("--check can be used at most %d times", protect.MostChecks)
+	}
+	for _, text := range values {
+		if isCommand(text) {
+			if _, err := (cluster.Check{Command: text}).Validate(); err != nil {
+				return usage("--check %q: %v", text, err)
+			}
+			r.Commands = append(r.Commands, text)
+			continue
+		}
+		if _, err := (cluster.Check{HTTP: text}).Validate(); err != nil {
+			return usage("--check needs a URL without a password, such as https://www.example.org/healthz, a path on port 80, or a command")
+		}
+		if !slices.Contains(r.Checks, text) {
+			r.Checks = append(r.Checks, text)
+		}
+	}
+	return nil
+}
+
+// isCommand tells a command from a URL. A path alone is a page, unless this host has such a program.
+func isCommand(check string) bool {
+	words := strings.Fields(check)
+	switch {
+	case len(words) == 0 || strings.Contains(words[0], "://"):
+		return false
+	case len(words) == 1 && path.IsAbs(check):
+		_, err := exec.LookPath(check)
+		return err == nil
+	}
+	return true
+}
+
+func readData(r *protect.Request, dirs []string) error {
+	switch {
+	case len(dirs) > 0 && (r.NoData || r.Stateless):
+		return usage("--data cannot be combined with --no-data or --stateless")
+	case len(dirs) > protect.MostData:
+		return usage("--data can be used at most %d times", protect.MostData)
+	}
+	for _, dir := range dirs {
+		if !path.IsAbs(dir) || strings.ContainsFunc(dir, func(c rune) bool { return unicode.IsSpace(c) || unicode.IsControl(c) }) {
+			return usage("--data needs the absolute path of a directory, without spaces, not %q", dir)
+		}
+		if dir = path.Clean(dir); !slices.Contains(r.Data, dir) {
+			r.Data = append(r.Data, dir)
+		}
+	}
+	return nil
 }
 
 // checkFront checks the flags that specify how clients find the service.
@@ -100,29 +168,52 @@ func checkFront(cmd *cobra.Command, r protect.Request) error {
 		return usage("with --health-port a load balancer moves the traffic; omit --address, --claim and --takeover vrrp")
 	case (given("claim") || given("verify")) && strings.TrimSpace(r.Claim) == "":
 		return usage("--claim needs a command, and --verify needs --claim")
-	case err != nil && (given("address") || r.Claim == "" && r.HealthPort == 0):
+	case err != nil && given("address"):
 		return usage("--address needs an unused address such as 10.0.1.100, not %q; for a cloud, see --claim and --health-port", r.Address)
 	}
 	return nil
 }
 
-func (o *proposal) protect(r protect.Request) error {
+func (o *proposal) protect(r protect.Request, names []string) error {
 	ctx := o.cmd.Context()
+	unchanged := func(err error) error { return fmt.Errorf("nothing was changed: %w", err) }
 	running, err := wholeConfig(ctx)
 	if err != nil {
 		return err
 	}
-	hosts, err := inspectUnit(o.cmd, r)
+	edited, err := config.Read(runningSource(running))
 	if err != nil {
 		return err
 	}
-	p, err := protect.Propose(r, hosts, &running.Config)
+	units, err := findUnits(o.cmd, names, edited.Config)
 	if err != nil {
-		return fmt.Errorf("nothing was changed: %w", err)
+		return unchanged(err)
 	}
-	p.AddFiles(hosts, &running.Config, o.compareDirectory)
+	if r, err = r.Complete(units, edited.Config); err != nil {
+		return unchanged(err)
+	}
+	if r.Service == "" && !r.HasFront() {
+		return usage("--address needs an unused address such as 10.0.1.100; for a cloud, see --claim and --health-port")
+	}
+	if err := surveyUnits(ctx, r, units); err != nil {
+		return unchanged(err)
+	}
+	p, err := protect.Propose(r, units, edited.Config)
+	if err != nil {
+		return unchanged(err)
+	}
+	if !p.Repeats { // a block that is missing later was removed on purpose
+		p.AddFiles(units[0].Hosts, &running.Config, o.compareDirectory)
+	}
+	if err := o.applyProtection(r, p, edited.Config, running); err != nil || *o.dryRun {
+		return err
+	}
+	return o.finishProtection(r, p, units)
+}
+
+func (o *proposal) applyProtection(r protect.Request, p *protect.Proposal, edited *cluster.Config, running *client.ConfigView) error {
 	const name = "the new configuration"
-	doc, err := config.Read(runningSource(running), config.Source{Name: name, Text: []byte(p.Text)})
+	doc, err := config.Read(config.Source{Name: "the running configuration", Text: config.Format(edited)}, config.Source{Name: name, Text: []byte(p.Text)})
 	if err != nil {
 		return unusable(name, err)
 	}
@@ -135,18 +226,34 @@ func (o *proposal) protect(r protect.Request) error {
 	}
 	o.show = func(plan *filePlan) {
 		out := o.cmd.OutOrStdout()
-		fmt.Fprintf(out, "%s\n%s\n", p.Text, strings.Join(p.Summary, "\n"))
-		printSideEffects(out, plan, p.Resources)
+		switch {
+		case len(plan.Config) == 0:
+			fmt.Fprintf(out, "The configuration of %s is up to date.\n", r.Unit)
+		case p.Edits:
+			printChanges(out, styleOf(out), plan.Config, true)
+			fmt.Fprintln(out)
+		default:
+			fmt.Fprintln(out, p.Text)
+		}
+		for _, line := range p.Summary {
+			fmt.Fprintln(out, line)
+		}
+		printSideEffects(out, plan, slices.Concat(p.Resources, p.Members))
 		printWarnings(o.cmd.ErrOrStderr(), plan.Warnings)
 	}
 	o.review = func(plan *filePlan) { plan.Warnings = protectWarnings(plan.Warnings, p) }
-	if err := o.apply(name, doc, running); err != nil || *o.dryRun {
-		return err
+	return o.apply(name, doc, running)
+}
+
+// finishProtection disables the units only when the cluster has them. In this order, a node that
+// reboots after an interruption starts them in one way or the other.
+func (o *proposal) finishProtection(r protect.Request, p *protect.Proposal, units []protect.Unit) (err error) {
+	outcome := o.awaitProtection(r, p, units)
+	if outcome.Problem != "" {
+		err = p.Failure(r, outcome)
 	}
-	// In this order, a node that reboots after an interruption starts the unit in one way or the other.
-	outcome := o.awaitProtection(p)
-	if err = disableUnit(ctx, r.Unit, p.Disable); outcome.Problem != "" {
-		err = errors.Join(fmt.Errorf("%s is not protected: %s\n  see 'ha status' and 'ha ready'; 'ha unprotect %[1]s' undoes the change", r.Unit, outcome.Problem), err)
+	for _, u := range units {
+		err = errors.Join(err, disableUnit(o.cmd.Context(), u.Name, u.EnabledOn()))
 	}
 	if err != nil {
 		return &ExitError{Code: ExitTrouble, Err: fmt.Errorf("the configuration was applied, but %w", err)}
@@ -187,74 +294,8 @@ func protectWarnings(ofPlan []*config.Error, p *protect.Proposal) (warnings []*c
 	return warnings
 }
 
-func askUnit(ctx context.Context, node string, q client.UnitQuestion) (*client.UnitFacts, error) {
-	v, err := connect().AskHost(ctx, node, client.HostQuestion{Unit: &q})
-	if err != nil {
-		return nil, err
-	}
-	if v.Unit == nil {
-		return nil, fmt.Errorf("%s runs an older version of ha; upgrade it first", node)
-	}
-	return v.Unit, nil
-}
-
-// inspectUnit asks each node that can run resources about the unit and the address.
-func inspectUnit(cmd *cobra.Command, r protect.Request) (hosts []protect.Host, err error) {
-	ctx := cmd.Context()
-	status, err := awaitAllOnline(cmd)
-	if err != nil {
-		return nil, fmt.Errorf("nothing was changed: %w", err)
-	}
-	forecast, err := connect().Readiness(ctx, false)
-	if err != nil {
-		return nil, err
-	}
-	for _, n := range status.Nodes {
-		switch {
-		case n.Witness:
-			continue
-		case n.Standby || n.Maintenance:
-			return nil, fmt.Errorf("nothing was changed: %s is in standby or maintenance; end that first", n.Name)
-		}
-		facts, err := askUnit(ctx, n.Name, client.UnitQuestion{Name: r.Unit, Address: r.Address, Claimed: r.Claim != "", OwnAddress: r.Address == "",
-			Web: protect.KnownStateless(r.Unit), URLs: r.Checks})
-		if err != nil {
-			return nil, fmt.Errorf("nothing was changed: %w", err)
-		}
-		fenced := slices.ContainsFunc(forecast.Fencing, func(f report.FencePath) bool { return f.Node == n.Name && f.Works })
-		hosts = append(hosts, protect.Host{Name: n.Name, CanFence: fenced, UnitFacts: *facts})
-	}
-	return hosts, nil
-}
-
-// awaitAllOnline gives a node that has just joined some time. An older node would misread the questions about a unit.
-func awaitAllOnline(cmd *cobra.Command) (status *client.Status, err error) {
-	_, err = waitFor(cmd, 15*time.Second, func(ctx context.Context) (waits []string, err error) {
-		if status, err = connect().Status(ctx); err != nil {
-			return nil, err
-		}
-		for _, n := range status.Nodes {
-			if n.State != "online" && !n.Witness {
-				waits = append(waits, n.Name+" to be online")
-			}
-		}
-		if waits == nil && !status.Quorate {
-			waits = []string{"quorum"}
-		}
-		state, err := connect().State(ctx)
-		if err == nil && waits == nil && state.FormatInUse() < cluster.FormatCheckVerify {
-			waits = []string{"all nodes to be upgraded to this version of ha"}
-		}
-		return waits, err
-	})
-	if err != nil {
-		return nil, fmt.Errorf("%w; see 'ha status'", err)
-	}
-	return status, nil
-}
-
 // awaitProtection waits until the outcome is good and complete, or has had its time.
-func (o *proposal) awaitProtection(p *protect.Proposal) (outcome protect.Outcome) {
+func (o *proposal) awaitProtection(r protect.Request, p *protect.Proposal, units []protect.Unit) (outcome protect.Outcome) {
 	until := func(done func(context.Context) bool, what string) outstanding {
 		return func(ctx context.Context) ([]string, error) {
 			state, err := connect().State(ctx)
@@ -275,10 +316,32 @@ func (o *proposal) awaitProtection(p *protect.Proposal) (outcome protect.Outcome
 		return err == nil && len(waits) == 0 && !outcome.Claiming || outcome.Failed
 	}, p.Service+" to start"))
 	started := time.Now()
-	waitFor(o.cmd, verifyTime, until(func(context.Context) bool {
-		return outcome.Problem == "" && !outcome.Pending && time.Since(started) > leastVerifyTime
+	waitFor(o.cmd, verifyTime, until(func(ctx context.Context) bool {
+		if time.Since(started) < leastVerifyTime {
+			return false
+		}
+		judgeListeners(ctx, r, units, &outcome)
+		return outcome.Problem == "" && !outcome.Pending
 	}, "the checks on all nodes"))
 	return outcome
+}
+
+// judgeListeners asks the holder where the units listen, now that it has the address.
+func judgeListeners(ctx context.Context, r protect.Request, units []protect.Unit, outcome *protect.Outcome) {
+	if r.Address == "" || outcome.Holder == "" {
+		return
+	}
+	var now []protect.Unit
+	for _, u := range units {
+		hosts, err := askHosts(ctx, []protect.Host{{Name: outcome.Holder}}, client.UnitQuestion{Name: u.Name})
+		if err != nil {
+			outcome.Pending = true
+			outcome.Warnings = append(outcome.Warnings, fmt.Sprintf("the ports of %s are not verified: %v", u.Name, err))
+			return
+		}
+		now = append(now, protect.Unit{Name: u.Name, Hosts: hosts})
+	}
+	r.JudgeListeners(now, outcome)
 }
 
 func disableUnit(ctx context.Context, unit string, nodes []string) (failures error) {

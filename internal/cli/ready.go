@@ -11,6 +11,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster/report"
 	"linuxha/internal/view/health"
+	"linuxha/internal/view/readiness"
 )
 
 func newReady() *cobra.Command {
@@ -23,6 +24,9 @@ would affect it.
 
 Times come from the configuration and from the last measured fencing, stop and start. A time with
 "~" is partly estimated; 'ha drill' measures it.
+
+The sites of a web server are listed and requested as by 'ha protect'. Those without a check are
+named, and do not change the exit code.
 
 The exit code is 3 if a service is down, unmanaged or in a crash loop, has a stray instance, runs on
 a node whose fencing must be tested again, or would stay down after one failure.`,
@@ -114,11 +118,15 @@ func serviceNamed(ctx context.Context, args []string) (string, error) {
 
 // narrow leaves in r what concerns one service, and asks for the deaths of its processes if they were skipped.
 func narrow(ctx context.Context, r *client.Readiness, service string) error {
+	all := slices.Clone(r.Services)
 	r.Services = slices.DeleteFunc(r.Services, func(s report.Service) bool { return s.ID != service })
 	if len(r.Services) == 0 {
 		return usage("the cluster does not run %s as a service", service)
 	}
 	own := &r.Services[0]
+	if err := addServedSites(ctx, own, all); err != nil {
+		return err
+	}
 	for _, member := range own.Members {
 		death := report.Fault(report.ProcessFault + ":" + member)
 		if r.Skipped == 0 || slices.ContainsFunc(r.Singles, func(s report.Scenario) bool { return s.Faults[0] == death }) {
@@ -135,6 +143,24 @@ func narrow(ctx context.Context, r *client.Readiness, service string) error {
 			(*list)[i] = s.Only(service)
 		}
 		*list = slices.DeleteFunc(*list, func(s report.Scenario) bool { return s.Effects == nil })
+	}
+	return nil
+}
+
+// addServedSites gives a virtual IP the unchecked sites of the service behind it.
+func addServedSites(ctx context.Context, own *report.Service, all []report.Service) error {
+	if readiness.Reservation(all) == "" {
+		return nil
+	}
+	state, err := connect().State(ctx)
+	if err != nil || state.Config.FindResource(own.ID) == nil {
+		return err
+	}
+	served, _ := state.Behind(own.ID)
+	for _, s := range all {
+		if served != nil && s.ID == served.ID {
+			own.UncheckedSites, own.SitesUnknown = s.UncheckedSites, s.SitesUnknown
+		}
 	}
 	return nil
 }

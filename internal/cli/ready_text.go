@@ -239,9 +239,16 @@ func (p readyText) notes(r *client.Readiness) {
 	var unchecked []string
 	for _, s := range r.Services {
 		unchecked = append(unchecked, s.Unchecked...)
+		if s.UncheckedSites != nil {
+			fmt.Fprintf(p.out, "\nNo check of %s requests these sites, so their failover is not verified. Repeat 'ha protect UNIT' to add checks.\n", s.ID)
+			p.items(s.UncheckedSites)
+		}
+		if s.SitesUnknown != "" {
+			fmt.Fprintf(p.out, "\nIt is unknown whether all sites of %s are checked: %s.\n", s.ID, s.SitesUnknown)
+		}
 	}
 	if unchecked != nil {
-		fmt.Fprintf(p.out, "\nA hang of %s would not be noticed: add a check block.\n", someNodes(unchecked))
+		fmt.Fprintf(p.out, "\nA hang of %s would not be noticed: add a check block (a TCP check is not enough).\n", someNodes(unchecked))
 	}
 	if slices.ContainsFunc(r.Singles, func(s report.Scenario) bool { return s.Then == readiness.NeedsCarrier }) {
 		fmt.Fprintln(p.out, "\n"+p.faint(strings.Replace(readiness.NeedsCarrier, ". ", ".\n", 1)))
@@ -255,6 +262,16 @@ func (p readyText) notes(r *client.Readiness) {
 	}
 	if n := r.Skipped + r.SkippedPairs; n > 0 {
 		fmt.Fprintln(p.out, p.faint(fmt.Sprintf("\n%d more cases were skipped because of the cluster's size; --without evaluates any of them.", n)))
+	}
+}
+
+// items prints the first of some, one on each line.
+func (p readyText) items(all []string) {
+	for _, item := range all[:min(len(all), mostRows)] {
+		fmt.Fprintln(p.out, "  "+item)
+	}
+	if more := len(all) - mostRows; more > 0 {
+		fmt.Fprintf(p.out, "  and %d more: ha ready --json\n", more)
 	}
 }
 
@@ -317,7 +334,7 @@ func (p readyText) service(r *client.Readiness) {
 		fmt.Fprintf(p.out, "%s is %s; to see why: ha explain %[1]s\n", s.ID, stateWord(s.State))
 		return
 	case s.Ready:
-		fmt.Fprintf(p.out, "%s runs on %s, and is %s.\n", s.ID, readiness.List(s.On), p.good("ready"))
+		fmt.Fprintf(p.out, "%s runs on %s, and is %s.%s\n", s.ID, readiness.List(s.On), p.good("ready"), readiness.Reservation(r.Services))
 	default:
 		fmt.Fprintf(p.out, "%s runs on %s, and is %s.\n", s.ID, readiness.List(s.On), p.warn("not ready"))
 		if s.Worst != nil && s.Worst.Mend != nil {

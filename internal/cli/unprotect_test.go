@@ -23,7 +23,7 @@ func TestAReleaseIsUndoneOnlyIfTheRemovalCannotCommit(t *testing.T) {
 	for failure, want := range map[error]bool{
 		io.EOF: false, &client.Refusal{Kind: client.RefusedTimeout}: false, &client.Refusal{Kind: client.RefusedConflict}: true,
 	} {
-		h := &handover{unit: "app", nodes: []string{"a"}}
+		h := &handover{units: []string{"app"}, nodes: []string{"a"}}
 		if err := h.release(t.Context()); err != nil {
 			t.Fatal(err)
 		}

@@ -1,6 +1,7 @@
 package daemon
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,10 +11,13 @@ import (
 	"time"
 
 	"linuxha/client"
+	"linuxha/internal/agent/check"
 	"linuxha/internal/agent/sites"
 	"linuxha/internal/agent/systemd"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/driver/sockets"
+	"linuxha/internal/view/coverage"
 )
 
 // answerUnit inspects, claims or releases a systemd unit, for 'ha protect' and 'ha unprotect'.
@@ -47,11 +51,23 @@ func (d *Daemon) answerUnit(ctx context.Context, by string, q *client.UnitQuesti
 	} else if err != nil {
 		return nil, event.Refuse(cluster.RefusedInvalid, "%v", err)
 	}
-	if !q.OwnAddress {
+	if !q.OwnAddress && !q.Configured {
 		facts.Interface, facts.AddressProblem = l.runner.Addresses().Vacant(ctx, q.Address, q.Claimed)
 	}
 	facts.NonlocalBind = bindsNonlocal(address.Addr())
-	survey := sites.Survey{Listens: s.Listens, Virtual: address.Addr(), Web: q.Web}
+	if q.NoSites {
+		return facts, nil
+	}
+	if facts.HostPorts, err = hostPorts(); err != nil {
+		return nil, err
+	}
+	facts.FailedCommands = tryCommands(ctx, q.Commands, s.Active)
+	return facts, d.surveySites(ctx, q, s, address.Addr(), facts)
+}
+
+// surveySites adds the sites of a unit to facts, and the test of its configuration.
+func (d *Daemon) surveySites(ctx context.Context, q *client.UnitQuestion, s systemd.State, virtual netip.Addr, facts *client.UnitFacts) (err error) {
+	survey := sites.Survey{Listens: s.Listens, Virtual: virtual, Web: q.Web}
 	state, _ := d.State()
 	for _, m := range state.Members {
 		survey.Nodes = append(survey.Nodes, m.Name)
@@ -59,7 +75,7 @@ func (d *Daemon) answerUnit(ctx context.Context, by string, q *client.UnitQuesti
 	for _, text := range q.URLs {
 		u, err := cluster.Check{HTTP: text}.URL()
 		if err != nil {
-			return nil, event.Refuse(cluster.RefusedInvalid, "%v", err)
+			return event.Refuse(cluster.RefusedInvalid, "%v", err)
 		}
 		survey.URLs = append(survey.URLs, u)
 	}
@@ -80,7 +96,37 @@ func (d *Daemon) answerUnit(ctx context.Context, by string, q *client.UnitQuesti
 	if i := slices.IndexFunc(facts.Sites, func(s client.Site) bool { return s.Check != nil && s.Status < 400 && !s.Check.UsesTLS() }); i >= 0 {
 		facts.Check = facts.Sites[i].Check
 	}
-	return facts, nil
+	return nil
+}
+
+// tryCommands returns why some checks fail. Where the unit does not run, their programs must only exist.
+func tryCommands(ctx context.Context, commands []string, active bool) map[string]string {
+	failed := map[string]string{}
+	for _, command := range commands {
+		c := coverage.CommandCheck(command)
+		_, err := c.Validate()
+		if err == nil {
+			err = check.Lacks(c)
+		}
+		if err == nil && active {
+			if reason := check.Try(ctx, c); reason != "" {
+				err = errors.New(reason)
+			}
+		}
+		if err = cmp.Or(err, ctx.Err()); err != nil {
+			failed[command] = err.Error()
+		}
+	}
+	return failed
+}
+
+func hostPorts() (ports []uint16, err error) {
+	all, err := sockets.Listeners(func(sockets.Socket) bool { return true })
+	for _, l := range all {
+		ports = append(ports, l.Port())
+	}
+	slices.Sort(ports)
+	return slices.Compact(ports), err
 }
 
 func bindsNonlocal(address netip.Addr) bool {

@@ -9,15 +9,21 @@ import (
 )
 
 var (
-	configComment   = regexp.MustCompile(`(?m)(^|[\s;])#.*`)
-	certificatePath = regexp.MustCompile(`(?i)\b(?:ssl_certificate(?:_key)?|SSLCertificate(?:Key|Chain)?File|crt(?:-base|-list)?)\s+("/[^"]*"|'/[^']*'|/[^\s;]+)`)
-	apacheHostFile  = regexp.MustCompile(`\((/.*):\d+\)`)
+	configComment       = regexp.MustCompile(`(?m)(^|[\s;])#.*`)
+	certificatePath     = regexp.MustCompile(`(?i)\b(?:ssl_certificate(?:_key)?|SSLCertificate(?:Key|Chain)?File|crt(?:-list)?)\s+("/[^"]*"|'/[^']*'|/[^\s;]+)`)
+	usesCertificateBase = regexp.MustCompile(`\scrt\s+["']?[^/"'\s]|\scrt-list\s`)
+	apacheHostFile      = regexp.MustCompile(`\((/.*):\d+\)`)
 )
 
 // certificateFiles returns the certificates and keys that a configuration names by absolute paths.
 // It follows links, because a push does not.
 func certificateFiles(config string) (paths []string) {
-	for _, match := range certificatePath.FindAllStringSubmatch(configComment.ReplaceAllString(config, "$1"), -1) {
+	config = configComment.ReplaceAllString(config, "$1")
+	matches := certificatePath.FindAllStringSubmatch(config, -1)
+	if usesCertificateBase.MatchString(config) {
+		matches = append(matches, haproxyBase.FindAllStringSubmatch(config, -1)...)
+	}
+	for _, match := range matches {
 		path := strings.Trim(match[1], `"'`)
 		if target, err := filepath.EvalSymlinks(path); err == nil {
 			path = target

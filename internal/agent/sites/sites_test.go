@@ -43,8 +43,35 @@ listen stats
 	bind 127.0.0.1:8404
 `, nodes),
 	} {
-		if got := strings.ReplaceAll(fmt.Sprint(hosts), "invalid IP", "*"); got != want {
+		var found []string
+		for _, h := range hosts {
+			found = append(found, fmt.Sprintf("{%v %d %s}", h.Address, h.Port, h.Name))
+		}
+		if got := strings.ReplaceAll(fmt.Sprint(found), "invalid IP", "*"); got != want {
 			t.Errorf("%s, want %s", got, want)
+		}
+	}
+}
+
+func TestApacheAliases(t *testing.T) {
+	s := Survey{Hosts: apacheHosts("*:80 is a NameVirtualHost\nport 80 namevhost a.test (/s:5)\nalias WWW.a.test\nwild alias *.b.test\n", nil)}
+	if got := s.aliases(80, "a.test"); got != "*.b.test www.a.test a.test" {
+		t.Error(got)
+	}
+}
+
+func TestEveryFixedPublicPortIsChecked(t *testing.T) {
+	for listens, want := range map[string]string{
+		"0.0.0.0:139 0.0.0.0:445 0.0.0.0:41234":   "[139 445]",
+		"127.0.0.1:53 192.0.2.7:53 127.0.0.1:953": "[53]",
+		"192.0.2.7:25": "[]",
+	} {
+		s := Survey{Virtual: netip.MustParseAddr("192.0.2.1")}
+		for l := range strings.FieldsSeq(listens) {
+			s.Listens = append(s.Listens, netip.MustParseAddrPort(l))
+		}
+		if got := fmt.Sprint(s.ports()); got != want {
+			t.Errorf("%s: %s, want %s", listens, got, want)
 		}
 	}
 }

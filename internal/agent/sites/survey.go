@@ -7,6 +7,7 @@ import (
 	"net/url"
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
 
 	"linuxha/client"
@@ -16,9 +17,11 @@ import (
 const (
 	mostRequested = 64 // named sites of one port
 	mostAtOnce    = 16
+	// firstEphemeral is the lowest port that the kernel assigns by default. Such a port may change at each start.
+	firstEphemeral = 32768
 )
 
-// usualSchemes are tried on any server. Other ports may log a request as an attack, or change at each start.
+// usualSchemes are tried on any server. Other ports may log a request as an attack.
 var usualSchemes = map[uint16][]string{80: {"http"}, 8000: {"http"}, 8080: {"http"}, 443: {"https"}, 8443: {"https"}}
 
 // Survey describes a running server.
@@ -41,6 +44,7 @@ func (s Survey) Run(ctx context.Context) []client.Site {
 		places <- struct{}{}
 		requests.Go(func() {
 			found[i] = t.visit(ctx)
+			found[i].Aliases = s.aliases(t.at.Port(), t.name)
 			<-places
 		})
 	}
@@ -82,18 +86,38 @@ func (s Survey) targets() (targets []target) {
 // none is asked on its private ones, which at least shows a hang.
 func (s Survey) ports() []uint16 {
 	local := slices.Compact(cluster.OpenPorts(s.Listens, s.loopback()))
-	public := slices.DeleteFunc(cluster.OpenPorts(s.Listens, s.Virtual), func(p uint16) bool { return !slices.Contains(local, p) })
-	public = slices.Compact(public)
-	usual := slices.DeleteFunc(slices.Clone(public), func(p uint16) bool { return usualSchemes[p] == nil })
+	public := slices.DeleteFunc(slices.Clone(local), func(port uint16) bool { return !s.isPublic(port) })
+	fixed := slices.DeleteFunc(slices.Clone(public), func(port uint16) bool { return port >= firstEphemeral })
 	switch {
 	case s.Web && len(public) == 0:
 		return local
 	case s.Web:
 		return public
-	case len(usual) > 0:
-		return usual
+	case len(fixed) > 0:
+		return fixed
 	}
 	return public[:min(1, len(public))]
+}
+
+// isPublic reports whether clients will find a port. Servers other than web servers may have a socket
+// for each of the host's addresses, and open another for the virtual IP.
+func (s Survey) isPublic(port uint16) bool {
+	external := func(l netip.AddrPort) bool {
+		return l.Port() == port && !l.Addr().IsLoopback() && l.Addr().Is4() == s.Virtual.Is4()
+	}
+	return slices.Contains(cluster.OpenPorts(s.Listens, s.Virtual), port) || !s.Web && slices.ContainsFunc(s.Listens, external)
+}
+
+// aliases returns all names of a site.
+func (s Survey) aliases(port uint16, name string) string {
+	var all []string
+	for _, h := range s.Hosts {
+		if h.Port == port && h.Name == name {
+			all = append(all, h.Aliases...)
+		}
+	}
+	slices.Sort(all)
+	return strings.ToLower(strings.Join(slices.Compact(all), " "))
 }
 
 func (s Survey) loopback() netip.Addr {
@@ -129,6 +153,8 @@ func (s Survey) names(port uint16) (names []string) {
 
 // onlyAtVirtual tells whether another site would answer a local request for this one.
 func (s Survey) onlyAtVirtual(port uint16, name string) bool {
-	at := func(a netip.Addr) bool { return slices.Contains(s.Hosts, VirtualHost{a, port, name}) }
+	at := func(a netip.Addr) bool {
+		return slices.ContainsFunc(s.Hosts, func(h VirtualHost) bool { return h.Address == a && h.Port == port && h.Name == name })
+	}
 	return at(s.Virtual) && !at(netip.Addr{}) && !at(s.local(port).Addr())
 }

@@ -14,7 +14,8 @@ import (
 type VirtualHost struct {
 	Address netip.Addr // not valid: all addresses
 	Port    uint16
-	Name    string // "": it has none that clients of a virtual IP would use
+	Name    string   // "": it has none that clients of a virtual IP would use
+	Aliases []string // all its names and patterns
 }
 
 // virtualHosts returns a site for each address, such as "443", "*:443" or "[::1]:443".
@@ -31,7 +32,7 @@ func virtualHosts(addresses, names, nodes []string) (hosts []VirtualHost) {
 			address = netip.Addr{}
 		}
 		if n, err := strconv.ParseUint(port, 10, 16); err == nil {
-			hosts = append(hosts, VirtualHost{address, uint16(n), publicName(names, nodes)})
+			hosts = append(hosts, VirtualHost{address, uint16(n), publicName(names, nodes), names})
 		}
 	}
 	return hosts

@@ -48,6 +48,8 @@ type Forecaster struct {
 	turn   chan struct{} // who works holds it
 	hosts  hostFacts     // belongs to who works
 
+	surveying chan struct{} // held during a survey of sites
+
 	mu      sync.Mutex
 	newest  *forecast
 	doing   chan struct{} // closed when the forecast under way is done; nil: none is
@@ -66,7 +68,7 @@ type forecast struct {
 
 // New returns the forecaster of a daemon. It does nothing until it is asked.
 func New(d Source) *Forecaster {
-	return &Forecaster{daemon: d, turn: make(chan struct{}, 1)}
+	return &Forecaster{daemon: d, turn: make(chan struct{}, 1), surveying: make(chan struct{}, 1)}
 }
 
 // Current answers within about a second, if need be by a forecast that is stale.

@@ -4,15 +4,95 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/settings"
+	"linuxha/internal/view/coverage"
+	"linuxha/internal/view/readiness"
 )
 
 // MostChecks bounds the checked sites of a unit, and so the CPU time.
 const MostChecks = 10
+
+// configureChecks gives a unit's resource the checks that it lacks, and updates those that it has.
+func (d *draft) configureChecks(u Unit, resource *cluster.Resource) error {
+	v, err := d.survey(u)
+	if err != nil {
+		return err
+	}
+	before := resource.Checks
+	var changed []site
+	resource.Checks, changed = d.updateChecks(v, before)
+	kept := d.cfg.ChecksOf(resource)
+	commands, err := d.commandChecks(u, kept)
+	if err != nil {
+		return err
+	}
+	missing := slices.DeleteFunc(slices.Clone(v.usable), func(s site) bool { return v.covered(s, kept) })
+	sites := selectSites(missing, MostChecks-len(kept))
+	for _, s := range missing {
+		if s.Path != "" && indexOf(sites, s) < 0 {
+			return fmt.Errorf("--check: %s would exceed the limit of %d checks; first remove one with 'ha config edit'", title(s), MostChecks)
+		}
+	}
+
+	lostMain := slices.ContainsFunc(before, cluster.Check.Restarts) && !slices.ContainsFunc(kept, cluster.Check.Restarts)
+	if len(kept) == 0 || lostMain && !d.Stateless {
+		resource.Checks = append(d.checks(u.Name, sites), resource.Checks...)
+	} else {
+		resource.Checks = append(resource.Checks, minorChecks(sites, len(kept)+len(sites))...)
+	}
+	if lostMain && d.Stateless {
+		promote(resource.Checks, before[slices.IndexFunc(before, cluster.Check.Restarts)])
+	}
+	resource.Checks = append(resource.Checks, commands...)
+
+	if len(changed)+len(sites)+len(commands) > 0 {
+		d.p.say("The new health checks of %s pass now:", u.Name)
+		d.describeSites(slices.Concat(changed, sites), commands)
+	}
+	if len(before) == 0 && len(resource.Checks) > 0 {
+		d.describeEffects(u, resource.Checks)
+	}
+	d.describeGaps(v, d.cfg.ChecksOf(resource))
+	return nil
+}
+
+// describeGaps names the failures that a unit's checks would not notice.
+func (d *draft) describeGaps(v survey, checks []cluster.Check) {
+	if !slices.ContainsFunc(checks, readiness.NoticesHangs) && !IsTrigger(v.unit.Name) {
+		d.p.say("No check notices if %s hangs or returns errors. To add one: ha protect %[1]s --check COMMAND", v.unit.Name)
+		d.p.unchecked = append(d.p.unchecked, "a hang of "+v.unit.Name)
+	}
+	if !v.unit.isWebServer() {
+		return
+	}
+	if d.Checks != nil {
+		d.p.unchecked = append(d.p.unchecked, "any site that no check names ('ha ready' lists them)")
+	} else if sites := coverage.Unchecked(v.all, checks); sites != nil {
+		d.p.warn("not checked: %s\n  at most %d working sites are checked, and only over the loopback interface; choose them with --check URL", readiness.List(sites), MostChecks)
+		d.p.unchecked = append(d.p.unchecked, sites...)
+	}
+}
+
+// commandChecks returns the checks for the request's commands, which belong to the first unit.
+func (d *draft) commandChecks(u Unit, existing []cluster.Check) (checks []cluster.Check, err error) {
+	if u.Name != d.units[0].Name {
+		return nil, nil
+	}
+	for _, command := range d.Commands {
+		for _, h := range u.Hosts {
+			if reason := h.FailedCommands[command]; reason != "" {
+				return nil, fmt.Errorf("--check %q fails on %s: %s\n  a check is a command that exits with 0, or a URL that begins with http:// or https://", command, h.Name, reason)
+			}
+		}
+		if !slices.ContainsFunc(slices.Concat(existing, checks), func(c cluster.Check) bool { return c.Command == command }) {
+			checks = append(checks, coverage.CommandCheck(command))
+		}
+	}
+	return checks, nil
+}
 
 // rank orders sites by how much their check shows.
 func rank(s site) int {
@@ -25,7 +105,7 @@ func rank(s site) int {
 }
 
 // selectSites returns the sites to check: the main one, then one of each other port, then the rest.
-func selectSites(p *Proposal, sites []site) []site {
+func selectSites(sites []site, room int) []site {
 	slices.SortStableFunc(sites, func(a, b site) int {
 		return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(min(len(b.Name+b.Path), 1), min(len(a.Name+a.Path), 1)))
 	})
@@ -38,53 +118,62 @@ func selectSites(p *Proposal, sites []site) []site {
 		}
 	}
 	sites = append(first, rest...)
-	n := min(len(sites), MostChecks)
-	for _, s := range sites[n:] {
-		p.unchecked = append(p.unchecked, title(s))
+	return sites[:max(0, min(len(sites), room))]
+}
+
+// The statuses that the check of a site accepts.
+const (
+	pageStatus  = "200-299"   // this notices a redirect loop
+	otherStatus = "200-399, " // and the one that the site returns
+)
+
+// siteCheck returns a check that keeps requiring what a site has answered.
+func siteCheck(s site) cluster.Check {
+	c := *s.Check
+	if c.Verify == settings.VerifyFull {
+		c.Verify = ""
 	}
-	if more := len(p.unchecked) - 5; more > 1 {
-		p.unchecked = append(p.unchecked[:5], fmt.Sprintf("and %d more", more))
+	if s.Status >= 400 {
+		c.Status = fmt.Sprint(otherStatus, s.Status)
+	} else if s.Status/100 == 2 {
+		c.Status = pageStatus
 	}
-	if p.unchecked != nil {
-		p.warn("not checked: %s\n  at most %d sites are checked, and only over the loopback interface; choose them with --check URL", strings.Join(p.unchecked, ", "), MostChecks)
+	if c.HTTP != "" { // a page that is merely slow must not cost clients their connections
+		c.Timeout, c.Fall = max(3*time.Second, 3*s.Took.Round(time.Second)), 2
 	}
-	return sites[:n]
+	return c
+}
+
+// minorChecks returns checks that restart nothing. Together, total of them make a request a second.
+func minorChecks(sites []site, total int) (checks []cluster.Check) {
+	for _, s := range sites {
+		c := siteCheck(s)
+		c.Interval, c.Fall, c.OnFail = time.Duration(total)*time.Second, 2, settings.CheckWithdraws
+		checks = append(checks, c)
+	}
+	return checks
 }
 
 // checks returns one for each site. Only the main site may restart the server, since that
 // interrupts all the others.
-func (r Request) checks(sites []site) (checks []cluster.Check) {
-	for i, s := range sites {
-		c := *s.Check
-		if c.Verify == settings.VerifyFull {
-			c.Verify = ""
-		}
-		if s.Status >= 400 {
-			c.Status = fmt.Sprintf("200-399, %d", s.Status)
-		} else if s.Status/100 == 2 { // this notices a redirect loop
-			c.Status = "200-299"
-		}
-		if c.HTTP != "" { // a page that is merely slow must not cost clients their connections
-			c.Timeout, c.Fall = max(3*time.Second, 3*s.Took.Round(time.Second)), 2
-		}
-		if i > 0 {
-			c.Interval, c.Fall = time.Duration(len(sites))*time.Second, 2 // together, one a second
-		}
-		// HAProxy's pages come from other servers, which its restart would not help.
-		if i > 0 || r.Unit == "haproxy" && c.HTTP != "" {
-			c.OnFail = settings.CheckWithdraws
-		}
-		checks = append(checks, c)
+func (r Request) checks(unit string, sites []site) []cluster.Check {
+	if len(sites) == 0 {
+		return nil
+	}
+	checks := append([]cluster.Check{siteCheck(sites[0])}, minorChecks(sites[1:], len(sites))...)
+	// HAProxy's pages come from other servers, which its restart would not help.
+	if unit == "haproxy" && checks[0].HTTP != "" {
+		checks[0].OnFail = settings.CheckWithdraws
 	}
 	// A bad page or certificate is usually bad on every node. It would fail every start of the only
 	// instance, and take the other pages down too. So that is restarted only if it does not answer.
-	if !r.Stateless && len(checks) > 0 && checks[0].Restarts() && checks[0].HTTP != "" {
+	if !r.Stateless && checks[0].Restarts() && checks[0].HTTP != "" {
 		page, alive := checks[0], &checks[0]
 		page.OnFail, page.Interval = settings.CheckWithdraws, time.Duration(len(sites)+1)*time.Second
-		if alive.Status, alive.Timeout = "100-599", max(alive.Timeout, 10*time.Second); alive.UsesTLS() {
+		if alive.Status, alive.Timeout = coverage.AnyStatus, max(alive.Timeout, 10*time.Second); alive.UsesTLS() {
 			alive.Verify = settings.VerifyNone
 		}
-		alive.HTTP = r.livenessURL(page)
+		alive.HTTP = livenessURL(unit, page)
 		checks = append(checks, page)
 	}
 	return checks
@@ -92,52 +181,14 @@ func (r Request) checks(sites []site) (checks []cluster.Check) {
 
 // livenessURL returns one on the server of a page that depends on no backend. Web servers reject a
 // null byte before they route a request; applications have their own answer for an unknown path.
-func (r Request) livenessURL(page cluster.Check) string {
+func livenessURL(unit string, page cluster.Check) string {
 	u, err := page.URL()
 	if err != nil {
 		return page.HTTP
 	}
 	url := u.Scheme + "://" + u.Host + "/ha-alive"
-	if KnownStateless(r.Unit) {
+	if coverage.IsWebServer(unit) {
 		url += "%00"
 	}
 	return url
-}
-
-// describeChecks shows what each check has seen, and what its failure will do.
-func (r Request) describeChecks(sites []site, checks []cluster.Check) []string {
-	if len(sites) == 0 {
-		return []string{"No health check was found for it, so a hang is not noticed."}
-	}
-	lines := []string{"Its health checks pass now:"}
-	for _, s := range sites {
-		seen := s.URL + " " + outcome(s)
-		if s.Status == 0 {
-			seen = "accepts connections; this does not notice errors or a hang"
-		}
-		if s.Status != 0 && s.Check.HTTP == "" {
-			seen += ", a redirect; only the connection is checked"
-		}
-		if tested := map[string]string{settings.VerifyFull: "trusted", settings.VerifyName: "issuer not checked", settings.VerifyDates: "name and issuer not checked"}[s.Check.Verify]; tested != "" {
-			seen += fmt.Sprintf("; certificate valid until %s, %s", s.Expires.UTC().Format(time.DateOnly), tested)
-		}
-		lines = append(lines, fmt.Sprintf("  port %-5d %s", s.Port, seen))
-	}
-	effect := "A failed check moves the address."
-	if !r.Stateless {
-		effect = "A failed check is reported."
-	} else if r.HealthPort != 0 {
-		effect = "A failed check makes the node's health port return 503."
-	}
-	switch {
-	case !checks[0].Restarts():
-		effect += " It restarts nothing."
-	case !r.Stateless:
-		effect += " " + r.Unit + " is restarted if it stops answering."
-	case len(checks) == 1:
-		effect += " It can also restart " + r.Unit + "."
-	default:
-		effect += " The first one can also restart " + r.Unit + "."
-	}
-	return append(lines, effect)
 }

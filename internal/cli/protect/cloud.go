@@ -10,11 +10,11 @@ import (
 	"linuxha/internal/cluster"
 )
 
-// addressParams returns the parameters of the virtual IP that come straight from the request.
-func (r Request) addressParams() []cluster.NVPair {
-	params := []cluster.NVPair{{Name: "address", Value: r.Address}, {Name: cluster.ClaimParam, Value: r.Claim}, {Name: "verify", Value: r.Verify}}
-	return slices.DeleteFunc(params, func(p cluster.NVPair) bool { return p.Value == "" })
-}
+// HasFront reports whether the request specifies how clients find the service.
+func (r Request) HasFront() bool { return r.Address != "" || r.Claim != "" || r.HealthPort != 0 }
+
+// AddsAddress reports whether a completed request needs a new virtual IP.
+func (r Request) AddsAddress() bool { return r.addressID == "" && (r.Address != "" || r.Claim != "") }
 
 // Front names where the clients arrive.
 func (r Request) Front() string {
@@ -25,10 +25,10 @@ func (r Request) Front() string {
 	return cmp.Or(address, "the claimed address")
 }
 
-func (r Request) checkHealthPort(hosts []Host) error {
-	for _, h := range hosts {
+func (r Request) checkHealthPort(u Unit) error {
+	for _, h := range u.Hosts {
 		if slices.ContainsFunc(h.Listens, func(l netip.AddrPort) bool { return l.Port() == r.HealthPort }) {
-			return fmt.Errorf("%s listens on port %d on %s; --health-port needs an unused port, such as 62500", r.Unit, r.HealthPort, h.Name)
+			return fmt.Errorf("%s listens on port %d on %s; --health-port needs an unused port, such as 62500", u.Name, r.HealthPort, h.Name)
 		}
 	}
 	return nil
@@ -45,18 +45,6 @@ func (r Request) describeFront(h Host) string {
 		return "No address is added to the hosts. The claim command redirects the clients now, and after each takeover."
 	}
 	return fmt.Sprintf("%s goes on %s, and the claim command redirects it now, and after each takeover.", r.Address, h.Interface)
-}
-
-// Success describes a good outcome, and what to do next.
-func (p *Proposal) Success(r Request, o Outcome) string {
-	undo := fmt.Sprintf("'ha unprotect %s' undoes this.", r.Unit)
-	serves, drilled := "serves "+r.Front(), p.Address
-	if r.HealthPort != 0 {
-		if serves, drilled = "runs it", p.Service; r.Stateless {
-			return fmt.Sprintf("%s is protected: it is healthy on %s, and port %d reports that.\n%s", r.Unit, strings.Join(append([]string{o.Holder}, o.Backups...), " and "), r.HealthPort, undo)
-		}
-	}
-	return fmt.Sprintf("%s is protected: %s %s, and %s can take over.\n'ha drill %s' tests a failover; %s", r.Unit, o.Holder, serves, strings.Join(o.Backups, " or "), drilled, undo)
 }
 
 // judgeClaims overrides an outcome with what the nodes report about their commands.

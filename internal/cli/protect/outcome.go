@@ -28,12 +28,15 @@ func (p *Proposal) Judge(s *cluster.State) Outcome {
 	o := p.judge(s)
 	p.judgeClaims(s, &o)
 	for i := range s.Members {
-		m, unit := &s.Members[i], p.Resources[0]
-		h := m.HistoryOf(unit)
-		o.Failed = o.Failed || s.Finding(m, unit).State == cluster.CheckFailed ||
-			h != nil && slices.ContainsFunc(h.Operations, func(e cluster.HistoryEntry) bool { return e.Operation == "start" && e.Failed() })
+		o.Failed = o.Failed || slices.ContainsFunc(p.Resources, func(id string) bool { return hasFailed(s, &s.Members[i], id) })
 	}
 	return o
+}
+
+func hasFailed(s *cluster.State, m *cluster.Member, id string) bool {
+	h := m.HistoryOf(id)
+	return s.Finding(m, id).State == cluster.CheckFailed ||
+		h != nil && slices.ContainsFunc(h.Operations, func(e cluster.HistoryEntry) bool { return e.Operation == "start" && e.Failed() })
 }
 
 func (p *Proposal) judge(s *cluster.State) (o Outcome) {
@@ -76,6 +79,10 @@ func (p *Proposal) judge(s *cluster.State) (o Outcome) {
 	switch probed := portprobe.Address(s, p.Address); probed.Verdict {
 	case portprobe.Closed:
 		o.Problem = probed.Text + "; check the firewalls, and that the network lets an address move between hosts; a cloud network needs a working --claim"
+	case portprobe.Unprobed:
+		if ip := s.Config.FindResource(p.Address); ip != nil && s.Config.Param(ip, "address") != "" {
+			o.Warnings = append(o.Warnings, "the virtual IP is not verified: the nodes probe no TCP port there; test it from a client")
+		}
 	case portprobe.Pending:
 		o.Pending = true
 		fallthrough

@@ -19,6 +19,54 @@ func page(name string, status int) site {
 		Check: &cluster.Check{HTTP: "https://127.0.0.1/", Host: name, Verify: "full"}}
 }
 
+// unit returns one that runs on the node a, and not on b.
+func unit(name string) Unit {
+	return Unit{Name: name, Hosts: []Host{
+		{Name: "a", CanFence: true, UnitFacts: client.UnitFacts{Installed: true, Active: true, HostPorts: []uint16{80, 443}}},
+		{Name: "b", CanFence: true, UnitFacts: client.UnitFacts{Installed: true}},
+	}}
+}
+
+func parse(t *testing.T, text string) *cluster.Config {
+	t.Helper()
+	if text == "" {
+		return &cluster.Config{}
+	}
+	cfg, err := config.Parse(config.Source{Name: "test", Text: []byte(text)})
+	if err != nil {
+		t.Fatalf("%v in\n%s", err, text)
+	}
+	return cfg
+}
+
+// propose returns the configuration after a request, and that together with the command's output.
+func propose(t *testing.T, r Request, running string, units ...Unit) (after, all string) {
+	t.Helper()
+	cfg := parse(t, running)
+	r.Unit = units[0].Name
+	r, err := r.Complete(units, cfg)
+	if err != nil {
+		return running, "error: " + err.Error()
+	}
+	p, err := Propose(r, units, cfg)
+	if err != nil {
+		return running, "error: " + err.Error()
+	}
+	after = string(config.Format(parse(t, string(config.Format(cfg))+p.Text)))
+	return after, after + strings.Join(append(p.Summary, p.Warnings...), "\n")
+}
+
+// expect ignores the amount of white space. A text that begins with "!" must be absent.
+func expect(t *testing.T, got string, wanted ...string) {
+	t.Helper()
+	for _, want := range wanted {
+		text, absent := strings.CutPrefix(want, "!")
+		if strings.Contains(strings.Join(strings.Fields(got), " "), text) == absent {
+			t.Errorf("want %q in\n%s", want, got)
+		}
+	}
+}
+
 func TestPropose(t *testing.T) {
 	type change func(r *Request, a, b *Host, running *cluster.Config)
 	noDevice := func(_ *Request, _, b *Host, _ *cluster.Config) { b.CanFence = false }
@@ -54,10 +102,13 @@ func TestPropose(t *testing.T) {
 	for want, changes := range map[string][]change{
 		"pass now:\n  port 443":              {onA(redirect, good)},
 		"301, a redirect; only the conn":     {onA(redirect, good)},
-		"not checked: https://n9/\n":         {onA(many...)},
+		"not checked: https://n9/\n":         {nginx, onA(many...)},
 		`"200-399, 403"`:                     {onA(page("a.test", 403))},
-		`"nginx -t"`:                         {nginx},
-		"sets LoadCredential, so":            {func(_ *Request, a, _ *Host, _ *cluster.Config) { a.Untestable = "LoadCredential" }},
+		`"nginx -t"`:                         {nginx, onA(good)},
+		"error: no page of nginx was found":  {nginx, onA(redirect)},
+		"86400 requests a day":               {onA(good)},
+		`vrrp_interval = "1s"`:               {noDevice, func(r *Request, _, _ *Host, _ *cluster.Config) { r.Claim = "/claim" }},
+		"sets LoadCredential, so":            {onA(good), func(_ *Request, a, _ *Host, _ *cluster.Config) { a.Untestable = "LoadCredential" }},
 		`op "start"`:                         {nginx, stateful, onA(good)},
 		"expires on 2030-01-04":              {onA(good), onB(expiring)},
 		"502, so it is not checked":          {onA(good, page("b.test", 502))},
@@ -85,24 +136,18 @@ func TestPropose(t *testing.T) {
 		"error: on a: app@1 listens on 127.0.0.1:80": {listens("127.0.0.1:80", "0.0.0.0:81"), func(_ *Request, _, b *Host, _ *cluster.Config) {
 			b.Listens = []netip.AddrPort{netip.MustParseAddrPort("0.0.0.0:80")}
 		}},
-		"error: on a: app@1 listens on":      {listens("10.0.0.1:80")},
-		"error: the cluster runs app@1":      {has("x", "app@1.service")},
-		"error: there is a resource called":  {has("app_1-ip", "other")},
-		"error: app@1 is not installed, or ": {func(_ *Request, _, b *Host, _ *cluster.Config) { b.Installed = false }},
+		"error: on a: app@1 listens on":       {listens("127.0.0.1:80")},
+		"error: x runs on one node at a time": {has("x", "app@1.service")},
+		"error: there is a resource called":   {has("app_1", "other")},
+		"error: app@1 is not installed, or ":  {func(_ *Request, _, b *Host, _ *cluster.Config) { b.Installed = false }},
 	} {
-		r, running := Request{Unit: "app@1.service", Address: "10.0.0.9", Stateless: true, Now: now}, &cluster.Config{}
-		hosts := []Host{{"a", true, client.UnitFacts{Installed: true, Active: true}}, {"b", true, client.UnitFacts{Installed: true}}}
+		r, running := Request{Unit: "app@1", Address: "10.0.0.9", Stateless: true, StatelessGiven: true, Now: now}, &cluster.Config{}
+		u := unit("")
 		for _, c := range changes {
-			c(&r, &hosts[0], &hosts[1], running)
+			c(&r, &u.Hosts[0], &u.Hosts[1], running)
 		}
-		var got string
-		if p, err := Propose(r, hosts, running); err != nil {
-			got = "error: " + err.Error()
-		} else if _, err := config.Parse(config.Source{Name: "new", Text: []byte(p.Text)}); err != nil {
-			got = err.Error()
-		} else {
-			got = p.Text + strings.Join(append(p.Summary, p.Warnings...), "\n")
-		}
+		u.Name = r.Unit
+		_, got := propose(t, r, string(config.Format(running)), u)
 		if !strings.Contains(got, want) {
 			t.Errorf("%s\nlacks %q", got, want)
 		}
@@ -110,7 +155,7 @@ func TestPropose(t *testing.T) {
 }
 
 func TestABadPageOrCertificateNeverStopsTheOnlyInstance(t *testing.T) {
-	c := Request{Unit: "app"}.checks([]site{page("a.test", 200)})
+	c := Request{}.checks("app", []site{page("a.test", 200)})
 	if len(c) != 2 || !c[0].Restarts() || c[0].Verify != "none" || c[0].Status != "100-599" || !strings.HasSuffix(c[0].HTTP, "/ha-alive") || c[1].Status != "200-299" || c[1].Restarts() || c[1].Verify != "" {
 		t.Errorf("%+v", c)
 	}

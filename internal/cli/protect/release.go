@@ -3,39 +3,49 @@ package protect
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/config"
 	"linuxha/internal/config/prune"
 )
 
 // Removal is what leaves the cluster with a unit.
 type Removal struct {
-	Resources []string // the unit's primitive, then those of its virtual IPs
+	Resources []string // the primitives of the units and of their virtual IPs
 	Addresses []string
 	Notes     []string // what else the clients lose
 }
 
-// resourceOf returns the primitive that runs a unit, or "".
-func resourceOf(cfg *cluster.Config, unit string) string {
-	for _, use := range config.Uses(cfg) {
-		if use.Agent.MayBeUnit() && strings.TrimSuffix(use.Agent.Type, ".service") == strings.TrimSuffix(unit, ".service") {
-			return use.Resource
+// Remove deletes units from cfg, with their virtual IPs and constraints. It refuses units that are
+// tied to any other resource: the cluster might move a file system away from under them.
+func Remove(cfg *cluster.Config, units ...string) (*Removal, error) {
+	r := &Removal{}
+	for _, unit := range units {
+		if err := r.add(cfg, unit); err != nil {
+			return nil, err
 		}
 	}
-	return ""
+	leaves := func(id string) bool { return slices.Contains(r.Resources, id) }
+	for _, t := range ties(cfg) {
+		if others := slices.DeleteFunc(slices.Clone(t.primitives), leaves); len(others) > 0 && len(others) < len(t.primitives) {
+			return nil, fmt.Errorf("%s ties %s to %s, which the cluster could stop or move without it; name all units of the service or, "+
+				"if %[2]s needs no storage or other resource of the cluster, first separate them with 'ha config edit'", t.name, units[0], others[0])
+		}
+	}
+	prune.Resources(cfg, func(r *cluster.Resource) bool { return leaves(r.ID) }, units[0])
+	return r, nil
 }
 
-// Remove deletes a unit from cfg, with its virtual IPs and constraints. It refuses a unit that is
-// tied to any other resource: the cluster might move a file system away from under it.
-func Remove(cfg *cluster.Config, unit string) (*Removal, error) {
-	id, agreed := resourceOf(cfg, unit), cluster.Agree(cfg)
+func (r *Removal) add(cfg *cluster.Config, unit string) error {
+	id, agreed := ResourceOf(cfg, unit), cluster.Agree(cfg)
 	service := agreed.ServiceOf(id)
 	if service == nil {
-		return nil, fmt.Errorf("no resource runs the systemd unit %s; see 'ha config show'", unit)
+		return fmt.Errorf("no resource runs the systemd unit %s; see 'ha config show'", unit)
 	}
-	r := &Removal{Resources: []string{id}}
+	seen := slices.ContainsFunc(r.Resources, func(other string) bool { return agreed.ServiceOf(other) == service })
+	r.Resources = append(r.Resources, id)
+	if seen {
+		return nil
+	}
 	for _, ip := range cfg.VirtualIPs() {
 		if agreed.ServiceOf(ip.ID) == service || agreed.ServiceOf(ip.Serves) == service {
 			if r.Resources = append(r.Resources, ip.ID); ip.Address != "" {
@@ -51,15 +61,7 @@ func Remove(cfg *cluster.Config, unit string) (*Removal, error) {
 			r.Notes = append(r.Notes, fmt.Sprintf("The health port %d closes: first give the load balancer another check.", x.HealthPort))
 		}
 	}
-	leaves := func(id string) bool { return slices.Contains(r.Resources, id) }
-	for _, t := range ties(cfg) {
-		if others := slices.DeleteFunc(slices.Clone(t.primitives), leaves); len(others) > 0 && len(others) < len(t.primitives) {
-			return nil, fmt.Errorf("%s ties %s to %s, which the cluster could stop or move without it; "+
-				"if %[2]s needs no storage or other resource of the cluster, first separate them with 'ha config edit'", t.name, unit, others[0])
-		}
-	}
-	prune.Resources(cfg, func(r *cluster.Resource) bool { return leaves(r.ID) }, unit)
-	return r, nil
+	return nil
 }
 
 // tie is a group or constraint, with the primitives that it joins.

@@ -9,6 +9,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster/settings"
+	"linuxha/internal/view/coverage"
 )
 
 type site = client.Site
@@ -18,12 +19,7 @@ const expiresSoon = 21 * 24 * time.Hour
 
 const chooseURL = "or choose the pages to check with --check URL"
 
-func title(s site) string {
-	if s.URL == "" && s.Name != "" {
-		return fmt.Sprintf("%s on port %d", s.Name, s.Port)
-	}
-	return cmp.Or(s.URL, fmt.Sprintf("port %d", s.Port))
-}
+func title(s site) string { return coverage.Title(s) }
 
 func outcome(s site) string {
 	if s.Status == 0 {
@@ -32,17 +28,39 @@ func outcome(s site) string {
 	return fmt.Sprintf("returns %d", s.Status)
 }
 
-// answers tells whether a site works. One that returns 403 or 404 does, although it has no front page.
-func answers(s site) bool { return s.Status > 0 && s.Status < 500 }
+// isPage reports whether a site has content of its own, even if only for some clients.
+func isPage(s site) bool { return s.Status/100 == 2 || s.Status == 401 || s.Status == 403 }
 
-// commonSites returns the sites of the hosts that run the unit, or how they differ.
-func (r Request) commonSites(active []Host) ([]site, error) {
+// survey returns the sites of a unit, or why they cannot be checked.
+func (d *draft) survey(u Unit) (v survey, err error) {
+	v.unit = u
+	if v.all, err = commonSites(u); err != nil {
+		return v, err
+	}
+	if v.usable, err = usableSites(d.p, v.all); err != nil {
+		return v, err
+	}
+	needsPage := u.isWebServer() && d.isNew(u) && d.Checks == nil && d.Commands == nil
+	if needsPage && !slices.ContainsFunc(v.usable, isPage) {
+		found := ""
+		for _, s := range v.usable[:min(len(v.usable), MostChecks)] {
+			found += "\n  " + title(s) + " " + outcome(s)
+		}
+		return v, fmt.Errorf("no page of %s was found, so no check would notice that a site fails; add --check with the URL of one, or with a command%s", u.Name, found)
+	}
+	d.warnOfExpiry(d.p, v.usable)
+	return v, nil
+}
+
+// commonSites returns the sites of the hosts that run a unit, or how they differ.
+func commonSites(u Unit) ([]site, error) {
+	active := u.Active()
 	common := slices.Clone(active[0].Sites)
 	for _, h := range active[1:] {
 		for _, pair := range [][2]Host{{active[0], h}, {h, active[0]}} {
 			for _, s := range pair[0].Sites {
 				if indexOf(pair[1].Sites, s) < 0 {
-					return nil, fmt.Errorf("%s has %s, but %s does not; give %s the same configuration on all nodes, %s", pair[0].Name, title(s), pair[1].Name, r.Unit, chooseURL)
+					return nil, fmt.Errorf("%s has %s, but %s does not; give %s the same configuration on all nodes, %s", pair[0].Name, title(s), pair[1].Name, u.Name, chooseURL)
 				}
 			}
 		}
@@ -83,28 +101,23 @@ func usableSites(p *Proposal, all []site) (usable []site, err error) {
 		onPort := func(sites []site, match func(site) bool) bool {
 			return slices.ContainsFunc(sites, func(o site) bool { return o.Port == s.Port && match(o) })
 		}
-		secure := func(o site) bool { return answers(o) && o.Check.UsesTLS() && (s.Name == "" || o.Name == s.Name) }
 		portChecked := onPort(usable, func(site) bool { return true })
-		hasPages := s.Status/100 == 2 || s.Status/100 == 3 || s.Status == 401 || s.Status == 403
+		hasPages := isPage(s) || s.Status/100 == 3
 		switch {
 		case s.Path != "" && s.Status == 0:
 			return nil, fmt.Errorf("--check: the request to %s over the loopback interface %s", title(s), s.Problem)
 		case s.Path != "" && !hasPages:
 			return nil, fmt.Errorf("--check: %s %s; name a page that works", title(s), outcome(s))
-		case s.Check == nil:
-			p.unchecked = append(p.unchecked, title(s))
-		case s.Path == "" && s.Name == "" && onPort(all, func(o site) bool { return o.Name != "" && answers(o) && (s.Status/100 != 2 || o.URL == s.URL) }):
-			// The default server only turns unknown names away, or is one of the named sites.
-		case s.Path == "" && s.Status/100 == 3 && !s.Check.UsesTLS() && slices.ContainsFunc(all, secure):
-			// It only leads to an HTTPS site, which has its own check.
+		case s.Check == nil, coverage.IsCatchAll(s, all):
+		case coverage.LeadsToHTTPS(s, all):
 			if u, err := s.Check.URL(); err == nil && !portChecked {
 				s.Check = &client.Check{TCP: strings.TrimPrefix(fmt.Sprintf("%s:%d", strings.TrimSuffix(u.Host, ":"+u.Port()), s.Port), "127.0.0.1:")}
 				usable = append(usable, s)
 			}
-		case answers(s):
+		case coverage.Answers(s):
 			usable = append(usable, s)
 			warnOfRefusal(p, s)
-		case onPort(all, answers):
+		case onPort(all, coverage.Answers):
 			p.warn("%s %s, so it is not checked", title(s), outcome(s))
 		case s.Status != 0:
 			return nil, fmt.Errorf("%s %s; fix that, %s", title(s), outcome(s), chooseURL)

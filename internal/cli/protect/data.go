@@ -1,0 +1,218 @@
+package protect
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"linuxha/client"
+	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
+	"linuxha/internal/config"
+	"linuxha/internal/view/readiness"
+)
+
+// MostData bounds the directories of one command.
+const MostData = 16
+
+const waysToShare = `  - a shared disk, which is mounted on this node only;
+  - a network file system such as NFS, which is mounted on all nodes;
+  - a file system that the cluster mounts, for example on DRBD.
+The manual's page "Protecting an application with data" shows each.`
+
+// mountTime allows for the replay of a journal, and for writing out the page cache.
+const mountTime = 2 * time.Minute
+
+// placeData finds out how the data reaches the other nodes, and refuses a service whose data would not.
+func (d *draft) placeData() error {
+	signs := d.undeclaredSigns()
+	switch {
+	case d.Data != nil:
+		return d.shareData(signs)
+	case signs == nil && !d.Stateless && slices.ContainsFunc(d.units, d.isNew):
+		d.p.say("No data was found on its node's disks. If it keeps any, name the directories with --data.")
+	case signs == nil, d.Stateless && d.p.Repeats:
+	case d.Stateless, d.NoData:
+		d.p.say("Each node keeps its own %s; a failover does not take those files along.", quoted(signs))
+	default:
+		return fmt.Errorf("%s seems to keep data in %s, which another node would not have after a failover.\n"+
+			"Name each directory with --data DIRECTORY. It must be on one of these:\n%s\nIf a failover may leave those files behind, add --no-data",
+			d.Unit, quoted(signs), waysToShare)
+	}
+	return nil
+}
+
+// quoted lists paths that a service has chosen, and which may contain any character.
+func quoted(paths []string) string {
+	var all []string
+	for _, path := range paths {
+		all = append(all, fmt.Sprintf("%q", path))
+	}
+	return strings.Join(all, ", ")
+}
+
+// undeclaredSigns returns the signs of data of the units whose resources do not declare it.
+func (d *draft) undeclaredSigns() (signs []string) {
+	for _, u := range d.units {
+		declared := !d.isNew(u) && cluster.Value(d.cfg.FindResource(ResourceOf(d.cfg, u.Name)).Meta, settings.Data.Name) != ""
+		if !declared && !u.isWebServer() {
+			signs = append(signs, u.Active()[0].DataSigns...)
+		}
+	}
+	slices.Sort(signs)
+	return slices.Compact(signs)
+}
+
+func (d *draft) shareData(signs []string) error {
+	for i, data := range d.holder().Data {
+		if err := d.shareDirectory(i); err != nil {
+			return fmt.Errorf("--data %s: %w", data.Path, err)
+		}
+		signs = slices.DeleteFunc(signs, func(sign string) bool { return cluster.PathWithin(sign, data.MountPoint) })
+	}
+	if signs != nil {
+		d.p.warn("%s also keeps files in %s, which a failover does not take along; if it needs them, share them and add --data", d.Unit, quoted(signs))
+	}
+	// An outer mount comes first.
+	slices.SortFunc(d.mounts, func(a, b cluster.Resource) int { return cmp.Compare(directoryOf(a), directoryOf(b)) })
+	return d.compareAccounts()
+}
+
+func directoryOf(mount cluster.Resource) string { return cluster.Value(mount.Params, "directory") }
+
+// shareDirectory handles the directory of the request with that index.
+func (d *draft) shareDirectory(i int) error {
+	holder := d.holder()
+	data := holder.Data[i]
+	switch {
+	case data.Problem != "":
+		return fmt.Errorf("on %s: %s", holder.Name, data.Problem)
+	case data.Resource == "" && !data.Network && !data.Disk:
+		return fmt.Errorf("it is on the local file system %s of %s, which the other nodes cannot use. Move it to one of these:\n%s", data.MountPoint, holder.Name, waysToShare)
+	case data.Resource == "" && data.Obstacles != nil:
+		return fmt.Errorf("the cluster cannot take over %s:\n  %s", data.Source, strings.Join(data.Obstacles, "\n  "))
+	}
+	for _, h := range d.units[0].Hosts {
+		if h.Name == holder.Name {
+			continue
+		}
+		if err := reaches(h.Name, h.Data[i], data); err != nil {
+			return err
+		}
+	}
+	switch {
+	case data.Resource != "":
+		return d.followMount(data)
+	case data.Network:
+		d.p.say("%s is on %s on every node. The cluster does not mount that, so each node must do so at boot.", data.Path, data.Source)
+	default:
+		d.adoptDisk(data)
+	}
+	return nil
+}
+
+// reaches tests that a spare would find the holder's data at the same path.
+func reaches(spare string, there, data client.DataPath) error {
+	linked := !cluster.PathWithin(data.Path, data.MountPoint)
+	switch {
+	case linked && there.Resolved != data.Resolved:
+		return fmt.Errorf("it leads to %s, but not on %s; create the same symbolic link there", data.Resolved, spare)
+	case data.Resource != "":
+	case data.Network && there.Problem != "":
+		return fmt.Errorf("on %s: %s; mount %s at %s on every node", spare, there.Problem, data.Source, data.MountPoint)
+	case data.Network && (there.Source != data.Source || there.MountPoint != data.MountPoint):
+		return fmt.Errorf("on %s it is not on %s; mount that at %s on every node", spare, data.Source, data.MountPoint)
+	case !data.Network && !slices.Contains(data.SharedWith, spare):
+		return fmt.Errorf("%s has not shown that it sees the disk %s; attach it to every node", spare, data.Source)
+	}
+	return nil
+}
+
+// followMount makes the service depend on the resource that mounts its data.
+func (d *draft) followMount(data client.DataPath) (err error) {
+	switch top := topOf(d.cfg, data.Resource); {
+	case top == nil:
+		return fmt.Errorf("the resource %s was removed meanwhile; try again", data.Resource)
+	case top.ID == d.Service, slices.Contains(d.clones, top.ID), d.dependsOn(top):
+	case top.Kind == cluster.Clone:
+		d.clones = append(d.clones, top.ID)
+	case d.Service != "":
+		return fmt.Errorf("%s mounts it, and can move without %s; put both into one group with 'ha config edit'", data.Resource, d.Service)
+	default:
+		d.Request, err = d.extending(top, d.cfg)
+	}
+	if !d.p.Repeats {
+		d.p.say("%s is on the resource %s. The service will run where that is mounted.", data.Path, data.Resource)
+	}
+	return err
+}
+
+// dependsOn reports whether constraints keep the service with another resource, and start it after that.
+func (d *draft) dependsOn(other *cluster.Resource) bool {
+	service := topOf(d.cfg, d.Service)
+	with := func(c cluster.Colocation) bool {
+		return service.Contains(c.Resource) && other.Contains(c.With) && c.Score == cluster.Infinity
+	}
+	after := func(o cluster.Order) bool { return other.Contains(o.First) && service.Contains(o.Then) }
+	return service != nil && slices.ContainsFunc(d.cfg.Colocations, with) && slices.ContainsFunc(d.cfg.Orders, after)
+}
+
+func (d *draft) adoptDisk(data client.DataPath) {
+	if slices.ContainsFunc(d.mounts, func(m cluster.Resource) bool { return directoryOf(m) == data.MountPoint }) {
+		return
+	}
+	d.mounts = append(d.mounts, cluster.Resource{
+		ID:    d.freeID("-data"),
+		Kind:  cluster.Primitive,
+		Agent: cluster.Agent{Class: "ocf", Provider: "heartbeat", Type: "Filesystem"},
+		Params: attributes([]cluster.NVPair{
+			{Name: "device", Value: data.Source},
+			{Name: "directory", Value: data.MountPoint},
+			{Name: "fstype", Value: data.FSType},
+			{Name: "options", Value: data.Options},
+			{Name: "fast_stop", Value: "yes"}, // otherwise one shell in the directory costs half the timeout
+		}...),
+		Meta:       attributes(retry),
+		Checks:     []cluster.Check{{Path: data.MountPoint}},
+		Operations: []cluster.Operation{operation("start", "", mountTime), operation("stop", "", mountTime), operation("monitor", "10s", 40*time.Second)},
+	})
+	d.p.say("%s is on %s, which is verified to be the same disk on %s.", data.Path, data.Source, readiness.List(data.SharedWith))
+	d.p.say("It stays mounted. From now on only the cluster may mount it; a move kills all processes that use %s.", data.MountPoint)
+}
+
+// compareAccounts refuses nodes on which the files would belong to another user.
+func (d *draft) compareAccounts() error {
+	for _, u := range d.units {
+		holder := u.Active()[0]
+		for _, user := range slices.Sorted(maps.Keys(holder.Accounts)) {
+			for _, h := range u.Hosts {
+				if ids, known := h.Accounts[user]; known && ids != holder.Accounts[user] {
+					return fmt.Errorf("the user %s has the IDs %s on %s, but %s on %s, and could not use its data there; make them equal with usermod and groupmod",
+						user, holder.Accounts[user], holder.Name, cmp.Or(ids, "none"), h.Name)
+				}
+			}
+		}
+	}
+	return nil
+}
+
+// declareData records the request's directories in a unit's resource, in addition to those that it has.
+func (d *draft) declareData(unit *cluster.Resource) {
+	if d.Stateless || d.Data == nil && !d.NoData {
+		return
+	}
+	dirs := strings.Fields(cluster.Value(unit.Meta, settings.Data.Name))
+	dirs = slices.DeleteFunc(dirs, func(dir string) bool { return dir == cluster.NoData })
+	if d.NoData && len(dirs) > 0 {
+		d.p.warn("--no-data does not apply to %s, which keeps its data in %s; to change that: ha config edit", unit.ID, quoted(dirs))
+	}
+	for _, dir := range d.Data {
+		if !slices.Contains(dirs, dir) {
+			dirs = append(dirs, dir)
+		}
+	}
+	config.SetMeta(unit, settings.Data.Name, cluster.NVPair{Value: cmp.Or(strings.Join(dirs, " "), cluster.NoData)})
+}

@@ -1,0 +1,135 @@
+package protect
+
+import (
+	"net/netip"
+	"strings"
+	"testing"
+	"time"
+
+	"linuxha/client"
+	"linuxha/internal/cluster"
+)
+
+const mount = `
+resource "fs" {
+  agent  = "ocf:heartbeat:Filesystem"
+  params = { device = "/dev/sdb", directory = "/srv", fstype = "ext4" }
+}
+`
+
+func TestData(t *testing.T) {
+	type world struct {
+		Request
+		a, b        *Host
+		here, there *client.DataPath
+		running     string
+	}
+	nfs := func(d *client.DataPath) { d.Network, d.Source, d.MountPoint = true, "nas:/x", "/srv" }
+	const group = mount + `group "g" { members = ["fs"] }`
+	for want, change := range map[string]func(*world){
+		`members = ["db-data", "db", "db-ip"]`:      func(*world) {},
+		`data = "/srv/db"`:                          func(*world) {},
+		`path = "/srv"`:                             func(*world) {},
+		`error: db seems to keep data in "/srv/db"`: func(w *world) { w.Data = nil },
+		`data = "none"`:                             func(w *world) { w.Data, w.NoData = nil, true },
+		"No data was found":                         func(w *world) { w.Data, w.a.DataSigns = nil, nil },
+		`also keeps files in "/var/lib/\x1b"`:       func(w *world) { w.a.DataSigns = []string{"/var/lib/\x1b"} },
+		"error: --data /srv/db: it is on the local": func(w *world) { w.here.Disk = false },
+		"error: --data /srv/db: on a: missing":      func(w *world) { w.here.Problem = "missing" },
+		"b has not shown that it sees the disk":     func(w *world) { w.here.SharedWith = nil },
+		"cannot take over /dev/sdb: fstab":          func(w *world) { w.here.Obstacles = []string{"fstab"} },
+		"error: the cluster cannot fence b":         func(w *world) { w.b.CanFence, w.Takeover = false, Fence },
+		"create the same symbolic link":             func(w *world) { w.here.Resolved, w.here.MountPoint = "/mnt/db", "/mnt" },
+		"error: the user db has the IDs 1:1": func(w *world) {
+			w.a.Accounts, w.b.Accounts = map[string]string{"db": "1:1"}, map[string]string{"db": "2:1"}
+		},
+		"on b it is not on nas:/x":                     func(w *world) { nfs(w.here) },
+		`members = ["db", "db-ip"]`:                    func(w *world) { nfs(w.here); nfs(w.there) },
+		`"g" { members = ["fs", "db", "db-ip"]`:        func(w *world) { w.running, w.here.Resource, w.a.Serves = group, "fs", []string{"g"} },
+		`"db-group" { members = ["fs", "db", "db-ip"]`: func(w *world) { w.running, w.here.Resource, w.a.Serves = mount, "fs", []string{"fs"} },
+		"but g, which it would join, does not":         func(w *world) { w.running, w.here.Resource = group, "fs" },
+		`order "db-group-after-c"`:                     func(w *world) { w.running, w.here.Resource = mount+`clone "c" { resource = "fs" }`, "fs" },
+		"fs mounts it, and can move without db":        func(w *world) { w.running, w.here.Resource = mount+`resource "db" { agent = "systemd:db" }`, "fs" },
+		`members = ["x-data", "x", "x-ip"]`:            func(w *world) { w.running = `resource "x" { agent = "systemd:db" }` },
+	} {
+		u := unit("db")
+		w := &world{Request: Request{Address: "10.0.0.9", Data: []string{"/srv/db"}}, a: &u.Hosts[0], b: &u.Hosts[1]}
+		w.a.DataSigns = w.Data
+		w.a.Data = []client.DataPath{{Path: "/srv/db", Resolved: "/srv/db", MountPoint: "/srv", Source: "/dev/sdb", FSType: "ext4", Disk: true, SharedWith: []string{"b"}}}
+		w.b.Data = []client.DataPath{{Path: "/srv/db", Resolved: "/srv/db", MountPoint: "/"}}
+		w.here, w.there = &w.a.Data[0], &w.b.Data[0]
+		change(w)
+		_, got := propose(t, w.Request, w.running, u)
+		expect(t, got, want)
+	}
+}
+
+func TestAServiceOfSeveralUnits(t *testing.T) {
+	r, app, worker := Request{Address: "10.0.0.9"}, unit("app"), unit("worker")
+	app.Hosts[0].Dependents = []string{"worker.service"}
+	running, got := propose(t, r, "", app, unit("job.timer"), unit("app.socket"))
+	expect(t, got, `["app.socket", "app", "job.timer", "app-ip"]`, "to include it: ha protect app worker.service")
+
+	worker.Hosts[0].Serves = []string{"app-group"}
+	_, got = propose(t, r, running, worker)
+	expect(t, got, `["app.socket", "app", "job.timer", "app-ip", "worker"]`)
+
+	cfg := parse(t, running)
+	if _, err := Remove(cfg, "app", "app.socket", "job.timer"); err != nil || len(cfg.Resources) > 0 {
+		t.Errorf("%v, and %v remain", err, cfg.Resources)
+	}
+
+	_, got = propose(t, r, "", webServer(page("a.test", 200)), worker)
+	expect(t, got, `["nginx", "worker", "nginx-ip"]`, "!clone")
+
+	app.Hosts[0].Wrapper = true
+	_, got = propose(t, r, "", app)
+	expect(t, got, "error: app has no process")
+	app.Hosts[0].Parts = []string{"worker.service"}
+	_, got = propose(t, r, "", app)
+	expect(t, got, "the cluster watches worker.service", "!to include it")
+
+	worker.Hosts[0].Active, worker.Hosts[1].Active = false, true
+	_, got = propose(t, r, "", unit("app"), worker)
+	expect(t, got, "error: app runs on a, but worker on b")
+}
+
+func TestATCPCheckIsNoCheckForHangs(t *testing.T) {
+	r, db := Request{Address: "10.0.0.9"}, unit("db")
+	db.Hosts[0].Sites = []site{{Port: 443, Check: &cluster.Check{TCP: "443"}}}
+	db.Hosts[0].StartTimeout = 30 * time.Minute
+	running, got := propose(t, r, "", db)
+	expect(t, got, "restarted if port 443 closes", "No check notices if db hangs", "start timeout of 1800s")
+
+	r.Commands = []string{"db ping"}
+	_, got = propose(t, r, running, db)
+	expect(t, got, `command = "db ping"`, "!No check notices")
+
+	db.Hosts[1].FailedCommands = map[string]string{"db ping": "not found"}
+	_, got = propose(t, r, running, db)
+	expect(t, got, `error: --check "db ping" fails on b`)
+}
+
+func TestListeners(t *testing.T) {
+	addresses := func(text string) (all []netip.AddrPort) {
+		for word := range strings.FieldsSeq(text) {
+			all = append(all, netip.MustParseAddrPort(word))
+		}
+		return all
+	}
+	for _, c := range []struct{ tcp, udp, before, after string }{
+		{"", "127.0.0.1:53", "error: on a: app listens on 127.0.0.1:53", ""},
+		{"", "0.0.0.0:53", "!error:", "UDP is not verified"},
+		{"10.0.0.1:53", "", "!error:", "it listens on 10.0.0.1:53, and not at 10.0.0.9"},
+		{"10.0.0.1:53 10.0.0.9:53", "", "!error:", "!53"},
+		{"0.0.0.0:25 10.0.0.1:26", "", "!error:", "port 26 does not answer"},
+	} {
+		r, u := Request{Address: "10.0.0.9"}, unit("app")
+		u.Hosts[0].Listens, u.Hosts[0].ListensUDP = addresses(c.tcp), addresses(c.udp)
+		_, got := propose(t, r, "", u)
+		expect(t, got, c.before)
+		var o Outcome
+		r.JudgeListeners([]Unit{u}, &o)
+		expect(t, o.Problem+strings.Join(o.Warnings, "\n"), c.after)
+	}
+}

@@ -1,0 +1,126 @@
+package protect
+
+import (
+	"net/netip"
+	"slices"
+	"strings"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
+	"linuxha/internal/view/coverage"
+)
+
+// This file brings the checks of a protected unit up to date. Nothing records who wrote a check, so
+// only one that has the form that 'ha protect' writes is ever changed, and only if its site has.
+
+// isGenerated reports whether a check has that form, whatever its timing.
+func isGenerated(c cluster.Check) bool {
+	target, _ := netip.ParseAddr(c.Target())
+	if !target.IsLoopback() || c.Contains != "" || c.CA != "" || c.Role != "" || c.OnFail == settings.CheckRestarts {
+		return false
+	}
+	if c.HTTP == "" {
+		return c.OnFail == settings.CheckWithdraws
+	}
+	usualStatus := slices.Contains([]string{"", pageStatus, coverage.AnyStatus}, c.Status) || strings.HasPrefix(c.Status, otherStatus)
+	return usualStatus && c.Fall != 0 && c.Timeout != 0
+}
+
+func pathOf(c cluster.Check) string {
+	u, err := c.URL()
+	if err != nil {
+		return ""
+	}
+	return u.RequestURI()
+}
+
+// survey is what the nodes have found at a unit.
+type survey struct {
+	unit        Unit
+	all, usable []site
+}
+
+// updateChecks returns the checks that remain, and the sites of those that it has changed.
+func (d *draft) updateChecks(v survey, checks []cluster.Check) (kept []cluster.Check, changed []site) {
+	for _, c := range checks {
+		i, named := coverage.Requested(c, v.all)
+		frontPage := isGenerated(c) && pathOf(c) == "/"
+		switch {
+		case isGenerated(c) && v.lacksPort(c):
+			d.p.say("%s no longer listens on port %d, so that check is removed.", v.unit.Name, coverage.Port(c))
+			continue
+		case d.Checks == nil && v.lacksSite(c, checks) && frontPage:
+			d.p.say("%s no longer has the site %s on port %d, so its check is removed.", v.unit.Name, coverage.Name(c), coverage.Port(c))
+			continue
+		case d.Checks == nil && v.lacksSite(c, checks):
+			d.p.warn("a check requests %s, which is not among the sites of %s; if it is obsolete, remove it with 'ha config edit'", coverage.Name(c), v.unit.Name)
+		case !frontPage || i < 0:
+		case c.Status == pageStatus && coverage.LeadsToHTTPS(v.all[i], v.usable):
+			d.p.say("%s now redirects to HTTPS, so its check is replaced.", title(v.all[i]))
+			continue
+		case named && v.supersedes(v.all[i], c, checks):
+			now := siteCheck(v.all[i])
+			c.HTTP, c.Status = now.HTTP, now.Status
+			if !c.UsesTLS() {
+				c.Verify = ""
+			}
+			changed = append(changed, v.all[i])
+		}
+		kept = append(kept, c)
+	}
+	return kept, changed
+}
+
+// lacksPort reports whether a check's port is closed on all nodes. Another program may own it.
+func (v survey) lacksPort(c cluster.Check) bool {
+	return !slices.ContainsFunc(v.unit.Active(), func(h Host) bool { return slices.Contains(h.HostPorts, coverage.Port(c)) })
+}
+
+// lacksSite reports whether a check names a virtual host that the server's configuration does not have.
+func (v survey) lacksSite(c cluster.Check, checks []cluster.Check) bool {
+	target, _ := netip.ParseAddr(c.Target())
+	hasPattern := slices.ContainsFunc(v.all, func(s site) bool { return s.Port == coverage.Port(c) && strings.Contains(s.Aliases, "~") })
+	canTell := coverage.ListsSites(v.unit.Hosts[0].UnitFacts) && target.IsLoopback() && !hasPattern
+	i, named := coverage.Requested(c, v.all)
+	if !canTell || named || coverage.Name(c) == "" || c.Status == coverage.AnyStatus {
+		return false
+	}
+	// The default server may be the site that the check means, unless it has a check of its own.
+	return i < 0 || coverage.IsCatchAll(v.all[i], v.all) || slices.ContainsFunc(checks, func(other cluster.Check) bool {
+		j, named := coverage.Requested(other, v.all)
+		return j == i && named
+	})
+}
+
+// supersedes reports whether the check of a site's front page should request what the survey has:
+// a page that --check names in its place, or a redirect that the check would not accept.
+func (v survey) supersedes(s site, c cluster.Check, checks []cluster.Check) bool {
+	if s.Path != "" {
+		stillWanted := slices.ContainsFunc(v.all, func(o site) bool { return o.Status != 0 && sameRequest(*o.Check, c) })
+		return !stillWanted && !v.covered(s, checks)
+	}
+	redirects := s.Status/100 == 3 || s.Status/100 == 2 && pathOf(*s.Check) != "/"
+	return redirects && c.Status == pageStatus
+}
+
+func sameRequest(a, b cluster.Check) bool {
+	return coverage.Port(a) == coverage.Port(b) && coverage.Name(a) == coverage.Name(b) && pathOf(a) == pathOf(b)
+}
+
+// covered reports whether a usable site needs no further check.
+func (v survey) covered(s site, checks []cluster.Check) bool {
+	switch {
+	case s.Check.HTTP == "":
+		return coverage.HasPort(checks, s.Port)
+	case s.Path != "":
+		return slices.ContainsFunc(checks, func(c cluster.Check) bool { return sameRequest(c, *s.Check) })
+	}
+	return coverage.Covers(checks, v.all, indexOf(v.all, s))
+}
+
+// promote lets the first remaining page take the place of a main check that was removed.
+func promote(checks []cluster.Check, main cluster.Check) {
+	if i := slices.IndexFunc(checks, func(c cluster.Check) bool { return isGenerated(c) && c.HTTP != "" }); i >= 0 {
+		checks[i].Interval, checks[i].OnFail = main.Interval, main.OnFail
+	}
+}

@@ -1,0 +1,103 @@
+package acceptance
+
+import (
+	"strings"
+	"testing"
+
+	"linuxha/internal/testbed/lab"
+	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
+)
+
+// fencedPair forms a cluster of two hosts with a fence device, IPv6 addresses and a shared disk.
+func fencedPair(t *testing.T, setUp string) filesLab {
+	f := filesLab{labtest.UpWithSystemd(t, lab.Spec{Nodes: 2, Links: 1, DataDisk: 64}), t}
+	for _, host := range f.Nodes() {
+		f.run(host, "ip address add fd77::"+strings.TrimPrefix(host, "host")+"/64 nodad dev $(ip -o address show to 10.77.1.0/24 | cut -d' ' -f2)")
+		f.run(host, setUp)
+	}
+	f.run("host1", "ha init --name pair --detection patient --link 10.77.1.1")
+	f.run("host2", "ha join 10.77.1.1 --token TOKEN")
+	f.run("host1", `{ ha config show; printf 'fence_device "power" {\nagent = "fence_lab"\nhosts = ["host1", "host2"]\n}\n'; } >/root/c.hcl; ha apply --yes /root/c.hcl`)
+	f.await("host1", `[ $(ha ready | grep -c 'by power') = 2 ]`)
+	return f
+}
+
+func TestProtectAgain(t *testing.T) {
+	tier.CI(t)
+	t.Run("vrrp", func(t *testing.T) { protectAgain(t, "vrrp") })
+	t.Run("fence", func(t *testing.T) {
+		tier.Release(t)
+		protectAgain(t, "fence")
+	})
+}
+
+func protectAgain(t *testing.T, takeover string) {
+	Need(t, "nginx-light", "curl")
+	site := func(name string) string {
+		return "echo 'server { listen 80; listen [::]:80; server_name " + name + "; return 200 $hostname; }' >/etc/nginx/sites-enabled/" + name + "; "
+	}
+	f := fencedPair(t, "mkdir -p /var/log/nginx; rm /etc/nginx/sites-enabled/*; "+site("a.test")+"systemctl start nginx")
+	const process = "systemctl show --property MainPID nginx"
+	before := f.run("host1", process)
+	protect := "ha protect nginx --address 10.77.1.100 --yes --takeover " + takeover
+	f.run("host1", protect, "is protected")
+	f.run("host1", `ha config show | sed 's/"3s"/"7s"/' >/root/c.hcl; ha apply --yes /root/c.hcl`)
+	f.run("host1", protect, "is up to date", "is protected")
+
+	f.run("host1", site("b.test")+"ha files push nginx --yes")
+	f.await("host1", "ha ready nginx-ip | grep 'ready. Not checked: http://b.test/'")
+	f.run("host1", "ha ready", "node. Not checked: http://b.test/")
+
+	f.run("host2", "ha protect nginx --address fd77::100 --yes --check http://a.test/", "same node as 10.77.1.100", "serves fd77::100")
+	const holders = "curl -sS -m 2 10.77.1.100 [fd77::100]"
+	holder := f.run("host1", holders+` | grep -E '^(host.)\1$'`)
+	f.run("host1", "ha drill nginx-ip --yes --watch 1s", "Passed", "lack of a check:\n  http://b.test/")
+	f.await("host1", holders+` | grep -E '^(host.)\1$' | grep -v `+strings.TrimSpace(holder))
+
+	f.run("host2", "ha protect nginx --yes", "http://b.test/ returns 200")
+	if out := f.run("host1", "ha config show; ha ready", `"7s"`); strings.Contains(out, "Not checked") {
+		t.Error("a site is still unchecked")
+	}
+	f.run("host1", "ha unprotect nginx --yes", "10.77.1.100 goes away", "fd77::100 goes away")
+	f.run("host1", process, before)
+}
+
+const applicationUnits = `mkdir -p /var/lib/app; cd /etc/systemd/system
+printf '[Service]\nStateDirectory=app\nExecStart=python3 -m http.server -d /var/lib/app 9000\n[Install]\nWantedBy=multi-user.target\nAlias=shop.service\n' >app.service
+printf '[Unit]\nRequires=app.service\nAfter=app.service\n[Service]\nExecStart=sleep infinity\n' >worker.service
+printf '[Service]\nType=oneshot\nExecStart=true\n' >job.service
+printf '[Timer]\nOnCalendar=daily\n[Install]\nWantedBy=timers.target\n' >job.timer
+systemctl daemon-reload; systemctl enable -q app job.timer`
+
+// A service that lacks its disk, as 0.6 has left them, gets that and a further unit while it runs.
+func TestProtectCompletesAService(t *testing.T) {
+	tier.Release(t)
+	Need(t, "resource-agents", "curl")
+	f := fencedPair(t, applicationUnits)
+	f.run("host2", "echo kept >/var/lib/app/row")
+	labtest.MoveToSharedDisk(t, f.Lab, "host2", "/var/lib/app")
+	f.run("host2", "systemctl start app worker job.timer")
+	f.await("host2", "curl -sf localhost:9000/row")
+	const processes = "systemctl show --property InvocationID app worker job.timer"
+	const protect = "ha protect shop job.timer --address 10.77.1.100 --yes "
+	before, configuration := f.run("host2", processes), f.run("host1", "ha config show")
+
+	f.run("host1", protect+"|| echo exit $?", `keep data in "/var/lib/app"`, "exit 1")
+	f.run("host1", protect+"--data /var/lib || echo exit $?", "local file system", "exit 1")
+	f.run("host1", protect+"--no-data --check false || echo exit $?", `"false" fails on host2`, "exit 1")
+	f.run("host1", protect+"--data /var/lib/app --dry-run", "same disk on host1")
+	if f.run("host1", "systemctl is-enabled -q app; ha config show") != configuration {
+		t.Fatal("a refusal or a dry run has changed the configuration")
+	}
+
+	f.run("host1", protect+"worker --no-data", "is protected")
+	f.run("host1", "ha unprotect shop worker job.timer --yes", "no [Install] section")
+	f.run("host1", protect+"--no-data", "worker.service stops with app", "Not checked: a hang of app")
+	f.run("host1", protect+"worker --data /var/lib/app --check 'curl -sf --noproxy * localhost:9000/row'", "is protected")
+	f.run("host1", protect+"worker --data /var/lib/app", "is up to date")
+	f.run("host2", processes, before)
+
+	f.run("host1", "ha drill shop --yes --watch 1s", "Passed", "whether worker works")
+	f.run("host1", "systemctl is-active app worker job.timer; curl -sS 10.77.1.100:9000/row", "active\nactive\nactive\nkept")
+}

@@ -1,0 +1,139 @@
+// Package coverage compares the sites that a survey has found on a web server with its health
+// checks. 'ha protect' adds the checks that are missing; 'ha ready' and 'ha drill' name them.
+package coverage
+
+import (
+	"cmp"
+	"fmt"
+	"net/netip"
+	"net/url"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"linuxha/client"
+	"linuxha/internal/cluster"
+)
+
+// AnyStatus is the status of a check that asks only whether the server answers. It covers no site.
+const AnyStatus = "100-599"
+
+// CommandCheck returns the check that 'ha protect' writes for a command. It tolerates a server that
+// is busy for a while, because its failure causes a restart.
+func CommandCheck(command string) cluster.Check {
+	return cluster.Check{Command: command, Interval: 5 * time.Second, Timeout: 10 * time.Second, Fall: 2}
+}
+
+// IsWebServer reports whether a unit is a known web server or proxy, which keeps no data of its own.
+func IsWebServer(unit string) bool {
+	return slices.Contains([]string{"nginx", "apache2", "httpd", "haproxy", "caddy"}, strings.TrimSuffix(unit, ".service"))
+}
+
+// ListsSites reports whether a node has read the virtual hosts from the server's configuration.
+func ListsSites(f client.UnitFacts) bool { return f.Validate != "" || f.Untestable != "" }
+
+// Title names a site.
+func Title(s client.Site) string {
+	if s.URL == "" && s.Name != "" {
+		return fmt.Sprintf("%s on port %d", s.Name, s.Port)
+	}
+	return cmp.Or(s.URL, fmt.Sprintf("port %d", s.Port))
+}
+
+// Answers reports whether a site works. One that returns 403 or 404 does, although it has no front page.
+func Answers(s client.Site) bool { return s.Status > 0 && s.Status < 500 }
+
+// IsCatchAll reports whether s is a default server that only turns unknown names away, or is one of
+// the named sites.
+func IsCatchAll(s client.Site, all []client.Site) bool {
+	return s.Path == "" && s.Name == "" && slices.ContainsFunc(all, func(o client.Site) bool {
+		return o.Port == s.Port && o.Name != "" && Answers(o) && (s.Status/100 != 2 || o.URL == s.URL)
+	})
+}
+
+// LeadsToHTTPS reports whether s only redirects, and an HTTPS site has its pages.
+func LeadsToHTTPS(s client.Site, all []client.Site) bool {
+	return s.Path == "" && s.Status/100 == 3 && !s.Check.UsesTLS() && slices.ContainsFunc(all, func(o client.Site) bool {
+		return o.Status != 0 && o.Check.UsesTLS() && (s.Name == "" || hasName(o, s.Name))
+	})
+}
+
+// Port returns the port of an HTTP or TCP check, or 0.
+func Port(c cluster.Check) uint16 {
+	address, _ := c.Address() // it is empty after an error
+	text := (&url.URL{Host: address}).Port()
+	if u, err := c.URL(); err == nil {
+		text = cmp.Or(u.Port(), map[string]string{"http": "80", "https": "443"}[u.Scheme])
+	}
+	port, _ := strconv.ParseUint(text, 10, 16)
+	return uint16(port)
+}
+
+// Name returns the host name that an HTTP check sends, or "" for an address.
+func Name(c cluster.Check) string {
+	name := cmp.Or((&url.URL{Host: c.Host}).Hostname(), c.Target())
+	if _, err := netip.ParseAddr(name); err == nil || name == "localhost" {
+		return ""
+	}
+	return strings.ToLower(name)
+}
+
+func hasName(s client.Site, name string) bool {
+	return s.Name == name || slices.Contains(strings.Fields(s.Aliases), name)
+}
+
+func matchesWildcard(s client.Site, name string) bool {
+	return slices.ContainsFunc(strings.Fields(s.Aliases), func(pattern string) bool {
+		matches, _ := path.Match(pattern, name)
+		return matches || pattern[0] == '.' && strings.HasSuffix("."+name, pattern)
+	})
+}
+
+// Requested returns the index of the site that answers a check, or -1 if that is unknown. named is
+// false if the site answers only because none has the check's name.
+func Requested(c cluster.Check, sites []client.Site) (index int, named bool) {
+	if c.HTTP == "" || c.Status == AnyStatus {
+		return -1, false
+	}
+	port, name := Port(c), Name(c)
+	find := func(match func(client.Site, string) bool) int {
+		return slices.IndexFunc(sites, func(s client.Site) bool { return s.Port == port && match(s, name) })
+	}
+	byCertificate := func(s client.Site, name string) bool { return s.Status != 0 && Name(*s.Check) == name }
+	for _, match := range []func(client.Site, string) bool{hasName, matchesWildcard, byCertificate} {
+		if i := find(match); i >= 0 {
+			return i, true
+		}
+	}
+	onPort := slices.DeleteFunc(slices.Clone(sites), func(s client.Site) bool { return s.Port != port })
+	return find(func(s client.Site, _ string) bool { return s.Name == "" || len(onPort) == 1 && name == "" }), false
+}
+
+// Covers reports whether one of the checks requests a page of the site with that index.
+func Covers(checks []cluster.Check, sites []client.Site, index int) bool {
+	return slices.ContainsFunc(checks, func(c cluster.Check) bool {
+		i, _ := Requested(c, sites)
+		return i == index
+	})
+}
+
+// HasPort reports whether one of the checks connects to a port.
+func HasPort(checks []cluster.Check, port uint16) bool {
+	return slices.ContainsFunc(checks, func(c cluster.Check) bool { return Port(c) == port })
+}
+
+// Unchecked names the sites whose failure no check would notice.
+func Unchecked(sites []client.Site, checks []cluster.Check) (titles []string) {
+	for i, s := range sites {
+		otherProtocol := s.Status == 0 && s.Name == "" && s.Port != 80 && s.Port != 443
+		switch {
+		case Covers(checks, sites, i), IsCatchAll(s, sites), LeadsToHTTPS(s, sites):
+		case otherProtocol && HasPort(checks, s.Port):
+		default:
+			titles = append(titles, Title(s))
+		}
+	}
+	return titles
+}
