@@ -10,9 +10,6 @@ import (
 	"time"
 )
 
-// FormatAgreedFiles is the format from which a new node catches up with files that were never pushed.
-const FormatAgreedFiles = 18
-
 // FileSet is a files block: files that are to be the same on all nodes.
 type FileSet struct {
 	ID string `json:"id"`

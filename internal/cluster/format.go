@@ -83,6 +83,7 @@ const (
 	FormatMaintenanceProbes = 18 // probes follow a maintenance that a rule ends, and also if they are disabled
 	FormatFailedStarts      = 18 // a failed start is recorded until a repair shows
 	FormatExclusiveUnits    = 18 // a drop-in keeps anything but the cluster from starting an exclusive unit
+	FormatAgreedFiles       = 18 // a new node catches up with files that were never pushed
 	FormatDRBDFences        = 18 // DRBD's fence constraint outlasts the removal of its resource
 	FormatStorage           = 18 // the file systems and accounts with which a resource last served
 
