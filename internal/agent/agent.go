@@ -170,6 +170,9 @@ func (r *Runner) open(gone bool) (err error) {
 		return err
 	}
 	r.systemd = systemd.New(systemd.Options{Notices: o.Notices, Changed: o.Found, Granted: o.Granted, IsResource: o.ConfiguresUnit})
+	if o.Checks != nil {
+		o.Checks.FollowUpgrades(r.upgrading)
+	}
 	return r.openBuiltins()
 }
 

@@ -23,10 +23,10 @@ func (r *Runner) GuardUnits(ctx context.Context, uses []systemd.Use) error {
 	return r.systemd.Guard(ctx, uses)
 }
 
-// Upgrading reports whether the package manager has stopped a resource's unit.
-func (r *Runner) Upgrading(id string) bool { return slices.Contains(r.systemd.Upgrading(), id) }
+// upgrading reports whether the package manager has stopped a resource's unit.
+func (r *Runner) upgrading(id string) bool { return slices.Contains(r.systemd.Upgrading(), id) }
 
-// DisturbedByUpgrade reports whether a resource is Upgrading, or has only just been.
+// DisturbedByUpgrade reports whether that is so, or has only just ended.
 func (r *Runner) DisturbedByUpgrade(id string) bool { return r.systemd.DisturbedByUpgrade(id) }
 
 func (r *Runner) runUnit(ctx context.Context, op event.Operation) event.Result {

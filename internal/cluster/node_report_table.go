@@ -17,7 +17,6 @@ var (
 
 	conditionReport  = declareReport("#private-#condition-", jsonCodec[ResourceCondition](), noPlan)
 	unrecordedReport = declareReport("#disks-unrecorded-", flagCodec, causesPlan) // ResourceCondition.DisksUnrecorded
-	upgradingReport  = declareReport("#upgrading-", flagCodec, causesPlan)        // ResourceCondition.Upgrading
 	definitionReport = declareReport("#vm-", jsonCodec[VMDefinition](), causesPlan)
 
 	storageReport = declareReport("#private-#storage-", jsonCodec[StorageReport](), noPlan)

@@ -67,9 +67,6 @@ func (m *Member) Condition(id string) ResourceCondition {
 	return c
 }
 
-// Upgrading is that field of the Condition, at less cost.
-func Upgrading(m *Member, id string) bool { return upgradingReport.Has(m, id) }
-
 // WithCondition returns the resources of which m has reported one.
 func (m *Member) WithCondition() (ids []string) {
 	return conditionReport.keys(m)
@@ -84,15 +81,14 @@ func (s *State) Frozen(id string) bool {
 
 // SetConditions returns the commands after which m has reported these conditions and no others.
 func (m *Member) SetConditions(conditions map[string]ResourceCondition) []Command {
-	values, unrecorded, upgrading := map[string]ResourceCondition{}, map[string]bool{}, map[string]bool{}
+	values, unrecorded := map[string]ResourceCondition{}, map[string]bool{}
 	for id, c := range conditions {
 		unrecorded[id] = c.DisksUnrecorded
-		upgrading[id] = c.Upgrading
 		if c != (ResourceCondition{}) {
 			values[id] = c
 		}
 	}
-	return slices.Concat(conditionReport.replace(m, values), unrecordedReport.replace(m, unrecorded), upgradingReport.replace(m, upgrading))
+	return append(conditionReport.replace(m, values), unrecordedReport.replace(m, unrecorded)...)
 }
 
 // OfCondition returns the resource whose condition c reports, if it reports one.

@@ -44,7 +44,8 @@ func (l *life) guardUnits() {
 				uses = unitUses(state, local.Incarnation, time.Now(), l.runner.Unit)
 			}
 			applied, due, renewal = inputs, false, nil
-			if done := l.applyGuards(ctx, uses); !done || len(uses) > 0 {
+			hasGuards := slices.ContainsFunc(uses, func(u systemd.Use) bool { return u.Exclusive })
+			if done := l.applyGuards(ctx, uses); !done || hasGuards {
 				renewal = time.After(guardPause)
 			}
 			wasEnabled = wasEnabled || startsAtBoot()

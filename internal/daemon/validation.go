@@ -91,6 +91,9 @@ func (l *life) decideRecovery(ctx context.Context, f fitness.Failure) fitness.De
 	invalid := func() bool { return l.validator.Results()[f.Resource].State == cluster.ValidationFailed }
 	decide := func() fitness.Decision {
 		state, local := l.d.State()
+		if v := state.Agreed().ServiceOf(f.Resource); v != nil && !f.Starting && slices.ContainsFunc(v.Parts, l.runner.DisturbedByUpgrade) {
+			return fitness.Decision{Leave: "a package is being upgraded"}
+		}
 		return fitness.DecideRecovery(fitness.Situation{
 			Failure: f, State: state, Now: time.Now(), Node: local.Node, Quorate: local.Quorate, Unwritable: local.Unwritable, Invalid: invalid(), Episodes: l.episodes.Load().Next(state, time.Now()),
 			Reprieve: l.comparing.reprieve(f),

@@ -23,7 +23,10 @@ func (s *Supervisor) Reports() map[string]cluster.CheckReport {
 				worst.add(r)
 			}
 		}
-		if len(worst) > 0 {
+		if s.isUpgrading(resource) {
+			worst.add(stoppedForUpgrade)
+			reports[resource] = cluster.CheckReport{Results: worst.sorted(), Silent: true}
+		} else if len(worst) > 0 {
 			best := s.best(resource)
 			reports[resource] = cluster.CheckReport{Results: worst.sorted(), Serves: best.Serves(), Silent: best.Silent()}
 		}
@@ -38,7 +41,7 @@ func (s *Supervisor) Results(parts []string) traffic.Results {
 	all := traffic.Results{Taken: time.Now(), Runs: true}
 	for _, part := range parts {
 		r := s.best(part)
-		all.Runs = all.Runs && r.Runs
+		all.Runs = all.Runs && r.Runs && !s.isUpgrading(part)
 		all.Checks = append(all.Checks, r.Checks...)
 		all.Started = later(all.Started, r.Started)
 		all.Probed = later(all.Probed, r.Probed)

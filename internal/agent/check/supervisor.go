@@ -45,6 +45,7 @@ type Supervisor struct {
 
 	mu        sync.Mutex // guards the fields below, and all instances
 	closed    bool
+	upgrading func(resource string) bool
 	instances map[string]map[string]*instance // by resource, then by the name that agents use
 }
 
@@ -124,7 +125,7 @@ func (s *Supervisor) Health(resource string) (health plugin.Health) {
 	defer s.mu.Unlock()
 	for _, i := range s.instances[resource] {
 		switch {
-		case !i.active:
+		case !i.active, s.isUpgrading(resource):
 		case i.results().Failed() != nil:
 			health = plugin.Unhealthy
 		default:

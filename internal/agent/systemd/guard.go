@@ -54,9 +54,6 @@ func RemoveGuards(ctx context.Context) error {
 // running unit is never guarded without one.
 func (a *Agent) prepareGuards(ctx context.Context, uses []Use) (map[string]string, error) {
 	guards, seen := map[string]string{}, map[string]bool{}
-	if !slices.ContainsFunc(uses, func(u Use) bool { return u.Exclusive }) {
-		return nil, nil
-	}
 	for _, use := range uses {
 		if !isUnitName(use.Unit) {
 			continue

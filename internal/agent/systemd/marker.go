@@ -41,7 +41,11 @@ func (a *Agent) unhold(unit string) error {
 func (a *Agent) lift(unit string, lifted, runs bool) error {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if a.lifted[unit] = lifted; isHeld(unit) {
+	a.lifted[unit] = lifted
+	if lifted { // the administrator may now start it elsewhere
+		os.Remove(upgradePath(unit))
+	}
+	if isHeld(unit) {
 		return nil
 	}
 	return setUnheldMarker(unit, lifted || runs)

@@ -43,6 +43,7 @@ func upgradePath(unit string) string { return filepath.Join("/run/ha/upgrades", 
 
 // upgrade is the time for which the package manager has stopped a resource.
 type upgrade struct {
+	unit    string
 	ends    time.Time // at the latest
 	resumed bool      // the monitor has queued its start
 	poll    *time.Timer
@@ -53,7 +54,7 @@ func (a *Agent) Upgrading() (resources []string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	for resource, u := range a.upgrades {
-		if time.Now().Before(u.ends) {
+		if time.Now().Before(u.ends) && !a.lifted[u.unit] {
 			resources = append(resources, resource)
 		}
 	}
@@ -82,11 +83,11 @@ func (a *Agent) awaitsUpgrade(ctx context.Context, op event.Operation, s service
 		return false
 	}
 	if time.Now().After(u.ends) { // that was an earlier one
-		u = upgrade{}
+		u = upgrade{unit: unit}
 	}
 	if !locked && !s.changing() {
-		granted := a.o.Granted != nil && a.o.Granted(op)
-		if u.resumed || !granted || a.resume(ctx, s) != nil {
+		mayResume := op.Interval > 0 && !u.resumed && a.o.Granted != nil && a.o.Granted(op)
+		if !mayResume || a.resume(ctx, s) != nil {
 			return false
 		}
 		u.resumed = true
@@ -136,11 +137,13 @@ func (a *Agent) resume(ctx context.Context, s service) error {
 // endUpgrade notes that a resource runs again, or is being stopped by the cluster.
 func (a *Agent) endUpgrade(resource, unit string) {
 	os.Remove(upgradePath(unit))
-	if !slices.Contains(a.Upgrading(), resource) {
-		return
-	}
 	a.mu.Lock()
-	a.upgrades[resource] = upgrade{ends: time.Now()}
+	underWay := time.Now().Before(a.upgrades[resource].ends)
+	if underWay {
+		a.upgrades[resource] = upgrade{ends: time.Now()}
+	}
 	a.mu.Unlock()
-	a.o.Changed()
+	if underWay {
+		a.o.Changed()
+	}
 }

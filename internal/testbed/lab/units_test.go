@@ -62,7 +62,7 @@ func (u unitLab) await(host, script string) {
 func (u unitLab) apply(config string) {
 	u.Helper()
 	must(u.T, u.lab.WriteFile(u.Context(), "host1", "/root/cluster.hcl", u.lab.BaseConfig("patient")+config))
-	u.on("host1", "ha apply --yes --force /root/cluster.hcl; ha wait")
+	u.on("host1", "ha apply --yes --allow-removal /root/cluster.hcl; ha wait")
 }
 
 // upgradeSlowly calls meanwhile when the package has stopped the unit. Nothing may fail.
@@ -111,7 +111,7 @@ func TestOnlyTheClusterStartsAnExclusiveUnit(t *testing.T) {
 	u.apply(app)
 	u.await("host2", guarded)
 	u.on("host2", "systemctl disable --now ha")
-	u.on("host1", "ha node remove --yes host2")
+	u.on("host1", "ha node remove host2")
 	u.on("host2", starts)
 }
 
