@@ -181,15 +181,15 @@ func (o *proposal) protect(r protect.Request, names []string) error {
 	if err != nil {
 		return err
 	}
-	edited, err := config.Read(runningSource(running))
+	edited, err := editableCopy(running)
 	if err != nil {
 		return err
 	}
-	units, err := findUnits(o.cmd, names, edited.Config)
+	units, err := findUnits(o.cmd, names, edited)
 	if err != nil {
 		return unchanged(err)
 	}
-	if r, err = r.Complete(units, edited.Config); err != nil {
+	if r, err = r.Complete(units, edited); err != nil {
 		return unchanged(err)
 	}
 	if r.Service == "" && !r.HasFront() {
@@ -198,14 +198,14 @@ func (o *proposal) protect(r protect.Request, names []string) error {
 	if err := surveyUnits(ctx, r, units); err != nil {
 		return unchanged(err)
 	}
-	p, err := protect.Propose(r, units, edited.Config)
+	p, err := protect.Propose(r, units, edited)
 	if err != nil {
 		return unchanged(err)
 	}
 	if !p.Repeats { // a block that is missing later was removed on purpose
 		p.AddFiles(units[0].Hosts, &running.Config, o.compareDirectory)
 	}
-	if err := o.applyProtection(r, p, edited.Config, running); err != nil || *o.dryRun {
+	if err := o.applyProtection(r, p, edited, running); err != nil || *o.dryRun {
 		return err
 	}
 	return o.finishProtection(r, p, units)
@@ -265,6 +265,15 @@ func (o *proposal) finishProtection(r protect.Request, p *protect.Proposal, unit
 		fmt.Fprintf(o.cmd.OutOrStdout(), "\n%s\n", p.Success(r, outcome))
 	}
 	return nil
+}
+
+// editableCopy returns the running configuration as a file would have it.
+func editableCopy(running *client.ConfigView) (*cluster.Config, error) {
+	source := runningSource(running)
+	if len(source.Text) == 0 {
+		return &cluster.Config{}, nil
+	}
+	return config.Parse(source)
 }
 
 func runningSource(running *client.ConfigView) config.Source {

@@ -60,6 +60,10 @@ func (d *draft) assemble() error {
 		added.Resources = slices.Insert(added.Resources, 0, *service)
 	}
 	d.p.Service = service.ID
+	d.p.drilled = d.p.Address
+	if all := addressesOf(d.cfg, service); len(all) > 0 {
+		d.p.drilled = all[0].ID
+	}
 	d.p.Text = string(config.Format(added))
 	d.p.undo = d.undoCommand()
 	return nil

@@ -73,7 +73,7 @@ func (d *draft) shareData(signs []string) error {
 		}
 		signs = slices.DeleteFunc(signs, func(sign string) bool { return cluster.PathWithin(sign, data.MountPoint) })
 	}
-	if signs != nil {
+	if len(signs) > 0 {
 		d.p.warn("%s also keeps files in %s, which a failover does not take along; if it needs them, share them and add --data", d.Unit, quoted(signs))
 	}
 	// An outer mount comes first.

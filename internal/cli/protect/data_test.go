@@ -29,6 +29,7 @@ func TestData(t *testing.T) {
 	for want, change := range map[string]func(*world){
 		`members = ["db-data", "db", "db-ip"]`:      func(*world) {},
 		`data = "/srv/db"`:                          func(*world) {},
+		"!also keeps":                               func(*world) {},
 		`path = "/srv"`:                             func(*world) {},
 		`error: db seems to keep data in "/srv/db"`: func(w *world) { w.Data = nil },
 		`data = "none"`:                             func(w *world) { w.Data, w.NoData = nil, true },
@@ -104,6 +105,10 @@ func TestATCPCheckIsNoCheckForHangs(t *testing.T) {
 	r.Commands = []string{"db ping"}
 	_, got = propose(t, r, running, db)
 	expect(t, got, `command = "db ping"`, "!No check notices")
+
+	replaced := strings.Replace(running, "tcp = 443", `command = "db ping"`, 1)
+	_, got = propose(t, r, replaced, db)
+	expect(t, got, "db ping", "!tcp")
 
 	db.Hosts[1].FailedCommands = map[string]string{"db ping": "not found"}
 	_, got = propose(t, r, running, db)

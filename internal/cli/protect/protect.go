@@ -72,6 +72,7 @@ type Proposal struct {
 
 	unchecked []string // sites and hangs
 	unfenced  []string // nodes
+	drilled   string   // the resource whose drill moves all of the service
 	undo      string   // the command that undoes it, if there is one
 }
 

@@ -146,7 +146,7 @@ func (p *Proposal) Success(r Request, o Outcome) string {
 	switch backups := strings.Join(o.Backups, " or "); {
 	case p.Address != "":
 		state = fmt.Sprintf("%s serves %s, and %s can take over", o.Holder, r.Front(), backups)
-		next = append(next, fmt.Sprintf("'ha drill %s' tests a failover", p.Address))
+		next = append(next, fmt.Sprintf("'ha drill %s' tests a failover", p.drilled))
 	case r.Stateless:
 		state = "it is healthy on " + strings.Join(append([]string{o.Holder}, o.Backups...), " and ")
 		if r.HealthPort != 0 {

@@ -80,7 +80,8 @@ func (v survey) lacksPort(c cluster.Check) bool {
 func (v survey) lacksSite(c cluster.Check, checks []cluster.Check) bool {
 	target, _ := netip.ParseAddr(c.Target())
 	hasPattern := slices.ContainsFunc(v.all, func(s site) bool { return s.Port == coverage.Port(c) && strings.Contains(s.Aliases, "~") })
-	canTell := coverage.ListsSites(v.unit.Hosts[0].UnitFacts) && target.IsLoopback() && !hasPattern
+	ownPort := slices.ContainsFunc(v.all, func(s site) bool { return s.Port == coverage.Port(c) })
+	canTell := coverage.ListsSites(v.unit.Hosts[0].UnitFacts) && target.IsLoopback() && ownPort && !hasPattern
 	i, named := coverage.Requested(c, v.all)
 	if !canTell || named || coverage.Name(c) == "" || c.Status == coverage.AnyStatus {
 		return false
@@ -111,7 +112,8 @@ func sameRequest(a, b cluster.Check) bool {
 func (v survey) covered(s site, checks []cluster.Check) bool {
 	switch {
 	case s.Check.HTTP == "":
-		return coverage.HasPort(checks, s.Port)
+		onlyCommands := len(checks) > 0 && !slices.ContainsFunc(checks, func(c cluster.Check) bool { return c.Command == "" })
+		return coverage.HasPort(checks, s.Port) || onlyCommands // the administrator has replaced the TCP check
 	case s.Path != "":
 		return slices.ContainsFunc(checks, func(c cluster.Check) bool { return sameRequest(c, *s.Check) })
 	}
