@@ -59,6 +59,7 @@ func protectAgain(t *testing.T, takeover string) {
 	if out := f.run("host1", "ha config show; ha ready", `"7s"`); strings.Contains(out, "Not checked") {
 		t.Error("a site is still unchecked")
 	}
+	f.run("host1", "ha ready nginx-ip2 --without network:1 || true", "stops")
 	f.run("host1", "ha unprotect nginx --yes", "10.77.1.100 goes away", "fd77::100 goes away")
 	f.run("host1", process, before)
 }

@@ -35,8 +35,7 @@ func (m *Model) holder(v *cluster.Service, up map[Place]cluster.Presence) []stri
 // cutOff says why clients would not reach a VRRP address on one of the nodes that are left, or
 // returns "". Its sole holder gets the benefit of the doubt.
 func (m *Model) cutOff(v *cluster.Service, node string, left []string) string {
-	ip, bits, _ := strings.Cut(m.param(v, "address"), "/")
-	link, holders := m.linkOf(ip, bits), m.Holders[v.ID]
+	link, holders := m.electionLink(v), m.Holders[v.ID]
 	unplugged := func(node string) bool {
 		return m.broken.unplugs(node, link) || m.fitness.Faults(v, node).Disconnected()
 	}
@@ -59,6 +58,19 @@ func (m *Model) cutOff(v *cluster.Service, node string, left []string) string {
 		return node + " is not eligible to hold it"
 	}
 	return ""
+}
+
+// electionLink returns the link that a node needs to hold a VRRP address, or 0. An address outside
+// the links' networks, such as a site's IPv6 address, needs that of its sync group.
+func (m *Model) electionLink(v *cluster.Service) int {
+	for _, id := range append([]string{v.ID}, m.syncGroups[v.ID]...) {
+		member := m.agreed.ServiceOf(id)
+		ip, bits, _ := strings.Cut(m.param(member, "address"), "/")
+		if link := m.linkOf(ip, bits); link != 0 && (id == v.ID || !member.Stopped) {
+			return link
+		}
+	}
+	return 0
 }
 
 // announceTime is how long arp_rate may hold back the last announcement when all VRRP addresses move.
