@@ -112,7 +112,7 @@ func (s Survey) isPublic(port uint16) bool {
 func (s Survey) aliases(port uint16, name string) string {
 	var all []string
 	for _, h := range s.Hosts {
-		if h.Port == port && h.Name == name {
+		if h.Port == port && (h.Name == name || slices.Contains(h.Aliases, name)) {
 			all = append(all, h.Aliases...)
 		}
 	}

@@ -105,6 +105,9 @@ func (d *draft) extend(service *cluster.Resource) {
 	if d.mounts == nil && d.members == nil {
 		return
 	}
+	if d.Stateless {
+		d.p.say("Until a node has probed the new units, it does not count as serving, so the traffic may move once.")
+	}
 	early, late := slices.Clone(d.mounts), []cluster.Resource{}
 	for _, m := range d.members {
 		if startRank(m.Agent.Type) < 0 {

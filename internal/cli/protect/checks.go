@@ -69,7 +69,7 @@ func (d *draft) describeGaps(v survey, checks []cluster.Check) {
 		return
 	}
 	if d.Checks != nil {
-		d.p.unchecked = append(d.p.unchecked, "any site that no check names ('ha ready' lists them)")
+		d.p.unchecked = append(d.p.unchecked, "other sites, if 'ha ready' lists any")
 	} else if sites := coverage.Unchecked(v.all, checks); sites != nil {
 		d.p.warn("not checked: %s\n  at most %d working sites are checked, and only over the loopback interface; choose them with --check URL", readiness.List(sites), MostChecks)
 		d.p.unchecked = append(d.p.unchecked, sites...)

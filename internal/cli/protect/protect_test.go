@@ -111,7 +111,7 @@ func TestPropose(t *testing.T) {
 		"sets LoadCredential, so":            {onA(good), func(_ *Request, a, _ *Host, _ *cluster.Config) { a.Untestable = "LoadCredential" }},
 		`op "start"`:                         {nginx, stateful, onA(good)},
 		"expires on 2030-01-04":              {onA(good), onB(expiring)},
-		"502, so it is not checked":          {onA(good, page("b.test", 502))},
+		"502, so no check is added":          {onA(good, page("b.test", 502))},
 		"port 80 is not checked":             {listens("10.0.0.9:80"), func(_ *Request, a, b *Host, _ *cluster.Config) { a.NonlocalBind, b.NonlocalBind = true, true }},
 		"error: app@1 binds 10.0.0.9":        {listens("10.0.0.9:80")},
 		"error: the certificates of":         {onA(good), onB(untrusted)},

@@ -118,7 +118,7 @@ func usableSites(p *Proposal, all []site) (usable []site, err error) {
 			usable = append(usable, s)
 			warnOfRefusal(p, s)
 		case onPort(all, coverage.Answers):
-			p.warn("%s %s, so it is not checked", title(s), outcome(s))
+			p.warn("%s %s, so no check is added for it", title(s), outcome(s))
 		case s.Status != 0:
 			return nil, fmt.Errorf("%s %s; fix that, %s", title(s), outcome(s), chooseURL)
 		case !portChecked:

@@ -60,10 +60,10 @@ func (d *draft) updateChecks(v survey, checks []cluster.Check) (kept []cluster.C
 			continue
 		case named && v.supersedes(v.all[i], c, checks):
 			now := siteCheck(v.all[i])
-			c.HTTP, c.Status = now.HTTP, now.Status
-			if !c.UsesTLS() {
-				c.Verify = ""
+			if c.Host != now.Host || !now.UsesTLS() {
+				c.Verify = now.Verify
 			}
+			c.HTTP, c.Host, c.Status = now.HTTP, now.Host, now.Status
 			changed = append(changed, v.all[i])
 		}
 		kept = append(kept, c)

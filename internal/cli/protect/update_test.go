@@ -90,6 +90,10 @@ func TestChecksFollowTheSites(t *testing.T) {
 	if chosen, got := propose(t, Request{Checks: []string{"https://a.test/login"}}, of06, webServer(a)); chosen != after {
 		t.Errorf("--check does not replace just the front page:\n%s", got)
 	}
+
+	a.Name, a.Check.Host, a.Aliases = "www.a.test", "www.a.test", "a.test www.a.test"
+	after, _ = propose(t, Request{Checks: []string{"https://www.a.test/login"}}, of06, webServer(a))
+	expect(t, after, `host = "www.a.test" timeout = "7s"`, `!"a.test"`)
 }
 
 func TestASiteMovesToHTTPS(t *testing.T) {
