@@ -97,6 +97,7 @@ func (l *life) decideRecovery(ctx context.Context, f fitness.Failure) fitness.De
 		return fitness.DecideRecovery(fitness.Situation{
 			Failure: f, State: state, Now: time.Now(), Node: local.Node, Quorate: local.Quorate, Unwritable: local.Unwritable, Invalid: invalid(), Episodes: l.episodes.Load().Next(state, time.Now()),
 			Reprieve: l.comparing.reprieve(f),
+			DiskFull: l.runner.Storage().IsFull(context.WithoutCancel(ctx), f.Resource), // that of a start has ended
 			Holders:  func(address string) []string { return l.d.View().Holders(address) },
 		})
 	}

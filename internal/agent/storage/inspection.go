@@ -217,7 +217,7 @@ func (in *inspection) checkSpareDisk() {
 			in.compare("", name, identity)
 		}
 	}
-	if in.found.Foreign {
+	if in.found.Foreign || in.Banned && disk == 0 {
 		return // its mounts are this host's own business
 	}
 	in.checkFstab()

@@ -99,7 +99,11 @@ func (i *Inspector) refresh(ctx context.Context, id string, maxAge time.Duration
 	if before = w.findings; !found || m == nil || paused {
 		return before, before
 	}
-	if held := i.host.Manages(t.use.AgentUse); held != w.held || w.revision != state.Revision {
+	held := m.MayRun(id)
+	if t.usesStorage() { // this is more current, but too slow for thousands of plain units
+		held = i.host.Manages(t.use.AgentUse)
+	}
+	if held != w.held || w.revision != state.Revision {
 		w = watch{held: held, revision: state.Revision, since: time.Now()}
 	}
 	ctx, cancel := context.WithTimeout(ctx, inspectionTime)
@@ -120,7 +124,7 @@ func (i *Inspector) refresh(ctx context.Context, id string, maxAge time.Duration
 	if due && (w.Mounted || w.Stray != "") && i.mountedElsewhere(state, t) && i.mountedElsewhere(i.host.State(), t) {
 		i.mountedTwice[id] = w.Record.FileSystems == nil || maps.Equal(w.Record.FileSystems, t.Record.FileSystems)
 	}
-	if m.HistoryOf(id) == nil || m.MayRun(id) || i.host.Manages(t.use.AgentUse) {
+	if w.Stray != "" && (m.HistoryOf(id) == nil || m.MayRun(id) || i.host.Manages(t.use.AgentUse)) {
 		w.Stray = "" // a probe is about to find it, or has just done so
 	}
 	i.watched[id] = w
@@ -193,7 +197,8 @@ func (i *Inspector) Prepare(ctx context.Context, use cluster.AgentUse) []cluster
 func (i *Inspector) IsFull(ctx context.Context, id string) bool {
 	state := i.host.State()
 	return slices.ContainsFunc(i.layoutOf(ctx, state).subjects, func(s subject) bool {
-		if s.Resource != id && (s.Mount == nil || !slices.Contains(state.Config.Dependents()(s.Resource), id)) {
+		mountsForIt := s.Mount != nil && slices.Contains(state.Config.Dependents()(s.Resource), id)
+		if !mountsForIt && (s.Resource != id || !s.usesStorage()) {
 			return false
 		}
 		_, now := i.refresh(ctx, s.Resource, diskPause)

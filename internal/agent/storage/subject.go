@@ -20,6 +20,7 @@ type subject struct {
 	User     string   // its parameter of that name
 	// Provided: an earlier resource may provide its device or its directories, as for DRBD, LVM and ZFS.
 	Provided bool
+	Banned   bool // from this node
 
 	use config.Use
 }
@@ -37,16 +38,17 @@ func (s *subject) mayHaveLocalData() bool {
 type layout struct {
 	revision uint64
 	subjects []subject
+	index    map[string]int // of subjects, by resource
 	mounts   []Mount
 }
 
 func (l *layout) task(state *cluster.State, id string) (t task, found bool) {
 	t = task{subject: subject{Resource: id}, Mounts: l.mounts, Record: cluster.StorageRecordOf(state, id)}
-	n := slices.IndexFunc(l.subjects, func(s subject) bool { return s.Resource == id })
-	if n >= 0 {
+	n, found := l.index[id]
+	if found {
 		t.subject = l.subjects[n]
 	}
-	return t, n >= 0
+	return t, found
 }
 
 func param(params []cluster.NVPair, name string) string {
@@ -78,7 +80,7 @@ func (i *Inspector) layoutOf(ctx context.Context, state *cluster.State) *layout 
 	if l := i.layout.Load(); l != nil && l.revision == state.Revision {
 		return l
 	}
-	l, complete := &layout{revision: state.Revision}, true
+	l, complete := &layout{revision: state.Revision, index: map[string]int{}}, true
 	uses := config.Uses(&state.Config)
 	hasMounts := slices.ContainsFunc(uses, func(u config.Use) bool { return cluster.IsMountAgent(u.Agent) })
 	for _, use := range uses {
@@ -96,6 +98,8 @@ func (i *Inspector) layoutOf(ctx context.Context, state *cluster.State) *layout 
 		s.Data = cluster.DataDirectories(state, use.Resource)
 		if s.Mount != nil || s.Data != nil || use.Agent.MayBeUnit() || hasMounts && s.User != "" {
 			s.findProviders(&state.Config)
+			s.Banned = !use.MayRun(i.host.Node)
+			l.index[s.Resource] = len(l.subjects)
 			l.subjects = append(l.subjects, s)
 		}
 	}

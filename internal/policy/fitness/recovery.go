@@ -34,6 +34,7 @@ type Situation struct {
 	Node     string
 	Quorate  bool // otherwise State says nothing of the other nodes
 	Invalid  bool // validate fails on this node
+	DiskFull bool // the storage that would follow it to another node
 	Episodes Episodes
 	Reprieve string // see traffic.Comparison.Reprieve
 	// Unwritable: failed disks block commits, so the other nodes decide without sharing their results.
@@ -66,6 +67,8 @@ func DecideRecovery(x Situation) Decision {
 	}
 	withdrawalSuffices := coordinated && healthy && !x.hasFollowers(v)
 	switch {
+	case x.DiskFull && !x.Insists && !x.isPathCheck():
+		return Decision{Leave: "its disk is full"}
 	case x.Starting && !x.State.Agreed().RetriesStart(x.Resource): // its dependents must not start
 		return Decision{}
 	case x.Invalid && (!spare || withdrawalSuffices):

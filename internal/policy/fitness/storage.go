@@ -26,6 +26,12 @@ func (t *Table) storageDoubt(m *cluster.Member, id string, agent cluster.Agent) 
 	return fmt.Sprintf("the storage of %s (%s)", id, cmp.Or(r.Unverified, "it has not been inspected")), true
 }
 
+// isPathCheck reports whether the failure is that of a path check, which a full disk never causes.
+func (x Situation) isPathCheck() bool {
+	checks := x.State.Config.ChecksOf(x.State.Config.FindResource(x.Resource))
+	return slices.ContainsFunc(checks, func(c cluster.Check) bool { return c.Path != "" && cluster.CheckKey(c) == x.Check })
+}
+
 // UnusableCopy returns why the agent of a promotable clone does not trust the copy on m, or "".
 // Without a primary there is no verdict, because agents then rate the copies by other rules.
 func (t *Table) UnusableCopy(m *cluster.Member, id string) string {

@@ -30,7 +30,7 @@ func (a *application) until(host, commands string) {
 	a.await(commands, func() error {
 		output, err := shell(a.t.Context(), a.lab, host, commands)
 		if err == nil {
-			a.t.Logf("%s# %s\n%s", host, commands, output)
+			a.t.Log(output)
 		}
 		return err
 	})

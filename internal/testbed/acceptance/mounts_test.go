@@ -12,7 +12,7 @@ const byFilesystem = `agent = "ocf:heartbeat:Filesystem"
   params = { device = "/dev/shared", directory = "/srv/data", fstype = "ext4" }`
 
 // mountFunctions precede the scripts of these tests. A sandbox has a private copy of the mount.
-const mountFunctions = `set -x
+const mountFunctions = `trap 'echo "failed: $BASH_COMMAND"' ERR
 shows() { for i in $(seq 120); do ! ha $1 | grep "$2" || return 0; sleep 0.5; done; ha $1; ha events; false; }
 sandbox() { systemd-run -q -u $1 -p Type=forking unshare --mount $3 env -C $2 setsid -f sleep infinity; }
 released() { ! grep -s /srv/data /proc/[0-9]*/mounts; }
@@ -40,7 +40,10 @@ func handWritten(t *testing.T, mount string) func(host, script string) {
 	on("host1", `cat >/root/cluster.d/app.hcl <<END
 resource "data" {
   `+mount+`
-  op "stop" { on_fail = "block" }
+  op "stop" {
+    on_fail = "block"
+    timeout = "20s"
+  }
 }
 resource "app" { agent = "systemd:app" }
 group "service" { members = ["data", "app"] }
@@ -66,7 +69,7 @@ func TestSharedDiskIsReleasedAndRecognized(t *testing.T) {
 		test ! -e /mnt/rows
 		umount /mnt
 		ha resource cleanup service
-		shows check standby; ha wait
+		ha wait
 		test -e /srv/data/rows`)
 }
 

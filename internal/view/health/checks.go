@@ -55,7 +55,8 @@ func (f *facts) notRestarted(id, node string) string {
 	}
 	return fitness.DecideRecovery(fitness.Situation{
 		Failure: fitness.Failure{Resource: id, Check: cluster.CheckKey(checks[i])}, State: f.State, Now: f.Time, Node: node, Quorate: f.Quorate, Unwritable: f.Local.Unwritable, Holders: f.Holders,
-		Invalid: f.State.Member(node).Validation(id).State == cluster.ValidationFailed,
+		Invalid:  f.State.Member(node).Validation(id).State == cluster.ValidationFailed,
+		DiskFull: cluster.DiskIsFull(f.State, f.State.Member(node), id),
 	}).Leave
 }
 
