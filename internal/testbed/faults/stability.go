@@ -65,6 +65,10 @@ func (o *observer) watchStability(limits *Stability) (stop func()) {
 		return func() {}
 	}
 	before, last := o.invocations(limits.Unit), o.at(Serving)[0]
+	allowed := limits.Moves
+	if o.takeover == HealthPort {
+		allowed *= 2 // HAProxy returns by itself to its preferred node, once that has recovered
+	}
 	var moves []string
 	answered := false
 	stopAsking := o.repeat(requestTimeout, func(ctx context.Context) {
@@ -83,8 +87,8 @@ func (o *observer) watchStability(limits *Stability) (stop func()) {
 		switch {
 		case !answered:
 			o.unstable = "no node has answered"
-		case len(moves) > limits.Moves:
-			o.unstable = fmt.Sprintf("the traffic moved %s; the limit is %d", strings.Join(moves, ", "), limits.Moves)
+		case len(moves) > allowed:
+			o.unstable = fmt.Sprintf("the traffic moved %s; the limit is %d", strings.Join(moves, ", "), allowed)
 		case !slices.Equal(before, o.invocations(limits.Unit)):
 			o.unstable = limits.Unit + " was restarted"
 		}
