@@ -14,6 +14,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/view/health"
+	"linuxha/internal/view/status"
 )
 
 // The exit codes of a monitoring plug-in. They are not those of the other commands.
@@ -126,7 +127,7 @@ func examine(s *client.Status, ignore []string) checkup {
 		}
 	}
 	for _, r := range primitivesOf(&client.Resource{Members: s.Resources}) {
-		if counts["resources"]++; len(nodesIn(r, "started")) > 0 {
+		if counts["resources"]++; slices.ContainsFunc(r.On, status.Works) {
 			counts["resources_running"]++
 		}
 	}

@@ -143,7 +143,7 @@ func (v visit) killMail() {
 func (v visit) factsAndForecasts() {
 	active, _ := v.atRest()
 	v.signIn("host1")
-	v.sees(servicesRow, "^site site-ip, site-web healthy "+active+" 0$")
+	v.sees(servicesRow, "^site site-ip, site-web healthy "+active+" 10.77.1.100 0$")
 	v.press("What if something fails?")
 	v.sees(".forecast tbody tr", `^site .*\d (ms|s) moves to host`)
 	v.lacks(".forecast svg.ok") // the mark of what is running

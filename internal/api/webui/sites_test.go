@@ -52,7 +52,7 @@ func TestTheScreensNameTheSiteThatFails(t *testing.T) {
 	v.sees(".health", "Degraded blog.test fails on all nodes")
 	v.sees("tr", "blog.test .* returned 503 failing failing")
 	prints("ha status", `(?s)! blog.test fails on all nodes.*\n  nginx-ip +started +host\d +ha:ip 10.77.1.100`)
-	prints("ha check", "CRITICAL - web: blog.test fails on all nodes")
+	prints("ha check", "CRITICAL - web: blog.test fails on all nodes.*resources_running=2")
 	prints("ha ready", "blog.test fails on all nodes")
 	prints("ha explain nginx-ip", `shop.test +nginx +host1 host2\n`)
 	prints("ha availability nginx-clone", `(?s)nginx-clone +\S+ +100.0000 %.*\n  blog.test .*blog.test failed`)
