@@ -5,7 +5,7 @@ import "linuxha/internal/cluster"
 // A unit that a package upgrade has stopped passes its monitor, so that nothing recovers it. Clients
 // must still avoid it, even if it has no check, so it counts as failing one.
 var stoppedForUpgrade = cluster.CheckResult{
-	Key: "package", Name: "package upgrade", State: cluster.CheckFailed, Reason: "the package manager has stopped it",
+	Key: "package", Name: "the unit", State: cluster.CheckFailed, Reason: "the package manager has stopped it",
 }
 
 // FollowUpgrades sets the function that reports such resources. It must not block.

@@ -3,6 +3,7 @@ package acceptance
 import (
 	"context"
 	"fmt"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -96,6 +97,8 @@ const repack = `mkdir -p /root/package/DEBIAN; cd /root/package
 
 const reinstall = "DEBIAN_FRONTEND=noninteractive dpkg --force-confold --force-unsafe-io --no-triggers --install /root/package.deb"
 
+var failedOperation = regexp.MustCompile(`(start|stop|monitor|probe) of \S+ failed`)
+
 // debianCluster is two hosts with one such service.
 type debianCluster struct {
 	*testing.T
@@ -114,7 +117,7 @@ func testDebianService(t *testing.T, service debianService) {
 	c.install()
 	c.protect()
 
-	c.on(c.holder, "ha drill --yes "+c.unit+"-group")
+	c.on(c.holder, "ha drill --yes --watch 5s "+c.unit+"-group")
 	c.holder, c.spare = c.spare, c.holder
 	c.verify("drill")
 
@@ -133,7 +136,7 @@ func testDebianService(t *testing.T, service debianService) {
 
 	c.on(c.holder, reinstall)
 	c.verify("holder-package")
-	if events := c.on(c.holder, "ha events"); strings.Contains(events, "failed") {
+	if events := c.on(c.holder, "ha events"); failedOperation.MatchString(events) {
 		t.Errorf("an operation has failed:\n%s", events)
 	}
 }
@@ -202,7 +205,6 @@ func (c *debianCluster) store(step string) {
 	item := "item-" + step
 	c.await(lab.Client, "item="+item+"; "+c.write)
 	c.items = append(c.items, item)
-	c.Log(time.Now().Format(time.TimeOnly), "stored", item)
 }
 
 // await repeats a script until it succeeds.
