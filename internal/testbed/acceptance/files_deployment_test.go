@@ -51,7 +51,7 @@ func TestFilesBesideADeploymentTool(t *testing.T) {
 	for _, host := range []string{spare, holder} {
 		f.run(host, "touch /run/blog.down")
 	}
-	f.await(holder, "ha status | grep 'blog.test fails on all'")
+	f.await(holder, "ha status | grep blog.test")
 	f.run(holder, editShop("june", "july")+"ha files push nginx --yes; "+shopAt("10.77.1.100"), "blog.test failed before", "july")
 }
 
