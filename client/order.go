@@ -73,7 +73,8 @@ type Result struct {
 	Gap string `json:"gap,omitempty"`
 	// Uncommitted: a node without quorum has ended its own standby, so far only for stateless services.
 	Uncommitted bool `json:"uncommitted,omitempty"`
-	// SlotWarnings name the replication slots that would not be usable after the switchovers that it causes.
+	// SlotWarnings name the replication slots that would not be usable after the switchovers that it causes,
+	// and the databases whose unlogged tables it would empty.
 	SlotWarnings []string `json:"slot_warnings,omitempty"`
 	// Problem says why the order does not have the effect that its name suggests.
 	Problem     string   `json:"problem,omitempty"`

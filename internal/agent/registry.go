@@ -41,7 +41,7 @@ func (r *Runner) openBuiltins() error {
 	host := plugin.Host{
 		Node: r.o.Node, Run: r.o.Run, Boot: r.o.Boot, Program: r.o.Program, Links: r.o.Links, Active: active, Lost: r.lost,
 		Agent: func(name cluster.Agent) plugin.Agent { return r.builtins[name] },
-		Holds: r.o.Holds, Found: r.o.Found, Compare: r.o.Compare, Restarting: r.o.Restarting,
+		State: r.o.State, Holds: r.o.Holds, Found: r.o.Found, Compare: r.o.Compare, Restarting: r.o.Restarting,
 		Health: r.o.Health, GatewayLost: r.o.GatewayLost, Members: r.o.Members, Secrets: r.o.Secrets, Configured: r.o.Configured, Granted: r.o.Granted, DialTarget: r.o.DialTarget,
 		Revoked: r.o.Revoked, Disks: r.o.Disks, Reports: r.o.Reports, Notices: r.o.Notices, Announced: r.noteAnnounced, Log: r.o.Log,
 		Replicated: func(name string) { r.o.Replicated(event.ReplicaChanged{Name: name}) },

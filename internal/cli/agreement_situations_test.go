@@ -130,6 +130,8 @@ var situations = []situation{
 		grade: warning, problems: "replica-lags", alerts: "replica-lags", site: "ok here", primary: true},
 	{name: "a former primary sorted differently", cause: copyFinds(1, replication.NeedsReindex),
 		grade: critical, problems: "reindex-due", alerts: "reindex-due", site: "ok here", primary: true},
+	{name: "a database server would not start again", cause: copyFinds(1, replication.CannotRecover),
+		grade: warning, problems: "cannot-recover", alerts: "cannot-recover", unready: true, site: "ok here", primary: true},
 	{name: "a database's port is blocked", cause: copyFinds(1, replication.PortBlocked),
 		grade: warning, problems: "replication-blocked", alerts: "replication-blocked", unready: true, site: "ok here", primary: true},
 	{name: "a primary commits alone", cause: func(w *world) { w.database("") },

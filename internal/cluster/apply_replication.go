@@ -136,12 +136,25 @@ func (a *applier) putDatabase(d Database, next replication.Record) {
 	if len(d.Record.Answers) == 0 && len(next.Answers) > 0 && a.s.FormatInUse() >= FormatDatabaseCare {
 		d.Answered = a.time
 	}
+	if a.s.FormatInUse() >= FormatDatabaseHosts {
+		d.FailedPromotions = countPromotions(d, next)
+	}
 	d.Record = next
 	a.s.Databases = slices.Clone(a.s.Databases)
 	if i := a.s.databaseIndex(d.Resource); i >= 0 {
 		a.s.Databases[i] = d
 	} else {
 		a.s.Databases = append(a.s.Databases, d)
+	}
+}
+
+// noteNewHost follows a join with a token.
+func (a *applier) noteNewHost(node string) {
+	if a.s.FormatInUse() < FormatDatabaseHosts {
+		return
+	}
+	for _, d := range a.s.Databases {
+		a.putDatabase(d, replication.WithNewHost(d.Record, node))
 	}
 }
 

@@ -87,6 +87,8 @@ const (
 	FormatDRBDFences        = 18 // DRBD's fence constraint outlasts the removal of its resource
 	FormatStorage           = 18 // the file systems and accounts with which a resource last served
 
+	FormatDatabaseHosts = 18 // a database records failed promotions, replaced hosts and its layout
+
 	FormatCheckResults = 18 // nodes report each check, and an instance that serves some page is present
 
 	FormatGuard = 18 // the leader decides each planned stop, and Apply only records it

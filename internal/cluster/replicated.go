@@ -41,6 +41,11 @@ type Database struct {
 	Halted string `json:"halted,omitempty"`
 	// Refuses is true if commits fail during that halt, and false if they wait.
 	Refuses bool `json:"refuses,omitempty"`
+	// FailedPromotions counts each node's epochs since a primary last served (FormatDatabaseHosts).
+	FailedPromotions map[string]int `json:"failed_promotions,omitempty"`
+	// NativeLayout is true if new copies go where the host's distribution keeps its databases
+	// (FormatDatabaseHosts). Those of an older database go where Debian does.
+	NativeLayout bool `json:"native_layout,omitempty"`
 }
 
 // Replicated returns the ids of the replicated resources, in the order of the configuration.
@@ -81,7 +86,7 @@ func (s *State) Database(id string) Database {
 	if i := s.databaseIndex(id); i >= 0 {
 		return s.Databases[i]
 	}
-	return Database{Resource: id}
+	return Database{Resource: id, NativeLayout: s.FormatInUse() >= FormatDatabaseHosts}
 }
 
 func (s *State) databaseIndex(id string) int {

@@ -13,7 +13,7 @@ import (
 )
 
 // CheckDatabases checks the databases of cfg against the cluster's members, and remarks on those
-// that would be created.
+// that would be created or removed.
 func CheckDatabases(cfg *cluster.Config, running *cluster.State) (out []Problem) {
 	type claim struct{ node, param, value string }
 	var next *cluster.State
@@ -29,6 +29,7 @@ func CheckDatabases(cfg *cluster.Config, running *cluster.State) (out []Problem)
 		out = append(out, checkAccess(at, cfg, r)...)
 		policy := next.ReplicationContext(r.ID).Policy
 		out = append(out, checkPolicy(at, policy)...)
+		out = append(out, describeCommits(at, r.ID, running, next)...)
 		if obstacles := checkRevocation(at, r.ID, running, next); obstacles != nil {
 			out = append(out, obstacles...)
 		} else {
@@ -61,7 +62,7 @@ func CheckDatabases(cfg *cluster.Config, running *cluster.State) (out []Problem)
 			out = append(out, Problem{At: at, Member: ParamMember(cluster.AdoptParam), Text: policy.Adopt + " keeps no copy, so its data cannot be adopted", Hint: "check nodes; a witness keeps no copy"})
 		}
 	}
-	return out
+	return append(out, describeRemovals(cfg, running)...)
 }
 
 func checkAccess(at string, cfg *cluster.Config, r *cluster.Resource) (out []Problem) {

@@ -9,21 +9,25 @@ import (
 	"linuxha/internal/cluster/replication"
 )
 
-// warnOfSlots names the replication slots whose consumers could not continue after the order.
+// warnOfSlots names the replication slots whose consumers could not continue after the order,
+// and the unlogged tables that it would empty.
 func (c *Change) warnOfSlots() {
 	if len(c.Request.Commands) == 0 {
 		return
 	}
 	for _, id := range c.env.State.Agreed().Replicated() {
 		primary := c.env.State.Replicated(id).Primary.Node
-		slots := c.env.slots(id, primary)
+		if name := c.env.report(id, primary).Unlogged; name != "" && c.stopsPrimary(id, primary) {
+			c.Result.SlotWarnings = append(c.Result.SlotWarnings, unloggedWarning(builtin.PostgresName(id), name))
+		}
+		slots := c.env.report(id, primary).Slots
 		if len(slots) == 0 {
 			continue
 		}
 		successors := c.successors(id, primary)
 		for _, slot := range slots {
 			i := slices.IndexFunc(successors, func(node string) bool {
-				return !slices.ContainsFunc(c.env.slots(id, node), func(x replication.Slot) bool { return x.Name == slot.Name && x.Usable })
+				return !slices.ContainsFunc(c.env.report(id, node).Slots, func(x replication.Slot) bool { return x.Name == slot.Name && x.Usable })
 			})
 			if i >= 0 && slot.Usable {
 				c.Result.SlotWarnings = append(c.Result.SlotWarnings, slotWarning(builtin.PostgresName(id), slot, primary, successors[i]))
@@ -32,13 +36,29 @@ func (c *Change) warnOfSlots() {
 	}
 }
 
-func (e Env) slots(id, node string) []replication.Slot {
+func (e Env) report(id, node string) replication.Report {
 	for _, r := range e.Replicas {
 		if r.Resource == id && r.Node == node {
-			return r.Report.Slots
+			return r.Report
 		}
 	}
-	return nil
+	return replication.Report{}
+}
+
+// stopsPrimary reports whether the order ends the server of a database's primary.
+func (c *Change) stopsPrimary(id, primary string) bool {
+	if c.Restarts() && c.database() == id {
+		return len(c.Result.Rolling) == 0 || slices.Contains(c.Result.Rolling, primary)
+	}
+	_, plan, err := c.outcome()
+	return err == nil && slices.ContainsFunc(plan.Actions, func(a cluster.Action) bool {
+		return a.Kind == cluster.ActionDemote && a.Resource == id
+	})
+}
+
+func unloggedWarning(block, database string) string {
+	return fmt.Sprintf("%s has unlogged tables or sequences in database %q, which a stop or switchover empties; "+
+		"ALTER TABLE ... SET LOGGED keeps them, and discard_unlogged = true ends this warning", block, database)
 }
 
 // successors returns the nodes to which the order may move a database's primary.

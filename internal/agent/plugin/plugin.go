@@ -93,6 +93,8 @@ type Host struct {
 	// Secrets returns what all nodes derive for a purpose from each cluster key in use, that of the
 	// active key first. A rotation of the keys changes them. It is nil outside a daemon.
 	Secrets func(purpose string) [][32]byte
+	// State returns the replicated state. It is nil outside a daemon.
+	State func() *cluster.State
 	// Configured tells whether the configuration has a resource. It is nil outside a daemon.
 	Configured func(id string) bool
 	// Granted reports whether this node may repair the instance of an operation in place: it holds the

@@ -42,6 +42,16 @@ func (r *Record) guard(node string) error {
 	return nil
 }
 
+// WithNewHost returns the record after a host has joined under a node's name. The copy keeps its ID,
+// since the host may have the former one's disk.
+func WithNewHost(r Record, node string) Record {
+	if known := r.Copies[node]; known.established() {
+		known.NewHost = true
+		r.Copies = with(r.Copies, node, known)
+	}
+	return r
+}
+
 // review returns the change that a sealed copy needs before it may answer or follow, if any. It gets
 // a new ID if it is not the one that the record knows (rules 8 and 9).
 func (r Record) review(node string, rep Report) (c Change, needed bool) {

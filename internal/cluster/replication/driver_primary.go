@@ -88,6 +88,7 @@ type progress struct {
 
 type replicaProgress struct {
 	flushed  uint64
+	awaited  uint64        // what it has flushed, or replayed if commits wait for that
 	advanced time.Duration // when it last confirmed something, or had nothing to confirm
 	caughtUp bool          // it has all that the primary had one report earlier
 	impaired bool          // it is full, or slow to seal
@@ -102,7 +103,7 @@ func (p *progress) update(r Record, rep Report, now time.Duration) {
 	for node := range r.Copies {
 		m := r.Member(node)
 		last, known := p.seen[m]
-		next := replicaProgress{flushed: last.flushed, advanced: last.advanced, impaired: last.impaired}
+		next := replicaProgress{flushed: last.flushed, awaited: last.awaited, advanced: last.advanced, impaired: last.impaired}
 		if !known {
 			next.advanced = now
 		}
@@ -110,9 +111,14 @@ func (p *progress) update(r Record, rep Report, now time.Duration) {
 			if s.Name != m.Name(r.Epoch) {
 				continue
 			}
-			if s.Flushed > last.flushed || s.Flushed >= rep.Position.Offset {
+			awaited := s.Flushed
+			if rep.AwaitsReplay {
+				awaited = min(s.Flushed, s.Replayed)
+			}
+			next.awaited = max(next.awaited, awaited)
+			if awaited > last.awaited || awaited >= rep.Position.Offset {
 				next.advanced = now
-				next.caughtUp = s.Flushed >= goal
+				next.caughtUp = awaited >= goal
 			}
 			next.flushed, next.impaired = max(next.flushed, s.Flushed), s.Full || s.SlowToSeal
 		}

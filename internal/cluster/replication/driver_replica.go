@@ -9,7 +9,7 @@ import (
 func (d *Driver) follow(r Record, ctx Context, rep Report, now time.Duration) Step {
 	known := r.Copies[d.Node]
 	labelled := known.ID != 0 && rep.Copy == known.ID
-	if rep.Vanished && known.established() && !known.Rebuild {
+	if rep.Vanished && known.established() && !known.Rebuild && !known.NewHost {
 		// A new copy could fill the root file system, and the late mount would hide it.
 		return Step{Again: idleInterval, Problem: "the data directory has vanished; mount its file system, or run 'ha postgres rebuild' if the disk is new"}
 	}

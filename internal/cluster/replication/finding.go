@@ -22,6 +22,7 @@ type FindingKind string
 
 const (
 	CannotServe      FindingKind = "cannot-serve"      // the host lacks a locale, library, tablespace or the like
+	CannotRecover    FindingKind = "cannot-recover"    // the next start of this copy, or a copy from it, would fail
 	CollationDiffers FindingKind = "collation-differs" // the host sorts text differently than the indexes
 	NeedsReindex     FindingKind = "needs-reindex"     // such a host has been the primary
 	PortBlocked      FindingKind = "port-blocked"      // the host cannot connect to another copy's server

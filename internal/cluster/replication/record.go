@@ -70,6 +70,9 @@ type Copy struct {
 	// on a timeline that the log had not handed out, and has not followed a primary since. Only an
 	// administrator can have it overwritten.
 	Guarded bool `json:"guarded,omitempty"`
+	// NewHost is true if a host has joined under the node's name, and has not followed a primary since.
+	// Missing data is then no sign of a missing mount.
+	NewHost bool `json:"new_host,omitempty"`
 }
 
 func (c Copy) established() bool { return !c.Flushed.IsZero() }

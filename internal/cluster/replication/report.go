@@ -92,6 +92,10 @@ type Report struct {
 
 	// No safety rule reads the rest.
 	Findings []Finding `json:"findings,omitempty"`
+	// AwaitsReplay is true if the primary's commits wait until replicas have replayed them.
+	AwaitsReplay bool `json:"awaits_replay,omitempty"`
+	// Unlogged names a database whose unlogged tables or sequences a restart would empty without consent.
+	Unlogged string `json:"unlogged,omitempty"`
 	// Changed names the parts of a primary's data that have new demands on a host, with a digest of
 	// these. Replicas inspect them first.
 	Changed map[string]string `json:"changed,omitempty"`
@@ -131,7 +135,7 @@ type Slot struct {
 type Stream struct {
 	// Name is Order.Name of the replica's Follow.
 	Name string `json:"name"`
-	// Flushed and Replayed are the offsets that the replica has confirmed. Only status uses Replayed.
+	// Flushed and Replayed are the offsets that the replica has confirmed.
 	Flushed  uint64 `json:"flushed"`
 	Replayed uint64 `json:"replayed,omitempty"`
 	// SlowToSeal is the replica's Report.SlowToSeal.

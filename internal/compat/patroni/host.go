@@ -156,6 +156,7 @@ func (h *host) api(restapi section) {
 	_, port := restapi.endpoint("listen")
 	h.block.healthPort = cmp.Or(port, "8008")
 	h.remark(config.SpelledOut, "restapi", "health_port answers the checks of load balancers, such as /primary and /replica, but not tag filters or the rest of Patroni's API")
+	h.remark(config.SpelledOut, "restapi", "any replica may confirm a commit, as in Patroni's quorum mode: /sync is 200 on all that keep up and does not promise current reads, and /async is 503 on them; point an /async pool at /replica")
 	if restapi.has("certfile") {
 		h.remark(config.Differs, "restapi.certfile", "health_port is plain HTTP; turn TLS off in the load balancer's checks")
 	}

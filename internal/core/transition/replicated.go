@@ -28,7 +28,12 @@ func (e *Engine) opensEpoch(s *step) bool {
 	}
 	d := e.state.Database(s.Resource)
 	if _, err := d.Record.Open(s.Node, e.state.ReplicationContext(s.Resource)); err == nil {
-		return true
+		pause := cluster.PromotionPause(d, s.Node, e.now.Wall)
+		if pause > 0 {
+			w.grants.unsure = w.grants.unsure || s.before == 0
+			w.grants.again(e.now.Mono + pause)
+		}
+		return pause == 0
 	}
 	if !slices.Contains(e.state.Candidates(s.Resource, e.now.Wall), s.Node) {
 		e.abort(fmt.Sprintf("%s is not ready for the promotion of %s", s.Node, s.Resource))
@@ -51,6 +56,7 @@ func (e *Engine) materialCandidates(old, new *cluster.State) bool {
 		if w := e.walk; w != nil && w.aborted == "" && slices.ContainsFunc(w.uses[id], func(i int) bool {
 			s := &w.steps[i]
 			stays := s.state == waiting && slices.Contains(candidates, s.Node) && (!closes || new.OwnCopyFault(new.Member(s.Node), id) == "")
+			stays = stays && !cluster.PromotionKeepsFailing(new.Database(id), s.Node)
 			return s.Kind == cluster.ActionPromote && (stays || new.IsPrimary(id, s.Node))
 		}) {
 			return false

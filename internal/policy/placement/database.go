@@ -15,6 +15,7 @@ const (
 	incumbentScore  = 1000
 	candidateScore  = 100
 	lastResortScore = 10
+	justFailedScore = 1
 	excludedScore   = "-" + cluster.Infinity
 )
 
@@ -25,8 +26,11 @@ func setPromotionScores(s *cluster.State, st *cluster.Status, now time.Time) {
 	for _, id := range st.Replicated {
 		candidates, table := s.Candidates(id, now), fitness.In(s)
 		faulty := func(node string) bool { return s.OwnCopyFault(s.Member(node), id) != "" }
+		d := s.Database(id)
+		failing := func(node string) bool { return cluster.PromotionKeepsFailing(d, node) }
+		deposed := func(node string) bool { return table.Deposed(id, node) }
 		impaired := func(node string) bool {
-			return faulty(node) || s.Member(node).CopyLag(id) != "" || s.Member(node).LacksSlots(id)
+			return faulty(node) || failing(node) || deposed(node) || s.Member(node).CopyLag(id) != "" || s.Member(node).LacksSlots(id)
 		}
 		lead := 0 // over an impaired copy, whatever the preference for its node
 		if slices.ContainsFunc(candidates, impaired) {
@@ -35,10 +39,14 @@ func setPromotionScores(s *cluster.State, st *cluster.Status, now time.Time) {
 		for i := range st.Nodes {
 			n, score := &st.Nodes[i], excludedScore
 			switch {
+			case deposed(n.Name) && slices.Contains(candidates, n.Name):
+				score = strconv.Itoa(lastResortScore)
 			case s.IsPrimary(id, n.Name): // the others may be about to find the same fault
 				score = strconv.Itoa(lead + incumbentScore)
 			case !slices.Contains(candidates, n.Name):
-			case faulty(n.Name):
+			case failing(n.Name) && n.Name == d.Record.Primary.Node: // such nodes take turns
+				score = strconv.Itoa(justFailedScore)
+			case faulty(n.Name), failing(n.Name):
 				score = strconv.Itoa(lastResortScore)
 			case table.Faults(s.Agreed().ServiceOf(id), n.Name).Unfit():
 				score = strconv.Itoa(lead/2 + lastResortScore)

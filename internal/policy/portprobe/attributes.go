@@ -39,6 +39,10 @@ type report struct {
 	Own     map[uint16]outcome `json:"own,omitempty"`
 	Virtual map[uint16]outcome `json:"virtual,omitempty"`
 	Divert  bool               `json:"divert,omitempty"`
+
+	// For a database: whether its port has answered on this boot, and the epoch that should end.
+	WasOpen bool   `json:"was_open,omitempty"`
+	Deposes uint64 `json:"deposes,omitempty"`
 }
 
 // evidence is the ways in which a port has answered on any node.

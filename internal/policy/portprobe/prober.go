@@ -67,7 +67,7 @@ func (p *Prober) Record(s *cluster.State, r Round) []cluster.AttributeChange {
 	if r.Source.IsValid() {
 		t.count(Probes(s, e, p.Node))
 	}
-	closedNodes := t.divert()
+	closedNodes := t.divert() + t.depose()
 	if p.doubts == nil {
 		p.doubts = map[string]doubt{}
 	}
@@ -118,6 +118,7 @@ func (t *tally) count(probes []Probe) {
 				was = report{}
 			}
 			r = &report{Boot: p.incarnation.Boot, Own: map[uint16]outcome{}, Virtual: map[uint16]outcome{}, Divert: was.Divert}
+			r.WasOpen, r.Deposes = was.WasOpen, was.Deposes
 			t.reports[p.Node] = r
 		}
 		if !p.virtual {

@@ -1,0 +1,20 @@
+package replication
+
+// Need is what another node needs of a copy's WAL.
+type Need struct {
+	// From is the offset from which it does, or 0 if that is unknown.
+	From uint64
+	// Vital is true if commits or a promotion may depend on that node. Any other can be rebuilt.
+	Vital bool
+}
+
+// Needs returns the need of each node but self.
+func Needs(r Record, ctx Context, self string) map[string]Need {
+	needs := map[string]Need{}
+	for node, from := range r.retained(self, ctx) {
+		present := ctx.up(node) || ctx.Presence[node] == Idle
+		mayFetch := r.Phase != Serving && present && r.Copies[node].established()
+		needs[node] = Need{From: from, Vital: r.Doubted || node == r.Primary.Node || r.inSets(r.Member(node)) || mayFetch}
+	}
+	return needs
+}
