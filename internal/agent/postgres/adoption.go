@@ -153,6 +153,7 @@ func (db database) previewSettings(r *remarks, f former, c control) {
 		}
 		switch {
 		case slices.Contains([]string{"data_directory", "hba_file", "ident_file", "external_pid_file", "ssl_key_file"}, d.Name): // covered by other remarks
+		case db.needsRestore() && (d.Name == "restore_command" || strings.HasPrefix(d.Name, "recovery_")): // the recovery uses them
 		case d.Name == "ssl_cert_file" && !configured:
 			r.add("for clients that verify it, set ssl_cert_file and ssl_key_file in settings", "the server gets a TLS certificate from the cluster")
 		case d.Name == "ssl_ca_file" && (d.Before == "" || d.Before == db.config.ClientCA):

@@ -35,12 +35,14 @@ const (
 
 // Agent manages the instances of ha:postgres on this node.
 type Agent struct {
-	host    plugin.Host
-	layout  layout.Host
-	user    string // the daemon's
-	listen  string // every address, unless tests run several nodes on one host
-	states  *records.Store[state]
-	servers *process.Agent
+	host     plugin.Host
+	layout   layout.Host
+	user     string // the daemon's
+	listen   string // every address, unless tests run several nodes on one host
+	oomScore int    // of the postmasters; tests may lack the right to lower one
+	removals removals
+	states   *records.Store[state]
+	servers  *process.Agent
 
 	mu        sync.Mutex
 	instances map[string]*instance
@@ -50,7 +52,7 @@ var _ plugin.Replicator = (*Agent)(nil)
 
 // Open returns the agent of a daemon.
 func Open(host plugin.Host) (plugin.Agent, error) {
-	a := &Agent{host: host, layout: layout.Host{Root: "/"}, user: "root", listen: "*", instances: map[string]*instance{}}
+	a := &Agent{host: host, layout: layout.Host{Root: "/"}, user: "root", listen: "*", oomScore: postmasterOOMScore, instances: map[string]*instance{}}
 	if u, err := user.Current(); err == nil {
 		a.user = u.Username
 	}
@@ -184,8 +186,9 @@ func (a *Agent) Adopt(l spawn.Left) (bool, error) {
 	return true, a.states.Put(l.Service, state{Boot: a.host.Boot, Dir: dir, User: l.Env["USER"], Running: true})
 }
 
-// Repair rewrites the records that have vanished.
+// Repair rewrites the records that have vanished, and releases the data of removed databases.
 func (a *Agent) Repair() (int, error) {
+	a.followRemovals()
 	states, err := a.states.Repair()
 	servers, also := a.servers.Repair()
 	return states + servers, errors.Join(err, also)
@@ -205,6 +208,16 @@ func (a *Agent) Close() {
 		in.vitals.disks.Release()
 	}
 	a.servers.Close()
+}
+
+// clusterState is empty outside a daemon.
+func (a *Agent) clusterState() *cluster.State {
+	if a.host.State != nil {
+		if s := a.host.State(); s != nil {
+			return s
+		}
+	}
+	return &cluster.State{}
 }
 
 // startedIn reports whether an instance other than the named one is started with a data directory.

@@ -76,7 +76,7 @@ func (db database) audit(ctx context.Context, s *session.Session) ([]replication
 				"Debian's tools could restart or delete the server"))
 		}
 	}
-	if p := db.redHatRival(); p != nil {
+	if p := db.rivalUnit(); p != nil {
 		found = append(found, notInForce(p.Hint, "%s", p.Text))
 	}
 	if db.findings.set("settings", found...); unreadable == nil {

@@ -20,11 +20,15 @@ const choreInterval = 800 * time.Millisecond
 type chores struct {
 	diskUsed atomic.Int32
 	saver    serverlog.Saver
+	// Each of these belongs to one chore.
+	announced string // the slot that limitWAL gives up next
+	outlook   outlook
 
 	mu                 sync.Mutex
 	ctx                context.Context // it ends when the instance stops
 	cancel             context.CancelFunc
 	archive, disk, log chore
+	wal, lookAhead     chore
 	epoch              uint64
 	epochBegan         time.Time
 	keeper             *archive.Keeper
@@ -43,6 +47,8 @@ func (db database) doChores(report *replication.Report) {
 	if !db.diskHangs() { // a blocked write would keep the daemon from reloading
 		db.beginChore(&c.archive, "keep the WAL archive complete", func(ctx context.Context) error { return db.keepArchive(ctx, seen) })
 		db.beginChore(&c.disk, "measure the disks", func(context.Context) error { db.measureDisks(); return nil })
+		db.beginChore(&c.wal, "limit the retained WAL", func(ctx context.Context) error { return db.limitWAL(ctx, seen) })
+		db.beginChore(&c.lookAhead, "check the next start", func(ctx context.Context) error { db.lookAhead(ctx, seen); return nil })
 		db.beginChore(&c.log, "save the server's log", func(context.Context) error { return db.saveLog(db.Dir) })
 	}
 	status := db.keeper().Status()

@@ -176,14 +176,10 @@ func (db database) replace(ctx context.Context, primary origin, id string) error
 // backUp stages a base backup. The old copy may be the only intact one, so it stays if there is room for
 // both, and otherwise until the primary has shown that it can read its own.
 func (db database) backUp(ctx context.Context, primary origin, next datadir.Outside, id string) error {
-	args := []string{"--dbname=" + primary.role.Source, "--checkpoint=fast", "--progress", "--no-password", "--manifest-checksums=none"}
-	if primary.value(ctx, "show ignore_checksum_failure") == "on" {
-		args = append(args, "--no-verify-checksums")
-	}
-	keep := db.Dir.Examine().Data == replication.Present
+	keep := db.Dir.Exists("global/pg_control") // also after a failed rewind, which may have changed little
 	if keep && !db.hasRoomFor(ctx, primary) {
-		if err := db.rehearse(ctx, primary, args); err != nil {
-			return err
+		if err := db.rehearse(ctx, primary); err != nil {
+			return fmt.Errorf("there is no room for two copies, and the old one stays because a test of the primary's has failed: %w", err)
 		}
 		keep = false
 	}
@@ -192,7 +188,15 @@ func (db database) backUp(ctx context.Context, primary origin, next datadir.Outs
 			return err
 		}
 	}
-	return db.runTask(ctx, id, "pg_basebackup", slices.Concat(args, db.stagingOptions(next), []string{"--wal-method=stream", "--no-clean"})...)
+	return db.runTask(ctx, id, "pg_basebackup", slices.Concat(primary.backupOptions(ctx), db.stagingOptions(next), []string{"--wal-method=stream", "--no-clean"})...)
+}
+
+func (o origin) backupOptions(ctx context.Context) []string {
+	args := []string{"--dbname=" + o.role.Source, "--checkpoint=fast", "--progress", "--no-password", "--manifest-checksums=none"}
+	if o.value(ctx, "show ignore_checksum_failure") == "on" {
+		args = append(args, "--no-verify-checksums")
+	}
+	return args
 }
 
 // hasRoomFor estimates whether a second copy fits. If that is wrong, the next attempt knows.
@@ -203,13 +207,13 @@ func (db database) hasRoomFor(ctx context.Context, primary origin) bool {
 
 // rehearse has the primary make a base backup and discard it. Without its WAL, which the slot keeps,
 // the backup would wait for the archive.
-func (db database) rehearse(ctx context.Context, primary origin, args []string) error {
+func (db database) rehearse(ctx context.Context, primary origin) error {
 	const slot = "'ha_rehearsal_' || pg_backend_pid()"
 	if err := primary.Exec(ctx, "select pg_create_physical_replication_slot("+slot+", true, true)"); err != nil {
 		return err
 	}
-	if err := db.run(ctx, "pg_basebackup", append(args, "--target=blackhole", "--wal-method=fetch")...); err != nil {
-		return fmt.Errorf("there is no room for two copies, and the old one stays because a test of the primary's has failed: %w", err)
+	if err := db.run(ctx, "pg_basebackup", append(primary.backupOptions(ctx), "--target=blackhole", "--wal-method=fetch")...); err != nil {
+		return err
 	}
 	return primary.Exec(ctx, "select pg_drop_replication_slot("+slot+")")
 }

@@ -31,12 +31,13 @@ type surveyor struct {
 	saved   []byte
 	missing []string // the tablespaces that the last step did not find
 
-	mu      sync.Mutex
-	epoch   uint64
-	next    time.Time
-	changed map[string]string
-	damage  string
-	copies  map[string]replication.CopyID // of the peers, whose reports lack that while a disk hangs
+	mu       sync.Mutex
+	epoch    uint64
+	next     time.Time
+	changed  map[string]string
+	damage   string
+	unlogged string
+	copies   map[string]replication.CopyID // of the peers, whose reports lack that while a disk hangs
 }
 
 // recallFaults begins the survey of a database with what an earlier daemon has found.
@@ -68,6 +69,7 @@ func (in *instance) publishSurvey() {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	v.changed, v.damage = v.survey.Changed(time.Now()), v.survey.Damage()
+	v.unlogged = v.survey.Unlogged()
 }
 
 // assess completes a report, and starts the background work that is due.
@@ -78,6 +80,9 @@ func (db database) assess(report *replication.Report) {
 	report.Damage = v.damage
 	if report.Role == replication.Primary {
 		db.forgetReplay()
+		if !db.config.DiscardUnlogged {
+			report.Unlogged = v.unlogged
+		}
 		report.Changed, report.Streams = v.changed, v.markSlowStreams(report.Streams, peers)
 	}
 	switch epoch := db.state().Epoch; {

@@ -39,6 +39,7 @@ type observations struct {
 	restartDue   []string
 	problem      string
 	readOnly     bool
+	awaitsReplay bool
 
 	stalledAt    replication.Position
 	stalledSince time.Time
@@ -64,7 +65,8 @@ func (db database) examine() datadir.Content {
 	if p.PID != 0 && !manages(db.Dir, p) && db.state().Tool.PID == 0 && db.Dir.Runs(p.PID) {
 		return unusable(fmt.Sprint(db.checkNoServer()))
 	}
-	if c.Label.Node != db.agent.host.Node {
+	restored := !db.state().Running && db.Dir.AwaitsRecovery() // maybe from another cluster, which had the same IDs
+	if c.Label.Node != db.agent.host.Node || restored {
 		c.Label = datadir.Label{}
 	}
 	if c.Data == replication.Present && c.Version != db.Version { // by its label, it can be rebuilt after a major upgrade

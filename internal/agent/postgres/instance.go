@@ -72,6 +72,7 @@ type instance struct {
 
 	slotKeeper slotKeeper
 	chores     chores
+	losses     losses
 
 	logReader chan struct{} // one at a time, so that they do not pile up on a hung disk
 	cramped   atomic.Bool   // the last base backup has filled the disk
@@ -139,7 +140,9 @@ func (in *instance) database(ctx context.Context, op event.Operation) (database,
 	} else if err != nil {
 		return database{}, plugin.BadParam("user", "%w", err)
 	}
-	place, err := in.agent.layout.Find(ctx, name, params, dir)
+	host := in.agent.layout
+	host.Native = in.agent.clusterState().Database(cluster.ConfiguredID(op.Name)).NativeLayout
+	place, err := host.Find(ctx, name, params, dir)
 	if err != nil {
 		return database{}, err
 	}

@@ -160,6 +160,7 @@ func (db database) runTask(ctx context.Context, task, program string, args ...st
 		return err
 	}
 	defer output.Close()
+	labelLog(db.toolOutput())
 	command := spawn.Program{Args: append([]string{db.Program(program)}, args...), Env: db.environment(), Dir: "/", Output: output, Credential: db.account.Credential}
 	if program == "postgres" {
 		command.Env = db.serverEnvironment()

@@ -66,7 +66,7 @@ func (db database) execute(ctx context.Context, order replication.Order) error {
 		if !db.Dir.Postmaster().Ready {
 			return nil // it is given again
 		}
-		return db.ask(ctx, func(s *session.Session) error { return retain(ctx, s, order.Keep) })
+		return db.ask(ctx, func(s *session.Session) error { return db.retain(ctx, s, order.Keep) })
 	}
 	return fmt.Errorf("unknown order %q", order.Kind)
 }

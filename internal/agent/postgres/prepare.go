@@ -108,7 +108,7 @@ func (db database) rivals() (problems []cluster.AgentProblem) {
 				Hint: fmt.Sprintf("run 'systemctl disable --now %s'", unit)})
 		}
 	}
-	if p := db.redHatRival(); p != nil && db.Dir.ClaimedBy() != db.config.Name { // from then on, the audit reports it
+	if p := db.rivalUnit(); p != nil && db.Dir.ClaimedBy() != db.config.Name { // from then on, the audit reports it
 		problems = append(problems, *p)
 	}
 	// The instance's own server has the port, or is about to. A test could take it away.
@@ -118,14 +118,15 @@ func (db database) rivals() (problems []cluster.AgentProblem) {
 	return problems
 }
 
-// redHatRival returns a problem if Red Hat's unit could take the data or the port at the next boot.
-func (db database) redHatRival() *cluster.AgentProblem {
-	data, enabled := db.agent.layout.RedHat()
-	if !enabled || data != db.Dir.Path && db.config.Adopt == "" && db.config.Port != 5432 {
-		return nil
+// rivalUnit returns a problem if a distribution's unit could take the data or the port at the next boot.
+func (db database) rivalUnit() *cluster.AgentProblem {
+	for _, s := range db.agent.layout.Services(db.Dir) {
+		if s.Data == db.Dir.Path || s.Port == db.config.Port || db.config.Adopt != "" {
+			return &cluster.AgentProblem{Text: "the unit " + s.Unit + " is enabled, and would start a server in " + s.Data + " outside the cluster",
+				Hint: "run 'systemctl disable --now " + s.Unit + "'"}
+		}
 	}
-	return &cluster.AgentProblem{Text: "the unit postgresql.service is enabled, and would start a server in " + data + " outside the cluster",
-		Hint: "run 'systemctl disable --now postgresql.service'"}
+	return nil
 }
 
 func (db database) portInUse() bool {
@@ -160,16 +161,17 @@ func (db database) checkData(ctx context.Context) []cluster.AgentProblem {
 		return refuse(cluster.AgentProblem{Text: "there is no database to adopt in " + path, Hint: "set data to its directory, or adopt to the node that has it"})
 	case c.Data != replication.Present:
 		return nil
-	case db.config.Adopt != node && db.agent.host.Configured != nil && db.agent.host.Configured(db.name):
-		return remark(path+" holds a database that the cluster did not create", fmt.Sprintf("to make it the database, run 'ha postgres adopt %s %s' after this change", db.config.Name, node))
-	case db.config.Adopt == "":
-		return refuse(cluster.AgentProblem{Text: path + " holds a database that the cluster did not create",
-			Hint: fmt.Sprintf("to use it, set adopt = %q; otherwise move it away, or set data to another directory", node)})
+	case db.config.Adopt == "", db.config.Adopt != node && db.agent.host.Configured != nil && db.agent.host.Configured(db.name):
+		return remark(path+" holds a database that the cluster did not create, and is left untouched",
+			fmt.Sprintf("to make it the database, run 'ha resource stop %s', 'ha wait' and 'ha postgres adopt %[1]s %s' after this change; otherwise move it away", db.config.Name, node))
 	case db.config.Adopt != node:
 		return remark(path+" is kept if it is a replica of the adopted database, with its own postgresql.conf, and rewound if it is ahead of that; any other database there is left untouched, and this node then gets no replica", "")
 	}
 	if problems := db.checkAdoptable(ctx, c); problems != nil {
 		return problems
+	}
+	if db.needsRestore() {
+		return append(remark(path+" holds "+db.describeData(ctx), ""), db.previewAdoption(ctx)...)
 	}
 	return db.previewAdoption(ctx)
 }

@@ -108,6 +108,11 @@ func TestPrepare(t *testing.T) {
 		{"Red Hat's unit", func(n *node) {
 			n.put("etc/systemd/system/multi-user.target.wants/postgresql.service", "Environment=PGDATA="+n.params["data"])
 		}, "disable --now postgresql.service", false},
+		{"a stopped PGDG unit with the port", func(n *node) {
+			n.put("etc/systemd/system/multi-user.target.wants/postgresql-16.service", "")
+			n.put("var/lib/pgsql/16/data/postgresql.conf", "port = "+n.params["port"])
+		}, "disable --now postgresql-16.service", false},
+		{"a PGDG unit with another port", func(n *node) { n.put("etc/systemd/system/multi-user.target.wants/postgresql-16.service", "") }, "", false},
 		{"Debian's unit of that name", func(n *node) {
 			n.params["adopt"] = "b"
 			n.put("usr/bin/pg_ctlcluster", "")
@@ -124,7 +129,7 @@ func TestPrepare(t *testing.T) {
 			n.f.Cleanup(func() { listener.Close() })
 		}, "listening on port", false},
 		{"other files", func(n *node) { n.put("data/notes.txt", "") }, "notes.txt", false},
-		{"another database", func(n *node) { n.foreign("data") }, `adopt = "a"`, false},
+		{"another database", func(n *node) { n.foreign("data") }, "ha postgres adopt db a", true},
 		{"another version", func(n *node) { n.foreign("data"); n.put("data/PG_VERSION", "14\n") }, "PostgreSQL 14", false},
 		{"another block's data", func(n *node) {
 			n.params["adopt"] = "b"

@@ -30,10 +30,14 @@ func slotName(node string) string {
 }
 
 // retain carries out the order Retain.
-func retain(ctx context.Context, s *session.Session, keep map[string]uint64) error {
+func (db database) retain(ctx context.Context, s *session.Session, keep map[string]uint64) error {
 	wanted := map[string]uint64{}
 	for node, offset := range keep {
 		wanted[slotName(node)] = offset
+	}
+	stranded, _ := db.reviewLosses() // the next order saves them
+	for _, node := range stranded {
+		delete(wanted, slotName(node))
 	}
 	slots, err := s.Rows(ctx, `select slot_name, restart_lsn - '0/0', wal_status = 'lost' from pg_replication_slots
 		where starts_with(slot_name, '`+slotPrefix+`') and not active`)

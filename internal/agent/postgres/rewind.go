@@ -11,6 +11,16 @@ import (
 	"linuxha/internal/cluster/replication"
 )
 
+// openAllFiles fails if the server may not read a file that both pg_rewind and pg_basebackup copy. Pipes
+// and sockets have no size.
+const openAllFiles = `set jit = off; with recursive files (path, isdir, size) as (
+		select '.', true, 0::bigint
+		union all select path || '/' || name, s.isdir, s.size
+		from (select path from files where isdir and path <> './pg_wal' offset 0) directories,
+			pg_ls_dir(path, true, false) name, pg_stat_file(path || '/' || name, true) s
+		where path !~ '^./pg_tblspc/[0-9]+$' or name ^@ 'PG_')
+	select count(pg_read_binary_file(path, 0, 0, true)) from files where not isdir and size > 0`
+
 // rewind is the job Rewind.
 func (db database) rewind(ctx context.Context, order replication.Order) error {
 	primary, err := db.openOrigin(ctx, order)
@@ -18,6 +28,12 @@ func (db database) rewind(ctx context.Context, order replication.Order) error {
 		return err
 	}
 	defer primary.Close()
+	// pg_rewind spoils the copy if it fails halfway. That is acceptable only if a rebuild would work.
+	if primary.Exec(ctx, openAllFiles) != nil {
+		if err := db.rehearse(ctx, primary); err != nil {
+			return fmt.Errorf("the copy stays as it is, because %s cannot read all its files: %w", primary.node, err)
+		}
+	}
 	// The slot keeps the WAL that makes the copy consistent. Without a checkpoint on the new timeline,
 	// pg_rewind 15 finds nothing to do (rule 7).
 	row, err := primary.Row(ctx, fmt.Sprintf(`select timeline_id = %d, convert_from(pg_read_binary_file('pg_wal/%s'), 'SQL_ASCII'),

@@ -51,6 +51,9 @@ func (db database) spawn(ctx context.Context, replica conf.Replication) error {
 	if err := db.checkNoServer(); err != nil {
 		return err
 	}
+	if err := db.makeRoom(ctx); err != nil {
+		db.log.Warn("cannot remove WAL from the full disk", "error", err)
+	}
 	params, fallback := db.startable()
 	if err := errors.Join(db.takeOver(), db.update(func(s *state) { s.Dir, s.Environment = db.Dir, digestOf(params.Environment) })); err != nil {
 		return err
@@ -71,15 +74,15 @@ func (db database) spawn(ctx context.Context, replica conf.Replication) error {
 	if db.account.Credential != nil {
 		op.Params = append(op.Params, cluster.NVPair{Name: "user", Value: db.config.User})
 	}
-	if params.Environment != nil {
-		op.Params = append(op.Params, cluster.NVPair{Name: "environment", Value: settings.Quote(params.Environment...)})
-	}
+	op.Params = append(op.Params, cluster.NVPair{Name: "environment", Value: settings.Quote(withOOMReset(params.Environment)...)})
+	labelLog(db.agent.servers.Log(db.name).Path)
 	result := db.agent.servers.Run(ctx, op)
 	db.beginTrial(params, fallback)
 	if result.Code != cluster.CodeOK {
 		db.judgeTrial(result)
 		return fmt.Errorf("start the server: %s: %s", result.Reason, whyEnded(result))
 	}
+	db.protectPostmaster()
 	return nil
 }
 

@@ -35,6 +35,7 @@ func (in *instance) stop(ctx context.Context) error {
 	}
 	if s.Dir.Path != "" && !in.diskHangs() && s.Dir.Postmaster().PID == 0 {
 		s.Dir.AllowAlterSystem()
+		in.releaseIfRemoved(s.Dir)
 	}
 	return in.agent.states.Remove(in.name)
 }

@@ -14,9 +14,10 @@ import (
 type slotNote string
 
 const (
-	keptNote   slotNote = "kept-slots"   // the option slots, as it was last in force
-	lackedNote slotNote = "lacked-slots" // what a promotion of this replica would lose
-	erasedNote slotNote = "erased-slots"
+	keptNote    slotNote = "kept-slots"   // the option slots, as it was last in force
+	lackedNote  slotNote = "lacked-slots" // what a promotion of this replica would lose
+	erasedNote  slotNote = "erased-slots"
+	givenUpNote slotNote = "given-up-slots"
 )
 
 func (db database) notePath(note slotNote) string { return filepath.Join(db.Dir.Aside(), string(note)) }

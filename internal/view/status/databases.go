@@ -85,6 +85,9 @@ func (d *database) state() (state client.DatabaseState, why string, needs []stri
 	case d.record.IsOpen():
 		return client.DatabasePromoting, "the primary on " + primary + " is unreachable or being demoted", nil
 	}
+	if failed := d.State.Database(d.Primitive.ID); verdict.Safe() && cluster.PromotionKeepsFailing(failed, primary) {
+		return client.DatabasePromoting, "promotions have failed repeatedly, last on " + primary + ", and are retried after a pause", nil
+	}
 	expected := verdict.Safe() || slices.ContainsFunc(d.context.Nodes, d.willAnswer)
 	switch {
 	case !expected:

@@ -14,8 +14,8 @@ import (
 	"linuxha/internal/cluster/replication"
 )
 
-// slot keeps the WAL that is not archived, on every copy.
-const slot = "ha_archive"
+// Slot keeps the WAL that is not archived, on every copy.
+const Slot = "ha_archive"
 
 // Asker calls a function with a session on this node's server.
 type Asker func(context.Context, func(*session.Session) error) error
@@ -54,7 +54,7 @@ func (k *Keeper) askServer(ctx context.Context, c Copy) *server {
 		pg_size_bytes(current_setting('wal_segment_size')), pg_size_bytes(current_setting('max_slot_wal_keep_size')),
 		last_archived_wal, case when last_failed_time > coalesce(last_archived_time, '-infinity') then last_failed_wal end,
 		slot_name is not null, case when wal_status <> 'lost' then restart_lsn - '0/0' end
-		from pg_stat_get_archiver() left join pg_get_replication_slots() on slot_name = '`+slot+`'`)
+		from pg_stat_get_archiver() left join pg_get_replication_slots() on slot_name = '`+Slot+`'`)
 	if err != nil {
 		return nil
 	}
@@ -96,7 +96,7 @@ func (k *Keeper) retain(ctx context.Context, files listing) error {
 	}
 	switch {
 	case s.hasSlot && (s.kept == 0 || !s.archives):
-		return call("pg_drop_replication_slot('" + slot + "')")
+		return call("pg_drop_replication_slot('" + Slot + "')")
 	case !s.archives:
 		return k.release()
 	case !k.open():
@@ -105,7 +105,7 @@ func (k *Keeper) retain(ctx context.Context, files listing) error {
 		if err := k.prepareOutgoing(); err != nil { // while there is room
 			return err
 		}
-		return call("pg_create_physical_replication_slot('" + slot + "', true)")
+		return call("pg_create_physical_replication_slot('" + Slot + "', true)")
 	case !k.isPrimary() && !k.followsPrimaryOn(k.History):
 		return nil // the ledger may still have the previous primary's history
 	}
@@ -122,7 +122,7 @@ func (k *Keeper) retain(ctx context.Context, files listing) error {
 		}
 	}
 	if to := k.floor(min(position, max(first, bound))); to > s.kept {
-		if err := call(fmt.Sprintf("pg_replication_slot_advance('%s', '%s')", slot, datadir.LSN(to))); err != nil {
+		if err := call(fmt.Sprintf("pg_replication_slot_advance('%s', '%s')", Slot, datadir.LSN(to))); err != nil {
 			return err
 		}
 	}
@@ -164,7 +164,7 @@ func (k *Keeper) evacuate(ctx context.Context, before uint64) error {
 			continue
 		}
 		needed, err := k.copy.Ask.row(ctx, `select least(redo_lsn, (select min(restart_lsn) from pg_replication_slots
-			where slot_name <> '`+slot+`')) - '0/0' from pg_control_checkpoint()`)
+			where slot_name <> '`+Slot+`')) - '0/0' from pg_control_checkpoint()`)
 		if err == nil {
 			err = k.setAside(f, start+k.Size > needed.Number(0))
 		}

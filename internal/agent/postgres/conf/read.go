@@ -68,6 +68,12 @@ func Value(text, setting string) (value string) {
 	return value
 }
 
+// IsOn reports whether a configuration file turns on a setting that is off by default.
+func IsOn(text, setting string) bool {
+	value := normal(Value(text, setting))
+	return value != "" && value != "off"
+}
+
 // without removes the lines of some settings from a configuration file, and returns their names.
 func without(text string, unwanted func(name, value string) bool) (rest string, removed []string) {
 	var b strings.Builder

@@ -5,7 +5,9 @@ import (
 	"compress/gzip"
 	"crypto/sha256"
 	"errors"
+	"fmt"
 	"io"
+	"math"
 	"os"
 	"path/filepath"
 	"strings"
@@ -69,13 +71,42 @@ func (d Dir) dropStatus(name string) {
 	os.Remove(d.file("pg_wal", "archive_status", name+".done"))
 }
 
+// Unprocessed returns the oldest WAL that waits for the archiver, or for the summarizer if that is on.
+func (d Dir) Unprocessed(segmentSize uint64, summarizes bool) (oldest uint64, err error) {
+	oldest = math.MaxUint64
+	err = d.asOwner(func() error {
+		if summarizes {
+			oldest = d.summarized()
+		}
+		entries, err := os.ReadDir(d.file("pg_wal", "archive_status"))
+		for _, entry := range entries {
+			if start, ok := SegmentStart(strings.TrimSuffix(entry.Name(), ".ready"), segmentSize); ok {
+				oldest = min(oldest, start)
+			}
+		}
+		return err
+	})
+	return oldest, err
+}
+
+// summarized returns where the newest WAL summary ends. Its name has a timeline and two offsets.
+func (d Dir) summarized() (newest uint64) {
+	entries, _ := os.ReadDir(d.file("pg_wal", "summaries"))
+	for _, entry := range entries {
+		var timeline, start, end uint64
+		fmt.Sscanf(entry.Name(), "%8X%16X%16X.summary", &timeline, &start, &end)
+		newest = max(newest, end)
+	}
+	return newest
+}
+
 // DropWAL removes the segments that end before an offset.
 func (d Dir) DropWAL(before, segmentSize uint64) error {
 	return d.asOwner(func() error {
 		entries, err := os.ReadDir(d.file("pg_wal"))
 		for _, entry := range entries {
 			if start, ok := SegmentStart(entry.Name(), segmentSize); ok && start+segmentSize <= before {
-				err = errors.Join(err, os.Remove(d.file("pg_wal", entry.Name())))
+				err = errors.Join(err, unlessMissing(os.Remove(d.file("pg_wal", entry.Name())))) // a checkpoint may be faster
 				d.dropStatus(entry.Name())
 			}
 		}

@@ -1,10 +1,15 @@
 package datadir
 
 import (
+	"encoding/binary"
+	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strconv"
 	"strings"
+
+	"linuxha/internal/host/atomicfile"
 )
 
 // SendersExcept returns the WAL senders of all roles but one. It goes by the titles of the processes,
@@ -36,4 +41,32 @@ func (d Dir) Slots() (names []string) {
 		return err
 	})
 	return names
+}
+
+// SlotRestart returns the restart_lsn that a slot has last saved, or 0 if it keeps no WAL.
+func (d Dir) SlotRestart(name string) (uint64, error) {
+	const magic, restartOffset = 0x1051CA1, 96 // the same in every supported version
+	state, err := d.Read(d.file("pg_replslot", name, "state"))
+	if err != nil {
+		return 0, err
+	}
+	if len(state) < restartOffset+8 || binary.NativeEndian.Uint32(state) != magic {
+		return 0, fmt.Errorf("the state of slot %s has an unknown format", name)
+	}
+	return binary.NativeEndian.Uint64(state[restartOffset:]), nil
+}
+
+// DropSlot removes a slot while no server runs. It renames it first, as a server does: the next one
+// removes such a leftover, but would not start with half of a slot.
+func (d Dir) DropSlot(name string) error {
+	return d.asOwner(func() error {
+		path := d.file("pg_replslot", name)
+		if err := errors.Join(os.RemoveAll(path+".tmp"), os.Rename(path, path+".tmp")); err != nil {
+			return err
+		}
+		if err := atomicfile.SyncDir(filepath.Dir(path)); err != nil {
+			return err
+		}
+		return os.RemoveAll(path + ".tmp")
+	})
 }

@@ -33,6 +33,13 @@ func (d Dir) DataRoom() uint64 {
 	return room
 }
 
+// WALDisk returns the size and the free bytes of the WAL's file system, or zeros.
+func (d Dir) WALDisk() (size, room uint64) {
+	var space unix.Statfs_t
+	d.asOwner(func() error { return unix.Statfs(d.file("pg_wal"), &space) })
+	return space.Blocks * uint64(space.Bsize), space.Bavail * uint64(space.Bsize)
+}
+
 // Fullest returns the directory of the copy whose file system has the highest percentage of its blocks
 // or inodes in use, as df counts them.
 func (d Dir) Fullest() (fullest string, percent int) {

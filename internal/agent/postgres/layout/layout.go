@@ -22,6 +22,8 @@ import (
 // Host is a host's file system.
 type Host struct {
 	Root string // "/", except in tests
+	// Native is cluster.Database.NativeLayout.
+	Native bool
 }
 
 // Place is where a database is on a host.
@@ -49,10 +51,11 @@ func (h Host) Find(ctx context.Context, name string, p builtin.PostgresParams, o
 		if place.Dir.Path, err = h.existingData(name, p.Adopt != "", place); err != nil {
 			return place, err
 		}
-		if place.Dir.Path != "" { // its name tells the version, also while it is being rebuilt
-			place.Version, _ = strconv.Atoi(filepath.Base(filepath.Dir(place.Dir.Path)))
-		}
-	} else if place.Version == 0 {
+		// Its name may tell the version, also while it is being rebuilt.
+		named, _ := strconv.Atoi(filepath.Base(filepath.Dir(place.Dir.Path)))
+		place.Version = cmp.Or(named, place.Version)
+	}
+	if place.Version == 0 && place.Dir.Path != "" {
 		place.Version = place.Dir.Examine().Version
 	}
 	if p.Bin == "" {
@@ -63,37 +66,37 @@ func (h Host) Find(ctx context.Context, name string, p builtin.PostgresParams, o
 	if place.Version < builtin.OldestPostgres || place.Version > builtin.NewestPostgres {
 		return place, fmt.Errorf("PostgreSQL %d is not supported; use %d to %d", place.Version, builtin.OldestPostgres, builtin.NewestPostgres)
 	}
-	place.Dir.Path = cmp.Or(place.Dir.Path, h.data(strconv.Itoa(place.Version), "ha-"+name))
+	place.Dir.Path = cmp.Or(place.Dir.Path, h.newData(place.Version, name))
 	return place, nil
-}
-
-func (h Host) data(version, name string) string {
-	return filepath.Join(h.Root, "var/lib/postgresql", version, name)
 }
 
 // existingData returns the directory that the database has used, else one that it may adopt, or "".
 func (h Host) existingData(name string, adopting bool, place Place) (string, error) {
 	var used, adoptable []string
-	for version := builtin.OldestPostgres; version <= builtin.NewestPostgres; version++ {
-		if place.Version != 0 && place.Version != version {
+	for _, p := range packagings {
+		if !exists(h.path(p.home, 0)) {
 			continue
 		}
-		own, main := place.Dir, place.Dir
-		own.Path, main.Path = h.data(strconv.Itoa(version), "ha-"+name), h.data(strconv.Itoa(version), "main")
-		switch claim := main.ClaimedBy(); {
-		case exists(own.Path):
-			used = append(used, own.Path)
-		case claim == name:
-			used = append(used, main.Path)
-		case claim == "" && adopting && exists(filepath.Join(main.Path, "PG_VERSION")):
-			adoptable = append(adoptable, main.Path)
+		mayAdopt := adopting && (h.Native || p == debian)
+		for version := builtin.OldestPostgres; version <= builtin.NewestPostgres; version++ {
+			own, stock := h.ownData(p, version, name), place.Dir
+			stock.Path = h.path(p.data, version)
+			switch {
+			case place.Version != 0 && place.Version != version:
+			case exists(own):
+				used = append(used, own)
+			case exists(stock.Aside()) && stock.ClaimedBy() == name:
+				used = append(used, stock.Path)
+			case mayAdopt && exists(filepath.Join(stock.Path, "PG_VERSION")) && stock.ClaimedBy() == "":
+				adoptable = append(adoptable, stock.Path)
+			}
 		}
 	}
 	if len(used) == 0 {
 		used = adoptable
 	}
-	if len(used) > 1 {
-		return "", fmt.Errorf("the database could be in %s; set version", strings.Join(used, " or "))
+	if used = slices.Compact(slices.Sorted(slices.Values(used))); len(used) > 1 {
+		return "", fmt.Errorf("the database could be in %s; set data, or set version", strings.Join(used, " or "))
 	}
 	return cmp.Or(used...), nil
 }
@@ -111,14 +114,14 @@ func (e NotInstalled) Error() string {
 // Installed reports whether the host has any supported version in the usual places.
 func (h Host) Installed() bool {
 	_, _, err := h.programs(0)
-	return err != NotInstalled{} || exists(filepath.Join(h.Root, "usr/bin/postgres"))
+	return err != NotInstalled{} || exists(filepath.Join(h.Root, redHat.bin, "postgres"))
 }
 
 // anyPrograms falls back on Red Hat's own package, whose path has no version.
 func (h Host) anyPrograms(ctx context.Context, wanted int, owner datadir.Dir) (int, string, error) {
 	version, bin, err := h.programs(wanted)
 	if err == (NotInstalled{wanted}) {
-		bin := filepath.Join(h.Root, "usr/bin")
+		bin := filepath.Join(h.Root, redHat.bin)
 		if version, err := versionOf(ctx, filepath.Join(bin, "postgres"), owner); err == nil && (wanted == 0 || wanted == version) {
 			return version, bin, nil
 		}
@@ -136,15 +139,16 @@ func (h Host) programs(wanted int) (version int, bin string, err error) {
 		}
 	}
 	for _, v := range candidates {
-		dirs := []string{filepath.Join(h.Root, fmt.Sprintf("usr/lib/postgresql/%d/bin", v)), filepath.Join(h.Root, fmt.Sprintf("usr/pgsql-%d/bin", v))}
-		i := slices.IndexFunc(dirs, func(dir string) bool { return exists(filepath.Join(dir, "postgres")) })
+		i := slices.IndexFunc(packagings, func(p packaging) bool {
+			return strings.Contains(p.bin, versionMark) && exists(h.path(p.bin+"/postgres", v))
+		})
 		if i < 0 {
 			continue
 		}
 		if version != 0 {
 			return 0, "", fmt.Errorf("PostgreSQL %d and %d are both installed; set version", version, v)
 		}
-		version, bin = v, dirs[i]
+		version, bin = v, h.path(packagings[i].bin, v)
 	}
 	if version == 0 {
 		return 0, "", NotInstalled{wanted}

@@ -13,6 +13,7 @@ import (
 
 func TestFind(t *testing.T) {
 	const bin15, bin17 = "usr/lib/postgresql/15/bin/postgres", "usr/pgsql-17/bin/postgres"
+	const suse15, pgdgData = "usr/lib/postgresql15/bin/postgres", "var/lib/pgsql/17/data/PG_VERSION"
 	const main = "var/lib/postgresql/15/main/PG_VERSION"
 	for _, tt := range []struct {
 		name   string
@@ -30,9 +31,16 @@ func TestFind(t *testing.T) {
 		{"the data's version was removed", []string{bin17, "var/lib/postgresql/15/ha-db/x"}, builtin.PostgresParams{}, "15 is not installed"},
 		{"Red Hat's package", []string{"usr/bin/postgres"}, builtin.PostgresParams{}, "/usr/bin /var/lib/postgresql/16/ha-db"},
 		{"Red Hat's has another version", []string{"usr/bin/postgres"}, builtin.PostgresParams{Version: 17}, "17 is not installed"},
+		{"a new block on RHEL", []string{bin17, pgdgData}, builtin.PostgresParams{}, "/var/lib/pgsql/17/ha-db"},
+		{"older block on RHEL", []string{bin17, pgdgData, "var/lib/postgresql/17/ha-db/x"}, builtin.PostgresParams{}, "/var/lib/postgresql/17/ha-db"},
+		{"older block on a new host", []string{bin17, pgdgData}, builtin.PostgresParams{Adopt: "a"}, "/var/lib/postgresql/17/ha-db"},
+		{"both homes", []string{bin17, main, "var/lib/pgsql/17/ha-db/x"}, builtin.PostgresParams{}, "/var/lib/pgsql/17/ha-db"},
+		{"adopted on RHEL", []string{bin17, pgdgData}, builtin.PostgresParams{Adopt: "a"}, "/var/lib/pgsql/17/data"},
+		{"adopted on SUSE", []string{suse15, "var/lib/pgsql/data/PG_VERSION"}, builtin.PostgresParams{Adopt: "a"}, "/usr/lib/postgresql15/bin /var/lib/pgsql/data"},
+		{"SUSE's alternative has moved on", []string{suse15, "usr/lib/postgresql16/bin/postgres", "usr/bin/postgres", "var/lib/pgsql/15/ha-db/x"}, builtin.PostgresParams{}, "/usr/lib/postgresql15/bin /var/lib/pgsql/15/ha-db"},
 		{"none", nil, builtin.PostgresParams{}, "not installed"},
 	} {
-		h := Host{Root: t.TempDir()}
+		h := Host{Root: t.TempDir(), Native: !strings.HasPrefix(tt.name, "older")}
 		for _, file := range tt.files {
 			path := filepath.Join(h.Root, file)
 			os.MkdirAll(filepath.Dir(path), 0o755)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -33,7 +34,7 @@ func (h Host) Debian(own datadir.Dir) (servers []Debian) {
 		values := conf.Values(text)
 		dir := filepath.Dir(file)
 		s := Debian{Version: filepath.Base(filepath.Dir(dir)), Name: filepath.Base(dir), Config: dir, Start: "auto"}
-		s.Data = filepath.Clean(cmp.Or(values["data_directory"], h.data(s.Version, s.Name)))
+		s.Data = filepath.Clean(cmp.Or(values["data_directory"], filepath.Join(h.Root, debian.home, s.Version, s.Name)))
 		if s.Data != own.Path && sameFile(s.Data, own.Path) {
 			s.Data = own.Path
 		}
@@ -57,9 +58,9 @@ func sameFile(a, b string) bool {
 	return os.SameFile(first, second)
 }
 
-// Units returns the enabled systemd units that may start a server, other than Debian's own.
+// Units returns the enabled systemd units that may start a server, other than the distributions' own.
 func (h Host) Units() (units []string) {
-	for _, pattern := range []string{"patroni*.service", "postgresql-[0-9]*.service", "postgresql@*.service", "repmgrd*.service"} {
+	for _, pattern := range []string{"patroni*.service", "postgresql@*.service", "repmgrd*.service"} {
 		links, _ := filepath.Glob(filepath.Join(h.Root, "etc/systemd/system/*.wants", pattern))
 		for _, link := range links {
 			units = append(units, filepath.Base(link))
@@ -68,17 +69,39 @@ func (h Host) Units() (units []string) {
 	return units
 }
 
-// RedHat reports whether postgresql.service starts a server at boot, and where. Debian's unit of that name
-// starts none, and has no PGDATA.
-func (h Host) RedHat() (data string, enabled bool) {
-	const unit = "postgresql.service"
-	links, _ := filepath.Glob(filepath.Join(h.Root, "etc/systemd/system/*.wants", unit))
-	if links == nil {
-		return "", false
+// Service is a package's unit that starts a server at boot.
+type Service struct {
+	Unit, Data string
+	Port       int
+}
+
+// Services returns the enabled ones. It reads their configuration as the owner of a data directory.
+func (h Host) Services(own datadir.Dir) (services []Service) {
+	for _, p := range packagings {
+		if p.unit == "" {
+			continue
+		}
+		links, _ := filepath.Glob(filepath.Join(h.Root, "etc/systemd/system/*.wants", strings.ReplaceAll(p.unit, versionMark, "[0-9]*")))
+		for _, link := range links {
+			s := Service{Unit: filepath.Base(link), Data: h.pgdata(link)}
+			if s.Data == "" && s.Unit == p.unit && exists(filepath.Join(h.Root, "usr/bin/pg_ctlcluster")) {
+				continue // Debian's unit of that name starts no server
+			}
+			version, _ := strconv.Atoi(strings.TrimFunc(s.Unit, func(r rune) bool { return r < '0' || r > '9' }))
+			s.Data = cmp.Or(s.Data, h.path(p.data, version))
+			text, _ := conf.Flatten(own, filepath.Join(s.Data, conf.ServerFile)) // it may have no data yet
+			s.Port, _ = strconv.Atoi(cmp.Or(conf.Value(text, "port"), "5432"))
+			services = append(services, s)
+		}
 	}
-	own := filepath.Join(h.Root, "etc/systemd/system", unit)
+	return slices.Compact(services)
+}
+
+// pgdata returns the data directory that an enabled unit or its drop-ins set, or "".
+func (h Host) pgdata(link string) (data string) {
+	own := filepath.Join(h.Root, "etc/systemd/system", filepath.Base(link))
 	dropIns, _ := filepath.Glob(own + ".d/*.conf")
-	for _, file := range append([]string{links[0], own}, dropIns...) {
+	for _, file := range append([]string{link, own}, dropIns...) {
 		text, _ := os.ReadFile(file)
 		for line := range strings.Lines(string(text)) {
 			if _, value, ok := strings.Cut(line, "PGDATA="); ok && strings.HasPrefix(line, "Environment") {
@@ -87,8 +110,5 @@ func (h Host) RedHat() (data string, enabled bool) {
 			}
 		}
 	}
-	if data == "" && !exists(filepath.Join(h.Root, "usr/bin/pg_ctlcluster")) {
-		data = filepath.Join(h.Root, "var/lib/pgsql/data")
-	}
-	return data, data != ""
+	return data
 }

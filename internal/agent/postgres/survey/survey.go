@@ -177,6 +177,16 @@ func (v *Survey) Changed(now time.Time) (digests map[string]string) {
 	return digests
 }
 
+// Unlogged returns the name of a database with unlogged tables or sequences, or "".
+func (v *Survey) Unlogged() string {
+	for _, d := range v.newestFirst() {
+		if d.needs.unlogged {
+			return d.Name
+		}
+	}
+	return ""
+}
+
 // Save returns the faults of the databases for Resume, or nil if there are none.
 func (v *Survey) Save() []byte {
 	faulty := maps.Clone(v.Databases)

@@ -24,6 +24,7 @@ const visitPatience = 3 * time.Second
 type needs struct {
 	digest    string // "": not known yet
 	libraries []library
+	unlogged  bool     // it has tables or sequences that are not replicated
 	indexes   []uint64 // see damage; read only if there may be any
 }
 
@@ -107,6 +108,7 @@ const needsQuery = `set statement_timeout = '2s'; set jit = off;
 	union all select 'tablespace', pg_tablespace_location(t.oid), (select pg_relation_filepath(oid) from pg_class
 		where oid >= 16384 and reltablespace = t.oid and relpersistence = 'p' and relfilenode <> 0 order by oid limit 1), null
 		from pg_tablespace t where t.oid >= 16384
+	union all select 'unlogged', null, null, null where exists (select from pg_class where oid >= 16384 and relpersistence = 'u')
 	order by 1, 2`
 
 func (d *database) read(ctx context.Context, s *session.Session, exists func(string) bool) error {
@@ -117,6 +119,10 @@ func (d *database) read(ctx context.Context, s *session.Session, exists func(str
 	d.needs, d.Lacks, d.Mismatches = needs{}, nil, nil
 	digest, recorded := crc32.NewIEEE(), map[string]string{}
 	for _, row := range rows {
+		if row[0] == "unlogged" { // no demand on a host, so not in the digest
+			d.needs.unlogged = true
+			continue
+		}
 		fmt.Fprintln(digest, row[:2])
 		switch name := row[1]; row[0] {
 		case "library":
