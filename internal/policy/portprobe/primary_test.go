@@ -17,7 +17,7 @@ func databaseWorld(t *testing.T, nodes ...string) *world {
 	}
 	w.found("a", "db-server", cluster.CodePromoted)
 	w.found("a", "db-address", cluster.CodeOK)
-	w.s.Grants = []cluster.Grant{{Resource: "db-server", Role: cluster.GrantPromoted, Holders: []cluster.Incarnation{w.s.Members[0].Incarnation}}}
+	w.s.Grants = []cluster.Grant{{Instance: "db-server", Resource: "db-server", Role: cluster.GrantPromoted, Holders: []cluster.Incarnation{w.s.Members[0].Incarnation}}}
 	w.beginEpoch(1)
 	return w
 }
@@ -33,7 +33,7 @@ func (w *world) wantDeposed(want bool, when string) {
 	w.Helper()
 	w.rounds(8)
 	if got := Deposes(w.s, w.s.Agreed().ServiceOf("db"), "a", w.s.Replicated("db-server").Epoch); got != want {
-		w.Fatalf("%s: deposed is %t; %+v, %v", when, got, w.s.Replicated("db-server"), w.s.Members[1].Attributes)
+		w.Fatalf("%s: deposed is %t", when, got)
 	}
 }
 

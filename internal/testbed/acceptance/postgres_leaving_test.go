@@ -31,12 +31,12 @@ func TestBuiltinPostgresLeavesTheCluster(t *testing.T) {
 // reinstall powers hosts off, and boots them without the cluster's state and the data.
 func (d *database) reinstall(nodes ...string) {
 	for _, node := range nodes {
-		d.types(node, "mv /etc/ha /etc/ha.former; sync")
+		d.types(node, "rm /etc/ha/node.json")
 		d.must(d.lab.Crash(node))
 	}
 	for _, node := range nodes {
 		d.must(d.lab.Start(node))
-		d.types(node, "find /var/lib/ha /var/lib/postgresql -mindepth 1 -delete")
+		d.types(node, "find /etc/ha /var/lib/ha /var/lib/postgresql -mindepth 1 -delete")
 	}
 }
 

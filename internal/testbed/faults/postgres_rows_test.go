@@ -129,6 +129,19 @@ var databaseFaults = []faults.Row{
 		Undo: "systemctl stop filler; rm /var/lib/postgresql/filler; unit restart",
 	},
 	{
+		// The disks have less room than max_wal_kept, and than is written.
+		Name: "replica-absent-and-wal-grows", On: spare, Harmless: true,
+		Prepare: smallDisk + `
+			mount -o remount,size=400m /var/lib/postgresql
+			[ ! -d $ETC ] || printf 'max_wal_size = 32MB\nmin_wal_size = 8MB\n' >>$ETC/postgresql.conf`,
+		Do: onNodes("ha node standby $(hostname)"),
+		Then: `for round in $(seq 48); do
+				last=$(sql "select pg_walfile_name(pg_logical_emit_message(true, '', repeat('x', 8 << 20)) - (2 << 20))")
+				until [ -e ` + archive + `/$last ]; do sleep 0.2; done
+			done`,
+		Undo: onNodes("ha node online $(hostname)"),
+	},
+	{
 		Name: "volume-mounted-late", On: spare, Harmless: true,
 		Do: onNodes(`until cp -aT /var/lib/postgresql /srv/volume; do :; done # files come and go
 			mount --bind /srv/volume /var/lib/postgresql`),
