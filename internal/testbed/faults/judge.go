@@ -78,6 +78,9 @@ func (r record) lag() time.Duration { return statusLag + r.checkTimeout }
 
 func (r record) unreportedOutage() string {
 	for _, check := range r.checks {
+		if check.at >= r.moved && check.at < r.moved+r.lag() { // the fault is new to that node's checks
+			continue
+		}
 		for _, samples := range r.requests {
 			if check.green && check.at >= r.lag() && samples.between(check.at-r.lag(), check.returned).all(unserved) {
 				return fmt.Sprintf("'ha check' on %s was OK at %.1f s, after more than %v of outage", check.node, check.at.Seconds(), r.lag())

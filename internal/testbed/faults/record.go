@@ -22,6 +22,7 @@ type record struct {
 	unstable     string // how the row's Stability was exceeded
 
 	held    time.Duration // until then the fault was left alone
+	moved   time.Duration // when load first reached another node; 0: it did not
 	undone  time.Duration // when the undo had completed; 0: there was none
 	crashed time.Duration // when the serving node lost power; 0: it did not
 	end     time.Duration

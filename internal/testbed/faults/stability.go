@@ -1,6 +1,7 @@
 package faults
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -70,6 +71,7 @@ func (o *observer) watchStability(limits *Stability) (stop func()) {
 		allowed *= 2 // HAProxy returns by itself to its preferred node, once that has recovered
 	}
 	var moves []string
+	var firstMove time.Duration
 	answered := false
 	stopAsking := o.repeat(requestTimeout, func(ctx context.Context) {
 		node, err := limits.Server(ctx, o.toCluster)
@@ -77,12 +79,14 @@ func (o *observer) watchStability(limits *Stability) (stop func()) {
 			return
 		}
 		if node != last {
+			firstMove = cmp.Or(firstMove, o.now())
 			moves = append(moves, fmt.Sprintf("to %s at %.0f s", node, o.now().Seconds()))
 		}
 		last, answered = node, true
 	})
 	return func() {
 		stopAsking()
+		o.moved = firstMove
 		o.t.Logf("%d moves %q", len(moves), moves)
 		switch {
 		case !answered:
