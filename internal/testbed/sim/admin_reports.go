@@ -13,7 +13,7 @@ import (
 
 // Faults of the site on one host. The cluster learns of them only by reports.
 const (
-	checkFails     = "check fails"
+	checkFails     = "check fails" // of every page
 	portClosed     = "port closed"
 	gatewayLost    = "clients' gateway lost"
 	claimFails     = "claim fails"
@@ -30,9 +30,27 @@ var siteFaultKinds = []string{
 	validateFails, unprepared, pullFails, pushMissed, unwatched,
 }
 
+// Faults of single pages.
+const (
+	homeFails           = "home page fails"
+	blogFails           = "blog fails"
+	shopFails           = "shop fails"
+	blogFailsEverywhere = "blog fails everywhere"
+)
+
+var pageFaultKinds = []string{homeFails, blogFails, shopFails, blogFailsEverywhere}
+
+const siteFaultChanged = "site fault began or ended"
+
 // beginSiteFault begins a fault, and reports whether it is one of those.
 func (w *World) beginSiteFault(f Fault, h *Host) bool {
-	if !slices.Contains(siteFaultKinds, f.Kind) {
+	if f.Kind == blogFailsEverywhere {
+		for _, h := range w.hosts {
+			w.beginSiteFault(Fault{Kind: blogFails, For: f.For}, h)
+		}
+		return true
+	}
+	if !slices.Contains(siteFaultKinds, f.Kind) && !slices.Contains(pageFaultKinds, f.Kind) {
 		return false
 	}
 	if f.Kind == claimFails && !w.shape.Admin.Claimed || f.Kind == balancerBroken && !w.shape.Admin.Balanced {
@@ -40,7 +58,7 @@ func (w *World) beginSiteFault(f Fault, h *Host) bool {
 	}
 	change := func(by int) {
 		h.siteFaults[f.Kind] += by
-		w.count("site fault began or ended")
+		w.count(siteFaultChanged)
 	}
 	change(1)
 	w.ending(f.For, func() { change(-1) })
@@ -138,7 +156,7 @@ func (h *Host) backends() map[string]cluster.Backend {
 		b.State, b.Reason = cluster.BackendBroken, "it cannot load its rules"
 	case h.agents.active[siteName] == nil:
 		b.State = cluster.BackendIdle
-	case !h.passesCheck():
+	case !h.keepsTraffic():
 		b.State = cluster.BackendUnhealthy
 	}
 	return map[string]cluster.Backend{h.w.shape.address(): b}
@@ -202,7 +220,7 @@ func (h *Host) askAboutPort(node string) *portprobe.Host {
 	if !peer.answers() || !h.w.net.reaches(h, peer) {
 		return nil
 	}
-	answer := &portprobe.Host{Runs: peer.passesCheck()}
+	answer := &portprobe.Host{Runs: peer.pagesServed() > 0}
 	if peer.agents.active[siteName] != nil {
 		answer.Listeners = []netip.AddrPort{netip.AddrPortFrom(netip.IPv4Unspecified(), 80)}
 	}

@@ -135,7 +135,9 @@ func (h *Host) order(o client.Order) {
 	if !h.daemon.local.CanCommit() {
 		c.WithoutQuorum(h.name)
 	}
-	w.stops.accepted(h.daemon.state, o, c.Result)
+	for _, x := range w.stops {
+		x.accepted(h.daemon.state, o, c.Result)
+	}
 	c.Request.By = "admin"
 	h.submit(o.Do, c.Request, nil)
 }
@@ -148,7 +150,9 @@ func (h *Host) drill(service string) {
 		h.w.count("refused: drill")
 		return
 	}
-	h.w.stops.checkMove(facts.State, "a drill", service, plan.Drill.To)
+	for _, x := range h.w.stops {
+		x.checkMove(facts.State, "a drill", service, plan.Drill.To)
+	}
 	plan.Drill.By = "admin"
 	commands := ops.Guarded(facts.State, plan.Drill.From, cluster.Command{Drill: &plan.Drill})
 	h.submit("drill", event.Request{Commands: commands}, nil)

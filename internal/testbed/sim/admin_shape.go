@@ -53,7 +53,10 @@ func (s *Shape) address() string {
 // configure adds to the plain site whatever nodes report on.
 func (a *Administered) configure(c *cluster.Config) {
 	site, address := c.FindResource(siteName), c.FindResource(addressName)
-	site.Checks = []cluster.Check{{HTTP: "/"}}
+	site.Checks = nil
+	for _, x := range allPages {
+		site.Checks = append(site.Checks, x.check)
+	}
 	site.Validate = "/bin/site --test"
 	if a.Container {
 		site.Agent = cluster.ContainerAgent
@@ -110,7 +113,8 @@ func administeredFaults(s Shape, length time.Duration) []Fault {
 			f.Text = strconv.Itoa(rng.IntN(brokenVersion + 1))
 		}
 	}
-	return inOrder(usual, requests, scatter(s, length, 30*time.Second, s.rand(203), siteFaultKinds))
+	pages := scatter(s, length, 30*time.Second, s.rand(204), pageFaultKinds)
+	return inOrder(usual, requests, pages, scatter(s, length, 30*time.Second, s.rand(203), siteFaultKinds))
 }
 
 // scatter draws faults of some kinds, with a mean gap between them. Each lasts up to two gaps.

@@ -15,8 +15,9 @@ import (
 
 // tasks is what those remember during the life of a daemon.
 type tasks struct {
-	busy   map[string]bool // by task: it awaits an answer
-	prober portprobe.Prober
+	busy      map[string]bool // by task: it awaits an answer
+	prober    portprobe.Prober
+	comparing comparing
 
 	decision ops.RebootDecision
 	decided  time.Duration // since when that has held
@@ -143,10 +144,10 @@ const workflowLimit = 6 * time.Minute
 
 // workflow describes one that is under way in an administered world, or returns "".
 func (w *World) workflow() string {
-	if w.stops == nil || w.stops.state == nil {
+	if w.stops == nil || w.stops[0].state == nil {
 		return ""
 	}
-	s := w.stops.state
+	s := w.stops[0].state
 	switch {
 	case s.Reboot.Active(), s.Reboot.AwaitsHook():
 		return "the rolling reboot is still " + s.Reboot.Progress()

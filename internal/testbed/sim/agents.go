@@ -209,8 +209,8 @@ func (a *agents) begun(op event.Operation) {
 			w.truth.Again(w.now, h.name, "the start of "+op.Name+", which runs,")
 		}
 	case "stop":
-		if w.stops != nil {
-			w.stops.checkStop(h, op)
+		for _, x := range w.stops {
+			x.checkStop(h, op)
 		}
 		if p := a.active[op.Name]; p != nil {
 			p.stopping = true

@@ -13,6 +13,7 @@ import (
 // Host is a simulated machine.
 type Host struct {
 	holds      bool                     // the VRRP address
+	busyUntil  time.Duration            // its site has a queue of requests
 	siteFaults map[string]int           // how many of each kind it has
 	pulled     map[string]time.Duration // by image, when its pull ends
 

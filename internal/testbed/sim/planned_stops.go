@@ -11,12 +11,13 @@ import (
 	"linuxha/internal/policy/portprobe"
 )
 
-// stopWatch checks that no guarded stop ends the last working instance of the site. Guarded are the
+// stopWatch checks that no guarded stop ends the last instance that serves one page. Guarded are the
 // stops for a restart, a new version, a rolling reboot, a drill, and a ban or standby that promises
 // safety. The hosts show what works. The state only shows why an instance stops, and which faults
 // had been reported when that was decided. Package fitness is under test, so it is not used.
 type stopWatch struct {
 	w     *World
+	page  page
 	state *cluster.State // the newest
 
 	// By host, the last index at which its reports showed a spare, and any fault.
@@ -56,10 +57,26 @@ type basis struct {
 // lateCommit is how long a request without a definite answer may take to be committed.
 const lateCommit = time.Minute
 
-func newStopWatch(w *World) *stopWatch {
+func newStopWatch(w *World, x page) *stopWatch {
 	return &stopWatch{
-		w: w, spare: map[*Host]uint64{}, faulty: map[*Host]uint64{}, stops: map[instance]*guardedStop{},
+		w: w, page: x, spare: map[*Host]uint64{}, faulty: map[*Host]uint64{}, stops: map[instance]*guardedStop{},
 		promised: map[cluster.Hold]bool{}, waived: map[cluster.Hold]uint64{},
+	}
+}
+
+// stopWatches has one for each page.
+type stopWatches []*stopWatch
+
+// decidedBy notes that a request is under way, until settle is called.
+func (all stopWatches) decidedBy(s *cluster.State) (settle func()) {
+	b := &basis{s.Index, all[0].w.now}
+	for _, x := range all {
+		x.pending = append(x.pending, b)
+	}
+	return func() {
+		for _, x := range all {
+			x.pending = slices.DeleteFunc(x.pending, func(other *basis) bool { return other == b })
+		}
 	}
 }
 
@@ -78,29 +95,35 @@ func (x *stopWatch) works(h *Host) bool {
 			return false
 		}
 	}
-	return h.passesCheck() && !h.suffers(portClosed, gatewayLost, claimFails)
+	return h.serves(x.page) && !h.suffers(portClosed, gatewayLost, claimFails)
 }
 
 // reportedWorking is works by the reports in a state.
 func (x *stopWatch) reportedWorking(s *cluster.State, h *Host) bool {
-	m, address := s.Member(h.name), x.w.shape.address()
-	if m == nil || m.State != cluster.NodeOnline {
+	m := s.Member(h.name)
+	isAbsent := func(name string) bool { return s.Presence(m, name) == cluster.Absent }
+	if !x.w.reportedReachable(s, h) || slices.ContainsFunc(x.parts(), isAbsent) {
 		return false
 	}
-	if slices.ContainsFunc(x.parts(), func(name string) bool { return s.Presence(m, name) == cluster.Absent }) {
-		return false
-	}
-	if m.LostGateway(address) || m.CannotClaim(address) {
+	return !cluster.CheckFinding(s, m, siteName, x.page.key).Withdrawn()
+}
+
+// reportedReachable reports whether clients would arrive at h, by the reports in a state.
+func (w *World) reportedReachable(s *cluster.State, h *Host) bool {
+	m, address := s.Member(h.name), w.shape.address()
+	if m == nil || m.State != cluster.NodeOnline || m.LostGateway(address) || m.CannotClaim(address) {
 		return false
 	}
 	return portprobe.Node(s, s.Agreed().ServiceOf(siteName), h.name).Verdict != portprobe.Closed
 }
 
-// decidedBy notes that a request is under way, until settle is called.
-func (x *stopWatch) decidedBy(s *cluster.State) (settle func()) {
-	b := &basis{s.Index, x.w.now}
-	x.pending = append(x.pending, b)
-	return func() { x.pending = slices.DeleteFunc(x.pending, func(other *basis) bool { return other == b }) }
+// reportedWorse reports whether another host serves more pages than h, so that the clients are there.
+func (x *stopWatch) reportedWorse(h *Host) bool {
+	s := x.state
+	failures := func(h *Host) int { return len(cluster.ReportedChecks(s, s.Member(h.name), siteName).Results) }
+	return failures(h) > 0 && slices.ContainsFunc(x.w.hosts, func(o *Host) bool {
+		return x.w.reportedReachable(s, o) && s.Presence(s.Member(o.name), siteName) != cluster.Absent && failures(o) < failures(h)
+	})
 }
 
 // accepted notes what a request that has passed its guard promises.
@@ -185,7 +208,7 @@ func (x *stopWatch) readReports(h *Host) {
 	if working && !leaves && !s.Standby(h.name) {
 		x.spare[h] = s.Index
 	}
-	if !working || s.Member(h.name).Files(filesName).Missed {
+	if !working || s.Member(h.name).Files(filesName).Missed || x.reportedWorse(h) {
 		x.faulty[h] = s.Index
 	}
 }
@@ -309,7 +332,7 @@ func (x *stopWatch) describeOthers(h *Host) string {
 		if stop := x.stops[site]; stop != nil {
 			add(true, stop.cause)
 		}
-		for _, kind := range siteFaultKinds {
+		for _, kind := range slices.Concat(siteFaultKinds, pageFaultKinds) {
 			add(o.suffers(kind), kind)
 		}
 	}

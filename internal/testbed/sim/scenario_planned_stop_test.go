@@ -32,7 +32,7 @@ func (s *stage) request(kind, text string, node int) {
 // breakSite begins a fault of the site on a host, and waits for its report.
 func (s *stage) breakSite(n int, kind string) {
 	s.host(n).siteFaults[kind] = 1
-	s.await(15, "the fault is reported", func() bool { return !s.stops.reportedWorking(s.stops.state, s.host(n)) })
+	s.await(15, "the fault is reported", func() bool { return !s.stops[0].reportedWorking(s.stops[0].state, s.host(n)) })
 	s.pass(1)
 }
 
@@ -40,7 +40,7 @@ func (s *stage) awaitVersion(limit float64, version int) {
 	s.t.Helper()
 	for _, h := range s.hosts {
 		s.await(limit, h.name+" has the new version", func() bool {
-			return s.stops.works(h) && h.agents.record[siteName].Params[0].Value == s.shape.Admin.version(version).Value
+			return s.stops[0].works(h) && h.agents.record[siteName].Params[0].Value == s.shape.Admin.version(version).Value
 		})
 	}
 }
@@ -56,7 +56,7 @@ func TestARestartKeepsTheOnlyReachableInstance(t *testing.T) {
 	playAdministered(t, func(s *stage) {
 		s.breakSite(1, portClosed)
 		s.request(askRestart, cloneName, 1)
-		s.never(20, "n2 does not serve", func() bool { return !s.stops.works(s.host(2)) })
+		s.never(20, "n2 does not serve", func() bool { return !s.stops[0].works(s.host(2)) })
 	})
 }
 
@@ -110,7 +110,7 @@ func TestARestartWaitsForTheSpareToGetItsImage(t *testing.T) {
 		s.pass(5)
 		for _, id := range []string{cloneName, addressName} {
 			s.request(askRestart, id, 1)
-			s.never(10, "n1 does not serve", func() bool { return !s.stops.works(s.host(1)) })
+			s.never(10, "n1 does not serve", func() bool { return !s.stops[0].works(s.host(1)) })
 		}
 	})
 }
@@ -125,7 +125,7 @@ func TestARolloutWaitsForTheOnlyOtherHolder(t *testing.T) {
 		s.host(1).order(client.Order{Do: "standby", Node: "n2"})
 		s.pass(3)
 		s.request(askApply, "1", 1)
-		s.never(15, "n1 does not serve", func() bool { return !s.stops.works(s.host(1)) })
+		s.never(15, "n1 does not serve", func() bool { return !s.stops[0].works(s.host(1)) })
 	})
 }
 
@@ -136,6 +136,6 @@ func TestARolloutWaitsForANodeInMaintenance(t *testing.T) {
 		s.host(1).order(client.Order{Do: "maintenance", Node: "n2"})
 		s.pass(1)
 		s.request(askApply, "1", 1)
-		s.never(10, "n1 does not serve", func() bool { return !s.stops.works(s.host(1)) })
+		s.never(10, "n1 does not serve", func() bool { return !s.stops[0].works(s.host(1)) })
 	})
 }

@@ -39,22 +39,41 @@ func (w *World) elect() {
 	fit := func(h *Host) bool {
 		return h.power && h.answers() && h.agents.active[addressName] != nil && h.agents.active[siteName] != nil
 	}
-	rank := func(h *Host) int {
-		if h.suffers(checkFails, portClosed, gatewayLost, claimFails) {
-			return len(w.hosts) + h.index
-		}
-		return h.index
+	rank := map[*Host]int{}
+	for _, h := range w.hosts {
+		rank[h] = h.rank()
 	}
 	for _, h := range w.hosts {
-		wins := func(o *Host) bool { return rank(o) < rank(h) && fit(o) && w.net.reaches(o, h) }
+		wins := func(o *Host) bool { return rank[o] < rank[h] && fit(o) && w.net.reaches(o, h) }
 		h.holds = fit(h) && !slices.ContainsFunc(w.hosts, wins)
 		if h.answers() && h.holds != h.daemon.holds {
 			h.daemon.holds = h.holds
 			w.count("address changed hands")
 			h.daemonStep(event.AddressHeld{Resource: addressName, Holds: h.holds})
 		}
+		if w.common.overloaded && h.holdsAddress() {
+			h.busyUntil = w.now + 8*time.Second
+		}
+	}
+	if w.shape.Admin != nil {
+		w.watchTraffic()
 	}
 	w.after(300*time.Millisecond, w.elect)
+}
+
+// rank is lowest for the winner. In an administered world degraded speakers come last, and no other is preempted.
+func (h *Host) rank() int {
+	rank, step := h.index, len(h.w.hosts)
+	if h.w.shape.Admin == nil {
+		return rank
+	}
+	if !h.holds {
+		rank += step
+	}
+	if !h.keepsTraffic() || h.suffers(gatewayLost, claimFails) {
+		rank += 2 * step
+	}
+	return rank
 }
 
 // holders returns the hosts that hold the address, in the form of World.roles.

@@ -25,7 +25,8 @@ var epoch = time.Date(2026, 3, 1, 8, 0, 0, 0, time.UTC)
 type World struct {
 	statelessGrants map[string]uint64 // by resource: State.NextGrant when it was last stateless
 	common          common
-	stops           *stopWatch     // nil unless the world is administered
+	traffic         trafficWatch
+	stops           stopWatches    // nil unless the world is administered
 	former          *cluster.State // before the administrator's last apply
 
 	shape   Shape
@@ -114,7 +115,9 @@ func newWorld(s Shape, trace io.Writer) *World {
 		w.after(0, w.elect)
 	}
 	if s.Admin != nil {
-		w.stops = newStopWatch(w)
+		for _, x := range allPages {
+			w.stops = append(w.stops, newStopWatch(w, x))
+		}
 		w.common.checking = true
 		for _, h := range w.hosts {
 			w.after(w.between(0, time.Second), h.checkSite)
@@ -261,8 +264,8 @@ func (w *World) show(h *Host, s *cluster.State) {
 	w.truth.Agree(w.now, a)
 	w.followLost(s)
 	w.followFormat(s)
-	if w.stops != nil {
-		w.stops.follow(s)
+	for _, x := range w.stops {
+		x.follow(s)
 	}
 	if w.db != nil {
 		w.followRecord(s)

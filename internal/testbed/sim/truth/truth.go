@@ -571,6 +571,11 @@ func (t *Truth) StoppedLast(at time.Duration, cause, service, node, others strin
 	t.breach(at, "last", "%s stops %s on %s, the last that serves clients (%s)", cause, service, node, others)
 }
 
+// Misdirected: an address has moved without a better node, or stays in spite of one.
+func (t *Truth) Misdirected(at time.Duration, format string, args ...any) {
+	t.breach(at, "better", format, args...)
+}
+
 // Misreported: the status on a node contradicts the world, though that has settled.
 func (t *Truth) Misreported(at time.Duration, node, what string) {
 	t.breach(at, "status", "%s reports that %s", node, what)
