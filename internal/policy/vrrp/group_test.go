@@ -313,3 +313,15 @@ func TestRandomFaults(t *testing.T) {
 		})
 	}
 }
+
+func TestAPatientBackupLetsADegradedMasterRecover(t *testing.T) {
+	l := newLAN(t, Settings{Patience: 3 * time.Second}, []uint8{200}, []uint8{100})
+	l.run(10 * time.Second)
+	l.hosts[0].fitness = Degraded
+	for _, want := range []int{0, 1} {
+		l.run(2 * time.Second)
+		if !slices.Equal(l.holders(), []int{want}) {
+			t.Fatalf("the holders are %v, want %d", l.holders(), want)
+		}
+	}
+}

@@ -150,6 +150,35 @@ func TestFitness(t *testing.T) {
 	}
 }
 
+func TestFitnessOfAServiceThatFailsACheck(t *testing.T) {
+	const unicast = "id=7;peers=10.0.0.2"
+	for _, c := range []struct {
+		params string
+		traffic.Judgement
+		want vrrp.Fitness
+	}{
+		{"", traffic.Judgement{Verdict: traffic.Ties}, vrrp.Fit},
+		{"", traffic.Judgement{Verdict: traffic.Yields}, vrrp.Degraded},
+		{"unhealthy=fault", traffic.Judgement{Verdict: traffic.Leads}, vrrp.Unfit},
+		{"id=7;peers=multicast", traffic.Judgement{Verdict: traffic.Ties, Speakers: 1}, vrrp.Degraded},
+		{unicast, traffic.Judgement{Verdict: traffic.Ties}, vrrp.Degraded},
+		{unicast, traffic.Judgement{Verdict: traffic.Ties, Speakers: 1}, vrrp.Fit},
+	} {
+		config, err := parse("10.0.0.100", c.params)
+		if err != nil {
+			t.Fatal(err)
+		}
+		s := speaker{addresses: claimable{}, config: config, route: route{to: config.peers}, host: plugin.Host{
+			Health:      func(string) plugin.Health { return plugin.Unhealthy },
+			Compare:     func(string, string) traffic.Judgement { return c.Judgement },
+			GatewayLost: func(string) bool { return false },
+		}}
+		if got, why := s.fitness(); got != c.want {
+			t.Errorf("%+v: got %d, %s", c, got, why)
+		}
+	}
+}
+
 func TestChecksum(t *testing.T) {
 	from, to := netip.MustParseAddr("10.0.0.1"), netip.MustParseAddr("10.0.0.2")
 	// The words of the message add up to 0x3b19, and those of the pseudo-header to 0x147f.

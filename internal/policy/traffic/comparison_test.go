@@ -1,0 +1,145 @@
+package traffic
+
+import (
+	"encoding/json"
+	"strings"
+	"testing"
+	"time"
+)
+
+const fall, rise = 2, 2
+
+// node has one check, and its own clock.
+type node struct {
+	*Comparison
+	name    string
+	results Results
+	peer    Peer
+	fails   int
+}
+
+func newNode(name, peer string, clock time.Time) *node {
+	results := Results{Taken: clock, Runs: true, HasTraffic: true, Checks: []Check{{Key: "shop", Page: true}}}
+	return &node{Comparison: NewComparison(), name: name, results: results, peer: Peer{peer, true}}
+}
+
+func (n *node) pass(d time.Duration) {
+	n.results.Taken = n.results.Taken.Add(d)
+	n.Observe(n.results, Surroundings{Node: n.name, Peers: []Peer{n.peer}, Addresses: []string{""}})
+}
+
+func (n *node) ask(peer *node) {
+	overTheWire := func(r Results) (received Results) {
+		text, _ := json.Marshal(r)
+		_ = json.Unmarshal(text, &received)
+		return received
+	}
+	question := n.Message()
+	peer.Hear(n.name, overTheWire(question))
+	n.Answered(peer.name, question, overTheWire(peer.Message()))
+}
+
+func (n *node) do(step rune, peer *node) {
+	c, now := &n.results.Checks[0], n.results.Taken
+	switch step {
+	case '+':
+		c.Pass(now, rise)
+		n.fails, c.Failed = 0, c.Failed && c.passes < rise
+	case '?':
+		n.ask(peer)
+	case 'R':
+		n.results.Started = now
+	case 'C':
+		n.results.Probed = now
+	case 'X':
+		n.peer.Reachable = false
+	default:
+		c.Fail(now, map[rune]Symptom{'t': Timeout, 'h': NoAnswer, '2': Status(502), '3': Status(503)}[step], fall)
+		n.fails++
+		c.Failed = c.Failed || n.fails >= fall
+	}
+}
+
+// play runs a script, and returns the node of its last word. A word is a duration, or a node and its
+// steps: it passes (+), times out (t), hangs (h), returns 502 or 503 (2, 3), asks its peer (?), is
+// restarted (R), is cleaned up (C), or loses its peer (X).
+func play(script string) (last *node) {
+	nodes := map[string]*node{"a": newNode("a", "b", time.Unix(1e6, 0)), "b": newNode("b", "a", time.Unix(5e6, 0))}
+	pass := func(d time.Duration) {
+		nodes["a"].pass(d)
+		nodes["b"].pass(d)
+	}
+	for word := range strings.FieldsSeq("a++ b++ " + script) {
+		if d, err := time.ParseDuration(word); err == nil {
+			pass(d)
+			continue
+		}
+		last = nodes[word[:1]]
+		for _, step := range word[1:] {
+			last.do(step, nodes[last.peer.Name])
+			pass(100 * time.Millisecond)
+		}
+	}
+	return last
+}
+
+const (
+	aTimesOut = "at b+ a?t? "
+	bTimesOut = " bt a+ b?t?"
+	overload  = aTimesOut + "a++" + bTimesOut
+)
+
+func TestVerdicts(t *testing.T) {
+	for _, c := range []struct {
+		name, script string
+		want         Verdict
+	}{
+		{"one failed probe", "at b+ a?", Passes},
+		{"before and after the peer's pass", aTimesOut, Yields},
+		{"a slow answer delays nothing", "at? b+ at b+ a?", Yields},
+		{"the peer has passed only before", "at?t?", Ties},
+		{"the peer has passed only after", "at?t b+ a?", Ties},
+		{"a shared fault reaches the peer later", "at b+ a?t bt a?", Ties},
+		{"a shared fault ends on the peer first", "att btt a? b+ at? b+ a?+?", Ties},
+		{"it ends only there", "att btt a? b++ at?", Yields},
+		{"one failed probe of the peer", aTimesOut + "bt a?", Yields},
+		{"the peer fails too", aTimesOut + "btt? a", Ties},
+		{"the first answer is under way", "att", Ties},
+		{"it does not come", "att 2s", Unknown},
+		{"the link is cut", "att btt a?X", Unknown},
+		{"old results", "att btt a? 5s", Unknown},
+
+		{"load", overload, Ties},
+		{"load that the first node recovers from late", aTimesOut + "btt? a++ b?t?", Ties},
+		{"both know of the load", overload + "?++ " + aTimesOut, Ties},
+		{"load with a status", "a2 b+ a?2?++ b2 a+ b?2?", Ties},
+		{"another status", "a2 b+ a?2?++ b3 a+ b?3?", Yields},
+		{"hangs", "ah b+ a?h?++ bh a+ b?h?", Yields},
+		{"one missed answer under load", overload + "h?", Ties},
+		{"a hang under load", overload + "hh?", Yields},
+		{"a restart has cured it", aTimesOut + "aR++" + bTimesOut, Yields},
+		{"too late for load", aTimesOut + "a++ 2m" + bTimesOut, Yields},
+		{"load lasts", overload + "? 9m" + bTimesOut, Ties},
+		{"load expires", overload + "? 10m" + bTimesOut, Yields},
+		{"a cleanup", overload + "?C?", Yields},
+	} {
+		if got := play(c.script).Judge("").Verdict; got != c.want {
+			t.Errorf("%s: verdict %d, want %d", c.name, got, c.want)
+		}
+	}
+}
+
+func TestReprieve(t *testing.T) {
+	for script, want := range map[string]bool{
+		"att?":               false,
+		aTimesOut + "25s a?": true,
+		aTimesOut + "30s a?": false,
+		aTimesOut + "bhh a?": false,
+		aTimesOut + "aX":     false,
+		overload + " 5m":     true,
+	} {
+		if why := play(script).Reprieve("shop"); (why != "") != want {
+			t.Errorf("%s: %q", script, why)
+		}
+	}
+}
