@@ -69,7 +69,7 @@ func (c *Comparison) Message() Results {
 	r := c.own
 	r.Relieved, r.Load = c.relieved, c.load
 	for _, x := range r.Checks {
-		if !x.FirstFail.IsZero() && !c.isLoad(x) && !c.isShown(x.Key) {
+		if x.Failing && !c.isLoad(x) && !c.isShown(x.Key) {
 			r.Retry = append(r.Retry, x.Key)
 		}
 	}
@@ -89,29 +89,32 @@ func (c *Comparison) Answered(from string, question, answer Results) {
 		c.peers[from] = p
 	}
 	p.Results = answer.takenAt(c.own.Taken)
+	// A peer that is about to fail another check may be no better. A node that still serves can wait for that.
+	isFalling := func(x Check) bool { return x.Failing && !x.Failed && !question.check(x.Key).suspect() }
+	waits := question.Serves() && slices.ContainsFunc(p.Checks, isFalling)
 	for _, x := range question.Checks {
-		p.compare(x)
+		if p.outlasts(x) && !waits {
+			p.shown[x.Key] = true
+		}
 	}
 	c.update()
 }
 
-// compare takes one of the asking node's checks.
-func (p *peer) compare(x Check) {
+// outlasts notes the peer's pass of a check of the asking node, and reports whether the failure has outlasted it.
+func (p *peer) outlasts(x Check) bool {
 	theirs := p.check(x.Key)
 	if x.Inherited && !theirs.Failed {
-		p.shown[x.Key] = true
+		return true
 	}
 	first := slices.IndexFunc(theirs.Passes, x.FirstFail.Before)
-	if x.FirstFail.IsZero() || first < 0 {
+	if !x.Failing || first < 0 {
 		delete(p.passed, x.Key)
-		return
+		return false
 	}
 	if !p.passed[x.Key].After(x.FirstFail) {
 		p.passed[x.Key] = theirs.Passes[first]
 	}
-	if x.Failed && x.LastFail.After(p.passed[x.Key]) {
-		p.shown[x.Key] = true
-	}
+	return x.Failed && x.LastFail.After(p.passed[x.Key])
 }
 
 // update drops the evidence that newer results have superseded, and draws the conclusions about load.

@@ -112,6 +112,8 @@ func TestVerdicts(t *testing.T) {
 		{"load", overload, Ties},
 		{"load that the first node recovers from late", aTimesOut + "btt? a++ b?t?", Ties},
 		{"both know of the load", overload + "?++ " + aTimesOut, Ties},
+		{"the traffic returns first", aTimesOut + "a++ " + aTimesOut, Ties},
+		{"an error returns on one node", "a2 b+ a?2?++2 b+ a?2?", Yields},
 		{"load with a status", "a2 b+ a?2?++ b2 a+ b?2?", Ties},
 		{"another status", "a2 b+ a?2?++ b3 a+ b?3?", Yields},
 		{"hangs", "ah b+ a?h?++ bh a+ b?h?", Yields},
@@ -131,6 +133,8 @@ func TestVerdicts(t *testing.T) {
 
 func TestReprieve(t *testing.T) {
 	for script, want := range map[string]bool{
+		"btt att?":           true,
+		"btt att 10m a?":     false,
 		"att?":               false,
 		aTimesOut + "25s a?": true,
 		aTimesOut + "30s a?": false,

@@ -66,15 +66,17 @@ type relief struct {
 func (c *Comparison) followRelief() {
 	r, now := &c.relief, c.own.Taken
 	inherited := slices.ContainsFunc(c.own.Checks, func(x Check) bool { return x.Inherited })
-	switch yields := c.own.Suspect() && c.anyVerdict(Yields); {
+	is := func(v Verdict) bool { return c.own.Suspect() && c.anyVerdict(v) }
+	switch {
 	case !c.own.Runs || inherited:
 		*r = relief{}
-	case yields && now.Sub(r.held) < freshFor:
+	case is(Yields) && now.Sub(r.held) < freshFor:
 		*r = relief{lost: now, suffers: map[string]failure{}}
-	case !yields && c.own.HasTraffic:
+	case !is(Yields) && !is(Unknown) && c.own.HasTraffic:
 		r.held = now
 	}
 	if r.lost.IsZero() || r.lost.Before(c.own.Started) {
+		r.lost = time.Time{}
 		return
 	}
 	for _, x := range c.own.Checks {
@@ -109,6 +111,24 @@ func (c *Comparison) findLoad() {
 	}
 	c.load.expire(c.own, LoadTime)
 	c.relieved.expire(c.own, followTime)
+	if slices.ContainsFunc(c.own.Checks, c.hasRelapsed) {
+		c.load.add(failure(Timeout), c.own.Taken)
+	}
+}
+
+// hasRelapsed reports whether a timeout has returned with the traffic. A load balancer or a preference
+// can send that back before the next node has failed.
+func (c *Comparison) hasRelapsed(x Check) bool {
+	hasRecovered := c.relief.lost.IsZero() && c.relieved.has(failure(Timeout))
+	return hasRecovered && c.own.HasTraffic && x.Failed && x.Symptom == Timeout && !c.isShown(x.Key)
+}
+
+// isSlowEverywhere reports whether a page has begun to time out on all nodes. If they all have
+// clients, no move can show whether that is load.
+func (c *Comparison) isSlowEverywhere(x Check) bool {
+	isSlow := func(x Check) bool { return x.Failing && x.Symptom == Timeout }
+	isSlowThere := func(p *peer) bool { return isSlow(p.check(x.Key)) }
+	return isSlow(x) && c.own.Taken.Sub(x.FirstFail) < LoadTime && c.anyPeer(isSlowThere) && !c.passedElsewhere(x.Key)
 }
 
 // isLoad reports whether a check's failure counts as load. On a node without clients it cannot be.
@@ -120,6 +140,8 @@ func (c *Comparison) Reprieve(key string) string {
 	switch {
 	case c.isLoad(c.own.check(key)):
 		return "the cause is load"
+	case c.own.HasTraffic && c.isSlowEverywhere(c.own.check(key)):
+		return "it is slow on all nodes"
 	case isReplaced && c.own.Taken.Sub(c.relief.lost) < RecoveryTime:
 		return "it may recover without its traffic"
 	}

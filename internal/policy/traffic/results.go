@@ -27,6 +27,7 @@ type Check struct {
 	Failed    bool `json:"failed,omitempty"`
 	Inherited bool `json:"-"`
 
+	Failing bool    `json:"failing,omitempty"` // the last probe has failed
 	Symptom Symptom `json:"symptom,omitempty"`
 	// FirstFail and LastFail span the failed probes since the last pass.
 	FirstFail time.Time `json:"-"`
@@ -39,7 +40,7 @@ type Check struct {
 
 // Pass records a probe. Only the rise-th in a row shows anything to a peer.
 func (c *Check) Pass(at time.Time, rise int) {
-	c.FirstFail, c.LastFail = time.Time{}, time.Time{}
+	c.Failing, c.FirstFail, c.LastFail = false, time.Time{}, time.Time{}
 	c.passes++
 	if c.passes >= rise {
 		newest := c.Passes[max(len(c.Passes)-1, 0):]
@@ -50,17 +51,17 @@ func (c *Check) Pass(at time.Time, rise int) {
 // Fail records a probe. The symptom changes only after fall probes in a row, like the health.
 func (c *Check) Fail(at time.Time, symptom Symptom, fall int) {
 	c.unlike++
-	if c.FirstFail.IsZero() || symptom == c.Symptom || c.unlike >= fall {
+	if !c.Failing || symptom == c.Symptom || c.unlike >= fall {
 		c.Symptom, c.unlike = symptom, 0
 	}
-	if c.FirstFail.IsZero() {
-		c.FirstFail = at
+	if !c.Failing {
+		c.Failing, c.FirstFail = true, at
 	}
 	c.LastFail, c.Passes, c.passes = at, nil, 0
 }
 
 // suspect reports whether the check has failed, or its last probe has.
-func (c Check) suspect() bool { return c.Failed || !c.FirstFail.IsZero() }
+func (c Check) suspect() bool { return c.Failed || c.Failing }
 
 // Results is what one node finds of one service at one moment. Nodes send it to each other.
 type Results struct {
