@@ -46,7 +46,8 @@ func TestBuiltinPostgresOnAReplacedHost(t *testing.T) {
 	d.survive(mishap{name: "a replica's host is replaced", inject: func(d *database, primary, replica string) error {
 		d.reinstall(replica)
 		d.awaitOn(primary, "ha fence confirm --yes "+replica)
-		return d.run(replica, d.types(primary, "ha token | grep -o 'ha join .*'"))
+		d.types(replica, d.types(primary, "ha token | grep -o 'ha join .*'"))
+		return d.run(replica, "setsid ha daemon >>/var/log/ha.log 2>&1 </dev/null &")
 	}})
 }
 

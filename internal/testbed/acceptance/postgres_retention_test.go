@@ -88,7 +88,7 @@ func TestBuiltinPostgresKeepsUnarchivedWALOnAShortDisk(t *testing.T) {
 	d.writeWAL(17)
 	d.types("host1", "cd /var/lib/postgresql; fallocate -l $(($(df -m --output=avail . | tail -1) - 110))M filler")
 	d.writeWAL(3)
-	d.awaitStatus("host1", "on host2: the WAL that is kept for host3 will be given up|^! .*archiv")
+	d.awaitStatus("host1", "^! .*archiv")
 	d.types("host1", fmt.Sprintf("cd %s; ls pg_wal/%s pg_replslot/ha_keep_host3", dataDirectory, first))
 	d.types("host1", "chmod a+x "+lab.SharedDisk+"; install -d -o postgres "+archive)
 	d.awaitStatus("host1", "on host1: the WAL for host3 was given up")
