@@ -118,3 +118,9 @@ func TestMistakesShowNoPassword(t *testing.T) {
 		}
 	}
 }
+
+func TestTheMeaningOfSyncIsReported(t *testing.T) {
+	if _, remarks, err := Convert(input("", "")); !strings.Contains(fmt.Sprint(remarks), "/async is 503") {
+		t.Errorf("got %v, %v", remarks, err)
+	}
+}
