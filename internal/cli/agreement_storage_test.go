@@ -19,6 +19,10 @@ func mirror(params, score string) func(*world) {
 		w.add(fmt.Sprintf(`resource "r0" {
   agent  = "ocf:linbit:drbd"
   params = { drbd_resource = "r0", %s }
+  op "monitor" {
+    interval = "10s"
+    role     = "promoted"
+  }
 }
 clone "mirror" {
   resource   = "r0"

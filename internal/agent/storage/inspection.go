@@ -145,7 +145,7 @@ func (in *inspection) diskInUse() string {
 func (in *inspection) dataIdentity(path string) string {
 	m := in.table.holding(path)
 	if manager, found := managerOf(in.Mounts, path); found {
-		if !isWithin(m.Mountpoint, manager.Directory) {
+		if !cluster.PathWithin(m.Mountpoint, manager.Directory) {
 			return ""
 		}
 		return managedIdentity(manager, path)

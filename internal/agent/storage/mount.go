@@ -9,6 +9,8 @@ import (
 	"strings"
 
 	"github.com/moby/sys/mountinfo"
+
+	"linuxha/internal/cluster"
 )
 
 // Mount is a file system that a resource mounts.
@@ -50,7 +52,7 @@ func readMounts() (mountTable, error) { return mountinfo.GetMounts(nil) }
 func (t mountTable) holding(path string) *mountinfo.Info {
 	best := &mountinfo.Info{Mountpoint: "/"} // a chroot has no entry for it
 	for _, m := range t {
-		if isWithin(path, m.Mountpoint) && len(m.Mountpoint) >= len(best.Mountpoint) {
+		if cluster.PathWithin(path, m.Mountpoint) && len(m.Mountpoint) >= len(best.Mountpoint) {
 			best = m
 		}
 	}
@@ -64,10 +66,6 @@ func (t mountTable) at(directory string) *mountinfo.Info {
 		return m
 	}
 	return nil
-}
-
-func isWithin(path, directory string) bool {
-	return path == directory || strings.HasPrefix(path, strings.TrimSuffix(directory, "/")+"/")
 }
 
 // resolve follows the symbolic links in a path. Their targets may be missing, as on a spare.
@@ -98,7 +96,7 @@ func resolve(path string) string {
 func managerOf(mounts []Mount, path string) (manager Mount, found bool) {
 	for _, m := range mounts {
 		m.Directory = resolve(m.Directory)
-		if isWithin(path, m.Directory) && len(m.Directory) > len(manager.Directory) {
+		if cluster.PathWithin(path, m.Directory) && len(m.Directory) > len(manager.Directory) {
 			manager, found = m, true
 		}
 	}

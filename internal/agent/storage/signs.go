@@ -13,6 +13,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"linuxha/internal/agent/systemd"
+	"linuxha/internal/cluster"
 )
 
 // dataRoots are searched for the directories of a unit's users.
@@ -22,7 +23,7 @@ var dataRoots = []string{"/var/lib", "/var/spool", "/srv"}
 func dispensable(path string) bool {
 	roots := []string{"/var/log", "/var/cache", "/var/tmp", "/var/lib/sss", "/tmp", "/run", "/dev", "/proc", "/sys", "/etc"}
 	names := []string{"log", "logs", "cache", ".cache", "tmp"}
-	return slices.ContainsFunc(roots, func(root string) bool { return isWithin(path, root) }) ||
+	return slices.ContainsFunc(roots, func(root string) bool { return cluster.PathWithin(path, root) }) ||
 		slices.Contains(names, filepath.Base(path)) ||
 		slices.Contains([]string{".log", ".pid", ".lock", ".tmp"}, filepath.Ext(path))
 }
@@ -38,7 +39,7 @@ func signsOf(u systemd.Footprint) (signs []string) {
 	}
 	slices.Sort(found)
 	for _, path := range found {
-		covered := slices.ContainsFunc(signs, func(outer string) bool { return isWithin(path, outer) })
+		covered := slices.ContainsFunc(signs, func(outer string) bool { return cluster.PathWithin(path, outer) })
 		if info, err := os.Stat(path); err == nil && info.IsDir() && !covered && !dispensable(path) {
 			signs = append(signs, path)
 		}
@@ -138,7 +139,7 @@ func (in *inspection) localData() (directories []string) {
 	local := func(path string) bool { return in.dataIdentity(path) == "" }
 	open := openForWriting(in.Unit.PIDs)
 	for _, sign := range signsOf(in.Unit) {
-		isOpen := slices.ContainsFunc(open, func(file string) bool { return isWithin(file, sign) && local(file) })
+		isOpen := slices.ContainsFunc(open, func(file string) bool { return cluster.PathWithin(file, sign) && local(file) })
 		if len(directories) < most && (isOpen || changedSince(sign, in.Unit.Started, local)) {
 			directories = append(directories, printable(sign))
 		}

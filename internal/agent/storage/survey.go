@@ -11,6 +11,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"linuxha/client"
+	"linuxha/internal/cluster"
 )
 
 var surveyJob = newJob("survey", survey)
@@ -61,7 +62,7 @@ func locate(path string, mounts []Mount) client.DataPath {
 	}
 	m := table.holding(p.Resolved)
 	p.MountPoint, p.Source, p.FSType, p.Network = m.Mountpoint, m.Source, m.FSType, isNetwork(m.FSType)
-	if manager, found := managerOf(mounts, p.Resolved); found && isWithin(manager.Directory, m.Mountpoint) {
+	if manager, found := managerOf(mounts, p.Resolved); found && cluster.PathWithin(manager.Directory, m.Mountpoint) {
 		p.Resource = manager.Resource
 	}
 	disk := deviceOf(m.Source)

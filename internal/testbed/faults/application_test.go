@@ -66,7 +66,7 @@ printf '[Service]\nUser=notes\nExecStart=/usr/local/bin/notes\n' >/usr/lib/syste
 systemctl daemon-reload`
 	},
 	Start:    "begin",
-	Protect:  "begin; ha protect notes --address $ADDRESS --data /var/lib/notes --check http://127.0.0.1:8080/ --yes",
+	Protect:  "begin; ha protect notes --address $ADDRESS --data /var/lib/notes --check 'curl -sf --noproxy 127.0.0.1 127.0.0.1:8080' --yes",
 	Interval: 500 * time.Millisecond,
 	Requests: map[string]faults.Request{"row": func(ctx context.Context, dial faults.Dial, serial int) error {
 		_, err := askNotes(ctx, dial, strconv.Itoa(serial))

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Keeps numbers in SQLite. GET /N stores one, /all lists them, and / tests a write."""
+"""Keeps numbers in SQLite. GET /N stores one, /all lists them, and any other path tests a write."""
 import http.server
 import socketserver
 import sqlite3
@@ -18,7 +18,7 @@ class Notes(http.server.BaseHTTPRequestHandler):
             if self.path == "/all":
                 text = str([n for n, in db.execute("select n from notes")])
             else:
-                db.execute("insert into notes values (?)", [int(self.path[1:] or -1)])
+                db.execute("insert into notes values (?)", [int(self.path[1:]) if self.path[1:].isdigit() else -1])
         except sqlite3.Error as error:
             status, text = 500, str(error)
         self.send_response(status)
