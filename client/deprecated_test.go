@@ -162,3 +162,8 @@ func TestDeprecatedOpenDrill(t *testing.T) {
 	c.Drills = append(c.Drills, client.Drill{Service: "app"})
 	expect(t, "during a drill", c.OpenDrill().Service, "app")
 }
+
+func TestDeprecatedWithFindings(t *testing.T) {
+	s := shopAfter(t).WithFindings("b", map[string]cluster.Finding{"app": {State: cluster.CheckFailed, Reason: "refused"}})
+	expect(t, "the finding", s.Member("b").Attribute("#check-app"), "failed refused")
+}

@@ -45,7 +45,7 @@ func TestAllOutputsOfALoneSurvivor(t *testing.T) {
 			w.local.Incarnation.Boot, w.local.Contact, w.local.Awaited = "next", -1, []event.Awaited{{Node: "beta", Sign: event.SignNone}}
 		}, grade: critical, problems: "no-quorum"}, true, "alpha serves front and ip without quorum"},
 		{situation{name: "nginx hangs", cause: func(w *world) {
-			w.state = w.state.WithFindings("alpha", map[string]cluster.Finding{"nginx": {State: cluster.CheckFailed, Reason: "GET / timed out"}})
+			w.state = w.state.WithAttributes([]cluster.AttributeChange{{Node: "alpha", Name: "#check-nginx", Value: "failed GET / timed out"}})
 		},
 			grade: outage, problems: "no-quorum service-down unhealthy"}, false, "nginx is down: it fails its health check on alpha"},
 		{situation{name: "nginx is stopped", cause: func(w *world) {

@@ -173,3 +173,18 @@ func wentDownOn(r *Record, node string) bool {
 	}
 	return false
 }
+
+// WithFindings returns the state as it would be if a node had reported these findings.
+//
+// Deprecated: it leaves out the results of the single checks.
+func (s *State) WithFindings(node string, findings map[string]Finding) *State {
+	m := s.Member(node)
+	if m == nil {
+		return s
+	}
+	var changes []AttributeChange
+	for _, c := range m.SetFindings(findings) {
+		changes = append(changes, *c.Attribute)
+	}
+	return s.WithAttributes(changes)
+}

@@ -59,19 +59,6 @@ func (m *Member) SetFindings(findings map[string]Finding) []Command {
 	return findingReport.replace(m, findings)
 }
 
-// WithFindings returns the state as it would be if a node had reported these findings.
-func (s *State) WithFindings(node string, findings map[string]Finding) *State {
-	m := s.Member(node)
-	if m == nil {
-		return s
-	}
-	var changes []AttributeChange
-	for _, c := range m.SetFindings(findings) {
-		changes = append(changes, *c.Attribute)
-	}
-	return s.WithAttributes(changes)
-}
-
 // findingEvent records that a resource has become unhealthy, or healthy again, before c is applied.
 func (a *applier) findingEvent(m *Member, c *AttributeChange) {
 	id, is := c.OfFinding()

@@ -11,7 +11,7 @@ import "linuxha/internal/cluster/replication"
 // By primitive.
 var (
 	findingReport    = declareReport("#check-", findingCodec, causesPlanIfServed)
-	checksReport     = declareReport("#private-#checks-", jsonCodec[CheckReport](), causesPlanIfServed)
+	checksReport     = declareReport("#checks-", jsonCodec[CheckReport](), causesPlanIfServed)
 	validationReport = declareReport("#validate-", validationCodec, noPlan) // it matters only to the next start
 	unpreparedReport = declareReport("#unprepared-", flagCodec, causesPlan) // the node could not start it
 

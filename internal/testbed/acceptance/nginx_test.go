@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"linuxha/internal/policy/traffic"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
 	"linuxha/internal/testbed/tier"
@@ -34,7 +35,7 @@ func TestNginx(t *testing.T) {
 		hung := holder
 		labtest.Shell(t, l, hung, "pkill -STOP -P $(cat /run/nginx.pid)")
 		holder = servedBy(hung)
-		labtest.Eventually(t, time.Minute, "nginx is restarted", func() bool {
+		labtest.Eventually(t, time.Minute+traffic.RecoveryTime, "nginx is restarted", func() bool {
 			states := labtest.Shell(t, l, hung, "ps -o stat= -C nginx || true")
 			return states != "" && !strings.Contains(states, "T")
 		})

@@ -350,7 +350,7 @@ func TestAnInstanceThatNeverPassesItsChecksIsNoSpare(t *testing.T) {
 	f := started(factsOf(t, 2, power+`resource "app" { agent = "ocf:x:app" }; clone "web" { resource = "app" };`))
 	h := f.State.Member("n1").HistoryOf("app")
 	h.Operations = []cluster.HistoryEntry{{Operation: "start", CallID: 9, RC: cluster.CodeUnhealthy, TransitionKey: cluster.TransitionKey(1, 1, 0, "l")}}
-	f.State = f.State.WithFindings("n1", map[string]cluster.Finding{"app": {State: cluster.CheckFailed, Reason: "refused"}})
+	f.State = f.State.WithAttributes([]cluster.AttributeChange{{Node: "n1", Name: "#check-app", Value: "failed refused"}})
 	f.State = f.State.WithAttributes([]cluster.AttributeChange{{Node: "n1", Name: "fail-count-app#start_0", Value: "1"}})
 	if s := New(f).WhatIf("node:n2"); s.Outcome != report.Stops || !strings.Contains(s.Effects[0].Why, "the start of app has failed there") {
 		t.Errorf("got %+v", s)
@@ -363,7 +363,7 @@ func TestABackupThatFailsItsChecksIsNoSpare(t *testing.T) {
 			f := started(factsOf(t, 1+len(backups), devices+vrrp))
 			f.Holders = map[string][]string{"web": {"n1"}}
 			for _, node := range backups {
-				f.State = f.State.WithFindings(node, map[string]cluster.Finding{"nginx": {State: cluster.CheckFailed, Reason: "500"}})
+				f.State = f.State.WithAttributes([]cluster.AttributeChange{{Node: node, Name: "#check-nginx", Value: "failed 500"}})
 			}
 			s := New(f).WhatIf("node:n1")
 			for _, id := range []string{"web", "pool"} {
