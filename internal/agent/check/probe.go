@@ -47,6 +47,8 @@ func (p Prober) probe(ctx context.Context, c cluster.Check, report func(outcome)
 	switch subject, err := run(ctx, c); {
 	case err == nil:
 		report(outcome{})
+	case errors.Is(err, errEmpty):
+		report(outcome{verdict: empty})
 	case errors.Is(err, context.DeadlineExceeded) || ctx.Err() != nil:
 		report(outcome{failed, fmt.Sprintf("%s timed out after %s", subject, settings.DurationText(c.Timeout)), timeoutSymptom()})
 	default:
@@ -111,6 +113,9 @@ func get(ctx context.Context, c cluster.Check) (subject string, err error) {
 		return subject, networkError(err)
 	case c.Contains != "":
 		return subject, errors.New("returned a body without the expected text")
+	}
+	if response.StatusCode >= http.StatusMultipleChoices {
+		return subject, errEmpty
 	}
 	return subject, nil
 }

@@ -42,6 +42,7 @@ func (s *Supervisor) Results(parts []string) traffic.Results {
 	for _, part := range parts {
 		r := s.best(part)
 		all.Runs = all.Runs && r.Runs && !s.isUpgrading(part)
+		all.Paused = all.Paused || r.Paused
 		all.Checks = append(all.Checks, r.Checks...)
 		all.Started = later(all.Started, r.Started)
 		all.Probed = later(all.Probed, r.Probed)
@@ -62,7 +63,7 @@ func (s *Supervisor) best(resource string) (best traffic.Results) {
 }
 
 func (i *instance) results() traffic.Results {
-	r := traffic.Results{Runs: i.active, Started: i.ended, Probed: i.probed, Checks: slices.Clone(i.suspended)}
+	r := traffic.Results{Runs: i.active, Paused: i.paused, Started: i.ended, Probed: i.probed, Checks: slices.Clone(i.suspended)}
 	for _, w := range i.watches {
 		r.Checks = append(r.Checks, w.summary())
 	}

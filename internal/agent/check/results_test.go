@@ -34,6 +34,15 @@ func TestAStartDoesNotWaitForACheckThatFailsEverywhere(t *testing.T) {
 	}
 }
 
+func TestARedirectPassesButServesNoPage(t *testing.T) {
+	s := newSite(t, cluster.Check{}, cluster.Finding{})
+	s.code.Store(http.StatusMovedPermanently)
+	s.want("start", 0, 0)
+	if r := s.Results([]string{"web"}); r.Serves() || r.Suspect() {
+		t.Errorf("%+v", r)
+	}
+}
+
 func TestAPeerHasACheckProbedAtOnce(t *testing.T) {
 	s := newSite(t, cluster.Check{}, cluster.Finding{})
 	key, asked := s.addPage(time.Hour)
@@ -69,7 +78,7 @@ func TestSymptoms(t *testing.T) {
 	}{
 		"a slow page":           {httptest.NewServer(slow), "http", traffic.Timeout},
 		"a slow page with TLS":  {httptest.NewTLSServer(slow), "https", traffic.Timeout},
-		"a server that hangs":   {httptest.NewUnstartedServer(slow), "http", traffic.NoAnswer},
+		"a server that hangs":   {httptest.NewUnstartedServer(slow), "http", traffic.Hang},
 		"a page that is absent": {httptest.NewServer(http.NotFoundHandler()), "http", traffic.Status(404)},
 	} {
 		t.Run(name, func(t *testing.T) {

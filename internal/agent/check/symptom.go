@@ -19,6 +19,9 @@ type wrongStatus int
 
 func (code wrongStatus) Error() string { return fmt.Sprintf("returned %d", int(code)) }
 
+// errEmpty is no failure: the check accepts the response, but that is a redirect or an error page.
+var errEmpty = errors.New("returned no page")
+
 var errIncomplete = errors.New("got no complete response")
 
 // symptomOf classifies a failure other than a timeout.
@@ -44,7 +47,7 @@ func watchServer(ctx context.Context, c cluster.Check) (symptom func() traffic.S
 		if answered.Load() {
 			return traffic.Timeout
 		}
-		return traffic.NoAnswer
+		return traffic.Hang
 	}
 }
 

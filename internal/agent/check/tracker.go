@@ -13,6 +13,7 @@ type verdict int
 
 const (
 	passed  verdict = iota
+	empty           // it passes, but shows no page
 	warned          // it works, but not well
 	slow            // it has not ended yet, and another outcome follows
 	stalled         // it hangs, and a recovery might hang as well
@@ -93,6 +94,7 @@ const quietStart = time.Second
 
 func (t *tracker) pass(now time.Time, o outcome) {
 	t.recent.Pass(now, t.Rise)
+	t.recent.Empty = o.verdict == empty
 	if t.finding.State == cluster.CheckFailed {
 		t.provenAt = now.Add(fitness.CuredAfter)
 	}

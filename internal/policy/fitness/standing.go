@@ -17,10 +17,11 @@ const maxCompared = 8
 func (t *Table) standing(v *cluster.Service, m *cluster.Member) (x traffic.Standing) {
 	for _, id := range v.Parts {
 		x.Stopped = x.Stopped || !t.isUp(m, id)
+		gap, differs := t.files[place{id, m.Name}]
+		x.Outdated = x.Outdated || differs && !gap.deleted // a deployment deletes files host by host
 		x.Failing = append(x.Failing, t.failingChecks(m, id)...)
 		x.Down = x.Down || t.s.Finding(m, id).Withdrawn() && !cluster.ServesInPart(t.s, m, id)
 	}
-	x.Outdated = t.Faults(v, m.Name).only(Files).Unfit()
 	x.Closed, x.Pinned = t.closedChecks(v, m)
 	return x
 }

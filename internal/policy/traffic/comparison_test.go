@@ -54,14 +54,14 @@ func (n *node) do(step rune, peer *node) {
 	case 'X':
 		n.peer.Reachable = false
 	default:
-		c.Fail(now, map[rune]Symptom{'t': Timeout, 'h': NoAnswer, '2': Status(502), '3': Status(503)}[step], fall)
+		c.Fail(now, map[rune]Symptom{'t': Timeout, 'h': Hang, '4': Status(504), '2': Status(502), '3': Status(503)}[step], fall)
 		n.fails++
 		c.Failed = c.Failed || n.fails >= fall
 	}
 }
 
 // play runs a script, and returns the node of its last word. A word is a duration, or a node and its
-// steps: it passes (+), times out (t), hangs (h), returns 502 or 503 (2, 3), asks its peer (?), is
+// steps: it passes (+), times out (t), hangs (h), returns 502 to 504 (2 to 4), asks its peer (?), is
 // restarted (R), is cleaned up (C), or loses its peer (X).
 func play(script string) (last *node) {
 	nodes := map[string]*node{"a": newNode("a", "b", time.Unix(1e6, 0)), "b": newNode("b", "a", time.Unix(5e6, 0))}
@@ -114,8 +114,11 @@ func TestVerdicts(t *testing.T) {
 		{"both know of the load", overload + "?++ " + aTimesOut, Ties},
 		{"the traffic returns first", aTimesOut + "a++ " + aTimesOut, Ties},
 		{"an error returns on one node", "a2 b+ a?2?++2 b+ a?2?", Yields},
-		{"load with a status", "a2 b+ a?2?++ b2 a+ b?2?", Ties},
-		{"another status", "a2 b+ a?2?++ b3 a+ b?3?", Yields},
+		{"load with a status", "a4 b+ a?4?++ b4 a+ b?4?", Ties},
+		{"a deployment, host by host", "a2 b+ a?2?++ b2 a+ b?2?", Yields},
+		{"an error that follows twice", "a2 b+ a?2?++ b2 a+ b?2?++ a2 b+ a?2?", Ties},
+		{"busy workers", "ah b+ a?h?++ bh a+ b?h?++ ah b+ a?h?", Ties},
+		{"another status", "a3 b+ a?3?++ b4 a+ b?4?", Yields},
 		{"hangs", "ah b+ a?h?++ bh a+ b?h?", Yields},
 		{"one missed answer under load", overload + "h?", Ties},
 		{"a hang under load", overload + "hh?", Yields},
@@ -145,5 +148,24 @@ func TestReprieve(t *testing.T) {
 		if why := play(script).Reprieve("shop"); (why != "") != want {
 			t.Errorf("%s: %q", script, why)
 		}
+	}
+}
+
+func TestSaturatedNodesAreNotAllSilent(t *testing.T) {
+	for script, want := range map[string]bool{"ahh?": true, "bhh ahh?": false, "att?": false} {
+		if got := play(script).Judge("").Silent; got != want {
+			t.Errorf("%s: %v", script, got)
+		}
+	}
+}
+
+func TestAPeerInMaintenanceIsOnlyTheLastResort(t *testing.T) {
+	a := play(aTimesOut)
+	a.Hear("b", Results{Runs: true, Paused: true})
+	down := a.Judge("")
+	a.results.Checks = append(a.results.Checks, Check{Key: "blog", Page: true})
+	a.pass(0)
+	if down.Keeps() || !a.Judge("").Keeps() {
+		t.Errorf("without a page: %+v; with one: %+v", down, a.Judge(""))
 	}
 }

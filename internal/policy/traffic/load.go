@@ -25,11 +25,15 @@ func (c Check) failure() failure {
 	switch c.Symptom {
 	case Other, NoAnswer:
 		return ""
-	case Timeout:
-		return failure(Timeout)
+	case Timeout, Hang:
+		return failure(c.Symptom)
 	}
 	return failure(c.Key + " " + string(c.Symptom))
 }
+
+// suggestsLoad is false of the symptoms that work on one host after the other causes too, such as the
+// 502 of a stopped application. Those have to follow the traffic twice.
+func (s Symptom) suggestsLoad() bool { return s == Timeout || s == Status(429) || s == Status(504) }
 
 // failures have the time from which each one counts.
 type failures map[failure]time.Time
@@ -96,11 +100,14 @@ func (c *Comparison) followRelief() {
 
 // findLoad looks for this node's failures among those that have ended on a peer, and adopts the peers' findings.
 func (c *Comparison) findLoad() {
+	c.relieved.expire(c.own, followTime)
 	for _, name := range slices.Sorted(maps.Keys(c.peers)) {
 		p := c.peers[name]
 		p.Relieved.expire(c.own, followTime)
 		for _, x := range c.own.Checks {
-			if f := x.failure(); f != "" && x.Failed && c.own.HasTraffic && p.Relieved.has(f) {
+			f := x.failure()
+			hasFollowed := p.Relieved.has(f) && (x.Symptom.suggestsLoad() || c.relieved.has(f))
+			if f != "" && x.Failed && c.own.HasTraffic && hasFollowed {
 				c.load.add(f, c.own.Taken)
 			}
 		}
@@ -110,7 +117,6 @@ func (c *Comparison) findLoad() {
 		}
 	}
 	c.load.expire(c.own, LoadTime)
-	c.relieved.expire(c.own, followTime)
 	if slices.ContainsFunc(c.own.Checks, c.hasRelapsed) {
 		c.load.add(failure(Timeout), c.own.Taken)
 	}
@@ -129,6 +135,16 @@ func (c *Comparison) isSlowEverywhere(x Check) bool {
 	isSlow := func(x Check) bool { return x.Failing && x.Symptom == Timeout }
 	isSlowThere := func(p *peer) bool { return isSlow(p.check(x.Key)) }
 	return isSlow(x) && c.own.Taken.Sub(x.FirstFail) < LoadTime && c.anyPeer(isSlowThere) && !c.passedElsewhere(x.Key)
+}
+
+// isSilent is Results.Silent, unless the server is probably only saturated: a load balancer that
+// drops all such nodes turns slow answers into none.
+func (c *Comparison) isSilent() bool {
+	hangs := func(r Results) bool {
+		return slices.ContainsFunc(r.Checks, func(x Check) bool { return x.Failing && x.Symptom == Hang })
+	}
+	isShared := c.load.has(failure(Hang)) || c.anyPeer(func(p *peer) bool { return hangs(p.Results) })
+	return c.own.Silent() && !(hangs(c.own) && isShared)
 }
 
 // isLoad reports whether a check's failure counts as load. On a node without clients it cannot be.

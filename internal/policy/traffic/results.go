@@ -10,18 +10,22 @@ import (
 type Symptom string
 
 const (
-	Other    Symptom = ""        // such as a bad certificate, a missing text or a command's exit code
-	Timeout  Symptom = "timeout" // of a page, while its server answers other requests
-	NoAnswer Symptom = "no answer"
+	Other    Symptom = ""          // such as a bad certificate, a missing text or a command's exit code
+	Timeout  Symptom = "timeout"   // of a page, while its server answers other requests
+	Hang     Symptom = "hang"      // a timeout of all requests: the server hangs, or all its workers are busy
+	NoAnswer Symptom = "no answer" // the connection was refused or closed
 )
 
 // Status is the symptom of a page with the wrong HTTP status.
 func Status(code int) Symptom { return Symptom(strconv.Itoa(code)) }
 
+func (s Symptom) isSilent() bool { return s == Hang || s == NoAnswer }
+
 // Check is the recent past of one check on one node.
 type Check struct {
-	Key  string `json:"key"`
-	Page bool   `json:"page,omitempty"` // it is an HTTP check
+	Key   string `json:"key"`
+	Page  bool   `json:"page,omitempty"`  // it is an HTTP check
+	Empty bool   `json:"empty,omitempty"` // it has last passed by a redirect or an expected error
 	// Failed: it is unhealthy, by its rise and fall. Inherited: it has been so ever since the instance
 	// or the daemon started, which was too recently for a result.
 	Failed    bool `json:"failed,omitempty"`
@@ -67,6 +71,7 @@ func (c Check) suspect() bool { return c.Failed || c.Failing }
 type Results struct {
 	Taken  time.Time `json:"taken"`
 	Runs   bool      `json:"runs,omitempty"`
+	Paused bool      `json:"paused,omitempty"` // by maintenance, so that its passes show nothing
 	Checks []Check   `json:"checks,omitempty"`
 
 	// The daemon sets these for its peers.
@@ -88,16 +93,17 @@ type Results struct {
 // Suspect reports whether any check has failed, or its last probe has.
 func (r Results) Suspect() bool { return slices.ContainsFunc(r.Checks, Check.suspect) }
 
-// Serves reports whether an HTTP check passes.
+// Serves reports whether an HTTP check passes with a real page.
 func (r Results) Serves() bool {
-	return r.Runs && slices.ContainsFunc(r.Checks, func(c Check) bool { return c.Page && !c.Failed })
+	serves := func(c Check) bool { return c.Page && !c.Empty && !c.Failed && !(c.Failing && c.Symptom.isSilent()) }
+	return r.Runs && slices.ContainsFunc(r.Checks, serves)
 }
 
 // Silent reports whether no check gets any answer. If there are HTTP checks only those count,
 // because the kernel accepts connections for a server that hangs.
 func (r Results) Silent() bool {
 	hasPages := slices.ContainsFunc(r.Checks, func(c Check) bool { return c.Page })
-	answered := func(c Check) bool { return c.Page == hasPages && !(c.Failed && c.Symptom == NoAnswer) }
+	answered := func(c Check) bool { return c.Page == hasPages && !(c.Failed && c.Symptom.isSilent()) }
 	return len(r.Checks) > 0 && !slices.ContainsFunc(r.Checks, answered)
 }
 

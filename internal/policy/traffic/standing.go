@@ -21,7 +21,7 @@ type Standing struct {
 	Pinned bool
 
 	Outdated bool // its files have not caught up
-	Doubtful bool // it may be unable to claim the address
+	Doubtful bool // it may be unable to claim the address, or its checks are paused
 }
 
 // Better reports whether traffic should leave a for b. After a tie it stays.

@@ -34,7 +34,7 @@ type Judgement struct {
 
 // Judge compares this node with its peers, as the holder of an address.
 func (c *Comparison) Judge(address string) Judgement {
-	j := Judgement{Verdict: c.verdict(address), Silent: c.own.Silent()}
+	j := Judgement{Verdict: c.verdict(address), Silent: c.isSilent()}
 	for _, p := range c.around.Peers {
 		if theirs := c.fresh(p); theirs != nil && slices.Contains(theirs.Speakers, address) {
 			j.Speakers++
@@ -85,6 +85,7 @@ func (c *Comparison) standing(node, address string, r Results) Standing {
 	s := c.reported(node, address)
 	s.Stopped = !r.Runs || r.Leaving
 	s.CutOff = s.CutOff || slices.Contains(r.CutOff, address)
+	s.Doubtful = s.Doubtful || r.Paused && !c.own.Paused
 	s.Failing = r.Failed()
 	s.Down = s.Failing != nil && !r.Serves()
 	return s
@@ -123,6 +124,7 @@ func (c *Comparison) anyVerdict(v Verdict) bool {
 func (c *Comparison) Annotate(r cluster.CheckReport) cluster.CheckReport {
 	r.Yields = c.anyVerdict(Yields)
 	r.Keeps = !r.Yields && !c.anyVerdict(Unknown)
+	r.Silent = r.Silent && (!c.own.Silent() || c.isSilent())
 	r.Results = slices.Clone(r.Results)
 	for i := range r.Results {
 		x := c.own.check(r.Results[i].Key)

@@ -58,7 +58,7 @@ func (h *Host) fetch(x page) (symptom traffic.Symptom, ok bool) {
 		return traffic.NoAnswer, false
 	case w.healed:
 	case p.check.hangs:
-		return traffic.NoAnswer, false
+		return traffic.Hang, false
 	case w.common.deadBackends > 0 || h.suffers(checkFails, x.fault):
 		return traffic.Other, false
 	case w.now < h.busyUntil && x.fault != blogFails:

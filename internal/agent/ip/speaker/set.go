@@ -265,7 +265,11 @@ func (s *speaker) leave(tenure Tenure, kept func(resource string, t Tenure)) {
 		s.keeper.guard(false)
 		s.addresses.Announce()
 		s.release()
-		s.log.Info("no peer took over the virtual IP, so it stays here without a speaker")
+		if tenure.PausedUntil > 0 {
+			s.log.Info("the virtual IP stays here while the daemon restarts")
+		} else {
+			s.log.Info("no peer took over the virtual IP, so it stays here without a speaker")
+		}
 		kept(s.config.Resource, tenure)
 	} else {
 		err := s.giveUp()
