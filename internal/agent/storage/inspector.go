@@ -177,7 +177,8 @@ func (i *Inspector) mountedElsewhere(state *cluster.State, t task) bool {
 func (i *Inspector) Prepare(ctx context.Context, use cluster.AgentUse) []cluster.AgentProblem {
 	state := i.host.State()
 	t, found := i.layoutOf(ctx, state).task(state, use.Resource)
-	if !found || t.use.Agent != use.Agent || t.Mount != nil && !slices.Equal(t.use.Params, use.Params) {
+	differs := func(name string) bool { return param(t.use.Params, name) != param(use.Params, name) }
+	if !found || t.use.Agent != use.Agent || t.Mount != nil && (differs("device") || differs("directory")) {
 		return i.prepareProposed(ctx, use)
 	}
 	if !t.usesStorage() {
