@@ -65,6 +65,8 @@ func (m *Model) findAddresses() {
 			param := func(name string) string { return cluster.Value([]cluster.AttrSet{{Pairs: params}}, name) }
 			a := address{resource: part}
 			switch {
+			case v.VRRP && param("link") != "lo":
+				a.link, a.watcher = m.electionLink(v), part
 			case builtin.CapabilitiesOf(agent).VirtualIP && param("link") != "lo":
 				ip, bits, _ := strings.Cut(param("address"), "/")
 				a.link, a.watcher = m.linkOf(ip, bits), part
