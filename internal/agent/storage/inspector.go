@@ -121,7 +121,8 @@ func (i *Inspector) refresh(ctx context.Context, id string, maxAge time.Duration
 	}
 	i.mu.Lock()
 	defer i.mu.Unlock()
-	if due && (w.Mounted || w.Stray != "") && i.mountedElsewhere(state, t) && i.mountedElsewhere(i.host.State(), t) {
+	isNews := due && t.Record.MountedTwice == "" // otherwise it could be recorded again after its cleanup
+	if isNews && (w.Mounted || w.Stray != "") && i.mountedElsewhere(state, t) && i.mountedElsewhere(i.host.State(), t) {
 		i.mountedTwice[id] = w.Record.FileSystems == nil || maps.Equal(w.Record.FileSystems, t.Record.FileSystems)
 	}
 	if w.Stray != "" && (m.HistoryOf(id) == nil || m.MayRun(id) || i.host.Manages(t.use.AgentUse)) {

@@ -10,6 +10,8 @@ var (
 const (
 	notePID = "systemctl show -P MainPID notes >/run/notes-pid\n"
 	samePID = "systemctl show -P MainPID notes | diff /run/notes-pid -\n"
+	// A move includes a restart, so the reference host gets one too.
+	moveOrRestart = "\nif $CLUSTERED; then ha resource move --wait 1m notes; else systemctl restart notes; fi"
 )
 
 var applicationFaults = []faults.Row{
@@ -32,7 +34,10 @@ var applicationFaults = []faults.Row{
 		Undo: samePID + "rm /var/lib/notes/fill*",
 	},
 	{Name: "journal-aborted", On: onHolder, Do: "mount -o remount,abort /srv/disk || true", Undo: "revive", FailsOver: true},
-	{Name: "unmounted", On: onHolder, Do: "umount --lazy /srv/disk", Undo: "revive", FailsOver: true},
+	{
+		Name: "unmounted", On: onHolder, Do: "umount --lazy /srv/disk", FailsOver: true,
+		Undo: "revive; ! $CLUSTERED || ha resource cleanup", // a restart in place may have failed
+	},
 	{Name: "path-lost", On: onHolder, Do: "disk_offset 2**40", Undo: "disk_offset 0; revive", FailsOver: true},
 
 	// A spare that could not use the data.
@@ -72,12 +77,11 @@ var applicationFaults = []faults.Row{
 	{Name: "started-by-hand", On: onSpare, Harmless: true, Do: "systemctl start notes || true", Then: "! systemctl is-active notes"},
 	{
 		Name: "busy-during-a-move", On: onHolder, Harmless: true,
-		Do: "systemd-run -p Type=exec --working-directory /srv/disk sleep infinity", Then: "ha resource move --wait 1m notes",
+		Do: "systemd-run -p Type=exec --working-directory /srv/disk sleep infinity" + moveOrRestart,
 	},
 	{
 		Name: "sandbox-during-a-move", On: onHolder, Harmless: true,
-		Do:   "systemd-run -u sandbox -p Type=forking unshare --mount setsid -f sleep infinity",
-		Then: "ha resource move --wait 1m notes",
+		Do:   "systemd-run -u sandbox -p Type=forking unshare --mount setsid -f sleep infinity" + moveOrRestart,
 		Undo: "systemctl is-active sandbox; ! $CLUSTERED || ! grep -qs /srv/disk /proc/$(systemctl show -P MainPID sandbox)/mounts",
 	},
 }
