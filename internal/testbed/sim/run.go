@@ -88,6 +88,7 @@ func RunFaults(s Shape, faults []Fault, o Options) (r *Result) {
 		}
 		r.Recovery = w.recover()
 		r.Bound = s.bound(w.avoided())
+		w.loseOneOfThree()
 	}
 	r.Breaches, r.Events, r.Simulated = w.truth.Breaches, w.events, w.now
 	return r
