@@ -135,7 +135,7 @@ func (a *applier) remove(c *Remove) *Rejection {
 		return reject(RefusedUnsafe, "%s is being fenced: wait until the fencing has finished", c.Node)
 	case slices.ContainsFunc(a.s.Grants, func(g Grant) bool { return g.HeldBy(c.Node) }):
 		return reject(RefusedUnsafe, "%s still holds resources", c.Node)
-	case m.Voter:
+	case m.Voter && (a.s.FormatInUse() < FormatThirdVote || a.s.VoterCount() != 3): // a third voter keeps its vote until it is removed
 		return reject(RefusedConflict, "%s still votes: it must leave the voters first", c.Node)
 	}
 	a.forgetRaftID(m.RaftID, m.Name)

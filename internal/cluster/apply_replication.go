@@ -112,6 +112,12 @@ func (a *applier) changeEvent(c *ReplicationChange, next replication.Record) {
 		e.Severity, e.Text = "warning", fmt.Sprintf("%s lets %s be promoted on %s although newer commits may exist elsewhere", c.By, c.Resource, node)
 	case replication.ChangeAdopt:
 		e.Severity, e.Text = "warning", fmt.Sprintf("%s replaces the database of %s with the data on %s", c.By, c.Resource, node)
+	case replication.ChangeWaited:
+		unheard := a.s.Replicated(c.Resource).Verdict(a.s.ReplicationContext(c.Resource)).Needed
+		if len(unheard) == 0 { // another node has reported it first
+			return
+		}
+		e.Severity, e.Text = "warning", fmt.Sprintf("%s continues without an answer from %s after %v", c.Resource, strings.Join(unheard, ", "), replication.AnswerWait)
 	case replication.ChangePropose:
 		if set.K <= len(set.Members) {
 			return

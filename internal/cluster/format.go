@@ -91,6 +91,9 @@ const (
 
 	FormatCheckResults = 18 // nodes report each check, and an instance that serves some page is present
 
+	FormatThirdVote     = 18 // an absent member votes beside two that cannot fence each other, and can be removed as a voter
+	FormatUnheardCopies = 18 // a promotion waits for the last primary after a maintenance, and not for a lost replica
+
 	FormatGuard = 18 // the leader decides each planned stop, and Apply only records it
 )
 
@@ -123,6 +126,8 @@ func (c *Command) Needs() (format int, refusal string) {
 		return FormatGuests, "some node runs an older version of ha, which has no ha:container: upgrade it first"
 	case c.Replication != nil && c.Replication.Change.Kind == replication.ChangeAdopt:
 		return FormatAdoption, upgradeFirst
+	case c.Replication != nil && concernsUnheardCopies(c.Replication.Change):
+		return FormatUnheardCopies, upgradeFirst
 	case c.Gate != nil:
 		return FormatRevocation, upgradeFirst
 	case c.GuestDisks != nil:
@@ -189,6 +194,10 @@ func (c *Command) Needs() (format int, refusal string) {
 		return FormatClusterStop, "some node has an older version of ha, which cannot stop the whole cluster: update it, or stop the daemons one after the other"
 	}
 	return 1, ""
+}
+
+func concernsUnheardCopies(c replication.Change) bool {
+	return c.Kind == replication.ChangeResume || c.Kind == replication.ChangeWaited || c.Foreign
 }
 
 func (c *Config) usesChecks() bool {

@@ -23,6 +23,17 @@ func (d Database) SealTimeLeft(now time.Time) time.Duration {
 	return remainsOf(SealTime, now.Sub(d.Closed))
 }
 
+// HandoverTimeLeft is SealTimeLeft, or longer if a promotion needs the answer of a last primary that
+// will stay stopped afterwards.
+func HandoverTimeLeft(s *State, d Database, now time.Time) time.Duration {
+	m := s.Member(d.Record.Primary.Node)
+	isUp := m != nil && (m.State == NodeOnline || m.State == NodeLeaving)
+	if d.Record.Unattended && isUp && s.Vacates(m.Name, d.Resource) {
+		return remainsOf(FetchTime, now.Sub(d.Closed))
+	}
+	return d.SealTimeLeft(now)
+}
+
 // FetchTimeLeft returns what remains of FetchTime, which starts again with the first answer.
 func (d Database) FetchTimeLeft(now time.Time) time.Duration {
 	return max(remainsOf(FetchTime, now.Sub(d.Closed)), remainsOf(FetchTime, now.Sub(d.Answered)))
@@ -39,7 +50,7 @@ func remainsOf(limit, since time.Duration) time.Duration {
 func (s *State) Candidates(id string, now time.Time) (nodes []string) {
 	d, ctx := s.Database(id), s.ReplicationContext(id)
 	least := replication.Ready
-	if d.Record.IsOpen() || d.SealTimeLeft(now) > 0 {
+	if d.Record.IsOpen() || HandoverTimeLeft(s, d, now) > 0 {
 		least = replication.Expected
 	}
 	faulty := func(node string) bool { return s.OwnCopyFault(s.Member(node), id) != "" }

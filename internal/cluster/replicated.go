@@ -104,7 +104,26 @@ func (s *State) ReplicationContext(id string) replication.Context {
 			ctx.Presence[m.Name] = s.replicaPresence(m, id)
 		}
 	}
+	if s.FormatInUse() >= FormatUnheardCopies {
+		s.describeAbsences(&ctx, id)
+	}
 	return ctx
+}
+
+// describeAbsences adds why the cluster does not control the copies of some members.
+func (s *State) describeAbsences(ctx *replication.Context, id string) {
+	for i := range s.Members {
+		m := &s.Members[i]
+		if m.State == NodeLost && s.Agreed().PromoteAfter(id) != AfterFencing {
+			ctx.Unreachable = append(ctx.Unreachable, m.Name)
+		}
+		if m.State == NodeOffline && (m.Reason == HasLeft || m.Reason == StoppedWithAll) {
+			ctx.Left = append(ctx.Left, m.Name)
+		}
+		if !s.Steers(m.Name, id) || s.RuledMaintenance.coversInstance(m.Name, id) {
+			ctx.Unmanaged = append(ctx.Unmanaged, m.Name)
+		}
+	}
 }
 
 func (s *State) replicationPolicy(id string) (p replication.Policy) {

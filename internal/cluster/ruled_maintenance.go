@@ -15,6 +15,12 @@ type RuledMaintenance struct {
 	Nodes     []string `json:"nodes,omitempty"`
 }
 
+// coversInstance reports whether a clone's instance on a node is affected. Resources also lists whatever
+// is active on Nodes, which says nothing about the instances on other nodes.
+func (r RuledMaintenance) coversInstance(node, id string) bool {
+	return slices.Contains(r.Nodes, node) || len(r.Nodes) == 0 && slices.Contains(r.Resources, id)
+}
+
 // RuledMaintenanceChange returns the outcome of the rules at the moment now, or nil if s has that.
 func RuledMaintenanceChange(s *State, now time.Time) *RuledMaintenance {
 	if s.FormatInUse() < FormatMaintenanceProbes {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/core/membership"
 )
 
 // departure is a leaving member that the transition is done with.
@@ -49,7 +50,7 @@ func (c *Core) offline(m *cluster.Member) {
 		why = fmt.Sprintf("%s cannot leave: it still holds %s, which did not stop; stop it manually there, then run: ha resource cleanup", m.Name, list)
 	case !c.mayLeave(m):
 		return
-	case c.raft.IsVoter(m.RaftID) && len(c.raft.Conf().GetVoters()) > 1:
+	case c.raft.IsVoter(m.RaftID) && len(c.raft.Conf().GetVoters()) > 1 && !c.leavesWithVote(m):
 		// It leaves the voters first, while it still helps to decide that.
 		if c.now.Mono < d.look {
 			return // a moment ago something still ran there
@@ -66,6 +67,16 @@ func (c *Core) offline(m *cluster.Member) {
 	if c.now.Mono-d.since >= leavePatience {
 		c.alarm("leaves/"+m.Incarnation.Cause()+"/"+why, m.Name, why)
 	}
+}
+
+// leavesWithVote reports whether a leaving member stays the third voter (SAFETY.md 5).
+func (c *Core) leavesWithVote(m *cluster.Member) bool {
+	conf := c.raft.Conf()
+	if c.raft.ConfPending() || len(conf.GetVotersOutgoing()) > 0 {
+		return false
+	}
+	candidates, _ := c.voteCandidates(conf)
+	return membership.LeavesWithVote(m.RaftID, candidates, membership.NeedThird(c.state))
 }
 
 // detaches tells whether a leaving member goes with services running: people have told the

@@ -75,25 +75,21 @@ func (c *Core) votersRecorded(conf *raftpb.ConfState) bool {
 	return true
 }
 
-func (c *Core) confChanges(conf *raftpb.ConfState) []*raftpb.ConfChangeSingle {
-	var changes []*raftpb.ConfChangeSingle
-	change := func(t raftpb.ConfChangeType, id uint64) {
-		changes = append(changes, &raftpb.ConfChangeSingle{Type: t.Enum(), NodeId: &id})
-	}
-	var candidates []membership.Candidate
-	members, near, commit := map[uint64]bool{}, map[uint64]bool{}, c.raft.Commit()
+// voteCandidates returns all members and the voters that were removed, and the Raft IDs of reachable members
+// that Raft does not know yet.
+func (c *Core) voteCandidates(conf *raftpb.ConfState) (candidates []membership.Candidate, newcomers []uint64) {
+	near, commit := map[uint64]bool{}, c.raft.Commit()
 	c.raft.EachReplica(func(id, match uint64, flows bool) bool {
 		near[id] = flows && match+nearlyAll > commit
 		return true
 	})
 	for i := range c.state.Members {
 		m := &c.state.Members[i]
-		members[m.RaftID] = true
 		_, known := near[m.RaftID]
 		v := c.peer(m.Name)
 		self := m.Name == c.self.Node
 		if !known && v.Reachable && v.Packet.RaftID == m.RaftID {
-			change(raftpb.ConfChangeAddLearnerNode, m.RaftID)
+			newcomers = append(newcomers, m.RaftID)
 		}
 		voter := slices.Contains(conf.GetVoters(), m.RaftID)
 		caughtUp := self || voter // of voters it does not matter
@@ -103,16 +99,38 @@ func (c *Core) confChanges(conf *raftpb.ConfState) []*raftpb.ConfChangeSingle {
 		candidates = append(candidates, membership.Candidate{
 			ID: m.RaftID, Name: m.Name, Voter: voter, Witness: c.state.IsWitness(m), NoVote: !c.state.Config.MayVote(m.Name), Leader: self, CaughtUp: caughtUp,
 			Online: m.State == cluster.NodeOnline, Heard: self || v.Reachable, Off: m.Off(),
+			HasLog:   known && m.Incarnation.Counter > 0,
 			Stopping: m.State == cluster.NodeLeaving,
 			Leaving:  m.State == cluster.NodeLeaving && len(c.state.Members) > 1 && c.mayLeave(m),
 		})
 	}
 	for _, id := range conf.GetVoters() {
-		if !members[id] { // of a member that was removed, or came back with an empty disk
+		if !hasRaftID(c.state, id) { // of a member that was removed, or came back with an empty disk
 			candidates = append(candidates, membership.Candidate{ID: id, Voter: true, Off: true})
 		}
 	}
-	next := membership.Next(candidates)
+	return candidates, newcomers
+}
+
+func hasRaftID(s *cluster.State, id uint64) bool {
+	for i := range s.Members {
+		if s.Members[i].RaftID == id {
+			return true
+		}
+	}
+	return false
+}
+
+func (c *Core) confChanges(conf *raftpb.ConfState) []*raftpb.ConfChangeSingle {
+	var changes []*raftpb.ConfChangeSingle
+	change := func(t raftpb.ConfChangeType, id uint64) {
+		changes = append(changes, &raftpb.ConfChangeSingle{Type: t.Enum(), NodeId: &id})
+	}
+	candidates, newcomers := c.voteCandidates(conf)
+	for _, id := range newcomers {
+		change(raftpb.ConfChangeAddLearnerNode, id)
+	}
+	next := membership.Next(candidates, membership.NeedThird(c.state))
 	for _, id := range next {
 		if !slices.Contains(conf.GetVoters(), id) {
 			change(raftpb.ConfChangeAddNode, id)
@@ -121,14 +139,14 @@ func (c *Core) confChanges(conf *raftpb.ConfState) []*raftpb.ConfChangeSingle {
 	for _, id := range conf.GetVoters() {
 		switch {
 		case slices.Contains(next, id):
-		case members[id]:
+		case hasRaftID(c.state, id):
 			change(raftpb.ConfChangeAddLearnerNode, id)
 		default:
 			change(raftpb.ConfChangeRemoveNode, id)
 		}
 	}
 	for _, id := range conf.GetLearners() {
-		if !members[id] {
+		if !hasRaftID(c.state, id) {
 			change(raftpb.ConfChangeRemoveNode, id)
 		}
 	}

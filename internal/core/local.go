@@ -60,6 +60,9 @@ func (c *Core) viewLocal() {
 		Tiebreaker: c.tiebreakerReport(), RaftID: c.identity.RaftID, Unwritable: g.quorate && c.disksBlockCommits(), AwaitingForce: c.awaitingForce(),
 	}
 	l.ClosedGates, l.Minority = closed, g.minority
+	if voters := c.raft.Conf().GetVoters(); len(voters) == 1 {
+		l.SoleVoter = c.nodeOf(voters[0])
+	}
 	l.StandbyEnded = !l.CanCommit() && c.standbyEnded()
 	if m := c.other(); m != nil && c.races() && !l.Disk.Stalled() { // the record of a call is synced first
 		l.Suspect, l.Unmet = m.Name, c.two.unmet

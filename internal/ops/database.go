@@ -29,12 +29,25 @@ func changeRecord(change func(replication.Record, string) replication.Change) fu
 		}
 		s := c.env.State
 		x := change(s.Replicated(id), c.order.Node)
+		if err := c.controlsCopy(id); err != nil && x.Kind != replication.ChangeAdopt { // hasDataToAdopt has its own refusal
+			return err
+		}
 		if _, err := s.Replicated(id).Apply(x, s.ReplicationContext(id)); err != nil {
 			return unchanged(cluster.RefusedConflict, "%v", err)
 		}
 		c.add(cluster.Command{Replication: &cluster.ReplicationChange{Resource: id, Change: x}})
 		return nil
 	}
+}
+
+// controlsCopy refuses a request that the order's node would carry out only after a maintenance.
+func (c *Change) controlsCopy(id string) error {
+	s, node := c.env.State, c.order.Node
+	if s.Steers(node, id) && !slices.Contains(s.ReplicationContext(id).Unmanaged, node) {
+		return nil
+	}
+	why := fmt.Sprintf("%s is unmanaged or in maintenance on %s; end that first", c.order.Resource, node)
+	return unchanged(cluster.RefusedConflict, "%s", cmp.Or(c.leftAlone(s, node, c.resource()), why))
 }
 
 // notesLoss tells what a forced promotion gives up.

@@ -145,3 +145,13 @@ func TestASafeStandbyKeepsTheReplicasThatCommitsNeed(t *testing.T) {
 	}
 	withDatabase(t, "b").give(client.Order{Do: "standby", Node: "b", IfSafe: true})
 }
+
+func TestRequestsForACopyAreRefusedInMaintenance(t *testing.T) {
+	for _, hold := range []client.Order{{Do: "maintenance", Resource: "pg"}, {Do: "maintenance", Node: "b"}, {Do: "maintenance"}, {Do: "unmanage", Resource: "pg"}} {
+		w := withDatabase(t)
+		w.give(hold)
+		w.refused(client.Order{Do: "rebuild", Resource: "pg", Node: "b"}, client.RefusedConflict, "in maintenance on b")
+		w.losePrimary()
+		w.refused(client.Order{Do: "promote-with-loss", Resource: "pg", Node: "b"}, client.RefusedConflict, "in maintenance on b")
+	}
+}

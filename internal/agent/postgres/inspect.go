@@ -62,7 +62,7 @@ func (db database) examine() datadir.Content {
 		}
 		c.Label = datadir.Label{} // it is adopted anew
 	}
-	if p.PID != 0 && !manages(db.Dir, p) && db.state().Tool.PID == 0 && db.Dir.Runs(p.PID) {
+	if db.isForeign(p) {
 		return unusable(fmt.Sprint(db.checkNoServer()))
 	}
 	restored := !db.state().Running && db.Dir.AwaitsRecovery() // maybe from another cluster, which had the same IDs
@@ -74,6 +74,11 @@ func (db database) examine() datadir.Content {
 			Problem: fmt.Sprintf("%s was written by PostgreSQL %d, but the configured version is %d", db.Dir.Path, c.Version, db.Version)}
 	}
 	return c
+}
+
+// isForeign reports whether a postmaster runs that neither the cluster nor one of its jobs has started.
+func (db database) isForeign(p datadir.Postmaster) bool {
+	return p.PID != 0 && !manages(db.Dir, p) && db.state().Tool.PID == 0 && db.Dir.Runs(p.PID)
 }
 
 func (db database) inspect(ctx context.Context) replication.Report {
@@ -92,6 +97,7 @@ func (db database) inspect(ctx context.Context) replication.Report {
 	problem = cmp.Or(c.Problem, problem)
 	report := replication.Report{Data: c.Data, System: c.System, Copy: c.Label.Copy, Role: replication.Down, Problem: problem}
 	report.Vanished = c.Data == replication.Empty && db.Dir.ClaimedBy() == ""
+	report.Foreign = c.Data == replication.Unusable && db.isForeign(db.Dir.Postmaster()) && !db.Dir.IsStandby()
 	db.recallFaults(c)
 	if report.Full = db.full(); report.Full {
 		// It comes first, as the likely cause of any other problem.

@@ -20,10 +20,10 @@ func withVoters(facts readiness.Facts, before *cluster.State) readiness.Facts {
 		online := m.State == cluster.NodeOnline
 		candidates = append(candidates, membership.Candidate{
 			ID: m.RaftID, Name: m.Name, Voter: m.Voter, Witness: next.IsWitness(m), NoVote: !next.Config.MayVote(m.Name),
-			Leader: m.Name == facts.Leader, Online: online, Heard: online, CaughtUp: online, Off: m.Off(),
+			Leader: m.Name == facts.Leader, Online: online, Heard: online, CaughtUp: online, Off: m.Off(), HasLog: m.Incarnation.Counter > 0,
 		})
 	}
-	voters := membership.Voters(candidates)
+	voters := membership.Voters(candidates, membership.NeedThird(&next))
 	next.Members = slices.Clone(next.Members)
 	for i := range next.Members {
 		next.Members[i].Voter = slices.Contains(voters, next.Members[i].RaftID)

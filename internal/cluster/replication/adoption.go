@@ -55,7 +55,7 @@ func (d *Driver) awaitRebuild(r Record, rep Report) Step {
 		}
 		return step
 	}
-	step := d.answerWithoutCopy(r, Unusable)
+	step := d.answerWithoutCopy(r, Answer{Data: Unusable})
 	step.Problem = "its data is from before the last adoption, and is left untouched"
 	return step
 }

@@ -20,6 +20,8 @@ const (
 	ChangeServe   ChangeKind = "serve"   // the primary is promoted
 	ChangePropose ChangeKind = "propose" // a new set may come into force
 	ChangeSettle  ChangeKind = "settle"  // the newest set is in force, and is the only one from now on
+	ChangeResume  ChangeKind = "resume"  // the primary has outlasted a maintenance
+	ChangeWaited  ChangeKind = "waited"  // AnswerWait has passed
 	ChangeRebuild ChangeKind = "rebuild" // the node's copy is to be made from scratch
 	ChangeAccept  ChangeKind = "accept"  // the node is to be promoted despite a possible loss
 	ChangeAdopt   ChangeKind = "adopt"   // the node's data is to replace the database
@@ -37,6 +39,7 @@ type Change struct {
 
 	System   string   `json:"system,omitempty"`
 	Data     Data     `json:"data,omitempty"`
+	Foreign  bool     `json:"foreign,omitempty"`
 	Position Position `json:"position,omitzero"`
 	History  History  `json:"history,omitempty"`
 	// Set is the proposed or settled set, with the serial of the newest set that the author saw.
@@ -94,6 +97,10 @@ func (r *Record) apply(c Change, ctx Context) error {
 		return r.adopt(c.Node, ctx)
 	case ChangeServe:
 		return r.serve(c)
+	case ChangeResume:
+		return r.resume(c, ctx)
+	case ChangeWaited:
+		return r.endWait()
 	case ChangePropose:
 		return r.propose(c)
 	case ChangeSettle:

@@ -54,6 +54,19 @@ type Context struct {
 	Presence map[string]Presence
 	// Revoked are the nodes whose servers may still run as primaries, although they have lost that role.
 	Revoked []string
+	// Unreachable are the lost nodes, if the database does not wait for their fencing.
+	Unreachable []string
+	// Unmanaged are the nodes on which an administrator may start and stop servers.
+	Unmanaged []string
+	// Left are the nodes that are Off because they were shut down, and not after a failure.
+	Left []string
 }
 
 func (c Context) up(node string) bool { return c.Presence[node] == Up }
+
+func (c Context) unmanaged(node string) bool { return slices.Contains(c.Unmanaged, node) }
+
+// confirmedOff reports whether a node was removed, or is off after a failure.
+func (c Context) confirmedOff(node string) bool {
+	return c.Presence[node] == Off && !slices.Contains(c.Left, node)
+}

@@ -56,7 +56,7 @@ func (d *Driver) Next(r Record, ctx Context, rep Report, now time.Duration) Step
 	case r.Supersedes(d.Node, rep):
 		return d.awaitRebuild(r, rep)
 	case rep.Data == Unusable || rep.Data == Present && rep.System != r.System:
-		step := d.answerWithoutCopy(r, Unusable)
+		step := d.answerWithoutCopy(r, Answer{Data: Unusable, Foreign: rep.Foreign && r.Unattended})
 		step.Problem = "the data directory does not hold this database and is left untouched; move its content away to have a replica built"
 		return step
 	case r.IsOpen():

@@ -12,7 +12,7 @@ func (d *Driver) answer(r Record, ctx Context, rep Report, now time.Duration) St
 	known := r.Copies[d.Node]
 	if rep.Data != Present {
 		// The ID stays, because the directory may only be waiting for its file system.
-		return d.answerWithoutCopy(r, rep.Data)
+		return d.answerWithoutCopy(r, Answer{Data: rep.Data})
 	}
 	v := r.Verdict(ctx)
 	supplier := ""
@@ -34,6 +34,8 @@ func (d *Driver) answer(r Record, ctx Context, rep Report, now time.Duration) St
 		return order(r, Order{Kind: Label, Copy: known.ID})
 	case r.Answers[d.Node].Position != rep.Position:
 		return propose(r.locate(ChangeAnswer, d.Node, rep))
+	case now >= d.began+AnswerWait && OnlyWaits(r, ctx):
+		return propose(r.change(ChangeWaited, d.Node))
 	case supplier == "":
 		return Step{Again: idleInterval}
 	case len(v.Ready) > 0 && now < d.began+fetchDelay:
@@ -43,11 +45,11 @@ func (d *Driver) answer(r Record, ctx Context, rep Report, now time.Duration) St
 }
 
 // answerWithoutCopy tells a closed epoch not to wait for this node.
-func (d *Driver) answerWithoutCopy(r Record, data Data) Step {
-	if a, answered := r.Answers[d.Node]; r.IsOpen() || answered && a.Copy == 0 && a.Data == data {
+func (d *Driver) answerWithoutCopy(r Record, own Answer) Step {
+	if a, answered := r.Answers[d.Node]; r.IsOpen() || answered && a.Copy == 0 && a.Data == own.Data && a.Foreign == own.Foreign {
 		return Step{Again: idleInterval}
 	}
 	c := r.change(ChangeAnswer, d.Node)
-	c.Data = data
+	c.Data, c.Foreign = own.Data, own.Foreign
 	return propose(c)
 }

@@ -18,6 +18,9 @@ func (d *Driver) lead(r Record, ctx Context, rep Report, now time.Duration) Step
 	if r.Phase == Granted {
 		return propose(r.locate(ChangeServe, d.Node, rep))
 	}
+	if r.Unattended && !ctx.unmanaged(d.Node) {
+		return propose(r.change(ChangeResume, d.Node))
+	}
 	d.replicas.update(r, rep, now)
 	set, wanted := r.Set(), d.wantedSet(r, ctx, now)
 	changing := len(r.Sets) > 1

@@ -31,7 +31,7 @@ func (r Record) Open(node string, ctx Context) (Record, error) {
 	chosen := r.Answers[node]
 	next := Record{
 		System: r.System, Epoch: r.Epoch + 1, Phase: Granted, Primary: r.Member(node), Floor: chosen.Position,
-		Copies: r.Copies, Serial: r.Serial + 1, LastTimeline: r.LastTimeline + 1, Superseded: r.Superseded,
+		Copies: r.guardSkipped(ctx), Serial: r.Serial + 1, LastTimeline: r.LastTimeline + 1, Superseded: r.Superseded,
 	}
 	if r.Doubted && r.Accepted != "" {
 		// A copy that was not heard may have used the next numbers, or may skip some too (rule 7).
@@ -94,22 +94,27 @@ func (r Record) Doubt() Record {
 		return r
 	}
 	r = r.Close()
-	r.Doubted, r.Answers, r.Accepted = true, nil, ""
+	r.Doubted, r.Answers, r.Accepted, r.Waited = true, nil, "", false
 	return r
 }
 
 // Observe returns the record without what the context has made obsolete.
 func (r Record) Observe(ctx Context) Record {
-	// A node that is not up cannot supply its WAL, and may return with another disk.
+	// A node that is not up cannot supply its WAL, and may return with another disk. One in
+	// maintenance may not stay sealed.
 	for node := range r.Answers {
-		if !ctx.up(node) || !slices.Contains(ctx.Nodes, node) {
+		if !ctx.up(node) || ctx.unmanaged(node) || !slices.Contains(ctx.Nodes, node) {
 			r.dropAnswer(node)
 		}
 	}
 	if p := ctx.Presence[r.Primary.Node]; r.System != "" && (p == Off || p == Lost) {
 		r.Interrupted = true
 	}
-	if r.primaryMayServe(ctx) { // the loss was accepted while the promotion still waited for a fencing
+	if r.System != "" && ctx.unmanaged(r.Primary.Node) {
+		r.Unattended = true
+	}
+	r.Foreign = r.foreignServers(ctx)
+	if r.primaryMayServe(ctx) || len(r.Foreign) > 0 { // the loss was accepted before that was known
 		r.Accepted = ""
 	}
 	// A removed node keeps its ID while it may be needed, so that adding it again helps.
@@ -128,7 +133,7 @@ func (r *Record) answer(c Change, ctx Context) error {
 	}
 	if c.Position.IsZero() {
 		r.dropAnswer(c.Node)
-		r.Answers = with(r.Answers, c.Node, Answer{Data: c.Data})
+		r.Answers = with(r.Answers, c.Node, Answer{Data: c.Data, Foreign: c.Foreign})
 		return nil
 	}
 	if err := c.located(); err != nil {
@@ -144,6 +149,7 @@ func (r *Record) answer(c Change, ctx Context) error {
 
 func (r *Record) dropAnswer(node string) {
 	r.Answers = without(r.Answers, node)
+	r.Waited = false // after another blackout, the wait begins again
 	if r.Accepted == node {
 		r.Accepted = ""
 	}

@@ -62,7 +62,7 @@ func (r Record) survivesPrimary(ctx Context) bool {
 // help. An instance that has yet to start counts, as after a power cut.
 func (r Record) HasSuccessor(ctx Context) bool {
 	available := func(m Member) bool { return r.current(m) && (ctx.up(m.Node) || ctx.Presence[m.Node] == Idle) }
-	return !r.Doubted && r.covered(available) && slices.ContainsFunc(r.Set().Members, func(m Member) bool { return available(m) && r.eligible(m.Node, ctx) })
+	return !r.Doubted && !r.Unattended && r.covered(available) && slices.ContainsFunc(r.Set().Members, func(m Member) bool { return available(m) && r.eligible(m.Node, ctx) })
 }
 
 // Forecast returns the verdict that is to be expected if a node fails now. For a replica it is

@@ -107,7 +107,7 @@ func (d *Driver) founding(r Record, ctx Context, rep Report) Step {
 		return propose(c)
 	}
 	if r.Answers[d.Node].Data != rep.Data {
-		return d.answerWithoutCopy(r, rep.Data)
+		return d.answerWithoutCopy(r, Answer{Data: rep.Data})
 	}
 	switch v := r.foundingVerdict(ctx); {
 	case v.Reason != Founding || r.founder(ctx.Policy) != d.Node:

@@ -59,6 +59,8 @@ func (r Record) mayAccept(node string, ctx Context) error {
 		return fmt.Errorf("no loss needs to be accepted: %s", v)
 	case r.primaryMayServe(ctx):
 		return fmt.Errorf("%[1]s may still be acknowledging commits; power it off, then run: ha fence confirm %[1]s", r.Primary.Node)
+	case len(r.Foreign) > 0:
+		return fmt.Errorf("%s; stop it first", Verdict{Reason: ForeignServer, Needed: r.Foreign})
 	case !ctx.promotable(node):
 		return fmt.Errorf("the configuration does not allow %s to be the primary", node)
 	case r.Answers[node].Copy == 0:

@@ -32,6 +32,13 @@ type Record struct {
 	Interrupted bool `json:"interrupted,omitempty"`
 	// Doubted is true if later epochs may be missing from this record (rule 9).
 	Doubted bool `json:"doubted,omitempty"`
+	// Unattended is true from the start of the primary's maintenance until the cluster has found its
+	// own server still running (rule 12).
+	Unattended bool `json:"unattended,omitempty"`
+	// Foreign are the nodes that have since reported a writable server which the cluster did not start.
+	Foreign []string `json:"foreign,omitempty"`
+	// Waited is true once the closed epoch has lasted for AnswerWait.
+	Waited bool `json:"waited,omitempty"`
 	// Accepted is the node that an administrator has chosen despite a possible loss.
 	Accepted string `json:"accepted,omitempty"`
 
@@ -73,6 +80,8 @@ type Copy struct {
 	// NewHost is true if a host has joined under the node's name, and has not followed a primary since.
 	// Missing data is then no sign of a missing mount.
 	NewHost bool `json:"new_host,omitempty"`
+	// Skipped is true if it is guarded because a promotion did not wait for its answer (rules 9 and 12).
+	Skipped bool `json:"skipped,omitempty"`
 }
 
 func (c Copy) established() bool { return !c.Flushed.IsZero() }
@@ -85,6 +94,8 @@ type Answer struct {
 	Copy     CopyID   `json:"copy,omitempty"`
 	Position Position `json:"position,omitzero"`
 	History  History  `json:"history,omitempty"`
+	// Foreign is Report.Foreign, after a maintenance.
+	Foreign bool `json:"foreign,omitempty"`
 }
 
 func (a Answer) holds(p Position) bool { return a.Copy != 0 && a.History.holds(a.Position, p) }

@@ -39,6 +39,8 @@ type Report struct {
 	// Vanished is true if the data is Empty, and the agent's own files beside it are missing too, as
 	// they are when a file system is not mounted.
 	Vanished bool `json:"vanished,omitempty"`
+	// Foreign is true if the data is Unusable because of a writable server that the cluster did not start.
+	Foreign bool `json:"foreign,omitempty"`
 	// System identifies the database; all its copies share it. It is set when Data is Present.
 	System string `json:"system,omitempty"`
 	// Copy is the label that Label, Create, Rewind or Rebuild wrote, or 0. It is kept inside the data

@@ -20,6 +20,9 @@ const (
 	NoCandidate Reason = "no-candidate"  // no node that may be the primary can reach Target
 	CopiesLost  Reason = "copies-lost"   // the copies that may hold acknowledged commits no longer exist
 
+	ChangedByHand Reason = "changed-by-hand" // the nodes in Needed may have taken commits during a maintenance
+	ForeignServer Reason = "foreign-server"  // the nodes in Needed still do, on a server that was started by hand
+
 	Founding       Reason = "founding"         // the node in Needed is creating or adopting the database
 	Unsurveyed     Reason = "unsurveyed"       // that waits for the nodes in Needed to report
 	UnexpectedData Reason = "unexpected-data"  // the nodes in Needed have data, and none is to be adopted
@@ -58,6 +61,10 @@ func (v Verdict) String() string {
 		return fmt.Sprintf("waiting for %s, because no available copy has reached %s", needed, v.Target)
 	case RecordIsOld:
 		return "waiting for " + needed + ", because the cluster's log may lack a later failover"
+	case ChangedByHand:
+		return "waiting for " + needed + ", where commits may have been made during the maintenance"
+	case ForeignServer:
+		return "a writable server that the cluster did not start is running on " + needed
 	case NoCandidate:
 		return "no node that may be the primary has a usable copy"
 	case CopiesLost:
@@ -136,6 +143,9 @@ func (r Record) target(ctx Context) Position {
 			target = p
 		}
 	}
+	if r.Unattended {
+		return r.extendedByHand(target)
+	}
 	return target
 }
 
@@ -155,8 +165,11 @@ func (r Record) missing(target Position, ctx Context) (Reason, []string) {
 	if silent := r.doubtful(ctx); len(silent) > 0 {
 		return RecordIsOld, silent
 	}
+	if reason, nodes := r.missingAfterMaintenance(ctx); reason != "" {
+		return reason, nodes
+	}
 	// A doubt adds to rule 4, unless the answers show that the recorded sets belong to a past epoch.
-	if superseded := target.Timeline > r.History.Timeline(); !superseded && !r.covered(r.heard) && !r.primaryVouches(ctx) {
+	if superseded := r.Doubted && target.Timeline > r.History.Timeline(); !superseded && !r.covered(r.heard) && !r.primaryVouches(ctx) {
 		return r.await(Unheard, func(m Member) bool { return m == r.Primary || r.inSets(m) })
 	}
 	for _, a := range r.Answers {
@@ -192,7 +205,7 @@ func (r Record) primaryVouches(ctx Context) bool {
 	for node := range r.Copies {
 		_, answered := r.Answers[node]
 		absent := ctx.Presence[node] == Off || ctx.Presence[node] == Excluded || !slices.Contains(ctx.Nodes, node)
-		if r.Interrupted && r.inSets(r.Member(node)) && !answered && !absent {
+		if r.Interrupted && r.inSets(r.Member(node)) && !answered && !absent && !r.givenUp(node, ctx) {
 			return false
 		}
 	}

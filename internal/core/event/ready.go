@@ -301,6 +301,7 @@ type Local struct {
 	Borrowed      bool     // it has no state of its own, and shows that of a member
 	StandbyEnded  bool     // its standby has ended for stateless resources, which the state does not show yet
 	AwaitingForce []string // members without state that only forced quorum can readmit
+	SoleVoter     string   // the only voter, if there is one; the state of a node that has left may not show that yet
 	Unwritable    bool     // it has quorum, but too many voters cannot write to their disks
 
 	ClosedGates []string // replicated resources that no client reaches here

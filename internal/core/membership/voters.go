@@ -23,6 +23,7 @@ type Candidate struct {
 	Online   bool
 	Heard    bool // it is reachable now
 	CaughtUp bool // has nearly all of the log
+	HasLog   bool // it is a member that has taken part in this lineage, so it can vote as soon as it returns
 	Off      bool // confirmed off, or left with everything stopped
 	Stopping bool // it was asked to leave
 	Leaving  bool // it is up, has stopped everything, and is about to go
@@ -49,8 +50,8 @@ func Target(n int) int {
 // are heard are a majority without it; else it counts for as long as it is up. So does one
 // with NoVote, which is never added. A witness votes only while voting nodes are even in number.
 // Nothing changes as long as no majority of the new voters is heard. The result is empty if nobody
-// could vote.
-func Voters(candidates []Candidate) []uint64 {
+// could vote. See withThird for the one voter that stays although it is off.
+func Voters(candidates []Candidate, needThird PairRule) []uint64 {
 	var keep, spare, witnesses []Candidate
 	uncertain := false
 	for _, x := range candidates {
@@ -93,6 +94,7 @@ func Voters(candidates []Candidate) []uint64 {
 	}
 	chosen = keepMajority(seat(chosen), candidates)
 	chosen = seat(slices.DeleteFunc(chosen, func(x Candidate) bool { return x.Witness })) // those who stay count, too
+	chosen = withThird(chosen, candidates, needThird)
 	if !cluster.IsMajority(heardOf(chosen), len(chosen)) && len(chosen) > 0 {
 		// They could not decide by themselves: that would come into force when the world
 		// is another one, and perhaps with voters that are gone for good.
@@ -110,8 +112,8 @@ func Voters(candidates []Candidate) []uint64 {
 // Voters hands over before anyone is removed: if it went later than the others, it could be left as
 // one of two, which a witness never may. Until then it only adds voters. If that would seat a
 // witness beside an odd number of nodes, a voter that is on its way out goes at once.
-func Next(candidates []Candidate) []uint64 {
-	wanted := Voters(candidates)
+func Next(candidates []Candidate, needThird PairRule) []uint64 {
+	wanted := Voters(candidates, needThird)
 	isWanted := func(x Candidate) bool { return slices.Contains(wanted, x.ID) }
 	var next []uint64
 	var outgoing []Candidate

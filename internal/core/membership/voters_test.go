@@ -7,11 +7,12 @@ import (
 )
 
 // candidates reads "a+v b+ c-v w*": + online and caught up, - silent, . off, ~ online
-// but behind; v votes, l leads (and votes), * is a witness, ! has vote = false, < stops its services, > is leaving, ? unheard.
+// but behind; v votes, l leads (and votes), * is a witness, ! has vote = false, < stops its services, > is leaving, ? unheard,
+// 0 has no log.
 func candidates(text string) []Candidate {
 	var list []Candidate
 	for _, word := range strings.Fields(text) {
-		c := Candidate{ID: uint64(word[0]), Name: word[:1], Heard: !strings.ContainsAny(word, "-.?")}
+		c := Candidate{ID: uint64(word[0]), Name: word[:1], Heard: !strings.ContainsAny(word, "-.?"), HasLog: !strings.Contains(word, "0")}
 		for _, mark := range word[1:] {
 			switch mark {
 			case '+':
@@ -95,7 +96,7 @@ func TestVoters(t *testing.T) {
 		{"a.v b-v w+l*", "abw"},          // a witness never votes beside one other
 	} {
 		var got string
-		for _, id := range Voters(candidates(test.have)) {
+		for _, id := range Voters(candidates(test.have), fenced) {
 			got += string(rune(id))
 		}
 		if got != test.want {
@@ -120,7 +121,7 @@ func TestNext(t *testing.T) {
 		{"a+v b>l c+ w+v*", "abcw"}, // only the leader has to go
 	} {
 		var got string
-		for _, id := range Next(candidates(test.have)) {
+		for _, id := range Next(candidates(test.have), fenced) {
 			got += string(rune(id))
 		}
 		if got != test.want {
@@ -136,10 +137,46 @@ func TestVotersOfAllSizes(t *testing.T) {
 		for i := range n {
 			list = append(list, Candidate{ID: uint64(i + 1), Name: string(rune('a' + i)), Online: true, Heard: true, CaughtUp: true, Voter: i == 0, Leader: i == 0})
 		}
-		got := Voters(list)
+		got := Voters(list, fenced)
 		want := []int{1, 2, 3, 3, 5, 5, 7, 7, 7, 7, 7, 7}[n-1]
 		if len(got) != want || !slices.Contains(got, 1) || !slices.IsSorted(got) {
 			t.Errorf("%d nodes: voters %v, want %d", n, got, want)
+		}
+	}
+}
+
+func fenced(_, _ string) bool   { return false }
+func unfenced(_, _ string) bool { return true }
+
+func TestThirdVote(t *testing.T) {
+	for _, test := range []struct {
+		have, want string
+		cLeaves    bool // with its vote
+	}{
+		{"a+l b+v c>v", "abc", true},
+		{"a+l b<v c>v", "abc", true},
+		{"a+v b+v c>l", "abc", false}, // it hands over first
+		{"a+l b-v c>v", "abc", false}, // its vote is needed
+		{"a+l b>v c>v", "a", false},
+		{"a+l b.v c>v", "a", false},
+		{"a+l b+v c>v d+", "abd", false},
+		{"a+l b+v c>v!", "ab", false},
+		{"a+l b+v d.v", "abd", false},
+		{"a+l b+ d.", "abd", false},
+		{"a+l b+v d. e.v", "abe", false},
+		{"a+l b+v w.v*", "abw", false},
+		{"a+l b+v d.v0", "ab", false}, // it was removed
+		{"a+l b+v d~", "ab", false},
+		{"a+l b-v d.", "ab", false},
+	} {
+		list := candidates(test.have)
+		var got string
+		for _, id := range Next(list, unfenced) {
+			got += string(rune(id))
+		}
+		leaves := strings.Contains(test.have, "c>") && LeavesWithVote('c', list, unfenced)
+		if got != test.want || leaves != test.cLeaves {
+			t.Errorf("%s: voters %q, want %q; c leaves with its vote: %t", test.have, got, test.want, leaves)
 		}
 	}
 }

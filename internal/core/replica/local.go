@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"reflect"
+	"slices"
 	"time"
 
 	"linuxha/internal/cluster"
@@ -72,7 +73,11 @@ func (l *local) follow(v View) {
 		l.state, l.record, l.context = v.State, record, context
 	}
 	// Even in maintenance a primary drops a silent replica from its set, or no commit would end.
-	steered := v.Member && (v.State.Steers(l.self.Node, l.id) || v.State.IsPrimary(l.id, l.self.Node))
+	managed := v.State.Steers(l.self.Node, l.id) && !slices.Contains(l.context.Unmanaged, l.self.Node)
+	steered := v.Member && (managed || v.State.IsPrimary(l.id, l.self.Node))
+	if !steered && !l.record.IsOpen() { // time without quorum does not count as waiting for answers
+		l.driver = replication.Driver{Node: l.self.Node}
+	}
 	l.news, l.steered = l.news || steered != l.steered, steered
 }
 

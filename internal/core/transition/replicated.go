@@ -41,7 +41,7 @@ func (e *Engine) opensEpoch(s *step) bool {
 	}
 	w.grants.unsure = w.grants.unsure || s.before == 0
 	if !d.Record.IsOpen() {
-		w.grants.again(e.now.Mono + cmp.Or(d.SealTimeLeft(e.now.Wall), d.FetchTimeLeft(e.now.Wall)))
+		w.grants.again(e.now.Mono + cmp.Or(cluster.HandoverTimeLeft(e.state, d, e.now.Wall), d.FetchTimeLeft(e.now.Wall)))
 	}
 	return false
 }
@@ -91,7 +91,7 @@ func (e *Engine) holdsFormerPrimary(s *step) bool {
 	if d.Record.IsOpen() {
 		return demoted && succeeded // the demotion is about to be committed
 	}
-	left := d.SealTimeLeft(e.now.Wall)
+	left := cluster.HandoverTimeLeft(e.state, d, e.now.Wall)
 	if succeeded && left > 0 {
 		w.again(e.now.Mono + left)
 	}

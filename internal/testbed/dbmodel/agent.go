@@ -16,6 +16,8 @@ func (s *Server) Inspect() replication.Report {
 	case s.job != nil:
 		rep.Job = &replication.Job{Kind: s.job.Kind}
 	case s.process == nil:
+	case s.foreign:
+		return replication.Report{Data: replication.Unusable, Role: replication.Down, Foreign: true}
 	case s.recovering:
 		rep.Role = replication.Starting
 	case s.primary:
@@ -47,6 +49,9 @@ func (db *Database) isStuck(name string) bool {
 func (s *Server) Execute(o replication.Order) error {
 	if s.job != nil {
 		return errors.New("a job is running")
+	}
+	if s.IsForeign() {
+		return errors.New("another server is running")
 	}
 	replaced := o.Replaces != 0 && o.Replaces == s.label
 	if s.data == replication.Present && !replaced && (o.System != "" && o.System != s.system || o.Kind == replication.Create) {

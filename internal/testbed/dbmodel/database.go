@@ -24,6 +24,7 @@ type Database struct {
 	acked     map[uint32]uint64          // the last acknowledged offset of each timeline
 	lives     map[replication.Member]wal // the furthest WAL that each labelled copy has ever had
 	timelines map[uint32]bool            // those that a primary has begun
+	byHand    bool                       // a server has been started by hand
 	commits   int
 	systems   int
 	breach    error
@@ -51,7 +52,7 @@ func (db *Database) Check(r replication.Record) error {
 	if db.breach != nil {
 		return db.breach
 	}
-	if r.Doubted || r.Adopting != "" {
+	if r.Doubted || r.Adopting != "" || r.Unattended && db.byHand {
 		return nil // the record makes no claim until the next epoch opens
 	}
 	for _, commit := range db.lastCommits() {
@@ -103,7 +104,7 @@ func (db *Database) fail(format string, args ...any) {
 
 // connect returns the server on a node if it is running and can be reached.
 func (db *Database) connect(from, to string) *Server {
-	if s := db.servers[to]; s != nil && s.process != nil && !s.recovering && (db.Reaches == nil || db.Reaches(from, to)) {
+	if s := db.servers[to]; s != nil && s.process != nil && !s.recovering && !s.foreign && (db.Reaches == nil || db.Reaches(from, to)) {
 		return s
 	}
 	return nil

@@ -41,6 +41,7 @@ type process struct {
 	receiver   link // as in force
 	stranded   bool
 
+	foreign    bool // an administrator has started it
 	primary    bool
 	enforced   requirement
 	pending    *requirement
@@ -63,6 +64,22 @@ func (s *Server) Start() {
 		s.process = &process{recovering: true, replayed: s.wal.end / 2}
 	}
 }
+
+// StartByHand replaces the server with a primary that waits for no replica. A replica is promoted
+// onto its next timeline for that.
+func (s *Server) StartByHand(promote bool) {
+	s.Shutdown()
+	s.process = &process{foreign: true, primary: true, streams: map[string]uint64{}}
+	s.db.byHand = true
+	if promote {
+		timeline := s.wal.history.Timeline() + 1
+		s.db.timelines[timeline] = true
+		s.extend(s.wal.branch(timeline))
+	}
+}
+
+// IsForeign reports whether the server was started by hand. Neither the agent nor a replica can use it.
+func (s *Server) IsForeign() bool { return s.process != nil && s.foreign }
 
 // Stop ends the server and the job at once.
 func (s *Server) Stop() {

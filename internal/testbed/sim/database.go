@@ -114,6 +114,22 @@ func (w *World) replicates() string {
 	return ""
 }
 
+// rebuildSkipped is what an administrator does about a copy that has returned ahead of a promotion.
+// The check of the commits shows that it has none that was acknowledged.
+func (w *World) rebuildSkipped() {
+	for _, h := range w.hosts {
+		if r := w.db.record; replication.ReturnedAhead(r, h.name, h.server().Inspect()) {
+			change := &cluster.ReplicationChange{Resource: databaseName, Change: r.RequestRebuild(h.name)}
+			w.count("skipped copy rebuilt")
+			w.ask(h, event.Request{Commands: []cluster.Command{{Replication: change}}}, func(reply event.Reply) {
+				if reply.Err == nil {
+					w.forced = w.now
+				}
+			})
+		}
+	}
+}
+
 // replicate carries out a call of the daemon.
 func (h *Host) replicate(call event.ReplicaCall) {
 	w, answer := h.w, event.ReplicaInspected{ID: call.ID}
@@ -161,6 +177,10 @@ func (a *agents) operateServer(op event.Operation) error {
 			return s.Execute(*op.Promotion)
 		}
 	case "demote", "stop":
+		if s.IsForeign() {
+			a.activate(op) // the instance has no server, but stays started until its stop has ended
+			break
+		}
 		if op.Abrupt {
 			s.Stop()
 		}

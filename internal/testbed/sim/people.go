@@ -168,6 +168,9 @@ func (w *World) lookAfter() {
 	}
 	if w.healed {
 		w.joinAgain()
+		if w.db != nil {
+			w.rebuildSkipped()
+		}
 		if w.shape.Lying {
 			w.undoLies()
 		}

@@ -432,8 +432,8 @@ func TestWhoCountsAsOffLeads(t *testing.T) {
 		s.await(10, "n2 leads", func() bool { return s.leader() == 2 })
 		s.pass(2)
 		s.host(1).filtered++
-		// n1 counts as off, and is about to be no voter any more.
-		s.await(20, "a change of voters", s.when(stepWritten, 2, 0, func(*Host) { s.isolate(2) }))
+		s.await(20, "n1 counts as off", func() bool { return s.member(1).Off() })
+		s.isolate(2)
 		s.crash(2)
 		s.host(1).filtered--
 		s.await(20, "another leader", func() bool { return s.leader() > 0 })

@@ -403,12 +403,17 @@ func TestTwoRevocationsInARow(t *testing.T) {
 }
 
 func TestColdStartWithoutFencing(t *testing.T) {
-	play(t, sealing(3), func(s *stage) {
-		old := s.dbPrimary()
-		s.crash(1, 2, 3)
-		s.boot(s.next(old), s.next(s.next(old)))
-		s.awaitSuccessor(30)
-	})
+	for absent := 1; absent <= 3; absent++ {
+		play(t, sealing(3), func(s *stage) {
+			limit := 50.0
+			if absent == s.dbPrimary() {
+				limit = 30
+			}
+			s.crash(1, 2, 3)
+			s.boot(s.next(absent), s.next(s.next(absent)))
+			s.awaitSuccessor(limit)
+		})
+	}
 }
 
 // TestNoLossIsAcceptedBesideARevokedPrimary (S6): a replica that does not seal could still confirm its commits.

@@ -140,7 +140,7 @@ func (h *Host) needsVoteOf(gone *Host) string {
 	booted := self.Voter && self.Incarnation.Boot != h.bootID()
 	thirdIsOff := slices.ContainsFunc(s.Members, func(m cluster.Member) bool { return !m.Voter && m.Off() })
 	switch {
-	case s.VoterCount() == 1:
+	case h.daemon.local.SoleVoter == gone.name:
 		return "the sole voter is lost"
 	case booted && thirdIsOff && h.w.shape.fencesPower():
 		return "a blackout while the third host was off"

@@ -8,6 +8,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster/replication"
+	"linuxha/internal/core/event"
 	"linuxha/internal/view/readiness"
 	"linuxha/internal/view/status"
 )
@@ -32,7 +33,7 @@ func findBlockedDatabases(f *facts) (out []problem) {
 		var hints []string
 		record, context := f.State.Replicated(d.Resource), f.State.ReplicationContext(d.Resource)
 		for _, node := range d.Needs {
-			if hint := f.toHearFrom(node, d, context.Presence[node]); hint != "" {
+			if hint := f.toHearFrom(node, d, context.Presence[node]); hint != "" && !slices.Contains(hints, hint) {
 				hints = append(hints, hint)
 			}
 		}
@@ -54,10 +55,14 @@ func (f *facts) toHearFrom(node string, d client.Database, presence replication.
 	switch n := f.Member(node); {
 	case n == nil:
 		return "join " + node + " to the cluster again"
+	case record.Answers[node].Foreign:
+		return "stop the server on " + node + " with pg_ctl; the cluster then continues by itself"
 	case n.State != "online" && n.State != "pending":
 		return "bring back " + node
 	case n.Maintenance:
 		return "end the maintenance of " + node + ": ha node ready " + node
+	case !f.State.Steers(node, d.Resource):
+		return "end the maintenance, or manage " + d.ID + " again"
 	case n.Standby:
 		return "end the standby of " + node + ": ha node online " + node
 	case !slices.ContainsFunc(d.Copies, func(c client.Copy) bool { return c.Node == node }):
@@ -146,17 +151,29 @@ func findUnfitCopies(f *facts) (out []problem) {
 			if !f.active() || idle && c.Problem == "" {
 				continue
 			}
-			hint := ""
-			if c.State == client.CopySuperseded {
-				hint = fmt.Sprintf("once you no longer need it, run: ha postgres rebuild %s %s", d.ID, c.Node)
-			}
-			out = append(out, problem{
-				object: d.ID + "@" + c.Node, resource: d.Resource, hint: hint,
+			p := problem{
+				object: d.ID + "@" + c.Node, resource: d.Resource,
 				text: fmt.Sprintf("%s on %s: %s", d.ID, c.Node, cmp.Or(c.Problem, "the replica does not stream yet ("+string(c.State)+")")),
-			})
+			}
+			rebuild := fmt.Sprintf("ha postgres rebuild %s %s", d.ID, c.Node)
+			switch {
+			case c.State == client.CopySuperseded:
+				p.hint = "once you no longer need it, run: " + rebuild
+			case f.returnedAhead(d, c.Node):
+				p.severity, p.hint = critical, "save what you need from its read-only server, then run: "+rebuild
+			}
+			out = append(out, p)
 		}
 	}
 	return out
+}
+
+// returnedAhead reports whether a node has WAL that was unknown when the database continued without it.
+func (f *facts) returnedAhead(d client.Database, node string) bool {
+	record := f.State.Replicated(d.Resource)
+	return record.IsOpen() && slices.ContainsFunc(f.Local.Replicas, func(r event.Replica) bool {
+		return r.Node == node && r.Resource == d.Resource && replication.ReturnedAhead(record, node, r.Report)
+	})
 }
 
 // uninspected reports whether the primary's streams may be unknown, for a cause that is a problem of its own.

@@ -1,6 +1,7 @@
 package health
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -143,8 +144,11 @@ func (f *facts) quorumHint() string {
 	case len(missing) == 0:
 		return "all voters are reachable: quorum should return in a moment"
 	}
-	if self != nil && !self.Voter && voters == 1 {
-		return "bring back " + missing[0] + ": it is the only voter, and may have a newer state than this node, even if it has no power now; if that is impossible, see 'ha quorum force --help'"
+	if hint := f.thirdWasOffHint(missing); hint != "" {
+		return hint
+	}
+	if self != nil && !self.Voter && voters == 1 || slices.Contains(missing, f.Local.SoleVoter) {
+		return "bring back " + cmp.Or(f.Local.SoleVoter, missing[0]) + ": it is the only voter, and may have a newer state than this node, even if it has no power now; if that is impossible, see 'ha quorum force --help'"
 	}
 	if self != nil && voters == 2 && !s.Agreed().OnlyStateless() && self.Incarnation.Boot != f.Local.Incarnation.Boot {
 		return "bring back " + missing[0] + ": it may have continued alone while this node was down, so this node does not fence it; if that is impossible, see 'ha quorum force --help'"
@@ -154,6 +158,22 @@ func (f *facts) quorumHint() string {
 		whom = fmt.Sprintf("%d of the voters %s", needed, strings.Join(missing, ", "))
 	}
 	return "bring back " + whom + "; if that is impossible, see 'ha quorum force --help'"
+}
+
+// thirdWasOffHint explains why two of three hosts have no quorum after a blackout, or returns "".
+func (f *facts) thirdWasOffHint(missing []string) string {
+	s, self := f.State, f.State.Member(f.Node)
+	if self == nil || self.Incarnation.Boot == f.Local.Incarnation.Boot || s.VoterCount() != 2 || len(missing) != 1 {
+		return ""
+	}
+	for i := range s.Members {
+		m := &s.Members[i]
+		if back := m == self || f.Peer(m.Name).Heard; back && m.Voted && !m.Voter && s.Config.MayVote(m.Name) {
+			return fmt.Sprintf("bring back %s: it may have continued alone, and %s has no vote because it was off before the outage; "+
+				"if that is impossible, see 'ha quorum force --help'", missing[0], m.Name)
+		}
+	}
+	return ""
 }
 
 // forceHint is the remedy on both sides when nodes without state cannot be readmitted.
@@ -191,6 +211,8 @@ func findAwaited(f *facts) (out []problem) {
 			p.hint = "split brain: choose the side to keep; on every node of the other one: systemctl stop ha, empty " + stateDirectory + ", systemctl start ha"
 		case f.Peer(a.Node).Ahead:
 			p.hint = fmt.Sprintf("%s has the newer state, so check 'ha status' there; if it needs this node's vote, as after a restore from a backup, power this node off and see 'ha quorum force --help' there", a.Node)
+		case f.Peer(a.Node).Heard && f.Peer(a.Node).Reachable: // it has a newer log
+			p.hint = "check 'ha status' on " + a.Node
 		case a.Sign == event.SignRefuses:
 			p.hint = "start it there: systemctl start ha"
 		case a.Sign == event.SignIdle:

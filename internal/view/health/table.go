@@ -104,7 +104,7 @@ var table = []kind{
 	{code: "slot-fault", severity: warning, delay: failover, find: findInCopies(replication.SlotFault, replication.SlotUnready),
 		meaning: "A [replication slot](../operate/postgresql-slots.md) holds back vacuum or WAL, is invalidated, was left behind, lost or given up, or is not synchronised on a replica.", action: "Let its consumer catch up, or run the command in the hint."},
 	{code: "replica-unfit", severity: warning, delay: failover, find: findUnfitCopies,
-		meaning: "A replica does not stream from the primary, or a node cannot manage its copy.", action: "Wait for a rewind or rebuild. Otherwise fix the cause that it names, or run `ha postgres rebuild`."},
+		meaning: "A replica does not stream from the primary, or a node cannot manage its copy. Critical if it may have commits that a failover has left behind.", action: "Wait for a rewind or rebuild. Otherwise fix the cause that it names, or run `ha postgres rebuild`."},
 	{code: "reindex-due", severity: critical, find: findDamagedIndexes,
 		meaning: "A host has been the primary with another collation version than the indexes were built with.", action: "[Rebuild the indexes](../concepts/postgresql.md#collation-versions)."},
 	{code: "cannot-serve", severity: warning, flags: unready, find: findCopiesThatCannotServe,

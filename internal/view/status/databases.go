@@ -2,7 +2,9 @@ package status
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
+	"strings"
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
@@ -88,6 +90,10 @@ func (d *database) state() (state client.DatabaseState, why string, needs []stri
 	if failed := d.State.Database(d.Primitive.ID); verdict.Safe() && cluster.PromotionKeepsFailing(failed, primary) {
 		return client.DatabasePromoting, "promotions have failed repeatedly, last on " + primary + ", and are retried after a pause", nil
 	}
+	if replication.OnlyWaits(d.record, d.context) {
+		why = fmt.Sprintf("waiting up to %v for %s to report its copy", replication.AnswerWait, strings.Join(verdict.Needed, ", "))
+		return client.DatabasePromoting, why, verdict.Needed
+	}
 	expected := verdict.Safe() || slices.ContainsFunc(d.context.Nodes, d.willAnswer)
 	switch {
 	case !expected:
@@ -107,7 +113,7 @@ func (d *database) unsealable() bool {
 
 // willAnswer reports whether a node is about to say where its copy ends, which may change the verdict.
 func (d *database) willAnswer(node string) bool {
-	if _, answered := d.record.Answers[node]; answered || d.reports[node].Problem != "" {
+	if _, answered := d.record.Answers[node]; answered || d.reports[node].Problem != "" || slices.Contains(d.context.Unmanaged, node) {
 		return false
 	}
 	return d.context.Presence[node] == replication.Up || d.context.Presence[node] == replication.Idle && d.Primitive.FailCounts[node] == 0

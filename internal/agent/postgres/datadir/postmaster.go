@@ -134,6 +134,12 @@ func (d Dir) PrepareStart() error {
 	})
 }
 
+// IsStandby reports whether a server in the directory is a replica. A promotion removes the file.
+func (d Dir) IsStandby() bool {
+	_, err := d.Read(d.file("standby.signal"))
+	return err == nil
+}
+
 // EndStandby makes the next server a primary. The data must be marked.
 func (d Dir) EndStandby() error {
 	return d.asOwner(func() error { return remove(d.file("standby.signal")) })

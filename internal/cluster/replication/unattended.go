@@ -1,0 +1,62 @@
+package replication
+
+import "slices"
+
+// In maintenance an administrator can start a server that waits for no replica, so the sets no longer
+// show where the commits are (rule 12).
+
+// resume records that the primary is still the server that the cluster has promoted.
+func (r *Record) resume(c Change, ctx Context) error {
+	if r.Phase != Serving || c.Node != r.Primary.Node || ctx.unmanaged(c.Node) {
+		return ErrOutdated
+	}
+	r.Unattended = false
+	return nil
+}
+
+// missingAfterMaintenance returns what rule 12 adds to rule 4, or "".
+func (r Record) missingAfterMaintenance(ctx Context) (Reason, []string) {
+	if !r.Unattended {
+		return "", nil
+	}
+	if len(r.Foreign) > 0 {
+		return ForeignServer, r.Foreign
+	}
+	if !r.heard(r.Primary) && !ctx.confirmedOff(r.Primary.Node) {
+		return r.await(ChangedByHand, func(m Member) bool { return m == r.Primary })
+	}
+	var silent []string
+	for _, node := range ctx.Nodes {
+		if _, answered := r.Answers[node]; !answered && (ctx.up(node) || ctx.Presence[node] == Idle) {
+			silent = append(silent, node)
+		}
+	}
+	if silent != nil && !r.Waited { // any of them may have been promoted by hand
+		return ChangedByHand, silent
+	}
+	return "", nil
+}
+
+// foreignServers returns the next value of Record.Foreign. Such a server outlasts the node's instance,
+// so only a newer answer, or the node's end, shows that it has stopped.
+func (r Record) foreignServers(ctx Context) (nodes []string) {
+	for _, node := range ctx.Nodes {
+		a, answered := r.Answers[node]
+		mayStillRun := !answered && slices.Contains(r.Foreign, node) && !ctx.confirmedOff(node)
+		if a.Foreign || mayStillRun {
+			nodes = append(nodes, node)
+		}
+	}
+	return nodes
+}
+
+// extendedByHand returns the end of a copy that was promoted by hand after it had reached the target.
+// Without one, it returns the target.
+func (r Record) extendedByHand(target Position) Position {
+	for _, node := range sortedNodes(r.Answers) {
+		if a := r.Answers[node]; a.Position.Timeline > r.History.Timeline() && a.holds(target) {
+			target = a.Position
+		}
+	}
+	return target
+}

@@ -1,0 +1,63 @@
+package membership
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/fencing"
+)
+
+// Two voters that cannot fence each other need both for a quorum. With a third voter, even an absent
+// one, any two of the three are enough (SAFETY.md 5).
+
+// PairRule reports whether two nodes should not be the only voters.
+type PairRule func(a, b string) bool
+
+// NeedThird returns the PairRule of a cluster.
+func NeedThird(s *cluster.State) PairRule {
+	canFence := func(node string) bool {
+		return s.Agreed().Fencing && len(fencing.EndingBoot(fencing.Configured(s, node))) > 0
+	}
+	return func(a, b string) bool {
+		return s.FormatInUse() >= cluster.FormatThirdVote && (!canFence(a) || !canFence(b))
+	}
+}
+
+// withThird adds a member that is absent or leaving to two reachable voters that need a third.
+func withThird(chosen, candidates []Candidate, needThird PairRule) []Candidate {
+	if len(chosen) != 2 || heardOf(chosen) != 2 {
+		return chosen
+	}
+	var others []Candidate
+	for _, x := range candidates {
+		// A reachable satellite is about to get its vote by catching up.
+		if x.HasLog && !x.NoVote && (x.Voter || !x.Heard) && !slices.Contains(chosen, x) {
+			others = append(others, x)
+		}
+	}
+	if len(others) == 0 || !needThird(chosen[0].Name, chosen[1].Name) {
+		return chosen
+	}
+	third := slices.MinFunc(others, func(a, b Candidate) int {
+		return cmp.Or(first(a.Voter, b.Voter), first(a.Heard, b.Heard), strings.Compare(a.Name, b.Name))
+	})
+	return append(chosen, third)
+}
+
+// LeavesWithVote reports whether a leaving voter may go without giving up its vote: it is the third
+// beside two that are a majority without it. A leader hands over first.
+func LeavesWithVote(id uint64, candidates []Candidate, needThird PairRule) bool {
+	wanted := Voters(candidates, needThird)
+	staying := 0
+	for _, x := range candidates {
+		if x.Voter != slices.Contains(wanted, x.ID) || x.ID == id && x.Leader {
+			return false
+		}
+		if x.Voter && x.Heard && !x.Off && !x.resigns() {
+			staying++
+		}
+	}
+	return len(wanted) == 3 && staying == 2
+}
