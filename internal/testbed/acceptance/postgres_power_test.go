@@ -12,6 +12,19 @@ import (
 // Ordinary lab hosts keep unsynced writes over a crash. These do not.
 func TestBuiltinPostgresPowerCuts(t *testing.T) {
 	tier.Release(t)
+	t.Run("fencing", powerCutsWithFencing)
+	t.Run("sealing", powerCutsWithSealing)
+}
+
+func powerCutsWithSealing(t *testing.T) {
+	spec := threePlainHosts
+	spec.Kernel = labtest.Kernel(t)
+	d := newUnfenced(t, spec, "sealing")
+	d.measure(append([]mishap{primaryCrashes, powerFails}, twoOfThree...))
+	d.checkIntegrity()
+}
+
+func powerCutsWithFencing(t *testing.T) {
 	d := newDatabase(t, lab.Spec{Nodes: 2, Links: 2, Kernel: labtest.Kernel(t)}, "")
 	d.measure([]mishap{
 		primaryCrashes, replicaCrashes, powerFails,

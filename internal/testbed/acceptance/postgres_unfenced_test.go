@@ -208,5 +208,6 @@ func TestUnfencedRandomFaults(t *testing.T) {
 	for _, m := range survivable {
 		choice = append(choice, brief(m, time.Second+upTo(1000)), brief(m, 4*time.Second+upTo(2000)), brief(m, 6*time.Second+upTo(2000)), onReplica(brief(m, upTo(6000))))
 	}
-	d.surviveAtRandom(choice)
+	outages := slices.Concat(twoOfThree, shutdowns)
+	d.surviveAtRandom(slices.Concat(choice, outages, outages)) // a quarter of all
 }

@@ -219,5 +219,6 @@ var databaseFaults = []faults.Row{
 		Name: "package-upgraded", On: all, Harmless: true,
 		Do: "systemctl daemon-reload; systemctl stop postgresql 'postgresql@15-*'; systemctl start postgresql; unit start",
 	},
+	commitsInMaintenance,
 	{Name: "restart-by-hand", On: serving, Harmless: true, Do: "pg_ctlcluster 15 main restart || $CLUSTERED"},
 }

@@ -40,7 +40,7 @@ func TestDatabaseFaultsWithoutFencing(t *testing.T) {
 	service.Nodes = 3
 	service.Protect = "sed -i '/^fence_device/,/^}/d' /root/cluster.hcl" +
 		strings.NewReplacer("  adopt ", "  promote_after = \"sealing\"\n  adopt ", "--yes", "--yes --allow-removal").Replace(service.Protect)
-	for _, row := range databaseFaults {
+	for _, row := range slices.Concat(databaseFaults, twoOfThree) {
 		if row.FailsOver {
 			t.Run(row.Name, func(t *testing.T) {
 				t.Parallel()

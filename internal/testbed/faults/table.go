@@ -79,6 +79,8 @@ type Row struct {
 	FollowsTraffic bool
 	// PowerCut: the serving node and the reference host then lose power, until the undo.
 	PowerCut bool
+	// Power replaces PowerCut where several nodes go off and on.
+	Power func(Power)
 	// Freezes is the mount point that Do freezes. If the host is fenced for it, the undo boots it.
 	Freezes string
 	// Timeout is that of the check which detects the fault, if the configuration does not show it.
@@ -184,9 +186,12 @@ func (o *observer) strike(row Row, targets []target) (ready bool) {
 		o.run(x.Do, x.hosts...)
 	}
 	o.run("SERVING="+serving+" SPARE="+spare+"\n"+row.Then, spare)
+	power := Power{Serving: serving, Spare: spare, Nodes: o.nodes, hosts: o.hosts}
 	if row.PowerCut {
-		o.must(o.lab.Crash(o.reference))
-		o.must(o.lab.Crash(serving))
+		power.Cut(serving)
+	}
+	if row.Power != nil {
+		row.Power(power)
 	}
 	begun := o.now()
 	defer o.watchStability(row.Stability)()
@@ -214,6 +219,9 @@ func (o *observer) strike(row Row, targets []target) (ready bool) {
 // undo repairs the fault, and reports whether the cluster has become ready again.
 func (o *observer) undo(targets []target) (ready bool) {
 	for _, x := range targets {
+		if x.Power != nil {
+			o.powerOn(o.lab.Nodes())
+		}
 		if x.PowerCut || x.Freezes != "" {
 			o.powerOn(x.hosts)
 		}

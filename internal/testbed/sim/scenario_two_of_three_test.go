@@ -35,7 +35,9 @@ func (s *stage) wantCritical(n int, words string) {
 		return
 	}
 	problems := health.Of(s.host(n).view(), nil).Problems
-	matches := func(p client.Warning) bool { return p.Severity != client.SeverityWarning && strings.Contains(p.Text+p.Hint, words) }
+	matches := func(p client.Warning) bool {
+		return p.Severity != client.SeverityWarning && strings.Contains(p.Text+p.Hint, words)
+	}
 	if !slices.ContainsFunc(problems, matches) {
 		s.t.Errorf("%v: n%d does not report %q: %+v", s, n, words, problems)
 	}
