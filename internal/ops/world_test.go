@@ -71,6 +71,11 @@ func (w *world) addThirdNode() {
 }
 
 func (w *world) commit(commands ...cluster.Command) error {
+	for _, c := range commands {
+		if c.Forget != nil { // the leader names the requester
+			c.Forget.Requested = "anna"
+		}
+	}
 	next, no := w.s.Suppose(w.now, commands...)
 	if w.s = next; no != nil {
 		return rejected(no)
