@@ -37,9 +37,9 @@ func (c comparison) owed() (requests []string) {
 	return requests
 }
 
-// owes reports whether the cluster was worse than its best node at the last comparison.
-func (r record) owes() bool {
-	return len(r.comparisons) > 0 && r.comparisons[len(r.comparisons)-1].owed() != nil
+// owes reports whether the cluster was worse than its best node at any time since a moment.
+func (r record) owes(since time.Duration) bool {
+	return slices.ContainsFunc(r.comparisons, func(c comparison) bool { return c.at >= since && c.owed() != nil })
 }
 
 // toBestNode is how long the cluster may take to notice a fault, and to move.

@@ -201,8 +201,8 @@ func (o *observer) strike(row Row, targets []target) (ready bool) {
 		defer o.compare(nil)
 	}
 	o.watch(begun+max(o.lag()+steady, row.Lasts), func() bool { return false })
-	if o.owes() {
-		o.watch(o.now()+o.toBestNode(), func() bool { return !o.owes() })
+	if settled := func() bool { return !o.owes(o.end - statusLag) }; !settled() {
+		o.watch(o.now()+2*o.toBestNode(), settled)
 	}
 	if limit := o.lag() + servedWithin; row.FailsOver && !o.watch(begun+limit, func() bool { return o.always(o.end-steady, o.end, served) }) {
 		o.t.Errorf("no other node served the client within %v", limit)
