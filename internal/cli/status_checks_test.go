@@ -42,6 +42,11 @@ func TestStatusNamesSites(t *testing.T) {
 		`^[^!]*! /blog fails on all nodes: 503[^!]*\npool +started[^!]*$`: func(w *world) { w.failBlog(false, "alpha", "beta", "gamma") },
 		`! /blog fails on beta: 503\n  it works on alpha and gamma`:       func(w *world) { w.failBlog(false, "beta") },
 		`^[^!]*! /blog is overloaded on beta[^!]*beta \(overloaded\)\n$`:  func(w *world) { w.failBlog(true, "beta") },
+		`\n/shop +nginx +alpha \(paused\) beta \(paused\)`: func(w *world) {
+			w.failBlog(false, "beta")
+			w.text = strings.Replace(w.text, `resource "nginx" {`, "resource \"nginx\" {\nmeta = { maintenance = true }", 1)
+			w.configure("")
+		},
 		// As during an upgrade, when a node reports no details.
 		`(?s)! nginx on beta is unhealthy.*\n/shop +nginx +alpha gamma +beta \(unknown\)`: func(w *world) {
 			w.add(twoSites)

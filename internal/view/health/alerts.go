@@ -42,6 +42,11 @@ func Alerts(v *status.View) (out []Alert) {
 			n.Node = p.object
 		}
 		add(Alert{n, cmp.Or(p.delay, Settle)})
+		if p.siteDown {
+			down := *n
+			down.Code = ServiceDown
+			add(Alert{&down, failover})
+		}
 	}
 	for _, n := range v.State.Outbox.Open {
 		if _, present := index[[2]string{n.Code, n.Object}]; !present && r.unresolved(n) {

@@ -92,6 +92,7 @@ type problem struct {
 	text, hint string
 	fix        *client.Mend
 	checkCode  string    // replaces the kind's alias in 'ha check'
+	siteDown   bool      // its alert comes with one of ServiceDown, because its own may be open already
 	headline   *headline // replaces text and hint in the verdict
 }
 

@@ -46,6 +46,7 @@ func (f *facts) failingSites() (out []problem) {
 				where = "all nodes"
 				x.hint = p.ID + " still serves other pages, and a failover cannot help; repair it, or if this is intended, change its check: ha config edit"
 			}
+			x.siteDown = len(failing) == len(c.Results)
 			x.text = fmt.Sprintf("%s fails on %s: %s", c.Name, where, reason)
 			out = append(out, x)
 		}

@@ -78,7 +78,7 @@ func (d *resourceReader) withoutFinding(p Primitive, node string) (client.Instan
 	switch i := p.On[n]; {
 	case i.Unknown, i.Stopping, i.Failed != "" && i.Failed != client.FailedCheck:
 		return i, client.CheckUnknown
-	case i.Unhealthy == "" && (p.Maintenance || d.unmonitored[node]): // an unhealthy instance is still checked
+	case p.Maintenance, d.unmonitored[node]: // only the checks that fail keep running
 		return i, client.CheckPaused
 	default:
 		return i, client.CheckPassing
