@@ -42,3 +42,13 @@ func TestWhoseFilesAreBehind(t *testing.T) {
 		}
 	}
 }
+
+func TestADeletedFileMovesNoTraffic(t *testing.T) {
+	const site = `resource "web" { agent = "systemd:web" }; clone "site" { resource = "web" }; files "f" {; resource = "site"; paths = ["/f"]; }`
+	for attribute, want := range map[string]bool{`b #files-f {"lacks":"/f/shop"}`: false, `a #files-f {"parties":[1]}`: true} {
+		s := statetest.Web(t, site, "abc", attribute)
+		if why := In(s).Diversion(s.Agreed().ServiceOf("web"), "b"); (why != "") != want {
+			t.Errorf("%s: %q", attribute, why)
+		}
+	}
+}
