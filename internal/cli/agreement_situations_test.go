@@ -212,7 +212,7 @@ var situations = []situation{
 	{name: "a replica's health check fails", cause: func(w *world) { w.attribute("beta", "#check-pg", "failed pg_isready exited with 2") },
 		grade: critical, problems: "unhealthy", alerts: "unhealthy", site: "ok here", primary: true, unready: true},
 	{name: "one of two sites fails everywhere", cause: func(w *world) { w.failBlog(false, "alpha", "beta", "gamma") },
-		grade: critical, problems: "unhealthy", alerts: "unhealthy service-down", site: "ok here", primary: true, unready: true},
+		grade: critical, problems: "unhealthy", alerts: "service-down unhealthy", site: "ok here", primary: true, unready: true},
 	{name: "a site is overloaded", cause: func(w *world) { w.failBlog(true, "alpha") },
 		grade: critical, problems: "overloaded", alerts: "overloaded", site: "ok here", primary: true, unready: true},
 	{name: "an instance that has stopped was unhealthy", cause: func(w *world) { w.attribute("beta", "#check-c", "failed GET / returned 500") },
