@@ -195,6 +195,7 @@ func TestSurveyOfManyDatabases(t *testing.T) {
 	a.job(replication.Order{Kind: replication.Create})
 	f.system = a.seal().System
 	a.promote(2, 0)
+	a.agent.instance(resource).surveyor.next = never // the test's steps would be skipped during one in the background
 	steps := func(n int) {
 		for range n {
 			now = now.Add(surveyInterval)

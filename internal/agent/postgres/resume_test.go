@@ -23,7 +23,8 @@ func TestRewindOutlastsTheDaemon(t *testing.T) {
 	// This query of pg_rewind waits for the test.
 	b.sql(`alter function pg_ls_dir(text, boolean, boolean) rename to replaced;
 		create function pg_catalog.pg_ls_dir(text, boolean, boolean) returns setof text language sql security definer
-		as $$ select pg_advisory_xact_lock_shared(1) where session_user = 'ha_replication'; select replaced($1, $2, $3) $$`)
+		as $$ select pg_advisory_xact_lock_shared(1) where session_user = 'ha_replication' and current_setting('application_name') <> 'ha';
+		 select replaced($1, $2, $3) $$`)
 	lock := b.connect()
 	defer lock.Close()
 	f.must(lock.Exec(t.Context(), "select pg_advisory_lock(1)"))

@@ -29,10 +29,12 @@ func (db database) rewind(ctx context.Context, order replication.Order) error {
 	}
 	defer primary.Close()
 	// pg_rewind spoils the copy if it fails halfway. That is acceptable only if a rebuild would work.
-	if primary.Exec(ctx, openAllFiles) != nil {
+	if err := primary.Exec(ctx, openAllFiles); session.Refused(err) {
 		if err := db.rehearse(ctx, primary); err != nil {
 			return fmt.Errorf("the copy stays as it is, because %s cannot read all its files: %w", primary.node, err)
 		}
+	} else if err != nil {
+		return err
 	}
 	// The slot keeps the WAL that makes the copy consistent. Without a checkpoint on the new timeline,
 	// pg_rewind 15 finds nothing to do (rule 7).
