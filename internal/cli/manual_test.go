@@ -50,7 +50,7 @@ func TestManualExamples(t *testing.T) {
 		}
 		for _, at := range hclExample.FindAllStringSubmatchIndex(text, -1) {
 			example := text[at[2]:at[3]]
-			if page != drbd && strings.HasPrefix(example, "# cluster.d/") {
+			if strings.HasPrefix(example, "# cluster.d/") && !strings.Contains(example, "\ncluster ") {
 				example += storage
 			}
 			if page == "docs/recipes/certbot.md" { // it builds on 'ha protect'
