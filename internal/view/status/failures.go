@@ -31,6 +31,9 @@ func (v *View) failuresOn(m *cluster.Member) (out []client.Failure) {
 			}
 			listed[c] = e.CallID
 			f := v.failure(m, c)
+			if f.Count == "" && v.isExpiredProbe(h, e) {
+				continue
+			}
 			f.RC, f.Reason, f.Outcome, f.Time = e.RC, e.ExitReason, e.Outcome(), time.Unix(e.LastRCChange, 0).UTC()
 			if e.Operation == "migrate_to" { // it can work for hours before it fails
 				f.Time = f.Time.Add(e.Took()).Truncate(time.Second)
@@ -46,6 +49,17 @@ func (v *View) failuresOn(m *cluster.Member) (out []client.Failure) {
 		}
 	}
 	return out
+}
+
+// isExpiredProbe reports whether a failed probe was followed by another operation, and is older than
+// failure_timeout. Without a fail count, no plan clears it from the history.
+func (v *View) isExpiredProbe(h *cluster.ResourceHistory, e *cluster.HistoryEntry) bool {
+	path := cluster.PathTo(v.State.Config.Resources, cluster.ConfiguredID(h.ID))
+	if e.Operation != "monitor" || e.IntervalMS > 0 || len(path) == 0 || h.Newest() == nil || h.Newest().CallID == e.CallID {
+		return false
+	}
+	timeout := v.State.Config.At(v.Time).Resource(path).FailureTimeout
+	return timeout > 0 && v.Time.Sub(time.Unix(e.LastRCChange, 0)) >= timeout
 }
 
 // failure describes a failure by its node attributes alone.
