@@ -34,6 +34,7 @@ func newRig(t *testing.T) *rig {
 	s := &cluster.State{
 		Format:  cluster.Format,
 		Members: []cluster.Member{{Name: "b", Incarnation: self, State: cluster.NodeOnline, History: []cluster.ResourceHistory{started}}},
+		Grants:  []cluster.Grant{{Resource: "pg", Instance: "pg:0", Role: cluster.GrantStarted, Holders: []cluster.Incarnation{self}}},
 		Databases: []cluster.Database{{Resource: "pg", Record: replication.Record{
 			System: "7", Epoch: 2, History: history, LastTimeline: 1, Copies: map[string]replication.Copy{"b": {ID: 1}},
 		}}},
@@ -180,4 +181,12 @@ func TestAFailedPrimaryIsNotStartedBeforeItsStop(t *testing.T) {
 	}
 	r.now = r.Keeper.Deadline() // no stop has come
 	r.call(r.tick(), "")
+}
+
+func TestACopyWithoutAGrantIsNotSealed(t *testing.T) {
+	r := newRig(t)
+	r.state.Grants = nil
+	if out := r.answer(r.call(r.tick(), ""), down, ""); len(out.Calls) > 0 {
+		t.Errorf("got %+v, want no order", out.Calls)
+	}
 }

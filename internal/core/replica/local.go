@@ -74,7 +74,9 @@ func (l *local) follow(v View) {
 	}
 	// Even in maintenance a primary drops a silent replica from its set, or no commit would end.
 	managed := v.State.Steers(l.self.Node, l.id) && !slices.Contains(l.context.Unmanaged, l.self.Node)
-	steered := v.Member && (managed || v.State.IsPrimary(l.id, l.self.Node))
+	// A server that died in maintenance has lost its grant, and a seal would start it again.
+	granted := v.State.GrantFor(l.id, l.self.Node) != nil
+	steered := v.Member && granted && (managed || v.State.IsPrimary(l.id, l.self.Node))
 	if !steered && !l.record.IsOpen() { // time without quorum does not count as waiting for answers
 		l.driver = replication.Driver{Node: l.self.Node}
 	}
