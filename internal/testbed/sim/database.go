@@ -24,6 +24,7 @@ type database struct {
 	stuck   *Host             // on which every order fails
 
 	committed time.Duration // when a commit was last acknowledged
+	cutUntil  time.Duration // when the last random cut of the replication ends
 }
 
 // notice is the part of a report whose change an agent announces.
@@ -243,6 +244,7 @@ func (w *World) hitDatabase(f Fault, h *Host) bool {
 		w.ask(h, switchover(w.hosts[f.Peer].name))
 	case "replication cut":
 		w.db.blocked[h.name]++
+		w.db.cutUntil = max(w.db.cutUntil, w.now+f.For)
 		w.after(f.For, func() { w.db.blocked[h.name]-- })
 	default:
 		w.traps = append(w.traps, &trap{step: stepReplicates, after: w.rng.IntN(20), until: w.now + 15*time.Second, do: func(*Host, string) {

@@ -376,7 +376,7 @@ func (w *World) blocksResource() bool {
 // the cluster can know, and every link that had failed again and again counts once more.
 func (w *World) quiet(since time.Duration) bool {
 	held := w.now-since <= 10*w.net.dead
-	if w.store.pending > 0 {
+	if w.store.pending > 0 || w.db != nil && w.now < w.db.cutUntil {
 		return false
 	}
 	if w.now-since <= fencingTimeout+2*fenceSlack && w.awaitsFormerCall() {
