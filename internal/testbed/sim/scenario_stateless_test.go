@@ -491,7 +491,7 @@ func TestAnOldGrantWaitsForEveryMember(t *testing.T) {
 func TestARemovedNodeStopsItsSite(t *testing.T) {
 	play(t, watchdogs(site(3)), func(s *stage) {
 		s.isolate(3)
-		s.await(40, "it is off, and does not vote", func() bool { m := s.member(3); return m != nil && m.Off() && !m.Voter })
+		s.await(40, "it is off, and keeps the third vote", func() bool { m := s.member(3); return m != nil && m.Off() && m.Voter })
 		s.wish(s.leader(), event.Request{Commands: []cluster.Command{{Remove: &cluster.Remove{Node: "n3", RaftID: s.member(3).RaftID}}}})
 		s.pass(10)
 		ops := s.begun(3)
