@@ -1,13 +1,14 @@
 package postgres
 
 import (
-	"fmt"
 	"os"
 	"slices"
 	"strconv"
 	"strings"
 
 	"golang.org/x/sys/unix"
+
+	"linuxha/internal/host/spawn"
 )
 
 // This file gives a server what its distribution's unit would.
@@ -31,7 +32,7 @@ func (in *instance) protectPostmaster() {
 	if p == nil {
 		return
 	}
-	if err := os.WriteFile(fmt.Sprintf("/proc/%d/oom_score_adj", p.PID), []byte(strconv.Itoa(in.agent.oomScore)), 0); err != nil {
+	if err := spawn.SetOOMScore(strconv.Itoa(p.PID), in.agent.oomScore); err != nil {
 		in.log.Debug("cannot protect the postmaster from the OOM killer", "error", err)
 	}
 }

@@ -38,7 +38,7 @@ func release(tid int, process string) error {
 
 func resetOOMScore(process string) error {
 	if score, err := os.ReadFile("/proc/" + process + "/oom_score_adj"); err == nil && strings.HasPrefix(string(score), "-") {
-		if err := setOOMScore(process, 0); err != nil {
+		if err := SetOOMScore(process, 0); err != nil {
 			return fmt.Errorf("reset the OOM score: %w", err)
 		}
 	}

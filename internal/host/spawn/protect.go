@@ -41,7 +41,7 @@ func ProtectSelf() error {
 	}
 	note("raise the CPU priority", "CAP_SYS_NICE", raiseThreads())
 	note("lock memory", "CAP_IPC_LOCK", lockMemory())
-	note("lower the OOM score", "CAP_SYS_RESOURCE", setOOMScore("self", oomScore))
+	note("lower the OOM score", "CAP_SYS_RESOURCE", SetOOMScore("self", oomScore))
 	if refused == nil {
 		return nil
 	}
@@ -79,6 +79,7 @@ func raise(tid int, flags uint64) error {
 	return unix.SchedSetAttr(tid, attr, 0)
 }
 
-func setOOMScore(process string, score int) error {
+// SetOOMScore sets the oom_score_adj of a process, given by its ID or as "self".
+func SetOOMScore(process string, score int) error {
 	return os.WriteFile("/proc/"+process+"/oom_score_adj", []byte(strconv.Itoa(score)), 0)
 }
