@@ -78,7 +78,7 @@ func (c *Core) votersRecorded(conf *raftpb.ConfState) bool {
 // voteCandidates returns all members and the voters that were removed, and the Raft IDs of reachable members
 // that Raft does not know yet.
 func (c *Core) voteCandidates(conf *raftpb.ConfState) (candidates []membership.Candidate, newcomers []uint64) {
-	near, commit := map[uint64]bool{}, c.raft.Commit()
+	members, near, commit := memberIDs(c.state), map[uint64]bool{}, c.raft.Commit()
 	c.raft.EachReplica(func(id, match uint64, flows bool) bool {
 		near[id] = flows && match+nearlyAll > commit
 		return true
@@ -105,20 +105,19 @@ func (c *Core) voteCandidates(conf *raftpb.ConfState) (candidates []membership.C
 		})
 	}
 	for _, id := range conf.GetVoters() {
-		if !hasRaftID(c.state, id) { // of a member that was removed, or came back with an empty disk
+		if !members[id] { // of a member that was removed, or came back with an empty disk
 			candidates = append(candidates, membership.Candidate{ID: id, Voter: true, Off: true})
 		}
 	}
 	return candidates, newcomers
 }
 
-func hasRaftID(s *cluster.State, id uint64) bool {
+func memberIDs(s *cluster.State) map[uint64]bool {
+	ids := make(map[uint64]bool, len(s.Members))
 	for i := range s.Members {
-		if s.Members[i].RaftID == id {
-			return true
-		}
+		ids[s.Members[i].RaftID] = true
 	}
-	return false
+	return ids
 }
 
 func (c *Core) confChanges(conf *raftpb.ConfState) []*raftpb.ConfChangeSingle {
@@ -130,6 +129,7 @@ func (c *Core) confChanges(conf *raftpb.ConfState) []*raftpb.ConfChangeSingle {
 	for _, id := range newcomers {
 		change(raftpb.ConfChangeAddLearnerNode, id)
 	}
+	members := memberIDs(c.state)
 	next := membership.Next(candidates, membership.NeedThird(c.state))
 	for _, id := range next {
 		if !slices.Contains(conf.GetVoters(), id) {
@@ -139,14 +139,14 @@ func (c *Core) confChanges(conf *raftpb.ConfState) []*raftpb.ConfChangeSingle {
 	for _, id := range conf.GetVoters() {
 		switch {
 		case slices.Contains(next, id):
-		case hasRaftID(c.state, id):
+		case members[id]:
 			change(raftpb.ConfChangeAddLearnerNode, id)
 		default:
 			change(raftpb.ConfChangeRemoveNode, id)
 		}
 	}
 	for _, id := range conf.GetLearners() {
-		if !hasRaftID(c.state, id) {
+		if !members[id] {
 			change(raftpb.ConfChangeRemoveNode, id)
 		}
 	}
