@@ -137,8 +137,13 @@ func WithCheckReports(s *State, node string, reports map[string]CheckReport) *St
 	if m == nil {
 		return s
 	}
+	return s.withReports(SetCheckReports(s, m, reports))
+}
+
+// withReports returns the state as it would be after the commands of a node's report.
+func (s *State) withReports(commands []Command) *State {
 	var changes []AttributeChange
-	for _, c := range SetCheckReports(s, m, reports) {
+	for _, c := range commands {
 		changes = append(changes, *c.Attribute)
 	}
 	return s.WithAttributes(changes)

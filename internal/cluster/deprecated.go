@@ -182,9 +182,5 @@ func (s *State) WithFindings(node string, findings map[string]Finding) *State {
 	if m == nil {
 		return s
 	}
-	var changes []AttributeChange
-	for _, c := range m.SetFindings(findings) {
-		changes = append(changes, *c.Attribute)
-	}
-	return s.WithAttributes(changes)
+	return s.withReports(m.SetFindings(findings))
 }

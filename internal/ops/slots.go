@@ -17,10 +17,11 @@ func (c *Change) warnOfSlots() {
 	}
 	for _, id := range c.env.State.Agreed().Replicated() {
 		primary := c.env.State.Replicated(id).Primary.Node
-		if name := c.env.report(id, primary).Unlogged; name != "" && c.stopsPrimary(id, primary) {
+		report := c.env.report(id, primary)
+		if name := report.Unlogged; name != "" && c.stopsPrimary(id, primary) {
 			c.Result.SlotWarnings = append(c.Result.SlotWarnings, unloggedWarning(builtin.PostgresName(id), name))
 		}
-		slots := c.env.report(id, primary).Slots
+		slots := report.Slots
 		if len(slots) == 0 {
 			continue
 		}

@@ -122,7 +122,8 @@ func (i *Inspector) refresh(ctx context.Context, id string, maxAge time.Duration
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	isNews := due && t.Record.MountedTwice == "" // otherwise it could be recorded again after its cleanup
-	if isNews && (w.Mounted || w.Stray != "") && i.mountedElsewhere(state, t) && i.mountedElsewhere(i.host.State(), t) {
+	mountedHere := w.Mounted || w.Stray != ""
+	if isNews && mountedHere && i.mountedElsewhere(state, t) && i.mountedElsewhere(i.host.State(), t) {
 		i.mountedTwice[id] = w.Record.FileSystems == nil || maps.Equal(w.Record.FileSystems, t.Record.FileSystems)
 	}
 	if w.Stray != "" && (m.HistoryOf(id) == nil || m.MayRun(id) || i.host.Manages(t.use.AgentUse)) {
@@ -179,7 +180,8 @@ func (i *Inspector) Prepare(ctx context.Context, use cluster.AgentUse) []cluster
 	state := i.host.State()
 	t, found := i.layoutOf(ctx, state).task(state, use.Resource)
 	differs := func(name string) bool { return param(t.use.Params, name) != param(use.Params, name) }
-	if !found || t.use.Agent != use.Agent || t.Mount != nil && (differs("device") || differs("directory")) {
+	otherMount := t.Mount != nil && (differs("device") || differs("directory"))
+	if !found || t.use.Agent != use.Agent || otherMount {
 		return i.prepareProposed(ctx, use)
 	}
 	if !t.usesStorage() {

@@ -64,6 +64,9 @@ type Context struct {
 
 func (c Context) up(node string) bool { return c.Presence[node] == Up }
 
+// present reports whether a node runs its server, or could start it.
+func (c Context) present(node string) bool { return c.up(node) || c.Presence[node] == Idle }
+
 func (c Context) unmanaged(node string) bool { return slices.Contains(c.Unmanaged, node) }
 
 // confirmedOff reports whether a node was removed, or is off after a failure.

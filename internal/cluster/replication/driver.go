@@ -69,7 +69,9 @@ func (d *Driver) Next(r Record, ctx Context, rep Report, now time.Duration) Step
 func (d *Driver) maintain(r Record, ctx Context, rep Report, now time.Duration) Step {
 	step := Step{Again: idleInterval}
 	known := r.Copies[d.Node]
-	if !rep.Position.IsZero() && (!known.established() || known.Guarded || known.NewHost || rep.Position != known.Flushed && now >= d.nextFlush) {
+	unconfirmed := !known.established() || known.Guarded || known.NewHost
+	flushDue := rep.Position != known.Flushed && now >= d.nextFlush
+	if !rep.Position.IsZero() && (unconfirmed || flushDue) {
 		d.nextFlush = now + flushInterval
 		c := r.change(ChangeFlush, d.Node)
 		c.Position = rep.Position

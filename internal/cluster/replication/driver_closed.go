@@ -46,7 +46,9 @@ func (d *Driver) answer(r Record, ctx Context, rep Report, now time.Duration) St
 
 // answerWithoutCopy tells a closed epoch not to wait for this node.
 func (d *Driver) answerWithoutCopy(r Record, own Answer) Step {
-	if a, answered := r.Answers[d.Node]; r.IsOpen() || answered && a.Copy == 0 && a.Data == own.Data && a.Foreign == own.Foreign {
+	a, answered := r.Answers[d.Node]
+	recorded := answered && a.Copy == 0 && a.Data == own.Data && a.Foreign == own.Foreign
+	if r.IsOpen() || recorded {
 		return Step{Again: idleInterval}
 	}
 	c := r.change(ChangeAnswer, d.Node)

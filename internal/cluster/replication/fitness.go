@@ -61,8 +61,10 @@ func (r Record) survivesPrimary(ctx Context) bool {
 // HasSuccessor reports whether another copy can be expected to replace the last primary without its
 // help. An instance that has yet to start counts, as after a power cut.
 func (r Record) HasSuccessor(ctx Context) bool {
-	available := func(m Member) bool { return r.current(m) && (ctx.up(m.Node) || ctx.Presence[m.Node] == Idle) }
-	return !r.Doubted && !r.Unattended && r.covered(available) && slices.ContainsFunc(r.Set().Members, func(m Member) bool { return available(m) && r.eligible(m.Node, ctx) })
+	available := func(m Member) bool { return r.current(m) && ctx.present(m.Node) }
+	isSuccessor := func(m Member) bool { return available(m) && r.eligible(m.Node, ctx) }
+	trusted := !r.Doubted && !r.Unattended
+	return trusted && r.covered(available) && slices.ContainsFunc(r.Set().Members, isSuccessor)
 }
 
 // Forecast returns the verdict that is to be expected if a node fails now. For a replica it is

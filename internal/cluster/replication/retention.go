@@ -12,8 +12,7 @@ type Need struct {
 func Needs(r Record, ctx Context, self string) map[string]Need {
 	needs := map[string]Need{}
 	for node, from := range r.retained(self, ctx) {
-		present := ctx.up(node) || ctx.Presence[node] == Idle
-		mayFetch := r.Phase != Serving && present && r.Copies[node].established()
+		mayFetch := r.Phase != Serving && ctx.present(node) && r.Copies[node].established()
 		needs[node] = Need{From: from, Vital: r.Doubted || node == r.Primary.Node || r.inSets(r.Member(node)) || mayFetch}
 	}
 	return needs

@@ -27,7 +27,7 @@ func (r Record) missingAfterMaintenance(ctx Context) (Reason, []string) {
 	}
 	var silent []string
 	for _, node := range ctx.Nodes {
-		if _, answered := r.Answers[node]; !answered && (ctx.up(node) || ctx.Presence[node] == Idle) {
+		if _, answered := r.Answers[node]; !answered && ctx.present(node) {
 			silent = append(silent, node)
 		}
 	}

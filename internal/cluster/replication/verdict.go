@@ -205,7 +205,8 @@ func (r Record) primaryVouches(ctx Context) bool {
 	for node := range r.Copies {
 		_, answered := r.Answers[node]
 		absent := ctx.Presence[node] == Off || ctx.Presence[node] == Excluded || !slices.Contains(ctx.Nodes, node)
-		if r.Interrupted && r.inSets(r.Member(node)) && !answered && !absent && !r.givenUp(node, ctx) {
+		awaited := !answered && !absent && !r.givenUp(node, ctx)
+		if r.Interrupted && r.inSets(r.Member(node)) && awaited {
 			return false
 		}
 	}

@@ -33,7 +33,8 @@ func withThird(chosen, candidates []Candidate, needThird PairRule) []Candidate {
 	var others []Candidate
 	for _, x := range candidates {
 		// A reachable satellite is about to get its vote by catching up.
-		if x.HasLog && !x.NoVote && (x.Voter || !x.Heard) && !slices.Contains(chosen, x) {
+		eligible := x.HasLog && !x.NoVote && (x.Voter || !x.Heard)
+		if eligible && !slices.Contains(chosen, x) {
 			others = append(others, x)
 		}
 	}

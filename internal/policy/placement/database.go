@@ -30,7 +30,9 @@ func setPromotionScores(s *cluster.State, st *cluster.Status, now time.Time) {
 		failing := func(node string) bool { return cluster.PromotionKeepsFailing(d, node) }
 		deposed := func(node string) bool { return table.Deposed(id, node) }
 		impaired := func(node string) bool {
-			return faulty(node) || failing(node) || deposed(node) || s.Member(node).CopyLag(id) != "" || s.Member(node).LacksSlots(id)
+			m := s.Member(node)
+			behind := m.CopyLag(id) != "" || m.LacksSlots(id)
+			return behind || faulty(node) || failing(node) || deposed(node)
 		}
 		lead := 0 // over an impaired copy, whatever the preference for its node
 		if slices.ContainsFunc(candidates, impaired) {

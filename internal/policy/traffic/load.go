@@ -71,12 +71,13 @@ func (c *Comparison) followRelief() {
 	r, now := &c.relief, c.own.Taken
 	inherited := slices.ContainsFunc(c.own.Checks, func(x Check) bool { return x.Inherited })
 	is := func(v Verdict) bool { return c.own.Suspect() && c.anyVerdict(v) }
+	yields := is(Yields)
 	switch {
 	case !c.own.Runs || inherited:
 		*r = relief{}
-	case is(Yields) && now.Sub(r.held) < freshFor:
+	case yields && now.Sub(r.held) < freshFor:
 		*r = relief{lost: now, suffers: map[string]failure{}}
-	case !is(Yields) && !is(Unknown) && c.own.HasTraffic:
+	case !yields && !is(Unknown) && c.own.HasTraffic:
 		r.held = now
 	}
 	if r.lost.IsZero() || r.lost.Before(c.own.Started) {
@@ -126,7 +127,8 @@ func (c *Comparison) findLoad() {
 // can send that back before the next node has failed.
 func (c *Comparison) hasRelapsed(x Check) bool {
 	hasRecovered := c.relief.lost.IsZero() && c.relieved.has(failure(Timeout))
-	return hasRecovered && c.own.HasTraffic && x.Failed && x.Symptom == Timeout && !c.isShown(x.Key)
+	timesOut := x.Failed && x.Symptom == Timeout
+	return hasRecovered && c.own.HasTraffic && timesOut && !c.isShown(x.Key)
 }
 
 // isSlowEverywhere reports whether a page has begun to time out on all nodes. If they all have

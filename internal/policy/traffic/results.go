@@ -95,7 +95,10 @@ func (r Results) Suspect() bool { return slices.ContainsFunc(r.Checks, Check.sus
 
 // Serves reports whether an HTTP check passes with a real page.
 func (r Results) Serves() bool {
-	serves := func(c Check) bool { return c.Page && !c.Empty && !c.Failed && !(c.Failing && c.Symptom.isSilent()) }
+	serves := func(c Check) bool {
+		unanswered := c.Failing && c.Symptom.isSilent()
+		return c.Page && !c.Empty && !c.Failed && !unanswered
+	}
 	return r.Runs && slices.ContainsFunc(r.Checks, serves)
 }
 

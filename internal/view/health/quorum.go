@@ -168,7 +168,9 @@ func (f *facts) thirdWasOffHint(missing []string) string {
 	}
 	for i := range s.Members {
 		m := &s.Members[i]
-		if back := m == self || f.Peer(m.Name).Heard; back && m.Voted && !m.Voter && s.Config.MayVote(m.Name) {
+		back := m == self || f.Peer(m.Name).Heard
+		lostItsVote := m.Voted && !m.Voter && s.Config.MayVote(m.Name)
+		if back && lostItsVote {
 			return fmt.Sprintf("bring back %s: it may have continued alone, and %s has no vote because it was off before the outage; "+
 				"if that is impossible, see 'ha quorum force --help'", missing[0], m.Name)
 		}

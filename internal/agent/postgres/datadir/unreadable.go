@@ -17,11 +17,12 @@ func (d Dir) Unreadable(ctx context.Context, deep bool) (unreadable string) {
 		if err == nil && (entry.IsDir() || entry.Type().IsRegular()) {
 			err = tryOpen(d.file(path))
 		}
+		descends := path == "." || deep && path != "pg_wal"
 		switch {
 		case errors.Is(err, fs.ErrPermission):
 			unreadable = d.file(path)
 			return err
-		case err == nil && entry.IsDir() && path != "." && (!deep || path == "pg_wal"):
+		case err == nil && entry.IsDir() && !descends:
 			return fs.SkipDir
 		}
 		return ctx.Err() // files come and go
