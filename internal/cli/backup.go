@@ -142,8 +142,12 @@ To replace a single host, use 'ha token' and 'ha join' instead.`,
 		if o.note = "the backup of " + b.Time.Local().Format(time.DateTime) + " is restored"; !*o.asJSON {
 			fmt.Fprintf(cmd.OutOrStdout(), "backup of cluster %s from %s (%s)\n", b.Config.Name, b.Time.Local().Format(time.DateTime), ago(time.Now(), b.Time))
 		}
-		config.ForgetAdoptions(&b.Config, &running.Config)
-		return o.restore(args[0], config.NewDocument(&b.Config), running)
+		stopped := config.AwaitData(&b.Config, &running.Config)
+		doc := config.NewDocument(&b.Config)
+		for _, p := range stopped {
+			doc.Warnings = append(doc.Warnings, doc.Locate(p))
+		}
+		return o.restore(args[0], doc, running)
 	}
 	return cmd
 }

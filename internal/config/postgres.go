@@ -182,12 +182,25 @@ func foldPostgres(cfg *cluster.Config, objects []Object) []Object {
 	return objects
 }
 
-// ForgetAdoptions removes the parameter adopt from the databases of a backup that are not running.
-// The primary may have moved since, and adopting that node again would discard the later commits.
-func ForgetAdoptions(backup, running *cluster.Config) {
-	for _, r := range primitives(backup) {
-		if r.Agent == builtin.Postgres.Agent && running.FindResource(r.ID) == nil {
-			r.Params = pruned(r.Params, func(p cluster.NVPair) bool { return p.Name == cluster.AdoptParam })
+// AwaitData stops the databases of a backup that are not running, and returns a warning for each. On new
+// hosts they would be created empty, take writes, and archive into the former database's archive.
+// It also removes their parameter adopt: the primary may have moved since, and adopting that node
+// again would discard the later commits.
+func AwaitData(backup, running *cluster.Config) (warnings []Problem) {
+	backup.EachPath(func(path []*cluster.Resource) {
+		database, server := path[0], path[len(path)-1]
+		if server.Agent != builtin.Postgres.Agent || running.FindResource(server.ID) != nil {
+			return
 		}
-	}
+		server.Params = pruned(server.Params, func(p cluster.NVPair) bool { return p.Name == cluster.AdoptParam })
+		for _, r := range append(AddressesOf(backup, database), database) {
+			SetMeta(r, TargetRole, ByHand(settings.RoleStopped.String()))
+		}
+		warnings = append(warnings, Problem{
+			At:   "postgres " + database.ID,
+			Text: "the database stays stopped, because this backup does not contain its data",
+			Hint: "once a node has the data, run 'ha postgres adopt " + database.ID + " NODE'; in a new cluster, 'ha resource start " + database.ID + "' creates an empty database",
+		})
+	})
+	return warnings
 }

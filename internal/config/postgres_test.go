@@ -92,10 +92,13 @@ func TestWrongPostgresBlocks(t *testing.T) {
 func TestRestoreAdoptsNothing(t *testing.T) {
 	const text = "postgres \"db\" {\n  adopt = \"alpha\"\n}\n"
 	backup := withChecks(t, text)
-	if ForgetAdoptions(backup, withChecks(t, text)); string(Format(backup)) != text {
+	if AwaitData(backup, withChecks(t, text)); string(Format(backup)) != text {
 		t.Errorf("in its own cluster:\n%s", Format(backup))
 	}
-	if ForgetAdoptions(backup, &cluster.Config{}); strings.Contains(string(Format(backup)), "adopt") {
+	if AwaitData(backup, &cluster.Config{}); strings.Contains(string(Format(backup)), "adopt") {
 		t.Errorf("in a new cluster:\n%s", Format(backup))
+	}
+	if role := cluster.Value(backup.FindResource("db").Meta, TargetRole); role != "Stopped" {
+		t.Errorf("in a new cluster, the database has the target role %q", role)
 	}
 }

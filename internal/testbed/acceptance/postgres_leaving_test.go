@@ -75,10 +75,10 @@ func TestBuiltinPostgresAfterTheLossOfAllHosts(t *testing.T) {
 	d.writes.forget()
 	d.direct.forget()
 	d.form()
-	t.Log(d.types("host1", `exec 2>&1; runuser -u postgres -- mkdir -p -m 700 `+dataDirectory+`; `+pgbackrest+`restore
-		ha restore --yes `+backup+` || test $? = 3
+	t.Log(d.types("host1", `exec 2>&1; ha restore --yes `+backup+`; ha wait
 		ha status
-		ha resource stop db; ha wait
+		test ! -e `+dataDirectory+`
+		runuser -u postgres -- mkdir -p -m 700 `+dataDirectory+`; `+pgbackrest+`restore
 		ha postgres adopt db host1 --yes
 		ha status
 		ha postgres rebuild db host2 --yes; ha postgres rebuild db host3 --yes`))
