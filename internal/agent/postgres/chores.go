@@ -20,9 +20,7 @@ const choreInterval = 800 * time.Millisecond
 type chores struct {
 	diskUsed atomic.Int32
 	saver    serverlog.Saver
-	// Each of these belongs to one chore.
-	announced string // the slot that limitWAL gives up next
-	outlook   outlook
+	outlook  outlook // only lookAhead uses it
 
 	mu                 sync.Mutex
 	ctx                context.Context // it ends when the instance stops

@@ -122,7 +122,8 @@ func (db database) rescue(ctx context.Context, c control, fork, end uint64) erro
 	if err := db.keeper().Rescue(ctx, fork, needed); err != nil {
 		return err
 	}
-	return db.Dir.DropWAL(needed, c.number("Bytes per WAL segment"))
+	_, err := db.Dir.DropWAL(needed, c.number("Bytes per WAL segment"))
+	return err
 }
 
 // forkOf returns the offset at which two histories part, or end if that is earlier.

@@ -89,9 +89,7 @@ func (db database) claimsOn(w ownWAL) (retention.Claims, error) {
 	}
 	for _, x := range w.slots {
 		if x.Restart != 0 && !x.Invalid {
-			// The archive's slot yields by itself, once its WAL is safe. A replica cannot drop a synchronised one.
-			vital := x.Name == archive.Slot || slices.Contains(confirming, x.Name) || x.Synced && !db.state().Promoted
-			c.Slots = append(c.Slots, retention.Slot{Name: x.Name, From: x.Restart, Active: x.Active, Vital: vital})
+			c.Slots = append(c.Slots, db.claimOf(x, confirming))
 		}
 	}
 	peers := db.peers()
@@ -110,4 +108,20 @@ func (db database) claimsOn(w ownWAL) (retention.Claims, error) {
 		}
 	}
 	return c, nil
+}
+
+func (db database) claimOf(x slots.Slot, confirming []string) retention.Slot {
+	st := db.state()
+	claim := retention.Slot{Name: x.Name, From: x.Restart, Active: x.Active}
+	// The archive's slot yields by itself, once its WAL is safe. A replica cannot drop a synchronised one.
+	claim.Vital = x.Name == archive.Slot || slices.Contains(confirming, x.Name) || x.Synced && !st.Promoted
+	// The consumer of a kept slot uses the primary's, from which a replica makes its copy again.
+	isCopy := st.Source != "" && !x.Active && !x.Logical && slices.Contains(db.config.Slots, x.Name)
+	claim.Foreign = !slots.Reserved(x.Name) && !isCopy
+	if x.Logical { // after a crash it decodes from its saved position, which a full disk holds back
+		if saved, _ := db.Dir.SlotRestart(x.Name); saved != 0 { // it may have just been dropped
+			claim.From = min(claim.From, saved)
+		}
+	}
+	return claim
 }

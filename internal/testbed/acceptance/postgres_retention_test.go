@@ -63,6 +63,7 @@ func TestBuiltinPostgresGivesUpRetainedWAL(t *testing.T) {
 	started := d.sql("select pg_postmaster_start_time()")
 	d.writeWAL(17)
 	d.awaitStatus("host1", "on host2: the WAL that is kept for host3 will be given up")
+	d.awaitStatus("host1", "slot vault will be given up")
 	d.awaitOn("host1", "cd "+dataDirectory+"/pg_replslot; ls vault ha_keep_host3")
 	d.writeWAL(23)
 	d.awaitStatus("host1", "on host2: the WAL for host3 was given up")
@@ -131,4 +132,19 @@ func TestBuiltinPostgresRecoversFromFullDisks(t *testing.T) {
 	if used := timeline() - before; used > 20 {
 		t.Errorf("%d timelines were used", used)
 	}
+}
+
+// Only the user's slot keeps the WAL on a disk that is full before anything was announced.
+func TestBuiltinPostgresAnnouncesALossBeforeAStart(t *testing.T) {
+	tier.Release(t)
+	d := besideADeadReplica(t, "")
+	d.sql("select pg_create_physical_replication_slot('vault', true)")
+	d.writeWAL(8)
+	d.types("host1", "ha resource stop db; ha wait || true")
+	d.awaitOn("host1", "! pidof postgres")
+	d.types("host1", fillDisk+"; setsid ha resource start db >/dev/null 2>&1 </dev/null &")
+	d.awaitOn("host1", "grep 'will be given up.*vault' /var/log/ha.log")
+	d.awaitStatus("host1", "slot vault was dropped")
+	d.checkCopies()
+	t.Log(d.types("host1", "ha status; tail -60 /var/log/ha.log"))
 }

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"compress/gzip"
 	"crypto/sha256"
-	"errors"
 	"fmt"
 	"io"
 	"math"
@@ -100,18 +99,23 @@ func (d Dir) summarized() (newest uint64) {
 	return newest
 }
 
-// DropWAL removes the segments that end before an offset.
-func (d Dir) DropWAL(before, segmentSize uint64) error {
-	return d.asOwner(func() error {
+// DropWAL removes the segments that end before an offset, and counts them.
+func (d Dir) DropWAL(before, segmentSize uint64) (removed int, err error) {
+	err = d.asOwner(func() error {
 		entries, err := os.ReadDir(d.file("pg_wal"))
 		for _, entry := range entries {
-			if start, ok := SegmentStart(entry.Name(), segmentSize); ok && start+segmentSize <= before {
-				err = errors.Join(err, unlessMissing(os.Remove(d.file("pg_wal", entry.Name())))) // a checkpoint may be faster
-				d.dropStatus(entry.Name())
+			if start, ok := SegmentStart(entry.Name(), segmentSize); !ok || start+segmentSize > before {
+				continue
 			}
+			if err := unlessMissing(os.Remove(d.file("pg_wal", entry.Name()))); err != nil { // a checkpoint may be faster
+				return err // without its status, it would be archived again
+			}
+			d.dropStatus(entry.Name())
+			removed++
 		}
 		return err
 	})
+	return removed, err
 }
 
 // SameContent compares two regular files. One whose name ends in .gz is decompressed.

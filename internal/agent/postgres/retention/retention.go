@@ -3,13 +3,40 @@
 // WAL can only be removed from its old end, so a slot is worth giving up only if it is the oldest.
 package retention
 
+import (
+	"cmp"
+	"slices"
+	"time"
+)
+
 // Slot is a replication slot that keeps WAL.
 type Slot struct {
-	Name   string
-	Node   string // for which the cluster keeps it, if any
-	From   uint64 // the oldest WAL that its consumer needs
-	Active bool
-	Vital  bool // it is never given up
+	Name    string
+	Node    string // for which the cluster keeps it, if any
+	From    uint64 // the oldest WAL that its consumer needs
+	Active  bool
+	Vital   bool // it is never given up
+	Foreign bool // it is another program's, so the cluster cannot repair its loss
+}
+
+// How long the loss of another program's slot is announced. The shortage may pass meanwhile, as when a
+// query releases its temporary files.
+const (
+	usualNotice  = 30 * time.Second
+	urgentNotice = 2 * time.Second // once half of the reserve is used; the status needs that long
+)
+
+// Due reports whether a slot whose loss has been announced for some time has to go now.
+func (s Slot) Due(d Disk, announced time.Duration) bool {
+	switch {
+	case !d.Short():
+		return false
+	case !s.Foreign:
+		return announced >= 0
+	case d.Room < d.Reserve()/2:
+		return announced >= urgentNotice
+	}
+	return announced >= usualNotice
 }
 
 // Disk is the file system of the WAL, in bytes.
@@ -42,8 +69,8 @@ func (c Claims) neededWithout(givenUp func(Slot) bool) uint64 {
 	return needed
 }
 
-// Victim returns the slot to give up next, or nil if even all that may go would free little.
-func (c Claims) Victim(d Disk) *Slot {
+// Victims returns the slots to give up next, in order, or nil if even all that may go would free little.
+func (c Claims) Victims(d Disk) []Slot {
 	useful := d.Reserve() / 2
 	limit := c.neededWithout(func(s Slot) bool { return !s.Vital })
 	// The slots before this offset all have to go to free that much.
@@ -51,18 +78,17 @@ func (c Claims) Victim(d Disk) *Slot {
 	if goal > limit {
 		return nil
 	}
-	var victim *Slot
-	for _, s := range c.Slots {
-		if s.From < goal && (victim == nil || s.precedes(*victim)) {
-			victim = &s
-		}
-	}
-	return victim
+	victims := slices.DeleteFunc(slices.Clone(c.Slots), func(s Slot) bool { return s.From >= goal })
+	slices.SortStableFunc(victims, inactiveThenOldest)
+	return victims
 }
 
-func (s Slot) precedes(other Slot) bool {
-	if s.Active != other.Active {
-		return other.Active
+func inactiveThenOldest(a, b Slot) int {
+	switch {
+	case a.Active == b.Active:
+		return cmp.Compare(a.From, b.From)
+	case b.Active:
+		return -1
 	}
-	return s.From < other.From
+	return 1
 }
