@@ -9,6 +9,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"linuxha/internal/agent/postgres/certs"
+	"linuxha/internal/agent/postgres/conf"
 	"linuxha/internal/agent/postgres/datadir"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/replication"
@@ -82,6 +83,29 @@ func TestARewindFromAnUnreadableSourceErasesNothing(t *testing.T) {
 	if !dir.Exists("global/pg_control") {
 		t.Error("the old files are gone")
 	}
+}
+
+func TestAWritableServerStartedByHandIsRemembered(t *testing.T) {
+	dir := datadir.Dir{Path: t.TempDir(), UID: os.Geteuid(), GID: os.Getegid()}
+	f := &fixture{T: t}
+	f.must(os.Mkdir(dir.Path+"/pg_wal", 0o700))
+	after := func(server, options string, writable, want bool) {
+		f.must(os.WriteFile(dir.Path+"/postmaster.opts", []byte("postgres "+options), 0o600))
+		if writable {
+			f.must(dir.EndStandby())
+		}
+		f.must(dir.PrepareStart())
+		if got := dir.WrittenByHand(); got != want {
+			t.Errorf("after %s: got %t", server, got)
+		}
+	}
+	own := conf.FileArgument(dir.Aside())
+	after("the cluster's primary", own, true, false)
+	after("a replica that was started by hand", "", false, false)
+	after("a primary that was started by hand", "", true, true)
+	after("a seal", own, false, true)
+	f.must(dir.ForgetByHand())
+	after("it has followed", own, false, false)
 }
 
 func TestSlotsAreReadAndDroppedWithoutAServer(t *testing.T) {

@@ -98,6 +98,7 @@ func (db database) inspect(ctx context.Context) replication.Report {
 	report := replication.Report{Data: c.Data, System: c.System, Copy: c.Label.Copy, Role: replication.Down, Problem: problem}
 	report.Vanished = c.Data == replication.Empty && db.Dir.ClaimedBy() == ""
 	report.Foreign = c.Data == replication.Unusable && db.isForeign(db.Dir.Postmaster()) && !db.Dir.IsStandby()
+	report.ByHand = st.Sealed && db.Dir.WrittenByHand()
 	db.recallFaults(c)
 	if report.Full = db.full(); report.Full {
 		// It comes first, as the likely cause of any other problem.

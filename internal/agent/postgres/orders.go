@@ -110,6 +110,9 @@ func (db database) follow(ctx context.Context, epoch uint64, node, name string) 
 	if !st.Sealed && (st.Source != node || st.Epoch != epoch) {
 		return errors.New("the replica is not sealed")
 	}
+	if err := db.Dir.ForgetByHand(); err != nil {
+		return err
+	}
 	if err := db.update(func(s *state) { s.role = role{Mute: st.Mute} }); err != nil {
 		return err
 	}

@@ -77,6 +77,9 @@ func (db database) trigger(ctx context.Context, order replication.Order) error {
 		}
 	}
 	mute := lowered || !db.state().Mute.IsZero()
+	if err := db.Dir.ForgetByHand(); err != nil {
+		return err
+	}
 	if err := db.Dir.Reserve(history, order.Timeline); err != nil {
 		return err
 	}

@@ -33,7 +33,7 @@ func (d *Driver) follow(r Record, ctx Context, rep Report, now time.Duration) St
 	case ReturnedAhead(r, d.Node, rep):
 		return Step{Again: idleInterval, Problem: fmt.Sprintf("the data ends at %s, beyond the point at which the database continued "+
 			"without this node; it may have commits that the primary lacks, and is left untouched", rep.Position)}
-	case diverged && known.Guarded:
+	case diverged && (known.Guarded || rep.ByHand):
 		return Step{Again: idleInterval, Problem: fmt.Sprintf("the data ends at %s, has changes that the primary lacks, and was not "+
 			"written by this cluster's primaries; it is left untouched: save what it contains, then rebuild it", rep.Position)}
 	case diverged && labelled && !known.established():

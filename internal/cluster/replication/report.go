@@ -41,6 +41,8 @@ type Report struct {
 	Vanished bool `json:"vanished,omitempty"`
 	// Foreign is true if the data is Unusable because of a writable server that the cluster did not start.
 	Foreign bool `json:"foreign,omitempty"`
+	// ByHand is true if such a server has run on a sealed copy since that last had a source or was promoted.
+	ByHand bool `json:"by_hand,omitempty"`
 	// System identifies the database; all its copies share it. It is set when Data is Present.
 	System string `json:"system,omitempty"`
 	// Copy is the label that Label, Create, Rewind or Rebuild wrote, or 0. It is kept inside the data

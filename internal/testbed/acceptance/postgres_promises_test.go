@@ -75,3 +75,19 @@ func TestBuiltinPostgresNeverCommitsAlone(t *testing.T) {
 		t.Errorf("the manual says that %s can be drawn again, but the successor gives %s", drawn, again)
 	}
 }
+
+func TestBuiltinPostgresKeepsWorkByHandInStandby(t *testing.T) {
+	tier.Release(t)
+	const asPostgres = "cd /; runuser -u postgres -- "
+	const pgCtl = asPostgres + "/usr/lib/postgresql/15/bin/pg_ctl -D " + dataDirectory + " -l /tmp/by-hand.log "
+	d := newUnfenced(t, threePlainHosts, "sealing")
+	former := d.settle()
+	d.types(former, "ha node standby "+former+"; ha wait; rm -f "+dataDirectory+"/standby.signal")
+	d.types(former, pgCtl+"start; "+asPostgres+"psql -c 'create table by_hand ()'; "+pgCtl+"stop")
+	d.types(former, "timeout 10 ha node online "+former+" || true")
+	d.awaitStatus(former, "has changes that the primary lacks")
+	t.Log(d.types(former, asPostgres+"psql -c 'table by_hand'; ha status"))
+	d.types(former, "ha postgres rebuild db --yes "+former)
+	d.settle()
+	d.checkCopies()
+}

@@ -31,6 +31,7 @@ func (s *Server) Inspect() replication.Report {
 		rep.Role, rep.Position, rep.History = replication.Replica, replayed.position(), replayed.history
 		rep.Epoch, rep.Source, rep.Stranded = s.epoch, s.source.node, s.stranded
 		rep.Sealed = s.source == link{} && s.receiver == link{} && s.replayed == s.wal.end
+		rep.ByHand = rep.Sealed && s.byHand
 	}
 	return rep
 }
@@ -89,6 +90,7 @@ func (s *Server) Execute(o replication.Order) error {
 		s.pending = &requirement{o.Set.Serial, o.Set.K, o.Set.Names(o.Epoch)}
 	case (o.Kind == replication.Follow || o.Kind == replication.Fetch) && !s.primary:
 		s.epoch, s.source = o.Epoch, link{o.Source, o.Name}
+		s.byHand = false
 	default:
 		return fmt.Errorf("cannot %s in this role", o.Kind)
 	}
@@ -106,6 +108,7 @@ func (s *Server) promote(o replication.Order) error {
 		s.db.fail("%s begins timeline %d, which has been used before", s.node, o.Timeline)
 	}
 	s.db.timelines[o.Timeline] = true
+	s.byHand = false
 	s.disconnect()
 	s.process = &process{primary: true, streams: map[string]uint64{}, enforced: requirement{o.Set.Serial, o.Set.K, o.Set.Names(o.Epoch)}}
 	s.extend(s.wal.branch(o.Timeline))

@@ -28,6 +28,7 @@ type Disk struct {
 	label    replication.CopyID
 	wal      wal
 	vanished bool
+	byHand   bool   // see Report.ByHand
 	oldest   uint64 // it can supply only the records after this one
 }
 
@@ -70,7 +71,7 @@ func (s *Server) Start() {
 func (s *Server) StartByHand(promote bool) {
 	s.Shutdown()
 	s.process = &process{foreign: true, primary: true, streams: map[string]uint64{}}
-	s.db.byHand = true
+	s.db.byHand, s.byHand = true, true
 	if promote {
 		timeline := s.wal.history.Timeline() + 1
 		s.db.timelines[timeline] = true

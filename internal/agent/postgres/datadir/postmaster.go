@@ -130,6 +130,9 @@ func (d Dir) PrepareStart() error {
 		if _, err := os.Stat(d.file("standby.signal")); err == nil {
 			return nil
 		}
+		if err := d.noteByHand(); err != nil {
+			return err
+		}
 		return replace(d.file("standby.signal"), nil, true)
 	})
 }
