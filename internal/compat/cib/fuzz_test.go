@@ -28,7 +28,7 @@ func FuzzParse(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, data []byte) {
 		for _, lenient := range []bool{false, true} {
-			_, err := Parse(string(data), Options{Lenient: lenient})
+			_, err := parseCheaply(t, string(data), Options{Lenient: lenient})
 			if err == nil {
 				continue
 			}

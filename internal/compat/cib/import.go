@@ -72,6 +72,9 @@ func Parse(text string, opts Options) (*CIB, error) {
 		text = html.UnescapeString(text)
 	}
 	doc, err := parseXML(text, opts.Lenient)
+	if err == nil {
+		err = doc.checkExpansion()
+	}
 	if err != nil {
 		s := err.(*syntaxError)
 		line, col := position(text, s.pos)
@@ -138,10 +141,15 @@ func (r *reader) problems(faults []fault) []Problem {
 		return nil
 	}
 	slices.SortStableFunc(faults, func(a, b fault) int { return cmp.Compare(a.pos, b.pos) })
-	out := make([]Problem, len(faults))
-	for i, f := range faults {
-		line, col := position(r.doc.text, f.pos)
-		out[i] = Problem{line, col, f.text}
+	out := make([]Problem, min(len(faults), maxProblems))
+	from, line, column := 0, 1, 1
+	for i, f := range faults[:len(out)] { // in one pass over the text
+		lines, columns := position(r.doc.text[from:], f.pos-from)
+		if lines > 1 {
+			column = 1
+		}
+		from, line, column = f.pos, line+lines-1, column+columns-1
+		out[i] = Problem{line, column, f.text}
 	}
 	return out
 }
@@ -259,16 +267,13 @@ func (r *reader) options(e *element) {
 // nameNodeStates gives node states without a name that of the node with their
 // id.
 func (r *reader) nameNodeStates() {
+	names := map[string]string{}
+	for _, n := range r.config.Nodes {
+		names[n.ID] = n.Name
+	}
 	for i := range r.status.Nodes {
 		s := &r.status.Nodes[i]
-		if s.Name != "" {
-			continue
-		}
-		for _, n := range r.config.Nodes {
-			if n.ID == s.ID {
-				s.Name = n.Name
-			}
-		}
+		s.Name = cmp.Or(s.Name, names[s.ID])
 	}
 }
 

@@ -1,8 +1,8 @@
 package cib
 
 import (
-	"fmt"
 	"strings"
+	"sync"
 	"time"
 
 	"linuxha/internal/cluster"
@@ -97,7 +97,8 @@ func (r *reader) id(e *element, k kind) string {
 
 // checkReferences reports every mention of what does not exist.
 func (r *reader) checkReferences() {
-	nodes := r.nodeNames()
+	isNode := r.knownNodes()
+	hasWatchdog := sync.OnceValue(func() bool { return r.config.At(time.Time{}).Cluster().HaveWatchdog })
 	for _, ref := range r.refs {
 		found := r.ids[ref.id]
 		if found&ref.want != 0 {
@@ -108,10 +109,10 @@ func (r *reader) checkReferences() {
 				continue
 			}
 		}
-		if ref.want == anyKind && nodes[ref.id] {
+		if ref.want == anyKind && isNode(ref.id) {
 			continue
 		}
-		if ref.by == "fencing level" && ref.id == "watchdog" && r.config.At(time.Time{}).Cluster().HaveWatchdog {
+		if ref.by == "fencing level" && ref.id == "watchdog" && hasWatchdog() {
 			continue // Pacemaker's implicit device for sbd
 		}
 		if found != 0 {
@@ -121,15 +122,16 @@ func (r *reader) checkReferences() {
 		}
 	}
 	for _, ref := range r.nodeRefs {
-		if !nodes[ref.id] && !nodes[strings.ToLower(ref.id)] {
+		if !isNode(ref.id) && !isNode(strings.ToLower(ref.id)) {
 			r.fault(ref.pos, "%s refers to node %q, which does not exist", ref.source(), ref.id)
 		}
 	}
 }
 
-// nodeNames returns every name (also in lower case) and id of a node that the
+// knownNodes recognizes every name (also in lower case) and id of a node that the
 // configuration or status knows or implies.
-func (r *reader) nodeNames() map[string]bool {
+func (r *reader) knownNodes() func(name string) bool {
+	replicas := map[string]int64{} // by the prefix of a bundle's nodes
 	names := map[string]bool{}
 	add := func(s string) {
 		names[s] = true
@@ -157,15 +159,18 @@ func (r *reader) nodeNames() map[string]bool {
 				}
 			}
 			if c.Kind == cluster.Bundle && c.Bundle != nil {
-				for n := range max(1, bundleReplicas(c.Bundle)) {
-					add(fmt.Sprintf("%s-%d", c.ID, n))
-				}
+				n := max(1, bundleReplicas(c.Bundle))
+				replicas[c.ID+"-"], replicas[strings.ToLower(c.ID)+"-"] = n, n
 			}
 			walk(c.Children)
 		}
 	}
 	walk(r.config.Resources)
-	return names
+	return func(name string) bool {
+		prefix := strings.TrimRight(name, "0123456789")
+		n, isNumbered := integer(name[len(prefix):])
+		return names[name] || isNumbered && n < replicas[prefix]
+	}
 }
 
 // bundleReplicas is the number of replicas, at most 10000.

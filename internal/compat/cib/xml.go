@@ -10,9 +10,11 @@ import (
 
 // Limits on what is read at all, checked before anything is built from it.
 const (
-	MaxSize     = 256 << 20 // bytes of one document
-	maxElements = 8 << 20
-	maxDepth    = 200
+	MaxSize       = 256 << 20 // bytes of one document
+	maxElements   = 8 << 20
+	maxDepth      = 200
+	maxAttributes = 256  // of one element
+	maxID         = 1024 // bytes; messages and derived names repeat it
 )
 
 // document is a parsed XML text. A CIB is elements and attributes only, often
@@ -394,6 +396,8 @@ func (p *xmlParser) attributes(tag string, from int32) (empty bool, err error) {
 			return true, nil
 		case !spaced:
 			return false, p.fail(p.i, "expected a blank, \">\" or \"/>\" in start tag <%s", tag)
+		case len(p.doc.attrs)-int(from) == maxAttributes:
+			return false, p.fail(p.i, "element <%s> has more than %d attributes", tag, maxAttributes)
 		}
 		at := p.i
 		name, err := p.name("attribute")
@@ -409,6 +413,9 @@ func (p *xmlParser) attributes(tag string, from int32) (empty bool, err error) {
 		place := attrPlace{pos: int32(at), nameLen: int32(len(name))}
 		if err := p.value(name, &place); err != nil {
 			return false, err
+		}
+		if name == "id" && len(p.doc.valueAt(&place)) > maxID {
+			return false, p.fail(at, "the id is longer than %d bytes", maxID)
 		}
 		bit := uint64(1) << ((31*len(name) + int(name[0]) + int(name[len(name)-1])) % 64)
 		if seen&bit != 0 && p.repeated(name, p.doc.attrs[from:]) {

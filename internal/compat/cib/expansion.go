@@ -1,0 +1,65 @@
+package cib
+
+import "strings"
+
+// A document may grow by this much when each id-ref and template is replaced by its target.
+const (
+	expansionFactor = 10
+	expansionBytes  = 4 << 20
+)
+
+// checkExpansion refuses a document whose references would multiply the work of all its readers.
+func (d *document) checkExpansion() error {
+	if !strings.Contains(d.text, "id-ref") && !strings.Contains(d.text, "<template") {
+		return nil
+	}
+	x := expansion{doc: d, targets: map[target][]*element{}, open: map[*element]bool{}, left: expansionFactor*len(d.text) + expansionBytes}
+	for i := range d.elems {
+		e := &d.elems[i]
+		if id := d.attr(e, "id"); id != "" {
+			key := target{id, e.name == "template"}
+			x.targets[key] = append(x.targets[key], e)
+		}
+	}
+	return x.visit(d.root())
+}
+
+type target struct {
+	id       string
+	template bool
+}
+
+type expansion struct {
+	doc     *document
+	targets map[target][]*element // a lenient reader accepts an id twice
+	open    map[*element]bool
+	left    int // bytes
+}
+
+func (x *expansion) visit(e *element) error {
+	x.left -= len(e.name)
+	for a := range x.doc.attributes(e) {
+		x.left -= len(a.name) + len(a.value)
+	}
+	if x.left < 0 || len(x.open) > maxDepth {
+		return &syntaxError{e.pos, "id-ref or template repeats this element too often or too deeply; share less, or write it out"}
+	}
+	if x.open[e] { // the evaluation ends a cycle too
+		return nil
+	}
+	x.open[e] = true
+	defer delete(x.open, e)
+	for _, key := range []target{{x.doc.attr(e, "id-ref"), false}, {x.doc.attr(e, "template"), true}} {
+		for _, shared := range x.targets[key] {
+			if err := x.visit(shared); err != nil {
+				return err
+			}
+		}
+	}
+	for child := range x.doc.children(e) {
+		if err := x.visit(child); err != nil {
+			return err
+		}
+	}
+	return nil
+}
