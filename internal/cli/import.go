@@ -130,7 +130,7 @@ func importCIB(file, text string, o importOptions, shown func(*cluster.Config) (
 		name = "cluster"
 		x.Remarks = append(x.Remarks, config.Remark{Kind: config.SpelledOut, At: "cluster " + name, Text: "the CIB names no cluster; specify it with --name"})
 	}
-	files := cibimport.Options{Disabled: &cluster.Config{}}
+	files := cibimport.Options{Root: os.DirFS("/"), Disabled: &cluster.Config{}}
 	if files.SBD, err = readFlagFile(o.sbd, "sbd's settings", sbd.ParseSettings); err != nil {
 		return nil, err
 	}

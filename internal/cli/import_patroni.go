@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"os"
 	"strings"
 
 	"linuxha/internal/compat/patroni"
@@ -10,7 +11,7 @@ func importPatroni(file, text string, o importOptions) (*imported, error) {
 	if o.name != "" {
 		return nil, usage("%s becomes a postgres block for any cluster, so omit --name", file)
 	}
-	in := patroni.Input{File: patroni.File{Name: file, Text: text, Node: o.node}, Primary: o.primary}
+	in := patroni.Input{File: patroni.File{Name: file, Text: text, Node: o.node}, Primary: o.primary, Root: os.DirFS("/")}
 	if o.dynamic != "" {
 		text, err := readImported(o.dynamic)
 		if err != nil {

@@ -218,7 +218,7 @@ func TestImportSBD(t *testing.T) {
 func TestImportPatroni(t *testing.T) {
 	const local, dynamic = "testdata/import/patroni.yml", "testdata/import/patroni-dynamic.yml"
 	text, remarks, code := runImport("--dynamic", dynamic, "--primary", "beta", "--peer", "beta", local)
-	if code != ExitFailure { // for the ttl
+	if code != ExitOK {
 		t.Errorf("exit code %d", code)
 	}
 	golden(t, "import/patroni.txt", text+"--- standard error\n"+remarks)

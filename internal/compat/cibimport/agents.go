@@ -1,7 +1,6 @@
 package cibimport
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
@@ -20,12 +19,9 @@ var outsideCalls = map[string]string{
 	"booth-site":        "booth calls crm_ticket, " + linkTools,
 }
 
-// oldCommand matches the calls that ha does not emulate: the shells, and tools by their full path.
-const oldCommand = `\b(pcs|crm) +(-|resource|node|status|cluster|constraint|property|stonith|configure)|/usr/sbin/(crm_|attrd_updater|cibadmin|stonith_admin|corosync-)`
-
 // oldSoftware reports what needs Pacemaker's programs. Adopt reports what needs its daemons.
 func (c *converter) oldSoftware(p path) {
-	agent, params := c.cfg.FenceParams(p.primitive())
+	agent := c.agent(p)
 	if agent.Class != "ocf" {
 		return
 	}
@@ -41,11 +37,5 @@ func (c *converter) oldSoftware(p path) {
 	}
 	if agent.Type == "ClusterMon" && slices.ContainsFunc(strings.Fields(c.cfg.Param(p.primitive(), "extra_options")), callsProgram) {
 		c.remark(config.Differs, at, "ha's crm_mon calls no external agent; use an alert block")
-	}
-	old := regexp.MustCompile(oldCommand)
-	for _, pair := range params {
-		if old.MatchString(pair.Value) {
-			c.remark(config.ToMend, at, "%s calls a program that needs a running Pacemaker; use ha, or one of its emulated tools without a path", pair.Name)
-		}
 	}
 }

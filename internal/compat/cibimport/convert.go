@@ -4,6 +4,7 @@ package cibimport
 
 import (
 	"fmt"
+	"io/fs"
 	"slices"
 	"time"
 
@@ -19,6 +20,7 @@ import (
 type Options struct {
 	SBD      *sbd.Settings
 	Corosync *corosync.Settings
+	Root     fs.FS // a node's files, for the scripts that the CIB names
 	// Disabled receives the fence devices that are removed because Pacemaker does not use them.
 	Disabled *cluster.Config
 }
@@ -54,6 +56,7 @@ func CIB(cfg *cluster.Config, status *cluster.Status, o Options) []config.Remark
 	for _, a := range cfg.Alerts {
 		c.remark(config.Differs, "alert "+a.ID, "its script runs once, on the leader, and not on each node; if it acts on its own host, it must check CRM_alert_node")
 	}
+	c.calls(o.Root)
 	c.status(status)
 	return c.remarks
 }

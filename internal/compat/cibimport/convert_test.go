@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"testing/fstest"
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/compat/cib"
@@ -22,7 +23,11 @@ func (c doc) convert(t *testing.T) (string, []config.Remark) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	remarks := CIB(&parsed.Config, &parsed.Status, Options{})
+	remarks := CIB(&parsed.Config, &parsed.Status, Options{Root: fstest.MapFS{
+		"opt/check":                      {Data: []byte("#!/bin/sh\npidof corosync")},
+		"opt/fine":                       {Data: []byte("#!/bin/sh\ncrm_attribute -q -n a || logger -t pacemaker failed")},
+		"usr/lib/ocf/resource.d/own/app": {Data: []byte("systemctl is-active pacemaker")},
+	}})
 	text, more := config.Adopt(&parsed.Config, "web")
 	return string(text), append(remarks, more...)
 }
@@ -108,6 +113,12 @@ func TestTheMeaningIsKeptOrReported(t *testing.T) {
 		"inherited secret": {doc{resources: `<group id="g">` + param("passwd=lrm://") + service("Dummy", "") + `</group>`}, "", "placeholder"},
 		"Nagios":           {doc{resources: `<primitive id="n" class="nagios" type="check_tcp"/>`}, "", "Nagios"},
 		"full path":        {doc{resources: service("storage-mon", "")}, "", "attrd_updater"},
+		"process":          {doc{resources: service("anything", param("monitor_hook=pgrep pacemakerd"))}, "", "monitor_hook relies on"},
+		"PID file":         {doc{resources: service("anything", param("pidfile=/run/corosync.pid"))}, "", "pidfile relies on"},
+		"script":           {doc{resources: service("anything", param("monitor_hook=/opt/check"))}, "", "/opt/check:2"},
+		"harmless script":  {doc{resources: service("anything", param("monitor_hook=/opt/fine"))}, "", ""},
+		"own agent":        {doc{resources: `<primitive id="app" class="ocf" provider="own" type="app"/>`}, "", "own/app:1"},
+		"alert's script":   {doc{more: `<alerts><alert id="a" path="/opt/check"/></alerts>`}, "", "/opt/check:2"},
 		"pcs":              {doc{resources: service("anything", param("monitor_hook=pcs status"))}, "", "running Pacemaker"},
 		"ClusterMon":       {doc{resources: service("ClusterMon", param("extra_options=-E /bin/x"))}, "", "external agent"},
 		"alert":            {doc{more: `<alerts><alert id="x" path="/bin/x"/></alerts>`}, "", "runs once"},

@@ -6,11 +6,10 @@ import (
 	"slices"
 	"strings"
 
-	"go.yaml.in/yaml/v3"
-
 	"linuxha/internal/cluster"
 	"linuxha/internal/compat/cib"
 	"linuxha/internal/compat/keepalived/syntax"
+	"linuxha/internal/compat/patroni"
 	"linuxha/internal/config"
 )
 
@@ -146,14 +145,12 @@ func (h Host) patroniData(args []string) (claims []claim) {
 		return nil
 	}
 	for _, file := range append(h.glob(args[i+1]+"/*.y*ml"), args[i+1]) {
-		var conf struct {
-			PostgreSQL struct {
-				Data string `yaml:"data_dir"`
-			}
+		text := h.read(file)
+		if len(text) > 64<<10 { // the file need not be root's, so the daemon parses only a small one
+			continue
 		}
-		// The file need not be root's, so the daemon parses only a small one.
-		if text := h.read(file); len(text) <= 64<<10 && yaml.Unmarshal([]byte(text), &conf) == nil && conf.PostgreSQL.Data != "" {
-			claims = []claim{{directory, path.Clean(conf.PostgreSQL.Data)}} // a later file overrides it
+		if dir := patroni.DataDirectory(text); dir != "" {
+			claims = []claim{{directory, path.Clean(dir)}} // a later file overrides it
 		}
 	}
 	return claims

@@ -1,6 +1,7 @@
 package keepalived
 
 import (
+	"cmp"
 	"fmt"
 	"iter"
 	"net/netip"
@@ -9,6 +10,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
+	"linuxha/internal/compat/oldcalls"
 	"linuxha/internal/config"
 )
 
@@ -37,6 +39,7 @@ func lines(f File) iter.Seq2[string, []string] {
 
 // haresources makes a group of each line "NODE RESOURCE...", preferred on that node.
 func (t *takeover) haresources(f File) {
+	calls := oldcalls.NewFinder(oldHeartbeat, t.Root)
 	for at, words := range lines(f) {
 		node := words[0]
 		if len(words) == 1 {
@@ -51,6 +54,7 @@ func (t *takeover) haresources(f File) {
 		for _, word := range words[1:] {
 			if r, ok := t.heartbeatResource(at, word); ok {
 				members = append(members, r)
+				t.reportHeartbeatUse(at, r.Agent, calls)
 			}
 		}
 		if len(members) == 0 {
@@ -64,6 +68,18 @@ func (t *takeover) haresources(f File) {
 		t.config.Locations = append(t.config.Locations, cluster.Location{ID: t.unused(r.ID + "-prefers-" + node), Resource: r.ID, Node: node, Score: "100"})
 	}
 	t.remark(config.Differs, f.Name, "Heartbeat takes over from an unreachable node even without fencing; %s", config.WithoutFencing)
+}
+
+var oldHeartbeat = oldcalls.Software{Daemons: "heartbeat", Tools: `\b(cl_status|hb_standby|hb_takeover)\b`}
+
+// reportHeartbeatUse reports an init script that relies on Heartbeat itself.
+func (t *takeover) reportHeartbeatUse(at string, agent cluster.Agent, calls *oldcalls.Finder) {
+	if !agent.MayBeUnit() {
+		return
+	}
+	if where := cmp.Or(calls.Find("/etc/ha.d/resource.d/"+agent.Type), calls.Find("/etc/init.d/"+agent.Type)); where != "" {
+		t.remark(config.ToDo, at, "%s stops or queries Heartbeat, which will not be running; to move a failed service, use a check block", where)
+	}
 }
 
 // positional has the parameters of the OCF agents that Heartbeat's scripts wrap, in the order of

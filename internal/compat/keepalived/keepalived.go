@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"linuxha/internal/compat/keepalived/syntax"
+	"linuxha/internal/compat/oldcalls"
 	"linuxha/internal/config"
 )
 
@@ -29,7 +30,8 @@ func (t *takeover) keepalived() error {
 		if !isKeepalived(f.Text, parsed) {
 			return errUnknown
 		}
-		h := &host{takeover: t, node: f.Node, dir: f.Dir, read: map[*syntax.Statement]reading{}, daemonUses: map[string]string{}}
+		h := &host{takeover: t, node: f.Node, dir: f.Dir, read: map[*syntax.Statement]reading{}, calls: oldcalls.NewFinder(oldKeepalived, t.Root)}
+		h.calls.Relocate = h.scriptPath
 		for _, r := range h.convert(parsed) {
 			at := slices.IndexFunc(routers, func(same []*router) bool { return same[0].is(r) && same[len(same)-1].node != r.node })
 			if at < 0 {
@@ -82,7 +84,7 @@ type host struct {
 	dir  string // of its file
 	read map[*syntax.Statement]reading
 
-	daemonUses map[string]string // the results of findDaemonUse, by command line
+	calls *oldcalls.Finder
 
 	top      block
 	globals  block                        // the statements of all global_defs

@@ -3,6 +3,7 @@ package keepalived
 import (
 	"strings"
 	"testing"
+	"testing/fstest"
 )
 
 func TestScriptsThatNeedKeepalivedAreReported(t *testing.T) {
@@ -14,6 +15,8 @@ func TestScriptsThatNeedKeepalivedAreReported(t *testing.T) {
 		"killall -9 keepalived":                               true,
 		"kill $(cat /run/keepalived.pid)":                     true,
 		"ps ax | grep keepalived":                             true,
+		"ps ax | grep [k]eepalived":                           true,
+		"pidof keepalived_vrrp":                               true,
 		"UNIT=keepalived":                                     true,
 		". /etc/keepalived/more.sh":                           true,
 		"# pkill keepalived":                                  false,
@@ -30,4 +33,22 @@ func TestScriptsThatNeedKeepalivedAreReported(t *testing.T) {
 		t.Errorf("a missing script: %s", r.notes)
 	}
 	convert(t, input(instance(`notify_fault "/bin/systemctl restart keepalived"`), nil)).reported(t, "to mend main:5: the command stops")
+}
+
+func TestTrackingKeepalivedItselfIsLeftOut(t *testing.T) {
+	for process, own := range map[string]bool{"keepalived": true, "/usr/sbin/keepalived": true, "renamed": true, "haproxy": false} {
+		text := "global_defs {\nvrrp_process_name renamed\n}\nvrrp_track_process p {\nprocess " + process + "\n}\n" + instance("track_process { p }")
+		r := convert(t, input(text, nil))
+		if strings.Contains(r.text, "pgrep") == own || strings.Contains(strings.Join(r.reports, ""), "keepalived itself") != own {
+			t.Errorf("%s: %s\n%q", process, r.text, r.reports)
+		}
+	}
+}
+
+func TestScriptsThatNeedHeartbeatAreReported(t *testing.T) {
+	in := input("alpha 10.0.0.1 watch mysql\n", nil)
+	in.Root = fstest.MapFS{"etc/init.d/watch": {Data: []byte("pidof mysqld || hb_standby")}, "etc/init.d/mysql": {Data: []byte("mysqld")}}
+	if r := convert(t, in); !strings.Contains(r.notes, "/etc/init.d/watch:1 stops or queries") || strings.Contains(r.notes, "init.d/mysql") {
+		t.Error(r.notes)
+	}
 }

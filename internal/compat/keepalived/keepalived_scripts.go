@@ -139,6 +139,10 @@ func (h *host) process(s *syntax.Statement, _ defaults) (cluster.Check, bool) {
 		h.leftOut(s, "vrrp_track_process %q names no process", s.Words[1])
 		return check, false
 	}
+	if h.isOwnProcess(name) {
+		h.leftOut(s, "vrrp_track_process %q tracks keepalived itself, so the check would fail on every node after the migration; track the service instead", s.Words[1])
+		return check, false
+	}
 	check.Command = settings.QuoteIfNeeded("pgrep", "-x", "--", regexp.QuoteMeta(name))
 	h.remark(config.SpelledOut, s.Position.String(), "the process is checked once a second with pgrep, which must be installed")
 	return check, true

@@ -2,6 +2,7 @@ package patroni
 
 import (
 	"fmt"
+	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -9,16 +10,43 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/config"
+	"linuxha/internal/policy/hba"
 )
 
 // access converts pg_hba and pg_ident. Their order matters, so all rules go into hba, and none into clients.
-func (h *host) access(local, shared, bootstrap section) {
-	if !local.has("pg_hba") && !shared.has("pg_hba") {
-		h.remark(config.ToDo, "postgresql.pg_hba", "Patroni does not maintain pg_hba.conf, so the block may lack rules; 'ha plan' lists their lines, to copy into hba")
+func (h *host) access(local, shared section) {
+	h.block.hba = h.rulesInForce(first("pg_hba", local, shared), "hba")
+	h.block.ident = h.rulesInForce(first("pg_ident", local, shared), "ident")
+	if h.block.hba == nil {
+		h.remark(config.ToDo, "postgresql.pg_hba", "Patroni does not maintain pg_hba.conf, so the block has no rules; 'ha plan' lists their lines, to copy into hba")
 	}
-	h.block.hba = h.rules(first("pg_hba", local, shared, bootstrap), "hba")
-	h.block.ident = h.rules(first("pg_ident", local, shared), "ident")
 	h.checkAccess()
+	h.checkSuperuser()
+}
+
+func (h *host) rulesInForce(s section, option string) []string {
+	key, setting := "pg_"+option, option+"_file"
+	ownFile := []string{"", key + ".conf", path.Join(h.configDir, key+".conf")}
+	if slices.Contains(ownFile, h.parameters[setting]) {
+		return h.rules(s, option)
+	}
+	if s.take(key) != nil {
+		h.notInForce(s.at(key), "ignores it while "+setting+" is set")
+	}
+	h.remark(config.ToDo, "postgresql.parameters."+setting, "that file is no longer used; copy its rules into %s", option)
+	return nil
+}
+
+// checkSuperuser reports the rules over which the cluster's own first line takes precedence.
+func (h *host) checkSuperuser() {
+	const own = "local all postgres peer"
+	// If the rules are too many to compare, the plan reports that.
+	changes, _ := hba.Compare(h.block.hba, append([]string{own}, h.block.hba...))
+	for _, c := range changes {
+		if c.Before != hba.Refused {
+			h.remark(config.Differs, "postgresql.pg_hba", "%q no longer applies to the role postgres, because %q comes first; other system users must connect over TCP, or as another role", hba.Parse(h.block.hba[c.Before]), own)
+		}
+	}
 }
 
 func (h *host) rules(s section, option string) (rules []string) {

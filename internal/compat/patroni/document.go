@@ -1,21 +1,13 @@
 package patroni
 
 import (
-	"cmp"
-	"errors"
 	"fmt"
-	"io"
 	"maps"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
-
-	"go.yaml.in/yaml/v3"
 )
-
-// maxSize bounds the time that the YAML library needs, which is quadratic in the keys of a map.
-const maxSize = 256 << 10
 
 // File is a patroni.yml, or the output of 'patronictl show-config'.
 type File struct {
@@ -28,27 +20,19 @@ func Recognizes(text string) bool {
 	return regexp.MustCompile(`(?m)^(scope|postgresql|bootstrap|restapi|loop_wait|retry_timeout|synchronous_mode):(\s|$)|^ +(data_dir|loop_wait): |\A\s*\{(?s:.*)"(postgresql|loop_wait)":`).MatchString(text)
 }
 
-// section is a map in a File. Reading a key removes it, so that the rest can be reported.
+// section is a map in a File. Reading a value removes it, and a map that is opened is replaced by its
+// section, so that reportUnread finds the rest at any depth.
 type section struct {
 	file, path string
 	values     map[string]any
 	mistakes   *[]error
 }
 
-// parse never passes the library's message on, because that may quote a password.
 func parse(f File, mistakes *[]error) (section, error) {
-	s := section{file: f.Name, mistakes: mistakes}
-	if len(f.Text) > maxSize {
-		return s, fmt.Errorf("%s is larger than %d KiB", f.Name, maxSize>>10)
-	}
-	decoder := yaml.NewDecoder(strings.NewReader(f.Text))
-	if err := decoder.Decode(&s.values); err != nil && err != io.EOF {
-		line := cmp.Or(regexp.MustCompile(`line \d+`).FindString(err.Error()), "an unknown line")
-		return s, fmt.Errorf("%s is not a valid YAML map at %s; check the indentation and quotes, and that no key occurs twice", f.Name, line)
-	}
-	var next any
-	if err := decoder.Decode(&next); next != nil || err != nil && !errors.Is(err, io.EOF) {
-		return s, fmt.Errorf("%s has text after its first YAML document; remove that", f.Name)
+	values, err := readYAML(f.Text)
+	s := section{file: f.Name, values: values, mistakes: mistakes}
+	if err != nil {
+		return s, fmt.Errorf("%s %w", f.Name, err)
 	}
 	if !Recognizes(f.Text) {
 		return s, fmt.Errorf("%s is not a configuration of Patroni", f.Name)
@@ -56,9 +40,13 @@ func parse(f File, mistakes *[]error) (section, error) {
 	return s, nil
 }
 
-// at names a key, up to its first unusual character: after a typing error, the value may follow.
-func (s section) at(key string) string {
-	return s.file + ": " + s.path + regexp.MustCompile(`^[\w.-]*`).FindString(key)
+func (s section) at(key string) string { return s.file + ": " + s.path + shown(key) }
+
+// shown cuts a key at its first unusual character: after a typing error, the value may follow.
+func shown(key string) string {
+	const longest = 128
+	rest := strings.TrimLeft(key, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_.-")
+	return key[:min(len(key)-len(rest), longest)]
 }
 
 func (s section) mistake(key, want string) {
@@ -81,8 +69,18 @@ func (s section) section(key string) section {
 	if !ok && value != nil {
 		s.mistake(key, "a map with names as keys")
 	}
-	s.path, s.values = s.path+key+".", values
-	return s
+	inner := section{file: s.file, path: s.path + shown(key) + ".", values: values, mistakes: s.mistakes}
+	if ok {
+		s.values[key] = inner
+	}
+	return inner
+}
+
+// drop removes some keys, which are separated by spaces.
+func (s section) drop(keys string) {
+	for key := range strings.FieldsSeq(keys) {
+		delete(s.values, key)
+	}
 }
 
 // text returns a single value as PostgreSQL spells it, or "".
@@ -152,11 +150,12 @@ func (s section) endpoint(key string) (hosts, port string) {
 	return text[:i], text[i+1:]
 }
 
-// first returns the first section that has a key, and removes the key from the others.
-func first(key string, sections ...section) section {
-	i := max(slices.IndexFunc(sections, func(s section) bool { return s.has(key) }), 0)
-	for _, overridden := range sections[i+1:] {
-		overridden.take(key)
+// first returns the section whose value for a key is in force, and removes the other's. Even an empty
+// local value overrides the shared one.
+func first(key string, local, shared section) section {
+	if _, overrides := local.values[key]; !overrides {
+		return shared
 	}
-	return sections[i]
+	shared.take(key)
+	return local
 }

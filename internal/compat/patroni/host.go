@@ -4,12 +4,14 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"net/netip"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"linuxha/internal/cluster/builtin"
+	"linuxha/internal/compat/oldcalls"
 	"linuxha/internal/config"
 )
 
@@ -19,6 +21,11 @@ type host struct {
 	scope, member string // Patroni's names for the database and the host
 	node          string
 	neverPrimary  bool
+	configDir     string
+	synchronous   bool
+	ttl           int // seconds
+	calls         *oldcalls.Finder
+	parameters    map[string]string // the settings in force, also those that the block omits
 	passwords     []string
 	block         block
 	remarks       []config.Remark
@@ -36,14 +43,15 @@ func isLocal(s section) bool {
 }
 
 // read merges a file with the dynamic configuration, as Patroni does.
-func read(f File, shown *File) (*host, error) {
+func read(f File, shown *File, calls *oldcalls.Finder) (*host, error) {
 	var mistakes []error
 	local, err := parse(f, &mistakes)
 	if err != nil {
 		return nil, err
 	}
-	h, own := &host{file: f.Name, passwords: passwordsIn(local.values)}, isLocal(local)
-	bootstrap := local.section("bootstrap") // only dcs and pg_hba outlast the creation of the database
+	h, own := &host{file: f.Name, calls: calls, passwords: passwordsIn(local.values)}, isLocal(local)
+	bootstrap := local.section("bootstrap")
+	local.drop("bootstrap") // only dcs outlasts the creation of the database
 	dynamic := bootstrap.section("dcs")
 	switch {
 	case shown != nil:
@@ -59,24 +67,50 @@ func read(f File, shown *File) (*host, error) {
 		dynamic, local.values = local, nil
 		h.remark(config.Differs, f.Name, "the paths, ports and local settings are in patroni.yml; import that file, and give this one with --dynamic")
 	}
-	h.scope, h.member = local.text("scope"), local.text("name")
-	h.node, h.block.name = cmp.Or(f.Node, h.member), blockName(h.scope)
+	if bootstrap.has("pg_hba") {
+		h.notInForce(bootstrap.at("pg_hba"), "used it only to create the database, and pg_hba.conf may have changed since")
+	}
+	h.convert(local, dynamic)
+	h.node = cmp.Or(f.Node, h.member)
+	h.reportUnread(local)
+	h.reportUnread(dynamic)
+	return h, errors.Join(mistakes...)
+}
+
+func (h *host) convert(local, dynamic section) {
 	server, shared := local.section("postgresql"), dynamic.section("postgresql")
+	h.ignore(local, "ttl loop_wait retry_timeout synchronous_mode synchronous_mode_strict synchronous_node_count slots")
+	h.ignore(server, "use_slots")
+	h.ignore(shared, "listen data_dir config_dir")
+
+	h.scope, h.member = local.text("scope"), cmp.Or(local.text("name"), server.text("name"))
+	h.block.name = blockName(h.scope)
 	h.server(server, shared)
-	h.settings(server.section("parameters"), shared.section("parameters"))
-	h.access(server, shared, bootstrap)
 	h.replication(dynamic)
-	h.slots(dynamic.section("slots"))
+	h.settings(server.section("parameters"), shared.section("parameters"))
+	h.access(server, shared)
+	h.replicaMethods(server, shared)
+	h.slots(dynamic, shared)
 	h.api(local.section("restapi"))
 	h.tags(local.section("tags"))
-	if watchdog := local.section("watchdog"); len(watchdog.values) > 0 && !isOff(watchdog.text("mode")) {
+	h.integrations(local)
+
+	local.drop(harmlessLocal)
+	dynamic.drop(harmlessDynamic)
+	server.drop(harmlessServer)
+	shared.drop(harmlessServer)
+}
+
+func (h *host) integrations(local section) {
+	watchdog := local.section("watchdog")
+	configured, mode := len(watchdog.values) > 0, watchdog.text("mode")
+	if configured && !isOff(mode) && !strings.HasPrefix(mode, "disable") {
 		h.remark(config.LeftOut, local.at("watchdog"), `to reset a lost host, write watchdog = { device = "/dev/watchdog" } in the cluster block`)
 	}
-	h.reportRest(local, harmlessLocal)
-	h.reportRest(dynamic, harmlessDynamic)
-	h.reportRest(server, harmlessServer)
-	h.reportRest(shared, harmlessServer)
-	return h, errors.Join(mistakes...)
+	if consul := local.section("consul"); consul.flag("register_service") {
+		h.remark(config.LeftOut, consul.at("register_service"), "define the services in Consul yourself, with HTTP checks of health_port")
+	}
+	local.drop("watchdog consul")
 }
 
 // blockName drops the version from Debian's scopes, such as 15-main.
@@ -97,23 +131,45 @@ func (h *host) server(local, shared section) {
 			h.remark(config.ToDo, h.file, "the paths are those of PostgreSQL %d; upgrade to %d or later first", version, builtin.OldestPostgres)
 		}
 	}
-	if dir := local.text("config_dir"); dir != "" && dir != b.data && !strings.HasPrefix(dir, "/etc/postgresql/") {
+	h.configDir = cmp.Or(local.text("config_dir"), b.data)
+	if h.configDir != b.data && !strings.HasPrefix(h.configDir, "/etc/postgresql/") {
 		h.remark(config.ToDo, local.at("config_dir"), "copy the files from there into the data directory after you have stopped the servers")
 	}
 	var hosts string
-	if hosts, b.port = local.endpoint("listen"); !slices.Contains([]string{"", "*", "0.0.0.0", "[::]", "::"}, hosts) {
+	if hosts, b.port = local.endpoint("listen"); !isEveryAddress(hosts) {
 		h.remark(config.Differs, "postgresql.listen", "the server listens on all addresses; hba decides who may connect")
 	}
-	if user := local.section("authentication").section("superuser").text("username"); user != "" && user != "postgres" {
+	logins := local // as in the oldest files
+	if local.has("authentication") {
+		logins = local.section("authentication")
+	}
+	if user := logins.section("superuser").text("username"); user != "" && user != "postgres" {
 		h.remark(config.ToDo, "postgresql.authentication", "the database needs a superuser with the name of the system user postgres; create it, or set user")
 	}
+}
+
+func isEveryAddress(hosts string) bool {
+	return slices.Contains([]string{"", "*", "0.0.0.0", "[::]", "::"}, hosts)
+}
+
+func isLoopback(host string) bool {
+	address, _ := netip.ParseAddr(strings.Trim(host, "[]"))
+	return host == "localhost" || address.IsLoopback()
+}
+
+func (h *host) replicaMethods(local, shared section) {
 	for _, key := range []string{"create_replica_methods", "create_replica_method"} {
 		s := first(key, local, shared)
 		if _, isMap := s.values[key].(map[string]any); isMap { // Patroni goes through its keys
 			s.values[key] = []any{strings.Join(s.section(key).keys(), "\n")}
 		}
 		for _, method := range s.list(key) {
-			if first(method, local, shared).take(method); method != "basebackup" && method != "pg_clonecluster" {
+			options := first(method, local, shared)
+			if method == "basebackup" { // its options stay, and are reported
+				continue
+			}
+			options.take(method)
+			if method != "pg_clonecluster" {
 				h.remark(config.LeftOut, s.at(key), "replicas are always copied from the primary with pg_basebackup")
 			}
 		}
@@ -122,7 +178,8 @@ func (h *host) server(local, shared section) {
 
 func (h *host) replication(dynamic section) {
 	mode, count, strict := dynamic.text("synchronous_mode"), dynamic.text("synchronous_node_count"), dynamic.flag("synchronous_mode_strict")
-	if isOn(mode) || strings.EqualFold(mode, "quorum") {
+	h.synchronous = isOn(mode) || strings.EqualFold(mode, "quorum")
+	if h.synchronous {
 		if h.block.synchronous = count; strict {
 			h.block.synchronousMin = "1"
 		}
@@ -130,8 +187,23 @@ func (h *host) replication(dynamic section) {
 		h.remark(config.Differs, "synchronous_mode", "replication becomes synchronous, and cannot be made asynchronous: each commit waits for a replica, as long as there is one")
 	}
 	h.remark(config.SpelledOut, "postgres "+h.block.name, `promote_after = "lease" fails over without a fence device, as Patroni does; two nodes need a witness or a tie-breaker in place of etcd`)
-	ttl := cmp.Or(dynamic.text("ttl"), "30")
-	h.remark(config.ToDo, "ttl", `a pause of a few seconds now causes a failover; to wait as long as Patroni, write detection = { interval = "1s", dead_time = %q } in the cluster block`, ttl+"s")
+	h.readTTL(dynamic)
+}
+
+// readTTL reports a ttl that was raised, since these hosts are known to pause. The steps name any other.
+func (h *host) readTTL(dynamic section) {
+	const usual = 30
+	var err error
+	if h.ttl, err = strconv.Atoi(cmp.Or(dynamic.text("ttl"), strconv.Itoa(usual))); err != nil || h.ttl <= 0 {
+		dynamic.mistake("ttl", "a number of seconds")
+	}
+	if h.ttl > usual {
+		h.remark(config.ToDo, "ttl", "%s", h.detection())
+	}
+}
+
+func (h *host) detection() string {
+	return fmt.Sprintf(`a pause of a few seconds now causes a failover; to wait as long as Patroni, write detection = { interval = "1s", dead_time = "%ds" } in the cluster block`, h.ttl)
 }
 
 // slotOf returns the name of the slot that Patroni keeps for a member.
@@ -139,9 +211,18 @@ func slotOf(member string) string {
 	return strings.NewReplacer("-", "_", ".", "_").Replace(strings.ToLower(member))
 }
 
-func (h *host) slots(slots section) {
+func (h *host) slots(dynamic, shared section) {
+	if shared.has("use_slots") && !shared.flag("use_slots") {
+		if dynamic.take("slots") != nil {
+			h.notInForce(dynamic.at("slots"), "keeps no slots while use_slots is off")
+		}
+		return
+	}
+	slots := dynamic.section("slots")
 	for _, name := range slots.keys() {
-		if slot := slots.section(name); slot.text("type") == "logical" || slot.has("database") {
+		slot := slots.section(name)
+		kind, database, plugin := slot.text("type"), slot.text("database"), slot.text("plugin")
+		if kind == "logical" || kind == "" && database != "" && plugin != "" {
 			h.remark(config.Differs, slots.at(name), "a logical slot follows the primary only with failover = true, from PostgreSQL 17 on: see docs/operate/postgresql-slots.md")
 		} else {
 			h.block.slots = append(h.block.slots, name)
@@ -153,11 +234,19 @@ func (h *host) api(restapi section) {
 	if len(restapi.values) == 0 {
 		return
 	}
-	_, port := restapi.endpoint("listen")
-	h.block.healthPort = cmp.Or(port, "8008")
-	h.remark(config.SpelledOut, "restapi", "health_port answers the checks of load balancers, such as /primary and /replica, but not tag filters or the rest of Patroni's API")
+	address, port := restapi.endpoint("listen")
+	port = cmp.Or(port, "8008")
+	usesTLS := restapi.text("certfile") != ""
+	restapi.drop(harmlessAPI)
+	if isLoopback(address) {
+		h.remark(config.LeftOut, restapi.at("listen"), "it is on loopback, and health_port would listen on all addresses; if local checks need it, add health_port = %s and a firewall rule", port)
+		return
+	}
+	h.block.healthPort = port
+	h.remark(config.SpelledOut, "restapi", "health_port answers the checks of load balancers on all addresses, such as /primary and /replica, but not the rest of Patroni's API; "+
+		"remove replication_state and tag filters from the checks, because any parameter except lag gets 400")
 	h.remark(config.SpelledOut, "restapi", "any replica may confirm a commit, as in Patroni's quorum mode: /sync is 200 on all that keep up and does not promise current reads, and /async is 503 on them; point an /async pool at /replica")
-	if restapi.has("certfile") {
+	if usesTLS {
 		h.remark(config.Differs, "restapi.certfile", "health_port is plain HTTP; turn TLS off in the load balancer's checks")
 	}
 }
@@ -168,10 +257,26 @@ func (h *host) tags(tags section) {
 	} else if priority != "" && priority != "1" {
 		h.remark(config.LeftOut, tags.at("failover_priority"), `to prefer a node, add a location with role = "Promoted"`)
 	}
-	h.neverPrimary = tags.flag("nofailover") || h.neverPrimary
-	if tags.flag("nosync") && !h.neverPrimary {
+	if tags.has("nofailover") { // it overrides the priority
+		h.neverPrimary = h.tag(tags, "nofailover")
+	}
+	switch noSync := h.tag(tags, "nosync"); {
+	case noSync && !h.neverPrimary:
 		h.neverPrimary = true
 		h.remark(config.Differs, tags.at("nosync"), "it becomes never_primary, which also rules out a switchover to this node")
+	case h.neverPrimary && h.synchronous && !noSync:
+		result := "are on the primary alone"
+		if h.block.synchronousMin != "" {
+			result = "hang"
+		}
+		h.remark(config.Differs, tags.at("nofailover"), "Patroni lets this replica confirm commits, and never_primary does not: without another replica, commits %s", result)
 	}
-	h.reportRest(tags, "clonefrom")
+	tags.drop("clonefrom")
+}
+
+func (h *host) tag(tags section, key string) bool {
+	if text, isText := tags.values[key].(string); isText && isOff(text) {
+		h.remark(config.Differs, tags.at(key), "it is read as false, but Patroni takes any quoted text for true; write true or false without quotes")
+	}
+	return tags.flag(key)
 }

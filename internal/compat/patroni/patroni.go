@@ -6,9 +6,12 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"io/fs"
+	"maps"
 	"slices"
 	"strings"
 
+	"linuxha/internal/compat/oldcalls"
 	"linuxha/internal/config"
 )
 
@@ -18,6 +21,7 @@ type Input struct {
 	Dynamic *File  // replaces bootstrap.dcs
 	Peers   []File // the patroni.yml of the other hosts
 	Primary string // the node to adopt
+	Root    fs.FS  // this host's files, for the scripts that settings name; may be nil
 }
 
 // The block is refused until these are replaced. A guess could adopt stale or empty data.
@@ -28,13 +32,14 @@ const (
 
 // Convert returns the text of the block, and remarks that end with the steps of the migration.
 func Convert(in Input) (string, []config.Remark, error) {
-	h, err := read(in.File, in.Dynamic)
+	calls := oldcalls.NewFinder(oldPatroni, in.Root)
+	h, err := read(in.File, in.Dynamic, calls)
 	if err != nil {
 		return "", nil, err
 	}
 	hosts := []*host{h}
 	for _, f := range in.Peers {
-		peer, err := read(f, in.Dynamic)
+		peer, err := read(f, in.Dynamic, calls)
 		if err != nil {
 			return "", nil, err
 		}
@@ -69,9 +74,26 @@ func (h *host) compare(peer *host) {
 	}
 	theirs := peer.block.attributes()
 	for i, own := range h.block.attributes() {
-		if fmt.Sprintf("%q", own.value) != fmt.Sprintf("%q", theirs[i].value) {
+		if own.name != "settings" && fmt.Sprintf("%q", own.value) != fmt.Sprintf("%q", theirs[i].value) {
 			h.remark(config.Differs, peer.file, "it has another value for %s; all nodes get that of %s", own.name, h.file)
 		}
+	}
+	h.compareSettings(peer)
+}
+
+// compareSettings includes those that the block omits.
+func (h *host) compareSettings(peer *host) {
+	all := maps.Clone(h.parameters)
+	maps.Copy(all, peer.parameters)
+	for _, name := range slices.Sorted(maps.Keys(all)) {
+		if h.parameters[name] == peer.parameters[name] {
+			continue
+		}
+		result := "it is not in settings, so a rebuilt replica gets the primary's"
+		if _, converted := h.block.settings[name]; converted {
+			result = "all nodes get that of " + h.file
+		}
+		h.remark(config.Differs, peer.file, "it has another value for %s; %s", shown(name), result)
 	}
 }
 

@@ -2,6 +2,7 @@ package patroni
 
 import (
 	"fmt"
+	"maps"
 	"path"
 	"regexp"
 	"slices"
@@ -10,6 +11,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
+	"linuxha/internal/compat/oldcalls"
 	"linuxha/internal/config"
 )
 
@@ -18,24 +20,53 @@ var (
 	overridden = []string{"listen_addresses", "port", "cluster_name", "hot_standby", "wal_log_hints"}
 	// onlyDynamic are those that it ignores in the local file.
 	onlyDynamic = append([]string{"wal_level", "wal_keep_segments", "wal_keep_size", "track_commit_timestamp", "max_replication_slots"}, builtin.PostgresLimits...)
+	// minimums are the values below which it uses its default.
+	minimums = map[string]int{"max_connections": 25, "max_locks_per_transaction": 32, "max_worker_processes": 2}
+
+	oldPatroni = oldcalls.Software{Daemons: "patroni", Tools: `\bpatronictl\b|:\d+/(patroni|cluster|config|history)\b`}
 )
 
 func (h *host) settings(local, shared section) {
-	h.block.settings = map[string]string{}
 	for _, key := range local.keys() {
 		if slices.Contains(onlyDynamic, strings.ToLower(key)) {
 			local.take(key)
-			h.remark(config.SpelledOut, local.at(key), "it is omitted, because Patroni takes it only from the dynamic configuration")
-		} else {
-			shared.take(key)
+			h.notInForce(local.at(key), "takes it only from the dynamic configuration")
 		}
 	}
+	h.parameters, h.block.settings = map[string]string{}, map[string]string{}
+	places := map[string]string{}
 	for _, s := range []section{shared, local} {
 		for _, key := range s.keys() {
-			if name := strings.ToLower(key); s.has(key) && !slices.Contains(overridden, name) {
-				h.setting(s.at(key), name, s.text(key))
+			name, isSet, value := strings.ToLower(key), s.has(key), s.text(key)
+			switch {
+			case !isSet, slices.Contains(overridden, name), name == "synchronous_standby_names" && h.synchronous:
+				delete(h.parameters, name)
+			case isTooLow(name, value):
+				h.notInForce(s.at(key), "uses its default in place of such a low value")
+			default:
+				h.parameters[name], places[name] = value, s.at(key)
 			}
 		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(h.parameters)) {
+		h.setting(places[name], name, h.parameters[name])
+		if strings.HasSuffix(name, "_command") {
+			h.checkCommand(places[name], h.parameters[name])
+		}
+	}
+}
+
+func isTooLow(name, value string) bool {
+	n, err := strconv.Atoi(value)
+	least, isLimited := minimums[name]
+	return isLimited && err == nil && n < least || name == "wal_level" && value == "minimal"
+}
+
+func (h *host) checkCommand(at, command string) {
+	if where := h.calls.Find(command); where != "" {
+		h.remark(config.ToDo, at, "%s queries Patroni, which will not be running; use /primary of health_port, or pg_is_in_recovery()", where)
+	} else if h.calls.Unreadable(command) != nil {
+		h.remark(config.SpelledOut, at, "its program cannot be read here; make sure that it does not query Patroni")
 	}
 }
 
@@ -53,6 +84,7 @@ func (h *host) setting(at, name, value string) {
 	}
 	switch err := builtin.CheckPostgresSetting(name, value); {
 	case isFixed && value == fixed:
+	case name == "hba_file" || name == "ident_file": // see rulesInForce
 	case name == "ssl_ca_file":
 		if h.block.clientCA = value; value != "" && !path.IsAbs(value) {
 			h.block.clientCA = path.Join(h.block.data, value)
@@ -65,7 +97,7 @@ func (h *host) setting(at, name, value string) {
 		h.remark(config.SpelledOut, at, "it is omitted, and the cluster raises it: %v", err)
 	case err != nil:
 		h.remark(config.LeftOut, at, "%v", err)
-	case !regexp.MustCompile(`^[\w.]+$`).MatchString(name):
+	case name == "" || shown(name) != name || strings.Contains(name, "-"):
 		h.remark(config.LeftOut, at, "this is not the name of a setting")
 	case h.mayHavePassword(name, value):
 		h.remark(config.SpelledOut, at, "it is omitted, because it may contain a password; it stays in force from the adopted postgresql.conf")

@@ -12,10 +12,10 @@ import (
 func (h *host) steps() (steps []config.Remark) {
 	b := &h.block
 	for i, text := range []string{
-		"take a backup, and form a cluster with 'ha init' and 'ha join' while Patroni runs; if there is a virtual IP, add it to the block as address",
+		"take a backup, and form a cluster with 'ha init' and 'ha join' while Patroni runs; if there is a virtual IP, add it to the block as address; " + h.detection(),
 		"add the block to the cluster's configuration, and run 'ha plan FILE'; read its warnings, and fix every error except that Patroni and its servers run; " +
 			"then run 'patronictl pause --wait', and check with 'patronictl list' that the leader is on " + b.adopt,
-		"on each host, run 'systemctl disable --now patroni' (or patroni@NAME), which leaves the server running; also stop whatever moves the virtual IP",
+		"on each host, run 'systemctl disable --now patroni' (or patroni@NAME), which leaves the server running; also stop whatever moves the virtual IP, and change the checks and jobs that call patronictl or look for its process",
 		"the downtime begins: on " + b.adopt + ", and then on the replicas, run: runuser -u postgres -- " +
 			config.ShellWord(path.Join(b.bin, "pg_ctl")) + " stop -D " + config.ShellWord(b.data),
 		"run 'ha apply FILE' and 'ha ready'; to go back before the apply, start Patroni and run 'patronictl resume'",

@@ -12,12 +12,27 @@ import (
 // The keys that are dropped without a remark. They configure Patroni's own process and store, or how it
 // rewinds and picks a replica, which the cluster does without losing a commit.
 const (
-	harmlessLocal   = "namespace log ctl etcd etcd3 consul zookeeper exhibitor raft thread_pool_size thread_stack_size"
+	harmlessLocal   = "namespace log ctl etcd etcd3 zookeeper exhibitor raft thread_pool_size thread_stack_size"
 	harmlessDynamic = `loop_wait retry_timeout maximum_lag_on_failover maximum_lag_on_syncnode max_timelines_history check_timeline
-		master_start_timeout primary_start_timeout master_stop_timeout primary_stop_timeout member_slots_ttl ignore_slots pause`
-	harmlessServer = `connect_address proxy_address pgpass use_unix_socket use_unix_socket_repl use_pg_rewind use_slots pg_ctl_timeout database
-		remove_data_directory_on_rewind_failure remove_data_directory_on_diverged_timelines superuser replication pg_rewind`
+		master_start_timeout primary_start_timeout master_stop_timeout primary_stop_timeout member_slots_ttl ignore_slots`
+	harmlessServer = `connect_address proxy_address pgpass use_unix_socket use_unix_socket_repl use_pg_rewind pg_ctl_timeout database
+		remove_data_directory_on_rewind_failure remove_data_directory_on_diverged_timelines authentication superuser replication pg_rewind`
+	harmlessAPI = `connect_address authentication auth allowlist allowlist_include_members keyfile keyfile_password cafile ciphers
+		verify_client request_queue_size thread_pool_size server_tokens`
 )
+
+// ignore removes keys that Patroni does not read in this section.
+func (h *host) ignore(s section, keys string) {
+	for key := range strings.FieldsSeq(keys) {
+		if s.take(key) != nil {
+			h.notInForce(s.at(key), "ignores it in this place")
+		}
+	}
+}
+
+func (h *host) notInForce(at, reason string) {
+	h.remark(config.SpelledOut, at, "it is omitted, because Patroni %s", reason)
+}
 
 // alternatives says what to do about the known keys that are not converted.
 var alternatives = map[string]string{
@@ -25,6 +40,7 @@ var alternatives = map[string]string{
 	"citus":           "Citus groups are not supported: a failover would not update pg_dist_node; keep this database on Patroni",
 	"kubernetes":      "ha runs on hosts, and updates no Kubernetes service",
 	"failsafe_mode":   "without quorum, the primary stops serving",
+	"pause":           "the cluster fails over from the start; 'ha resource maintenance' suspends that",
 	"callbacks":       "scripts are not called; use address for a virtual IP, and an alert block for notifications",
 	"pre_promote":     "it is not called; use a fence_device to fence the former primary",
 	"before_stop":     "it is not called; make a pooler a resource that is ordered after the database",
@@ -36,15 +52,18 @@ var alternatives = map[string]string{
 	"nostream":        "every replica streams from the primary",
 }
 
-// reportRest reports the keys of a section that nothing has read, unless they are empty or turned off.
-func (h *host) reportRest(s section, harmless string) {
-	if s.section("consul").flag("register_service") {
-		h.remark(config.LeftOut, s.at("consul.register_service"), "define the services in Consul yourself, with HTTP checks of health_port")
-	}
+// reportUnread reports each value that nothing has read, unless it is empty or turns a known feature off.
+func (h *host) reportUnread(s section) {
 	for _, key := range s.keys() {
-		value := fmt.Sprint(s.values[key])
-		if s.has(key) && value != "map[]" && (value == "0" || !isOff(value)) && !slices.Contains(strings.Fields(harmless), key) {
-			h.remark(config.LeftOut, s.at(key), "%s", cmp.Or(alternatives[key], "it is unknown here, or has no counterpart"))
+		if inner, opened := s.values[key].(section); opened {
+			h.reportUnread(inner)
+			continue
 		}
+		value, advice := fmt.Sprint(s.values[key]), alternatives[key]
+		isEmpty := !s.has(key) || slices.Contains([]string{"", "[]", "map[]"}, value)
+		if isEmpty || advice != "" && isOff(value) {
+			continue
+		}
+		h.remark(config.LeftOut, s.at(key), "%s", cmp.Or(advice, "it is unknown here, or has no counterpart"))
 	}
 }
