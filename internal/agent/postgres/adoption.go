@@ -114,7 +114,8 @@ func (db database) previewAdoption(ctx context.Context) []cluster.AgentProblem {
 	var r remarks
 	r.add("from then on, change settings in the postgres block", "the database in %s is adopted with the settings in %s", db.Dir.Path, f.dir)
 	db.previewSettings(&r, f, c)
-	db.previewFiles(&r, f)
+	db.previewAccess(&r, f)
+	db.previewDebianFiles(&r)
 	if db.config.Data == "" && filepath.Base(db.Dir.Path) != "ha-"+db.config.Name {
 		r.add(fmt.Sprintf("for the same path on all nodes, set data = %q", db.Dir.Path), "new replicas keep their data in %s", filepath.Join(filepath.Dir(db.Dir.Path), "ha-"+db.config.Name))
 	}
@@ -173,25 +174,7 @@ func (db database) previewSettings(r *remarks, f former, c control) {
 	}
 }
 
-// previewFiles names rules by their line, since they may contain passwords.
-func (db database) previewFiles(r *remarks, f former) {
-	lost := func(path, kept, hint string) {
-		var numbers []string
-		rules, err := conf.ReadRules(db.Dir, path)
-		if err != nil && db.Dir.Exists(path) {
-			r.add(hint, "%s is no longer used, and not all of its rules can be read: %v", path, err)
-		}
-		for _, rule := range rules {
-			if !conf.Covers(kept, rule.Text) {
-				numbers = append(numbers, strings.TrimPrefix(fmt.Sprint(rule.File, ":", rule.Line), path+":"))
-			}
-		}
-		if numbers != nil {
-			r.add(hint, "%s is no longer used, and the block lacks its rules on these lines: %s", path, strings.Join(numbers, ", "))
-		}
-	}
-	lost(f.accessFile("hba_file", conf.HBAFile), db.config.HBA(), "copy those that clients need into hba")
-	lost(f.accessFile("ident_file", conf.IdentFile), strings.Join(db.config.PostgresParams.Ident, "\n"), "copy those that clients need into ident")
+func (db database) previewDebianFiles(r *remarks) {
 	debian, ok := db.debian()
 	if !ok {
 		return

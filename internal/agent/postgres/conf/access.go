@@ -21,20 +21,26 @@ const byCertificate = "cert clientname=DN map=ha_subjects"
 
 // HBA returns HBAFile. In it the first match wins.
 func (s Server) HBA() string {
+	clients := s.ClientRules()
 	lines := []string{
-		fmt.Sprintf("local all %q peer map=ha", s.User),
+		clients[0] + " map=ha",
 		"local all " + AdminRole + " peer map=ha",
 		"hostssl replication,postgres " + ReplicationRole + " all " + byCertificate,
 		"hostssl all " + AdminRole + " all " + byCertificate,
 		"host replication,all " + ReplicationRole + "," + AdminRole + " all reject",
 		"local replication,all " + ReplicationRole + "," + AdminRole + " reject",
 	}
+	return header + strings.Join(append(lines, clients[1:]...), "\n") + "\n"
+}
+
+// ClientRules returns the rules of HBAFile without the cluster's own access. The first is the superuser's.
+func (s Server) ClientRules() []string {
+	lines := []string{fmt.Sprintf("local all %q peer", s.User)}
 	lines = append(lines, s.PostgresParams.HBA...)
 	for _, network := range s.Clients {
 		lines = append(lines, fmt.Sprintf("host all all %s scram-sha-256", network))
 	}
-	lines = append(lines, "local replication,all all peer", "host all all 127.0.0.1/32 scram-sha-256", "host all all ::1/128 scram-sha-256")
-	return header + strings.Join(lines, "\n") + "\n"
+	return append(lines, "local replication,all all peer", "host all all 127.0.0.1/32 scram-sha-256", "host all all ::1/128 scram-sha-256")
 }
 
 // Ident returns IdentFile, which lets the daemon's user log in as the superusers.
