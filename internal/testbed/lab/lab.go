@@ -350,5 +350,5 @@ func checkDirectory(dir directory) error {
 	if longest := len(dir.host(TiebreakerHost).watchdog()); longest > 107 {
 		return fmt.Errorf("lab directory %s: its path is %d bytes too long", dir, longest-107)
 	}
-	return nil
+	return checkBase(filepath.Dir(string(dir)))
 }

@@ -2,6 +2,7 @@ package lab
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -75,6 +76,9 @@ func Up(ctx context.Context, spec Spec, binary string) (_ *Lab, err error) {
 		return nil, err
 	}
 	l.lifeline, err = startSupervisor(ctx, dir, lock)
+	if err != nil && ctx.Err() == nil {
+		return l, withRootHint(err)
+	}
 	if err == nil {
 		err = l.awaitKernels(ctx, append(l.Nodes(), Client)...)
 	}
@@ -120,9 +124,6 @@ func startSupervisor(ctx context.Context, dir directory, lock *os.File) (line *o
 	}
 	theirs.Close()
 	if err != nil {
-		if errors.Is(err, fs.ErrPermission) && os.Getuid() != 0 {
-			return nil, fmt.Errorf("this kernel keeps user namespaces from ordinary users: run 'ha lab' as root (%w)", err)
-		}
 		return nil, fmt.Errorf("start the lab's supervisor: %w", err)
 	}
 	// It outlives this process; while that lasts its end is to be collected.
@@ -133,25 +134,21 @@ func startSupervisor(ctx context.Context, dir directory, lock *os.File) (line *o
 		return nil, fmt.Errorf("await the lab's supervisor: %w", err)
 	}
 	answers := bufio.NewReader(line)
-	var said []string
+	var cause string
 	for {
 		answer, err := answers.ReadString('\n')
 		if answer == "ok\n" {
 			break
 		}
-		if answer != "" {
-			said = append(said, strings.TrimSpace(answer))
-		}
+		cause = cmp.Or(cause, strings.TrimSpace(answer))
 		if err == nil {
 			continue
 		}
 		if ctx.Err() != nil {
 			return nil, ctx.Err()
 		}
-		if len(said) == 0 {
-			said = []string{lastLines(dir.log(), 3)}
-		}
-		return nil, fmt.Errorf("boot the lab: %s", strings.Join(said, "; "))
+		// The hosts fail alike, so the first error is enough.
+		return nil, fmt.Errorf("boot the lab: %s", cmp.Or(cause, lastLines(dir.log(), 3), err.Error()))
 	}
 	return line, line.SetDeadline(time.Time{})
 }
