@@ -188,8 +188,13 @@ func TestRebootHookForApt(t *testing.T) {
 		done
 		{ cat demo/DEBIAN/control; printf 'Filename: ./2.deb\nSize: %s\nSHA256: %.64s\n' $(stat -c %s 2.deb) "$(sha256sum 2.deb)"; } >Packages
 		dpkg -i 1.deb; echo edited >/etc/demo
-		/etc/ha/hooks/update; dpkg-query --show demo | grep 2; grep edited /etc/demo; rm /run/reboot-required
-		/etc/ha/hooks/update; [ ! -e /run/reboot-required ]`)
+		mkdir -p /var/lib/apt/lists; mkfifo held release
+		python3 -c 'import fcntl; f = open("/var/lib/apt/lists/lock", "w"); fcntl.lockf(f, fcntl.LOCK_EX); open("held", "w"); open("release")' &
+		: <held; /etc/ha/hooks/update 2>errors & hook=$!
+		timeout 60 sh -c 'until grep "Could not get lock" errors; do sleep 0.1; done'; : >release
+		wait $hook; dpkg-query --show demo | grep 2; grep edited /etc/demo; rm /run/reboot-required
+		/etc/ha/hooks/update; [ ! -e /run/reboot-required ]
+		echo malformed >list; status=0; timeout 60 /etc/ha/hooks/update || status=$?; [ $status = 100 ]`)
 }
 
 // The serving host dies during the other one's turn.
