@@ -9,7 +9,6 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/fencesafety"
 	"linuxha/internal/core/fencing"
-	"linuxha/internal/view/status"
 )
 
 var listDevices = command("ha fence devices")
@@ -169,13 +168,9 @@ func findFailedUnfencings(f *facts) []problem {
 	})
 }
 
-// reliesOnWatchdog reports whether only its watchdog can fence a member. A witness runs no services,
-// and counts only in a cluster without usable devices.
+// reliesOnWatchdog reports whether only its watchdog lets a member's services be recovered. A witness has none.
 func (f *facts) reliesOnWatchdog(m cluster.Member) bool {
-	if f.State.IsWitness(&m) {
-		return !slices.ContainsFunc(f.Devices, status.InUse)
-	}
-	return len(fencing.Configured(f.State, m.Name)) == 0
+	return !f.State.IsWitness(&m) && len(fencing.Configured(f.State, m.Name)) == 0
 }
 
 func findUnarmedWatchdogs(f *facts) []problem {

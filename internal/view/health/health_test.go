@@ -37,6 +37,7 @@ func TestWatchdogWarnings(t *testing.T) {
 	}{
 		{"all is well", []cluster.Member{member("a", time.Second), member("b", time.Second), member("c", time.Second)}, ""},
 		{"one is not armed", []cluster.Member{member("a", time.Second), member("b", 0), member("c", time.Second)}, "no-watchdog"},
+		{"a witness is not armed", []cluster.Member{member("a", time.Second), member("b", time.Second), {Name: "w", Voter: true, Witness: true, State: cluster.NodeOnline}}, ""},
 		{"two voters", []cluster.Member{member("a", time.Second), member("b", time.Second)}, "watchdog-pair"},
 	} {
 		s := &cluster.State{Config: cluster.Config{Watchdog: &cluster.Watchdog{Device: "/dev/watchdog", Timeout: time.Second}}, Members: tt.members}
@@ -89,4 +90,18 @@ func TestUnactedWarnings(t *testing.T) {
 	if len(got) != 2 || !strings.HasPrefix(got[0], "bundle a, bundle b: this bundle will not be started") || !strings.HasPrefix(got[1], "role reader: this grants no access: ") {
 		t.Errorf("warned of %q", got)
 	}
+}
+
+func TestALostWitnessHoldsNoService(t *testing.T) {
+	s := &cluster.State{Members: []cluster.Member{
+		{Name: "a", Voter: true, State: cluster.NodeOnline}, {Name: "b", Voter: true, State: cluster.NodeOnline},
+		{Name: "w", Voter: true, Witness: true, State: cluster.NodeLost},
+	}}
+	warnings := warningsOf(s, quorate)
+	for _, w := range warnings {
+		if strings.Contains(w.Text, "the witness w is lost") && w.Severity == client.SeverityWarning {
+			return
+		}
+	}
+	t.Errorf("%+v", warnings)
 }
