@@ -26,11 +26,13 @@ type busyError struct {
 // refusal is the error for a response that is no success.
 func refusal(response *http.Response, params settings.Values) error {
 	err := fmt.Errorf("%s answered %d %s", response.Request.URL.Host, response.StatusCode, http.StatusText(response.StatusCode))
-	switch response.StatusCode {
-	case http.StatusBadRequest, http.StatusRequestEntityTooLarge, http.StatusUnprocessableEntity:
+	if response.StatusCode/100 == 4 { // the reason for a client error names what to correct
 		if text := reason(response, params); text != "" {
 			err = fmt.Errorf("%w: %s", err, text)
 		}
+	}
+	switch response.StatusCode {
+	case http.StatusBadRequest, http.StatusRequestEntityTooLarge, http.StatusUnprocessableEntity:
 		return finalError{err} // this message must not block those behind it
 	case http.StatusTooManyRequests, http.StatusServiceUnavailable:
 		return busyError{err, retryAfter(response.Header.Get("Retry-After"))}

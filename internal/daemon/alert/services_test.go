@@ -206,6 +206,19 @@ func TestRefusalHasTheReasonAndNoSecret(t *testing.T) {
 	}
 }
 
+func TestAClosedChannelGivesItsReason(t *testing.T) {
+	w := newWorld(t)
+	w.serveHTTP(t, cluster.AlertSlack, func(out http.ResponseWriter, _ *http.Request) {
+		http.Error(out, "channel_is_archived", http.StatusGone)
+	})
+	c := w.courier("a")
+	w.raise("one")
+	w.run(t, c)
+	if d := w.state.Outbox.Delivery(c.id); !strings.HasSuffix(d.Error, "410 Gone: channel_is_archived") || d.Dropped != 0 {
+		t.Errorf("%+v", d)
+	}
+}
+
 func TestServicesWaitForAllNodes(t *testing.T) {
 	for _, agent := range []string{cluster.AlertSlack, cluster.AlertTeams, cluster.AlertDiscord, cluster.AlertPagerDuty} {
 		change := cluster.Command{Config: &cluster.ConfigChange{Config: cluster.Config{Alerts: []cluster.Alert{{Path: agent}}}}}
