@@ -70,7 +70,7 @@ func ownAgentFile(a cluster.Agent) string {
 
 func (c *converter) operationParams(p path) (pairs []cluster.NVPair) {
 	for _, source := range c.sources(p) {
-		for _, op := range source.Ops {
+		for _, op := range source.Operations {
 			for _, set := range op.Params {
 				pairs = append(pairs, set.Pairs...)
 			}

@@ -144,7 +144,7 @@ func (r *Report) convert(live *snapshot, running *cluster.Config) (*cluster.Conf
 	for _, w := range s.Warnings {
 		r.Differences = append(r.Differences, "left out: "+w.Text)
 	}
-	remarks := cibimport.CIB(&s.Config, &s.Status, cibimport.Options{Corosync: settings})
+	remarks := cibimport.CIB(&s.Config, &s.Status, cibimport.Options{Root: os.DirFS("/"), Corosync: settings})
 	hcl, more := config.Adopt(&s.Config, running.Name)
 	for _, x := range append(remarks, more...) {
 		switch line := x.At + ": " + x.Text; {

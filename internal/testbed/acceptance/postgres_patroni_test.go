@@ -44,6 +44,13 @@ func (d *database) leavePatroni() {
 
 	d.form()
 	d.planBesidePatroni(primary, block)
+	if !strings.Contains(block, "hba") { // Patroni does not maintain this pg_hba.conf
+		d.refused(primary, "ha plan /root/early.hcl", "lacks all or part of its rules")
+		block = strings.Replace(block, "{", "{\n  clients = [\"10.77.1.0/24\"]", 1)
+	}
+	wider := strings.Replace(block, "10.77.1.0/24", "0.0.0.0/0", 1)
+	d.must(d.lab.WriteFile(d.t.Context(), primary, "/root/wider.hcl", d.base+wider))
+	d.refused(primary, "ha plan /root/wider.hcl", "adds access: ", "all 0.0.0.0/0")
 	d.types(primary, patronictl+"pause --wait")
 	for _, node := range d.copies { // these hosts have no systemd
 		d.types(node, `pid=$(pgrep -of '^\S*python\S* \S*/patroni '); kill $pid; tail --pid $pid -f /dev/null`)

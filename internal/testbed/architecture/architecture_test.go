@@ -38,7 +38,7 @@ var rooms = map[string][]string{
 // clock, randomness or I/O of their own.
 var deterministic = []string{
 	"cluster", "policy", "config", "scheduler", "core", "view", "ops",
-	"compat/cibimport", "compat/corosync", "compat/keepalived", "compat/patroni", "cli/protect",
+	"compat/cibimport", "compat/corosync", "compat/keepalived", "compat/oldcalls", "compat/patroni", "cli/protect",
 }
 
 // exempt has the one forbidden import that a deterministic package needs.
