@@ -2,11 +2,16 @@ package api
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"maps"
+	"os"
 	"slices"
+	"strings"
 
 	"linuxha/internal/api/forecast"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/config"
 	"linuxha/internal/view/status"
 )
@@ -42,17 +47,34 @@ func (s *server) ask(ctx context.Context, state *cluster.State, cfg *cluster.Con
 	}
 	said := map[string][]cluster.AgentProblem{}
 	answers := s.CheckAgents(ctx, questions)
+	var late []string
 	zones := map[string]string{}
 	for i := range state.Members { // in their order
 		node := state.Members[i].Name
 		answer, asked := answers[node]
 		switch {
 		case !asked:
+		case errors.Is(answer.Err, context.DeadlineExceeded), errors.Is(answer.Err, os.ErrDeadlineExceeded):
+			late = append(late, node)
+			silent(node, "its checks timed out")
 		case answer.Err != nil:
 			silent(node, fmt.Sprintf("it does not respond (%v)", answer.Err))
 		default:
 			said[node], zones[node] = answer.Problems, answer.Zone
 		}
 	}
-	return slices.Concat(config.Judge(uses, said), config.CheckZones(cfg, zones), out)
+	return slices.Concat(config.Judge(uses, said), uncheckedDatabases(uses, late, said), config.CheckZones(cfg, zones), out)
+}
+
+// uncheckedDatabases refuses a new database unless every node has answered in time, since its creation
+// waits for all. A change needs one answer, so that a hung node cannot prevent a repair.
+func uncheckedDatabases(uses []config.Use, late []string, said map[string][]cluster.AgentProblem) (out []config.Problem) {
+	answered := slices.Collect(maps.Keys(said))
+	for _, u := range uses {
+		isChecked := !u.New && slices.ContainsFunc(answered, u.MayRun)
+		if u.Agent == builtin.Postgres.Agent && !isChecked && slices.ContainsFunc(late, u.MayRun) {
+			out = append(out, config.Problem{At: u.At, Text: "the checks timed out on " + strings.Join(late, ", "), Hint: "check the load and the disks there, and try again"})
+		}
+	}
+	return out
 }

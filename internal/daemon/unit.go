@@ -81,7 +81,11 @@ func (d *Daemon) surveySites(ctx context.Context, q *client.UnitQuestion, s syst
 	}
 	if server := sites.Recognize(s.Command); server != nil {
 		began := time.Now()
-		if survey.Hosts, facts.CertificateFiles, err = server.VirtualHosts(ctx, survey.Nodes); err != nil {
+		survey.Hosts, facts.CertificateFiles, err = server.VirtualHosts(ctx, survey.Nodes)
+		if ctx.Err() != nil {
+			return fmt.Errorf("the configuration test of %s timed out, so its result is unknown; check the node's load, disks and DNS, and try again", q.Name)
+		}
+		if err != nil {
 			facts.Invalid = err.Error()
 		}
 		survey.Web, facts.Validate, facts.ValidateTook = true, server.Validate(), time.Since(began)
