@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"maps"
+	"slices"
 	"time"
 
 	"linuxha/internal/cluster/replication"
@@ -25,7 +26,11 @@ func countPromotions(d Database, next replication.Record) map[string]int {
 	}
 	counts := map[string]int{}
 	maps.Copy(counts, d.FailedPromotions)
-	counts[d.Record.Primary.Node]++
+	node := d.Record.Primary.Node
+	if PromotionKeepsFailing(d, node) {
+		counts[node] = slices.Max(slices.Collect(maps.Values(counts)))
+	}
+	counts[node]++
 	return counts
 }
 

@@ -15,7 +15,6 @@ const (
 	incumbentScore  = 1000
 	candidateScore  = 100
 	lastResortScore = 10
-	justFailedScore = 1
 	excludedScore   = "-" + cluster.Infinity
 )
 
@@ -46,10 +45,8 @@ func setPromotionScores(s *cluster.State, st *cluster.Status, now time.Time) {
 			case s.IsPrimary(id, n.Name): // the others may be about to find the same fault
 				score = strconv.Itoa(lead + incumbentScore)
 			case !slices.Contains(candidates, n.Name):
-			case failing(n.Name) && n.Name == d.Record.Primary.Node: // such nodes take turns
-				score = strconv.Itoa(justFailedScore)
 			case faulty(n.Name), failing(n.Name):
-				score = strconv.Itoa(lastResortScore)
+				score = strconv.Itoa(lastResortScore + turnScore(d, n.Name, candidates))
 			case table.Faults(s.Agreed().ServiceOf(id), n.Name).Unfit():
 				score = strconv.Itoa(lead/2 + lastResortScore)
 			case s.Member(n.Name).LacksSlots(id):
@@ -60,6 +57,17 @@ func setPromotionScores(s *cluster.State, st *cluster.Status, now time.Time) {
 			n.SetPromotionScore(id, score)
 		}
 	}
+}
+
+// turnScore makes the candidates whose promotions keep failing take turns, also against a preference:
+// any of them may be the one that was repaired. It stays below the score of every working copy.
+func turnScore(d cluster.Database, node string, candidates []string) (score int) {
+	for _, other := range candidates {
+		if cluster.PromotionKeepsFailing(d, other) && d.FailedPromotions[other] > d.FailedPromotions[node] {
+			score += healthScore / 2 / len(candidates)
+		}
+	}
+	return score
 }
 
 // followPrimary returns the orders of a virtual IP that serves a replicated resource. The address

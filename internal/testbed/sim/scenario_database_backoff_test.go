@@ -1,8 +1,11 @@
 package sim
 
 import (
+	"slices"
 	"testing"
 	"time"
+
+	"linuxha/internal/cluster"
 )
 
 // failPromotions lasts for two minutes.
@@ -40,4 +43,23 @@ func TestFailedPromotionsDelayNoOtherNode(t *testing.T) {
 		s.host(s.dbPrimary()).agents.die(databaseName)
 		s.awaitCommits(10, epoch)
 	})
+}
+
+func TestFailingNodesTakeTurns(t *testing.T) {
+	for repaired := range 3 {
+		play(t, replicated(3), func(s *stage) {
+			c := s.shape.config()
+			c.Locations = append(slices.Clone(c.Locations), cluster.Location{ID: "home", Resource: "p", Role: "Promoted", Node: "n1", Score: "100"})
+			s.wish(1, apply(c))
+			for host := range 3 {
+				s.failPromotions(host + 1)
+			}
+			epoch := s.db.record.Epoch
+			s.host(s.dbPrimary()).agents.die(databaseName)
+			s.await(30, "all nodes have failed repeatedly", func() bool { return s.db.record.Epoch > epoch+7 })
+			s.agent = slices.DeleteFunc(s.agent, func(x agentTrouble) bool { return x.host == repaired })
+			s.awaitCommits(60, epoch)
+			s.agent = nil
+		})
+	}
 }
