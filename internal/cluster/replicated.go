@@ -42,6 +42,7 @@ type Database struct {
 	// Refuses is true if commits fail during that halt, and false if they wait.
 	Refuses bool `json:"refuses,omitempty"`
 	// FailedPromotions counts each node's epochs since a primary last served (FormatDatabaseHosts).
+	// After its prompt attempts, a node continues from the highest count, so the lowest has waited longest.
 	FailedPromotions map[string]int `json:"failed_promotions,omitempty"`
 	// NativeLayout is true if new copies go where the host's distribution keeps its databases
 	// (FormatDatabaseHosts). Those of an older database go where Debian does.
@@ -120,7 +121,7 @@ func (s *State) describeAbsences(ctx *replication.Context, id string) {
 		if m.State == NodeOffline && (m.Reason == HasLeft || m.Reason == StoppedWithAll) {
 			ctx.Left = append(ctx.Left, m.Name)
 		}
-		if !s.Steers(m.Name, id) || s.RuledMaintenance.coversInstance(m.Name, id) {
+		if !ManagesCopy(s, m.Name, id) {
 			ctx.Unmanaged = append(ctx.Unmanaged, m.Name)
 		}
 	}
@@ -176,4 +177,9 @@ func (s *State) MayRelaunch(m *Member, id string) bool {
 // It may not in maintenance, or while the resource is unmanaged.
 func (s *State) Steers(node, id string) bool {
 	return s.Agreed().IsReplicated(id) && s.Agreed().resources[id].managed && !s.inModeForLog(node, HoldMaintenance)
+}
+
+// ManagesCopy is Steers, but also false during a maintenance that a rule has begun.
+func ManagesCopy(s *State, node, id string) bool {
+	return s.Steers(node, id) && !s.RuledMaintenance.coversInstance(node, id)
 }

@@ -43,7 +43,7 @@ func changeRecord(change func(replication.Record, string) replication.Change) fu
 // controlsCopy refuses a request that the order's node would carry out only after a maintenance.
 func (c *Change) controlsCopy(id string) error {
 	s, node := c.env.State, c.order.Node
-	if s.Steers(node, id) && !slices.Contains(s.ReplicationContext(id).Unmanaged, node) {
+	if cluster.ManagesCopy(s, node, id) {
 		return nil
 	}
 	why := fmt.Sprintf("%s is unmanaged or in maintenance on %s; end that first", c.order.Resource, node)
@@ -53,7 +53,12 @@ func (c *Change) controlsCopy(id string) error {
 // notesLoss tells what a forced promotion gives up.
 func notesLoss(c *Change) error {
 	s, id := c.env.State, c.database()
-	loss := s.Replicated(id).Loss(c.order.Node, s.ReplicationContext(id))
+	record, context := s.Replicated(id), s.ReplicationContext(id)
+	loss := record.Loss(c.order.Node, context)
+	if record.Verdict(context).Reason == replication.Diverged {
+		c.Result.Loss = fmt.Sprintf("this continues from WAL position %s, and loses the commits of the copies that have diverged from it", loss.Kept)
+		return nil
+	}
 	if c.Result.Loss = "this " + status.LossText(loss); len(loss.Unheard) > 0 {
 		c.Result.Loss += fmt.Sprintf("; such commits are removed from %s when it returns", strings.Join(loss.Unheard, ", "))
 	}

@@ -33,10 +33,7 @@ func (r Record) Open(node string, ctx Context) (Record, error) {
 		System: r.System, Epoch: r.Epoch + 1, Phase: Granted, Primary: r.Member(node), Floor: chosen.Position,
 		Copies: r.guardSkipped(ctx), Serial: r.Serial + 1, LastTimeline: r.LastTimeline + 1, Superseded: r.Superseded,
 	}
-	if r.Doubted && r.Accepted != "" {
-		// A copy that was not heard may have used the next numbers, or may skip some too (rule 7).
-		next.LastTimeline += timelineGap * uint32(1+slices.Index(ctx.Nodes, node))
-	}
+	next.LastTimeline += r.skippedTimelines(node, ctx)
 	next.History = append(slices.Clone(chosen.History), Branch{Timeline: next.LastTimeline, Start: chosen.Position.Offset}).recent()
 	var members []Member
 	for _, other := range sortedNodes(r.Answers) {
@@ -50,6 +47,18 @@ func (r Record) Open(node string, ctx Context) (Record, error) {
 	first.Serial = next.Serial
 	next.Sets = []Set{first}
 	return next, nil
+}
+
+// skippedTimelines returns how many numbers a node's promotion leaves out, because a copy that was not
+// heard may have used them (rule 7).
+func (r Record) skippedTimelines(node string, ctx Context) uint32 {
+	switch {
+	case r.Doubted && r.Accepted != "": // that copy may skip some too
+		return timelineGap * uint32(1+slices.Index(ctx.Nodes, node))
+	case slices.ContainsFunc(sortedNodes(r.Copies), r.uninspected):
+		return timelineGap
+	}
+	return 0
 }
 
 // Promotion returns the order that carries out the promotion of the open epoch's primary.

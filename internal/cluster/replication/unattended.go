@@ -60,3 +60,26 @@ func (r Record) extendedByHand(target Position) Position {
 	}
 	return target
 }
+
+// divergedByHand returns the nodes that were promoted by hand onto a timeline that does not lead to
+// the target. In a doubted record, such a timeline may be an abandoned one of the cluster's own.
+func (r Record) divergedByHand(target Position) (nodes []string) {
+	if !r.Unattended || r.Doubted {
+		return nil
+	}
+	answered, kept := sortedNodes(r.Answers), r.History
+	if i := slices.IndexFunc(answered, func(node string) bool { return r.Answers[node].Position == target }); i >= 0 {
+		kept = r.Answers[answered[i]].History
+	}
+	for _, node := range answered {
+		if a := r.Answers[node]; a.Position.Timeline > r.History.Timeline() && !kept.continues(a.History, a.Position) {
+			nodes = append(nodes, node)
+		}
+	}
+	return nodes
+}
+
+// uninspected reports whether a node's copy may have been started or promoted by hand, unknown to the record.
+func (r Record) uninspected(node string) bool {
+	return r.Unattended && r.Copies[node].established() && !r.heard(r.Member(node))
+}

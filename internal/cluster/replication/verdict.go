@@ -22,6 +22,7 @@ const (
 
 	ChangedByHand Reason = "changed-by-hand" // the nodes in Needed may have taken commits during a maintenance
 	ForeignServer Reason = "foreign-server"  // the nodes in Needed still do, on a server that was started by hand
+	Diverged      Reason = "diverged"        // the nodes in Needed were promoted by hand, and lack WAL that another has
 
 	Founding       Reason = "founding"         // the node in Needed is creating or adopting the database
 	Unsurveyed     Reason = "unsurveyed"       // that waits for the nodes in Needed to report
@@ -65,6 +66,8 @@ func (v Verdict) String() string {
 		return "waiting for " + needed + ", where commits may have been made during the maintenance"
 	case ForeignServer:
 		return "a writable server that the cluster did not start is running on " + needed
+	case Diverged:
+		return "the copy on " + needed + " was promoted by hand, and has diverged from another; each may have commits that the other lacks"
 	case NoCandidate:
 		return "no node that may be the primary has a usable copy"
 	case CopiesLost:
@@ -171,6 +174,9 @@ func (r Record) missing(target Position, ctx Context) (Reason, []string) {
 	// A doubt adds to rule 4, unless the answers show that the recorded sets belong to a past epoch.
 	if superseded := r.Doubted && target.Timeline > r.History.Timeline(); !superseded && !r.covered(r.heard) && !r.primaryVouches(ctx) {
 		return r.await(Unheard, func(m Member) bool { return m == r.Primary || r.inSets(m) })
+	}
+	if nodes := r.divergedByHand(target); len(nodes) > 0 {
+		return Diverged, nodes
 	}
 	for _, a := range r.Answers {
 		if a.holds(target) && a.holds(r.Floor) {

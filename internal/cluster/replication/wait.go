@@ -39,7 +39,7 @@ func (r Record) guardSkipped(ctx Context) map[string]Copy {
 	for node, known := range r.Copies {
 		m := r.Member(node)
 		mayBeAhead := !r.heard(m) && (m == r.Primary || r.inSets(m))
-		if mayBeAhead && (r.Unattended || r.givenUp(node, ctx)) {
+		if r.uninspected(node) || mayBeAhead && r.givenUp(node, ctx) {
 			known.Guarded, known.Skipped = true, true
 			copies = with(copies, node, known)
 		}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"reflect"
-	"slices"
 	"time"
 
 	"linuxha/internal/cluster"
@@ -73,7 +72,7 @@ func (l *local) follow(v View) {
 		l.state, l.record, l.context = v.State, record, context
 	}
 	// Even in maintenance a primary drops a silent replica from its set, or no commit would end.
-	managed := v.State.Steers(l.self.Node, l.id) && !slices.Contains(l.context.Unmanaged, l.self.Node)
+	managed := cluster.ManagesCopy(v.State, l.self.Node, l.id)
 	// A server that died in maintenance has lost its grant, and a seal would start it again.
 	granted := v.State.GrantFor(l.id, l.self.Node) != nil
 	steered := v.Member && granted && (managed || v.State.IsPrimary(l.id, l.self.Node))

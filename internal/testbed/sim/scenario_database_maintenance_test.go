@@ -72,6 +72,49 @@ func TestAReplicaIsPromotedByHand(t *testing.T) {
 	})
 }
 
+// TestAReplicaIsPromotedByHandAndLost: its timeline begins where the cluster's next one does.
+func TestAReplicaIsPromotedByHandAndLost(t *testing.T) {
+	play(t, sealing(3), func(s *stage) {
+		primary, _, third := s.dbHosts()
+		epoch, end := s.db.record.Epoch, s.maintainDatabase()
+		s.serveByHand(third)
+		s.crash(third)
+		s.db.Forgive(s.host(primary).name)
+		s.pass(5)
+		end()
+		s.awaitCommits(10, epoch)
+		s.staysUntilRebuilt(third)
+	})
+}
+
+func TestALaggingReplicaIsPromotedByHand(t *testing.T) {
+	for _, keepsReplica := range []bool{false, true} {
+		play(t, sealing(3), func(s *stage) {
+			kept, second, _ := s.dbHosts()
+			end := s.maintainDatabase()
+			s.db.blocked[s.host(second).name]++
+			s.pass(1)
+			s.serveByHand(second)()
+			clear(s.db.blocked)
+			end()
+			s.staysBlocked(replication.Diverged)
+			s.wantCritical(1, "choose the node whose commits to keep")
+			if keepsReplica {
+				kept = second
+			}
+			s.db.Forgive(s.host(kept).name)
+			accept := &cluster.ReplicationChange{Resource: databaseName, Change: s.db.record.AcceptLoss(s.host(kept).name)}
+			s.wish(1, event.Request{Commands: []cluster.Command{{Replication: accept}}})
+			s.awaitSuccessor(8)
+			if !keepsReplica {
+				rebuild := &cluster.ReplicationChange{Resource: databaseName, Change: s.db.record.RequestRebuild(s.host(second).name)}
+				s.wish(1, event.Request{Commands: []cluster.Command{{Replication: rebuild}}})
+			}
+			s.awaitReturn()
+		})
+	}
+}
+
 func TestAShutdownAfterCommitsByHand(t *testing.T) {
 	play(t, replicated(3), func(s *stage) {
 		primary, epoch, end := s.dbPrimary(), s.db.record.Epoch, s.maintainDatabase()

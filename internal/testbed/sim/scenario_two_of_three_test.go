@@ -73,6 +73,18 @@ func TestTheThirdVoteReturnsWithTheSecond(t *testing.T) {
 	})
 }
 
+// TestDaemonsRestartWhileTheThirdIsOff: each restart interrupts the quorum, but not a lease.
+func TestDaemonsRestartWhileTheThirdIsOff(t *testing.T) {
+	play(t, sealing(3), func(s *stage) {
+		primary, second, third := s.dbHosts()
+		s.powerOff(third)
+		for _, n := range []int{primary, second} {
+			s.host(n).daemonStep(event.Stopping{Restart: true})
+			s.never(8, "the primary is interrupted", func() bool { return !s.host(primary).gateIsOpen() || !s.db.record.IsOpen() })
+		}
+	})
+}
+
 func TestTheThirdVoterIsRemoved(t *testing.T) {
 	play(t, sealing(3), func(s *stage) {
 		primary, second, third := s.dbHosts()

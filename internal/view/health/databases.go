@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"linuxha/client"
+	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/replication"
 	"linuxha/internal/core/event"
 	"linuxha/internal/view/readiness"
@@ -37,10 +38,13 @@ func findBlockedDatabases(f *facts) (out []problem) {
 				hints = append(hints, hint)
 			}
 		}
-		if node, loss := leastLoss(record, context); node != "" {
+		reason := record.Verdict(context).Reason
+		if reason == replication.Diverged { // the amount of WAL does not show which commits matter
+			hints = append(hints, "choose the node whose commits to keep, and run: ha postgres promote "+d.ID+" NODE --accept-loss")
+		} else if node, loss := leastLoss(record, context); node != "" {
 			hints = append(hints, fmt.Sprintf("to continue without waiting, which %s: ha postgres promote %s %s --accept-loss", status.LossText(loss), d.ID, node))
 		}
-		if hints == nil && record.Verdict(context).Reason == replication.CopiesLost {
+		if hints == nil && reason == replication.CopiesLost {
 			hints = append(hints, "restore a backup, and run: ha postgres adopt "+d.ID+" NODE")
 		}
 		p.hint = strings.Join(hints, "; ")
@@ -61,7 +65,7 @@ func (f *facts) toHearFrom(node string, d client.Database, presence replication.
 		return "bring back " + node
 	case n.Maintenance:
 		return "end the maintenance of " + node + ": ha node ready " + node
-	case !f.State.Steers(node, d.Resource):
+	case !cluster.ManagesCopy(f.State, node, d.Resource):
 		return "end the maintenance, or manage " + d.ID + " again"
 	case n.Standby:
 		return "end the standby of " + node + ": ha node online " + node
