@@ -211,13 +211,10 @@ func (c *checker) parameters(use *cluster.AgentUse, t *asked) {
 			continue
 		}
 		problem := cluster.AgentProblem{Parameter: p.Name, Text: err.Error()}
-		known := t.metadata.Parameter(p.Name)
 		switch {
-		case known != nil:
-			// "60s" for a whole number is a matter between the agent and its metadata, and
-			// in some metadata the default contradicts the type.
-			odd := known.Default != "" && t.metadata.Check(cluster.NVPair{Name: p.Name, Value: known.Default}) != nil
-			problem.Remark = odd || p.Value[0] >= '0' && p.Value[0] <= '9'
+		case t.metadata.Parameter(p.Name) != nil:
+			// Types are only hints: Filesystem declares force_unmount a boolean, and accepts "safe".
+			problem.Remark = true
 		case mentions(t.program, p.Name):
 			problem.Remark = true
 			problem.Text = fmt.Sprintf("%s does not list the parameter %q, though its program mentions it", use.Agent, p.Name)
