@@ -79,7 +79,7 @@ type Result struct {
 	// Problem says why the order does not have the effect that its name suggests.
 	Problem     string   `json:"problem,omitempty"`
 	Loss        string   `json:"loss,omitempty"`        // what a forced promotion gives up
-	Constraints []string `json:"constraints,omitempty"` // that clear has removed
+	Constraints []string `json:"constraints,omitempty"` // that clear or move has removed
 	Move        *Move    `json:"move,omitempty"`        // that clear has ended
 	Ticket      *Ticket  `json:"ticket,omitempty"`      // as it is afterwards
 	Rights      []Right  `json:"rights,omitempty"`      // that are granted or revoked

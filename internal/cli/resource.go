@@ -33,7 +33,8 @@ func newMove() *cobra.Command {
 		Short: "Move a resource to another node (switchover)",
 		Long: `Move a resource to NODE, or without NODE off its current node. It stays there, regardless of
 preferences, until it has to leave (the node is lost, drained or stopped, or the resource fails
-there) or you run 'ha resource clear'. No constraint is left behind.
+there) or you run 'ha resource clear'. No constraint is left behind. The move replaces a ban from
+NODE, and a cli-prefer constraint of Pacemaker's tools.
 
 For a promotable clone the promoted role moves, and only to an instance that its agent considers
 eligible. The switchover of a postgres block is refused, before anything stops, unless the target is
@@ -64,6 +65,9 @@ a replica that confirms commits.`,
 			return err
 		}
 		warnOfSlots(cmd, a.Result)
+		for _, id := range a.Result.Constraints {
+			fmt.Fprintf(cmd.ErrOrStderr(), "the move replaces the location %s\n", id)
+		}
 		where, from := placeToMove(r), a.Result.From
 		already := slices.Contains(where(r), order.Node) && !inTransit(r)
 		out, st := cmd.OutOrStdout(), styleOf(cmd.OutOrStdout())

@@ -45,8 +45,28 @@ func ClearLocations(cfg *cluster.Config, resource, node string) (cleared []strin
 	ban := cluster.Hold{Resource: resource, Node: node}.Constraint()
 	cfg.Locations = slices.DeleteFunc(cfg.Locations, func(l cluster.Location) bool {
 		banned := l.ID == ban || node == "" && strings.HasPrefix(l.ID, ban)
-		preferred := l.ID == "cli-prefer-"+resource && (node == "" || locatesOn(&l, node))
+		preferred := l.ID == preference(resource) && (node == "" || locatesOn(&l, node))
 		if l.Resource != resource || !banned && !preferred {
+			return false
+		}
+		cleared = append(cleared, l.ID)
+		return true
+	})
+	MarkLocations(cfg, func(*cluster.Location) bool { return false })
+	return cleared
+}
+
+// preference is the id of the constraint that a move by Pacemaker's tools leaves behind.
+func preference(resource string) string { return "cli-prefer-" + resource }
+
+// ClearPreferences removes those constraints from a resource and from the rest of its group or
+// clone, and returns their ids.
+func ClearPreferences(cfg *cluster.Config, resource string) (cleared []string) {
+	related := func(id string) bool {
+		return slices.ContainsFunc(cfg.Resources, func(top cluster.Resource) bool { return top.Contains(resource) && top.Contains(id) })
+	}
+	cfg.Locations = slices.DeleteFunc(cfg.Locations, func(l cluster.Location) bool {
+		if l.ID != preference(l.Resource) || !related(l.Resource) {
 			return false
 		}
 		cleared = append(cleared, l.ID)
