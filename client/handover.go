@@ -19,7 +19,8 @@ type HandoverRecord struct {
 	SinceRevision uint64 `json:"since_revision,omitempty"`
 	SinceEpoch    uint64 `json:"since_epoch,omitempty"`
 	Managed       uint64 `json:"managed,omitempty"` // a later revision at which this node saw ha out of maintenance
-	// Parked has an entry for each time that ha's fencing and alerts were turned off, until they are restored.
+	// Parked has an entry for each time that version 0.6 removed ha's fencing and alerts, until they
+	// are restored. Later versions set State.Parked instead.
 	Parked []ParkedSettings `json:"parked,omitempty"`
 }
 
@@ -46,6 +47,10 @@ type HandoverView struct {
 	Inputs    map[string][]byte   `json:"inputs,omitempty"`    // the newest of Pacemaker's scheduler, by file name
 	HA        ManagerActivity     `json:"ha,omitzero"`
 	Pacemaker ManagerActivity     `json:"pacemaker,omitzero"`
+
+	HAAtBoot    bool              `json:"ha_at_boot,omitempty"`  // ha is enabled
+	Links       map[string]string `json:"links,omitempty"`       // Corosync's own addresses, by link number
+	Differences []string          `json:"differences,omitempty"` // between the two managers on this host
 }
 
 // OtherManagerRuns is the code of a ConfigProblem: a running cluster manager controls the resource too.

@@ -36,9 +36,10 @@ its maintenance, and disable ha. Otherwise ha resumes. Pacemaker has its configu
 func newMigrateCheck() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "check", Short: "Compare ha with the running Pacemaker, and change nothing", Example: "  ha migrate check", Args: cobra.NoArgs,
-		Long: `Import the live CIB and corosync.conf, and have every node check the result. Compare each node's fence
-devices, and both schedulers' decisions: now, with each node lost, with each resource failed, and in
-Pacemaker's recent transitions. The exit code is 3 if 'ha migrate start' would refuse.`,
+		Long: `Import the live CIB and corosync.conf, and have every node check the result. Compare each host's links,
+start at boot, variables for agents, systemd drop-ins and fence devices. Compare both schedulers'
+decisions: now, with each node lost, with each resource failed, and in Pacemaker's recent transitions.
+The exit code is 3 if 'ha migrate start' would refuse.`,
 	}
 	asJSON := addJSON(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
@@ -75,13 +76,13 @@ const unfinishedMigration = "the migration is unfinished, so services may not fa
 func migrateTo(goal steps.Phase, cmd *cobra.Command) *cobra.Command {
 	from, to, next := "Pacemaker", "ha", "Run 'ha ready', and save the configuration with 'ha config show'. 'ha migrate back' returns to Pacemaker."
 	if goal == steps.Returned {
-		from, to, next = to, from, "To migrate again, first run 'systemctl enable --now ha' on every node."
+		from, to, next = to, from, "To migrate again, first run 'systemctl start ha' on every node."
 	}
 	var o migrate.Options
 	cmd.Args = cobra.NoArgs
 	asJSON := addJSON(cmd)
 	yes := cmd.Flags().BoolP("yes", "y", false, "do not ask for confirmation")
-	cmd.Flags().BoolVar(&o.AcceptDifferences, "accept-differences", false, "continue despite the listed differences between the two configurations")
+	cmd.Flags().BoolVar(&o.AcceptDifferences, "accept-differences", false, "continue despite the listed differences between the two managers")
 	cmd.Flags().BoolVar(&o.Force, "force", false, "continue even if the probes differ, or "+to+" would start, stop or move a service")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		out := cmd.OutOrStdout()
@@ -135,6 +136,7 @@ func printMigrateReport(out io.Writer, r *migrate.Report) {
 	list("differences (fix them, or use --accept-differences):", r.Differences)
 	list("notes:", r.Notes)
 	if r.Compared > 0 {
-		fmt.Fprintf(out, "compared with Pacemaker: the fence devices, and the decisions in %d of %d situations and %d past transitions\n", r.Compared, r.Compared+r.NotCompared, r.Past)
+		fmt.Fprintf(out, "compared with Pacemaker: the links, units, variables and fence devices, and the decisions in %d of %d situations and %d past transitions\n", r.Compared, r.Compared+r.NotCompared, r.Past)
+		fmt.Fprintln(out, "not compared: firewall rules, and cron jobs or monitoring that call Pacemaker's tools")
 	}
 }

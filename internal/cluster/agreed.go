@@ -47,7 +47,7 @@ func (s *State) Agreed() *Agreed {
 	if s.agreed != nil {
 		return s.agreed
 	}
-	return agree(&s.Config, s.FormatInUse()) // no committed state
+	return s.agreeInForce() // no committed state
 }
 
 // WithConfig returns what the state would be with another configuration.
@@ -66,7 +66,17 @@ func (s *State) WithConfig(c Config) *State {
 
 func (s *State) setConfig(c Config) {
 	s.Config = c.indexed()
-	s.agreed = agree(&s.Config, s.FormatInUse())
+	s.Parked = s.Parked && s.Config.Has(Hold{Kind: HoldMaintenance})
+	s.agreed = s.agreeInForce()
+}
+
+func (s *State) agreeInForce() *Agreed {
+	a := agree(&s.Config, s.FormatInUse())
+	if s.Parked {
+		a.Fencing = false
+		a.NoQuorum = settings.QuorumFreeze // this also releases the watchdogs
+	}
+	return a
 }
 
 // Exclusive tells whether an instance may be active on one node only. It is so for

@@ -287,6 +287,7 @@ func (a *applier) config(c *ConfigChange) *Rejection {
 		return r
 	}
 	old, agreed := a.s.Config, a.s.Agreed()
+	a.s.Parked = a.s.Parked || c.Park
 	a.s.setConfig(c.Config)
 	a.s.Revision = a.s.Index
 	a.reclassify(&old, agreed)

@@ -158,6 +158,8 @@ type ConfigChange struct {
 
 	Deadline *DeadlineChange `json:"deadline,omitempty"` // format 4
 	Trial    *TrialChange    `json:"trial,omitempty"`    // format 4
+
+	Park bool `json:"park,omitempty"` // sets State.Parked, if Config is in maintenance (format 18)
 }
 
 // GrantChange adds grants, all or none: an exclusive resource that has a grant

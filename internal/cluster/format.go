@@ -94,6 +94,8 @@ const (
 	FormatThirdVote     = 18 // an absent member votes beside two that cannot fence each other, and can be removed as a voter
 	FormatUnheardCopies = 18 // a promotion waits for the last primary after a maintenance, and not for a lost replica
 
+	FormatParking = 18 // fencing and alerts can be suspended without a change of their configuration
+
 	FormatGuard = 18 // the leader decides each planned stop, and Apply only records it
 )
 
@@ -104,6 +106,8 @@ const NoChronicle = "some node has an older version of ha, which keeps no record
 // it before that is in use.
 func (c *Command) Needs() (format int, refusal string) {
 	switch {
+	case c.Config != nil && c.Config.Park:
+		return FormatParking, upgradeFirst
 	case c.Config != nil && c.Config.Config.usesValidate():
 		return FormatValidate, "some node runs an older version of ha, which does not know validate: upgrade it first"
 	case c.Config != nil && len(c.Config.Config.HealthPorts()) > 0:

@@ -114,4 +114,6 @@ func (o *Outbox) Waiting(d Destination) (out []*Notice) {
 }
 
 // Alerting tells whether there are alerts, and all members know how to keep their messages.
-func (s *State) Alerting() bool { return len(s.Config.Alerts) > 0 && s.FormatInUse() >= FormatAlerts }
+func (s *State) Alerting() bool {
+	return len(s.Config.Alerts) > 0 && s.FormatInUse() >= FormatAlerts && !s.Parked
+}

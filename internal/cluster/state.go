@@ -42,6 +42,10 @@ type State struct {
 	RuledMaintenance  RuledMaintenance `json:"ruled_maintenance,omitzero"`    // format 18
 	RemovedDRBDFences []DRBDFence      `json:"removed_drbd_fences,omitempty"` // oldest first (format 18)
 
+	// Parked: another manager has the services. Until the cluster's maintenance ends, no host is
+	// fenced or reset, and no alert is sent (format 18).
+	Parked bool `json:"parked,omitempty"`
+
 	Storage []StorageRecord `json:"storage,omitempty"` // format 18
 
 	Tiebreaker *Tiebreaker `json:"tiebreaker,omitempty"` // nil: none is active (format 16)

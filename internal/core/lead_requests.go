@@ -178,6 +178,8 @@ func (c *Core) carryOutFence(p proposal) *event.Refusal {
 	switch {
 	case m == nil:
 		return event.Refuse(cluster.RefusedNotFound, "there is no node %s", f.Node)
+	case c.state.Parked:
+		return event.Refuse(cluster.RefusedUnsafe, "fencing is suspended, because 'ha migrate' has handed the services to Pacemaker; fence the node there")
 	case !c.state.Agreed().Fencing:
 		return event.Refuse(cluster.RefusedUnsafe, "fencing is disabled in the configuration")
 	case !byDevice && !c.state.WatchdogFences(m, action):

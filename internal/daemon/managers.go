@@ -64,7 +64,7 @@ func (d *Daemon) findManagers() {
 	cfg := &state.Config
 	record, _ := handoverNode{d}.Load() // 'ha migrate' reports a damaged file
 	phase := steps.Phase(record.Phase)
-	facts := &health.Managers{HandedBack: phase == steps.Returned && len(cfg.Resources) > 0 && host.Parked(cfg)}
+	facts := &health.Managers{HandedBack: phase == steps.Returned && len(cfg.Resources) > 0 && host.Parked(state)}
 	if phase.Unfinished() {
 		facts.Unfinished = record.Phase
 	}

@@ -48,12 +48,14 @@ func (m *Migration) CheckTowards(ctx context.Context, goal steps.Phase) (*Report
 		return m.Check(ctx)
 	case goal == steps.Returned && p == steps.None:
 		return nil, errors.New("there is nothing to undo: 'ha migrate start' has not run on this cluster")
-	case p == steps.Returned && !host.Parked(m.running):
+	case p == steps.Returned && !host.Parked(m.state):
 		return nil, errors.New("there is nothing to undo: the present configuration does not come from 'ha migrate start'")
 	case p == steps.Migrated && goal == p:
 		return nil, ErrMigrated
 	case goal == steps.Returned && p.WithHA():
 		return m.checkBack(ctx)
+	case p.WithHA(): // so no import replaces the configuration
+		return &Report{Differences: m.lostSettings()}, nil
 	}
 	return &Report{}, nil
 }
@@ -85,6 +87,7 @@ func (m *Migration) Check(ctx context.Context) (*Report, error) {
 			r.Unsupported = append(r.Unsupported, m.nodes[i]+": "+text)
 		}
 	}
+	r.Differences = compareHosts(state, m.nodes, views)
 	if s, err = m.awaitPacemaker(ctx, briefly); err != nil {
 		r.Obstacles = append(r.Obstacles, err.Error())
 		return r, nil
@@ -95,6 +98,9 @@ func (m *Migration) Check(ctx context.Context) (*Report, error) {
 	}
 	if err := m.plan(ctx, r, cfg); err != nil {
 		return nil, err
+	}
+	if !slices.ContainsFunc(views, func(v *client.HandoverView) bool { return v.HAAtBoot }) {
+		r.Notes = slices.DeleteFunc(r.Notes, func(note string) bool { return advisesAgainstBoot(cfg, note) })
 	}
 	r.Differences = slices.Concat(r.Differences, failCounts(&s.Status, "crm_resource --cleanup"), compareFencing(cfg, state.Members, views))
 	for i, v := range views {
@@ -120,7 +126,7 @@ func obstacles(s *snapshot, state *cluster.State) (out []string) {
 	if host.Paused(&s.Config) {
 		out = append(out, "Pacemaker is in maintenance mode, so its status may be outdated; end that first")
 	}
-	if cfg := &state.Config; !host.Parked(cfg) || len(cfg.Resources) == 0 && (len(config.Objects(cfg)) > 1 || len(cfg.Options) > 0) {
+	if cfg := &state.Config; !host.Parked(state) || len(cfg.Resources) == 0 && (len(config.Objects(cfg)) > 1 || len(cfg.Options) > 0) {
 		out = append(out, "ha already has a configuration, which the import would replace; begin with an empty cluster")
 	}
 	return out
@@ -149,6 +155,7 @@ func (r *Report) convert(live *snapshot, running *cluster.Config) (*cluster.Conf
 	for _, x := range append(remarks, more...) {
 		switch line := x.At + ": " + x.Text; {
 		case x.Kind == config.ToDo && (strings.HasPrefix(x.At, "ticket ") || strings.HasPrefix(x.At, "node ")): // toHA does that
+		case x.Kind == config.ToDo && advisesAgainstBoot(&s.Config, x.Text): // compareBoot decides that
 		case x.Kind == config.ToMend:
 			r.Obstacles = append(r.Obstacles, line)
 		case config.Incomplete([]config.Remark{x}):
@@ -238,7 +245,7 @@ func (m *Migration) checkBack(ctx context.Context) (*Report, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &Report{Differences: changedBlocks(m.record.Blocks, blocks(m.running))}
+	r := &Report{Differences: changedBlocks(m.record.Blocks, blocks(&m.state.Config))}
 	if r.Differences != nil {
 		r.Notes = []string{fmt.Sprintf("Pacemaker resumes with its configuration from before the migration; 'ha config diff %d' shows what it lacks", m.record.Revision)}
 	}
@@ -249,7 +256,7 @@ func (m *Migration) checkBack(ctx context.Context) (*Report, error) {
 		}
 		r.Differences = append(r.Differences, failCounts(quorateStatus(state), "ha resource cleanup")...)
 	}
-	if host.Paused(m.running) && !m.Phase().Unfinished() {
+	if host.Paused(&m.state.Config) && !m.Phase().Unfinished() {
 		r.Obstacles = []string{"ha is in maintenance, so its status may be outdated; run 'ha maintenance off' first"}
 	}
 	for i, v := range views {

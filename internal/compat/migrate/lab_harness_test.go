@@ -1,6 +1,7 @@
 package migrate
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"regexp"
@@ -17,6 +18,8 @@ func TestMain(m *testing.M) { os.Exit(labtest.Run(m)) }
 // workload is a service as shell scripts.
 type workload struct {
 	cib       string
+	links     int    // of Corosync, if more than one; ha gets the first
+	customize string // on each host, before Pacemaker starts
 	prepare   func(*site)
 	processes string // prints a host's process IDs
 	request   string // of the client, with its number in $n
@@ -66,17 +69,23 @@ func newSite(t *testing.T, nodes int, w workload) *site {
 		t.Skip("scripts/lab-peers fetches Pacemaker")
 	}
 	t.Parallel()
-	s := &site{T: t, workload: w, began: time.Now(), requests: "0", lab: labtest.UpWithSystemd(t, lab.Spec{Nodes: nodes, Links: 1})}
+	links := cmp.Or(w.links, 1)
+	s := &site{T: t, workload: w, began: time.Now(), requests: "0", lab: labtest.UpWithSystemd(t, lab.Spec{Nodes: nodes, Links: links})}
 	s.everywhere("systemctl is-system-running --wait || true") // the boot empties /tmp
 	var list string
 	for i, node := range s.lab.Nodes() {
-		list += fmt.Sprintf("  node {\n    name: %s\n    nodeid: %d\n    ring0_addr: %s\n  }\n", node, i+1, lab.Address(i+1, 1))
+		list += fmt.Sprintf("  node {\n    name: %s\n    nodeid: %d\n", node, i+1)
+		for link := range links {
+			list += fmt.Sprintf("    ring%d_addr: %s\n", link, lab.Address(i+1, link+1))
+		}
+		list += "  }\n"
 	}
 	for _, node := range s.lab.Nodes() {
 		s.must(s.lab.WriteFile(t.Context(), node, "/tmp/corosync.conf", fmt.Sprintf(corosyncConf, 3-nodes, list)))
 		s.upload(node, "base.xml")
 	}
 	s.everywhere(installPacemaker)
+	s.everywhere(w.customize)
 	s.everywhere("systemctl start corosync")
 	s.everywhere("systemctl start pacemaker")
 	w.prepare(s)

@@ -49,6 +49,9 @@ func TestMigrateAndBack(t *testing.T) {
 				s := newSite(t, nodes, w)
 				s.undisturbed(s.migrate)
 				s.await("host1", "ha ready")
+				if name == "nginx" {
+					s.await("host2", "ls /etc/systemd/system/nginx.service.d/50-linux-ha-exclusive.conf")
+				}
 				s.failOver()
 				s.awaitNodes()
 				s.sh("host1", "ha resource cleanup")
@@ -224,7 +227,8 @@ func TestMigrateAfterAManagerWasResumedByHand(t *testing.T) {
 			s.expect(show+" | tee /tmp/before.hcl", 0, "pager")
 			s.interrupt(back, steps.ResumePacemaker)
 			s.everywhere("systemctl stop pacemaker")
-			s.sh("host1", show+" | grep 'fencing *= false'; ha maintenance off; ha maintenance on")
+			s.expect("ha fence --yes host2", 1, "fencing is suspended")
+			s.sh("host1", show+" | grep pager; ha maintenance off; ha maintenance on")
 			s.migrate()
 			s.expect(show+" | diff /tmp/before.hcl -", 0)
 		})

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"linuxha/client"
+	"linuxha/internal/cluster"
 	"linuxha/internal/compat/migrate/host"
 	"linuxha/internal/compat/migrate/steps"
 	"linuxha/internal/host/cadence"
@@ -19,11 +20,11 @@ import (
 
 // Migration is one command's view of the cluster.
 type Migration struct {
-	api     *client.Client
-	local   string
-	nodes   []string
-	record  client.HandoverRecord // the newest
-	running *client.Config        // when the command began
+	api    *client.Client
+	local  string
+	nodes  []string
+	record client.HandoverRecord // the newest
+	state  *cluster.State        // when the command began
 }
 
 // Open reads the progress from all nodes. A killed command may have written it to only some.
@@ -43,11 +44,12 @@ func Open(ctx context.Context, api *client.Client) (*Migration, error) {
 	if unreachable != nil {
 		return nil, fmt.Errorf("a migration needs ha to run on all nodes: %w%s", unreachable, byHand(m.Phase(), status.Quorate))
 	}
-	running, err := api.Config(ctx)
-	if err != nil {
+	if m.state, err = api.State(ctx); err != nil {
 		return nil, err
 	}
-	m.running = &running.Config
+	if m.state.FormatInUse() < cluster.FormatParking {
+		return nil, errors.New("some node runs an older version of ha: upgrade it first, or run this command there")
+	}
 	return m, nil
 }
 
@@ -104,7 +106,7 @@ type Options struct {
 // Run goes to the goal, which is steps.Migrated or steps.Returned.
 func (m *Migration) Run(ctx context.Context, goal steps.Phase, o Options) error {
 	m.record.Accepted = o.AcceptDifferences || m.record.Accepted && m.Phase() == steps.Loading
-	if err := steps.Run(&run{m, o, ctx}, m.Phase(), goal); err != nil || goal == steps.Migrated {
+	if err := steps.Run(&run{m, o, ctx, goal}, m.Phase(), goal); err != nil || goal == steps.Migrated {
 		return err
 	}
 	o.Say("disable and stop ha")

@@ -10,6 +10,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/settings"
+	"linuxha/internal/compat/cib"
 	"linuxha/internal/compat/cibimport"
 	"linuxha/internal/config"
 )
@@ -127,6 +128,25 @@ func toPacemaker(state *cluster.State, s *snapshot) (lines [][]string) {
 	return lines
 }
 
+// isOverride reports whether a block is the constraint of a move or ban.
+func isOverride(title string) bool {
+	return strings.HasPrefix(title, "location cli-prefer-") || strings.HasPrefix(title, "location cli-ban-")
+}
+
+// clearInPacemaker returns the command lines that delete the imported moves and bans that have been
+// cleared since. With them, Pacemaker would move the services back.
+func clearInPacemaker(imported map[string]string, cfg *cluster.Config, s *snapshot) (lines [][]string) {
+	now := blocks(cfg)
+	for _, l := range s.Config.Locations {
+		title := "location " + l.ID
+		if isOverride(title) && imported[title] != "" && now[title] == "" {
+			element := cib.NewTree("rsc_location", "id", l.ID)
+			lines = append(lines, []string{"cibadmin", "--delete", "--scope=constraints", "--xml-text=" + strings.TrimSpace(element.String())})
+		}
+	}
+	return lines
+}
+
 // blocks returns the digests of what an administrator has configured, by the blocks' titles.
 func blocks(cfg *cluster.Config) map[string]string {
 	cfg = config.WithoutAgentRecords(withMaintenance(cfg, false))
@@ -151,7 +171,7 @@ func changedBlocks(then, now map[string]string) (out []string) {
 		}
 	}
 	for title := range then {
-		if now[title] == "" {
+		if now[title] == "" && !isOverride(title) {
 			out = append(out, title+" was removed")
 		}
 	}

@@ -19,7 +19,8 @@ import (
 type run struct {
 	*Migration
 	Options
-	ctx context.Context
+	ctx  context.Context
+	goal steps.Phase
 }
 
 // Enter writes to the nodes in a fixed order, so the first node decides between two commands.
@@ -82,6 +83,18 @@ func (r *run) everywhere(actions ...string) error {
 	return nil
 }
 
+// whereEnabled runs an action on the nodes that started Pacemaker at boot before the migration.
+func (r *run) whereEnabled(action string) error {
+	for _, node := range r.nodes {
+		if slices.Contains(r.record.AtBoot, node) {
+			if _, err := r.ask(r.ctx, node, action); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
 // state returns ha's state with all committed changes.
 func (r *run) state() (*cluster.State, error) {
 	if _, err := r.api.Request(r.ctx, client.Request{Barrier: true}); err != nil {
@@ -126,15 +139,17 @@ func (r *run) awaitHA() error {
 func (r *run) pauseHA() error { return r.order("maintenance") }
 
 func (r *run) resumeHA() error {
-	if err := r.unparkHA(); err != nil {
-		return err
-	}
 	_, err := r.api.Order(r.ctx, client.Order{Do: "maintenance-off"})
 	return err
 }
 
 // stopPacemaker settles twice: for a rebooted host to join, and for the DC to probe it.
 func (r *run) stopPacemaker() error {
+	if r.goal == steps.Migrated { // and not the undo of a failed return
+		if err := r.whereEnabled(host.EnableHA); err != nil {
+			return err
+		}
+	}
 	return r.everywhere(host.Settle, host.Settle, host.StopPacemaker, host.Mask)
 }
 
@@ -166,12 +181,8 @@ func (r *run) resumePacemaker() error {
 	if err := r.everywhere(host.ReturnUnits); err != nil {
 		return err
 	}
-	for _, node := range r.nodes {
-		if slices.Contains(r.record.AtBoot, node) { // it may have been disabled since
-			if _, err := r.ask(r.ctx, node, host.EnablePacemaker); err != nil {
-				return err
-			}
-		}
+	if err := r.whereEnabled(host.EnablePacemaker); err != nil { // it may have been disabled since
+		return err
 	}
 	if _, err := r.ask(r.ctx, r.local, host.ResumePacemaker); err != nil {
 		return err
@@ -216,7 +227,8 @@ func (r *run) load() error {
 		return errors.New(strings.Join(refusals, "; "))
 	}
 	r.record.Blocks = blocks(cfg)
-	r.record.Revision, err = r.configure(state.Revision, withMaintenance(cfg, true), "imported from Pacemaker", toHA(&s.Status, state)...)
+	change := cluster.ConfigChange{Base: state.Revision, Config: *withMaintenance(cfg, true), Note: "imported from Pacemaker"}
+	r.record.Revision, err = r.configure(change, toHA(&s.Status, state)...)
 	if err != nil {
 		return err
 	}
@@ -224,12 +236,11 @@ func (r *run) load() error {
 	return r.Enter(steps.Loading) // 'back' needs the blocks even if the migration is finished by hand
 }
 
-func (r *run) configure(base uint64, cfg *cluster.Config, note string, more ...cluster.Command) (revision uint64, err error) {
+func (r *run) configure(change cluster.ConfigChange, more ...cluster.Command) (revision uint64, err error) {
 	if err := r.current(); err != nil {
 		return 0, err
 	}
-	change := cluster.Command{Config: &cluster.ConfigChange{Base: base, Config: *cfg, Note: note}}
-	return r.api.Request(r.ctx, client.Request{AllowRemoval: true, Commands: append(more, change)})
+	return r.api.Request(r.ctx, client.Request{AllowRemoval: true, Commands: append(more, cluster.Command{Config: &change})})
 }
 
 func (r *run) handBack() error {
@@ -241,7 +252,7 @@ func (r *run) handBack() error {
 	if err != nil {
 		return err
 	}
-	for _, line := range toPacemaker(state, s) {
+	for _, line := range slices.Concat(clearInPacemaker(r.record.Blocks, &state.Config, s), toPacemaker(state, s)) {
 		if err := r.current(); err != nil {
 			return err
 		}

@@ -32,6 +32,9 @@ func Config(s *cluster.State) *cluster.Config {
 	if s.Stop != nil {
 		c.Options = append(cluster.Overriding(settings.StopAll.As("true")), c.Options...)
 	}
+	if s.Parked {
+		c.Options = append(cluster.Overriding(settings.Fencing.As("false")), c.Options...)
+	}
 	c.Resources = adaptResources(s, c.Resources)
 	banDrilledSpeaker(s, &c)
 	banRevoked(s, &c)

@@ -115,7 +115,7 @@ func findFailingAlerts(f *facts) (out []problem) {
 }
 
 func findWaitingAlerts(f *facts) []problem {
-	return when(len(f.State.Config.Alerts) > 0 && !f.State.Alerting(), problem{
+	return when(len(f.State.Config.Alerts) > 0 && f.State.FormatInUse() < cluster.FormatAlerts, problem{
 		text: "no alerts are sent until every node runs a version of ha that supports them", hint: "upgrade the other nodes",
 	})
 }

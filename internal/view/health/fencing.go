@@ -43,7 +43,7 @@ func findNoFenceDevice(f *facts) []problem {
 }
 
 func findFencingDisabled(f *facts) []problem {
-	return when(!f.State.Agreed().Fencing && f.needsFencing(), problem{
+	return when(!f.State.Agreed().Fencing && !f.State.Parked && f.needsFencing(), problem{
 		text: "fencing is disabled: a lost node's resources are recovered only after 'ha fence confirm'", hint: "set fencing = true and add a fence_device" + f.orSealing(),
 	})
 }
@@ -174,7 +174,7 @@ func (f *facts) reliesOnWatchdog(m cluster.Member) bool {
 }
 
 func findUnarmedWatchdogs(f *facts) []problem {
-	if f.State.Config.Watchdog == nil {
+	if f.State.Config.Watchdog == nil || f.State.Parked {
 		return nil
 	}
 	return f.eachNode(func(m *cluster.Member, _ *client.Node) []problem {

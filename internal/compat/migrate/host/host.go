@@ -31,6 +31,7 @@ const (
 	PausePacemaker  = "pause-pacemaker"
 	Settle          = "settle"
 	StopPacemaker   = "stop-pacemaker"
+	EnableHA        = "enable-ha"
 	Mask            = "mask"
 	ReturnUnits     = "return-units"
 	EnablePacemaker = "enable-pacemaker"
@@ -38,7 +39,7 @@ const (
 	Retire          = "retire"
 )
 
-const pacemakerUnit, corosyncUnit = "pacemaker.service", "corosync.service"
+const pacemakerUnit, corosyncUnit, haUnit = "pacemaker.service", "corosync.service", "ha.service"
 
 // Node is what the actions need of the daemon.
 type Node interface {
@@ -71,7 +72,7 @@ func (h *Host) Answer(ctx context.Context, n Node, q *client.HandoverQuestion) (
 	case v.Record.Serial == 0:
 		return nil, errors.New("no migration has begun")
 	}
-	return v, act(context.WithoutCancel(ctx), q.Do, Parked(&n.Current().Config))
+	return v, act(context.WithoutCancel(ctx), q.Do, Parked(n.Current()))
 }
 
 // ErrSuperseded ends the older of two commands.
@@ -91,6 +92,8 @@ func act(ctx context.Context, action string, parked bool) error {
 		return nil
 	case StopPacemaker:
 		return stopPacemaker(ctx)
+	case EnableHA:
+		return systemctl(ctx, "enable", haUnit)
 	case Mask:
 		return mask(ctx)
 	case ReturnUnits:
@@ -102,7 +105,7 @@ func act(ctx context.Context, action string, parked bool) error {
 			return errors.New("ha still manages services or fences nodes")
 		}
 		if action == Retire {
-			return systemctl(ctx, "disable", "--now", "--no-block", "ha.service")
+			return systemctl(ctx, "disable", "--now", "--no-block", haUnit)
 		}
 		_, err := Run(ctx, "crm_attribute", "--type", "crm_config", "--name", settings.MaintenanceMode.Name, "--delete")
 		return err
@@ -156,9 +159,6 @@ func mask(ctx context.Context) error {
 		return err
 	}
 	if err := systemctl(ctx, "stop", corosyncUnit); err != nil && mayRun(ctx, corosyncUnit) { // it may be uninstalled
-		return err
-	}
-	if err := systemctl(ctx, "enable", "ha.service"); err != nil { // going back has disabled it
 		return err
 	}
 	if err := systemctl(ctx, "mask", pacemakerUnit, corosyncUnit); err != nil {

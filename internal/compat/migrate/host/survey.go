@@ -19,22 +19,31 @@ import (
 var companions = []string{"sbd", "boothd", "dlm_controld", "corosync-qdevice"}
 
 func survey(ctx context.Context, members []cluster.Member, v *client.HandoverView) error {
-	for _, unit := range []string{pacemakerUnit, corosyncUnit, "ha.service"} {
+	for _, unit := range []string{pacemakerUnit, corosyncUnit, haUnit} {
 		file, err := property(ctx, unit, "FragmentPath")
 		switch {
 		case err != nil:
 			return err
 		case !mayRun(ctx, unit):
 			return errors.New(unit + " is not running")
-		case unit != "ha.service" && file == "/etc/systemd/system/"+unit:
+		case unit != haUnit && file == "/etc/systemd/system/"+unit:
 			v.Obstacles = append(v.Obstacles, file+" is a local unit file, which cannot be masked")
 		}
 	}
 	if mode, _ := property(ctx, pacemakerUnit, "KillMode"); mode != "process" && mode != "none" {
 		v.Obstacles = append(v.Obstacles, fmt.Sprintf("%s has KillMode=%s, so its stop would kill the services", pacemakerUnit, mode))
 	}
-	enabled, _ := property(ctx, pacemakerUnit, "UnitFileState")
-	v.AtBoot = enabled == "enabled"
+	var err error
+	if v.AtBoot, err = enabled(ctx, pacemakerUnit); err != nil {
+		return err
+	}
+	if v.HAAtBoot, err = enabled(ctx, haUnit); err != nil {
+		return err
+	}
+	v.Differences = compareServices(ctx)
+	if v.Links, err = corosyncLinks(ctx); err != nil {
+		v.Differences = append(v.Differences, notCompared("the links", err))
+	}
 	for _, name := range companions {
 		if detect.Runs(name[:min(len(name), 15)]) {
 			v.Obstacles = append(v.Obstacles, name+" is running")
@@ -56,6 +65,11 @@ func survey(ctx context.Context, members []cluster.Member, v *client.HandoverVie
 		}
 	}
 	return nil
+}
+
+func enabled(ctx context.Context, unit string) (bool, error) {
+	state, err := property(ctx, unit, "UnitFileState")
+	return state == "enabled", err
 }
 
 // fenceDevices asks this host's fencer which of its devices can fence the target.

@@ -70,8 +70,10 @@ func mayRun(ctx context.Context, unit string) bool {
 func Paused(cfg *cluster.Config) bool { return cfg.At(time.Now()).Cluster().Maintenance }
 
 // Parked reports whether ha can neither touch a service nor fence a node.
-func Parked(cfg *cluster.Config) bool {
-	return cfg.Watchdog == nil && (len(cfg.Resources) == 0 || Paused(cfg) && !cluster.Agree(cfg).Fencing)
+func Parked(s *cluster.State) bool {
+	cfg := &s.Config
+	disarmed := Paused(cfg) && !s.Agreed().Fencing // as version 0.6 parks
+	return s.Parked || cfg.Watchdog == nil && (len(cfg.Resources) == 0 || disarmed)
 }
 
 // storedPaused reports whether Pacemaker would start in maintenance mode on this host.
