@@ -33,12 +33,14 @@ func Better(b, a Standing) bool {
 		return true
 	case b.isRisky(a) && !a.Down:
 		return false
+	case b.isNewer(a) && b.serves(a):
+		return true // a's checks may pass on a default page
 	}
 	there, here := len(b.failures(a)), len(a.failures(b))
 	if a.Pinned {
 		here = len(a.Failing)
 	}
-	return there < here || there == here && a.Outdated && !b.Outdated
+	return there < here || there == here && b.isNewer(a)
 }
 
 // Replaces reports whether a planned stop may leave the clients of a to b. In a tie between
@@ -51,7 +53,14 @@ func Replaces(b, a Standing) bool {
 func (s Standing) isLast() bool { return s.Stopped || s.CutOff }
 
 // isRisky reports whether a move from holder to s could break the pages that work.
-func (s Standing) isRisky(holder Standing) bool { return s.Doubtful || s.Outdated && !holder.Outdated }
+func (s Standing) isRisky(holder Standing) bool { return s.Doubtful || holder.isNewer(s) }
+
+func (s Standing) isNewer(other Standing) bool { return other.Outdated && !s.Outdated }
+
+// serves reports whether s has a working page, and clients reach it as well as they reach other.
+func (s Standing) serves(other Standing) bool {
+	return !s.Down && len(without(s.Closed, other.Closed)) == 0
+}
 
 // failures leaves out the ports that are closed on both nodes: a firewall between the two would
 // otherwise hide all their checks.
