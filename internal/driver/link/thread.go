@@ -67,8 +67,9 @@ func (l *Links) sendRound(now time.Duration) {
 
 // sleep waits until heartbeats are due, or the thread is kicked, and says which.
 func (l *Links) sleep() (kicked bool) {
-	fds := []unix.PollFd{{Fd: int32(l.wake), Events: unix.POLLIN}, {Fd: int32(l.rhythm.alarm), Events: unix.POLLIN}}
-	if _, err := unix.Ppoll(fds, nil, nil); err != nil || fds[0].Revents == 0 {
+	fds := [2]unix.PollFd{{Fd: int32(l.wake), Events: unix.POLLIN}, {Fd: int32(l.rhythm.alarm), Events: unix.POLLIN}}
+	awaitInput(&fds)
+	if fds[0].Revents == 0 {
 		return false
 	}
 	var count [8]byte
