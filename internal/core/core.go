@@ -369,6 +369,14 @@ func (c *Core) Ready() event.Ready {
 	return out
 }
 
+// RestsUntil implements event.Machine.
+func (c *Core) RestsUntil() time.Duration {
+	if c.news || c.over {
+		return 0
+	}
+	return c.deadline
+}
+
 func (c *Core) trace(format string, args ...any) {
 	c.out.Trace = append(c.out.Trace, fmt.Sprintf(format, args...))
 }

@@ -154,4 +154,7 @@ type Reply struct {
 type Machine interface {
 	Step(now Time, ev Event)
 	Ready() Ready
+	// RestsUntil returns the time until which Ready need not be called, or 0 if it is due. It holds
+	// only if nothing but heartbeats has been stepped since the last call of Ready.
+	RestsUntil() time.Duration
 }

@@ -76,6 +76,9 @@ func (n *Node) Step(now event.Time, ev event.Event) {
 	}
 }
 
+// RestsUntil implements event.Machine.
+func (*Node) RestsUntil() time.Duration { return 0 }
+
 // Ready returns what is to be done since the last call.
 func (n *Node) Ready() event.Ready {
 	out, now := n.out, n.now
