@@ -82,7 +82,7 @@ func (r record) unreportedOutage() string {
 			continue
 		}
 		for _, samples := range r.requests {
-			if check.green && check.at >= r.lag() && samples.between(check.at-r.lag(), check.returned).all(unserved) {
+			if check.green && check.at >= r.lag() && samples.through(check.at-r.lag(), check.returned).all(unserved) {
 				return fmt.Sprintf("'ha check' on %s was OK at %.1f s, after more than %v of outage", check.node, check.at.Seconds(), r.lag())
 			}
 		}

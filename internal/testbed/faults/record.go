@@ -54,6 +54,14 @@ func (s series) between(from, to time.Duration) series {
 	return slices.DeleteFunc(slices.Clone(s), func(x sample) bool { return x.at < from || x.at > to })
 }
 
+// through is between, extended to the next sample: only that shows that an outage has lasted until to.
+func (s series) through(from, to time.Duration) series {
+	if i := slices.IndexFunc(s, func(x sample) bool { return x.at >= to }); i >= 0 {
+		to = s[i].at
+	}
+	return s.between(from, to)
+}
+
 // all is false without samples: missing evidence proves nothing.
 func (s series) all(holds func(sample) bool) bool {
 	return len(s) > 0 && !slices.ContainsFunc(s, func(x sample) bool { return !holds(x) })
