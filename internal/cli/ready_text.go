@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"linuxha/client"
+	"linuxha/internal/cli/protect"
 	"linuxha/internal/cluster/report"
 	"linuxha/internal/view/readiness"
 )
@@ -240,7 +241,7 @@ func (p readyText) notes(r *client.Readiness) {
 	for _, s := range r.Services {
 		unchecked = append(unchecked, s.Unchecked...)
 		if s.UncheckedSites != nil {
-			fmt.Fprintf(p.out, "\nNo check of %s requests these sites, so their failover is not verified. Repeat 'ha protect UNIT' to add checks.\n", s.ID)
+			fmt.Fprintf(p.out, "\nNo check of %s requests these sites, so their failover is not verified. Repeat 'ha protect UNIT' to check up to %d.\n", s.ID, protect.MostChecks)
 			p.items(s.UncheckedSites)
 		}
 		if s.SitesUnknown != "" {

@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -35,19 +36,25 @@ var (
 	haproxyBase    = regexp.MustCompile(`(?m)^\s*crt-base\s+(\S+)`)
 	haproxyBind    = regexp.MustCompile(`(?m)^\s*bind\s+(\S+).*`)
 	haproxyCrt     = regexp.MustCompile(`\scrt\s+(\S+)`)
-	haproxyName    = regexp.MustCompile(`(?i)(?:hdr(?:_dom)?\(host\)|ssl_fc_sni|req[._]ssl_sni)(?:,\S+)?(?: +-i| +-m +(?:str|dom))* +([\w-]+\.[\w.-]+)`)
+	haproxyName    = regexp.MustCompile(`(?i)(?:hdr(?:_dom)?\(host\)|ssl_fc_sni|req[._]ssl_sni)(?:,\S+)?(?: +-i| +-m +(?:str|dom))*((?: +[\w-]+\.[\w.-]+)+)`)
+	haproxyRouting = regexp.MustCompile(`(?im)^ *(?:acl|use_backend) .*(?:\(host\)|_sni\b|\bbase(?:_\w+)?[ ,]|%\[).*`)
 )
 
 // haproxyHosts returns the default site of each frontend, the names that its rules compare with
-// and, if there are none, those of its certificates. It does not read maps.
+// and, if there are none, those of its certificates. For maps and other rules that it cannot read, the
+// default site gets the pattern "~", like a regular expression of nginx.
 func haproxyHosts(text string, nodes []string) (hosts []VirtualHost) {
 	text = strings.ReplaceAll(haproxyComment.ReplaceAllString(text, ""), "\t", " ")
 	for _, section := range haproxySection.Split(text, -1) {
 		rules := haproxyName.FindAllStringSubmatch(section, -1)
+		var patterns []string
+		if slices.ContainsFunc(haproxyRouting.FindAllString(section, -1), func(line string) bool { return !haproxyName.MatchString(line) }) {
+			patterns = []string{"~"}
+		}
 		for _, bind := range haproxyBind.FindAllStringSubmatch(section, -1) {
-			sites := [][]string{nil}
+			sites := [][]string{patterns}
 			for _, rule := range rules {
-				sites = append(sites, rule[1:])
+				sites = append(sites, strings.Fields(rule[1]))
 			}
 			for _, crt := range haproxyCrt.FindAllStringSubmatch(bind[0], -1) {
 				if base := haproxyBase.FindStringSubmatch(text); base != nil && !filepath.IsAbs(crt[1]) {

@@ -60,6 +60,37 @@ func TestApacheAliases(t *testing.T) {
 	}
 }
 
+func TestHAProxyRules(t *testing.T) {
+	for rule, want := range map[string]string{
+		"acl a hdr(host) -i a.test b.test":           "/a.test b.test",
+		"acl a hdr_beg(host) -i shop.":               "~/",
+		"use_backend %[req.hdr(host),map(/h.map)]":   "~/",
+		"http-request set-header X %[req.hdr(host)]": "/",
+		"use_backend api if { path_beg /api }":       "/",
+	} {
+		s := Survey{Hosts: haproxyHosts("frontend f\n\tbind :80\n\t"+rule+"\n", nil)}
+		if got := s.aliases(80, "") + "/" + s.aliases(80, "a.test"); got != want {
+			t.Errorf("%s: %s, want %s", rule, got, want)
+		}
+	}
+}
+
+func TestSitesAtVirtualIPsAreListed(t *testing.T) {
+	first, second := netip.MustParseAddr("192.0.2.1"), netip.MustParseAddr("192.0.2.2")
+	s := Survey{
+		Web: true, Virtual: first, Further: []netip.Addr{second},
+		Listens: []netip.AddrPort{netip.MustParseAddrPort("0.0.0.0:80"), netip.AddrPortFrom(first, 443)},
+		Hosts:   []VirtualHost{{Port: 80, Name: "a"}, {Address: second, Port: 80, Name: "b"}, {Address: first, Port: 443, Name: "c"}},
+	}
+	requested := map[string]bool{}
+	for _, target := range s.targets() {
+		requested[target.name] = !target.skip
+	}
+	if got := fmt.Sprint(requested); got != "map[a:true b:false c:false]" {
+		t.Error(got)
+	}
+}
+
 func TestEveryFixedPublicPortIsChecked(t *testing.T) {
 	for listens, want := range map[string]string{
 		"0.0.0.0:139 0.0.0.0:445 0.0.0.0:41234":   "[139 445]",

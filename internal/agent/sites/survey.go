@@ -28,6 +28,7 @@ var usualSchemes = map[uint16][]string{80: {"http"}, 8000: {"http"}, 8080: {"htt
 type Survey struct {
 	Listens []netip.AddrPort // by port
 	Virtual netip.Addr       // where clients will connect
+	Further []netip.Addr     // the cluster's virtual IPs
 	Web     bool             // any of its ports may get a request
 	Nodes   []string         // the names of the cluster's members
 	Hosts   []VirtualHost
@@ -77,6 +78,26 @@ func (s Survey) targets() (targets []target) {
 		for i, name := range s.names(port) {
 			t.name, t.skip = name, i >= mostRequested || s.onlyAtVirtual(port, name)
 			targets = append(targets, t)
+		}
+	}
+	if s.Web && s.URLs == nil {
+		targets = append(targets, s.unreachable()...)
+	}
+	return targets
+}
+
+func (s Survey) isVirtual(a netip.Addr) bool { return a == s.Virtual || slices.Contains(s.Further, a) }
+
+// unreachable returns the sites on ports that are bound only to virtual IPs. They are named, but not requested.
+func (s Survey) unreachable() (targets []target) {
+	listed := s.ports()
+	for _, l := range s.Listens {
+		if !s.isVirtual(l.Addr()) || slices.Contains(listed, l.Port()) {
+			continue
+		}
+		listed = append(listed, l.Port())
+		for _, name := range s.names(l.Port()) {
+			targets = append(targets, target{at: l, name: name, skip: true})
 		}
 	}
 	return targets
@@ -141,7 +162,7 @@ func (s Survey) local(port uint16) netip.AddrPort {
 // names returns those of the public sites on a port, in the order of the configuration.
 func (s Survey) names(port uint16) (names []string) {
 	for _, h := range s.Hosts {
-		if h.Port == port && (!h.Address.IsValid() || h.Address == s.Virtual) && !slices.Contains(names, h.Name) {
+		if h.Port == port && (!h.Address.IsValid() || s.isVirtual(h.Address)) && !slices.Contains(names, h.Name) {
 			names = append(names, h.Name)
 		}
 	}
@@ -156,5 +177,5 @@ func (s Survey) onlyAtVirtual(port uint16, name string) bool {
 	at := func(a netip.Addr) bool {
 		return slices.ContainsFunc(s.Hosts, func(h VirtualHost) bool { return h.Address == a && h.Port == port && h.Name == name })
 	}
-	return at(s.Virtual) && !at(netip.Addr{}) && !at(s.local(port).Addr())
+	return (at(s.Virtual) || slices.ContainsFunc(s.Further, at)) && !at(netip.Addr{}) && !at(s.local(port).Addr())
 }

@@ -1,6 +1,7 @@
 package forecast
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -60,8 +61,9 @@ func (f *Forecaster) surveyService(ctx context.Context, state *cluster.State, s 
 			survey.Unknown = "its configuration test fails on " + node
 		case coverage.ListsSites(*facts):
 			survey.Unchecked = append(survey.Unchecked, coverage.Unchecked(facts.Sites, checks)...)
+			fallthrough
 		case known:
-			survey.Unknown = "ha cannot read the configuration of " + agent.Type
+			survey.Unknown = cmp.Or(survey.Unknown, coverage.Incomplete(*facts))
 		}
 	}
 	return survey

@@ -70,9 +70,14 @@ func (d *draft) describeGaps(v survey, checks []cluster.Check) {
 	}
 	if d.Checks != nil {
 		d.p.unchecked = append(d.p.unchecked, "other sites, if 'ha ready' lists any")
-	} else if sites := coverage.Unchecked(v.all, checks); sites != nil {
+		return
+	}
+	if sites := coverage.Unchecked(v.all, checks); sites != nil {
 		d.p.warn("not checked: %s\n  at most %d working sites are checked, and only over the loopback interface; choose them with --check URL", readiness.List(sites), MostChecks)
 		d.p.unchecked = append(d.p.unchecked, sites...)
+	}
+	if why := coverage.Incomplete(v.unit.Active()[0].UnitFacts); why != "" {
+		d.p.unchecked = append(d.p.unchecked, fmt.Sprintf("any further sites of %s (%s)", v.unit.Name, why))
 	}
 }
 

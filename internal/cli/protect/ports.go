@@ -132,7 +132,7 @@ func (r Request) comparePorts(p *Proposal, u Unit, h Host) error {
 				p.warn("%s binds %v, so its next start on %s may fail; set the sysctl %s there", u.Name, virtual, other.Name, sysctl)
 			}
 		}
-		if bound && !slices.ContainsFunc(h.Sites, func(s site) bool { return s.Port == port }) {
+		if bound && !slices.ContainsFunc(h.Sites, func(s site) bool { return s.Port == port && s.Check != nil }) {
 			p.warn("port %d is not checked, because %s binds it only to %v; make it listen on the loopback address too", port, u.Name, virtual)
 		}
 	}

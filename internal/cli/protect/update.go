@@ -2,8 +2,8 @@ package protect
 
 import (
 	"net/netip"
+	"regexp"
 	"slices"
-	"strings"
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/settings"
@@ -13,7 +13,10 @@ import (
 // This file brings the checks of a protected unit up to date. Nothing records who wrote a check, so
 // only one that has the form that 'ha protect' writes is ever changed, and only if its site has.
 
-// isGenerated reports whether a check has that form, whatever its timing.
+// acceptsRefusal matches the status for a site that had no public front page.
+var acceptsRefusal = regexp.MustCompile(`^` + otherStatus + `4\d\d$`).MatchString
+
+// isGenerated reports whether a check has the form that 'ha protect' writes, whatever its timing.
 func isGenerated(c cluster.Check) bool {
 	target, _ := netip.ParseAddr(c.Target())
 	if !target.IsLoopback() || c.Contains != "" || c.CA != "" || c.Role != "" || c.OnFail == settings.CheckRestarts {
@@ -22,7 +25,7 @@ func isGenerated(c cluster.Check) bool {
 	if c.HTTP == "" {
 		return c.OnFail == settings.CheckWithdraws
 	}
-	usualStatus := slices.Contains([]string{"", pageStatus, coverage.AnyStatus}, c.Status) || strings.HasPrefix(c.Status, otherStatus)
+	usualStatus := slices.Contains([]string{"", pageStatus, coverage.AnyStatus}, c.Status) || acceptsRefusal(c.Status)
 	return usualStatus && c.Fall != 0 && c.Timeout != 0
 }
 
@@ -79,7 +82,7 @@ func (v survey) lacksPort(c cluster.Check) bool {
 // lacksSite reports whether a check names a virtual host that the server's configuration does not have.
 func (v survey) lacksSite(c cluster.Check, checks []cluster.Check) bool {
 	target, _ := netip.ParseAddr(c.Target())
-	hasPattern := slices.ContainsFunc(v.all, func(s site) bool { return s.Port == coverage.Port(c) && strings.Contains(s.Aliases, "~") })
+	hasPattern := slices.ContainsFunc(v.all, func(s site) bool { return s.Port == coverage.Port(c) && coverage.HasPattern(s) })
 	ownPort := slices.ContainsFunc(v.all, func(s site) bool { return s.Port == coverage.Port(c) })
 	canTell := coverage.ListsSites(v.unit.Hosts[0].UnitFacts) && target.IsLoopback() && ownPort && !hasPattern
 	i, named := coverage.Requested(c, v.all)
@@ -94,14 +97,18 @@ func (v survey) lacksSite(c cluster.Check, checks []cluster.Check) bool {
 }
 
 // supersedes reports whether the check of a site's front page should request what the survey has:
-// a page that --check names in its place, or a redirect that the check would not accept.
+// a page that --check names in its place, a redirect or login that the check would not accept, or a
+// page that was missing, and whose loss the check would not notice.
 func (v survey) supersedes(s site, c cluster.Check, checks []cluster.Check) bool {
 	if s.Path != "" {
 		stillWanted := slices.ContainsFunc(v.all, func(o site) bool { return o.Status != 0 && sameRequest(*o.Check, c) })
 		return !stillWanted && !v.covered(s, checks)
 	}
+	if c.Status == otherStatus+"403" || c.Status == otherStatus+"404" {
+		return s.Status/100 == 2
+	}
 	redirects := s.Status/100 == 3 || s.Status/100 == 2 && pathOf(*s.Check) != "/"
-	return redirects && c.Status == pageStatus
+	return (redirects || s.Status == 401) && c.Status == pageStatus
 }
 
 func sameRequest(a, b cluster.Check) bool {

@@ -34,6 +34,20 @@ func IsWebServer(unit string) bool {
 // ListsSites reports whether a node has read the virtual hosts from the server's configuration.
 func ListsSites(f client.UnitFacts) bool { return f.Validate != "" || f.Untestable != "" }
 
+// HasPattern reports whether a regular expression or a map gives a site names that are not known.
+func HasPattern(s client.Site) bool { return strings.Contains(s.Aliases, "~") }
+
+// Incomplete returns why the survey of a web server may lack some of its sites, or "".
+func Incomplete(f client.UnitFacts) string {
+	switch {
+	case !ListsSites(f):
+		return "ha cannot read its configuration"
+	case slices.ContainsFunc(f.Sites, func(s client.Site) bool { return s.Name == "" && HasPattern(s) }):
+		return "it selects sites by a pattern or a map"
+	}
+	return ""
+}
+
 // Title names a site.
 func Title(s client.Site) string {
 	if s.URL == "" && s.Name != "" {
