@@ -38,9 +38,6 @@ func (i *Inspector) Prove(ctx context.Context, p *client.DataPath, peers []strin
 		object(i.host.Node, fmt.Errorf("cannot test whether %s is shared: %w", p.Source, err))
 		return
 	}
-	if o.Fstab != "" {
-		object(i.host.Node, fstabObstacle(o.Fstab))
-	}
 	for _, node := range peers {
 		answer, err := ask(node, o.Question)
 		if err != nil {
@@ -53,6 +50,9 @@ func (i *Inspector) Prove(ctx context.Context, p *client.DataPath, peers []strin
 		for _, why := range answer.Obstacles {
 			object(node, why)
 		}
+	}
+	if o.Fstab != "" && p.SharedWith != nil { // a local partition needs its line
+		object(i.host.Node, fstabObstacle(o.Fstab))
 	}
 }
 

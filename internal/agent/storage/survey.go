@@ -51,6 +51,7 @@ func locate(path string, mounts []Mount) client.DataPath {
 	switch info, err := os.Stat(path); {
 	case os.IsNotExist(err):
 		p.Problem = "it does not exist"
+	case os.IsPermission(err): // NFS squashes root
 	case err != nil:
 		p.Problem = err.Error()
 	case !info.IsDir():

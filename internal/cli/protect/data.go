@@ -32,13 +32,17 @@ func (d *draft) placeData() error {
 	switch {
 	case d.Data != nil:
 		return d.shareData(signs)
-	case signs == nil && !d.Stateless && slices.ContainsFunc(d.units, d.isNew):
+	case len(signs) == 0 && !d.Stateless && !d.NoData && slices.ContainsFunc(d.units, d.isNew):
 		d.p.say("No data was found on its node's disks. If it keeps any, name the directories with --data.")
-	case signs == nil, d.Stateless && d.p.Repeats:
+		if d.Service == "" {
+			d.p.unshared = "all its files; no data was found"
+		}
+	case len(signs) == 0, d.Stateless && d.p.Repeats:
 	case d.Stateless, d.NoData:
 		d.p.say("Each node keeps its own %s; a failover does not take those files along.", quoted(signs))
+		d.p.unshared = quoted(signs)
 	default:
-		return fmt.Errorf("%s seems to keep data in %s, which another node would not have after a failover.\n"+
+		return fmt.Errorf("%s seems to keep data in %s, which another node must find after a failover.\n"+
 			"Name each directory with --data DIRECTORY. It must be on one of these:\n%s\nIf a failover may leave those files behind, add --no-data",
 			d.Unit, quoted(signs), waysToShare)
 	}
@@ -54,16 +58,36 @@ func quoted(paths []string) string {
 	return strings.Join(all, ", ")
 }
 
-// undeclaredSigns returns the signs of data of the units whose resources do not declare it.
+// undeclaredSigns returns the signs of data of the units whose resources do not declare it,
+// except in the directories that their service shares already.
 func (d *draft) undeclaredSigns() (signs []string) {
 	for _, u := range d.units {
-		declared := !d.isNew(u) && cluster.Value(d.cfg.FindResource(ResourceOf(d.cfg, u.Name)).Meta, settings.Data.Name) != ""
-		if !declared && !u.isWebServer() {
+		data := ""
+		if !d.isNew(u) {
+			data = declaredData(d.cfg.FindResource(ResourceOf(d.cfg, u.Name)))
+		}
+		undeclared := data == "" || data == cluster.NoData && d.Data != nil
+		if undeclared && !u.isWebServer() {
 			signs = append(signs, u.Active()[0].DataSigns...)
 		}
 	}
+	d.cfg.EachPath(func(path []*cluster.Resource) {
+		if path[0].ID != d.Service {
+			return
+		}
+		for dir := range strings.FieldsSeq(declaredData(path[len(path)-1])) {
+			signs = outside(signs, dir)
+		}
+	})
 	slices.Sort(signs)
 	return slices.Compact(signs)
+}
+
+func declaredData(r *cluster.Resource) string { return cluster.Value(r.Meta, settings.Data.Name) }
+
+// outside deletes the paths within a directory.
+func outside(paths []string, dir string) []string {
+	return slices.DeleteFunc(paths, func(path string) bool { return cluster.PathWithin(path, dir) })
 }
 
 func (d *draft) shareData(signs []string) error {
@@ -71,10 +95,11 @@ func (d *draft) shareData(signs []string) error {
 		if err := d.shareDirectory(i); err != nil {
 			return fmt.Errorf("--data %s: %w", data.Path, err)
 		}
-		signs = slices.DeleteFunc(signs, func(sign string) bool { return cluster.PathWithin(sign, data.MountPoint) })
+		signs = outside(signs, data.MountPoint)
 	}
 	if len(signs) > 0 {
 		d.p.warn("%s also keeps files in %s, which a failover does not take along; if it needs them, share them and add --data", d.Unit, quoted(signs))
+		d.p.unshared = quoted(signs)
 	}
 	// An outer mount comes first.
 	slices.SortFunc(d.mounts, func(a, b cluster.Resource) int { return cmp.Compare(directoryOf(a), directoryOf(b)) })
@@ -92,7 +117,9 @@ func (d *draft) shareDirectory(i int) error {
 		return fmt.Errorf("on %s: %s", holder.Name, data.Problem)
 	case data.Resource == "" && !data.Network && !data.Disk:
 		return fmt.Errorf("it is on the local file system %s of %s, which the other nodes cannot use. Move it to one of these:\n%s", data.MountPoint, holder.Name, waysToShare)
-	case data.Resource == "" && data.Obstacles != nil:
+	case data.Obstacles != nil && data.SharedWith == nil:
+		return fmt.Errorf("the disk at %s is not shown to be shared:\n  %s\nIf it is local, move the data to one of these:\n%s", data.MountPoint, strings.Join(data.Obstacles, "\n  "), waysToShare)
+	case data.Obstacles != nil:
 		return fmt.Errorf("the cluster cannot take over %s:\n  %s", data.Source, strings.Join(data.Obstacles, "\n  "))
 	}
 	for _, h := range d.units[0].Hosts {
@@ -204,7 +231,7 @@ func (d *draft) declareData(unit *cluster.Resource) {
 	if d.Stateless || d.Data == nil && !d.NoData {
 		return
 	}
-	dirs := strings.Fields(cluster.Value(unit.Meta, settings.Data.Name))
+	dirs := strings.Fields(declaredData(unit))
 	dirs = slices.DeleteFunc(dirs, func(dir string) bool { return dir == cluster.NoData })
 	if d.NoData && len(dirs) > 0 {
 		d.p.warn("--no-data does not apply to %s, which keeps its data in %s; to change that: ha config edit", unit.ID, quoted(dirs))

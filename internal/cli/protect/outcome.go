@@ -27,10 +27,27 @@ func (p *Proposal) Judge(s *cluster.State) Outcome {
 	s = s.WithConfig(s.Config) // a state from the API would make new services at each query, and they compare by identity
 	o := p.judge(s)
 	p.judgeClaims(s, &o)
+	p.judgeData(s, &o)
 	for i := range s.Members {
 		o.Failed = o.Failed || slices.ContainsFunc(p.Resources, func(id string) bool { return hasFailed(s, &s.Members[i], id) })
 	}
 	return o
+}
+
+// judgeData waits for the backups' own inspections. Only those compare the owners of the files, for a
+// server that starts as root.
+func (p *Proposal) judgeData(s *cluster.State, o *Outcome) {
+	for _, id := range p.Resources {
+		if !cluster.InspectsStorage(s, id) || cluster.DataDirectories(s, id) == nil {
+			continue
+		}
+		for _, node := range o.Backups {
+			if r := cluster.StorageOn(s.Member(node), id); !r.Verified {
+				o.Pending = true
+				o.Warnings = append(o.Warnings, fmt.Sprintf("the data of %s is not verified on %s: %s; see 'ha ready'", id, node, cmp.Or(r.Unverified, "no result yet")))
+			}
+		}
+	}
 }
 
 func hasFailed(s *cluster.State, m *cluster.Member, id string) bool {

@@ -71,6 +71,7 @@ type Proposal struct {
 	Warnings         []string
 
 	unchecked []string // sites and hangs
+	unshared  string   // the files that a failover leaves behind
 	unfenced  []string // nodes
 	drilled   string   // the resource whose drill moves all of the service
 	undo      string   // the command that undoes it, if there is one

@@ -163,6 +163,9 @@ func (p *Proposal) Success(r Request, o Outcome) string {
 	if p.unchecked != nil {
 		text += "\nNot checked: " + readiness.List(p.unchecked) + "."
 	}
+	if p.unshared != "" {
+		text += "\nLeft behind in a failover: " + p.unshared + "."
+	}
 	if next != nil {
 		text += "\n" + strings.Join(next, "; ") + "."
 	}
