@@ -32,6 +32,9 @@ type UnitQuestion struct {
 	// Release makes the removal of that resource leave the unit running, and enable it if it is
 	// active. Disable undoes it.
 	Release bool `json:"release,omitempty"`
+	// Mounts, with Release, are resources whose removal leaves them mounted under the running unit. It
+	// is then not enabled, because a boot would start it without them.
+	Mounts []string `json:"mounts,omitempty"`
 }
 
 // UnitFacts answer a UnitQuestion.

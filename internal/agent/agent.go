@@ -443,10 +443,10 @@ func (r *Runner) carryOut(ctx context.Context, op event.Operation, record *recor
 	case "lsb":
 		return r.runLSB(ctx, op, record)
 	case "systemd":
-		return closedBy(ctx, r.runUnit(ctx, op))
+		return closedBy(ctx, r.systemd.Run(ctx, op))
 	case "service":
 		if r.isUnit(ctx, op.Agent) {
-			return closedBy(ctx, r.runUnit(ctx, op))
+			return closedBy(ctx, r.systemd.Run(ctx, op))
 		}
 		return r.runLSB(ctx, op, record)
 	case "stonith":

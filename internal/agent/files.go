@@ -24,5 +24,8 @@ func (r *Runner) carryOutWithFiles(ctx context.Context, op event.Operation, reco
 		}
 		defer release()
 	}
+	if result, skipped := r.skipReleased(ctx, op); skipped { // the guard of a stop would unmount its disk
+		return result
+	}
 	return r.storage.Around(ctx, op, func() event.Result { return r.carryOut(ctx, op, record) })
 }

@@ -13,9 +13,9 @@ func (r *Runner) InspectUnit(ctx context.Context, name string) (systemd.State, e
 	return r.systemd.Inspect(ctx, name)
 }
 
-// ReleaseUnit makes the removal of a unit's resource leave the unit running.
-func (r *Runner) ReleaseUnit(ctx context.Context, name string) (active bool, err error) {
-	return r.systemd.Release(ctx, name)
+// ReleaseUnit makes the removal of a unit's resource leave the unit running, on these mount resources.
+func (r *Runner) ReleaseUnit(ctx context.Context, name string, mounts []string) (active bool, err error) {
+	return r.systemd.Release(ctx, name, mounts)
 }
 
 // GuardUnits keeps anything but the cluster from starting the exclusive ones of these units.
@@ -29,6 +29,6 @@ func (r *Runner) upgrading(id string) bool { return slices.Contains(r.systemd.Up
 // DisturbedByUpgrade reports whether that is so, or has only just ended.
 func (r *Runner) DisturbedByUpgrade(id string) bool { return r.systemd.DisturbedByUpgrade(id) }
 
-func (r *Runner) runUnit(ctx context.Context, op event.Operation) event.Result {
-	return r.systemd.RunUnlessReleased(ctx, op, func() bool { return r.o.Configured != nil && !r.o.Configured(op.Resource) })
+func (r *Runner) skipReleased(ctx context.Context, op event.Operation) (event.Result, bool) {
+	return r.systemd.SkipReleased(ctx, op, func() bool { return r.o.Configured != nil && !r.o.Configured(op.Resource) })
 }

@@ -4,7 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -21,9 +23,11 @@ func newUnprotect() *cobra.Command {
 		Short: "Hand a unit back to systemd without stopping it",
 		Long: "Remove a systemd unit from the cluster, and leave it running. It is enabled at boot on the nodes where it runs. Its virtual\n" +
 			"IPs are removed, so first point its clients to a host's own address.\n\n" +
-			"Every node must be online. The command refuses a unit that a group, colocation or order ties to another resource, such as a\n" +
-			"file system. Name all units of a group together. If you interrupt it, run it again.\n\n" +
-			"The exit code is 3 if the unit was removed, but is not running and enabled where it ran.",
+			"The file systems of its group leave the cluster too, and stay mounted. The unit is then not enabled: the command prints the\n" +
+			"lines to add to /etc/fstab first.\n\n" +
+			"Every node must be online. The command refuses a unit that a group, colocation or order ties to any other resource, such as\n" +
+			"DRBD. Name all units of a group together. If you interrupt it, run it again.\n\n" +
+			"The exit code is 3 if the unit was removed, but has stopped or could not be enabled.",
 		Example: "  ha unprotect nginx",
 		Args:    cobra.MinimumNArgs(1),
 	}
@@ -44,6 +48,7 @@ func newUnprotect() *cobra.Command {
 type handover struct {
 	units, nodes []string
 	active       map[string][]string // the nodes that run each unit
+	mounts       map[string][]string // the resources that stay mounted for each
 	static       []string            // the units that cannot be enabled
 	released     []string            // the nodes that were asked to
 	submitted    bool                // all have agreed, so the removal was sent
@@ -67,7 +72,7 @@ func (o *proposal) unprotect(names []string) error {
 	if err != nil {
 		return fmt.Errorf("nothing was changed: %w", err)
 	}
-	h := &handover{units: units, active: map[string][]string{}}
+	h := &handover{units: units, mounts: removal.Mounts, active: map[string][]string{}}
 	if err := h.inspect(o.cmd, removal); err != nil {
 		return fmt.Errorf("nothing was changed: %w", err)
 	}
@@ -97,12 +102,17 @@ func (o *proposal) unprotect(names []string) error {
 	}
 	if !*o.asJSON {
 		fmt.Fprintf(out, "The cluster no longer manages %s.\n", readiness.List(units))
+		h.printBootSteps(out, removal.Fstab)
 	}
 	return nil
 }
 
 func (h *handover) inspect(cmd *cobra.Command, removal *protect.Removal) error {
-	status, err := awaitAllOnline(cmd, cluster.FormatCheckVerify)
+	format := cluster.FormatCheckVerify
+	if len(h.mounts) > 0 { // an older node would unmount them
+		format = cluster.FormatGuard
+	}
+	status, err := awaitAllOnline(cmd, format)
 	if err != nil {
 		return err
 	}
@@ -140,10 +150,38 @@ func (h *handover) describe(unit string) string {
 	switch {
 	case nodes == "":
 		return unit + " runs on no node, and will not be started or enabled."
+	case h.mounts[unit] != nil:
+		return fmt.Sprintf("%s keeps running on %s, with its file systems mounted. A boot will neither mount them nor start it.", unit, nodes)
 	case slices.Contains(h.static, unit):
 		return fmt.Sprintf("%s keeps running on %s. It has no [Install] section, so it starts at boot only if another unit wants it.", unit, nodes)
 	}
 	return fmt.Sprintf("%s keeps running on %s, and systemd will start it there at boot.", unit, nodes)
+}
+
+// printBootSteps shows how the units with mounts can start at boot.
+func (h *handover) printBootSteps(out io.Writer, fstab map[string]string) {
+	for _, node := range h.nodes {
+		var units, lines []string
+		for _, unit := range h.units {
+			if h.mounts[unit] == nil || !slices.Contains(h.active[unit], node) {
+				continue
+			}
+			if !slices.Contains(h.static, unit) {
+				units = append(units, unit)
+			}
+			for _, id := range h.mounts[unit] {
+				if !slices.Contains(lines, fstab[id]) {
+					lines = append(lines, fstab[id])
+				}
+			}
+		}
+		if lines != nil {
+			fmt.Fprintf(out, "\nBefore %s reboots, add this to its /etc/fstab, and to that of no other host:\n  %s\n", node, strings.Join(lines, "\n  "))
+		}
+		if units != nil {
+			fmt.Fprintln(out, "Then run there: systemctl enable", strings.Join(units, " "))
+		}
+	}
 }
 
 // release precedes the removal, which would otherwise stop the units.
@@ -151,7 +189,7 @@ func (h *handover) release(ctx context.Context) error {
 	for _, node := range h.nodes {
 		h.released = append(h.released, node)
 		for _, unit := range h.units {
-			facts, err := askUnit(ctx, node, client.UnitQuestion{Name: unit, Release: true})
+			facts, err := askUnit(ctx, node, client.UnitQuestion{Name: unit, Release: true, Mounts: h.mounts[unit]})
 			if err != nil {
 				return err
 			}
@@ -179,7 +217,11 @@ func (h *handover) verify(ctx context.Context) (failures error) {
 	for _, unit := range h.units {
 		for _, node := range h.active[unit] {
 			facts, err := askUnit(ctx, node, client.UnitQuestion{Name: unit})
-			if err == nil && !(facts.Active && (facts.Enabled || facts.Static)) {
+			switch hasMounts := h.mounts[unit] != nil; {
+			case err != nil:
+			case hasMounts && !facts.Active:
+				err = fmt.Errorf("%s is stopped on %s; make sure that its file systems are mounted there, and start it", unit, node)
+			case !hasMounts && !(facts.Active && (facts.Enabled || facts.Static)):
 				err = fmt.Errorf("%s is stopped or not enabled on %s; run there: systemctl enable --now %[1]s", unit, node)
 			}
 			failures = errors.Join(failures, err)

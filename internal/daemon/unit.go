@@ -29,7 +29,7 @@ func (d *Daemon) answerUnit(ctx context.Context, by string, q *client.UnitQuesti
 		return nil, errors.New("it is not taking part in the cluster just now")
 	}
 	if q.Disable || q.Release {
-		return d.handOverUnit(ctx, l, by, systemd.Unit(q.Name), q.Release)
+		return d.handOverUnit(ctx, l, by, q)
 	}
 	s, err := l.runner.InspectUnit(ctx, q.Name)
 	if err != nil {
@@ -71,6 +71,11 @@ func (d *Daemon) surveySites(ctx context.Context, q *client.UnitQuestion, s syst
 	state, _ := d.State()
 	for _, m := range state.Members {
 		survey.Nodes = append(survey.Nodes, m.Name)
+	}
+	for _, ip := range state.Config.VirtualIPs() {
+		if address, err := cluster.ParseAddress(ip.Address); err == nil {
+			survey.Further = append(survey.Further, address.Addr())
+		}
 	}
 	for _, text := range q.URLs {
 		u, err := cluster.Check{HTTP: text}.URL()
@@ -142,21 +147,22 @@ func bindsNonlocal(address netip.Addr) bool {
 	return string(value) == "1\n"
 }
 
-// handOverUnit gives a configured unit to the cluster or, with release, back to systemd.
-func (d *Daemon) handOverUnit(ctx context.Context, l *life, by, unit string, release bool) (*client.UnitFacts, error) {
+// handOverUnit gives a configured unit to the cluster or, with Release, back to systemd.
+func (d *Daemon) handOverUnit(ctx context.Context, l *life, by string, q *client.UnitQuestion) (*client.UnitFacts, error) {
+	unit := systemd.Unit(q.Name)
 	if !d.configuresUnit(unit) {
 		return nil, event.Refuse(cluster.RefusedNotFound, "no resource runs the unit %.60q", unit)
 	}
 	text := fmt.Sprintf("%s disables %s at boot on %s", by, unit, d.settings.Node)
-	if release {
+	if q.Release {
 		text = fmt.Sprintf("%s hands %s back to systemd on %s", by, unit, d.settings.Node)
 	}
 	if err := d.announce(ctx, cluster.Event{Kind: "node", Text: text}); err != nil {
 		return nil, err
 	}
-	if !release {
+	if !q.Release {
 		return &client.UnitFacts{}, systemd.Claim(ctx, unit)
 	}
-	active, err := l.runner.ReleaseUnit(ctx, unit)
+	active, err := l.runner.ReleaseUnit(ctx, unit, q.Mounts)
 	return &client.UnitFacts{Active: active}, err
 }

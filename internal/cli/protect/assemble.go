@@ -182,7 +182,7 @@ func setParam(r *cluster.Resource, name, value string) {
 
 // undoCommand returns "" if 'ha unprotect' would refuse, or would undo more than this change.
 func (d *draft) undoCommand() string {
-	if d.p.Edits || d.mounts != nil || d.clones != nil {
+	if d.p.Edits || d.clones != nil {
 		return ""
 	}
 	command := "ha unprotect"

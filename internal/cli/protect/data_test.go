@@ -33,6 +33,9 @@ func TestData(t *testing.T) {
 		`path = "/srv"`:                             func(*world) {},
 		`error: db seems to keep data in "/srv/db"`: func(w *world) { w.Data = nil },
 		`data = "none"`:                             func(w *world) { w.Data, w.NoData = nil, true },
+		`Left behind in a failover: "/var/lib/x"`:   func(w *world) { w.a.DataSigns = []string{"/var/lib/x"} },
+		"Left behind in a failover: all":            func(w *world) { w.Data, w.a.DataSigns = nil, nil },
+		"If it is local, move the data":             func(w *world) { w.here.SharedWith, w.here.Obstacles = nil, []string{"missing"} },
 		"No data was found":                         func(w *world) { w.Data, w.a.DataSigns = nil, nil },
 		`also keeps files in "/var/lib/\x1b"`:       func(w *world) { w.a.DataSigns = []string{"/var/lib/\x1b"} },
 		"error: --data /srv/db: it is on the local": func(w *world) { w.here.Disk = false },
@@ -76,6 +79,8 @@ func TestAServiceOfSeveralUnits(t *testing.T) {
 	expect(t, got, `["app.socket", "app", "job.timer", "app-ip", "worker"]`)
 
 	cfg := parse(t, running)
+	_, err := Remove(cfg, "app")
+	expect(t, err.Error(), "ha unprotect app app.socket job.timer")
 	if _, err := Remove(cfg, "app", "app.socket", "job.timer"); err != nil || len(cfg.Resources) > 0 {
 		t.Errorf("%v, and %v remain", err, cfg.Resources)
 	}
@@ -93,6 +98,17 @@ func TestAServiceOfSeveralUnits(t *testing.T) {
 	worker.Hosts[0].Active, worker.Hosts[1].Active = false, true
 	_, got = propose(t, r, "", unit("app"), worker)
 	expect(t, got, "error: app runs on a, but worker on b")
+}
+
+func TestAFurtherUnitMayUseTheDataOfItsService(t *testing.T) {
+	const running = "resource \"app\" {\nagent = \"systemd:app\"\nmeta = { data = \"/srv/app\" }\n}\n"
+	app, worker := unit("app"), unit("worker")
+	app.Hosts[0].Serves = []string{"app"}
+	for sign, want := range map[string]string{"/srv/app/queue": `["app", "worker"]`, "/srv/other": `keep data in "/srv/other"`} {
+		worker.Hosts[0].DataSigns = []string{sign}
+		_, got := propose(t, Request{}, running, app, worker)
+		expect(t, got, want)
+	}
 }
 
 func TestATCPCheckIsNoCheckForHangs(t *testing.T) {

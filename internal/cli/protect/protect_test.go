@@ -53,7 +53,7 @@ func propose(t *testing.T, r Request, running string, units ...Unit) (after, all
 		return running, "error: " + err.Error()
 	}
 	after = string(config.Format(parse(t, string(config.Format(cfg))+p.Text)))
-	return after, after + strings.Join(append(p.Summary, p.Warnings...), "\n")
+	return after, after + strings.Join(append(p.Summary, p.Warnings...), "\n") + "\n" + p.Success(r, Outcome{})
 }
 
 // expect ignores the amount of white space. A text that begins with "!" must be absent.
@@ -175,7 +175,10 @@ location "l" {
   score    = 1
 }
 `
+	const onDisk = mount + "group \"g\" { members = [\"fs\", \"app\", \"ip\"] }\n"
 	for more, want := range map[string]string{
+		onDisk: "[app fs ip] leaves 1 and 0",
+		onDisk + "order \"o\" {\nfirst = \"data\"\nthen = \"fs\"\n}": "the order o ties app to data",
 		"":                                      "[app] leaves 2 and 0",
 		`group "g" { members = ["app", "ip"] }`: "[app ip] leaves 1 and 0",
 		`group "g" { members = ["data", "app", "ip"] }`:                                "the group g ties app to data",

@@ -1,8 +1,10 @@
 package protect
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/config/prune"
@@ -10,15 +12,18 @@ import (
 
 // Removal is what leaves the cluster with a unit.
 type Removal struct {
-	Resources []string // the primitives of the units and of their virtual IPs
+	Resources []string // the primitives of the units, and of their virtual IPs and mounts
 	Addresses []string
 	Notes     []string // what else the clients lose
+
+	Mounts map[string][]string // the Filesystem resources in each unit's group
+	Fstab  map[string]string   // the line that replaces each of those
 }
 
-// Remove deletes units from cfg, with their virtual IPs and constraints. It refuses units that are
-// tied to any other resource: the cluster might move a file system away from under them.
+// Remove deletes units from cfg, with their virtual IPs, mounts and constraints. It refuses units that
+// are tied to any other resource: the cluster might move their storage away from under them.
 func Remove(cfg *cluster.Config, units ...string) (*Removal, error) {
-	r := &Removal{}
+	r := &Removal{Mounts: map[string][]string{}, Fstab: map[string]string{}}
 	for _, unit := range units {
 		if err := r.add(cfg, unit); err != nil {
 			return nil, err
@@ -27,12 +32,24 @@ func Remove(cfg *cluster.Config, units ...string) (*Removal, error) {
 	leaves := func(id string) bool { return slices.Contains(r.Resources, id) }
 	for _, t := range ties(cfg) {
 		if others := slices.DeleteFunc(slices.Clone(t.primitives), leaves); len(others) > 0 && len(others) < len(t.primitives) {
-			return nil, fmt.Errorf("%s ties %s to %s, which the cluster could stop or move without it; name all units of the service or, "+
-				"if %[2]s needs no storage or other resource of the cluster, first separate them with 'ha config edit'", t.name, units[0], others[0])
+			return nil, fmt.Errorf("%s ties %s to %s, which the cluster could stop or move without it; %s", t.name, units[0], others[0], untying(cfg, units, others))
 		}
 	}
 	prune.Resources(cfg, func(r *cluster.Resource) bool { return leaves(r.ID) }, units[0])
 	return r, nil
+}
+
+// untying advises how units that are tied to other primitives can leave.
+func untying(cfg *cluster.Config, units, others []string) string {
+	all := slices.Clone(units)
+	for _, id := range others {
+		agent, _ := cfg.FenceParams(cfg.FindResource(id))
+		if !agent.MayBeUnit() {
+			return "if it needs that, stop the service with 'ha resource stop' and then remove it; otherwise first separate them with 'ha config edit'"
+		}
+		all = append(all, ShortName(agent.Type))
+	}
+	return "to hand back all of them: ha unprotect " + strings.Join(all, " ")
 }
 
 func (r *Removal) add(cfg *cluster.Config, unit string) error {
@@ -43,9 +60,13 @@ func (r *Removal) add(cfg *cluster.Config, unit string) error {
 	}
 	seen := slices.ContainsFunc(r.Resources, func(other string) bool { return agreed.ServiceOf(other) == service })
 	r.Resources = append(r.Resources, id)
+	if service.Kind == cluster.Group {
+		r.addMounts(cfg, unit, service.Parts)
+	}
 	if seen {
 		return nil
 	}
+	r.Resources = append(r.Resources, r.Mounts[unit]...)
 	for _, ip := range cfg.VirtualIPs() {
 		if agreed.ServiceOf(ip.ID) == service || agreed.ServiceOf(ip.Serves) == service {
 			if r.Resources = append(r.Resources, ip.ID); ip.Address != "" {
@@ -62,6 +83,22 @@ func (r *Removal) add(cfg *cluster.Config, unit string) error {
 		}
 	}
 	return nil
+}
+
+// addMounts leaves out mount units, which are named like other units.
+func (r *Removal) addMounts(cfg *cluster.Config, unit string, members []string) {
+	for _, id := range members {
+		member := cfg.FindResource(id)
+		if agent, _ := cfg.FenceParams(member); cluster.IsMountAgent(agent) && !agent.MayBeUnit() {
+			r.Mounts[unit] = append(r.Mounts[unit], id)
+			r.Fstab[id] = fstabLine(cfg, member)
+		}
+	}
+}
+
+func fstabLine(cfg *cluster.Config, mount *cluster.Resource) string {
+	field := func(name string) string { return strings.ReplaceAll(cfg.Param(mount, name), " ", `\040`) }
+	return fmt.Sprintf("%s %s %s %s 0 0", field("device"), field("directory"), cmp.Or(field("fstype"), "auto"), cmp.Or(field("options"), "defaults"))
 }
 
 // tie is a group or constraint, with the primitives that it joins.

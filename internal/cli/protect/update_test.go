@@ -96,6 +96,24 @@ func TestChecksFollowTheSites(t *testing.T) {
 	expect(t, after, `host = "www.a.test" timeout = "7s"`, `!"a.test"`)
 }
 
+func TestACheckFollowsItsFrontPage(t *testing.T) {
+	running, _ := propose(t, Request{}, of06, webServer(page("a.test", 200), page("c.test", 404)))
+	expect(t, running, "200-399, 404")
+	server := webServer(page("a.test", 401), page("c.test", 200))
+	after, _ := propose(t, Request{}, running, server)
+	expect(t, after, `"200-399, 401" host = "a.test"`, `"200-299" host = "c.test"`)
+
+	after, _ = propose(t, Request{}, strings.Replace(running, "404", "503", 1), webServer(page("a.test", 200)))
+	expect(t, after, `"200-399, 503" host = "c.test"`)
+}
+
+func TestSitesInAMapKeepTheirChecks(t *testing.T) {
+	others := page("", 503)
+	others.Aliases = "~"
+	_, got := propose(t, Request{}, of06, webServer(others, page("a.test", 200)))
+	expect(t, got, `host = "b.test"`, "Not checked: any further sites of nginx")
+}
+
 func TestASiteMovesToHTTPS(t *testing.T) {
 	for _, stateless := range []bool{true, false} {
 		plain := site{Port: 80, URL: "http://127.0.0.1/", Status: 200, Check: &cluster.Check{HTTP: "/"}}
