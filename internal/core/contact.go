@@ -116,9 +116,7 @@ func (c *Core) contacted(m *event.Message) (news bool) {
 			k.since, k.had = max(k.since, m.Contact.SentAt), true
 			k.gates.Leased(m.Contact.SentAt, m.Contact.Barred)
 			news = c.board.Take(m.Contact.Bulletin) || news
-			if k.apart = 0; !m.Contact.Wall.IsZero() {
-				k.apart = m.Contact.Wall.Sub(c.now.Wall)
-			}
+			k.compareClocks(m.Contact, c.now)
 		}
 		return news
 	}
@@ -135,6 +133,22 @@ func (c *Core) contacted(m *event.Message) (news bool) {
 		}
 	}
 	return news || !k.round && c.now.Mono >= k.nextAsk
+}
+
+// compareClocks takes the leader's time from an answer. It was read at some point of the round trip,
+// so a slow answer corrects the offset only as far as its delay cannot explain.
+func (k *contact) compareClocks(answer *event.Contact, now event.Time) {
+	if answer.Wall.IsZero() {
+		k.apart = 0
+		return
+	}
+	const prompt = time.Second
+	least, delay := answer.Wall.Sub(now.Wall), now.Boot-answer.SentAt
+	if delay <= prompt {
+		k.apart = least
+	} else {
+		k.apart = min(max(k.apart, least), least+delay)
+	}
 }
 
 // inContact tells whether this node may count on a quorate leader.
