@@ -13,7 +13,7 @@ func (d *document) checkExpansion() error {
 	if !strings.Contains(d.text, "id-ref") && !strings.Contains(d.text, "<template") {
 		return nil
 	}
-	x := expansion{doc: d, targets: map[target][]*element{}, open: map[*element]bool{}, left: expansionFactor*len(d.text) + expansionBytes}
+	x := expansion{doc: d, targets: map[target][]*element{}, left: expansionFactor*len(d.text) + expansionBytes}
 	for i := range d.elems {
 		e := &d.elems[i]
 		if id := d.attr(e, "id"); id != "" {
@@ -21,7 +21,7 @@ func (d *document) checkExpansion() error {
 			x.targets[key] = append(x.targets[key], e)
 		}
 	}
-	return x.visit(d.root())
+	return x.visit(d.root(), 0)
 }
 
 type target struct {
@@ -32,32 +32,26 @@ type target struct {
 type expansion struct {
 	doc     *document
 	targets map[target][]*element // a lenient reader accepts an id twice
-	open    map[*element]bool
-	left    int // bytes
+	left    int                   // bytes
 }
 
-func (x *expansion) visit(e *element) error {
+func (x *expansion) visit(e *element, depth int) error {
 	x.left -= len(e.name)
 	for a := range x.doc.attributes(e) {
 		x.left -= len(a.name) + len(a.value)
 	}
-	if x.left < 0 || len(x.open) > maxDepth {
-		return &syntaxError{e.pos, "id-ref or template repeats this element too often or too deeply; share less, or write it out"}
+	if x.left < 0 || depth > maxDepth {
+		return &syntaxError{e.pos, "id-ref or template repeats this element too often or in a cycle; share less, or write it out"}
 	}
-	if x.open[e] { // the evaluation ends a cycle too
-		return nil
-	}
-	x.open[e] = true
-	defer delete(x.open, e)
 	for _, key := range []target{{x.doc.attr(e, "id-ref"), false}, {x.doc.attr(e, "template"), true}} {
 		for _, shared := range x.targets[key] {
-			if err := x.visit(shared); err != nil {
+			if err := x.visit(shared, depth+1); err != nil {
 				return err
 			}
 		}
 	}
 	for child := range x.doc.children(e) {
-		if err := x.visit(child); err != nil {
+		if err := x.visit(child, depth+1); err != nil {
 			return err
 		}
 	}

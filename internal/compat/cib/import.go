@@ -88,6 +88,7 @@ func Parse(text string, opts Options) (*CIB, error) {
 	r.resolveOperations(r.config.Resources)
 	r.resolveOperations(r.config.Templates)
 	r.checkReferences()
+	r.checkOrderedPairs()
 	r.nameNodeStates()
 
 	faults := r.fatal

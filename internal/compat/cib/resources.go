@@ -1,6 +1,7 @@
 package cib
 
 import (
+	"fmt"
 	"slices"
 
 	"linuxha/internal/cluster"
@@ -98,7 +99,21 @@ func (r *reader) resource(e *element) (cluster.Resource, bool) {
 		}
 	}
 	r.checkChildren(e, &res)
+	r.checkParamCount(e, &res)
 	return res, true
+}
+
+// maxParams bounds the search for overridden parameters, which is quadratic.
+const maxParams = 1000
+
+func (r *reader) checkParamCount(e *element, res *cluster.Resource) {
+	n := 0
+	for _, set := range res.Params {
+		n += len(set.Pairs)
+	}
+	if n > maxParams {
+		r.fatal = append(r.fatal, fault{e.pos, fmt.Sprintf("%s has more than %d parameters", res.ID, maxParams)})
+	}
 }
 
 func mayContain(parent, child string) bool {

@@ -48,7 +48,5 @@ func TestTrackingKeepalivedItselfIsLeftOut(t *testing.T) {
 func TestScriptsThatNeedHeartbeatAreReported(t *testing.T) {
 	in := input("alpha 10.0.0.1 watch mysql\n", nil)
 	in.Root = fstest.MapFS{"etc/init.d/watch": {Data: []byte("pidof mysqld || hb_standby")}, "etc/init.d/mysql": {Data: []byte("mysqld")}}
-	if r := convert(t, in); !strings.Contains(r.notes, "/etc/init.d/watch:1 stops or queries") || strings.Contains(r.notes, "init.d/mysql") {
-		t.Error(r.notes)
-	}
+	convert(t, in).reported(t, "to do main:1: /etc/init.d/watch:1 stops or queries", noFencing)
 }

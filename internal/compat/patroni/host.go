@@ -81,7 +81,7 @@ func (h *host) convert(local, dynamic section) {
 	server, shared := local.section("postgresql"), dynamic.section("postgresql")
 	h.ignore(local, "ttl loop_wait retry_timeout synchronous_mode synchronous_mode_strict synchronous_node_count slots")
 	h.ignore(server, "use_slots")
-	h.ignore(shared, "listen data_dir config_dir")
+	h.ignore(shared, "listen config_dir")
 
 	h.scope, h.member = local.text("scope"), cmp.Or(local.text("name"), server.text("name"))
 	h.block.name = blockName(h.scope)

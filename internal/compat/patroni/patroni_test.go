@@ -78,7 +78,7 @@ var keyCases = []struct{ local, dynamic, part, report string }{
 	{"", "ttl: 30", "", ""},
 	{"", "ttl: 90", "", `dead_time = "90s"`},
 	{"", "pause: true", "", "ha resource maintenance"},
-	{"synchronous_mode_strict: true", "  data_dir: /other", "!synchronous_min", ""},
+	{"synchronous_mode_strict: true", "  listen: other", "!synchronous_min", ""},
 	{"bootstrap: {pg_hba: [host all all all md5]}", "  pg_hba:", "!hba", "does not maintain"},
 	{"  pg_hba: []", "", "!hba", "does not maintain"},
 	{"  pg_hba:", "", "!hba", "does not maintain"},

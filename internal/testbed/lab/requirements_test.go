@@ -17,6 +17,9 @@ func demoAsNobody(t *testing.T, setUp string) (string, error) {
 	if os.Getuid() != 0 {
 		t.Skip("the other tests run as an ordinary user already")
 	}
+	if err := exec.Command("setpriv", "--reuid", "65534", "unshare", "--user", "true").Run(); err != nil {
+		t.Skipf("this kernel keeps user namespaces from ordinary users: %v", err)
+	}
 	script := `exec 3<"$0"; cd /; unset HA_LAB_DIR; ` + setUp + `
 		exec setpriv --reuid 65534 --regid 65534 --clear-groups "${program:-$0}" demo --name "$1"`
 	out, err := exec.Command("unshare", "--mount", "sh", "-ec", script, labtest.Binary(t), labtest.Name()).CombinedOutput()
