@@ -134,7 +134,7 @@ func TestBuiltinPostgresRecoversFromFullDisks(t *testing.T) {
 	}
 }
 
-// Only the user's slot keeps the WAL on a disk that is full before anything was announced.
+// The disk is full before anything was announced.
 func TestBuiltinPostgresAnnouncesALossBeforeAStart(t *testing.T) {
 	tier.Release(t)
 	d := besideADeadReplica(t, "")
@@ -143,8 +143,9 @@ func TestBuiltinPostgresAnnouncesALossBeforeAStart(t *testing.T) {
 	d.types("host1", "ha resource stop db; ha wait || true")
 	d.awaitOn("host1", "! pidof postgres")
 	d.types("host1", fillDisk+"; setsid ha resource start db >/dev/null 2>&1 </dev/null &")
-	d.awaitOn("host1", "grep 'will be given up.*vault' /var/log/ha.log")
 	d.awaitStatus("host1", "slot vault was dropped")
+	d.awaitOn("host1", `logged() { date +%s -d "$(grep -m1 "$1.*slot=vault" /var/log/ha.log | cut -d' ' -f1 | cut -d= -f2)"; }
+		notice=$(($(logged 'gave up') - $(logged 'will be given up')))
+		grep 'will be given up.*slot=vault' /var/log/ha.log && test $notice -ge 2`)
 	d.checkCopies()
-	t.Log(d.types("host1", "ha status; tail -60 /var/log/ha.log"))
 }

@@ -1,6 +1,11 @@
 package sim
 
-import "testing"
+import (
+	"testing"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+)
 
 // The cluster does not watch the copy of a node in standby.
 func TestWorkByHandInStandbyIsNotRewound(t *testing.T) {
@@ -17,5 +22,8 @@ func TestWorkByHandInStandbyIsNotRewound(t *testing.T) {
 		end := server.Position()
 		s.wish(1, online(former.name))
 		s.never(20, "the copy is overwritten", func() bool { return !server.Has(end) })
+		rebuild := &cluster.ReplicationChange{Resource: databaseName, Change: s.db.record.RequestRebuild(former.name)}
+		s.wish(1, event.Request{Commands: []cluster.Command{{Replication: rebuild}}})
+		s.awaitReturn()
 	})
 }
