@@ -1,14 +1,15 @@
 package daemon
 
 import (
-	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"time"
 
 	"linuxha/internal/agent/check"
 	"linuxha/internal/cluster"
+	"linuxha/internal/daemon/files"
 	"linuxha/internal/host/cadence"
 	"linuxha/internal/policy/fitness"
 )
@@ -21,10 +22,10 @@ const (
 
 // pushChecks judges whether new files have harmed a resource on this node.
 type pushChecks struct {
-	life        *life
-	hasNewFiles bool
-	running     []string // primitives
-	checks      []pushCheck
+	life            *life
+	hasUntriedFiles bool
+	running         []string // primitives
+	checks          []pushCheck
 }
 
 type pushCheck struct {
@@ -34,12 +35,12 @@ type pushCheck struct {
 }
 
 // Checks leaves out those that fail already, since a dead backend must not block a new certificate.
-func (f fileService) Checks(ctx context.Context, resource string, hasNewFiles bool) func() (string, error) {
+func (f fileService) Checks(ctx context.Context, resource string, hasUntriedFiles bool) func() (string, error) {
 	l := f.d.life.Load()
 	if l == nil {
 		return func() (string, error) { return "", errRestarting }
 	}
-	p := pushChecks{life: l, hasNewFiles: hasNewFiles}
+	p := pushChecks{life: l, hasUntriedFiles: hasUntriedFiles}
 	state, primitives := f.primitives(resource)
 	for _, r := range primitives {
 		active, promoted := l.checks.Runs(r.ID)
@@ -61,14 +62,16 @@ func (p pushChecks) mayHaveCausedRestart(id string) bool {
 	state, local := p.life.d.State()
 	service := state.Agreed().ServiceOf(id)
 	restarting := service.IsPlainClone() && p.life.checks.Findings()[id].Withdrawn()
-	return restarting && p.hasNewFiles && local.Quorate && fitness.In(state).ServesBesides(service, local.Node)
+	return restarting && p.hasUntriedFiles && local.Quorate && fitness.In(state).ServesBesides(service, local.Node)
 }
 
-// counts reads the newest state, because the other nodes may only just have noticed a shared failure.
-func (p pushChecks) counts(c pushCheck) bool {
-	state, local := p.life.d.State()
-	suspect := p.hasNewFiles && local.Quorate
-	return c.passedBefore || suspect && cluster.PassesElsewhere(state, local.Node, c.primitive, cluster.CheckKey(c.Check))
+// counts reports whether a failure of the check on a node speaks against the new files.
+func (c pushCheck) counts(state *cluster.State, node string, filesAreSuspect bool) bool {
+	key := cluster.CheckKey(c.Check)
+	if m := state.Member(node); m != nil && cluster.ReportedChecks(state, m, c.primitive).Result(key).Load {
+		return false
+	}
+	return c.passedBefore || filesAreSuspect && cluster.PassesElsewhere(state, node, c.primitive, key)
 }
 
 func (p pushChecks) await(ctx context.Context) (note string, err error) {
@@ -83,7 +86,9 @@ func (p pushChecks) await(ctx context.Context) (note string, err error) {
 		if note, err = p.try(ctx); err == nil {
 			return note, nil
 		}
-		first = cmp.Or(first, err)
+		if first == nil || errors.Is(first, files.ErrFailedBefore) {
+			first = err
+		}
 	}
 	return "", fmt.Errorf("a check fails with the new files: %w", first)
 }
@@ -94,14 +99,26 @@ func (p pushChecks) try(ctx context.Context) (note string, err error) {
 			return "", fmt.Errorf("%s has stopped", id)
 		}
 	}
+	state, local := p.life.d.State() // the other nodes may only just have noticed a shared failure
 	var skipped []string
+	var older error
 	for _, c := range p.checks {
-		if !p.counts(c) {
+		if !c.counts(state, local.Node, p.hasUntriedFiles && local.Quorate) {
 			skipped = append(skipped, cluster.CheckName(c.Check))
-		} else if reason := check.Try(ctx, c.Check); reason != "" {
+			continue
+		}
+		switch reason := check.Try(ctx, c.Check); {
+		case reason == "":
+		case c.passedBefore:
 			return "", fmt.Errorf("%s\n  if that is intended, change the check of %s first with 'ha config edit', so that it accepts the old and the new answer",
 				reason, cluster.CheckName(c.Check))
+		default:
+			older = fmt.Errorf("%s\n  %w; if the files are not the cause, repair %s or put it in standby, and push again",
+				reason, files.ErrFailedBefore, local.Node)
 		}
+	}
+	if older != nil {
+		return "", older
 	}
 	if len(skipped) > 0 {
 		return "not fully checked (" + strings.Join(skipped, ", ") + " failed before the push)", nil

@@ -56,6 +56,7 @@ func (s *session) catchUp(ctx context.Context, o outlook) error {
 	if err != nil {
 		return err
 	}
+	s.agreed = s.base.Unseen.knownTo(current.Version.From, s.agreed)
 	n, err := s.plan(target.Filled(), catchesUp)
 	if err != nil {
 		return err
@@ -63,10 +64,12 @@ func (s *session) catchUp(ctx context.Context, o outlook) error {
 	if name := firstEdit(n); name != "" && !cluster.HookMayHaveEdited(s.State(), s.Node) {
 		return fmt.Errorf("%s was edited there", name)
 	}
+	delete(current.Unseen, s.Node)
+	s.next.Unseen = current.Unseen
 	if err := s.stage(ctx, current.Version, o.source); err != nil {
 		return err
 	}
-	if _, err := s.install(ctx); err != nil {
+	if _, err := s.install(ctx, false); err != nil {
 		return err
 	}
 	if err := s.commit(); err != nil {
@@ -78,7 +81,7 @@ func (s *session) catchUp(ctx context.Context, o outlook) error {
 }
 
 // withDeployments adds to a version what this node has in common with all the online nodes that have
-// that version. They cannot have recorded it as agreed while any node was offline.
+// that version. They may not have recorded it yet. A newcomer's own files do not count.
 func (s *session) withDeployments(ctx context.Context, current message, peers []peerFiles) (tree.Tree, error) {
 	var trees []tree.Tree
 	for _, p := range withVersion(peers, current.Version) {
@@ -86,10 +89,13 @@ func (s *session) withDeployments(ctx context.Context, current message, peers []
 		if err != nil {
 			return tree.Tree{}, err
 		}
-		trees = append(trees, theirs)
+		trees = append(trees, theirs.Tree)
 	}
 	if len(trees) == 0 {
 		return current.Tree, nil
+	}
+	if s.isNewcomer() {
+		return current.Tree.Agree(trees[0], trees[1:]...), nil
 	}
 	return current.Tree.Agree(s.found, trees...), nil
 }

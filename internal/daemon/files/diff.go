@@ -52,7 +52,8 @@ func (k *Keeper) Diff(ctx context.Context, r client.FilesRequest) (_ *client.Fil
 			continue
 		}
 		changes := tree.Compare(theirs.Tree.Unmask(own.Tree), own.Tree)
-		n := describe(m.node, changes, theirs.Tree.Overlay(current.Tree).Unmask(own.Tree))
+		unedited := current.Unseen.knownTo(k.Node, theirs.Tree.Overlay(current.Tree))
+		n := describe(m.node, changes, unedited.Unmask(own.Tree))
 		n.Warnings = differentACLs(theirs.Tree, own.Tree)
 		for i := range n.Changes {
 			if c := changes[i]; block.ID != "" && c.Old.Kind == tree.File && c.New.Kind == tree.File && c.Old.Sum != c.New.Sum && shown < maxShown {

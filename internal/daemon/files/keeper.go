@@ -1,8 +1,9 @@
 // Package files keeps the files of a files block the same on all nodes: it compares them, pushes a
 // version to one node after the other, and lets a node that was down catch up.
 //
-// The current version of a path is the last one on which all nodes agreed, whether a push or another
-// tool wrote it. Whatever differs from that on a node is an edit.
+// The current version of a path is the last one on which the reachable nodes agreed, whether a push or
+// another tool wrote it. Whatever differs from that on a node is an edit. The nodes remember what an
+// absent one has not seen.
 //
 // A push needs no quorum. It holds a session on each reachable node, and succeeds when the sender
 // stores its record. A node whose session ends before its own commit restores its files; if the
@@ -12,6 +13,7 @@ package files
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"maps"
@@ -31,14 +33,17 @@ import (
 type Service interface {
 	Validate(ctx context.Context, resource string) (note string, err error)
 	Reload(ctx context.Context, resource string) (Reloaded, error)
-	// Checks returns a function that repeats the health checks that pass now. If the node has the
-	// new files already, they may be why a check fails, so that counts too if another node passes it.
-	Checks(ctx context.Context, resource string, hasNewFiles bool) func() (note string, err error)
+	// Checks returns a function that repeats the health checks that pass now. If the node has untried
+	// files already, they may be why a check fails. That is ErrFailedBefore if another node passes it.
+	Checks(ctx context.Context, resource string, hasUntriedFiles bool) func() (note string, err error)
 	// Load ranks a node by how much clients depend on it. It is 0 where the resource does not run.
 	Load(resource, node string) int
 	// Serves reports whether the resource works on a node.
 	Serves(resource, node string) bool
 }
+
+// ErrFailedBefore stops a push, but does not show that the files are at fault.
+var ErrFailedBefore = errors.New("it failed here before the push, and passes on another node")
 
 // Options connect a Keeper to the daemon.
 type Options struct {

@@ -153,7 +153,7 @@ func (p *push) plan() (needed bool, refusal error) {
 	// After a deployment the nodes agree, but may not have reloaded.
 	needed = !base.Installed.Unmask(p.own.found).Same(p.target) || !base.Current.Same(p.target) || p.version.Number > base.Version.Number+1
 	for _, m := range p.members {
-		answer, err := m.ask(message{Op: opPlan, Tree: p.target, Role: p.roleOf(m)})
+		answer, err := m.ask(message{Op: opPlan, Tree: p.target, Role: p.roleOf(m), Source: p.self.node})
 		if err != nil {
 			return false, err
 		}
@@ -256,6 +256,7 @@ func (p *push) distribute(ctx context.Context) error {
 		load[m] = p.own.Service.Load(p.own.block.Resource, m.node)
 	}
 	slices.SortStableFunc(order, func(a, b *member) int { return load[a] - load[b] })
+	tried := false
 	for _, m := range order {
 		if m != p.self {
 			p.step(m, "staging")
@@ -264,10 +265,11 @@ func (p *push) distribute(ctx context.Context) error {
 			}
 		}
 		m.touched = true
-		answer, err := m.ask(message{Op: opInstall})
+		answer, err := m.ask(message{Op: opInstall, Tried: tried})
 		if err != nil {
 			return err
 		}
+		tried = tried || p.own.Service.Serves(p.own.block.Resource, m.node)
 		p.step(m, answer.Text)
 	}
 	if err := p.commit(p.self); err != nil {

@@ -424,3 +424,19 @@ func TestASenderThatItsEditsBreakReturnsToTheAgreedVersion(t *testing.T) {
 		t.Error("an edit whose reload ended the service was kept")
 	}
 }
+
+func TestAFailureThatIsOlderThanThePush(t *testing.T) {
+	t.Parallel()
+	r, a, b, c := newRig(t)
+	r.watch()
+	a.failsAlready = true
+	a.sh("echo v1 >main")
+	a.load, b.load = 1, 2
+	r.fails(a.push(), "before the push")
+	a.prints("cat main", "v1")
+	b.prints("cat main", "v0")
+
+	a.load = 3 // b now tries the files first
+	r.must(a.push())
+	r.have(a.listing(), b, c)
+}

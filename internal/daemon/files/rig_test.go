@@ -37,6 +37,8 @@ type host struct {
 	down  bool
 	load  int
 	stale []string
+
+	failsAlready bool // a check fails here, whatever the files are
 }
 
 func newRig(t testing.TB) (r *rig, a, b, c *host) {
@@ -213,7 +215,10 @@ func (h *host) reject(word string) (string, error) {
 func (h *host) Validate(context.Context, string) (string, error) { return h.reject("invalid") }
 func (h *host) Load(_, node string) int                          { return h.rig.hosts[node].load }
 
-func (h *host) Checks(context.Context, string, bool) func() (string, error) {
+func (h *host) Checks(_ context.Context, _ string, hasUntriedFiles bool) func() (string, error) {
+	if h.failsAlready && hasUntriedFiles {
+		return func() (string, error) { return "", ErrFailedBefore }
+	}
 	return func() (string, error) { return h.reject("unhealthy") }
 }
 

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"net"
 	"slices"
 
@@ -59,11 +60,12 @@ func (h *handler) call(m message) (answer message, err error) {
 	case m.Op == opOpen && s == nil:
 		answer, err = h.begin(m)
 	case m.Op == opPlan && done == opOpen:
+		s.agreed = s.base.Unseen.knownTo(m.Source, s.agreed)
 		answer.Plan, err = s.plan(m.Tree, m.Role)
 	case m.Op == opStage && done == opPlan:
 		err = s.stage(h.ctx, m.Version, m.Source)
 	case m.Op == opInstall && done == opStage:
-		answer.Text, err = s.install(h.ctx)
+		answer.Text, err = s.install(h.ctx, m.Tried)
 	case m.Op == opCommit && done == opInstall:
 		answer.Text, err = s.savedNote(), s.commit()
 	case m.Op != opClose:
@@ -109,9 +111,9 @@ func (h *handler) read(m message) (answer message, err error) {
 	switch m.Op {
 	case opScan:
 		h.scanned, err = s.scanner.Scan(h.disk(block.FileScope))
-		answer.Tree = h.scanned
+		answer.Tree, answer.Unseen = h.scanned, r.Unseen
 	case opCurrent:
-		answer.Version, answer.Tree = r.Version, r.Current
+		answer.Version, answer.Tree, answer.Unseen = r.Version, r.Current, r.Unseen
 		oldReleaseCatchesUp := !m.KeepsACLs && h.scanned.IsZero() // a diff scans first
 		if i := slices.IndexFunc(r.Current.Entries, tree.Entry.HasACL); i >= 0 && oldReleaseCatchesUp {
 			err = errErasesACL("it", r.Current.Entries[i])
@@ -120,8 +122,23 @@ func (h *handler) read(m message) (answer message, err error) {
 		answer.Version.Number, answer.Tree, answer.Installed = r.PreviousNumber, r.Previous, r.Installed
 	case opFetch:
 		for i := 0; i < len(m.Tree.Entries) && err == nil; i++ {
-			err = s.read(h.contents, m.Tree.Entries[i])
+			err = h.sendContents(s, h.disk(block.FileScope), m.Tree.Entries[i])
 		}
 	}
 	return answer, err
+}
+
+// sendContents falls back on the set's own files: a newcomer also takes a deployment that is not stored yet.
+func (h *handler) sendContents(s *set, d tree.Disk, e tree.Entry) error {
+	err := s.read(h.contents, e)
+	if !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	if h.scanned.IsZero() {
+		h.scanned, _ = s.scanner.Scan(d) // a failed scan finds nothing
+	}
+	if own := h.scanned.Find(e.Path); own.Kind == tree.File && own.Sum == e.Sum {
+		return d.Read(h.contents, own)
+	}
+	return err
 }

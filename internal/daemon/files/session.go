@@ -116,8 +116,8 @@ func (s *session) storeContents(ctx context.Context, source string) error {
 }
 
 // install puts the staged version to use, and tells what that took.
-func (s *session) install(ctx context.Context) (string, error) {
-	check := s.checks(ctx)
+func (s *session) install(ctx context.Context, tried bool) (string, error) {
+	check := s.checks(ctx, tried)
 	validated, err := s.replaceAndValidate(ctx)
 	if err := cmp.Or(ctx.Err(), err); err != nil {
 		return "", err
@@ -125,7 +125,7 @@ func (s *session) install(ctx context.Context) (string, error) {
 	s.loaded = true
 	s.reloaded, err = s.Service.Reload(ctx, s.block.Resource)
 	checked, harm := check() // also after a failed reload, which may have ended the server
-	s.harmed = harm != nil && ctx.Err() == nil
+	s.harmed = harm != nil && !errors.Is(harm, ErrFailedBefore) && ctx.Err() == nil
 	if err := cmp.Or(ctx.Err(), err, harm); err != nil {
 		return "", err
 	}
@@ -137,11 +137,11 @@ func (s *session) install(ctx context.Context) (string, error) {
 }
 
 // checks has none for a newcomer: it may have passed them with the package's default page.
-func (s *session) checks(ctx context.Context) func() (note string, err error) {
+func (s *session) checks(ctx context.Context, tried bool) func() (note string, err error) {
 	if s.isNewcomer() {
 		return func() (string, error) { return "", nil }
 	}
-	return s.Service.Checks(ctx, s.block.Resource, len(s.swap.Changes) == 0)
+	return s.Service.Checks(ctx, s.block.Resource, len(s.swap.Changes) == 0 && !tried)
 }
 
 func (s *session) replaceAndValidate(ctx context.Context) (note string, err error) {

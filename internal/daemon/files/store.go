@@ -36,9 +36,10 @@ const reserve = 32 << 20
 // record is what a node knows of the versions of a set. Release 0.6 reads and writes it too.
 type record struct {
 	Version cluster.FilesVersion // of the last push
-	// Current has each path as all nodes last agreed on it. If they never did, it has the path as this
+	// Current has each path as the nodes last agreed on it. If they never did, it has the path as this
 	// node first found it.
 	Current tree.Tree
+	Unseen  unseen
 
 	// The last push has turned Previous into Installed. The contents of Installed are not stored.
 	Installed, Previous tree.Tree

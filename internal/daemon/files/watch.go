@@ -26,6 +26,7 @@ type watch struct {
 	outlook    outlook
 	early      time.Time // of the last scan that only the peers' reports have caused
 	comparison comparison
+	loneEdits  loneEdits
 
 	// The last failure to catch up. Each attempt may reload the service, so they back off.
 	failure    error
@@ -73,7 +74,7 @@ func (k *Keeper) outlook(state *cluster.State, block cluster.FileSet) outlook {
 		if m.Name == k.Node {
 			continue
 		}
-		o.peers = append(o.peers, peerFiles{m.Name, r.Version, r.Digest})
+		o.peers = append(o.peers, peerFiles{m.Name, r.Version, r.Digest, r.Edited})
 		hasVersion := r.Version.Number > 0 || r.Parties != nil
 		if order := r.Version.Compare(o.newest); hasVersion && (o.source == "" || order > 0 || order == 0 && online) {
 			o.newest, o.source = r.Version, m.Name
@@ -201,8 +202,8 @@ func (s *session) compareWith(ctx context.Context, node string) (d cluster.Files
 	if err != nil {
 		return cluster.FilesDifference{Node: node, Count: 1, Paths: []string{"the paths are not known yet"}}
 	}
-	changes := tree.Compare(s.found, theirs)
-	d = cluster.FilesDifference{Node: node, Digest: theirs.Digest(), Count: len(changes)}
+	changes := tree.Compare(s.found, theirs.Tree)
+	d = cluster.FilesDifference{Node: node, Digest: theirs.Tree.Digest(), Count: len(changes)}
 	for _, c := range changes[:min(len(changes), namedPaths)] {
 		d.Paths = append(d.Paths, tree.Quote(c.Path()))
 	}

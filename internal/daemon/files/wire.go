@@ -27,17 +27,17 @@ const (
 	opPing op = "ping"
 
 	// These only read.
-	opScan     op = "scan"     // Set or Tree.Scope → Tree
+	opScan     op = "scan"     // Set or Tree.Scope → Tree, Unseen
 	opShow     op = "show"     // Tree.Entries[0].Path, after a scan → Text
-	opCurrent  op = "current"  // Set, KeepsACLs → Version, Tree
+	opCurrent  op = "current"  // Set, KeepsACLs → Version, Tree, Unseen
 	opPrevious op = "previous" // Set → Version.Number, Tree, Installed
 	opFetch    op = "fetch"    // Set, Tree.Entries → messages with Data
 
 	// These are the steps of a session.
 	opOpen    op = "open"    // Set, Tree.Scope → Version, Missed, KeepsACLs, and the digest in Text
-	opPlan    op = "plan"    // Tree, Role → Plan
+	opPlan    op = "plan"    // Tree, Role, and the sender in Source → Plan
 	opStage   op = "stage"   // Version, Source
-	opInstall op = "install" // → Text
+	opInstall op = "install" // Tried → Text
 	opCommit  op = "commit"  // → Text
 	opClose   op = "close"
 )
@@ -48,7 +48,9 @@ type message struct {
 	Set, Source     string
 	Version, Missed cluster.FilesVersion
 	Tree, Installed tree.Tree
+	Unseen          unseen
 	Role            role
+	Tried           bool // a node that serves the resource has passed its checks with these files
 	KeepsACLs       bool // release 0.6 does not
 	Plan            client.NodeFiles
 	Data            []byte

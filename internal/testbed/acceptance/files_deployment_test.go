@@ -55,6 +55,35 @@ func TestFilesBesideADeploymentTool(t *testing.T) {
 	f.run(holder, editShop("june", "july")+"ha files push nginx --yes; "+shopAt("10.77.1.100"), "blog.test failed before", "july")
 }
 
+func TestFilesDeployedWhileAHostIsOff(t *testing.T) {
+	tier.Release(t)
+	Need(t, "nginx-light", "curl")
+	f := filesLab{labtest.UpWithSystemd(t, lab.Spec{Nodes: 3, Links: 1}), t}
+	for _, host := range f.Nodes() {
+		f.run(host, shopAndBlog+"; systemctl start nginx")
+	}
+	f.run("host1", "ha init --name web --link 10.77.1.1")
+	f.run("host2", "ha join 10.77.1.1 --token TOKEN")
+	f.run("host3", "ha join 10.77.1.1 --token TOKEN")
+	f.await("host1", "ha is -q host3 online")
+	f.run("host1", "ha protect nginx --address 10.77.1.100 --takeover vrrp --yes")
+	f.await("host3", storedAsAgreed("january"))
+	f.run("host3", "systemctl stop ha")
+	running := []string{"host1", "host2"}
+	for _, host := range running {
+		f.run(host, editShop("january", "june-edition")+"echo '# new' >/etc/nginx/conf.d/new.conf; systemctl reload nginx")
+	}
+	for _, host := range running {
+		f.await(host, storedAsAgreed("june-edition"))
+	}
+
+	f.run("host3", "systemctl start ha")
+	f.await("host1", "ha ready | grep 'it lacks /etc/nginx/conf.d/new.conf'")
+	f.run("host3", "ha status; ! ha files push nginx --yes", "was edited on")
+	f.run("host1", "ha files push nginx --yes")
+	f.await("host1", shopAt("10.77.1.3")+" | grep june-edition && ha ready >/dev/null")
+}
+
 func TestFilesOfANewHost(t *testing.T) {
 	tier.Release(t)
 	Need(t, "nginx-light", "curl")

@@ -175,7 +175,8 @@ func TestFilesFaults(t *testing.T) {
 	// A spare that has broken itself does not pass that on.
 	f.run(spare, editSite("200;", "500;")+"systemctl reload nginx")
 	f.await(spare, "! curl -fs localhost")
-	f.run(spare, "! ha files push nginx --yes", "failed on "+spare, spare+": restored the agreed version")
+	f.run(spare, "! ha files push nginx --yes", "failed on "+spare, "before the push", spare+": keeps your edits")
+	f.run(spare, "ha files rollback nginx --force --yes")
 	f.await(holder, filesSettled)
 
 	// The sender loses power while the receiver runs the new files.

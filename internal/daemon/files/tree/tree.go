@@ -81,6 +81,9 @@ func (t Tree) Find(name string) Entry {
 // Same reports whether Compare would find no change.
 func (t Tree) Same(o Tree) bool { return slices.EqualFunc(t.Entries, o.Entries, Entry.Same) }
 
+// Equal is Same, but also compares the scopes and the Local parts.
+func (t Tree) Equal(o Tree) bool { return t.Scope.Equal(o.Scope) && slices.Equal(t.Entries, o.Entries) }
+
 // IsZero tells the absence of a tree from a tree without files.
 func (t Tree) IsZero() bool { return len(t.Scope.Paths) == 0 }
 
