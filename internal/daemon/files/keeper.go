@@ -148,7 +148,7 @@ func (s *set) committed() (*record, error) {
 		if err := s.load(recordFile, r); err != nil {
 			return nil, err
 		}
-		if r.Installed.IsZero() && r.Version.Number > 0 { // release 0.6 has written it
+		if r.Installed.IsZero() && r.Version.Number > 0 { // it is compact, or release 0.6 has written it
 			r.Installed = r.Current
 		}
 		s.record.CompareAndSwap(nil, r)

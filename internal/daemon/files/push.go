@@ -85,6 +85,7 @@ func (p *push) compare() error {
 	var trees []tree.Tree
 	newcomers := cluster.FilesNewcomers(p.own.State(), p.own.block)
 	byDigest := map[string]tree.Tree{p.self.opened.Text: p.own.found}
+	byDigest[p.own.agreed.Digest()] = p.own.agreed // what the others usually have
 	for _, m := range p.others() {
 		if byDigest[m.opened.Text].IsZero() {
 			answer, err := m.ask(message{Op: opScan, Set: p.Set})

@@ -82,7 +82,7 @@ func (s *session) stage(ctx context.Context, version cluster.FilesVersion, sourc
 	if s.saved, err = s.set.saveEdits(s.overwritten(), s.files()); err != nil {
 		return err
 	}
-	if err := cmp.Or(s.set.save(stagedFile, journal{*s.swap, s.block.Resource}), s.set.save(nextFile, s.next)); err != nil {
+	if err := cmp.Or(s.set.save(stagedFile, journal{*s.swap, s.block.Resource}), s.set.save(nextFile, s.next.compact())); err != nil {
 		return err
 	}
 	return s.swap.Stage(s.files(), func(w io.Writer, e tree.Entry) error { return cmp.Or(ctx.Err(), s.set.read(w, e)) })

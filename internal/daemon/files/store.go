@@ -47,6 +47,14 @@ type record struct {
 	TookPart            bool // Previous is from just before that push, and not from before a catch-up
 }
 
+// compact leaves out what committed can restore, because gob encodes a whole record in memory.
+func (r record) compact() record {
+	if r.Version.Number > 0 && r.Installed.Equal(r.Current) {
+		r.Installed = tree.Tree{}
+	}
+	return r
+}
+
 // store is the directory with the versions of one set.
 type store struct {
 	dir  string

@@ -30,9 +30,11 @@ type Scanner struct {
 
 // reading is what a scan has to open a file or directory for.
 type reading struct {
-	sum             Sum
-	acl, defaultACL []byte
+	sum  Sum
+	acls *rawACLs // nil for most files, which keeps the cache small
 }
+
+type rawACLs struct{ access, defaults []byte }
 
 // stamp changes with a file's contents and ACLs. Unlike the modification time, no program can set it back.
 type stamp struct {
@@ -149,7 +151,10 @@ func (x *scan) describe(dir int, base string) (e Entry, err error) {
 		return e, nil
 	}
 	r, err := x.read(dir, base, stamp{uint64(st.Dev), st.Ino, st.Size, st.Ctim.Nano()})
-	e.Sum, e.Local.ACL, e.Local.DefaultACL = r.sum, x.accounts.decodeACL(r.acl), x.accounts.decodeACL(r.defaultACL)
+	e.Sum = r.sum
+	if r.acls != nil {
+		e.Local.ACL, e.Local.DefaultACL = x.accounts.decodeACL(r.acls.access), x.accounts.decodeACL(r.acls.defaults)
+	}
 	e.Mode = e.Local.ACL.unmask(e.Mode)
 	return e, err
 }
@@ -171,12 +176,16 @@ func (r *reading) fill(f *os.File, s stamp) error {
 	if err := unix.Fstat(fd, &st); err != nil || st.Ino != s.inode { // the owner and mode are another file's
 		return ErrChanged
 	}
-	var aclErr, err error
-	r.acl, aclErr = readAttribute(fd, accessAttribute)
+	var defaults []byte
+	var err error
+	access, aclErr := readAttribute(fd, accessAttribute)
 	if st.Mode&unix.S_IFMT == unix.S_IFDIR {
-		r.defaultACL, err = readAttribute(fd, defaultAttribute)
+		defaults, err = readAttribute(fd, defaultAttribute)
 	} else {
 		r.sum, err = copyAndSum(io.Discard, f, s.size)
+	}
+	if len(access)+len(defaults) > 0 {
+		r.acls = &rawACLs{access, defaults}
 	}
 	return cmp.Or(aclErr, err)
 }

@@ -49,8 +49,8 @@ type Entry struct {
 // Local is the part of an entry that may differ between hosts with the same files.
 type Local struct {
 	Known           bool // it is false in the entries of release 0.6
-	ACL, DefaultACL ACL
 	HardLinked      bool
+	ACL, DefaultACL ACL
 }
 
 // Same reports whether two entries differ at most in their Local part.
@@ -170,6 +170,14 @@ func (c Change) Path() string { return max(c.Old.Path, c.New.Path) }
 
 // Compare returns the changes from one tree to another, sorted by path.
 func Compare(from, to Tree) (changes []Change) {
+	count := 0 // a slice that grows would allocate five times as much
+	eachChange(from, to, func(Change) { count++ })
+	changes = slices.Grow(changes, count)
+	eachChange(from, to, func(c Change) { changes = append(changes, c) })
+	return changes
+}
+
+func eachChange(from, to Tree, visit func(Change)) {
 	for a, b := from.Entries, to.Entries; len(a)+len(b) > 0; {
 		var c Change
 		switch {
@@ -181,10 +189,9 @@ func Compare(from, to Tree) (changes []Change) {
 			c, a, b = Change{a[0], b[0]}, a[1:], b[1:]
 		}
 		if !c.Old.Same(c.New) {
-			changes = append(changes, c)
+			visit(c)
 		}
 	}
-	return changes
 }
 
 // Quote makes a name safe for a terminal and for one line of a message.
