@@ -93,6 +93,19 @@ func testWrapper(t *testing.T) {
 	h.expect("mail", "start", cluster.CodeError)
 }
 
+// testIncompleteWrapper: the cluster finds a service of which one part has been broken for a long time.
+func testIncompleteWrapper(t *testing.T) {
+	h := newHost(t, map[string]string{
+		"vpn.service":  wrapper + "[Unit]\nWants=vpn@a.service vpn@b.service vpn@old.service\n",
+		"vpn@.service": server + "ExecStartPre=/bin/test %i != old\n[Unit]\nPartOf=vpn.service\nBefore=vpn.service\n",
+	})
+	h.systemctl("start", "vpn")
+	h.expect("vpn", "monitor", cluster.CodeDegraded)
+	h.expect("vpn", "monitor", cluster.CodeDegraded)
+	h.kill("vpn@a", "TERM")
+	h.expect("vpn", "monitor", cluster.CodeError)
+}
+
 func testTriggers(t *testing.T) {
 	h := newHost(t, map[string]string{
 		"echo.socket":    "[Socket]\nListenStream=0.0.0.0:7007\nListenDatagram=0.0.0.0:7008\n[Install]\nWantedBy=sockets.target\n",
@@ -147,8 +160,9 @@ func testGuard(t *testing.T) {
 
 	h.must(os.WriteFile(dpkgJournal+"/tmp.i", nil, 0o644))
 	h.systemctl("restart", "db")
-	h.expectStopped(true, "db", "db@main")
 	h.must(os.Remove(dpkgJournal + "/tmp.i"))
+	h.systemctl("try-restart", "db") // as in the upgrade of an rpm
+	h.expectStopped(true, "db", "db@main")
 
 	guard(true)
 	h.expect("db", "monitor", cluster.CodeNotRunning)

@@ -251,6 +251,9 @@ func (a *Agent) stopUnit(ctx context.Context, m member) event.Result {
 func (a *Agent) monitor(ctx context.Context, op event.Operation, unit string) event.Result {
 	s, err := a.withParts(ctx, unit)
 	if err == nil && s.fault() != "" {
+		if a.wasFoundIncomplete(s) {
+			return a.foundRunning(ctx, op, s)
+		}
 		if a.awaitsUpgrade(ctx, op, s) {
 			return event.Result{}
 		}
@@ -278,6 +281,15 @@ func (a *Agent) monitor(ctx context.Context, op event.Operation, unit string) ev
 	return event.Result{Code: cluster.CodeNotRunning, Reason: s.fault()}
 }
 
+// wasFoundIncomplete reports whether a wrapper serves, and lacks only parts that were never seen running.
+// Those are new or have long been broken, and a recovery would take the working ones down for them.
+func (a *Agent) wasFoundIncomplete(s service) bool {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	serves := s[0].runs() && slices.ContainsFunc(s, func(m member) bool { return m.runs() && !m.isWrapper() })
+	return serves && !slices.ContainsFunc(s.missing(), func(m member) bool { return a.watched[m.name] != "" })
+}
+
 // foundRunning completes a monitor of a service that runs.
 func (a *Agent) foundRunning(ctx context.Context, op event.Operation, s service) event.Result {
 	unit := s[0].name
@@ -289,6 +301,9 @@ func (a *Agent) foundRunning(ctx context.Context, op event.Operation, s service)
 		a.adoptUnit(ctx, unit)
 	}
 	a.watch(op.Name, s)
+	if fault := s.fault(); fault != "" {
+		return event.Result{Code: cluster.CodeDegraded, Reason: fault + "; start or disable it, because a failover needs all parts"}
+	}
 	return event.Result{}
 }
 
@@ -310,8 +325,10 @@ func (a *Agent) watch(resource string, s service) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	maps.DeleteFunc(a.watched, func(_, r string) bool { return r == resource })
-	for _, m := range s {
-		a.watched[m.name] = resource
+	for i, m := range s {
+		if isMissingPart := i > 0 && !m.runs() && !m.mayRest(); !isMissingPart {
+			a.watched[m.name] = resource
+		}
 	}
 }
 

@@ -277,6 +277,7 @@ func testUnits(t *testing.T) {
 	t.Run("remaining processes", testRemainingProcesses)
 	t.Run("end after a reload", testEndAfterReload)
 	t.Run("wrapper", testWrapper)
+	t.Run("incomplete wrapper", testIncompleteWrapper)
 	t.Run("triggers", testTriggers)
 	t.Run("guard", testGuard)
 	t.Run("package upgrade", testUpgrade)
