@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -115,10 +116,16 @@ func completeNodes(cmd *cobra.Command, _ []string, _ string) ([]string, cobra.Sh
 	return names, cobra.ShellCompDirectiveNoFileComp
 }
 
+const guardsStay = "The cluster's exclusive units cannot be started on that host until you start ha there once more, or remove its package."
+
+func hasExclusiveUnits(s *cluster.State) bool {
+	return slices.ContainsFunc(config.Uses(&s.Config), func(u config.Use) bool { return u.Agent.MayBeUnit() && s.Exclusive(u.Resource) })
+}
+
 func newNodeRemove() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "remove NODE", Short: "Remove a node from the cluster permanently", Example: "  ha node remove gamma",
-		Long: "Remove a node from the cluster permanently. It must be offline: first stop its daemon, or fence it.",
+		Long: "Remove a node from the cluster permanently. It must be offline: first stop its daemon, or fence it.\n\n" + guardsStay,
 		Args: cobra.ExactArgs(1), ValidArgsFunction: completeNodes,
 	}
 	f := addOrderFlags(cmd)
@@ -134,6 +141,9 @@ func newNodeRemove() *cobra.Command {
 			return printJSON(cmd.OutOrStdout(), map[string]string{"removed": order.Node})
 		}
 		fmt.Fprintf(cmd.OutOrStdout(), "%s is no longer part of the cluster\n", order.Node)
+		if state, err := connect().State(cmd.Context()); err == nil && hasExclusiveUnits(state) {
+			fmt.Fprintln(cmd.ErrOrStderr(), guardsStay)
+		}
 		return nil
 	}
 	return cmd

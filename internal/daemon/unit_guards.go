@@ -2,7 +2,6 @@ package daemon
 
 import (
 	"context"
-	"path/filepath"
 	"slices"
 	"time"
 
@@ -31,7 +30,7 @@ func (l *life) guardUnits() {
 	defer cancel()
 	var applied guardInputs
 	var renewal <-chan time.Time
-	due, wasEnabled := true, false
+	due := true
 	for {
 		changed := l.d.Changed()
 		state, local := l.d.State()
@@ -48,14 +47,13 @@ func (l *life) guardUnits() {
 			if done := l.applyGuards(ctx, uses); !done || hasGuards {
 				renewal = time.After(guardPause)
 			}
-			wasEnabled = wasEnabled || startsAtBoot()
 		}
 		select {
 		case <-changed:
 		case <-renewal:
 			due = true
 		case <-l.ended:
-			if wasEnabled && !startsAtBoot() {
+			if l.d.leavesUnitsToPacemaker(state) {
 				l.d.removeGuards()
 			}
 			return
@@ -74,20 +72,14 @@ func (l *life) applyGuards(ctx context.Context, uses []systemd.Use) (done bool) 
 	return why == ""
 }
 
-// removeGuards follows 'systemctl disable --now ha', the first step in removing a node. No daemon
-// will run here to learn of the second.
+// removeGuards is for an administrator who completes an interrupted 'ha migrate back' by hand. After any
+// other stop they stay, because the other nodes still run the units.
 func (d *Daemon) removeGuards() {
 	ctx, cancel := context.WithTimeout(context.Background(), guardPause)
 	defer cancel()
 	if err := systemd.RemoveGuards(ctx); err != nil {
 		d.log.Error("cannot remove the drop-ins of the exclusive units", "error", err)
 	}
-}
-
-// startsAtBoot does not ask systemd, whose bus may be gone during a shutdown.
-func startsAtBoot() bool {
-	links, _ := filepath.Glob("/etc/systemd/system/*.wants/" + unitName) // the pattern is valid
-	return len(links) > 0
 }
 
 // leavesUnitsToPacemaker reports whether 'ha migrate' has handed the services back, or not yet taken them.

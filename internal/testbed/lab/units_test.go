@@ -110,9 +110,10 @@ func TestOnlyTheClusterStartsAnExclusiveUnit(t *testing.T) {
 	u.on("host1", "systemctl start app")
 	u.apply(app)
 	u.await("host2", guarded)
-	u.on("host2", "systemctl disable --now ha")
-	u.on("host1", "ha node remove host2")
-	u.on("host2", starts)
+	u.on("host2", "systemctl disable --now ha; ! systemctl start app")
+	u.on("host1", "ha node remove host2 2>&1 | grep 'start ha there once more'")
+	u.on("host2", "systemctl start ha")
+	u.await("host2", starts)
 }
 
 func TestTrafficLeavesAPackageUpgrade(t *testing.T) {
