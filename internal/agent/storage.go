@@ -16,7 +16,7 @@ func (r *Runner) newInspector() *storage.Inspector {
 		state = func() *cluster.State { return &cluster.State{} }
 	}
 	return storage.New(storage.Host{
-		Node: r.o.Node, State: state, Footprint: r.systemd.Footprint, Manages: r.manages, Log: r.o.Log,
+		Node: r.o.Node, State: state, Footprint: r.systemd.Footprint, Manages: r.manages, Changed: r.o.Found, Log: r.o.Log,
 		IsWebServer: func(c systemd.Command) bool { return sites.Recognize(c) != nil },
 	})
 }

@@ -2,6 +2,7 @@ package storage
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -45,6 +46,19 @@ func deviceOf(source string) device {
 		return 0
 	}
 	return device(stat.Rdev)
+}
+
+func missingDevice(source string) string {
+	return "there is no block device " + source + "; attach the disk, or run 'udevadm trigger' if it was formatted since"
+}
+
+// isClaimed reports whether the kernel has reserved a device, as it does until a file system on it has shut down.
+func isClaimed(source string) bool {
+	file, err := os.OpenFile(devicePath(source), os.O_RDONLY|os.O_EXCL, 0)
+	if err == nil {
+		file.Close()
+	}
+	return errors.Is(err, unix.EBUSY)
 }
 
 // backs reports whether m is a mount of the device, or of a part of it.

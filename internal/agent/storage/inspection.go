@@ -106,6 +106,12 @@ func (in *inspection) asHolder() {
 	}
 }
 
+// asProposed inspects a mount that is not configured yet.
+func (in *inspection) asProposed() {
+	in.found.Mounted = in.table.at(in.Mount.Directory) != nil
+	in.checkFstab()
+}
+
 func (in *inspection) checkFstab() {
 	if in.hasDisk() {
 		in.found.Fstab = automaticMount(readFstab(), *in.Mount, in.Record.FileSystems[""])
@@ -206,10 +212,8 @@ func (in *inspection) checkSpareDisk() {
 	switch {
 	case in.Provided || disk.isDRBD():
 		in.found.Unverified = "an earlier resource provides " + name
-	case disk == 0 && devicePath(name) != name: // mount also finds it without udev's link
-		in.found.Unverified = "there is no " + devicePath(name)
 	case disk == 0:
-		in.object("there is no block device %s", name)
+		in.object("%s", missingDevice(name))
 	default:
 		if identity, err := readIdentity(devicePath(name)); err != nil {
 			in.object("cannot read %s: %v", name, err)

@@ -31,6 +31,7 @@ type Host struct {
 	Footprint   func(ctx context.Context, unit string) (systemd.Footprint, error)
 	Manages     func(cluster.AgentUse) bool // the cluster has started or found it here
 	IsWebServer func(systemd.Command) bool
+	Changed     func() // Reports may have news; it must not block
 	Log         *slog.Logger
 }
 
@@ -210,21 +211,28 @@ func (i *Inspector) IsFull(ctx context.Context, id string) bool {
 	})
 }
 
-var fstabJob = newInspectionJob("fstab", (*inspection).checkFstab)
+var proposedJob = newInspectionJob("proposed", (*inspection).asProposed)
 
 // prepareProposed opens no device, because it does not know what would provide that.
-func (i *Inspector) prepareProposed(ctx context.Context, use cluster.AgentUse) []cluster.AgentProblem {
+func (i *Inspector) prepareProposed(ctx context.Context, use cluster.AgentUse) (problems []cluster.AgentProblem) {
 	s := subject{Mount: i.mountOf(ctx, use.Resource, use.Agent, use.Params)}
-	if !use.New || !s.hasDisk() {
+	if !use.New || s.Mount == nil {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, inspectionTime)
 	defer cancel()
-	found, _ := fstabJob.run(ctx, &i.workers, use.Resource, task{subject: s})
-	if found.Fstab == "" {
-		return nil
+	found, _ := proposedJob.run(ctx, &i.workers, use.Resource, task{subject: s})
+	if found.Fstab != "" {
+		problems = append(problems, cluster.AgentProblem{Resource: use.Resource, Text: fstabObstacle(found.Fstab), Remark: true})
 	}
-	return []cluster.AgentProblem{{Resource: use.Resource, Text: fstabObstacle(found.Fstab), Remark: true}}
+	if found.Mounted && !use.Agent.MayBeUnit() { // a unit gets such a remark from its own agent
+		problems = append(problems, cluster.AgentProblem{
+			Resource: use.Resource, Remark: true, Code: cluster.AlreadyRuns,
+			Text: s.Mount.Directory + " is already mounted, which the plan does not take into account",
+			Hint: "the cluster adopts the mount; if it can stay there, the resources that depend on it are not restarted",
+		})
+	}
+	return problems
 }
 
 // Reports returns the commands that bring this node's reports and records up to date. It does not block.

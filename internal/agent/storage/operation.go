@@ -81,6 +81,7 @@ func (i *Inspector) start(ctx context.Context, state *cluster.State, t task, for
 		if found := i.verify(ctx, state, earlier); found.Obstacle != "" {
 			return refusal(found.Obstacle)
 		}
+		i.reportIfFull(ctx, id)
 	}
 	found := i.verify(ctx, state, t)
 	if found.Obstacle != "" {
@@ -99,6 +100,20 @@ func (i *Inspector) start(ctx context.Context, state *cluster.State, t task, for
 		}
 	}
 	return result
+}
+
+// reportIfFull lets the cluster know of a full disk before a start fails on it, so that nothing moves.
+func (i *Inspector) reportIfFull(ctx context.Context, mount string) {
+	if _, found := i.refresh(ctx, mount, diskPause); found.Full == nil {
+		return
+	}
+	i.host.Changed()
+	ctx, cancel := context.WithTimeout(ctx, inspectionTime)
+	defer cancel()
+	_ = cadence.Poll(ctx, func() (bool, error) { // a late report is no reason to fail the start
+		state := i.host.State()
+		return cluster.DiskIsFull(state, state.Member(i.host.Node), mount), nil
+	})
 }
 
 // awaitStrays returns a node on which the disk was left mounted by hand. It first waits for that node's

@@ -136,7 +136,7 @@ func answerOffer(q client.DiskQuestion) (*client.DiskAnswer, error) {
 		return nil, errors.New("the offset is negative")
 	}
 	if disk == 0 {
-		return object("there is no block device %s; attach the disk, or run 'udevadm trigger' if it was formatted since", q.Device)
+		return object("%s", missingDevice(q.Device))
 	}
 	table, err := readMounts()
 	if err != nil {

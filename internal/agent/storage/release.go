@@ -18,18 +18,23 @@ import (
 )
 
 // An agent unmounts a disk only in its own namespace. A copy in another one keeps the file system
-// alive, and the next node's mount would corrupt it.
+// alive, as does an open file after a lazy unmount. The next node's mount would then corrupt it.
 
 const (
 	releasePause = 200 * time.Millisecond
 	// killAfter is how long a process has between SIGTERM and SIGKILL.
 	killAfter = 3 * time.Second
+	// lastResort is when a namespace is ended whose copy nothing uses, but that cannot be unmounted.
+	lastResort = killAfter + time.Second
+	// flushTime bounds the wait for a file system that shuts down. Something else may have claimed its device.
+	flushTime = 30 * time.Second
 )
 
 var (
 	ownDiskJob = newJob("own-disk", findOwnDisk)
 	holdersJob = newJob("holders", findHolders)
 	evictJob   = newJob("evict", evict)
+	claimedJob = newJob("claimed", func(source string) (bool, error) { return isClaimed(source), nil })
 )
 
 // stop runs the stop of an exclusive disk, and succeeds only once no namespace has that mounted.
@@ -51,27 +56,45 @@ func (i *Inspector) stop(ctx context.Context, t task, run func() event.Result) e
 	}
 	i.host.Log.Warn("unmount the remaining copies of a file system", "resource", t.Resource, "found", found.describe(t.Mount))
 	for e, began := (eviction{Disk: disk}), time.Now(); ; {
-		if _, err := evictJob.run(ctx, &i.workers, t.Resource, e); err == nil {
+		if signalled, err := evictJob.run(ctx, &i.workers, t.Resource, e); err == nil {
+			if signalled != nil {
+				i.host.Log.Warn("end the processes that keep a file system mounted", "resource", t.Resource, "processes", signalled)
+			}
 			if now, err := i.holders(ctx, t, disk); err == nil {
 				found = now
 			}
 		}
 		if found.Where == "" {
+			i.awaitFlush(ctx, t)
 			return result
 		}
 		if !cadence.Sleep(ctx, releasePause) {
 			return event.Result{Code: cluster.CodeError, Reason: found.describe(t.Mount)}
 		}
-		if t.Mount.Force {
-			e.escalate(time.Since(began))
+		if waited := time.Since(began); t.Mount.Force {
+			e.ToUsers, e.ToNamespaces = signalAfter(waited), signalAfter(waited-lastResort)
 		}
+	}
+}
+
+// awaitFlush waits for the last writes. If the exit of a process ends a mount, they follow after /proc
+// has ceased to show it.
+func (i *Inspector) awaitFlush(ctx context.Context, t task) {
+	ctx, cancel := context.WithTimeout(ctx, flushTime)
+	defer cancel()
+	err := cadence.Poll(ctx, func() (bool, error) {
+		claimed, err := claimedJob.run(ctx, &i.workers, t.Resource, t.Mount.Device)
+		return !claimed, err
+	})
+	if err != nil {
+		i.host.Log.Warn("cannot tell whether an unmounted disk is still in use", "resource", t.Resource, "error", err)
 	}
 }
 
 func (i *Inspector) holders(ctx context.Context, t task, disk device) (holders, error) {
 	ctx, cancel := context.WithTimeout(ctx, inspectionTime)
 	defer cancel()
-	return holdersJob.run(ctx, &i.workers, t.Resource, disk)
+	return holdersJob.run(ctx, &i.workers, t.Resource, ownDisk{disk, *t.Mount})
 }
 
 // findOwnDisk returns the device that a stop has to release, or 0. The configured name alone is not
@@ -97,7 +120,7 @@ func findOwnDisk(t task) (device, error) {
 			return disk, nil
 		}
 	}
-	if len(copies) > 0 {
+	if len(copies) > 0 || disk != 0 && len(usersOf(disk, nil)) > 0 {
 		if id, _ := readIdentity(devicePath(t.Mount.Device)); id != "" && id == t.Record.FileSystems[""] {
 			return disk, nil
 		}
@@ -119,17 +142,32 @@ func (h holders) describe(m *Mount) string {
 	return text
 }
 
-func findHolders(disk device) (h holders, err error) {
-	const mostUsers = 3
+// ownDisk is a mount with the device that it had before its stop.
+type ownDisk struct {
+	Disk  device
+	Mount Mount
+}
+
+func findHolders(own ownDisk) (h holders, err error) {
 	table, err := readMounts()
-	if h.Where = whereMounted(disk, table); h.Where == "" {
+	h.Where = whereMounted(own.Disk, table)
+	if h.Where == "" && !isClaimed(own.Mount.Device) {
 		return h, err
 	}
-	users := usersOf(disk, namespacesWith(disk, table))
-	for _, pid := range users[:min(len(users), mostUsers)] {
-		h.Users = append(h.Users, describeProcess(pid))
+	h.Users = describeProcesses(usersOf(own.Disk, namespacesWith(own.Disk, table)))
+	if h.Where == "" && h.Users != nil {
+		h.Where = own.Mount.Directory + " after a lazy unmount"
 	}
 	return h, nil
+}
+
+// describeProcesses names the first few.
+func describeProcesses(pids []int) (names []string) {
+	const most = 3
+	for _, pid := range pids[:min(len(pids), most)] {
+		names = append(names, describeProcess(pid))
+	}
+	return names
 }
 
 // usersOf returns the processes that have a file or directory of a disk open or mapped.
@@ -158,45 +196,57 @@ func statCached(path string) (stat unix.Statx_t, err error) {
 	return stat, err
 }
 
-// eviction is one attempt to unmount a disk everywhere.
+// eviction is one attempt to unmount a disk everywhere. A signal of 0 is none.
 type eviction struct {
-	Disk   device
-	Signal unix.Signal // for its users; 0: none
-	// Namespaces: all processes of another namespace count as users. A user namespace locks the mounts
-	// that it inherits, so they end only with it.
-	Namespaces bool
+	Disk    device
+	ToUsers unix.Signal
+	// ToNamespaces is for all processes of a namespace whose copy stays although the disk has no user. A user
+	// namespace locks the mounts that it inherits, so the only other way to end those is to fence the host.
+	ToNamespaces unix.Signal
 }
 
-func (e *eviction) escalate(waited time.Duration) {
-	e.Signal, e.Namespaces = unix.SIGTERM, waited > 2*killAfter
-	if waited > killAfter {
-		e.Signal = unix.SIGKILL
+func signalAfter(waited time.Duration) unix.Signal {
+	switch {
+	case waited < 0:
+		return 0
+	case waited < killAfter:
+		return unix.SIGTERM
 	}
+	return unix.SIGKILL
 }
 
-func evict(e eviction) (struct{}, error) {
+func evict(e eviction) (signalled []string, err error) {
 	table, err := readMounts()
 	namespaces := namespacesWith(e.Disk, table)
-	var users []int
-	if e.Signal != 0 {
-		users = usersOf(e.Disk, namespaces)
-	}
+	users := usersOf(e.Disk, namespaces)
 	for _, n := range namespaces {
 		for _, m := range slices.Backward(n.mounts) {
 			if e.Disk.backs(m) {
 				n.enter(func() { n.unmount(m) })
 			}
 		}
-		if e.Namespaces && n.file != "" && !slices.Contains(n.pids, 1) {
-			users = append(users, n.pids...)
+	}
+	if len(users) > 0 {
+		return send(e.ToUsers, users), err
+	}
+	for _, n := range namespacesWith(e.Disk, table) {
+		if isSandbox := n.file != "" && !slices.Contains(n.pids, 1); isSandbox {
+			signalled = append(signalled, send(e.ToNamespaces, n.pids)...)
 		}
 	}
-	for _, pid := range users {
-		if pid != 1 && pid != os.Getpid() {
-			_ = unix.Kill(pid, e.Signal) // it may have ended
-		}
+	return signalled, err
+}
+
+func send(signal unix.Signal, pids []int) (signalled []string) {
+	if signal == 0 {
+		return nil
 	}
-	return struct{}{}, err
+	pids = slices.DeleteFunc(pids, func(pid int) bool { return pid == 1 || pid == os.Getpid() })
+	signalled = describeProcesses(pids)
+	for _, pid := range pids {
+		_ = unix.Kill(pid, signal) // it may have ended
+	}
+	return signalled
 }
 
 // unmount removes a mount and those on top of it. It never does so lazily, which would only hide them.

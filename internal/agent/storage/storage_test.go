@@ -81,6 +81,16 @@ func TestDataAtAStart(t *testing.T) {
 	}
 }
 
+func TestASpareNeedsTheDiskHoweverItIsNamed(t *testing.T) {
+	for _, name := range []string{"/dev/missing", "UUID=missing", "-L missing"} {
+		var in inspection
+		in.Mount = &Mount{Device: name, Directory: "/x"}
+		if in.asSpare(); in.found.Obstacle != missingDevice(name) {
+			t.Errorf("%s: got %+v", name, in.found)
+		}
+	}
+}
+
 func TestReadIdentity(t *testing.T) {
 	const id = "01234567-89ab-4def-8123-456789abcdef"
 	image := filepath.Join(t.TempDir(), "image")

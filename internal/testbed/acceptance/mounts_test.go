@@ -48,6 +48,7 @@ resource "data" {
 resource "app" { agent = "systemd:app" }
 group "service" { members = ["data", "app"] }
 END
+		ha plan /root/cluster.d 2>&1 | grep 'data: on host1: .* is already'
 		ha apply --yes /root/cluster.d
 		shows ready '  verified: .*data'`)
 	return on
@@ -76,9 +77,20 @@ func TestSharedDiskIsReleasedAndRecognized(t *testing.T) {
 func TestSharedDiskInAUserNamespace(t *testing.T) {
 	tier.Release(t)
 	on := handWritten(t, byFilesystem)
-	on("host1", `sandbox locked / --map-root-user
+	on("host1", `sandbox idle /; sandbox locked / --map-root-user
 		ha resource move --wait 1m service host2
-		released`)
+		released
+		systemctl is-active idle
+		journalctl -u ha | grep 'keep a file system mounted.*sleep'`)
+}
+
+func TestSharedDiskAfterALazyUnmount(t *testing.T) {
+	tier.Release(t)
+	on := handWritten(t, byFilesystem)
+	on("host1", `systemd-run -q -u backup -p Type=exec --working-directory /srv/data sleep infinity
+		umount --lazy /srv/data
+		ha node standby host1
+		test "$(systemctl is-active backup)" != active`)
 }
 
 func TestSharedDiskWithAMountUnit(t *testing.T) {
