@@ -28,7 +28,10 @@ func (a *applier) noteStart(m *Member, c *HistoryChange) {
 	switch {
 	case showsRunning && !e.Failed():
 		m.forgetFailedStart(c.Resource)
-	case e.Operation == "start" && e.RC != CodeNotReady: // an agent that is not ready reports when it is
+	case e.Operation != "start":
+	case e.RC == CodeNotReady: // the agent reports when it is ready
+	case DiskIsFull(a.s, m, c.Resource): // that is no evidence against the node
+	default:
 		m.setAttribute(failedStartReport.Name(c.Resource), failedStartReport.Encode(a.time.Unix()))
 	}
 }

@@ -1,6 +1,10 @@
 package faults_test
 
-import "linuxha/internal/testbed/faults"
+import (
+	"time"
+
+	"linuxha/internal/testbed/faults"
+)
 
 var (
 	onHolder = []faults.Place{faults.Serving}
@@ -8,8 +12,9 @@ var (
 )
 
 const (
-	notePID = "systemctl show -P MainPID notes >/run/notes-pid\n"
-	samePID = "systemctl show -P MainPID notes | diff /run/notes-pid -\n"
+	notePID  = "systemctl show -P MainPID notes >/run/notes-pid\n"
+	samePID  = "systemctl show -P MainPID notes | diff /run/notes-pid -\n"
+	fillDisk = "for i in $(seq 20); do as_notes dd if=/dev/zero of=/var/lib/notes/fill$i bs=1k conv=fsync || true; done\n"
 	// A move includes a restart, so the reference host gets one too.
 	moveOrRestart = "\nif $CLUSTERED; then ha resource move --wait 1m notes; else systemctl restart notes; fi"
 )
@@ -23,9 +28,16 @@ var applicationFaults = []faults.Row{
 	// The disk under the server.
 	{
 		Name: "disk-full", On: onHolder,
-		Do:   notePID + "for i in $(seq 20); do as_notes dd if=/dev/zero of=/var/lib/notes/fill$i bs=1k conv=fsync || true; done",
+		Do:   notePID + fillDisk,
 		Then: "shows '/srv/disk on .* is full'",
 		Undo: samePID + "rm /var/lib/notes/fill*",
+	},
+	{
+		Name: "exits-on-a-full-disk", On: onHolder, Lasts: 30 * time.Second, // past the first retry
+		Prepare: `echo 'ExecStartPre=sh -c "head -c 200k /dev/zero >>/var/lib/notes/started"' >>/usr/lib/systemd/system/notes.service; systemctl daemon-reload`,
+		Do:      "systemd-run -u shell -p Type=exec --working-directory /srv/disk sleep infinity\n" + fillDisk + "systemctl kill notes",
+		Then:    "shows '/srv/disk on .* is full'",
+		Undo:    "systemctl is-active shell; systemctl stop shell; rm /var/lib/notes/fill*; revive",
 	},
 	{
 		Name: "inodes-exhausted", On: onHolder,

@@ -1,0 +1,40 @@
+package placement
+
+import (
+	"slices"
+
+	"linuxha/internal/cluster"
+)
+
+// fullDiskBans keeps an application that has failed on a full disk with the node that has that mounted.
+// It would fail elsewhere too, and each move would unmount the disk while an administrator frees space.
+func fullDiskBans(s *cluster.State) (bans []cluster.StartBan) {
+	for i := range s.Members {
+		holder := &s.Members[i]
+		for _, id := range failedOnFullDisk(s, holder) {
+			for k := range s.Members {
+				if k != i {
+					bans = append(bans, cluster.StartBan{Resource: id, Node: s.Members[k].Name, Cause: "its full disk"})
+				}
+			}
+		}
+	}
+	return bans
+}
+
+// failedOnFullDisk returns the primitives that have failed on m, and need a full disk that stays mounted there.
+func failedOnFullDisk(s *cluster.State, m *cluster.Member) (ids []string) {
+	for _, mount := range cluster.WithStorageReport(m) {
+		report := cluster.StorageOn(m, mount)
+		if !report.Mounted || report.Full == nil || s.Presence(m, mount) == cluster.Absent {
+			continue
+		}
+		for _, id := range s.Config.Dependents()(mount) {
+			mustLeave := s.Vacates(m.Name, mount) || s.Vacates(m.Name, id)
+			if !mustLeave && slices.Contains(cluster.FailingOn(m), id) && cluster.DiskIsFull(s, m, id) {
+				ids = append(ids, id)
+			}
+		}
+	}
+	return ids
+}
