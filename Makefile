@@ -63,6 +63,10 @@ release-check-postgres-18: release-deps
 	HA_TIER=release PACKAGES=./internal/agent/postgres/... scripts/test unit marked
 	HA_TIER=release TESTS="$$(scripts/test-list | grep -E ' TestBuiltinPostgres(FailoverSlots)?$$')" scripts/test marked
 
+release-check-vms: release-deps # without KVM, run nothing beside it
+	scripts/lab-image
+	scripts/release-part vms
+
 release-check-conformance: release-deps build
 	$(MAKE) -o build conformance
 

@@ -1,0 +1,94 @@
+package vms
+
+import (
+	"strings"
+	"testing"
+
+	"linuxha/internal/testbed/lab"
+	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
+)
+
+const applicationAddress = "10.77.1.102"
+
+var redis = store{
+	client: "env REDISCLI_AUTH=APP-PASSWORD redis-cli -h " + applicationAddress,
+	write:  `eval \"redis.call('sadd', 'numbers', $n) return $n\" 0`,
+	read:   "smembers numbers",
+}
+
+// loadSoftdog is the method of docs/concepts/fencing.md.
+const loadSoftdog = `mkdir -p /etc/systemd/system/ha.service.d
+printf '[Service]\nExecStartPre=-/sbin/modprobe softdog\n' >/etc/systemd/system/ha.service.d/watchdog.conf
+systemctl daemon-reload
+modprobe softdog`
+
+// protectApplication follows docs/recipes/application.md, with softdog in place of a fence device.
+func (c *cluster) protectApplication() writer {
+	c.t.Helper()
+	c.onGuests(loadSoftdog)
+	c.apply(`cluster "shop" {
+  detection = "patient"
+  watchdog  = { device = "/dev/watchdog", timeout = "20s" }
+}`)
+	c.onGuests(`cat >>/etc/redis/redis.conf <<END
+bind 0.0.0.0
+requirepass APP-PASSWORD
+appendonly yes
+appendfsync always
+END`)
+	c.run("vm1", `mkfs.ext4 -q /dev/vdb
+mount /dev/vdb /mnt
+cp -a /var/lib/redis/. /mnt
+umount /mnt
+mount /dev/vdb /var/lib/redis
+systemctl start redis-server`)
+	c.protect("redis-server", "--address "+applicationAddress+" --data /var/lib/redis")
+	return c.startWriter(redis)
+}
+
+// hang stops the holder's daemon, while its service keeps writing to the disk. It requires that
+// softdog resets the holder before the spare's kernel reports anything about that file system.
+func (c *cluster) hang(holder string) {
+	c.t.Helper()
+	spare := peerOf(holder)
+	c.run(spare, "dmesg --console-level debug")
+	spareMounts := func() bool { return strings.Contains(c.console(spare), "EXT4-fs (vdb)") }
+	c.run(holder, "systemctl kill --kill-who main --signal STOP ha")
+	labtest.Eventually(c.t, *patience, spare+" mounts the disk", spareMounts)
+	if c.power[holder].Err() == nil {
+		c.t.Fatalf("%s has mounted the disk while %s still runs", spare, holder)
+	}
+	if !strings.Contains(c.console(holder), "softdog: Initiating system reboot") {
+		c.t.Fatalf("%s was reset, but not by softdog", holder)
+	}
+	delete(c.power, holder)
+}
+
+func TestApplicationOnRealKernels(t *testing.T) {
+	tier.Release(t)
+	c := newCluster(t, setup{})
+	w := c.protectApplication()
+
+	holder := w.victim(applicationAddress)
+	c.cutPower(holder)
+	w.verify()
+	c.powerOn(holder)
+
+	holder = w.victim(applicationAddress)
+	c.hang(holder)
+	w.verify()
+	c.powerOn(holder)
+
+	w.victim(applicationAddress)
+	c.blackout()
+	w.verify()
+	c.awaitGreen()
+
+	c.run(witness, "ha cluster stop --yes")
+	for _, guest := range guests {
+		c.until(guest, "test ! -e /sys/fs/ext4/vdb")
+	}
+	c.run(lab.Client, "dumpe2fs -h "+sharedDisk+" | grep -x 'Filesystem state: *clean'")
+	c.run(lab.Client, "e2fsck -fn "+sharedDisk)
+}
