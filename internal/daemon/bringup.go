@@ -127,7 +127,7 @@ func newNode(certificate []byte, key *keys.NodeKey) (*nodeFiles, error) {
 
 // install writes the files of a node, the settings last.
 func install(root Root, b *bringUp) error {
-	// The caller's umask would hide the socket from other users, also in a daemon that this command starts.
+	// The caller's umask would hide the socket from other users.
 	syscall.Umask(0o022)
 	if err := makeDirectories(root); err != nil {
 		return err

@@ -37,7 +37,7 @@ func TestSmallDocumentsHaveASmallCost(t *testing.T) {
 		{`<group id="g">` + shared + strings.Repeat(`<meta_attributes id-ref="m"/>`, 1000) + `</group>`, "too often"},
 		{`<template id="t">` + shared + `</template>` + numbered(`<primitive id="p%d" template="t"/>`, 1000), "too often"},
 		{`<group id="g"><meta_attributes id="m"><rule id="r"><rule id-ref="r"/></rule></meta_attributes></group>`, "in a cycle"},
-		{`<group id="g"><instance_attributes>` + numbered(`<nvpair name="a%d"/>`, 1001) + `</instance_attributes></group>`, "1000 parameters"},
+		{`<group id="g"><instance_attributes>` + numbered(`<nvpair name="a%d" value="b"/>`, 1001) + `</instance_attributes></group>`, "1000 parameters"},
 		{`<template id="t"/>` + numbered(`<primitive id="p%d" template="t"/>`, 600) + `</resources><constraints><rsc_order id="o" first="t" then="t"/></constraints><resources>`, "pairs of resources"},
 		{numbered(`<bundle id="b%d"><docker image="i" replicas="9999"/></bundle>`, 100), "<nil>"},
 	} {

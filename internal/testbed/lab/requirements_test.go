@@ -53,8 +53,8 @@ func TestDemoNamesTheCauseAndTheRemedy(t *testing.T) {
 func TestANodesFilesDoNotDependOnTheUmask(t *testing.T) {
 	tier.CI(t)
 	l := labtest.Up(t, lab.Spec{Nodes: 1, Links: 1})
-	modes := labtest.Shell(t, l, "host1", "umask 077; ha init --name web --link 10.77.1.1 >/dev/null 2>&1; echo $(stat -c %a /run/ha /run/ha/sbin /etc/ha/keys)")
-	if strings.TrimSpace(modes) != "755 755 700" {
+	modes := labtest.Shell(t, l, "host1", "umask 077; ha init --name web --link 10.77.1.1 >/dev/null 2>&1; echo $(stat -c %a /run/ha /etc/ha/node.json /etc/ha/keys)")
+	if strings.TrimSpace(modes) != "755 644 700" {
 		t.Errorf("the modes are %s", modes)
 	}
 }

@@ -95,8 +95,9 @@ func TestUnactedWarnings(t *testing.T) {
 func TestALostWitnessHoldsNoService(t *testing.T) {
 	s := &cluster.State{Members: []cluster.Member{
 		{Name: "a", Voter: true, State: cluster.NodeOnline}, {Name: "b", Voter: true, State: cluster.NodeOnline},
-		{Name: "w", Voter: true, Witness: true, State: cluster.NodeLost},
+		{Name: "w", Voter: true, State: cluster.NodeLost},
 	}}
+	s.Config.Nodes = []cluster.Node{{Name: "w", Witness: true}}
 	warnings := warningsOf(s, quorate)
 	for _, w := range warnings {
 		if strings.Contains(w.Text, "the witness w is lost") && w.Severity == client.SeverityWarning {

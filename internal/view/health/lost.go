@@ -95,7 +95,7 @@ func findLostNodes(f *facts) []problem {
 			p.text += fmt.Sprintf(": its stateless services may keep running; any others are stopped, by its watchdog if necessary, and are recovered %s", f.watchdogEnd(m))
 		case stage == awaitsWatchdog:
 			p.text += fmt.Sprintf(": the wait for its watchdog ends %s, and then any services that it ran are recovered", f.watchdogEnd(m))
-		case p.fix != nil && m.Witness:
+		case p.fix != nil && f.isIdleWitness(m):
 			p.severity, p.text = warning, "the witness "+m.Name+" is lost: no service waits for its fencing"
 			p.hint = "it rejoins by itself when it is back; if it stays down, verify that it is off, and run: " + p.fix.Command
 		case p.fix != nil:
@@ -106,6 +106,11 @@ func findLostNodes(f *facts) []problem {
 		}
 		return []problem{p}
 	})
+}
+
+// isIdleWitness is false for a node that became a witness before its services had stopped.
+func (f *facts) isIdleWitness(m *cluster.Member) bool {
+	return f.State.IsWitness(m) && !slices.ContainsFunc(f.State.Grants, func(g cluster.Grant) bool { return g.HeldBy(m.Name) })
 }
 
 func (f *facts) voters() int {
