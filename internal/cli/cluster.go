@@ -113,9 +113,10 @@ func awaitStop(cmd *cobra.Command, limit time.Duration) (last *client.Status, er
 			return true // somebody has taken it back
 		}
 		last, done = s, s.Stop.Done
-		if w := s.Stop.Waits; w != said && time.Since(since) > 3*time.Second && !done {
-			said = w
-			fmt.Fprintln(cmd.ErrOrStderr(), "still waiting:", w)
+		newReason := s.Stop.Waits != "" && s.Stop.Waits != said
+		if newReason && time.Since(since) > 3*time.Second && !done {
+			said = s.Stop.Waits
+			fmt.Fprintln(cmd.ErrOrStderr(), "still waiting:", said)
 		}
 		return done
 	})
