@@ -43,6 +43,7 @@ cp -a /var/lib/redis/. /mnt
 umount /mnt
 mount /dev/vdb /var/lib/redis
 systemctl start redis-server`)
+	c.run("vm2", "udevadm trigger --settle /dev/vdb")
 	c.protect("redis-server", "--address "+applicationAddress+" --data /var/lib/redis")
 	return c.startWriter(redis)
 }

@@ -19,6 +19,9 @@ func (c *cluster) protectSite() {
 	c.onGuests("hostname >/var/www/html/index.html; systemctl enable --now nginx")
 	c.protect("nginx", "--address "+siteAddress+" --takeover vrrp")
 	c.run(lab.Client, getPage)
+	if !hasKVM() { // an emulated guest stalls for longer than the default allows
+		c.run(witness, "ha config set --yes resource.nginx-ip.params.vrrp_interval=2s && ha wait")
+	}
 }
 
 // protect requires that the unit keeps its process.
