@@ -115,7 +115,7 @@ func (s *State) ReplicationContext(id string) replication.Context {
 func (s *State) describeAbsences(ctx *replication.Context, id string) {
 	for i := range s.Members {
 		m := &s.Members[i]
-		if m.State == NodeLost && s.Agreed().PromoteAfter(id) != AfterFencing {
+		if (m.State == NodeLost || m.Cut) && s.Agreed().PromoteAfter(id) != AfterFencing {
 			ctx.Unreachable = append(ctx.Unreachable, m.Name)
 		}
 		if m.State == NodeOffline && (m.Reason == HasLeft || m.Reason == StoppedWithAll) {

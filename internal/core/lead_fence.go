@@ -10,6 +10,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/fencing"
+	"linuxha/internal/core/revocation"
 )
 
 // beginFencing returns the fencing of a member that is (about to be) lost; nil if
@@ -123,7 +124,7 @@ func (c *Core) leadFencing() {
 	c.keepOrders()
 	for _, end := range c.fences.Ended() {
 		f := c.fencingByID(end.ID)
-		if f == nil {
+		if f == nil || revocation.Precedes(c.state, end) && !c.frozen() {
 			continue
 		}
 		if f.Action == cluster.FenceOn && c.mayBeCalled(f) {

@@ -12,6 +12,12 @@ func Pending(s *cluster.State, m *cluster.Member) bool {
 	return len(m.Gates) > 0 && !s.LossIsFinal(m) && len(s.Revocations(m.Name)) > 0
 }
 
+// Precedes reports whether a revocation has to be committed before the end of a fencing. A cut of the
+// storage leaves the database running, and a node that is no longer lost cannot be revoked.
+func Precedes(s *cluster.State, end cluster.FenceEnd) bool {
+	return end.Result == cluster.FencingOK && end.Cut && len(s.Revocations(end.Target.Node)) > 0
+}
+
 // PrimaryGate returns a loaded gate behind which a node is the primary, or nil.
 func PrimaryGate(s *cluster.State, node string) *cluster.Gate {
 	for _, id := range s.Agreed().Revocable() {

@@ -101,6 +101,25 @@ func TestTheThirdVoterIsRemoved(t *testing.T) {
 	})
 }
 
+func TestStorageFencingDoesNotBlockTheDatabase(t *testing.T) {
+	world := hasty(replicated(3))
+	world.Storage, world.PromoteAfter = true, cluster.AfterLease
+	for _, blackout := range []bool{false, true} {
+		play(t, world, func(s *stage) {
+			primary, second, third := s.dbHosts()
+			gone := primary
+			s.crash(primary)
+			if blackout {
+				gone = third
+				s.crash(second, third)
+				s.boot(primary, second)
+			}
+			s.awaitSuccessor(55)
+			s.await(5, "the storage is fenced", func() bool { return s.member(gone).Cut })
+		})
+	}
+}
+
 // blackoutSetsPrimaryBack leaves the last commits only on the host that it returns, which stays off.
 func (s *stage) blackoutSetsPrimaryBack() (ahead int) {
 	primary, second, third := s.dbHosts()
