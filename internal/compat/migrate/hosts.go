@@ -46,7 +46,7 @@ func compareLinks(state *cluster.State, nodes []string, views []*client.Handover
 	addresses, lacking := map[string][]string{}, map[string][]string{}
 	for i, v := range views {
 		for link, address := range v.Links {
-			addresses[link] = append(addresses[link], config.ShellWord(nodes[i]+"="+address))
+			addresses[link] = append(addresses[link], nodes[i]+"="+address)
 			if !hasLink(state.Member(nodes[i]), address) {
 				lacking[link] = append(lacking[link], nodes[i])
 			}
@@ -61,8 +61,8 @@ func compareLinks(state *cluster.State, nodes []string, views []*client.Handover
 
 func hasLink(m *cluster.Member, address string) bool {
 	return m != nil && slices.ContainsFunc(m.Links, func(link string) bool {
-		own, err := netip.ParseAddrPort(link)
-		return err == nil && own.Addr().WithZone("").String() == address
+		own, err := netip.ParseAddr(link)
+		return err == nil && own.WithZone("").String() == address
 	})
 }
 

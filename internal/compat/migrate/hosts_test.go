@@ -11,8 +11,8 @@ import (
 
 func TestCompareHosts(t *testing.T) {
 	state := &cluster.State{Members: []cluster.Member{
-		{Name: "a", Links: []string{"[fd00::1]:7", "10.0.1.1:7"}},
-		{Name: "b", Links: []string{"", "10.0.1.2:7"}},
+		{Name: "a", Links: []string{"fd00::1", "10.0.1.1"}},
+		{Name: "b", Links: []string{"", "10.0.1.2"}},
 	}}
 	views := []*client.HandoverView{
 		{HAAtBoot: true, Links: map[string]string{"0": "10.0.1.1", "3": "fd00::1"}, Differences: []string{"a limit"}},

@@ -18,10 +18,10 @@ var (
 	dependencies = []string{"After", "Before", "Wants", "Requires", "Requisite", "BindsTo", "PartOf", "RequiresMountsFor"}
 	// unrelatedSettings concern only the daemon itself, or show in its environment.
 	unrelatedSettings = []string{"Description", "Documentation", "Restart*", "StartLimit*", "Standard*", "Syslog*", "*Environment*", "ExecStart", "Type", "WantedBy"}
-	// unrelatedUnits are parts of the old cluster, the new one, or the system's log.
+	// unrelatedUnits are parts of the old cluster, the new one, or the system's log and bus.
 	unrelatedUnits = []string{
 		pacemakerUnit, corosyncUnit, haUnit, "corosync-*.service", "pacemaker_remote.service", "crm_mon.service", "pcsd*.service", "hawk*.service",
-		"sbd.service", "dlm.service", "logd.service", "*syslog*.service",
+		"sbd.service", "dlm.service", "logd.service", "*syslog*.service", "dbus*.service",
 	}
 )
 
