@@ -33,8 +33,8 @@ func newMove() *cobra.Command {
 		Short: "Move a resource to another node (switchover)",
 		Long: `Move a resource to NODE, or without NODE off its current node. It stays there, regardless of
 preferences, until it has to leave (the node is lost, drained or stopped, or the resource fails
-there) or you run 'ha resource clear'. No constraint is left behind. The move replaces a ban from
-NODE, and a cli-prefer constraint of Pacemaker's tools.
+there) or you run 'ha resource clear'. No constraint is left behind. The move replaces a cli-prefer
+constraint of Pacemaker's tools, but no ban.
 
 For a promotable clone the promoted role moves, and only to an instance that its agent considers
 eligible. The switchover of a postgres block is refused, before anything stops, unless the target is

@@ -9,7 +9,7 @@ import (
 	"linuxha/internal/cluster"
 )
 
-func TestMoveReplacesOverrides(t *testing.T) {
+func TestMoveReplacesPreferencesButNoBans(t *testing.T) {
 	for _, tt := range []struct {
 		id, resource, node, score, to string
 		replaced                      bool
@@ -17,7 +17,7 @@ func TestMoveReplacesOverrides(t *testing.T) {
 		{"cli-prefer-shop", "shop", "a", "infinity", "b", true},
 		{"cli-prefer-shop", "shop", "a", "infinity", "", true},
 		{"cli-prefer-web", "web", "a", "infinity", "b", true},
-		{"cli-ban-shop-on-b", "shop", "b", "-infinity", "b", true},
+		{"cli-ban-shop-on-b", "shop", "b", "-infinity", "b", false},
 		{"cli-ban-shop-on-b", "shop", "b", "-infinity", "", false},
 		{"cli-ban-shop-on-c", "shop", "c", "-infinity", "b", false},
 		{"cli-prefer-far", "far", "a", "infinity", "b", false},
@@ -28,7 +28,8 @@ func TestMoveReplacesOverrides(t *testing.T) {
 		w.role = cluster.Operator
 		r := w.give(client.Order{Do: "move", Resource: "shop", Node: tt.to})
 		reported, removed := strings.Join(r.Constraints, " ") == tt.id, len(w.s.Config.Locations) == 0
-		if r.Problem != "" || reported != tt.replaced || removed != tt.replaced {
+		banned := tt.score == "-infinity" && tt.node == tt.to
+		if banned != (r.Problem != "") || reported != tt.replaced || removed != tt.replaced {
 			t.Errorf("%+v: %+v leaves %+v", tt, r, w.s.Config.Locations)
 		}
 	}

@@ -39,30 +39,19 @@ func move(c *Change) error {
 		return refusal(cluster.RefusedInvalid, "%s runs on %d nodes; specify where it should go: ha resource move %[1]s NODE", r.ID, len(from))
 	}
 	c.audit = func(*client.Order) string { return moveText(told) }
-	c.replaceOverrides()
+	c.replacePreferences()
 	c.add(cluster.Command{Move: m})
 	return nil
 }
 
-// replaceOverrides removes the constraints of earlier commands that would defeat a move. As in
-// Pacemaker, bans from other nodes than the target stay.
-func (c *Change) replaceOverrides() {
+// replacePreferences removes what an earlier move by Pacemaker's tools has left, which would defeat
+// this one. Bans stay: a move that fails must not open a node that an administrator has excluded.
+func (c *Change) replacePreferences() {
 	change := editing(c.env.State)
 	c.Result.Constraints = config.ClearPreferences(&change.Config, c.order.Resource)
-	if c.order.Node != "" {
-		c.clearLocations(&change.Config)
-	}
 	if len(c.Result.Constraints) > 0 {
 		change.Note = "a move replaces " + strings.Join(c.Result.Constraints, ", ")
 		c.add(cluster.Command{Config: change})
-	}
-}
-
-// clearLocations removes the bans and the preference that the order names.
-func (c *Change) clearLocations(cfg *cluster.Config) {
-	o := &c.order
-	for _, id := range []string{o.Resource, placedAs(cfg, o.Resource).ID} {
-		c.Result.Constraints = append(c.Result.Constraints, config.ClearLocations(cfg, id, o.Node)...)
 	}
 }
 
@@ -166,7 +155,9 @@ func clearResource(c *Change) error {
 		}
 	}
 	change := editing(s)
-	c.clearLocations(&change.Config)
+	for _, id := range []string{o.Resource, placedAs(&s.Config, o.Resource).ID} {
+		c.Result.Constraints = append(c.Result.Constraints, config.ClearLocations(&change.Config, id, o.Node)...)
+	}
 	if len(c.Result.Constraints) > 0 {
 		c.add(cluster.Command{Config: change})
 	}
