@@ -137,6 +137,6 @@ func printMigrateReport(out io.Writer, r *migrate.Report) {
 	list("notes:", r.Notes)
 	if r.Compared > 0 {
 		fmt.Fprintf(out, "compared with Pacemaker: the links, units, variables and fence devices, and the decisions in %d of %d situations and %d past transitions\n", r.Compared, r.Compared+r.NotCompared, r.Past)
-		fmt.Fprintln(out, "not compared: firewall rules, and cron jobs or monitoring that call Pacemaker's tools")
+		fmt.Fprintln(out, "not compared: firewall rules, scripts on the other hosts, and cron jobs or monitoring that call Pacemaker's tools")
 	}
 }

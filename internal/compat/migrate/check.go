@@ -96,6 +96,7 @@ func (m *Migration) Check(ctx context.Context) (*Report, error) {
 	if err != nil || cfg == nil {
 		return r, err
 	}
+	r.Notes = append(r.Notes, leftovers(cfg)...)
 	if err := m.plan(ctx, r, cfg); err != nil {
 		return nil, err
 	}
@@ -203,6 +204,16 @@ func withMaintenance(cfg *cluster.Config, on bool) *cluster.Config {
 	return cfg
 }
 
+// leftovers names the constraints of earlier moves and bans, which can defeat a later move.
+func leftovers(cfg *cluster.Config) (out []string) {
+	for _, l := range cfg.Locations {
+		if title := "location " + l.ID; isOverride(title) {
+			out = append(out, fmt.Sprintf("%s: it is left from a move or ban; after the migration, 'ha resource clear %s' removes it", title, l.Resource))
+		}
+	}
+	return out
+}
+
 func failCounts(status *cluster.Status, cleanup string) (out []string) {
 	for _, n := range status.Nodes {
 		for _, p := range pairs(n.Attributes) {
@@ -260,6 +271,9 @@ func (m *Migration) checkBack(ctx context.Context) (*Report, error) {
 		r.Obstacles = []string{"ha is in maintenance, so its status may be outdated; run 'ha maintenance off' first"}
 	}
 	for i, v := range views {
+		for _, text := range v.Obstacles {
+			r.Obstacles = append(r.Obstacles, m.nodes[i]+": "+text)
+		}
 		if !v.Paused {
 			r.Obstacles = append(r.Obstacles, m.nodes[i]+" has no stored CIB in maintenance mode; remove the node if it has joined since the migration, or set maintenance-mode=true if Pacemaker runs")
 		}

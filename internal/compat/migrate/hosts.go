@@ -3,13 +3,13 @@ package migrate
 import (
 	"fmt"
 	"maps"
-	"net/netip"
 	"slices"
 	"strings"
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
+	"linuxha/internal/driver/link"
 )
 
 // compareHosts returns the differences that lie outside the CIB. The views are in the order of nodes.
@@ -45,24 +45,24 @@ func compareBoot(v *client.HandoverView) []string {
 func compareLinks(state *cluster.State, nodes []string, views []*client.HandoverView) (out []string) {
 	addresses, lacking := map[string][]string{}, map[string][]string{}
 	for i, v := range views {
-		for link, address := range v.Links {
-			addresses[link] = append(addresses[link], nodes[i]+"="+address)
+		for number, address := range v.Links {
+			addresses[number] = append(addresses[number], nodes[i]+"="+address)
 			if !hasLink(state.Member(nodes[i]), address) {
-				lacking[link] = append(lacking[link], nodes[i])
+				lacking[number] = append(lacking[number], nodes[i])
 			}
 		}
 	}
-	for _, link := range slices.Sorted(maps.Keys(lacking)) {
+	for _, number := range slices.Sorted(maps.Keys(lacking)) {
 		out = append(out, fmt.Sprintf("%s: ha does not use Corosync's link %s; run 'ha link add %s'",
-			strings.Join(lacking[link], ", "), link, strings.Join(addresses[link], " ")))
+			strings.Join(lacking[number], ", "), number, strings.Join(addresses[number], " ")))
 	}
 	return out
 }
 
 func hasLink(m *cluster.Member, address string) bool {
-	return m != nil && slices.ContainsFunc(m.Links, func(link string) bool {
-		own, err := netip.ParseAddr(link)
-		return err == nil && own.WithZone("").String() == address
+	return m != nil && slices.ContainsFunc(m.Links, func(text string) bool {
+		own, err := link.ParseAddress(text)
+		return err == nil && own.Addr().WithZone("").String() == address
 	})
 }
 

@@ -11,7 +11,7 @@ import (
 
 func TestCompareHosts(t *testing.T) {
 	state := &cluster.State{Members: []cluster.Member{
-		{Name: "a", Links: []string{"fd00::1", "10.0.1.1"}},
+		{Name: "a", Links: []string{"fd00::1", "10.0.1.1:7000"}},
 		{Name: "b", Links: []string{"", "10.0.1.2"}},
 	}}
 	views := []*client.HandoverView{

@@ -51,7 +51,7 @@ func TestMigrateComparesTheHosts(t *testing.T) {
 			s.sh(node, "systemctl restart ha")
 			s.awaitNodes()
 		}
-		s.expect("ha migrate start --yes", 0, "force_unmount", "ha manages the services.")
+		s.expect("ha migrate start --yes", 0, "force_unmount", "cli-prefer-site: it is left", "ha manages the services.")
 		s.everywhere("! systemctl is-enabled ha")
 	})
 	s.expect("ha wait; ha resource move site host1", 0, "replaces the location cli-prefer-site", "moved from host2 to host1")
@@ -96,7 +96,7 @@ func TestPacemakersPackagesAfterAMigration(t *testing.T) {
 			s.await("host1", "ha status | grep 'cannot be monitored or stopped on "+node+"'")
 		}
 		s.expect("ha status --json | grep agent-missing; ha check", 2, "agent-missing", "CRITICAL")
-		s.expect(back, 1, "nothing was changed")
+		s.expect(back, 1, "Pacemaker is not installed", "nothing was changed")
 		s.everywhere("tar -xf /var/tmp/paf.tar -C /")
 		s.await("host1", "ha check")
 	})

@@ -48,7 +48,7 @@ func Open(ctx context.Context, api *client.Client) (*Migration, error) {
 		return nil, err
 	}
 	if m.state.FormatInUse() < cluster.FormatParking {
-		return nil, errors.New("some node runs an older version of ha: upgrade it first, or run this command there")
+		return nil, errors.New("the upgrade of ha is unfinished: complete it, or run this command on a node with the older version")
 	}
 	return m, nil
 }
@@ -106,7 +106,7 @@ type Options struct {
 // Run goes to the goal, which is steps.Migrated or steps.Returned.
 func (m *Migration) Run(ctx context.Context, goal steps.Phase, o Options) error {
 	m.record.Accepted = o.AcceptDifferences || m.record.Accepted && m.Phase() == steps.Loading
-	if err := steps.Run(&run{m, o, ctx, goal}, m.Phase(), goal); err != nil || goal == steps.Migrated {
+	if err := steps.Run(&run{m, o, ctx}, m.Phase(), goal); err != nil || goal == steps.Migrated {
 		return err
 	}
 	o.Say("disable and stop ha")

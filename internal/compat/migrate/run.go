@@ -19,8 +19,7 @@ import (
 type run struct {
 	*Migration
 	Options
-	ctx  context.Context
-	goal steps.Phase
+	ctx context.Context
 }
 
 // Enter writes to the nodes in a fixed order, so the first node decides between two commands.
@@ -145,10 +144,8 @@ func (r *run) resumeHA() error {
 
 // stopPacemaker settles twice: for a rebooted host to join, and for the DC to probe it.
 func (r *run) stopPacemaker() error {
-	if r.goal == steps.Migrated { // and not the undo of a failed return
-		if err := r.whereEnabled(host.EnableHA); err != nil {
-			return err
-		}
+	if err := r.whereEnabled(host.EnableHA); err != nil { // going back has disabled it
+		return err
 	}
 	return r.everywhere(host.Settle, host.Settle, host.StopPacemaker, host.Mask)
 }

@@ -3,6 +3,7 @@ package host
 import (
 	"context"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -35,6 +36,9 @@ func (h *Host) NoteActivity(n Node, state *cluster.State) error {
 
 func look(ctx context.Context, state *cluster.State, v *client.HandoverView) {
 	v.Paused = storedPaused()
+	if _, err := exec.LookPath("pacemakerd"); err != nil {
+		v.Obstacles = []string{"Pacemaker is not installed; run 'systemctl mask pacemaker corosync', and install it again"}
+	}
 	v.HA = client.ManagerActivity{Version: state.Revision, Manages: manages(&state.Config), Managed: v.Record.Managed}
 	v.Pacemaker = storedActivity(detect.StoredCIB, v.Record)
 	v.Pacemaker.Manages = v.Pacemaker.Manages && mayRun(ctx, pacemakerUnit)

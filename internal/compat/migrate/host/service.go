@@ -83,18 +83,22 @@ func readUnitFile(file string) ([]*unit.UnitOption, error) {
 
 // pendingChanges names the files that a running process may not reflect.
 func pendingChanges(pacemaker, ha *service) (out []string) {
-	ours := slices.Concat(ha.list("DropInPaths"), ha.environmentFiles())
+	ours := ha.files()
 	for _, file := range ours {
 		if ha.predates(file) {
 			out = append(out, file+" has changed since ha started; run 'systemctl daemon-reload' and 'systemctl restart ha'")
 		}
 	}
-	for _, file := range pacemaker.environmentFiles() {
+	for _, file := range pacemaker.files() {
 		if pacemaker.predates(file) && !slices.Contains(ours, file) {
 			out = append(out, file+" has changed since Pacemaker started, and only the variables in effect were compared; look for new ones that agents need")
 		}
 	}
 	return out
+}
+
+func (s *service) files() []string {
+	return slices.Concat(s.list("DropInPaths"), s.environmentFiles())
 }
 
 // predates reports whether a file was modified after the service had started.

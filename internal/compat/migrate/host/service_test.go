@@ -25,6 +25,7 @@ func TestCompareSettings(t *testing.T) {
 	for _, tt := range []struct{ theirs, ours, want string }{
 		{"[Unit]\nAfter=a.mount \\\n  b.mount corosync.service", "[Unit]\nAfter=c.mount a.mount", "After=b.mount"},
 		{"\ufeff[Unit]\r\n# see [1]\r\n After = a.mount \\\r\n b.mount \r\n", "[Unit]\nAfter=a.mount", "After=b.mount"},
+		{"[Unit]\nAfter=a.mount # checked\nRequiresMountsFor=\"/a\"", "[Unit]\nAfter=a.mount\nRequiresMountsFor=/a", ""},
 		{"[Unit]\nRequires=a.mount", "[Unit]\nWants=a.mount", "Requires=a.mount"},
 		{"[Service]\nExecStartPre=/bin/sleep 6", "[Service]\nExecStartPre=/bin/sleep 60", "ExecStartPre"},
 		{"[Service]\nExecStartPre=/bin/a", "[Service]\nExecStartPre=/bin/a\nExecStartPre=\nExecStartPre=/bin/b", "ExecStartPre"},

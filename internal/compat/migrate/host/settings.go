@@ -17,7 +17,10 @@ var (
 	// dependencies are lists, of which ha may have more than Pacemaker.
 	dependencies = []string{"After", "Before", "Wants", "Requires", "Requisite", "BindsTo", "PartOf", "RequiresMountsFor"}
 	// unrelatedSettings concern only the daemon itself, or show in its environment.
-	unrelatedSettings = []string{"Description", "Documentation", "Restart*", "StartLimit*", "Standard*", "Syslog*", "*Environment*", "ExecStart", "Type", "WantedBy"}
+	unrelatedSettings = []string{
+		"Description", "Documentation", "Restart*", "StartLimit*", "Standard*", "Syslog*", "*Environment*",
+		"ExecStart", "ExecStop*", "Kill*", "Timeout*", "*Action", "Type", "WantedBy",
+	}
 	// unrelatedUnits are parts of the old cluster, the new one, or the system's log and bus.
 	unrelatedUnits = []string{
 		pacemakerUnit, corosyncUnit, haUnit, "corosync-*.service", "pacemaker_remote.service", "crm_mon.service", "pcsd*.service", "hawk*.service",
@@ -52,7 +55,9 @@ func compareSettings(theirs, ha *service) []string {
 		case slices.Contains(dependencies, o.Name):
 			ours := slices.Concat(ha.list(o.Name), ha.words(o.Name))
 			for _, other := range wordsOf(o) {
-				if !slices.Contains(ours, other) && !matchesAny(unrelatedUnits, other) {
+				other = strings.Trim(other, `"'`)
+				isUnitOrPath := strings.ContainsAny(other, "./") // systemd ignores other words
+				if isUnitOrPath && !slices.Contains(ours, other) && !matchesAny(unrelatedUnits, other) {
 					lacking = append(lacking, o.Name+"="+other)
 				}
 			}
@@ -64,7 +69,7 @@ func compareSettings(theirs, ha *service) []string {
 		return nil
 	}
 	slices.Sort(lacking)
-	return []string{fmt.Sprintf("%s differs from %s in %s; see 'systemctl cat %[2]s', add the same %[4]s",
+	return []string{fmt.Sprintf("%s differs from %s in %s; see 'systemctl cat %[2]s', add what the services need %[4]s",
 		haUnit, theirs.name, strings.Join(slices.Compact(lacking), ", "), byDropIn)}
 }
 
