@@ -66,6 +66,10 @@ const promotedMount = `
 resource "r0" {
   agent = "ocf:pacemaker:Stateful"
   op "monitor" { interval = "20s" }
+  op "monitor" {
+    interval = "30s"
+    role     = "promoted"
+  }
 }
 clone "mirror" {
   resource   = "r0"
