@@ -249,7 +249,7 @@ func (p readyText) notes(r *client.Readiness) {
 		}
 	}
 	if unchecked != nil {
-		fmt.Fprintf(p.out, "\nA hang of %s would not be noticed: add a check block (a TCP check is not enough).\n", someNodes(unchecked))
+		fmt.Fprintf(p.out, "\nA hang of %s would not be noticed: add a check block (a TCP check is not enough).\n", readiness.List(unchecked))
 	}
 	if slices.ContainsFunc(r.Singles, func(s report.Scenario) bool { return s.Then == readiness.NeedsCarrier }) {
 		fmt.Fprintln(p.out, "\n"+p.faint(strings.Replace(readiness.NeedsCarrier, ". ", ".\n", 1)))

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -49,6 +50,7 @@ type handover struct {
 	units, nodes []string
 	active       map[string][]string // the nodes that run each unit
 	mounts       map[string][]string // the resources that stay mounted for each
+	triggers     []string            // sockets, timers and paths that start them, and are no resources
 	static       []string            // the units that cannot be enabled
 	released     []string            // the nodes that were asked to
 	submitted    bool                // all have agreed, so the removal was sent
@@ -108,11 +110,7 @@ func (o *proposal) unprotect(names []string) error {
 }
 
 func (h *handover) inspect(cmd *cobra.Command, removal *protect.Removal) error {
-	format := cluster.FormatCheckVerify
-	if len(h.mounts) > 0 { // an older node would unmount them
-		format = cluster.FormatGuard
-	}
-	status, err := awaitAllOnline(cmd, format)
+	status, err := awaitAllOnline(cmd, cluster.FormatCheckVerify)
 	if err != nil {
 		return err
 	}
@@ -140,9 +138,30 @@ func (h *handover) inspect(cmd *cobra.Command, removal *protect.Removal) error {
 			if facts.Static {
 				h.static = append(h.static, unit)
 			}
+			for _, trigger := range facts.TriggeredBy {
+				if !slices.Contains(h.units, trigger) && !slices.Contains(h.triggers, trigger) {
+					h.triggers = append(h.triggers, trigger)
+				}
+			}
 		}
 	}
-	return nil
+	h.addStaticMounts()
+	if len(h.mounts) > 0 { // an older node would unmount them, or enable the units
+		_, err = awaitAllOnline(cmd, cluster.FormatGuard)
+	}
+	return err
+}
+
+// addStaticMounts counts a mount unit that cannot be enabled among the mounts of the other units.
+func (h *handover) addStaticMounts() {
+	isMount := func(unit string) bool { return strings.HasSuffix(unit, ".mount") }
+	for _, mount := range h.static {
+		for _, unit := range h.units {
+			if isMount(mount) && !isMount(unit) && !slices.Contains(h.mounts[unit], mount) {
+				h.mounts[unit] = append(h.mounts[unit], mount)
+			}
+		}
+	}
 }
 
 func (h *handover) describe(unit string) string {
@@ -151,7 +170,7 @@ func (h *handover) describe(unit string) string {
 	case nodes == "":
 		return unit + " runs on no node, and will not be started or enabled."
 	case h.mounts[unit] != nil:
-		return fmt.Sprintf("%s keeps running on %s, with its file systems mounted. A boot will neither mount them nor start it.", unit, nodes)
+		return fmt.Sprintf("%s keeps running on %s, with its file systems mounted. A boot will not mount them, so it is not enabled.", unit, nodes)
 	case slices.Contains(h.static, unit):
 		return fmt.Sprintf("%s keeps running on %s. It has no [Install] section, so it starts at boot only if another unit wants it.", unit, nodes)
 	}
@@ -170,17 +189,23 @@ func (h *handover) printBootSteps(out io.Writer, fstab map[string]string) {
 				units = append(units, unit)
 			}
 			for _, id := range h.mounts[unit] {
-				if !slices.Contains(lines, fstab[id]) {
-					lines = append(lines, fstab[id])
+				line := cmp.Or(fstab[id], "(a line with the What, Where and Type of "+id+")")
+				if !slices.Contains(lines, line) {
+					lines = append(lines, line)
 				}
 			}
 		}
 		if lines != nil {
 			fmt.Fprintf(out, "\nBefore %s reboots, add this to its /etc/fstab, and to that of no other host:\n  %s\n", node, strings.Join(lines, "\n  "))
+			fmt.Fprintln(out, "A disk on iSCSI also needs the option _netdev.")
 		}
 		if units != nil {
 			fmt.Fprintln(out, "Then run there: systemctl enable", strings.Join(units, " "))
 		}
+	}
+	if len(h.mounts) > 0 && h.triggers != nil {
+		fmt.Fprintln(out, "Other units could start the service without its data. On each host that does not mount that at boot, run:")
+		fmt.Fprintln(out, "  systemctl disable --now", strings.Join(h.triggers, " "))
 	}
 }
 

@@ -74,7 +74,7 @@ func (a *Agent) isReleased(ctx context.Context, op event.Operation) bool {
 	}
 	units, _ := os.ReadDir(releasePath("")) // the first release creates it
 	return slices.ContainsFunc(units, func(unit os.DirEntry) bool {
-		return slices.Contains(releasedMounts(unit.Name()), op.Resource) && a.stillRuns(ctx, unit.Name())
+		return slices.Contains(releasedMounts(unit.Name()), op.Resource) && a.mayRun(ctx, unit.Name())
 	})
 }
 
@@ -83,15 +83,17 @@ func releasedMounts(unit string) []string {
 	return strings.Fields(string(list))
 }
 
-func (a *Agent) stillRuns(ctx context.Context, unit string) bool {
+// mayRun is also true for a unit that restarts, or whose state is unknown.
+func (a *Agent) mayRun(ctx context.Context, unit string) bool {
 	state, _ := a.property(ctx, unit, "ActiveState")
-	return isRunning(state)
+	return state != "inactive" && state != "failed"
 }
 
 // handBack enables a running unit, unless a boot would start it on the files below its mount points.
 func (a *Agent) handBack(ctx context.Context, op event.Operation) {
 	unit := Unit(op.Agent.Type)
-	if len(releasedMounts(unit)) == 0 && a.stillRuns(ctx, unit) {
+	state, _ := a.property(ctx, unit, "ActiveState")
+	if isRunning(state) && len(releasedMounts(unit)) == 0 {
 		_ = systemctl(ctx, "enable", unit) // 'ha unprotect' verifies it
 	}
 	a.watch(op.Name, nil)

@@ -75,7 +75,11 @@ func (d *draft) undeclaredSigns() (signs []string) {
 		if path[0].ID != d.Service {
 			return
 		}
-		for dir := range strings.FieldsSeq(declaredData(path[len(path)-1])) {
+		member := path[len(path)-1]
+		if cluster.IsMountAgent(member.Agent) && directoryOf(*member) != "" { // a declared directory may be a link into it
+			signs = outside(signs, directoryOf(*member))
+		}
+		for dir := range strings.FieldsSeq(declaredData(member)) {
 			signs = outside(signs, dir)
 		}
 	})

@@ -109,6 +109,14 @@ func TestAFurtherUnitMayUseTheDataOfItsService(t *testing.T) {
 		_, got := propose(t, Request{}, running, app, worker)
 		expect(t, got, want)
 	}
+	app.Hosts[0].Serves, worker.Hosts[0].DataSigns = []string{"g"}, []string{"/srv/other"}
+	_, got := propose(t, Request{}, running+mount+`group "g" { members = ["fs", "app"] }`, app, worker)
+	expect(t, got, `["fs", "app", "worker"]`)
+}
+
+func TestFstabLine(t *testing.T) {
+	cfg := parse(t, strings.Replace(mount, "/dev/sdb", "-L my disk", 1))
+	expect(t, fstabLine(cfg, cfg.FindResource("fs")), `LABEL=my\040disk /srv ext4 defaults 0 0`)
 }
 
 func TestATCPCheckIsNoCheckForHangs(t *testing.T) {

@@ -98,7 +98,8 @@ func (r *Removal) addMounts(cfg *cluster.Config, unit string, members []string) 
 
 func fstabLine(cfg *cluster.Config, mount *cluster.Resource) string {
 	field := func(name string) string { return strings.ReplaceAll(cfg.Param(mount, name), " ", `\040`) }
-	return fmt.Sprintf("%s %s %s %s 0 0", field("device"), field("directory"), cmp.Or(field("fstype"), "auto"), cmp.Or(field("options"), "defaults"))
+	device := strings.NewReplacer(`-U\040`, "UUID=", `-L\040`, "LABEL=").Replace(field("device"))
+	return fmt.Sprintf("%s %s %s %s 0 0", device, field("directory"), cmp.Or(field("fstype"), "auto"), cmp.Or(field("options"), "defaults"))
 }
 
 // tie is a group or constraint, with the primitives that it joins.

@@ -55,7 +55,15 @@ func TestSharedDiskIsAdoptedAndHandedBack(t *testing.T) {
 func TestSharedDiskWithAMountUnitIsHandedBack(t *testing.T) {
 	tier.Release(t)
 	on := handWritten(t, `agent = "systemd:srv-data.mount"`)
-	on("host1", `ha unprotect app srv-data.mount --yes
+	for _, host := range []string{"host1", "host2"} {
+		on(host, `cd /etc/systemd/system
+			printf '[Install]\nWantedBy=multi-user.target\n' >>app.service
+			printf '[Timer]\nOnActiveSec=1d\n[Install]\nWantedBy=timers.target\n' >app.timer
+			systemctl enable app.timer`)
+	}
+	on("host1", `ha unprotect app srv-data.mount --yes | tee /root/output
+		grep -q 'disable --now app.timer' /root/output
+		test "$(systemctl is-enabled app)" = disabled
 		mountpoint /srv/data
 		systemctl is-active app
 		shows "`+labtest.Check+`" OK`)
