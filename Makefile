@@ -65,7 +65,7 @@ release-check-postgres-18: release-deps
 
 release-check-vms: release-deps # without KVM, run nothing beside it
 	scripts/lab-image
-	scripts/release-part vms
+	TESTFLAGS="-timeout 2h $$TESTFLAGS" scripts/release-part vms
 
 release-check-conformance: release-deps build
 	$(MAKE) -o build conformance

@@ -36,7 +36,8 @@ bind 0.0.0.0
 requirepass APP-PASSWORD
 appendonly yes
 appendfsync always
-END`)
+END
+systemctl enable redis-server`)
 	c.run("vm1", `mkfs.ext4 -q /dev/vdb
 mount /dev/vdb /mnt
 cp -a /var/lib/redis/. /mnt
@@ -50,20 +51,21 @@ systemctl start redis-server`)
 
 // hang stops the holder's daemon, while its service keeps writing to the disk. It requires that
 // softdog resets the holder before the spare's kernel reports anything about that file system.
-func (c *cluster) hang(holder string) {
-	c.t.Helper()
+func (w writer) hang(holder string) {
+	w.t.Helper()
 	spare := peerOf(holder)
-	c.run(spare, "dmesg --console-level debug")
-	spareMounts := func() bool { return strings.Contains(c.console(spare), "EXT4-fs (vdb)") }
-	c.run(holder, "systemctl kill --kill-who main --signal STOP ha")
-	labtest.Eventually(c.t, *patience, spare+" mounts the disk", spareMounts)
-	if c.power[holder].Err() == nil {
-		c.t.Fatalf("%s has mounted the disk while %s still runs", spare, holder)
+	w.run(spare, "dmesg --console-level debug")
+	spareMounts := func() bool { return strings.Contains(w.console(spare), "EXT4-fs (vdb)") }
+	w.run(holder, "systemctl kill --kill-who main --signal STOP ha")
+	w.awaitWrites()
+	labtest.Eventually(w.t, *patience, spare+" mounts the disk", spareMounts)
+	if w.power[holder].Err() == nil {
+		w.t.Fatalf("%s has mounted the disk while %s still runs", spare, holder)
 	}
-	if !strings.Contains(c.console(holder), "softdog: Initiating system reboot") {
-		c.t.Fatalf("%s was reset, but not by softdog", holder)
+	if !strings.Contains(w.console(holder), "softdog: Initiating system reboot") {
+		w.t.Fatalf("%s was reset, but not by softdog", holder)
 	}
-	delete(c.power, holder)
+	delete(w.power, holder)
 }
 
 func TestApplicationOnRealKernels(t *testing.T) {
@@ -76,15 +78,16 @@ func TestApplicationOnRealKernels(t *testing.T) {
 	w.verify()
 	c.powerOn(holder)
 
+	// With a timeout beyond the lease, a cluster that did not wait for it would mount too early.
+	c.awaitGreen()
+	c.run(witness, "ha config set --yes cluster.watchdog.timeout=60s")
 	holder = w.victim(applicationAddress)
-	c.hang(holder)
+	c.run(peerOf(holder), "systemctl start redis-server || true; test -z $(pidof redis-server)")
+	w.hang(holder)
 	w.verify()
 	c.powerOn(holder)
 
-	w.victim(applicationAddress)
-	c.blackout()
-	w.verify()
-	c.awaitGreen()
+	w.surviveBlackout()
 
 	c.run(witness, "ha cluster stop --yes")
 	for _, guest := range guests {

@@ -62,3 +62,21 @@ func (w writer) victim(address string) string {
 	w.awaitWrites()
 	return holder
 }
+
+// surviveBlackout cuts the power of all three hosts. The witness keeps its page cache, so it returns
+// only when the guests have shown what their own disks hold.
+func (w writer) surviveBlackout() {
+	w.t.Helper()
+	w.awaitGreen()
+	w.awaitWrites()
+	w.cutPower(guests...)
+	if err := w.lab.Crash(witness); err != nil {
+		w.t.Fatal(err)
+	}
+	w.powerOn(guests...)
+	w.verify()
+	if err := w.lab.Start(witness); err != nil {
+		w.t.Fatal(err)
+	}
+	w.awaitGreen()
+}

@@ -172,6 +172,7 @@ uptime
 ip -brief address
 systemctl --failed --no-legend
 tail -n 30 /run/ha/postgres-server/*.log /var/log/redis/*.log /var/log/nginx/error.log
+journalctl --lines 40 --grep denied
 journalctl --lines 40 --priority warning
 journalctl --lines 100 --unit ha`
 

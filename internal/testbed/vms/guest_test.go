@@ -136,16 +136,3 @@ func (c *cluster) console(guest string) string {
 	text, _ := os.ReadFile(c.lab.HostDir(lab.Client, "tmp", guest+".console")) // empty until QEMU runs
 	return string(text)
 }
-
-// blackout cuts the power of all three hosts, and restores it.
-func (c *cluster) blackout() {
-	c.t.Helper()
-	c.cutPower(guests...)
-	if err := c.lab.Crash(witness); err != nil {
-		c.t.Fatal(err)
-	}
-	if err := c.lab.Start(witness); err != nil {
-		c.t.Fatal(err)
-	}
-	c.powerOn(guests...)
-}

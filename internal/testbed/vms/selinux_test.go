@@ -6,22 +6,20 @@ import (
 	"linuxha/internal/testbed/tier"
 )
 
-// confined requires that the servers run in their usual domains, and that PostgreSQL can log.
+// confined requires that the servers run in their usual domains, that PostgreSQL can log, and that
+// no denial concerns them or the daemon, whose domain is initrc_t.
 const confined = `getenforce | grep -x Enforcing
 ps -o label= -p $(pgrep -ox nginx) | grep :httpd_t:
 ps -o label= -p $(pgrep -ox postgres) | grep :postgresql_t:
-grep 'ready to accept' /run/ha/postgres-server/db-server.log`
+grep 'ready to accept' /run/ha/postgres-server/db-server.log
+if journalctl --output cat | grep -E 'denied.*:(initrc|postgresql|httpd)_'; then exit 1; fi`
 
 func TestSELinuxOnRealKernels(t *testing.T) {
 	tier.Release(t)
 	c := newCluster(t, setup{kernelOptions: "security=selinux enforcing=1"})
-	t.Cleanup(func() {
-		for guest := range c.power {
-			c.show(guest, "journalctl --output cat --grep 'avc: +denied' --lines 60")
-		}
-	})
-	w := c.createDatabase()
+	c.createDatabase()
 	c.protectSite()
+	w := c.startWriter(postgres)
 	c.onGuests(confined)
 
 	// One power cut must hit both services.

@@ -10,7 +10,8 @@ import (
 
 const (
 	siteAddress = "10.77.1.100"
-	getPage     = "curl -fsS --max-time 10 http://" + siteAddress
+	// The limit is below three VRRP intervals of emulated guests, so a missing handover fails.
+	getPage = "curl -fsS --max-time 5 http://" + siteAddress
 )
 
 // protectSite runs the README's command. Each guest's page is its name.
@@ -18,10 +19,10 @@ func (c *cluster) protectSite() {
 	c.t.Helper()
 	c.onGuests("hostname >/var/www/html/index.html; systemctl enable --now nginx")
 	c.protect("nginx", "--address "+siteAddress+" --takeover vrrp")
-	c.run(lab.Client, getPage)
 	if !hasKVM() { // an emulated guest stalls for longer than the default allows
 		c.run(witness, "ha config set --yes resource.nginx-ip.params.vrrp_interval=2s && ha wait")
 	}
+	c.until(lab.Client, getPage)
 }
 
 // protect requires that the unit keeps its process.
