@@ -3,6 +3,7 @@ package sim
 import (
 	"slices"
 	"testing"
+	"time"
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/settings"
@@ -35,7 +36,11 @@ func TestAParkedClusterResetsNoHost(t *testing.T) {
 					t.Fatalf("%v: %v", s, r.Err)
 				}
 				s.never(10, "the end of the maintenance resets a host", reset)
-				s.isolate(s.owner())
+				n = s.owner()
+				s.isolate(n)
+				if world.Watchdog { // a node that can stop its services keeps feeding it
+					s.host(n).pause(time.Minute, false)
+				}
 				s.await(60, "fencing acts again", reset)
 			})
 		})
