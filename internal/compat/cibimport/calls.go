@@ -13,7 +13,7 @@ import (
 var oldPacemaker = oldcalls.Software{
 	Daemons: `pacemakerd?|corosync|crmd|pcsd`,
 	// ha emulates neither the shells, nor tools that are called by their full path.
-	Tools: `\b(pcs|crm) +(-|resource|node|status|cluster|constraint|property|stonith|configure)|/usr/sbin/(crm_|attrd_updater|cibadmin|stonith_admin|corosync-)`,
+	Tools: `\b(pcs|crm|PCS|CRM)[}"',]* +["']?(-|resource|node|status|cluster|constraint|property|stonith|configure)|(^|\W|/usr)/sbin/(crm_|attrd_updater|cibadmin|stonith_admin|corosync-)`,
 }
 
 // packagedProviders have agents whose needs are known: see outsideCalls.
@@ -24,7 +24,7 @@ func (c *converter) calls(root fs.FS) {
 	var (
 		inFiles, inText = oldcalls.NewFinder(oldPacemaker, root), oldcalls.NewFinder(oldPacemaker, nil)
 		tools           = regexp.MustCompile(oldPacemaker.Tools)
-		// Other paths are not opened: they may be data, or on a mount that hangs.
+		// The paths in other parameters are data, and are not opened.
 		namesProgram = regexp.MustCompile(`(?i)script|hook|cmd|command|prog|bin|exec|check|monitor`)
 	)
 	report := func(at, subject, where string) {
@@ -32,28 +32,31 @@ func (c *converter) calls(root fs.FS) {
 			c.remark(config.ToDo, at, "%s relies on Pacemaker or Corosync, which will not be running; change %s", subject, where)
 		}
 	}
+	search := func(at, subject, command string) {
+		report(at, subject, inFiles.Find(command))
+		for _, file := range inFiles.Unreadable(command) {
+			c.remark(config.SpelledOut, at, "%s cannot be read here; make sure that it does not need Pacemaker or Corosync", file)
+		}
+	}
 	for _, p := range c.primitives() {
 		agent, params := c.cfg.FenceParams(p.primitive())
 		at := c.title(p)
 		if file := ownAgentFile(agent); file != "" {
-			report(at, "its agent", inFiles.Find(file))
+			search(at, "its agent", file)
 		}
 		for _, pair := range slices.Concat(params, c.operationParams(p)) {
 			switch {
 			case agent.Class == "ocf" && tools.MatchString(pair.Value):
 				c.remark(config.ToMend, at, "%s calls a program that needs a running Pacemaker; use ha, or one of its emulated tools without a path", pair.Name)
-			case namesProgram.MatchString(pair.Name):
-				report(at, pair.Name, inFiles.Find(pair.Value))
-				for _, file := range inFiles.Unreadable(pair.Value) {
-					c.remark(config.SpelledOut, at, "%s cannot be read here; make sure that it does not need Pacemaker or Corosync", file)
-				}
+			case namesProgram.MatchString(pair.Name) && !agent.IsBuiltin(): // a container's program is not on the host
+				search(at, pair.Name, pair.Value)
 			case inText.Find(pair.Value) != "":
 				report(at, pair.Name, "its value")
 			}
 		}
 	}
 	for _, a := range c.cfg.Alerts {
-		report("alert "+a.ID, "its script", inFiles.Find(a.Path))
+		search("alert "+a.ID, "its script", a.Path)
 	}
 }
 

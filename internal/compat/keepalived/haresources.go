@@ -77,8 +77,11 @@ func (t *takeover) reportHeartbeatUse(at string, agent cluster.Agent, calls *old
 	if !agent.MayBeUnit() {
 		return
 	}
-	if where := cmp.Or(calls.Find("/etc/ha.d/resource.d/"+agent.Type), calls.Find("/etc/init.d/"+agent.Type)); where != "" {
+	own, system := "/etc/ha.d/resource.d/"+agent.Type, "/etc/init.d/"+agent.Type
+	if where := cmp.Or(calls.Find(own), calls.Find(system)); where != "" {
 		t.remark(config.ToDo, at, "%s stops or queries Heartbeat, which will not be running; to move a failed service, use a check block", where)
+	} else if calls.Unreadable(own) != nil && calls.Unreadable(system) != nil {
+		t.remark(config.SpelledOut, at, "the script %s cannot be read here; make sure that it does not stop or query Heartbeat", agent.Type)
 	}
 }
 

@@ -23,7 +23,7 @@ type host struct {
 	neverPrimary  bool
 	configDir     string
 	synchronous   bool
-	ttl           int // seconds
+	quorum        bool // any replica confirms commits, as in ha
 	calls         *oldcalls.Finder
 	parameters    map[string]string // the settings in force, also those that the block omits
 	passwords     []string
@@ -178,7 +178,8 @@ func (h *host) replicaMethods(local, shared section) {
 
 func (h *host) replication(dynamic section) {
 	mode, count, strict := dynamic.text("synchronous_mode"), dynamic.text("synchronous_node_count"), dynamic.flag("synchronous_mode_strict")
-	h.synchronous = isOn(mode) || strings.EqualFold(mode, "quorum")
+	h.quorum = strings.EqualFold(mode, "quorum")
+	h.synchronous = isOn(mode) || h.quorum
 	if h.synchronous {
 		if h.block.synchronous = count; strict {
 			h.block.synchronousMin = "1"
@@ -190,20 +191,18 @@ func (h *host) replication(dynamic section) {
 	h.readTTL(dynamic)
 }
 
-// readTTL reports a ttl that was raised, since these hosts are known to pause. The steps name any other.
+// readTTL asks for action only if the ttl was raised, since such hosts are known to pause.
 func (h *host) readTTL(dynamic section) {
 	const usual = 30
-	var err error
-	if h.ttl, err = strconv.Atoi(cmp.Or(dynamic.text("ttl"), strconv.Itoa(usual))); err != nil || h.ttl <= 0 {
+	ttl, err := strconv.Atoi(cmp.Or(dynamic.text("ttl"), strconv.Itoa(usual)))
+	if err != nil || ttl <= 0 {
 		dynamic.mistake("ttl", "a number of seconds")
 	}
-	if h.ttl > usual {
-		h.remark(config.ToDo, "ttl", "%s", h.detection())
+	kind := config.SpelledOut
+	if ttl > usual {
+		kind = config.ToDo
 	}
-}
-
-func (h *host) detection() string {
-	return fmt.Sprintf(`a pause of a few seconds now causes a failover; to wait as long as Patroni, write detection = { interval = "1s", dead_time = "%ds" } in the cluster block`, h.ttl)
+	h.remark(kind, "ttl", `a pause of a few seconds now causes a failover; to wait as long as Patroni, write detection = { interval = "1s", dead_time = "%ds" } in the cluster block`, ttl)
 }
 
 // slotOf returns the name of the slot that Patroni keeps for a member.

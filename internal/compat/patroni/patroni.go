@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 
 	"linuxha/internal/compat/oldcalls"
@@ -110,6 +111,7 @@ func (h *host) place(hosts []*host, primary string) error {
 		// The cluster has its own slots for replicas. This one would keep WAL for nobody.
 		b.slots = slices.DeleteFunc(b.slots, func(slot string) bool { return slot == slotOf(each.member) })
 	}
+	h.checkCurrentReads(len(hosts) - 1)
 	if len(hosts) == 1 {
 		h.remark(config.Differs, h.file, "the other hosts' tags and settings are unknown, so any of them may become the primary; give their files with --peer NODE=FILE")
 	}
@@ -120,4 +122,13 @@ func (h *host) place(hosts []*host, primary string) error {
 		return fmt.Errorf("none of the files is from the primary %q; correct --primary, or add its file with --peer", primary)
 	}
 	return nil
+}
+
+// checkCurrentReads reports that no particular replica is certain to have applied every commit any more.
+func (h *host) checkCurrentReads(replicas int) {
+	confirming, _ := strconv.Atoi(h.block.synchronous)
+	hadCurrentReads := h.synchronous && !h.quorum && strings.EqualFold(h.parameters["synchronous_commit"], "remote_apply")
+	if hadCurrentReads && replicas > max(confirming, 1) {
+		h.remark(config.Differs, "synchronous_commit", "despite remote_apply, a replica behind /sync can lack a confirmed commit; see 'Current reads' in docs/operate/postgresql.md")
+	}
 }

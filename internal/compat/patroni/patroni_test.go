@@ -150,3 +150,12 @@ func TestOmittedSettingsAreCompared(t *testing.T) {
 	in.Peers[0].Text = strings.Replace(in.Peers[0].Text, "SECRET a", "SECRET b", 1)
 	check(t, in, "!archive_command", "another value for archive_command")
 }
+
+func TestLostCurrentReadsAreReported(t *testing.T) {
+	in := input("", "  parameters: {synchronous_commit: remote_apply}")
+	check(t, in, "remote_apply", "")
+	in.Peers = append(in.Peers, File{Name: "c.yml", Text: localFile, Node: "db-c"})
+	check(t, in, "remote_apply", "can lack a confirmed commit")
+	in.Dynamic.Text += "\nsynchronous_mode: quorum"
+	check(t, in, "remote_apply", "")
+}

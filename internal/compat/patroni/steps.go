@@ -12,7 +12,7 @@ import (
 func (h *host) steps() (steps []config.Remark) {
 	b := &h.block
 	for i, text := range []string{
-		"take a backup, and form a cluster with 'ha init' and 'ha join' while Patroni runs; if there is a virtual IP, add it to the block as address; " + h.detection(),
+		"take a backup, and form a cluster with 'ha init' and 'ha join' while Patroni runs; if there is a virtual IP, add it to the block as address",
 		"add the block to the cluster's configuration, and run 'ha plan FILE'; read its warnings, and fix every error except that Patroni and its servers run; " +
 			"then run 'patronictl pause --wait', and check with 'patronictl list' that the leader is on " + b.adopt,
 		"on each host, run 'systemctl disable --now patroni' (or patroni@NAME), which leaves the server running; also stop whatever moves the virtual IP, and change the checks and jobs that call patronictl or look for its process",
