@@ -118,7 +118,7 @@ func printStatus(out io.Writer, st style, s *client.Status) {
 		printDatabases(out, st, s.Databases)
 		printChecks(out, st, withFailingSites(s))
 	}
-	if slices.ContainsFunc(s.Nodes, func(n client.Node) bool { return n.State == "unclean" && !n.Bypassed }) {
+	if slices.ContainsFunc(s.Nodes, func(n client.Node) bool { return n.State == "unclean" && !n.Bypassed && !n.Witness }) {
 		fmt.Fprintln(out, st.faint("\nAn unclean node may still run services that the cluster cannot stop."))
 	}
 	if len(s.Fencings) > 0 {
