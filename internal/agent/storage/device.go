@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/moby/sys/mountinfo"
@@ -59,6 +60,15 @@ func isClaimed(source string) bool {
 		file.Close()
 	}
 	return errors.Is(err, unix.EBUSY)
+}
+
+// hasLiveFileSystem reports whether ext4, XFS or Btrfs still runs on the device, even if no mount shows it.
+func (d device) hasLiveFileSystem() bool {
+	link, err := os.Readlink(fmt.Sprintf("/sys/dev/block/%d:%d", unix.Major(uint64(d)), unix.Minor(uint64(d))))
+	return err == nil && slices.ContainsFunc([]string{"ext4", "xfs", "btrfs/*/devices"}, func(directory string) bool {
+		found, _ := filepath.Glob(filepath.Join("/sys/fs", directory, filepath.Base(link)))
+		return found != nil
+	})
 }
 
 // backs reports whether m is a mount of the device, or of a part of it.

@@ -27,7 +27,7 @@ const (
 	// lastResort is when a namespace is ended whose copy nothing uses, but that cannot be unmounted.
 	lastResort = killAfter + time.Second
 	// flushTime bounds the wait for a file system that shuts down. Something else may have claimed its device.
-	flushTime = 30 * time.Second
+	flushTime = 10 * time.Second
 )
 
 var (
@@ -46,6 +46,14 @@ func (i *Inspector) stop(ctx context.Context, t task, run func() event.Result) e
 	if err != nil || disk == 0 {
 		return result
 	}
+	if result = i.release(ctx, t, disk, result); succeeded(result) {
+		i.awaitFlush(ctx, t)
+	}
+	return result
+}
+
+// release ends the mounts that the agent's stop has left, and amends its result.
+func (i *Inspector) release(ctx context.Context, t task, disk device, result event.Result) event.Result {
 	found, err := i.holders(ctx, t, disk)
 	if err != nil || found.Where == "" {
 		return result // an inspection that cannot tell never fails a stop
@@ -65,7 +73,6 @@ func (i *Inspector) stop(ctx context.Context, t task, run func() event.Result) e
 			}
 		}
 		if found.Where == "" {
-			i.awaitFlush(ctx, t)
 			return result
 		}
 		if !cadence.Sleep(ctx, releasePause) {
@@ -77,7 +84,7 @@ func (i *Inspector) stop(ctx context.Context, t task, run func() event.Result) e
 	}
 }
 
-// awaitFlush waits for the last writes. If the exit of a process ends a mount, they follow after /proc
+// awaitFlush waits for the last writes. If the exit of a process ends a mount, they follow after the kernel
 // has ceased to show it.
 func (i *Inspector) awaitFlush(ctx context.Context, t task) {
 	ctx, cancel := context.WithTimeout(ctx, flushTime)
@@ -94,7 +101,7 @@ func (i *Inspector) awaitFlush(ctx context.Context, t task) {
 func (i *Inspector) holders(ctx context.Context, t task, disk device) (holders, error) {
 	ctx, cancel := context.WithTimeout(ctx, inspectionTime)
 	defer cancel()
-	return holdersJob.run(ctx, &i.workers, t.Resource, ownDisk{disk, *t.Mount})
+	return holdersJob.run(ctx, &i.workers, t.Resource, disk)
 }
 
 // findOwnDisk returns the device that a stop has to release, or 0. The configured name alone is not
@@ -120,7 +127,7 @@ func findOwnDisk(t task) (device, error) {
 			return disk, nil
 		}
 	}
-	if len(copies) > 0 || disk != 0 && len(usersOf(disk, nil)) > 0 {
+	if len(copies) > 0 || disk.hasLiveFileSystem() {
 		if id, _ := readIdentity(devicePath(t.Mount.Device)); id != "" && id == t.Record.FileSystems[""] {
 			return disk, nil
 		}
@@ -142,22 +149,15 @@ func (h holders) describe(m *Mount) string {
 	return text
 }
 
-// ownDisk is a mount with the device that it had before its stop.
-type ownDisk struct {
-	Disk  device
-	Mount Mount
-}
-
-func findHolders(own ownDisk) (h holders, err error) {
+func findHolders(disk device) (h holders, err error) {
 	table, err := readMounts()
-	h.Where = whereMounted(own.Disk, table)
-	if h.Where == "" && !isClaimed(own.Mount.Device) {
+	if h.Where = whereMounted(disk, table); h.Where == "" && disk.hasLiveFileSystem() {
+		h.Where = "a hidden place, as after a lazy unmount"
+	}
+	if h.Where == "" {
 		return h, err
 	}
-	h.Users = describeProcesses(usersOf(own.Disk, namespacesWith(own.Disk, table)))
-	if h.Where == "" && h.Users != nil {
-		h.Where = own.Mount.Directory + " after a lazy unmount"
-	}
+	h.Users = describeProcesses(usersOf(disk, namespacesWith(disk, table)))
 	return h, nil
 }
 
