@@ -31,7 +31,8 @@ func failedOnFullDisk(s *cluster.State, m *cluster.Member) (ids []string) {
 		}
 		for _, id := range s.Config.Dependents()(mount) {
 			mustLeave := s.Vacates(m.Name, mount) || s.Vacates(m.Name, id)
-			if !mustLeave && slices.Contains(cluster.FailingOn(m), id) && cluster.DiskIsFull(s, m, id) {
+			isDown := s.Presence(m, id) == cluster.Absent && slices.Contains(cluster.FailingOn(m), id)
+			if isDown && !mustLeave && cluster.DiskIsFull(s, m, id) {
 				ids = append(ids, id)
 			}
 		}
