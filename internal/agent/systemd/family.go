@@ -78,7 +78,14 @@ func (s service) fault() string {
 	return ""
 }
 
-func (s service) changing() bool   { return slices.ContainsFunc(s.missing(), member.changing) }
+// changing leaves out a part that systemd keeps restarting, because that may never end.
+func (s service) changing() bool {
+	return slices.ContainsFunc(s.missing(), func(m member) bool {
+		loops := m.name != s[0].name && m.text("SubState") == "auto-restart" && m.properties["NRestarts"] != uint32(0)
+		return m.changing() && !loops
+	})
+}
+
 func (s service) partlyRuns() bool { return slices.ContainsFunc(s, member.runs) }
 
 func namesOf(members []member) (units []string) {

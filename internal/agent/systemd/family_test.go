@@ -97,13 +97,18 @@ func testWrapper(t *testing.T) {
 func testIncompleteWrapper(t *testing.T) {
 	h := newHost(t, map[string]string{
 		"vpn.service":  wrapper + "[Unit]\nWants=vpn@a.service vpn@b.service vpn@old.service\n",
-		"vpn@.service": server + "ExecStartPre=/bin/test %i != old\n[Unit]\nPartOf=vpn.service\nBefore=vpn.service\n",
+		"vpn@.service": server + "ExecStartPre=/bin/test %i != old\nRestart=on-failure\nRestartSec=500ms\n[Unit]\nPartOf=vpn.service\nStartLimitIntervalSec=0\n",
 	})
-	h.systemctl("start", "vpn")
+	h.systemctl("start", "vpn", "vpn@a", "vpn@b")
 	h.expect("vpn", "monitor", cluster.CodeDegraded)
+	h.expect("vpn", "stop", cluster.CodeOK)
+	h.expect("vpn", "start", cluster.CodeOK)
 	h.expect("vpn", "monitor", cluster.CodeDegraded)
 	h.kill("vpn@a", "TERM")
+	h.agent = New(h.agent.o)
+	defer h.agent.Close()
 	h.expect("vpn", "monitor", cluster.CodeError)
+	h.expect("vpn", "stop", cluster.CodeOK)
 }
 
 func testTriggers(t *testing.T) {

@@ -172,9 +172,10 @@ func (a *Agent) start(ctx context.Context, op event.Operation, unit string) even
 		if s, err = a.settled(ctx, unit); err != nil {
 			return failed(err)
 		}
-		if s.fault() != "" {
+		if s.hasFailed() {
 			return event.Result{Code: cluster.CodeError, Reason: s.fault()}
 		}
+		s.noteRunningParts()
 	}
 	a.watch(op.Name, s)
 	return result
@@ -209,6 +210,7 @@ func (a *Agent) stop(ctx context.Context, op event.Operation, unit string) event
 	if err != nil {
 		return failed(err)
 	}
+	s.forgetParts()
 	// The drop-in goes first: while ha.service itself stops, a unit that is ordered
 	// before it could not stop until the daemon has ended, which waits for the unit.
 	if err := errors.Join(a.unhold(unit), a.removeDropIn(ctx, unit)); err != nil {
@@ -250,10 +252,7 @@ func (a *Agent) stopUnit(ctx context.Context, m member) event.Result {
 
 func (a *Agent) monitor(ctx context.Context, op event.Operation, unit string) event.Result {
 	s, err := a.withParts(ctx, unit)
-	if err == nil && s.fault() != "" {
-		if a.wasFoundIncomplete(s) {
-			return a.foundRunning(ctx, op, s)
-		}
+	if err == nil && s.hasFailed() {
 		if a.awaitsUpgrade(ctx, op, s) {
 			return event.Result{}
 		}
@@ -263,7 +262,7 @@ func (a *Agent) monitor(ctx context.Context, op event.Operation, unit string) ev
 		return failed(err)
 	}
 	a.endUpgrade(op.Resource, unit)
-	if s.fault() == "" {
+	if !s.hasFailed() {
 		return a.foundRunning(ctx, op, s)
 	}
 	a.watch(op.Name, nil)
@@ -281,15 +280,6 @@ func (a *Agent) monitor(ctx context.Context, op event.Operation, unit string) ev
 	return event.Result{Code: cluster.CodeNotRunning, Reason: s.fault()}
 }
 
-// wasFoundIncomplete reports whether a wrapper serves, and lacks only parts that were never seen running.
-// Those are new or have long been broken, and a recovery would take the working ones down for them.
-func (a *Agent) wasFoundIncomplete(s service) bool {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	serves := s[0].runs() && slices.ContainsFunc(s, func(m member) bool { return m.runs() && !m.isWrapper() })
-	return serves && !slices.ContainsFunc(s.missing(), func(m member) bool { return a.watched[m.name] != "" })
-}
-
 // foundRunning completes a monitor of a service that runs.
 func (a *Agent) foundRunning(ctx context.Context, op event.Operation, s service) event.Result {
 	unit := s[0].name
@@ -301,8 +291,9 @@ func (a *Agent) foundRunning(ctx context.Context, op event.Operation, s service)
 		a.adoptUnit(ctx, unit)
 	}
 	a.watch(op.Name, s)
+	s.noteRunningParts()
 	if fault := s.fault(); fault != "" {
-		return event.Result{Code: cluster.CodeDegraded, Reason: fault + "; start or disable it, because a failover needs all parts"}
+		return event.Result{Code: cluster.CodeDegraded, Reason: fault + "; start or disable it"}
 	}
 	return event.Result{}
 }
@@ -325,10 +316,8 @@ func (a *Agent) watch(resource string, s service) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	maps.DeleteFunc(a.watched, func(_, r string) bool { return r == resource })
-	for i, m := range s {
-		if isMissingPart := i > 0 && !m.runs() && !m.mayRest(); !isMissingPart {
-			a.watched[m.name] = resource
-		}
+	for _, m := range s {
+		a.watched[m.name] = resource
 	}
 }
 
@@ -349,7 +338,7 @@ func (a *Agent) Active(ctx context.Context, name string) bool {
 // deactivating does not count: an administrator may be restarting it.
 func (a *Agent) AwaitExit(ctx context.Context, name string) bool {
 	for cadence.Sleep(ctx, pollPause) {
-		if s, err := a.withParts(ctx, Unit(name)); err == nil && s.fault() != "" && !s.changing() {
+		if s, err := a.withParts(ctx, Unit(name)); err == nil && s.hasFailed() && !s.changing() {
 			return true
 		}
 	}
