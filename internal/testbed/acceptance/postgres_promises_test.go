@@ -86,6 +86,7 @@ func TestBuiltinPostgresKeepsWorkByHandInStandby(t *testing.T) {
 	d.types(former, pgCtl+"start; "+asPostgres+"psql -c 'create table by_hand ()'; "+pgCtl+"stop")
 	d.types(former, "timeout 10 ha node online "+former+" || true")
 	d.awaitStatus(former, "has changes that the primary lacks")
+	d.awaitStatus(former, "read-only server, then run: ha postgres rebuild db "+former)
 	t.Log(d.types(former, asPostgres+"psql -c 'table by_hand'; ha status"))
 	d.types(former, "ha postgres rebuild db --yes "+former)
 	d.settle()
