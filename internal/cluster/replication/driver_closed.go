@@ -28,6 +28,10 @@ func (d *Driver) answer(r Record, ctx Context, rep Report, now time.Duration) St
 		return seal(r, rep, r.Epoch)
 	}
 	switch c, needed := r.review(d.Node, rep); {
+	case r.ambiguous(d.Node, rep):
+		step := d.answerWithoutCopy(r, Answer{Data: Unusable})
+		step.Problem = "a server that was started by hand has changed the data, so it cannot be promoted; it is left untouched"
+		return step
 	case needed:
 		return propose(c)
 	case rep.Copy != known.ID:

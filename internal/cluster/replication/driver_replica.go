@@ -26,7 +26,7 @@ func (d *Driver) follow(r Record, ctx Context, rep Report, now time.Duration) St
 	if !rep.sealed() {
 		return seal(r, rep, 0)
 	}
-	diverged := !r.History.continues(rep.History, rep.Position)
+	diverged := !r.History.continues(rep.History, rep.Position) || r.ambiguous(d.Node, rep)
 	switch c, needed := r.review(d.Node, rep); {
 	case needed:
 		return propose(c)

@@ -83,3 +83,12 @@ func (r Record) divergedByHand(target Position) (nodes []string) {
 func (r Record) uninspected(node string) bool {
 	return r.Unattended && r.Copies[node].established() && !r.heard(r.Member(node))
 }
+
+// ambiguous reports whether a server that was started by hand has extended a sealed replica on a timeline
+// number of the cluster's. Its position then does not identify its content (rule 7).
+func (r Record) ambiguous(node string, rep Report) bool {
+	known := r.Copies[node]
+	extended := rep.ByHand && known.established() && rep.Position != known.Flushed
+	mayBeLastPrimary := node == r.Primary.Node || r.Doubted
+	return extended && !mayBeLastPrimary && rep.Position.Timeline <= r.History.Timeline()
+}

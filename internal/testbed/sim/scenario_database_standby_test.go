@@ -27,3 +27,32 @@ func TestWorkByHandInStandbyIsNotRewound(t *testing.T) {
 		s.awaitReturn()
 	})
 }
+
+// A promotion by hand takes the timeline number that the cluster has given to its own primary.
+func TestACopyPromotedInStandbyIsNotUsed(t *testing.T) {
+	play(t, sealing(3), func(s *stage) {
+		primary, second, third := s.dbHosts()
+		h, epoch := s.host(third), s.db.record.Epoch
+		s.wish(1, standby(h.name))
+		s.pass(3)
+		s.wish(1, switchover(s.host(second).name))
+		s.awaitCommits(8, epoch)
+		server := h.server()
+		server.StartByHand(true)
+		for range 5000 {
+			server.Write()
+		}
+		server.Stop()
+		s.db.Forgive(s.host(primary).name) // the guarantee excludes those commits
+		s.wish(1, online(h.name))
+		s.pass(3)
+		epoch = s.db.record.Epoch
+		s.host(second).agents.die(databaseName)
+		s.awaitCommits(8, epoch)
+		if s.dbPrimary() == third {
+			t.Errorf("%v: the copy that was promoted by hand is the primary", s)
+		}
+		rebuild := &cluster.ReplicationChange{Resource: databaseName, Change: s.db.record.RequestRebuild(h.name)}
+		s.wish(1, event.Request{Commands: []cluster.Command{{Replication: rebuild}}})
+	})
+}
