@@ -17,7 +17,6 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/core"
 	"linuxha/internal/core/event"
-	"linuxha/internal/core/heartbeat"
 	"linuxha/internal/daemon/spare"
 	"linuxha/internal/driver/carrier"
 	"linuxha/internal/driver/clock"
@@ -76,9 +75,11 @@ type life struct {
 	conditionsAt time.Time                                       // when conditionChanges last found a change
 	reportNow    chan struct{}                                   // wakes publishReports
 	inspectNow   chan struct{}                                   // wakes watchSpare
+	turnNow      chan struct{}                                   // wakes loop
 	tellNow      chan struct{}                                   // wakes tellTroubles
 
-	// The loop's own:
+	turning     sync.Mutex // guards the core and the fields below
+	timer       *clock.Timer
 	incarnation cluster.Incarnation
 	stored      uint64           // the commit index on the disk: states before it are the past, and not shown
 	heartbeat   *event.Heartbeat // the newest
@@ -131,7 +132,7 @@ func (d *Daemon) newLife(c event.Machine) *life {
 		events: make(chan event.Event, eventQueue), heartbeats: make(chan event.HeartbeatReceived, heartbeatQueue),
 		saves: make(chan *event.Persist, 1), work: make(chan func(), workQueue), members: make(chan []cluster.Member, 1),
 		waiting: map[uint64]chan event.Reply{}, asks: make(chan ask), reportNow: make(chan struct{}, 1), gateways: survey.Gateways{Log: d.log},
-		inspectNow: make(chan struct{}, 1), tellNow: make(chan struct{}, 1),
+		inspectNow: make(chan struct{}, 1), tellNow: make(chan struct{}, 1), turnNow: make(chan struct{}, 1),
 	}
 	l.tickler, l.gates = d.newTickler(), l.newGates()
 	l.episodes.Store(&fitness.Episodes{})
@@ -322,13 +323,7 @@ func (l *life) connect() error {
 	d.vitals.Stream = l.streams.Age
 	l.links, err = link.Open(link.Options{
 		Node: d.settings.Node, Local: d.local, Ring: d.credentials.ring, Vitals: &d.vitals, Log: d.log,
-		Received: func(i int, p heartbeat.Packet) {
-			select {
-			case l.heartbeats <- event.HeartbeatReceived{Link: i, Packet: p}:
-			default: // the loop stands still
-				d.measures.dropped.Add(1)
-			}
-		},
+		Received: l.receive,
 	})
 	if err != nil {
 		return fmt.Errorf("open the node's links: %w", err)

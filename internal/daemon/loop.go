@@ -7,6 +7,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/core/heartbeat"
 	"linuxha/internal/driver/clock"
 	"linuxha/internal/driver/link"
 )
@@ -18,59 +19,92 @@ const (
 	batchTime = 10 * time.Millisecond
 )
 
-// loop is the one goroutine that touches the core.
+// loop runs the core until it exits or ctx ends. The timer and routine heartbeats are handled by the
+// goroutines that notice them, because handing them over would wake a second thread each time.
 func (l *life) loop(ctx context.Context) *event.Exit {
-	timer, err := clock.NewTimer()
-	if err != nil {
+	var err error
+	if l.timer, err = clock.NewTimer(); err != nil {
 		return &event.Exit{Code: 1, Reason: err.Error()}
 	}
-	defer timer.Close()
-	l.handle(l.core.Ready()) // the new incarnation, to be made durable
-	l.step(l.runner.Recorded())
-	l.step(event.Tick{})
-	l.handle(l.core.Ready())
-	for l.exit == nil {
-		l.arm(timer)
+	defer l.timer.Close()
+	exit := l.turn(func() {
+		l.handle(l.core.Ready()) // the new incarnation, to be made durable
+		l.step(l.runner.Recorded())
+		l.step(event.Tick{})
+	})
+	go l.timer.Run(l.tick)
+	for exit == nil {
 		select {
 		case <-ctx.Done():
 			return nil
 		case s := <-l.stopping:
 			l.d.log.Info("asked to stop", "restart", s.Restart)
-			l.hear()
-			l.step(s)
+			exit = l.turn(func() { l.step(s) }, l.drain)
 		case e := <-l.events:
-			l.hear()
-			l.step(e)
-		case h := <-l.heartbeats:
-			l.step(h)
+			exit = l.turn(func() { l.step(e) }, l.drain)
 		case a := <-l.asks:
-			l.hear()
-			l.ask(a)
-		case <-timer.C:
-			l.tick()
+			exit = l.turn(func() { l.ask(a) }, l.drain)
+		case <-l.turnNow:
+			exit = l.turn(l.drain)
 		}
-		l.drain()
-		l.handle(l.core.Ready())
-		l.d.vitals.LoopTurned()
+	}
+	return exit
+}
+
+// turn gives the core events, and carries out what it wants. It returns nil unless the core has exited.
+func (l *life) turn(steps ...func()) *event.Exit {
+	l.turning.Lock()
+	defer l.turning.Unlock()
+	l.hear()
+	for _, step := range steps {
+		step()
+	}
+	l.handle(l.core.Ready())
+	l.d.vitals.LoopTurned()
+	if l.deadline != l.armed {
+		l.armed = l.deadline
+		l.timer.Set(l.deadline)
 	}
 	return l.exit
 }
 
-// arm sets the timer to the core's deadline.
-func (l *life) arm(timer *clock.Timer) {
-	if l.deadline != l.armed {
-		l.armed = l.deadline
-		timer.Set(l.deadline)
+// tick takes the turn at the core's deadline. It leaves the queue of events to loop, which keeps their order.
+func (l *life) tick() {
+	exit := l.turn(func() {
+		if late := clock.Mono() - l.armed; l.armed != 0 && late > 0 {
+			l.d.measures.loop.add(late)
+		}
+		l.armed = 0
+		l.step(event.Tick{})
+	})
+	if exit != nil {
+		wake(l.turnNow)
 	}
 }
 
-func (l *life) tick() {
-	if late := clock.Mono() - l.armed; l.armed != 0 && late > 0 {
-		l.d.measures.loop.add(late)
+// receive takes a heartbeat from the links. It never waits for a turn.
+func (l *life) receive(link int, p heartbeat.Packet) {
+	select {
+	case l.heartbeats <- event.HeartbeatReceived{Link: link, Packet: p}:
+	default: // the loop stands still
+		l.d.measures.dropped.Add(1)
 	}
-	l.armed = 0
+	if !l.hearQuietly() {
+		wake(l.turnNow)
+	}
+}
+
+// hearQuietly steps the heartbeats if the core is at rest, and reports whether it still is afterwards.
+func (l *life) hearQuietly() bool {
+	if !l.turning.TryLock() {
+		return false
+	}
+	defer l.turning.Unlock()
+	if clock.Mono() >= l.deadline {
+		return false
+	}
 	l.hear()
-	l.step(event.Tick{})
+	return l.core.RestsUntil() == l.deadline
 }
 
 // hear steps the heartbeats that wait. They come before other events, as they

@@ -34,11 +34,10 @@ func (a Alarm) rang() bool {
 	return err == 0
 }
 
-// Timer is an Alarm for a select statement. A timer of the Go runtime is up to a millisecond
+// Timer is an Alarm for a goroutine. A timer of the Go runtime is up to a millisecond
 // late and wakes two threads; this one is on time and wakes one.
 type Timer struct {
 	Alarm
-	C    <-chan struct{} // may still deliver for a time that was replaced
 	file *os.File
 }
 
@@ -48,21 +47,19 @@ func NewTimer() (*Timer, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := make(chan struct{}, 1)
-	t := &Timer{Alarm: alarm, C: c, file: os.NewFile(uintptr(alarm), "timer")}
-	raw, err := t.file.SyscallConn()
-	if err != nil {
-		t.Close()
-		return nil, fmt.Errorf("make a timer: %w", err)
-	}
-	go raw.Read(func(uintptr) (done bool) { // until the file is closed
-		if alarm.rang() && len(c) == 0 {
-			c <- struct{}{}
+	return &Timer{Alarm: alarm, file: os.NewFile(uintptr(alarm), "timer")}, nil
+}
+
+// Run calls ring whenever the time has come, until Close. That time may just have been replaced.
+func (t *Timer) Run(ring func()) {
+	raw, _ := t.file.SyscallConn()           // fails only without a file
+	_ = raw.Read(func(uintptr) (done bool) { // ends by Close
+		if t.rang() {
+			ring()
 		}
 		return false
 	})
-	return t, nil
 }
 
-// Close ends the timer.
+// Close ends the timer, and waits for a running call of Run's function.
 func (t *Timer) Close() { t.file.Close() }
