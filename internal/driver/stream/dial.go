@@ -155,7 +155,7 @@ func (p *peer) greet(ctx context.Context, raw net.Conn, i int) (*connection, err
 	s := p.streams
 	keepAlive(raw, s.dead())
 	stop := context.AfterFunc(ctx, func() { raw.Close() })
-	conn := tls.Client(raw, &tls.Config{
+	conn := tls.Client(quietConn{raw.(*net.TCPConn)}, &tls.Config{
 		MinVersion: tls.VersionTLS13, NextProtos: []string{ProtocolNode},
 		Certificates: []tls.Certificate{s.options.Identity.Certificate()},
 		// Nodes are known by name, not by address: VerifyConnection checks the chain.

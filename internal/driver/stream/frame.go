@@ -87,7 +87,7 @@ func readFrame(r *bufio.Reader) (kind, []byte, error) {
 		return 0, nil, fmt.Errorf("a frame of kind %d with %d bytes, at most %d are allowed", k, length, limit)
 	}
 	var body bytes.Buffer
-	body.Grow(int(min(length, 64<<10)))
+	body.Grow(int(min(length, 64<<10)) + bytes.MinRead) // with less room it would grow again
 	if _, err := io.CopyN(&body, r, length); err != nil {
 		return 0, nil, fmt.Errorf("a frame that is cut short: %w", err)
 	}

@@ -139,7 +139,7 @@ func (l *Listener) accept(socket net.Listener) {
 			time.Sleep(50 * time.Millisecond) // out of file descriptors: let some go
 			continue
 		}
-		conn := &accepted{TCPConn: tcp.(*net.TCPConn), closed: make(chan struct{})}
+		conn := &accepted{quietConn: quietConn{tcp.(*net.TCPConn)}, closed: make(chan struct{})}
 		if !l.track(conn, nil) {
 			conn.Close()
 			continue

@@ -71,7 +71,7 @@ func (w *Web) serve(conn *tls.Conn, raw *accepted) {
 
 // accepted is a connection whose end can be waited for.
 type accepted struct {
-	*net.TCPConn
+	quietConn
 	closed  chan struct{}
 	closing sync.Once
 }
