@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"os/exec"
 	"os/signal"
 	"slices"
 	"strings"
@@ -24,6 +25,7 @@ type benchFlags struct {
 	runs, hosts  int
 	sizes, peers bool
 	only         []string
+	previous     string
 }
 
 func newLabBench(o *labOptions) *cobra.Command {
@@ -58,6 +60,13 @@ one of two hosts that have watchdogs and no fence device.`,
 			if err != nil {
 				return err
 			}
+			if f.previous != "" {
+				binary, err := exec.LookPath(f.previous)
+				if err != nil {
+					return usage("--previous: want the binary of an earlier release: %v", err)
+				}
+				contenders = bench.WithPrevious(contenders, binary)
+			}
 			var possible []bench.Contender
 			for _, c := range contenders {
 				switch err := c.Check(); {
@@ -86,10 +95,11 @@ one of two hosts that have watchdogs and no fence device.`,
 		},
 	}
 	cmd.Flags().IntVar(&f.runs, "runs", 0, "number of runs of each measurement, at least 7 (default 7, and fewer for slow peers)")
-	cmd.Flags().BoolVar(&f.sizes, "sizes", false, "measure instead, once each, how long 100 to 3,000 resources take to start")
+	cmd.Flags().BoolVar(&f.sizes, "sizes", false, "measure instead, once each, how long 100 to 10,000 resources take to start")
 	cmd.Flags().BoolVar(&f.peers, "peers", false, "also measure detection extreme, keepalived and Pacemaker, and compare")
 	cmd.Flags().StringSliceVar(&f.only, "only", nil, "measure only these `rows` of the table of --peers")
 	cmd.Flags().IntVar(&f.hosts, "hosts", 0, "instead, compare a crash in a cluster of this size with one in a cluster of three")
+	cmd.Flags().StringVar(&f.previous, "previous", "", "repeat the rows normal, fast, extreme and vrrp with this `binary` of an earlier release")
 	_ = cmd.RegisterFlagCompletionFunc("only", func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) { // the flag exists
 		return contenderNames(), cobra.ShellCompDirectiveNoFileComp
 	})
@@ -115,6 +125,8 @@ func (f *benchFlags) contenders(given func(flag string) bool) ([]bench.Contender
 		return nil, usage("--runs %d: want at least %d", f.runs, bench.MinRuns)
 	case f.sizes && hosts, field && (f.sizes || hosts):
 		return nil, usage("--sizes, --hosts and --peers (or --only) are different measurements: choose one")
+	case f.previous != "" && (f.sizes || hosts):
+		return nil, usage("--previous does not apply to --sizes or --hosts: run that binary itself")
 	case hosts && (f.hosts < 4 || f.hosts > lab.MaxNodes):
 		return nil, usage("--hosts %d: want 4 to %d", f.hosts, lab.MaxNodes)
 	case hosts:
@@ -173,11 +185,11 @@ func printComparison(out io.Writer, results []bench.Result) {
 		return
 	}
 	columns := []struct{ key, format string }{
-		{"crash", "%.0f ms"}, {"cut", "%.0f ms"}, {"kill", "%.0f ms"}, {"move", "%.0f ms"}, {"cpu", "%.2f %%"}, {"memory", "%.1f MiB"},
+		{"crash", "%.0f ms"}, {"cut", "%.0f ms"}, {"kill", "%.0f ms"}, {"move", "%.0f ms"}, {"cpu", "%.2f %%"}, {"memory", "%.1f MiB"}, {"wakeups", "%.0f/s"},
 	}
 	var t table
 	var notes strings.Builder
-	t.add("MEDIANS", "FENCES", "CRASH", "CUT", "KILL", "MOVE", "CPU", "MEMORY")
+	t.add("MEDIANS", "FENCES", "CRASH", "CUT", "KILL", "MOVE", "CPU", "MEMORY", "WAKEUPS")
 	for _, r := range results {
 		medians, ratios := []string{r.Name, "yes"}, []string{"  / ha " + r.Against, ""}
 		var ahead []string

@@ -22,6 +22,8 @@ type Contender struct {
 	Against string `json:"against,omitempty"` // the contender that its ratios refer to
 
 	system   system
+	binary   string         // of another release; "": Options.Binary
+	rest     time.Duration  // before any measurement
 	packages []string       // of a peer
 	programs string         // a shell pattern for the command lines of its daemons
 	needs    []string       // programs of the machine
@@ -57,7 +59,7 @@ type Result struct {
 	Contender
 	Version string `json:"version,omitempty"` // of a peer's packages
 	// Medians has the outages "crash", "cut", "kill" and "move" in milliseconds, and of
-	// a host at rest "cpu" in per cent of a core and "memory" in MiB.
+	// a host at rest "cpu" in per cent of a core, "wakeups" a second and "memory" in MiB.
 	Medians map[string]float64 `json:"medians"`
 	Ratios  map[string]float64 `json:"ratios,omitempty"` // its medians, divided by those of Against
 	// Mistakes counts the fencings of hosts to which nothing was done. A stable setting has none.
@@ -142,7 +144,7 @@ func (t *trial) record(key, name, unit string, samples []float64) {
 func (t *trial) run(ctx context.Context) (err error) {
 	disturbed := len(t.disturbances) > 0
 	spec := lab.Spec{Name: t.options.Name, Nodes: t.Hosts, Links: 2, Tiebreaker: t.tiebreaker, FenceTime: t.fenceTime, BootTime: t.bootTime, HostFaults: disturbed, Temporary: true}
-	t.lab, err = lab.Up(ctx, spec, t.options.Binary)
+	t.lab, err = lab.Up(ctx, spec, cmp.Or(t.binary, t.options.Binary))
 	if err != nil {
 		return err
 	}
@@ -158,6 +160,11 @@ func (t *trial) run(ctx context.Context) (err error) {
 	}
 	if _, _, err := t.settle(ctx); err != nil {
 		return err
+	}
+	if t.rest > 0 {
+		if err := t.staysQuiet(ctx); err != nil {
+			return err
+		}
 	}
 	if !disturbed { // Hosts that are prepared for faults share no memory.
 		if err := t.measureCost(ctx); err != nil {

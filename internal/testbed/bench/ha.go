@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"linuxha/internal/testbed/lab"
@@ -20,7 +21,21 @@ func FewAndMany(hosts int) []Contender {
 	few.Name, few.faults = "3 hosts", few.faults[:1]
 	many := few
 	many.Name, many.Hosts, many.Against = fmt.Sprintf("%d hosts", hosts), hosts, few.Name
+	many.rest, many.goals = 5*time.Minute, map[string]time.Duration{"crash": 1500 * time.Millisecond}
 	return []Contender{few, many}
+}
+
+// WithPrevious repeats the main rows with the binary of an earlier release. Each follows its
+// original directly, because a machine's speed drifts.
+func WithPrevious(contenders []Contender, binary string) (all []Contender) {
+	for _, c := range contenders {
+		all = append(all, c)
+		if slices.Contains([]string{"normal", "fast", "extreme", "vrrp"}, c.Name) {
+			c.Name, c.Against, c.binary = c.Name+"-previous", c.Name, binary
+			all = append(all, c)
+		}
+	}
+	return all
 }
 
 // tiebreakers returns ha on two hosts with watchdogs and each kind of tie-breaker, for crashes alone.

@@ -109,24 +109,3 @@ func removeGroups(path string) error {
 	}
 	return os.Remove(path)
 }
-
-// CPUTimes returns the seconds that each node has used. They are read from
-// outside, since a command on the host would add its own.
-func (l *Lab) CPUTimes() (seconds []float64, err error) {
-	group, err := os.ReadFile(l.dir.cgroupFile())
-	if err != nil {
-		return nil, err
-	}
-	for _, node := range l.Nodes() {
-		var microseconds float64
-		text, err := os.ReadFile(filepath.Join(string(group), node, "cpu.stat"))
-		if err == nil {
-			_, err = fmt.Sscanf(string(text), "usage_usec %g", &microseconds)
-		}
-		if err != nil {
-			return nil, fmt.Errorf("read the processor time of %s: %w", node, err)
-		}
-		seconds = append(seconds, microseconds/1e6)
-	}
-	return seconds, nil
-}
