@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"linuxha/internal/cluster"
 	"linuxha/internal/testbed/statetest"
 )
 
@@ -94,6 +95,19 @@ func TestTheNextRestartWaitsForTheCureToLast(t *testing.T) {
 	for after, want := range map[time.Duration]bool{CuredAfter / 2: false, CuredAfter: true} {
 		if x.Now = passed.Add(after); (DecideRecovery(x).Leave == "") != want {
 			t.Errorf("after %v: %+v", after, DecideRecovery(x))
+		}
+	}
+}
+
+// The check passes on b, which cannot take the traffic, for example because it has lost its route.
+func TestAnInstanceThatKeepsItsClientsIsRestartedOnlyOnce(t *testing.T) {
+	const site = `resource "web" {; agent = "systemd:web"; check { tcp = 80 }; }; clone "site" { resource = "web" }`
+	for _, c := range []struct{ keeps, futile, restarts bool }{{true, false, true}, {true, true, false}, {false, true, true}} {
+		report := cluster.CheckReport{Results: []cluster.CheckResult{{Key: "blog", State: cluster.CheckFailed}}, Serves: true, Keeps: c.keeps}
+		state := cluster.WithCheckReports(statetest.Web(t, site, "ab"), "a", map[string]cluster.CheckReport{"web": report})
+		x := Situation{Failure: Failure{Resource: "web", Check: "blog", Futile: c.futile}, State: state, Node: "a", Quorate: true}
+		if d := DecideRecovery(x); (d.Leave == "") != c.restarts {
+			t.Errorf("%+v: %+v", c, d)
 		}
 	}
 }

@@ -151,17 +151,6 @@ func TestReprieve(t *testing.T) {
 	}
 }
 
-func TestTheOnlyReachableNodeIsNotRestartedForOneSite(t *testing.T) {
-	a := play(aTimesOut + "1m a?")
-	a.Hear("b", Results{Runs: true, CutOff: []string{""}})
-	down := a.Reprieve("shop")
-	a.results.Checks = append(a.results.Checks, Check{Key: "blog", Page: true})
-	a.pass(0)
-	if down != "" || a.Reprieve("shop") == "" {
-		t.Errorf("without a page: %q; with one: %q", down, a.Reprieve("shop"))
-	}
-}
-
 func TestSaturatedNodesAreNotAllSilent(t *testing.T) {
 	for script, want := range map[string]bool{"ahh?": true, "bhh ahh?": false, "att?": false} {
 		if got := play(script).Judge("").Silent; got != want {

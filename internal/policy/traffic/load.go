@@ -155,14 +155,11 @@ func (c *Comparison) isLoad(x Check) bool { return c.own.HasTraffic && c.load.ha
 // Reprieve returns why a failed check should not restart this node's instance now, or "".
 func (c *Comparison) Reprieve(key string) string {
 	isReplaced := c.anyPeer(func(p *peer) bool { return p.Runs && !p.Silent() })
-	keepsClients := c.own.HasTraffic && c.own.Serves() && !c.anyVerdict(Yields)
 	switch {
 	case c.isLoad(c.own.check(key)):
 		return "the cause is load"
 	case c.own.HasTraffic && c.isSlowEverywhere(c.own.check(key)):
 		return "it is slow on all nodes"
-	case keepsClients && c.isShown(key):
-		return "it serves other pages, and the nodes that pass this check cannot replace it"
 	case isReplaced && c.own.Taken.Sub(c.relief.lost) < RecoveryTime:
 		return "it may recover without its traffic"
 	}
