@@ -11,7 +11,8 @@ type place struct{ primitive, node string }
 
 // filesGap is how a node's files fall short of the current version.
 type filesGap struct {
-	text string
+	text     string
+	newcomer bool
 	// deleted: the node has caught up, but lacks a file. That may be an edit that awaits its push.
 	deleted bool
 }
@@ -42,7 +43,7 @@ func gapsIn(s *cluster.State, set cluster.FileSet) map[string]filesGap {
 		m := &s.Members[i]
 		switch r, behind := m.Files(set.ID), slices.Contains(missed, m.Name); {
 		case behind && slices.Contains(cluster.FilesNewcomers(s, set), m.Name):
-			gaps[m.Name] = filesGap{text: "it has not yet received the files " + set.ID}
+			gaps[m.Name] = filesGap{text: "it has not yet received the files " + set.ID, newcomer: true}
 		case behind:
 			gaps[m.Name] = filesGap{text: "it has missed a push of the files " + set.ID}
 		case r.Lacks != "" && !cluster.HookMayHaveEdited(s, m.Name):

@@ -19,6 +19,7 @@ func (t *Table) standing(v *cluster.Service, m *cluster.Member) (x traffic.Stand
 		x.Stopped = x.Stopped || !t.isUp(m, id)
 		gap, differs := t.files[place{id, m.Name}]
 		x.Outdated = x.Outdated || differs && !gap.deleted // a deployment deletes files host by host
+		x.Newcomer = x.Newcomer || gap.newcomer
 		x.Failing = append(x.Failing, t.failingChecks(m, id)...)
 		x.Down = x.Down || t.s.Finding(m, id).Withdrawn() && !cluster.ServesInPart(t.s, m, id)
 	}

@@ -21,6 +21,7 @@ type Standing struct {
 	Pinned bool
 
 	Outdated bool // its files have not caught up
+	Newcomer bool // ... and it has never had the cluster's files
 	Doubtful bool // it may be unable to claim the address, or its checks are paused
 }
 
@@ -33,7 +34,7 @@ func Better(b, a Standing) bool {
 		return true
 	case b.isRisky(a) && !a.Down:
 		return false
-	case b.isNewer(a) && b.serves(a):
+	case a.Newcomer && b.isNewer(a) && b.serves(a):
 		return true // a's checks may pass on a default page
 	}
 	there, here := len(b.failures(a)), len(a.failures(b))

@@ -9,6 +9,7 @@ import (
 func parse(text string) (s Standing) {
 	flags := map[string]*bool{
 		"stopped": &s.Stopped, "cut-off": &s.CutOff, "down": &s.Down, "pinned": &s.Pinned, "outdated": &s.Outdated, "doubtful": &s.Doubtful,
+		"new": &s.Newcomer,
 	}
 	for word := range strings.FieldsSeq(text) {
 		switch key, closed := strings.CutPrefix(word, "!"); {
@@ -41,12 +42,13 @@ func TestBetter(t *testing.T) {
 		{"!blog !shop", "blog", true, true},
 		{"!blog pinned", "", false, true},
 		{"shop !shop", "!shop", true, true},
-		{"blog", "outdated", false, false},
+		{"blog", "outdated", false, true},
 		{"blog shop down", "outdated", true, true},
 		{"blog outdated", "blog", true, true},
-		{"outdated", "blog", true, true},
-		{"outdated", "blog shop down", false, false},
-		{"outdated", "!blog !shop", false, false},
+		{"outdated", "blog", false, false},
+		{"new outdated", "blog", true, true},
+		{"new outdated", "blog shop down", false, false},
+		{"new outdated", "!blog !shop", false, false},
 		{"blog", "doubtful", false, true},
 		{"blog down", "doubtful", true, true},
 	} {
