@@ -73,6 +73,7 @@ func (s *session) agree(ctx context.Context, peers []peerFiles) (lacks string, e
 	}
 	if isAlone := len(scans) == 0 && len(s.otherHosts()) > 0; isAlone && changed {
 		common = s.set.watch.loneEdits.agree(current, s.found)
+		s.saveSuperseded(common)
 	} else {
 		s.set.watch.loneEdits = loneEdits{}
 	}

@@ -15,7 +15,7 @@ const editsDir = "edits"
 
 // saveEdits copies files and links that are about to be overwritten, under their own names. It
 // returns their new directory, or "" if there are none.
-func (s store) saveEdits(edits []tree.Entry, from tree.Disk) (dir string, err error) {
+func (s store) saveEdits(edits []tree.Entry, from tree.Source) (dir string, err error) {
 	if len(edits) == 0 {
 		return "", nil
 	}
@@ -34,7 +34,7 @@ func (s store) saveEdits(edits []tree.Entry, from tree.Disk) (dir string, err er
 	return dir, cmp.Or(syncAll(dir), atomicfile.Sync(s.path(editsDir)), atomicfile.Sync(s.dir))
 }
 
-func saveEntry(name string, e tree.Entry, from tree.Disk) error {
+func saveEntry(name string, e tree.Entry, from tree.Source) error {
 	if err := os.MkdirAll(filepath.Dir(name), 0o700); err != nil {
 		return err
 	}
@@ -45,7 +45,7 @@ func saveEntry(name string, e tree.Entry, from tree.Disk) error {
 	if err != nil {
 		return err
 	}
-	return tree.Fill(f, e, from.Read)
+	return tree.Fill(f, e, from)
 }
 
 func syncAll(dir string) error {
@@ -60,13 +60,34 @@ func syncAll(dir string) error {
 // overwritten returns what the swap destroys, apart from pushed files that a newer push supersedes.
 func (s *session) overwritten() (entries []tree.Entry) {
 	for _, c := range s.swap.Changes {
-		isLost := c.Old.Sum != "" && c.Old.Sum != c.New.Sum || c.Old.Target != "" && c.Old.Target != c.New.Target
 		wasPushed := c.Old.Same(s.base.Installed.Find(c.Path())) && c.Old.Same(s.agreed.Find(c.Path()))
-		if isLost && (!wasPushed || s.goesBack) {
+		if losesContents(c) && (!wasPushed || s.goesBack) {
 			entries = append(entries, c.Old)
 		}
 	}
 	return entries
+}
+
+func losesContents(c tree.Change) bool {
+	return c.Old.Sum != "" && c.Old.Sum != c.New.Sum || c.Old.Target != "" && c.Old.Target != c.New.Target
+}
+
+// saveSuperseded keeps what a lone node is about to drop from the agreed version, since the change may
+// be a mistake. It saves each path once, so that a file that keeps changing cannot fill the disk.
+func (s *session) saveSuperseded(next tree.Tree) {
+	shared := s.base.Unseen.knownTo("", s.agreed)
+	var entries []tree.Entry
+	for _, c := range tree.Compare(s.agreed, next) {
+		if losesContents(c) && c.Old.Same(shared.Find(c.Path())) {
+			entries = append(entries, c.Old)
+		}
+	}
+	switch dir, err := s.set.saveEdits(entries, s.set.read); {
+	case err != nil:
+		s.Log.Error("cannot save the former contents of changed files", "error", err)
+	case dir != "":
+		s.Log.Info("the former contents of changed files are saved", "directory", dir)
+	}
 }
 
 // savedNote tells where the overwritten files are, or returns "".
@@ -93,7 +114,7 @@ func (s *session) dropNeedlessCopies() error {
 func (k *Keeper) saveRepairs(s *set, swap *tree.Swap) (unsaved []tree.Entry) {
 	disk := k.disk(swap.Scope)
 	edits := swap.Edits(disk)
-	switch dir, err := s.saveEdits(edits, disk); {
+	switch dir, err := s.saveEdits(edits, disk.Read); {
 	case err != nil:
 		k.Log.Error("files that were edited during a push cannot be saved, and are not restored", "error", err)
 		return edits

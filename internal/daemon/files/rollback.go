@@ -63,8 +63,11 @@ var errNoPrevious = errors.New("this node has no edits, and no reachable node ha
 
 // settleSender leaves the sender's edits in place after a failure, unless they have broken its service.
 func (p *push) settleSender() (outcome string) {
+	isEdited := !p.own.found.Same(p.withoutEdits())
 	switch {
-	case p.own.found.Same(p.withoutEdits()):
+	case !isEdited && len(p.own.base.Unseen) > 0 && p.own.set.has(editsDir):
+		return "keeps its files; look for earlier versions in " + p.own.set.path(editsDir)
+	case !isEdited:
 		return "keeps its files"
 	case !p.own.harmed:
 		return fmt.Sprintf("keeps your edits; correct them and push again, or undo them with 'ha files rollback %s --force' here", p.Set)

@@ -79,7 +79,7 @@ func (s *session) stage(ctx context.Context, version cluster.FilesVersion, sourc
 		return err
 	}
 	s.swap = tree.NewSwap(s.block.ID, s.found, s.want)
-	if s.saved, err = s.set.saveEdits(s.overwritten(), s.files()); err != nil {
+	if s.saved, err = s.set.saveEdits(s.overwritten(), s.files().Read); err != nil {
 		return err
 	}
 	if err := cmp.Or(s.set.save(stagedFile, journal{*s.swap, s.block.Resource}), s.set.save(nextFile, s.next.compact())); err != nil {

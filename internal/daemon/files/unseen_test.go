@@ -40,6 +40,18 @@ func TestAFailedPushOnASurvivorUndoesOnlyTheEdit(t *testing.T) {
 	}
 }
 
+func TestASurvivorSavesWhatAnOldEditReplaces(t *testing.T) {
+	t.Parallel()
+	r, a, b, c := newRig(t)
+	r.deploy(newSite)
+	b.down, c.down = true, true
+	for _, edit := range []string{"echo typo >main", "echo another >main"} {
+		a.sh(edit)
+		a.outlastEdits()
+	}
+	a.prints("cat "+a.set("site").path(editsDir)+"/*/etc/site/main", "june")
+}
+
 // deployedWithoutC returns a rig in which c is down, and has missed newSite.
 func deployedWithoutC(t *testing.T) (r *rig, a, b, c *host) {
 	r, a, b, c = newRig(t)
