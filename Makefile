@@ -116,11 +116,17 @@ demo-web: build
 web:
 	cd web && npm ci && npm run format && npm run build
 
-bench: build # as root, on Debian; 'ha lab bench' alone needs neither
+# The commit of the last release.
+PREVIOUS = 8a799f64
+bin/$(PREVIOUS)/ha:
+	source=$$(mktemp -d) && trap 'rm -r $$source' EXIT && git archive $(PREVIOUS) | tar -x -C $$source && \
+		$(MAKE) -C $$source build && install -D $$source/bin/ha $@
+
+bench: build bin/$(PREVIOUS)/ha # as root, on Debian; 'ha lab bench' alone needs neither
 	scripts/test-deps
 	-scripts/lab-peers
-	bin/ha lab bench --name bench --peers
-	bin/ha lab bench --name bench --hosts 16
+	bin/ha lab bench --name bench --peers --previous bin/$(PREVIOUS)/ha
+	bin/ha lab bench --name bench --hosts 64
 	bin/ha lab bench --name bench --sizes
 	go test ./internal/scheduler -run XXX -bench . -benchtime 5x -timeout 30m
 
