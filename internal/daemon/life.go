@@ -43,6 +43,7 @@ type life struct {
 	working  sync.WaitGroup
 
 	events     chan event.Event
+	asks       chan ask
 	heartbeats chan event.HeartbeatReceived
 	saves      chan *event.Persist
 	members    chan []cluster.Member // the newest, to be written down
@@ -86,7 +87,6 @@ type life struct {
 	peers       []cluster.Member // whom there are addresses of
 	waiting     map[uint64]chan event.Reply
 	nextRequest uint64
-	asks        chan ask
 	schedule    scheduling
 	preview     scheduling
 	released    bool // the core wants the watchdog released
@@ -414,7 +414,7 @@ func (l *life) keepMembers(members []cluster.Member) {
 	case <-l.members: // what was not written yet is out of date
 	default:
 	}
-	l.members <- members // there is room: the loop alone puts something in
+	l.members <- members // there is room: only a turn puts something in
 }
 
 // writeDown writes down the members as they change.

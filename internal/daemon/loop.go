@@ -26,17 +26,15 @@ func (l *life) loop(ctx context.Context) *event.Exit {
 	if l.timer, err = clock.NewTimer(); err != nil {
 		return &event.Exit{Code: 1, Reason: err.Error()}
 	}
-	defer l.timer.Close()
 	exit := l.turn(func() {
 		l.handle(l.core.Ready()) // the new incarnation, to be made durable
 		l.step(l.runner.Recorded())
 		l.step(event.Tick{})
 	})
 	go l.timer.Run(l.tick)
-	for exit == nil {
+	for exit == nil && ctx.Err() == nil {
 		select {
 		case <-ctx.Done():
-			return nil
 		case s := <-l.stopping:
 			l.d.log.Info("asked to stop", "restart", s.Restart)
 			exit = l.turn(func() { l.step(s) }, l.drain)
@@ -48,13 +46,16 @@ func (l *life) loop(ctx context.Context) *event.Exit {
 			exit = l.turn(l.drain)
 		}
 	}
-	return exit
+	l.timer.Close()
+	l.turning.Lock()
+	defer l.turning.Unlock()
+	return l.exit // a last tick may have set it
 }
 
 // turn gives the core events, and carries out what it wants. It returns nil unless the core has exited.
+// A panic leaves the mutex locked, so that nothing acts on a half-changed core.
 func (l *life) turn(steps ...func()) *event.Exit {
 	l.turning.Lock()
-	defer l.turning.Unlock()
 	l.hear()
 	for _, step := range steps {
 		step()
@@ -65,7 +66,9 @@ func (l *life) turn(steps ...func()) *event.Exit {
 		l.armed = l.deadline
 		l.timer.Set(l.deadline)
 	}
-	return l.exit
+	exit := l.exit
+	l.turning.Unlock()
+	return exit
 }
 
 // tick takes the turn at the core's deadline. It leaves the queue of events to loop, which keeps their order.
@@ -99,12 +102,13 @@ func (l *life) hearQuietly() bool {
 	if !l.turning.TryLock() {
 		return false
 	}
-	defer l.turning.Unlock()
-	if clock.Mono() >= l.deadline {
-		return false
+	rests := clock.Mono() < l.deadline
+	if rests {
+		l.hear()
+		rests = l.core.RestsUntil() == l.deadline
 	}
-	l.hear()
-	return l.core.RestsUntil() == l.deadline
+	l.turning.Unlock()
+	return rests
 }
 
 // hear steps the heartbeats that wait. They come before other events, as they
