@@ -4,12 +4,14 @@ package main
 
 import (
 	"os"
+	"runtime"
 	"runtime/debug"
 
 	"linuxha/internal/cli"
 )
 
 func main() {
+	runtime.MemProfileRate = 0 // no profile shows the samples, and they are never freed
 	if len(os.Args) > 1 && os.Args[1] == "simulate" { // it ends before collecting garbage pays
 		debug.SetGCPercent(-1)
 		debug.SetMemoryLimit(1 << 30)

@@ -27,10 +27,10 @@ func (s *server) profile(w http.ResponseWriter, r *http.Request) {
 		no = event.Refuse(client.RefusedForbidden, "only root can take a profile, through the node's Unix socket")
 	case kind == "cpu":
 		no = profileCPU(&data, r)
-	case kind == "heap" || kind == "goroutine":
+	case kind == "goroutine":
 		_ = pprof.Lookup(kind).WriteTo(&data, 0) // a buffer takes everything
 	default:
-		no = event.Refuse(cluster.RefusedNotFound, "there is no profile %.40q: use cpu, heap or goroutine", kind)
+		no = event.Refuse(cluster.RefusedNotFound, "there is no profile %.40q: use cpu or goroutine", kind)
 	}
 	if no != nil {
 		refuse(w, no)

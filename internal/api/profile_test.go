@@ -10,7 +10,7 @@ import (
 )
 
 func TestRootTakesProfiles(t *testing.T) {
-	for path, unit := range map[string]string{"cpu?seconds=1": "nanoseconds", "heap": "inuse_space", "goroutine": t.Name()} {
+	for path, unit := range map[string]string{"cpu?seconds=1": "nanoseconds", "goroutine": t.Name()} {
 		answer := askForProfile(path)
 		unpacked, err := gzip.NewReader(answer.Body)
 		if err != nil {
@@ -23,7 +23,7 @@ func TestRootTakesProfiles(t *testing.T) {
 }
 
 func TestProfilesThatAreRefused(t *testing.T) {
-	newGuarded(t).expect(http.StatusForbidden, "admin", "GET /v1/profile/heap", nil)
+	newGuarded(t).expect(http.StatusForbidden, "admin", "GET /v1/profile/goroutine", nil)
 	for path, want := range map[string]int{"cpu?seconds=0": 400, "cpu?seconds=301": 400, "cpu?seconds=1s": 400, "trace": 404} {
 		if answer := askForProfile(path); answer.Code != want {
 			t.Errorf("%s: %d %s", path, answer.Code, answer.Body)

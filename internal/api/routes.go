@@ -101,7 +101,7 @@ func routes() []route {
 		{pattern: "GET /v1/openapi.json", role: cluster.Viewer, serve: (*server).openAPI, early: true,
 			summary: "This API as an OpenAPI document"},
 		{pattern: "GET /v1/profile/{kind}", role: cluster.Admin, class: inquiry, serve: (*server).profile, media: binaryData, early: true,
-			summary: "A cpu, heap or goroutine profile of this daemon; only for root, on the Unix socket",
+			summary: "A cpu or goroutine profile of this daemon; only for root, on the Unix socket",
 			query:   []parameter{{"seconds", "the length of a CPU profile, up to 300; by default 30"}}},
 		{pattern: "GET /v1/whoami", role: cluster.Viewer, class: trivial, serve: (*server).whoami, out: client.Caller{}, early: true,
 			summary: "The caller's name and role"},
