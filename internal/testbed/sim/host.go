@@ -97,6 +97,8 @@ type daemon struct {
 	armed    bool   // it has armed the watchdog
 	applied  uint64 // change of voters that it goes by
 	noted    uint64 // ... and that its disk holds, while traps watch
+
+	rests bool // a real daemon would leave out the next Ready
 }
 
 func newHost(w *World, index int, name string) *Host {
@@ -377,7 +379,10 @@ func (h *Host) daemonStep(ev event.Event) {
 		}
 	}
 	h.daemon.turned = h.w.now
+	_, isHeartbeat := ev.(event.HeartbeatReceived)
+	until := h.daemon.core.RestsUntil()
 	h.daemon.core.Step(h.clocks(), ev)
+	h.daemon.rests = isHeartbeat && !h.daemon.batch && until != 0 && h.daemon.core.RestsUntil() == until
 	h.ready()
 }
 

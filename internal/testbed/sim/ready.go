@@ -15,6 +15,10 @@ import (
 func (h *Host) ready() {
 	w, d := h.w, h.daemon
 	r := d.core.Ready()
+	if d.rests && hasWork(&r) {
+		panic("a heartbeat has caused work that RestsUntil does not announce")
+	}
+	d.rests = false
 	for _, line := range r.Trace {
 		w.note("%s: %s", h.name, line)
 	}
@@ -340,4 +344,10 @@ func (h *Host) record(r *event.Ready) {
 		panic(err)
 	}
 	h.w.readies(data)
+}
+
+// hasWork leaves out the renewal of gates, which can wait for the next tick.
+func hasWork(r *event.Ready) bool {
+	calls := len(r.Messages) + len(r.Operations) + len(r.Fences) + len(r.Replicas) + len(r.Replies)
+	return calls > 0 || r.Persist != nil || r.State != nil || r.Heartbeat != nil || r.Schedule != nil || r.Exit != nil
 }
