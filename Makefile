@@ -126,9 +126,9 @@ bench: build bin/$(PREVIOUS)/ha # as root, on Debian; 'ha lab bench' alone needs
 	scripts/test-deps
 	-scripts/lab-peers
 	bin/ha lab bench --name bench --peers --previous bin/$(PREVIOUS)/ha
-	bin/ha lab bench --name bench --hosts 64
 	bin/ha lab bench --name bench --sizes
 	go test ./internal/scheduler -run XXX -bench . -benchtime 5x -timeout 30m
+	bin/ha lab bench --name bench --hosts 64
 
 clean:
 	rm -rf bin dist

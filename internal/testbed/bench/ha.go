@@ -12,7 +12,7 @@ import (
 
 // Presets returns ha with the detections normal and fast.
 func Presets() []Contender {
-	return []Contender{preset("normal", 1200*time.Millisecond), preset("fast", 300*time.Millisecond)}
+	return []Contender{preset("normal", 1200*time.Millisecond), preset("fast", 205*time.Millisecond)}
 }
 
 // FewAndMany returns ha on three hosts and on so many, for crashes alone.

@@ -19,7 +19,7 @@ const peersDirectory = "/opt/ha-lab-peers"
 // default, and at its fastest with ha at its fastest.
 func Field() []Contender {
 	standard := pacemaker{monitor: time.Second}.contender("pacemaker", "normal", 4)
-	instant := append(Presets(), preset("extreme", 0),
+	instant := append(Presets(), preset("extreme", 65*time.Millisecond),
 		keepalived{advert: time.Second}.contender("keepalived", "normal", 4),
 		keepalived{advert: 10 * time.Millisecond, told: true}.contender("keepalived-tuned", "extreme", MinRuns),
 		// Of an even number of runs, half hit Pacemaker's coordinator, which takes longer
