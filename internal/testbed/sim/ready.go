@@ -346,8 +346,10 @@ func (h *Host) record(r *event.Ready) {
 	h.w.readies(data)
 }
 
-// hasWork leaves out the renewal of gates, which can wait for the next tick.
+// hasWork leaves out what only time causes, the renewal of gates and the disk's probe. Those can
+// wait for the next tick.
 func hasWork(r *event.Ready) bool {
 	calls := len(r.Messages) + len(r.Operations) + len(r.Fences) + len(r.Replicas) + len(r.Replies)
-	return calls > 0 || r.Persist != nil || r.State != nil || r.Heartbeat != nil || r.Schedule != nil || r.Exit != nil
+	writesLog := r.Persist != nil && len(r.Persist.Entries) > 0
+	return calls > 0 || writesLog || r.State != nil || r.Heartbeat != nil || r.Schedule != nil || r.Exit != nil
 }
