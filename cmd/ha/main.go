@@ -11,7 +11,8 @@ import (
 )
 
 func main() {
-	runtime.MemProfileRate = 0 // no profile shows the samples, and they are never freed
+	// No profile shows these samples, and they are never freed.
+	runtime.MemProfileRate = 0
 	if len(os.Args) > 1 && os.Args[1] == "simulate" { // it ends before collecting garbage pays
 		debug.SetGCPercent(-1)
 		debug.SetMemoryLimit(1 << 30)
