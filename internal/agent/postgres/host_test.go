@@ -106,6 +106,8 @@ func TestAWritableServerStartedByHandIsRemembered(t *testing.T) {
 	after("a seal", own, false, true)
 	f.must(dir.ForgetByHand())
 	after("it has followed", own, false, false)
+	f.must(os.Remove(dir.Path + "/standby.signal"))
+	after("'pg_ctl restart' and a promotion by hand", own, false, true)
 }
 
 func TestSlotsAreReadAndDroppedWithoutAServer(t *testing.T) {

@@ -37,7 +37,7 @@ func (d Dir) BeginRecovery(used uint32) error {
 		if err != nil {
 			return err
 		}
-		return remove(d.file("standby.signal"))
+		return d.endStandby()
 	})
 }
 

@@ -127,14 +127,22 @@ func (d Dir) PrepareStart() error {
 		if err := errors.Join(d.dropTrailingPlaceholders(), d.forbidAlterSystem()); err != nil {
 			return err
 		}
-		if _, err := os.Stat(d.file("standby.signal")); err == nil {
-			return nil
-		}
-		if err := d.noteByHand(); err != nil {
+		if err := d.beginStandby(); err != nil {
 			return err
 		}
-		return replace(d.file("standby.signal"), nil, true)
+		d.noteReplica()
+		return nil
 	})
+}
+
+func (d Dir) beginStandby() error {
+	if _, err := os.Stat(d.file("standby.signal")); err == nil {
+		return nil
+	}
+	if err := d.noteByHand(); err != nil {
+		return err
+	}
+	return replace(d.file("standby.signal"), nil, true)
 }
 
 // IsStandby reports whether a server in the directory is a replica. A promotion removes the file.
@@ -145,7 +153,7 @@ func (d Dir) IsStandby() bool {
 
 // EndStandby makes the next server a primary. The data must be marked.
 func (d Dir) EndStandby() error {
-	return d.asOwner(func() error { return remove(d.file("standby.signal")) })
+	return d.asOwner(d.endStandby)
 }
 
 // Archiving reports whether WAL segments are waiting for archive_command.
