@@ -109,8 +109,6 @@ func (w *World) excuseWithout(gone *Host) string {
 		return "commits may be missing"
 	case w.db.record.Doubted:
 		return "the record is doubted"
-	case w.needsPowerFencing(gone):
-		return "only the storage was fenced"
 	}
 	for _, i := range w.others(gone.index) {
 		if why := w.hosts[i].needsVoteOf(gone); why != "" {
@@ -118,16 +116,6 @@ func (w *World) excuseWithout(gone *Host) string {
 		}
 	}
 	return ""
-}
-
-// needsPowerFencing reports whether safety rule 3 makes the database wait for a host whose storage was cut.
-func (w *World) needsPowerFencing(gone *Host) bool {
-	leader := w.leader()
-	if leader == nil {
-		return false
-	}
-	s := leader.daemon.state
-	return s.Member(gone.name).Cut && len(s.Agreed().Revocable()) == 0
 }
 
 // provablyComplete reports whether the record shows that all copies but one have every commit. It
