@@ -208,7 +208,7 @@ func withMaintenance(cfg *cluster.Config, on bool) *cluster.Config {
 func leftovers(cfg *cluster.Config) (out []string) {
 	for _, l := range cfg.Locations {
 		if title := "location " + l.ID; isOverride(title) {
-			out = append(out, fmt.Sprintf("%s: it is left from a move or ban; after the migration, 'ha resource clear %s' removes it", title, l.Resource))
+			out = append(out, fmt.Sprintf("%s: it is left from a move or ban; after the migration, 'ha resource clear %s' removes all its moves and bans", title, l.Resource))
 		}
 	}
 	return out
