@@ -13,7 +13,7 @@ import (
 var oldPacemaker = oldcalls.Software{
 	Daemons: `pacemakerd?|corosync|crmd|pcsd`,
 	// ha emulates neither the shells, nor tools that are called by their full path.
-	Tools: `\b(pcs|crm|PCS|CRM)[}"',]* +["']?(-|resource|node|status|cluster|constraint|property|stonith|configure)|(^|\W|/usr)/sbin/(crm_|attrd_updater|cibadmin|stonith_admin|corosync-)`,
+	Tools: `(\b(pcs|crm) +|\$\{?(PCS|CRM)\}?"? +|\b(pcs|crm)["'], *["'])(-|resource|node|status|cluster|constraint|property|stonith|configure)|(^|\W|/usr)/sbin/(crm_|attrd_updater|cibadmin|stonith_admin|corosync-)`,
 }
 
 // packagedProviders have agents whose needs are known: see outsideCalls.
