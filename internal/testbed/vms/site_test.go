@@ -10,7 +10,7 @@ import (
 
 const (
 	siteAddress = "10.77.1.100"
-	// The limit is below three VRRP intervals of emulated guests, so a missing handover fails.
+	// The limit is below three VRRP intervals, so a missing handover fails.
 	getPage = "curl -fsS --max-time 5 http://" + siteAddress
 )
 
@@ -19,9 +19,8 @@ func (c *cluster) protectSite() {
 	c.t.Helper()
 	c.onGuests("hostname >/var/www/html/index.html; systemctl enable --now nginx")
 	c.protect("nginx", "--address "+siteAddress+" --takeover vrrp")
-	if !hasKVM() { // an emulated guest stalls for longer than the default allows
-		c.run(witness, "ha config set --yes resource.nginx-ip.params.vrrp_interval=2s && ha wait")
-	}
+	// An emulated guest stalls for longer than the default allows.
+	c.run(witness, "ha config set --yes resource.nginx-ip.params.vrrp_interval=2s && ha wait")
 	c.until(lab.Client, getPage)
 }
 
