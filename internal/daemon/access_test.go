@@ -152,7 +152,8 @@ func TestEveryRoleAgainstEveryRoute(t *testing.T) {
 				}
 				for token, role := range roles {
 					code, text := n.ask(token, strings.NewReplacer("{resource}", "job", "{", "", "}", "").Replace(route))
-					allowed := role.Includes(least) || slices.Contains(open, path)
+					needsRoot := path == "/v1/profile/{kind}"
+					allowed := role.Includes(least) && !needsRoot || slices.Contains(open, path)
 					if refused := code == 401 && role == "" || code == 403 && role != ""; refused == allowed || code >= 500 {
 						t.Errorf("%s as %q: %d %.200s", route, role, code, text)
 					}
