@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 )
 
 // haproxyText joins the files that the options -f name.
@@ -37,7 +38,9 @@ var (
 	haproxyBind    = regexp.MustCompile(`(?m)^\s*bind\s+(\S+).*`)
 	haproxyCrt     = regexp.MustCompile(`\scrt\s+(\S+)`)
 	haproxyName    = regexp.MustCompile(`(?i)(?:hdr(?:_dom)?\(host\)|ssl_fc_sni|req[._]ssl_sni)(?:,\S+)?(?: +-i| +-m +(?:str|dom))*((?: +[\w-]+\.[\w.-]+)+)`)
-	haproxyRouting = regexp.MustCompile(`(?im)^ *(?:acl|use_backend) .*(?:\(host\)|_sni\b|\bbase(?:_\w+)?[ ,]|%\[).*`)
+	haproxyRouting = sync.OnceValue(func() *regexp.Regexp {
+		return regexp.MustCompile(`(?im)^ *(?:acl|use_backend) .*(?:\(host\)|_sni\b|\bbase(?:_\w+)?[ ,]|%\[).*`)
+	})
 )
 
 // haproxyHosts returns the default site of each frontend, the names that its rules compare with
@@ -48,7 +51,7 @@ func haproxyHosts(text string, nodes []string) (hosts []VirtualHost) {
 	for _, section := range haproxySection.Split(text, -1) {
 		rules := haproxyName.FindAllStringSubmatch(section, -1)
 		var patterns []string
-		if slices.ContainsFunc(haproxyRouting.FindAllString(section, -1), func(line string) bool { return !haproxyName.MatchString(line) }) {
+		if slices.ContainsFunc(haproxyRouting().FindAllString(section, -1), func(line string) bool { return !haproxyName.MatchString(line) }) {
 			patterns = []string{"~"}
 		}
 		for _, bind := range haproxyBind.FindAllStringSubmatch(section, -1) {

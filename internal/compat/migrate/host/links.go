@@ -5,10 +5,13 @@ import (
 	"errors"
 	"net/netip"
 	"regexp"
+	"sync"
 )
 
 // Corosync 2 prints "RING ID" and "id", and Corosync 3 "LINK ID" and "addr".
-var linkStatus = regexp.MustCompile(`(?m)^(?:LINK|RING) ID (\d+).*\n\s*(?:addr|id)\s*= *(\S*)`)
+var linkStatus = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`(?m)^(?:LINK|RING) ID (\d+).*\n\s*(?:addr|id)\s*= *(\S*)`)
+})
 
 // corosyncLinks returns this host's address on each link. It asks the running Corosync, because
 // corosync.conf may have host names or only networks.
@@ -22,7 +25,7 @@ func corosyncLinks(ctx context.Context) (map[string]string, error) {
 
 func parseLinks(status string) (map[string]string, error) {
 	links := map[string]string{}
-	for _, match := range linkStatus.FindAllStringSubmatch(status, -1) {
+	for _, match := range linkStatus().FindAllStringSubmatch(status, -1) {
 		address, err := netip.ParseAddr(match[2])
 		if err != nil {
 			return nil, errors.New("'corosync-cfgtool -s' shows no address for link " + match[1])
