@@ -43,17 +43,11 @@ func SetHold(cfg *cluster.Config, h cluster.Hold, on bool) {
 // of any node), and returns the ids of those constraints.
 func ClearLocations(cfg *cluster.Config, resource, node string) (cleared []string) {
 	ban := cluster.Hold{Resource: resource, Node: node}.Constraint()
-	cfg.Locations = slices.DeleteFunc(cfg.Locations, func(l cluster.Location) bool {
+	return removeLocations(cfg, func(l cluster.Location) bool {
 		banned := l.ID == ban || node == "" && strings.HasPrefix(l.ID, ban)
 		preferred := l.ID == preference(resource) && (node == "" || locatesOn(&l, node))
-		if l.Resource != resource || !banned && !preferred {
-			return false
-		}
-		cleared = append(cleared, l.ID)
-		return true
+		return l.Resource == resource && (banned || preferred)
 	})
-	MarkLocations(cfg, func(*cluster.Location) bool { return false })
-	return cleared
 }
 
 // preference is the id of the constraint that a move by Pacemaker's tools leaves behind.
@@ -65,8 +59,12 @@ func ClearPreferences(cfg *cluster.Config, resource string) (cleared []string) {
 	related := func(id string) bool {
 		return slices.ContainsFunc(cfg.Resources, func(top cluster.Resource) bool { return top.Contains(resource) && top.Contains(id) })
 	}
+	return removeLocations(cfg, func(l cluster.Location) bool { return l.ID == preference(l.Resource) && related(l.Resource) })
+}
+
+func removeLocations(cfg *cluster.Config, matches func(cluster.Location) bool) (cleared []string) {
 	cfg.Locations = slices.DeleteFunc(cfg.Locations, func(l cluster.Location) bool {
-		if l.ID != preference(l.Resource) || !related(l.Resource) {
+		if !matches(l) {
 			return false
 		}
 		cleared = append(cleared, l.ID)
