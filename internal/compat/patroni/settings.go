@@ -59,7 +59,8 @@ func (h *host) settings(local, shared section) {
 func isTooLow(name, value string) bool {
 	n, err := strconv.Atoi(value)
 	least, isLimited := minimums[name]
-	return isLimited && err == nil && n < least || name == "wal_level" && value == "minimal"
+	belowMinimum := isLimited && err == nil && n < least
+	return belowMinimum || name == "wal_level" && value == "minimal"
 }
 
 func (h *host) checkCommand(at, command string) {

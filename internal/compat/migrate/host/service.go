@@ -47,7 +47,13 @@ func compareServices(ctx context.Context) (out []string) {
 	// Pacemaker requires Corosync, so whatever delays or prevents that start applies to it too.
 	corosync.settings = slices.DeleteFunc(corosync.settings, func(o *unit.UnitOption) bool { return !precedesStart(o) })
 	pacemaker.settings = append(pacemaker.settings, dependenciesFromOthers(pacemaker)...)
-	return slices.Concat(out, compareEnvironments(pacemaker, ha), compareSettings(pacemaker, ha), compareSettings(corosync, ha), pendingChanges(pacemaker, ha))
+	return slices.Concat(
+		out,
+		compareEnvironments(pacemaker, ha),
+		compareSettings(pacemaker, ha),
+		compareSettings(corosync, ha),
+		pendingChanges(pacemaker, ha),
+	)
 }
 
 func notCompared(what string, cause error) string {
