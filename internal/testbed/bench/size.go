@@ -19,7 +19,13 @@ type size struct {
 	start, recovery time.Duration
 }
 
-var sizes = []size{{100, 3 * time.Second, 0}, {300, 6 * time.Second, 0}, {1000, 15 * time.Second, 6 * time.Second}, {3000, 45 * time.Second, 0}, {10_000, time.Minute, 0}}
+var sizes = []size{
+	{100, 3 * time.Second, 0},
+	{300, 6 * time.Second, 0},
+	{1000, 15 * time.Second, 6 * time.Second},
+	{3000, 45 * time.Second, 0},
+	{10_000, time.Minute, 0},
+}
 
 // MeasureSizes measures, once for each of several sizes, how long three nodes take to start many
 // new resources beside a service that must not be disturbed.

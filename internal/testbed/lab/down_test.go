@@ -200,19 +200,26 @@ func TestDownOfALabThatWasHardlyBegun(t *testing.T) {
 	labtest.NothingLeft(t, name)
 }
 
-func TestOrdinaryUser(t *testing.T) {
-	tier.CI(t)
+const nobody = 65534
+
+// needNobody skips the test unless it can make a lab as that user.
+func needNobody(t *testing.T) {
+	t.Helper()
 	if os.Getuid() != 0 {
-		t.Skip("the other tests run as an ordinary user already")
+		t.Skip("only root can run a command as the user nobody")
 	}
 	labtest.Need(t)
-	binary := labtest.Binary(t)
-	const nobody = 65534
 	probe := exec.Command("unshare", "--user", "true") // it has to be the user already when it asks
 	probe.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: nobody, Gid: nobody}}
 	if err := probe.Run(); err != nil {
 		t.Skipf("this kernel keeps user namespaces from ordinary users: %v", err)
 	}
+}
+
+func TestOrdinaryUser(t *testing.T) {
+	tier.CI(t)
+	needNobody(t)
+	binary := labtest.Binary(t)
 	name := labtest.Name()
 	run := func(args ...string) string {
 		t.Helper()

@@ -1,7 +1,6 @@
 package lab_test
 
 import (
-	"os"
 	"os/exec"
 	"strings"
 	"testing"
@@ -13,13 +12,7 @@ import (
 
 // demoAsNobody runs the demo after a script has changed its private mount namespace.
 func demoAsNobody(t *testing.T, setUp string) (string, error) {
-	labtest.Need(t)
-	if os.Getuid() != 0 {
-		t.Skip("the other tests run as an ordinary user already")
-	}
-	if err := exec.Command("setpriv", "--reuid", "65534", "unshare", "--user", "true").Run(); err != nil {
-		t.Skipf("this kernel keeps user namespaces from ordinary users: %v", err)
-	}
+	needNobody(t)
 	script := `exec 3<"$0"; cd /; unset HA_LAB_DIR; ` + setUp + `
 		exec setpriv --reuid 65534 --regid 65534 --clear-groups "${program:-$0}" demo --name "$1"`
 	out, err := exec.Command("unshare", "--mount", "sh", "-ec", script, labtest.Binary(t), labtest.Name()).CombinedOutput()

@@ -351,5 +351,7 @@ func (h *Host) record(r *event.Ready) {
 func hasWork(r *event.Ready) bool {
 	calls := len(r.Messages) + len(r.Operations) + len(r.Fences) + len(r.Replicas) + len(r.Replies)
 	writesLog := r.Persist != nil && len(r.Persist.Entries) > 0
-	return calls > 0 || writesLog || r.State != nil || r.Heartbeat != nil || r.Schedule != nil || r.Exit != nil
+	acts := calls > 0 || r.Schedule != nil || r.Exit != nil
+	publishes := r.State != nil || r.Heartbeat != nil
+	return acts || writesLog || publishes
 }

@@ -107,8 +107,7 @@ func TestALaggingReplicaIsPromotedByHand(t *testing.T) {
 			s.wish(1, event.Request{Commands: []cluster.Command{{Replication: accept}}})
 			s.awaitSuccessor(8)
 			if !keepsReplica {
-				rebuild := &cluster.ReplicationChange{Resource: databaseName, Change: s.db.record.RequestRebuild(s.host(second).name)}
-				s.wish(1, event.Request{Commands: []cluster.Command{{Replication: rebuild}}})
+				s.requestRebuild(s.host(second).name)
 			}
 			s.awaitReturn()
 		})

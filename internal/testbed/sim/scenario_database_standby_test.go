@@ -22,8 +22,7 @@ func TestWorkByHandInStandbyIsNotRewound(t *testing.T) {
 		end := server.Position()
 		s.wish(1, online(former.name))
 		s.never(20, "the copy is overwritten", func() bool { return !server.Has(end) })
-		rebuild := &cluster.ReplicationChange{Resource: databaseName, Change: s.db.record.RequestRebuild(former.name)}
-		s.wish(1, event.Request{Commands: []cluster.Command{{Replication: rebuild}}})
+		s.requestRebuild(former.name)
 		s.awaitReturn()
 	})
 }
@@ -52,7 +51,11 @@ func TestACopyPromotedInStandbyIsNotUsed(t *testing.T) {
 		if s.dbPrimary() == third {
 			t.Errorf("%v: the copy that was promoted by hand is the primary", s)
 		}
-		rebuild := &cluster.ReplicationChange{Resource: databaseName, Change: s.db.record.RequestRebuild(h.name)}
-		s.wish(1, event.Request{Commands: []cluster.Command{{Replication: rebuild}}})
+		s.requestRebuild(h.name)
 	})
+}
+
+func (s *stage) requestRebuild(node string) {
+	rebuild := &cluster.ReplicationChange{Resource: databaseName, Change: s.db.record.RequestRebuild(node)}
+	s.wish(1, event.Request{Commands: []cluster.Command{{Replication: rebuild}}})
 }
