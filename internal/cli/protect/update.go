@@ -4,7 +4,6 @@ import (
 	"net/netip"
 	"regexp"
 	"slices"
-	"sync"
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/settings"
@@ -15,9 +14,7 @@ import (
 // only one that has the form that 'ha protect' writes is ever changed, and only if its site has.
 
 // acceptsRefusal matches the status for a site that had no public front page.
-var acceptsRefusal = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`^` + otherStatus + `4\d\d$`)
-})
+var acceptsRefusal = regexp.MustCompile(`^` + otherStatus + `4\d\d$`).MatchString
 
 // isGenerated reports whether a check has the form that 'ha protect' writes, whatever its timing.
 func isGenerated(c cluster.Check) bool {
@@ -28,7 +25,7 @@ func isGenerated(c cluster.Check) bool {
 	if c.HTTP == "" {
 		return c.OnFail == settings.CheckWithdraws
 	}
-	usualStatus := slices.Contains([]string{"", pageStatus, coverage.AnyStatus}, c.Status) || acceptsRefusal().MatchString(c.Status)
+	usualStatus := slices.Contains([]string{"", pageStatus, coverage.AnyStatus}, c.Status) || acceptsRefusal(c.Status)
 	return usualStatus && c.Fall != 0 && c.Timeout != 0
 }
 
