@@ -310,7 +310,8 @@ func (w *World) recover() time.Duration {
 			l.endOverride()
 		}
 		began = max(began, w.started, w.forced) // before, it was for a host to boot, or for people to act
-		if w.spares() || w.holdsLinks(healed) || w.workflow() != "" {
+		// After a blackout, that wait shows only once there is a leader.
+		if w.spares() || w.awaitsFormerCall(healed) || w.holdsLinks(healed) || w.workflow() != "" {
 			began = w.now
 		}
 		return w.well() == ""
@@ -379,7 +380,7 @@ func (w *World) quiet(since time.Duration) bool {
 	if w.store.pending > 0 || w.db != nil && w.now < w.db.cutUntil {
 		return false
 	}
-	if w.now-since <= fencingTimeout+2*fenceSlack && w.awaitsFormerCall() {
+	if w.awaitsFormerCall(since) {
 		return false
 	}
 	for _, h := range w.hosts {
@@ -413,7 +414,11 @@ func (w *World) quiet(since time.Duration) bool {
 // device was being called for it, and its successor waits: a leader that was not the
 // one then admits it only when a call of the former one can last no longer. It
 // waits as long before it readmits a node whose fencing a former leader began (SAFETY.md 4).
-func (w *World) awaitsFormerCall() bool {
+// No such call outlasts the end of the faults by more than its timeout.
+func (w *World) awaitsFormerCall(healed time.Duration) bool {
+	if w.now-healed > fencingTimeout+2*fenceSlack {
+		return false
+	}
 	return slices.ContainsFunc(w.hosts, func(h *Host) bool {
 		if h.daemon == nil || h.daemon.state == nil {
 			return false
