@@ -2,6 +2,7 @@ package core
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -90,7 +91,17 @@ func (c *Core) detaches(m *cluster.Member) bool {
 // without which no majority is left waits a moment more: perhaps all are asked to stop.
 func (c *Core) mayLeave(m *cluster.Member) bool {
 	d := c.lead.departures[m.Name]
-	return d.of == m.Incarnation && (len(c.state.HeldBy(m)) == 0 || c.detaches(m)) && (c.now.Mono-d.since >= allAsked || c.majorityStays())
+	stopped := d.of == m.Incarnation && (len(c.state.HeldBy(m)) == 0 || c.detaches(m))
+	return stopped && c.votersHeardSince(d.since) && (c.now.Mono-d.since >= allAsked || c.majorityStays())
+}
+
+// votersHeardSince reports whether every voter that counts as reachable has been heard since a moment.
+// One that crashed just before still counts for a dead time, and no vote must be given up on that.
+func (c *Core) votersHeardSince(since time.Duration) bool {
+	return !slices.ContainsFunc(c.raft.Conf().GetVoters(), func(id uint64) bool {
+		v := c.peer(c.nodeOf(id))
+		return id != c.identity.RaftID && v.Reachable && v.HeardAt < since
+	})
 }
 
 // majorityStays tells whether those who are up, and were not asked to stop, are a majority
