@@ -27,19 +27,14 @@ func (c *Core) beginFencing(m *cluster.Member, reason string) *cluster.FenceBegi
 }
 
 // routes returns the ways of carrying a fencing out.
-func (c *Core) routes(f *cluster.Fencing) []fencing.Route {
-	if f.Action == cluster.FenceOn && f.Device != "" {
-		return fencing.PowerBack(c.state, f.Target.Node, f.Device)
-	}
-	return fencing.Routes(c.state, f.Target.Node, f.Action)
-}
+func (c *Core) routes(f *cluster.Fencing) []fencing.Route { return fencing.RoutesOf(c.state, f) }
 
 // tooMany tells whether the fencing of one more node would go beyond the limit: no
 // more than a minority, or one, before the membership is smaller, unless
 // fencing_max_nodes says otherwise. A fault of our own must not shoot a whole
 // cluster: beyond the limit it stands still and says so.
 func (c *Core) tooMany(node string) bool {
-	if m := c.state.Member(node); m != nil && c.state.FencingTried(m) {
+	if m := c.state.Member(node); m != nil && c.state.LossIsFinal(m) {
 		return false // it is one of those already
 	}
 	limit := c.state.FenceLimit()
@@ -82,7 +77,8 @@ func (c *Core) leadFencing() {
 	now := c.now.Mono
 	for i := range c.state.Members {
 		m := &c.state.Members[i]
-		if m.State == cluster.NodeLost && m.Name != c.self.Node && c.state.OpenFencing(m.Name) == nil {
+		unfenced := m.State == cluster.NodeLost || fencing.Escalates(c.state, m)
+		if unfenced && m.Name != c.self.Node && c.state.OpenFencing(m.Name) == nil {
 			if !c.mustFence(m) {
 				continue
 			}

@@ -59,6 +59,22 @@ func TestAShutdownKeepsTheThirdVote(t *testing.T) {
 	}
 }
 
+// TestAShutdownJustAfterACrash: the crashed voter still counts as reachable when the other has stopped everything.
+func TestAShutdownJustAfterACrash(t *testing.T) {
+	play(t, replicated(3), func(s *stage) {
+		primary, second, third := s.dbHosts()
+		s.leadFrom(primary)
+		s.crash(second)
+		s.leave(third)
+		s.await(10, "the shutdown ends", func() bool {
+			if s.member(second).Voter && !s.member(third).Voter {
+				s.t.Fatalf("%v: n%d has given up its vote, although n%d is dead", s, third, second)
+			}
+			return s.ended(third)()
+		})
+	})
+}
+
 // TestTheThirdVoteReturnsWithTheSecond: in between, the last host has quorum alone.
 func TestTheThirdVoteReturnsWithTheSecond(t *testing.T) {
 	play(t, sealing(3), func(s *stage) {
@@ -116,6 +132,24 @@ func TestStorageFencingDoesNotBlockTheDatabase(t *testing.T) {
 			}
 			s.awaitSuccessor(55)
 			s.await(5, "the storage is fenced", func() bool { return s.member(gone).Cut })
+		})
+	}
+}
+
+// TestPowerFencingFollowsStorageFencing: level 1 cuts the storage, which the database does not need.
+func TestPowerFencingFollowsStorageFencing(t *testing.T) {
+	world := hasty(replicated(3))
+	world.Storage, world.Beside = true, true
+	for _, blackout := range []bool{false, true} {
+		play(t, world, func(s *stage) {
+			primary, second, third := s.dbHosts()
+			epoch := s.db.record.Epoch
+			s.crash(primary)
+			if blackout {
+				s.crash(second, third)
+				s.boot(primary, second)
+			}
+			s.awaitCommits(55, epoch)
 		})
 	}
 }
