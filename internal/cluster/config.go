@@ -4,7 +4,8 @@
 // that change the State. It imports nothing of ours and does no I/O.
 //
 // Comments here and elsewhere cite the safety rules as "SAFETY.md 3" and the
-// scheduler's semantics as "SCHEDULER.md 11": both are in docs, numbered so.
+// scheduler's semantics as "SCHEDULER.md 11". Those are numbered sections of
+// docs/internals/SAFETY.md and internal/scheduler/SCHEDULER.md.
 package cluster
 
 import (

@@ -1,6 +1,6 @@
 // Package scheduler decides what should run where, and the actions that lead
 // there. It is pure: the same configuration, status and time give the same Plan,
-// to the byte.
+// to the byte. SCHEDULER.md in this directory specifies the computation.
 //
 // It does so in phases, each a package that knows only those before it: read makes a
 // model of configuration and status, place finds a node for each resource, act makes

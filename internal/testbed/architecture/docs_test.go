@@ -30,9 +30,10 @@ func TestDocsNameWhatExists(t *testing.T) {
 			t.Errorf("%s names %s, which does not exist", page, missing)
 		}
 	}
+	cited := map[string]string{"SAFETY": "docs/internals/SAFETY.md", "SCHEDULER": "internal/scheduler/SCHEDULER.md"}
 	for file, text := range source {
 		for _, m := range regexp.MustCompile(`(SAFETY|SCHEDULER)\.md (\d+)`).FindAllStringSubmatch(text, -1) {
-			if !strings.Contains(pages["docs/internals/"+m[1]+".md"], "\n## "+m[2]+" ") {
+			if !strings.Contains(pages[cited[m[1]]], "\n## "+m[2]+" ") {
 				t.Errorf("%s cites %s, which does not exist", file, m[0])
 			}
 		}
