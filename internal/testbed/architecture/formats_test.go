@@ -28,6 +28,22 @@ func TestFormatsAreNamed(t *testing.T) {
 	}
 }
 
+var featureFormat = regexp.MustCompile(`(Format\w+) += (\d+)`)
+
+// features returns the format of each constant in format.go.
+func features(t *testing.T) map[string]int {
+	t.Helper()
+	formats := map[string]int{}
+	for _, m := range featureFormat.FindAllStringSubmatch(read(t, moduleRoot(t), ".go")["internal/cluster/format.go"], -1) {
+		formats[m[1]], _ = strconv.Atoi(m[2])
+	}
+	if len(formats) == 0 {
+		t.Fatal("the pattern finds no constant")
+	}
+	return formats
+}
+
+// The table of formats has a row for each format and each feature, and names no other feature.
 func TestFormatsAreDocumented(t *testing.T) {
 	const page = "docs/internals/PROTOCOL.md"
 	_, versions, _ := strings.Cut(read(t, moduleRoot(t), ".md")[page], "\n## Versions\n")
@@ -37,6 +53,20 @@ func TestFormatsAreDocumented(t *testing.T) {
 			t.Errorf("%s has no row for format %d under \"Versions\"", page, format)
 		}
 	}
+	formats, documented := features(t), map[string]bool{}
+	for _, row := range regexp.MustCompile(`(?m)^\| (\d+) \|([^|]*)\|`).FindAllStringSubmatch(versions, -1) {
+		for _, name := range regexp.MustCompile(`Format\w+`).FindAllString(row[2], -1) {
+			documented[name] = true
+			if strconv.Itoa(formats[name]) != row[1] {
+				t.Errorf("%s lists %s under format %s, but format.go does not", page, name, row[1])
+			}
+		}
+	}
+	for name, format := range formats {
+		if !documented[name] {
+			t.Errorf("%s has no row for %s (format %d) under \"Versions\"", page, name, format)
+		}
+	}
 }
 
 // Each format is a behaviour that all later versions must keep, so a release adds at most one.
@@ -44,13 +74,9 @@ func TestAtMostOneFormatIsUnreleased(t *testing.T) {
 	if next := slices.Max(releasedFormats) + 1; cluster.Format > next {
 		t.Errorf("cluster.Format is %d, but %d is not released yet: change that one", cluster.Format, next)
 	}
-	features := regexp.MustCompile(`(Format\w+) += (\d+)`).FindAllStringSubmatch(read(t, moduleRoot(t), ".go")["internal/cluster/format.go"], -1)
-	if len(features) == 0 {
-		t.Error("the pattern finds no constant")
-	}
-	for _, feature := range features {
-		if format, _ := strconv.Atoi(feature[2]); format != cluster.Format && !slices.Contains(releasedFormats, format) {
-			t.Errorf("%s is %d, which is neither released nor the newest", feature[1], format)
+	for name, format := range features(t) {
+		if format != cluster.Format && !slices.Contains(releasedFormats, format) {
+			t.Errorf("%s is %d, which is neither released nor the newest", name, format)
 		}
 	}
 }
