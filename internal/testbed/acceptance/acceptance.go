@@ -22,11 +22,12 @@ const (
 	pause    = 500 * time.Millisecond // at most, between two looks at the service
 )
 
-// Service tells how to use and to break what a recipe sets up. All but Page and Logs are
-// shell commands. They ask the service itself, since the cluster is what is being tested.
+// Service tells how to use and to break what a recipe sets up. All but Page, Sections and Logs
+// are shell commands. They ask the service itself, since the cluster is what is being tested.
 type Service struct {
-	Page string   // in docs/recipes
-	Logs []string // files of the hosts that are shown when the test fails
+	Page     string   // in docs/recipes
+	Sections []string // of the page; nil for all
+	Logs     []string // files of the hosts that are shown when the test fails
 
 	// On the client.
 	Prepare string // makes a place to write to; it is repeated until it succeeds
@@ -85,7 +86,7 @@ type trial struct {
 func Run(t *testing.T, l *lab.Lab, s Service) {
 	r, rounds := &trial{Service: s, t: t, lab: l}, rounds(t)
 	defer r.explainFailure()
-	Follow(t, l, s.Page)
+	Follow(t, l, s.Page, s.Sections...)
 	r.awaitRedundancy()
 	r.await("the client has a place to write to", func() error {
 		_, err := shell(t.Context(), l, lab.Client, s.Prepare)

@@ -48,7 +48,7 @@ func TestDatabasesStopAndReturn(t *testing.T) {
 					return err
 				})
 			}
-			Follow(t, a.lab, a.Page)
+			Follow(t, a.lab, a.Page, a.Sections...)
 			a.awaitRedundancy()
 			client(a.Prepare)
 			for number, orderly := range []bool{true, false} {
@@ -84,6 +84,7 @@ func postgreSQL(t *testing.T) Service {
 	)
 	return Service{
 		Page:      "postgresql-ocf.md",
+		Sections:  []string{"The database", "With the `pgsql` agent"},
 		Logs:      []string{"/var/log/postgresql/ha.log"},
 		Prepare:   remote + `"create table if not exists numbers (n int)"`,
 		Write:     remote + `"insert into numbers values ($1)"`,

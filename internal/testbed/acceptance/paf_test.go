@@ -17,7 +17,7 @@ func TestPAF(t *testing.T) {
 	tier.Release(t)
 	Need(t, "resource-agents-paf")
 	s := postgreSQL(t)
-	s.Logs = []string{"/var/lib/postgresql/paf/data/log/*"}
+	s.Logs = []string{"/var/lib/postgresql/ha/data/log/*"}
 	a := &admin{trial{Service: s, t: t, lab: labtest.UpWithSystemd(t, twoHosts)}}
 	defer a.explainFailure()
 	succeeds := func(host, commands string) {
@@ -38,7 +38,7 @@ func TestPAF(t *testing.T) {
 		}
 		a.checkWrites()
 	}
-	Follow(t, a.lab, "postgresql-paf.md")
+	Follow(t, a.lab, s.Page, "The database", "With PAF")
 	writesOn("host1", "host2")
 
 	a.types("host1", "crm_resource --move -r db --promoted -N host2")
@@ -59,7 +59,7 @@ func TestPAF(t *testing.T) {
 	writesOn("host1", "")
 
 	succeeds("host2", "systemctl is-active multi-user.target && ! systemctl is-active ha")
-	a.types("host2", "su - postgres -c 'rm -r paf/data && pg_basebackup -h 10.77.1.1 -U replicator -c fast -D paf/data && touch paf/data/standby.signal'")
+	a.types("host2", "su - postgres -c 'rm -r ha/data && pg_basebackup -h 10.77.1.1 -U replicator -c fast -D ha/data && touch ha/data/standby.signal'")
 	a.types("host2", "systemctl start ha")
 	writesOn("host1", "host2")
 }

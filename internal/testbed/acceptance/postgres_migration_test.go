@@ -12,7 +12,7 @@ func TestBuiltinPostgresAfterThePgsqlAgent(t *testing.T) {
 	tier.Release(t)
 	d := databaseOn(t, twoHosts)
 	d.Service = postgreSQL(t)
-	Follow(t, d.lab, d.Page)
+	Follow(t, d.lab, d.Page, d.Sections...)
 	primary := d.awaitRedundancy()
 	d.types(primary, `cd /; runuser -u postgres -- psql -d app -c "alter user app superuser" -c "create table numbers (n bigint primary key)"`)
 	d.startClient()

@@ -15,7 +15,7 @@ import (
 func TestTimesOfTheTools(t *testing.T) {
 	tier.Release(t)
 	a := &admin{trial{Service: postgreSQL(t), t: t, lab: labtest.Up(t, twoHosts)}}
-	Follow(t, a.lab, a.Page)
+	Follow(t, a.lab, a.Page, a.Sections...)
 	a.awaitRedundancy()
 	follower := strings.TrimSpace(a.types("host1", `crmadmin -qN | grep -vx "$(crmadmin -qD)"`))
 	table := "| call | median | 95th percentile | its own processor time |\n|---|---|---|---|\n"
