@@ -19,6 +19,7 @@ type Executor struct {
 	self      cluster.Incarnation
 	resources []*resource         // by name
 	inflight  map[string]*running // by operation id
+	timers    timers
 
 	begun   bool
 	opening int  // operations to end before the first report: orphans and probes
@@ -164,6 +165,7 @@ func (x *Executor) cancel(now event.Time, r *resource, match func(*recurring) bo
 		}
 	}
 	r.recurring = kept
+	x.setTimer(r)
 }
 
 // leaveRole ends the monitors of a resource that is about to change its role, or has migrated away: they
@@ -318,32 +320,10 @@ func (x *Executor) Notice(now event.Time, name, reason string) {
 	x.next(now, r)
 }
 
-// Tick runs what is due.
-func (x *Executor) Tick(now event.Time) {
-	for _, r := range x.resources {
-		x.next(now, r)
-	}
-}
-
-// Deadline is when, on the monotonic clock, Tick has something to do; 0: never.
-func (x *Executor) Deadline() time.Duration {
-	var next time.Duration
-	for _, r := range x.resources {
-		if len(r.running) > 0 || x.monitorsRest(r) {
-			continue // the end of that is the next event
-		}
-		for _, m := range r.recurring {
-			if next == 0 || m.due < next {
-				next = max(m.due, 1)
-			}
-		}
-	}
-	return next
-}
-
 // next begins the next operation of r, if none is in flight: orders first, then
 // what is due of the recurring monitors.
 func (x *Executor) next(now event.Time, r *resource) {
+	defer x.setTimer(r)
 	if len(r.running) > 0 {
 		return
 	}
@@ -379,15 +359,9 @@ func (x *Executor) next(now event.Time, r *resource) {
 		x.run(now, r, &running{op: j.op, kind: j.kind, order: j.order, grant: j.grant})
 		return
 	}
-	var due *recurring
-	for _, m := range r.recurring {
-		if m.due <= now.Mono && (due == nil || m.due < due.due) {
-			due = m
-		}
-	}
-	if due != nil && !x.monitorsRest(r) {
-		due.again = false
-		x.run(now, r, &running{op: due.op, kind: repeating, monitor: due})
+	if m := x.nextMonitor(r); m != nil && m.due <= now.Mono {
+		m.again = false
+		x.run(now, r, &running{op: m.op, kind: repeating, monitor: m})
 	}
 }
 

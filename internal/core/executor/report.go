@@ -141,7 +141,8 @@ func (x *Executor) forgetToo(m *cluster.Member) {
 			r.history.Operations, r.history.Stale = h.Operations, h.Stale
 			for _, monitor := range r.recurring {
 				if r.cleared(monitor) {
-					monitor.due = 1 // at once; to Deadline, 0 is never
+					monitor.due = 0
+					x.setTimer(r)
 				}
 			}
 		}

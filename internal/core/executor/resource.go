@@ -38,6 +38,8 @@ type resource struct {
 	queue     []*job
 	running   []*running // one; more only if an earlier daemon left more behind
 	recurring []*recurring
+	due       time.Duration // of the next recurring monitor; 0: it is not among the timers
+	timer     int           // its index there
 	history   cluster.ResourceHistory
 	untold    *event.OrderResult // what others of its clone have to be told of, see Untold
 	toldAt    time.Duration      // when it was told of that itself; 0: not yet

@@ -15,6 +15,7 @@ import (
 func (x *Executor) Follow(now event.Time, agreed *cluster.Agreed) {
 	if x.agreed != agreed {
 		x.agreed = agreed
+		x.setTimers()
 		x.stopNext(now) // a resource may have lost its exemption
 	}
 }
@@ -64,6 +65,7 @@ func (x *Executor) RunOwn(now event.Time, op event.Operation) {
 	r := x.resource(op.Name, true)
 	if op.Interval > 0 {
 		x.addMonitor(now, r, &recurring{op: op, own: true})
+		x.setTimer(r)
 		return
 	}
 	if op.Action != "monitor" {

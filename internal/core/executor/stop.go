@@ -55,6 +55,7 @@ func (x *Executor) Yield(now event.Time, yields Yielding) {
 // restrain drops what waits, and begins to give up what s says.
 func (x *Executor) restrain(now event.Time, s *stopping) {
 	x.stopping = s
+	x.setTimers()
 	for _, r := range x.resources {
 		if x.exempt(r) {
 			continue
@@ -97,8 +98,9 @@ func (x *Executor) monitorsRest(r *resource) bool {
 func (x *Executor) Resume() {
 	if x.stopping != nil {
 		x.trace("has quorum again")
+		x.stopping = nil
+		x.setTimers()
 	}
-	x.stopping = nil
 }
 
 // last returns the last action by which r is given up; "": it is kept.
