@@ -85,6 +85,8 @@ type applier struct {
 	ownGrants   bool
 	ownFencings bool
 	ownServices bool
+
+	sortedGrants bool // known, so that a command with many grants checks it once
 }
 
 func newApplier(s *State, index uint64, now time.Time) *applier {

@@ -60,12 +60,14 @@ func (a *applier) grant(c *GrantChange) *Rejection {
 	if len(c.Grants) > 1 {
 		a.ownGrants = false // before stays as it is
 	}
+	defer func() { a.sortedGrants = false }()
 	for i := range c.Grants {
 		if r := a.grantOne(c.Grants[i]); r != nil {
 			a.s.Grants, a.s.NextGrant, a.ownGrants = before, next, a.ownGrants && len(c.Grants) == 1
 			a.s.Databases = databases
 			return r
 		}
+		a.sortedGrants = true
 	}
 	return nil
 }
@@ -73,7 +75,7 @@ func (a *applier) grant(c *GrantChange) *Rejection {
 // insertGrant adds a grant, and leaves all sorted.
 func (a *applier) insertGrant(g Grant) {
 	grants := a.grants()
-	if !slices.IsSortedFunc(grants, compareGrants) { // a role has changed
+	if !a.sortedGrants && !slices.IsSortedFunc(grants, compareGrants) { // a role has changed
 		a.s.Grants = append(grants, g)
 		slices.SortStableFunc(a.s.Grants, compareGrants)
 		return

@@ -54,11 +54,13 @@ func (e *HistoryEntry) Degraded() bool {
 // Expected is the result that the transition expected: the third part of the
 // transition key, 0 if there is none.
 func (e *HistoryEntry) Expected() int {
-	parts := strings.SplitN(e.TransitionKey, ":", 4)
-	if len(parts) < 3 {
+	_, rest, _ := strings.Cut(e.TransitionKey, ":")
+	_, rest, _ = strings.Cut(rest, ":")
+	code, _, _ := strings.Cut(rest, ":")
+	if code == "" {
 		return 0
 	}
-	n, err := strconv.Atoi(parts[2])
+	n, err := strconv.Atoi(code)
 	if err != nil {
 		return 0
 	}

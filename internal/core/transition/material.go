@@ -71,44 +71,57 @@ func (e *Engine) materialMember(o, n *cluster.Member, c *cluster.Config) bool {
 		slices.ContainsFunc(before, watched) && !e.forgetting(n.Name) {
 		return true
 	}
-	if len(o.History) == len(n.History) && (len(n.History) == 0 || &o.History[0] == &n.History[0]) {
+	if sameArray(o.History, n.History) {
 		return false
 	}
-	if (len(n.History) < len(o.History) || failureErased(o, n)) && !e.forgetting(n.Name) {
+	changes := changedHistories(o.History, n.History)
+	erased := func(c historyChange) bool { return c.erasesFailure(o.LastCall != n.LastCall) }
+	if (len(n.History) < len(o.History) || slices.ContainsFunc(changes, erased)) && !e.forgetting(n.Name) {
 		return true
 	}
-	for i := range n.History {
-		for k := range n.History[i].Operations {
-			entry := &n.History[i].Operations[k]
-			if entry.CallID > o.LastCall && !e.expected(entry) {
-				return true
-			}
+	unexpected := func(entry cluster.HistoryEntry) bool { return entry.CallID > o.LastCall && !e.expected(&entry) }
+	return slices.ContainsFunc(changes, func(c historyChange) bool { return slices.ContainsFunc(c.after, unexpected) })
+}
+
+// historyChange is what a node had recorded of one resource before and after an entry.
+type historyChange struct{ before, after []cluster.HistoryEntry }
+
+// changedHistories compares two lists that are sorted by resource. States share the operations that
+// have not changed, so most are passed over without being read.
+func changedHistories(old, new []cluster.ResourceHistory) (changes []historyChange) {
+	for len(old) > 0 || len(new) > 0 {
+		switch both := len(old) > 0 && len(new) > 0; {
+		case both && sameArray(old[0].Operations, new[0].Operations):
+			old, new = old[1:], new[1:]
+		case both && old[0].ID == new[0].ID:
+			changes = append(changes, historyChange{old[0].Operations, new[0].Operations})
+			old, new = old[1:], new[1:]
+		case len(new) == 0 || both && old[0].ID < new[0].ID:
+			changes = append(changes, historyChange{before: old[0].Operations})
+			old = old[1:]
+		default:
+			changes = append(changes, historyChange{after: new[0].Operations})
+			new = new[1:]
 		}
 	}
-	return false
+	return changes
+}
+
+// sameArray reports whether two slices are the same non-empty one.
+func sameArray[T any](a, b []T) bool { return len(a) > 0 && len(a) == len(b) && &a[0] == &b[0] }
+
+// erasesFailure reports whether a cleanup has removed the resource's failures. A failed probe has no
+// fail count, so no attribute shows that. An older node erases the failure of a monitor with a result,
+// in the middle of the recovery; that is no cleanup.
+func (c historyChange) erasesFailure(withResults bool) bool {
+	failed := func(e cluster.HistoryEntry) bool { return e.Failed() && (e.IntervalMS == 0 || !withResults) }
+	return slices.ContainsFunc(c.before, failed) && !slices.ContainsFunc(c.after, failed)
 }
 
 // materialGates reports whether a revocation has begun or ended.
 func materialGates(o, n *cluster.Member) bool {
 	differs := func(g cluster.Gate) bool { return o.Revoked(g.Resource) != n.Revoked(g.Resource) }
 	return slices.ContainsFunc(o.Gates, differs) || slices.ContainsFunc(n.Gates, differs)
-}
-
-// failureErased reports whether a cleanup has removed a resource's failures from a member's
-// history. A failed probe has no fail count, so no attribute shows that. An older node erases the
-// failure of a monitor with a result, in the middle of the recovery; that is no cleanup.
-func failureErased(o, n *cluster.Member) bool {
-	failed := func(h *cluster.ResourceHistory) bool {
-		return h != nil && slices.ContainsFunc(h.Operations, func(e cluster.HistoryEntry) bool {
-			return e.Failed() && (e.IntervalMS == 0 || o.LastCall == n.LastCall)
-		})
-	}
-	for i := range o.History {
-		if h := &o.History[i]; failed(h) && !failed(n.HistoryOf(h.ID)) {
-			return true
-		}
-	}
-	return false
 }
 
 // migrating tells whether the plan under way migrates a resource.
@@ -182,7 +195,7 @@ func (e *Engine) expected(entry *cluster.HistoryEntry) bool {
 
 // onlyIn returns those of some attributes that others do not have, or have with another value.
 func onlyIn(some, others []cluster.NVPair) []cluster.NVPair {
-	if len(some) == 0 || len(some) == len(others) && &some[0] == &others[0] {
+	if sameArray(some, others) {
 		return nil
 	}
 	var out []cluster.NVPair
