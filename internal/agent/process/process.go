@@ -37,8 +37,10 @@ type Agent struct {
 	records *records.Store[record] // by resource
 	runs    sync.Map               // of run, by resource
 
+	bounding sync.Once // starts boundLogs
+	closing  chan struct{}
+
 	mu       sync.Mutex
-	closed   bool
 	services map[string]*service // by resource
 	groups   spawn.Group         // below which each service gets a control group; "": none may be made
 }
@@ -51,6 +53,7 @@ type service struct {
 	process  *spawn.Process // nil: none is known to run
 	notify   *notifySocket  // hears the process; nil: it tells nothing
 	latest   *spawn.Process // the same, but it stays after its end
+	log      string         // its bounded log, or ""
 	stopping bool           // its end is wanted
 	last     string         // how the last process ended
 	said     string         // what it printed last, if it failed
@@ -73,7 +76,7 @@ func Open(host plugin.Host) (plugin.Agent, error) {
 
 // New returns the agent. Records of other boots are dropped.
 func New(o Options) (*Agent, error) {
-	a := &Agent{o: o, services: make(map[string]*service), groups: spawn.GroupParent()}
+	a := &Agent{o: o, closing: make(chan struct{}), services: make(map[string]*service), groups: spawn.GroupParent()}
 	var err error
 	a.records, err = records.Open(o.Run, func(rec *record) error {
 		if rec.Process.PID <= 1 || rec.Process.Boot != o.Boot {
@@ -106,12 +109,23 @@ func (a *Agent) Repair() (int, error) { return a.records.Repair() }
 func (a *Agent) Close() {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.closed = true
+	if !a.isClosed() {
+		close(a.closing)
+	}
 	for _, s := range a.services {
 		if s.process != nil {
 			s.process.Forget()
 		}
 		s.notify.end()
+	}
+}
+
+func (a *Agent) isClosed() bool {
+	select {
+	case <-a.closing:
+		return true
+	default:
+		return false
 	}
 }
 
@@ -201,30 +215,44 @@ func (a *Agent) Latest(resource string) *spawn.Process {
 func (a *Agent) supervise(resource string, s *service, p *spawn.Process, log string, notify *notifySocket) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if a.closed {
+	if a.isClosed() {
 		p.Forget()
 		notify.end()
 		return
 	}
 	s.process, s.latest, s.notify, s.stopping = p, p, notify, false
+	s.log = log
+	a.bounding.Do(func() { go a.boundLogs() })
 	go func() {
 		defer notify.end()
-		for {
-			select {
-			case <-p.Done():
-				a.ended(resource, s, p, log)
-				return
-			case <-cadence.Next(time.Second):
-				boundLog(log)
-			}
-			a.mu.Lock()
-			closed := a.closed
-			a.mu.Unlock()
-			if closed {
-				return
-			}
+		select {
+		case <-p.Done():
+			a.ended(resource, s, p, log)
+		case <-a.closing:
 		}
 	}()
+}
+
+// boundLogs keeps the logs of all running processes within bounds, until the agent is closed.
+func (a *Agent) boundLogs() {
+	for {
+		select {
+		case <-a.closing:
+			return
+		case <-cadence.Next(time.Second):
+		}
+		var logs []string
+		a.mu.Lock()
+		for _, s := range a.services {
+			if s.process != nil {
+				logs = append(logs, s.log)
+			}
+		}
+		a.mu.Unlock()
+		for _, log := range logs {
+			boundLog(log)
+		}
+	}
 }
 
 // endOf returns how a process has ended and, if it failed, its last output, which may give the cause.
@@ -238,7 +266,7 @@ func endOf(p *spawn.Process, log string) (how, said string) {
 func (a *Agent) ended(resource string, s *service, p *spawn.Process, log string) {
 	how, said := endOf(p, log)
 	a.mu.Lock()
-	news := s.process == p && !s.stopping && !a.closed
+	news := s.process == p && !s.stopping && !a.isClosed()
 	if s.process == p {
 		s.process, s.last, s.said = nil, how, said
 	}
