@@ -16,6 +16,8 @@ import (
 	"unsafe"
 
 	"golang.org/x/sys/unix"
+
+	"linuxha/internal/driver/clock"
 )
 
 // Scope is what a closed gate drops.
@@ -32,13 +34,7 @@ const (
 const Forever = time.Duration(math.MaxInt64)
 
 // Now returns the time on the clock of deadlines, which includes time in suspension.
-func Now() time.Duration {
-	var now unix.Timespec
-	if err := unix.ClockGettime(unix.CLOCK_BOOTTIME, &now); err != nil {
-		panic(err) // Linux has had it since 2.6.39
-	}
-	return time.Duration(now.Nano())
-}
+func Now() time.Duration { return clock.Boot() }
 
 // Gate is a loaded filter. It is closed at first, and has no effect before Attach.
 type Gate struct {

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"linuxha/internal/driver/clock"
 	"linuxha/internal/driver/gate"
 	"linuxha/internal/policy/vrrp"
 )
@@ -26,14 +27,7 @@ type election struct {
 	mu       sync.Mutex // also guards the speakers' fields that say so
 	group    vrrp.Group
 	speakers []*speaker
-	timer    *time.Timer
 	leaving  bool
-}
-
-func newElection() *election {
-	e := &election{}
-	e.timer = time.AfterFunc(gate.Forever, func() { e.update(func() {}) })
-	return e
 }
 
 // update makes a change, and takes a turn.
@@ -44,9 +38,11 @@ func (e *election) update(change func()) {
 	e.turn()
 }
 
+// review takes a turn.
+func (e *election) review() { e.update(func() {}) }
+
 func (e *election) turn() {
 	if len(e.speakers) == 0 {
-		e.timer.Stop()
 		return
 	}
 	fitness, noLink := vrrp.Fit, false
@@ -74,7 +70,7 @@ func (e *election) turn() {
 		s.setGate()
 		s.publish(e.group.State(), fitness, noLink)
 	}
-	e.timer.Reset(min(e.group.Next()-now, healthPoll))
+	e.speakers[0].timer.Set(clock.Mono() + min(e.group.Next()-now, healthPoll))
 }
 
 // join adds a speaker. One that is holding has kept its addresses through a restart of the daemon.
@@ -120,7 +116,7 @@ func (e *election) handOver() (keep bool) {
 	})
 	for end := gate.Now() + min(patience, maxHandover); holding; time.Sleep(time.Millisecond) {
 		late := gate.Now() > end
-		e.update(func() {})
+		e.review()
 		if e.hasRival() {
 			return false
 		}

@@ -13,7 +13,7 @@ type unlistable struct{ Addresses }
 func (unlistable) Locate() (string, error) { return "", syscall.EMFILE }
 
 func TestAFailedSurveyIsRepeated(t *testing.T) {
-	s := &speaker{host: plugin.Host{Members: func() []plugin.Member { return nil }}, election: newElection(), addresses: unlistable{}}
+	s := &speaker{host: plugin.Host{Members: func() []plugin.Member { return nil }}, election: &election{}, addresses: unlistable{}}
 	k := &keeper{s: s}
 	if k.survey(); s.problem == nil || k.retry == nil {
 		t.Errorf("the problem is %v, and the retry %v", s.problem, k.retry)

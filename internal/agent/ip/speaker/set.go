@@ -16,6 +16,7 @@ import (
 
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/core/event"
+	"linuxha/internal/driver/clock"
 	"linuxha/internal/driver/gate"
 	"linuxha/internal/policy/vrrp"
 )
@@ -71,7 +72,12 @@ func (set *Set) Start(c Config, addresses Addresses, former Tenure) error {
 	if err != nil {
 		return err
 	}
-	s := &speaker{host: set.host, log: set.host.Log.With("resource", c.Resource), election: set.electionOf(c), socket: socket, config: c, addresses: addresses,
+	timer, err := clock.NewTimer()
+	if err != nil {
+		socket.close()
+		return err
+	}
+	s := &speaker{timer: timer, host: set.host, log: set.host.Log.With("resource", c.Resource), election: set.electionOf(c), socket: socket, config: c, addresses: addresses,
 		virtual: c.addresses(), condition: "starting"}
 	s.router.Interval = c.advert.Interval
 	s.keeper = &keeper{s: s, notifier: newNotifier(s.log, set.recorderFor(c.Resource)),
@@ -89,7 +95,8 @@ func (set *Set) Start(c Config, addresses Addresses, former Tenure) error {
 	s.keeper.survey()
 	s.election.join(s, former.Kept)
 	go s.keeper.run()
-	go socket.watch(func() { s.election.update(func() {}) })
+	go socket.watch(s.election.review)
+	go timer.Run(s.election.review)
 	return nil
 }
 
@@ -110,12 +117,12 @@ func (s *speaker) loadGate() {
 
 func (set *Set) electionOf(c Config) *election {
 	if c.group == "" {
-		return newElection()
+		return &election{}
 	}
 	set.mu.Lock()
 	defer set.mu.Unlock()
 	if set.groups[c.group] == nil {
-		set.groups[c.group] = newElection()
+		set.groups[c.group] = &election{}
 	}
 	return set.groups[c.group]
 }
@@ -213,6 +220,7 @@ func (s *speaker) giveUp() error {
 
 func (s *speaker) release() {
 	s.socket.close()
+	s.timer.Close()
 	if s.gate != nil {
 		s.gate.Release()
 	}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/netip"
 	"os"
+	"unsafe"
 
 	"golang.org/x/sys/unix"
 
@@ -97,11 +98,29 @@ func (s *socket) membership(option4, option6 int, group netip.Addr, link int) er
 	return unix.SetsockoptIPv6Mreq(s.fd, unix.IPPROTO_IPV6, option6, &unix.IPv6Mreq{Multiaddr: group.As16(), Interface: uint32(link)})
 }
 
-func (s *socket) send(payload []byte, link int, from, to netip.Addr) error {
+func (s *socket) send(payload []byte, link int, from, to netip.Addr) (err error) {
 	if s.is4 {
-		return unix.Sendmsg(s.fd, payload, unix.PktInfo4(&unix.Inet4Pktinfo{Ifindex: int32(link), Spec_dst: from.As4()}), &unix.SockaddrInet4{Addr: to.As4()}, 0)
+		source := unix.PktInfo4(&unix.Inet4Pktinfo{Ifindex: int32(link), Spec_dst: from.As4()})
+		_, _, err = transfer(unix.SYS_SENDMSG, s.fd, payload, source, &unix.RawSockaddrInet4{Family: unix.AF_INET, Addr: to.As4()})
+	} else {
+		source := unix.PktInfo6(&unix.Inet6Pktinfo{Ifindex: uint32(link), Addr: from.As16()})
+		_, _, err = transfer(unix.SYS_SENDMSG, s.fd, payload, source, &unix.RawSockaddrInet6{Family: unix.AF_INET6, Addr: to.As16(), Scope_id: uint32(link)})
 	}
-	return unix.Sendmsg(s.fd, payload, unix.PktInfo6(&unix.Inet6Pktinfo{Ifindex: uint32(link), Addr: from.As16()}), &unix.SockaddrInet6{Addr: to.As16(), ZoneId: uint32(link)}, 0)
+	return err
+}
+
+// transfer sends or receives one packet. It cannot block, so it does not tell the Go runtime, which
+// would wake another thread to watch it.
+func transfer[A unix.RawSockaddrInet4 | unix.RawSockaddrInet6](call uintptr, fd int, data, control []byte, peer *A) (n, controlSize int, err error) {
+	part := unix.Iovec{Base: &data[0]}
+	part.SetLen(len(data))
+	message := unix.Msghdr{Name: (*byte)(unsafe.Pointer(peer)), Namelen: uint32(unsafe.Sizeof(*peer)), Iov: &part, Iovlen: 1, Control: &control[0]}
+	message.SetControllen(len(control))
+	size, _, errno := unix.RawSyscall(call, uintptr(fd), uintptr(unsafe.Pointer(&message)), 0)
+	if errno != 0 {
+		return 0, 0, errno
+	}
+	return int(size), int(message.Controllen), nil
 }
 
 // packet is a received one. Its payload is valid until the next is received.
@@ -113,12 +132,13 @@ type packet struct {
 
 // receive returns the next packet, or false if none is waiting.
 func (s *socket) receive() (p packet, ok bool) {
-	n, controlSize, _, from, err := unix.Recvmsg(s.fd, s.buffer, s.control, 0)
+	var from unix.RawSockaddrInet6 // has room for either family
+	n, controlSize, err := transfer(unix.SYS_RECVMSG, s.fd, s.buffer, s.control, &from)
 	if err != nil {
 		return p, false
 	}
 	p.payload = s.buffer[:n]
-	if from, ok := from.(*unix.SockaddrInet6); ok {
+	if !s.is4 {
 		p.From = netip.AddrFrom16(from.Addr)
 	} else { // the kernel has checked the IPv4 header
 		header := p.payload

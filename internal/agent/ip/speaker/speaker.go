@@ -10,6 +10,7 @@ import (
 
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/core/event"
+	"linuxha/internal/driver/clock"
 	"linuxha/internal/driver/gate"
 	"linuxha/internal/policy/traffic"
 	"linuxha/internal/policy/vrrp"
@@ -34,7 +35,8 @@ type speaker struct {
 	log      *slog.Logger
 	election *election
 	socket   *socket
-	gate     *gate.Gate // nil if the kernel has none
+	timer    *clock.Timer // the election uses that of its first speaker
+	gate     *gate.Gate   // nil if the kernel has none
 	keeper   *keeper
 	virtual  []netip.Addr // its addresses, which no reload changes
 
