@@ -14,18 +14,22 @@ import (
 func Now() event.Time { return event.Time{Mono: Mono(), Boot: Boot(), Wall: time.Now().UTC()} }
 
 // Mono reads CLOCK_MONOTONIC, which stands still in suspend.
-func Mono() time.Duration { return read(unix.CLOCK_MONOTONIC) }
+func Mono() time.Duration { return time.Duration(nanotime()) }
+
+// nanotime reads that clock without a system call. The runtime keeps it for outside callers (go.dev/issue/67401).
+//
+//go:linkname nanotime runtime.nanotime
+func nanotime() int64
 
 // Boot reads CLOCK_BOOTTIME, which goes on in suspend.
-func Boot() time.Duration { return read(unix.CLOCK_BOOTTIME) }
-
-// read asks the kernel without telling the Go scheduler: the call takes a
+//
+// It asks the kernel without telling the Go scheduler: the call takes a
 // fraction of a microsecond, and telling would wake the runtime's monitor thread,
 // which costs a quiet daemon more than all that it does.
-func read(id int32) time.Duration {
+func Boot() time.Duration {
 	var t unix.Timespec
-	if _, _, err := unix.RawSyscall(unix.SYS_CLOCK_GETTIME, uintptr(id), uintptr(unsafe.Pointer(&t)), 0); err != 0 {
-		panic("read clock: " + err.Error()) // Linux has both since 2.6.39
+	if _, _, err := unix.RawSyscall(unix.SYS_CLOCK_GETTIME, unix.CLOCK_BOOTTIME, uintptr(unsafe.Pointer(&t)), 0); err != 0 {
+		panic("read clock: " + err.Error()) // Linux has had it since 2.6.39
 	}
 	return time.Duration(t.Nano())
 }
