@@ -15,6 +15,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"linuxha/internal/host/atomicfile"
 )
@@ -26,6 +27,7 @@ type Store[T any] struct {
 
 	mu      sync.Mutex
 	records map[string]T // by name
+	checked fs.FileInfo  // the directory when Repair last found every file in it; may be nil
 }
 
 const (
@@ -147,6 +149,12 @@ func (s *Store[T]) Remove(name string) error {
 func (s *Store[T]) Repair() (int, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	dir, err := os.Stat(s.dir)
+	if err == nil && s.checked != nil && os.SameFile(dir, s.checked) && dir.ModTime().Equal(s.checked.ModTime()) {
+		return 0, nil
+	}
+	// A change within the same tick of the kernel's clock would leave the time as it is.
+	settled := err == nil && time.Since(dir.ModTime()) > time.Second
 	entries, err := os.ReadDir(s.dir)
 	if errors.Is(err, fs.ErrNotExist) {
 		err = s.makeDir()
@@ -167,6 +175,9 @@ func (s *Store[T]) Repair() (int, error) {
 			return written, fmt.Errorf("recreate the record of %s: %w", name, err)
 		}
 		written++
+	}
+	if settled {
+		s.checked = dir
 	}
 	return written, nil
 }
