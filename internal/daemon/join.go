@@ -19,6 +19,7 @@ import (
 	"linuxha/internal/driver/keys"
 	"linuxha/internal/driver/link"
 	"linuxha/internal/driver/stream"
+	"linuxha/internal/host/cadence"
 )
 
 // Bounds of the join protocol: one request, one answer, both JSON.
@@ -323,6 +324,10 @@ func dial(ctx context.Context, to netip.AddrPort, protocol string, config *tls.C
 	return conn.(*tls.Conn), nil
 }
 
+// dialStagger is the head start of each address over the next. On a healthy network it saves all
+// handshakes but one.
+const dialStagger = 20 * time.Millisecond
+
 // dialFirst connects to whichever address answers first.
 func dialFirst(ctx context.Context, addresses []netip.AddrPort, protocol string, config *tls.Config) (*tls.Conn, error) {
 	ctx, cancel := context.WithCancel(ctx)
@@ -332,8 +337,11 @@ func dialFirst(ctx context.Context, addresses []netip.AddrPort, protocol string,
 		err  error
 	}
 	results := make(chan outcome)
-	for _, address := range addresses {
+	for i, address := range addresses {
 		go func() { // ends with ctx
+			if !cadence.Sleep(ctx, time.Duration(i)*dialStagger) {
+				return
+			}
 			conn, err := dial(ctx, address, protocol, config)
 			select {
 			case results <- outcome{conn, err}:
