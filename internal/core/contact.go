@@ -113,9 +113,11 @@ func (c *Core) contacted(m *event.Message) (news bool) {
 	if m.Contact.Answer {
 		news = !k.had || k.gaveUp || !c.leased()
 		if m.For == c.self && m.Term >= c.raft.Term() {
+			if overtaken := m.Contact.SentAt < k.since; !overtaken {
+				news = c.board.Take(m.Contact.Bulletin) || news
+			}
 			k.since, k.had = max(k.since, m.Contact.SentAt), true
 			k.gates.Leased(m.Contact.SentAt, m.Contact.Barred)
-			news = c.board.Take(m.Contact.Bulletin) || news
 			k.compareClocks(m.Contact, c.now)
 		}
 		return news
