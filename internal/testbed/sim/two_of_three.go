@@ -138,7 +138,8 @@ func (h *Host) needsVoteOf(gone *Host) string {
 	s := h.daemon.state
 	self := s.Member(h.name)
 	booted := self.Voter && self.Incarnation.Boot != h.bootID()
-	thirdIsOff := slices.ContainsFunc(s.Members, func(m cluster.Member) bool { return !m.Voter && m.Off() })
+	// A host that was off can get its vote back only once it is online.
+	thirdIsOff := slices.ContainsFunc(s.Members, func(m cluster.Member) bool { return !m.Voter && (m.Off() || m.State == cluster.NodeJoining) })
 	switch {
 	case h.daemon.local.SoleVoter == gone.name:
 		return "the sole voter is lost"
