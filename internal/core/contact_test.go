@@ -1,21 +1,28 @@
-package core
+package core_test
 
 import (
 	"testing"
 	"time"
 
-	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 )
 
 func TestADelayedAnswerBringsNoOldBulletin(t *testing.T) {
 	w := newWorld(t, powered(), "a", "b", "c")
 	w.until(10*time.Second, "formed", func() bool { return w.allOnline(3) })
-	w.run(2 * time.Second)
-	c := w.nodes["b"].core
-	old := event.Bulletin{Silent: []cluster.Incarnation{{Node: "c", Counter: 1}}}
-	c.contacted(&event.Message{For: c.self, Term: c.raft.Term(), Contact: &event.Contact{Answer: true, SentAt: c.contact.since - time.Second, Bulletin: old}})
-	if silent := c.board.Current().Silent; len(silent) > 0 {
-		t.Errorf("%v count as silent", silent)
+	var delayed event.Message
+	w.sent = func(_ *node, m *event.Message) {
+		if m.Contact != nil && m.Contact.Answer && delayed.Contact == nil {
+			delayed = *m
+		}
+	}
+	w.run(3 * time.Second)
+	delayed.Contact.Bulletin.Failing = []event.FailedCall{{Node: "c", Device: "power"}}
+	follower := w.nodes[delayed.To]
+	follower.step(event.MessageReceived{Peer: delayed.From.Node, Message: delayed})
+	for range 100 {
+		if w.run(10 * time.Millisecond); len(follower.local.Failing) > 0 {
+			t.Fatalf("%s shows the outdated %v", follower.name, follower.local.Failing)
+		}
 	}
 }
