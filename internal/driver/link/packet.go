@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 	"time"
 
 	"linuxha/internal/core/heartbeat"
@@ -123,7 +124,7 @@ func decodePacket(b []byte) (p heartbeat.Packet, m mtuProbe, err error) {
 	if len(b) > maxPacket {
 		return p, m, errPacket
 	}
-	r := reader{b: b}
+	r := reader{b: b, whole: string(b)}
 	if version := r.byte(); r.ok() && version != packetVersion {
 		return p, m, fmt.Errorf("decode heartbeat: version %d, this daemon knows %d", version, packetVersion)
 	}
@@ -140,6 +141,7 @@ func decodePacket(b []byte) (p heartbeat.Packet, m mtuProbe, err error) {
 	if !r.ok() || count > maxHeard {
 		return heartbeat.Packet{}, mtuProbe{}, errPacket
 	}
+	p.Heard = slices.Grow(p.Heard, int(count))
 	for range count {
 		h := heartbeat.Heard{Node: r.text(), Counter: r.number(), Links: r.byte()}
 		if !r.ok() {
@@ -196,6 +198,7 @@ func decodePacket(b []byte) (p heartbeat.Packet, m mtuProbe, err error) {
 // all are zero and ok is false.
 type reader struct {
 	b      []byte
+	whole  string // a copy of all that b began with, which the texts share
 	failed bool
 }
 
@@ -218,7 +221,11 @@ func (r *reader) byte() byte {
 	return 0
 }
 
-func (r *reader) text() string { return string(r.take(int(r.byte()))) }
+func (r *reader) text() string {
+	size := len(r.take(int(r.byte())))
+	end := len(r.whole) - len(r.b)
+	return r.whole[end-size : end]
+}
 
 func (r *reader) number() uint64 {
 	if r.failed {

@@ -105,6 +105,7 @@ type session struct {
 type opener struct {
 	ring     *keys.Ring
 	sessions map[string]*session
+	plain    []byte // reused
 }
 
 // use changes the ring, and forgets senders whose key is not in it any more.
@@ -128,7 +129,7 @@ func (o *opener) open(link int, datagram []byte) (p heartbeat.Packet, m mtuProbe
 	}
 	r := reader{b: datagram}
 	fixed := r.take(fixedHeader - 1)
-	name := r.text()
+	name := string(r.take(int(r.byte())))
 	if !r.ok() || fixed[0] != magic || fixed[1] != headerVersion || int(fixed[linkAt]) != link {
 		return p, m, errForeign
 	}
@@ -158,10 +159,11 @@ func (o *opener) open(link int, datagram []byte) (p heartbeat.Packet, m mtuProbe
 		}
 		s = fresh
 	}
-	plain, err := s.aead.Open(nil, nonce(byte(link), number), r.b, header)
+	plain, err := s.aead.Open(o.plain[:0], nonce(byte(link), number), r.b, header)
 	if err != nil {
 		return p, m, errForeign
 	}
+	o.plain = plain
 	if p, m, err = decodePacket(plain); err != nil {
 		return p, m, err
 	}
