@@ -104,7 +104,13 @@ func (db database) inspect(ctx context.Context) replication.Report {
 		// It comes first, as the likely cause of any other problem.
 		report.Problem = strings.TrimSuffix(fullDisk(db.Dir.Path)+"; "+problem, "; ")
 	}
-	if c.Data != replication.Present || !st.Running || !db.alive(ctx) {
+	if c.Data != replication.Present {
+		return report
+	}
+	if !st.Running || !db.alive(ctx) {
+		if report.Full {
+			report.Redo = db.redo(ctx)
+		}
 		return report
 	}
 	if ready := db.Dir.Postmaster().Ready; !ready || st.Sealed && !st.Mute.IsZero() {

@@ -45,7 +45,7 @@ func (db database) readWAL(ctx context.Context) (w ownWAL, err error) {
 	if err != nil {
 		return w, err
 	}
-	w.redo = replication.Position{Timeline: uint32(c.number("Latest checkpoint's TimeLineID")), Offset: c.offset("Latest checkpoint's REDO location")}
+	w.redo = c.redo()
 	w.end, w.segmentSize = w.redo.Offset, c.number("Bytes per WAL segment")
 	if w.segmentSize == 0 {
 		return w, errors.New("pg_controldata shows no size of the WAL segments")
@@ -58,6 +58,22 @@ func (db database) readWAL(ctx context.Context) (w ownWAL, err error) {
 		err = errors.Join(err, unreadable)
 	}
 	return w, err
+}
+
+func (c control) redo() replication.Position {
+	return replication.Position{Timeline: uint32(c.number("Latest checkpoint's TimeLineID")), Offset: c.offset("Latest checkpoint's REDO location")}
+}
+
+// redo returns Report.Redo, or zero if that is unknown.
+func (db database) redo(ctx context.Context) replication.Position {
+	if db.Dir.IsBackup() { // its recovery begins at its label, before the checkpoint in pg_control
+		return replication.Position{}
+	}
+	c, err := db.control(ctx)
+	if err != nil {
+		return replication.Position{}
+	}
+	return c.redo()
 }
 
 // needs returns the database's record, and what the other nodes need of this copy's WAL.

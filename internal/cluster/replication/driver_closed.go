@@ -25,7 +25,9 @@ func (d *Driver) answer(r Record, ctx Context, rep Report, now time.Duration) St
 	// Only a seal that was ordered in this closed epoch counts: an earlier report of a sealed copy
 	// may have been overtaken by an order to follow (rule 2).
 	if !rep.sealed() || rep.Epoch != r.Epoch {
-		return seal(r, rep, r.Epoch)
+		step := seal(r, rep, r.Epoch)
+		step.Change = r.releaseWAL(d.Node, rep)
+		return step
 	}
 	switch c, needed := r.review(d.Node, rep); {
 	case r.ambiguous(d.Node, rep):

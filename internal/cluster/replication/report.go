@@ -72,6 +72,9 @@ type Report struct {
 	Position Position `json:"position,omitzero"`
 	// History is the ancestry of Position.Timeline, and ends with that timeline.
 	History History `json:"history,omitempty"`
+	// Redo is where the next recovery begins, so the copy needs no earlier WAL from others. It is set only
+	// while the disk is Full and no server runs.
+	Redo Position `json:"redo,omitzero"`
 
 	// Enforced is Set.Serial of the last Promote or Require that is known to be in force on this
 	// primary: no commit can be acknowledged any more under an earlier set (rule 5). An agent that

@@ -17,3 +17,17 @@ func Needs(r Record, ctx Context, self string) map[string]Need {
 	}
 	return needs
 }
+
+// releaseWAL returns the change that records how far a copy without a server has come, or nil. The
+// others keep WAL from its recorded position, and may be unable to start until they have removed some.
+func (r Record) releaseWAL(node string, rep Report) *Change {
+	known := r.Copies[node]
+	isKnownCopy := known.established() && rep.Copy == known.ID
+	advanced := r.History.Includes(rep.Redo) && r.History.Includes(known.Flushed) && rep.Redo.Offset > known.Flushed.Offset
+	if !isKnownCopy || !advanced {
+		return nil
+	}
+	c := r.change(ChangeFlush, node)
+	c.Position = rep.Redo
+	return &c
+}

@@ -100,11 +100,6 @@ func TestBuiltinPostgresRecoversFromFullDisks(t *testing.T) {
 	tier.Release(t)
 	d := besideADeadReplica(t, "")
 	d.writeWAL(14)
-	// While neither server can start, each keeps the WAL from the other's recorded position.
-	written := d.sql("select pg_current_wal_lsn()")
-	for _, node := range survivors {
-		d.awaitOn(node, `cd /; runuser -u postgres -- psql -Atc "select slot_name from pg_replication_slots where restart_lsn >= '`+written+`'" | grep ha_keep`)
-	}
 	d.types("host1", "ha resource stop db; ha wait || true")
 	for _, node := range survivors {
 		d.awaitOn(node, "! pidof postgres")
