@@ -148,6 +148,9 @@ func (in *instance) maintain(ctx context.Context, op event.Operation, s *session
 	if err == nil && primary {
 		err = errors.Join(db.ensureDatabase(ctx, s), db.ensureRoles(ctx, s))
 	}
+	if primary && in.state().Promoted { // an earlier version of ha, or a full disk, has left no note
+		err = errors.Join(err, db.Dir.NotePrimary())
+	}
 	_, unaudited := db.audit(ctx, s)
 	return errors.Join(err, unaudited, in.noteSpare(ctx, s), in.countConnections(ctx, s), db.Dir.NoteTablespaces(), db.Dir.ForbidAlterSystem())
 }

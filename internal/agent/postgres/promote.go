@@ -78,7 +78,7 @@ func (db database) trigger(ctx context.Context, order replication.Order) error {
 		}
 	}
 	mute := lowered || !db.state().Mute.IsZero()
-	if err := errors.Join(db.Dir.ForgetByHand(), db.Dir.ExpectPromotion()); err != nil {
+	if err := errors.Join(db.Dir.ForgetByHand(), db.Dir.NotePrimary()); err != nil {
 		return err
 	}
 	if err := db.Dir.Reserve(history, order.Timeline); err != nil {

@@ -78,17 +78,24 @@ func TestBuiltinPostgresNeverCommitsAlone(t *testing.T) {
 
 func TestBuiltinPostgresKeepsWorkByHandInStandby(t *testing.T) {
 	tier.Release(t)
-	const asPostgres = "cd /; runuser -u postgres -- "
-	const pgCtl = asPostgres + "/usr/lib/postgresql/15/bin/pg_ctl -D " + dataDirectory + " -l /tmp/by-hand.log "
+	const asPostgres, bin = "cd /; runuser -u postgres -- ", "/usr/lib/postgresql/15/bin/"
+	const pgCtl = asPostgres + bin + "pg_ctl -D " + dataDirectory + " -l /tmp/by-hand.log "
+	const commit = "; " + asPostgres + "psql -c 'set synchronous_commit = local' -c 'create table by_hand ()'; "
 	d := newUnfenced(t, threePlainHosts, "sealing")
-	former := d.settle()
-	d.types(former, "ha node standby "+former+"; ha wait; rm -f "+dataDirectory+"/standby.signal")
-	d.types(former, pgCtl+"start; "+asPostgres+"psql -c 'create table by_hand ()'; "+pgCtl+"stop")
-	d.types(former, "timeout 10 ha node online "+former+" || true")
-	d.awaitStatus(former, "has changes that the primary lacks")
-	d.awaitStatus(former, "read-only server, then run: ha postgres rebuild db "+former)
-	t.Log(d.types(former, asPostgres+"psql -c 'table by_hand'; ha status"))
-	d.types(former, "ha postgres rebuild db --yes "+former)
+	for _, work := range []string{
+		pgCtl + "start" + commit + pgCtl + "stop",
+		pgCtl + "restart" + commit + pgCtl + "stop", // it reuses the cluster's options
+		asPostgres + bin + "postgres --single -D " + dataDirectory + " postgres <<END\ncreate table by_hand ()\nEND",
+	} {
+		former := d.settle()
+		d.types(former, "ha node standby "+former+"; ha wait; rm -f "+dataDirectory+"/standby.signal")
+		d.types(former, work)
+		d.types(former, "timeout 10 ha node online "+former+" || true")
+		d.awaitStatus(former, "has changes that the primary lacks")
+		d.awaitStatus(former, "read-only server, then run: ha postgres rebuild db "+former)
+		t.Log(d.types(former, asPostgres+"psql -c 'table by_hand'; ha status"))
+		d.types(former, "ha postgres rebuild db --yes "+former)
+	}
 	d.settle()
 	d.checkCopies()
 }

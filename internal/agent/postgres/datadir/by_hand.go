@@ -1,30 +1,62 @@
 package datadir
 
 import (
+	"errors"
+	"io/fs"
 	"os"
 	"strings"
+
+	"linuxha/internal/host/atomicfile"
 )
 
+// The cluster starts only replicas, and promotes them while they run. So it notes the role in which it
+// has left a copy, and any other writable server was started or promoted by hand, whatever its options.
+// The notes replace each other by a rename, which works on a full disk too.
 const (
-	// optionsFile has the command line of the last postmaster.
-	optionsFile = "postmaster.opts"
-	// byHandFile marks a copy that somebody else has made writable.
-	byHandFile = "ha_started_by_hand"
 	// replicaFile exists while the cluster means standby.signal to exist.
 	replicaFile = "ha_replica"
+	// primaryFile exists from the cluster's promotion until its next start.
+	primaryFile = "ha_primary"
+	// byHandFile marks a copy that somebody else has made writable.
+	byHandFile = "ha_started_by_hand"
+	// tripwire accompanies primaryFile until any server starts, also in single-user mode: each removes
+	// it as the leftover of a slot. A note of where the primary stopped would be missing after a crash.
+	tripwire = "pg_replslot/ha_promoted.tmp"
+	// optionsFile has the command line of the last postmaster.
+	optionsFile = "postmaster.opts"
 )
 
-// noteByHand keeps the evidence for byHandFile, which the next start would overwrite. The last server
-// must have been writable. A rename works on a full disk too.
-func (d Dir) noteByHand() error {
-	if d.has(replicaFile) { // the options may be the cluster's own, as after 'pg_ctl restart'
-		return os.Rename(d.file(replicaFile), d.file(byHandFile))
+// evidenceByHand returns the file which shows that somebody else has made the copy writable, or "".
+func (d Dir) evidenceByHand() (string, error) {
+	if d.has(primaryFile) {
+		startedSince := !d.has(tripwire) && !d.IsBackup() // a backup has the note of its source
+		c, err := d.control()
+		if startedSince && !c.inRecovery {
+			return primaryFile, err
+		}
+		return "", err
 	}
+	if d.has("standby.signal") {
+		return "", nil
+	}
+	if d.has(replicaFile) {
+		return replicaFile, nil
+	}
+	// An earlier version of ha, or a full disk, has left no note.
 	options, err := readFile(d.file(optionsFile))
 	if len(options) == 0 || strings.Contains(string(options), "--config_file="+d.Aside()+"/") {
-		return unlessMissing(err)
+		return "", unlessMissing(err)
 	}
-	return os.Rename(d.file(optionsFile), d.file(byHandFile))
+	return optionsFile, nil
+}
+
+// noteByHand keeps that evidence, which the next start would destroy.
+func (d Dir) noteByHand() error {
+	evidence, err := d.evidenceByHand()
+	if evidence == "" || err != nil {
+		return err
+	}
+	return d.rename(evidence, byHandFile)
 }
 
 // WrittenByHand reports whether a writable server that the cluster did not start has run since ForgetByHand.
@@ -35,21 +67,57 @@ func (d Dir) ForgetByHand() error {
 	return d.asOwner(func() error { return remove(d.file(byHandFile)) })
 }
 
-// noteReplica may fail on a full disk, which must not prevent a start. The optionsFile then remains as evidence.
-func (d Dir) noteReplica() {
+// noteReplica precedes each start by the cluster. A disk without room for the note must not prevent that.
+func (d Dir) noteReplica() error {
+	if d.has(primaryFile) {
+		return d.rename(primaryFile, replicaFile)
+	}
 	if !d.has(replicaFile) {
 		_ = replace(d.file(replicaFile), nil, true)
 	}
+	return nil
 }
 
-// ExpectPromotion precedes each promotion by the cluster, so that it is not taken for one by hand.
-func (d Dir) ExpectPromotion() error {
-	return d.asOwner(func() error { return remove(d.file(replicaFile)) })
+// NotePrimary precedes each promotion by the cluster, so that it is not taken for one by hand. The server
+// must have begun its recovery. A disk without room for the notes must not prevent the promotion.
+func (d Dir) NotePrimary() error {
+	return d.asOwner(func() error {
+		if d.has(primaryFile) && d.has(tripwire) {
+			return nil
+		}
+		if d.setTripwire() != nil {
+			return d.forgetRole()
+		}
+		if d.has(replicaFile) {
+			return d.rename(replicaFile, primaryFile)
+		}
+		_ = replace(d.file(primaryFile), nil, true)
+		return nil
+	})
+}
+
+func (d Dir) setTripwire() error {
+	if err := os.Mkdir(d.file(tripwire), 0o700); err != nil && !errors.Is(err, fs.ErrExist) {
+		return err
+	}
+	return atomicfile.SyncDir(d.file("pg_replslot"))
+}
+
+func (d Dir) forgetRole() error {
+	return errors.Join(remove(d.file(replicaFile)), remove(d.file(primaryFile)))
 }
 
 func (d Dir) endStandby() error {
-	if err := remove(d.file(replicaFile)); err != nil {
+	if err := d.forgetRole(); err != nil {
 		return err
 	}
 	return remove(d.file("standby.signal"))
+}
+
+// rename durably renames a file in the data directory.
+func (d Dir) rename(from, to string) error {
+	if err := os.Rename(d.file(from), d.file(to)); err != nil {
+		return err
+	}
+	return atomicfile.SyncDir(d.Path)
 }

@@ -127,20 +127,19 @@ func (d Dir) PrepareStart() error {
 		if err := errors.Join(d.dropTrailingPlaceholders(), d.forbidAlterSystem()); err != nil {
 			return err
 		}
+		if err := d.noteByHand(); err != nil {
+			return err
+		}
 		if err := d.beginStandby(); err != nil {
 			return err
 		}
-		d.noteReplica()
-		return nil
+		return d.noteReplica()
 	})
 }
 
 func (d Dir) beginStandby() error {
 	if _, err := os.Stat(d.file("standby.signal")); err == nil {
 		return nil
-	}
-	if err := d.noteByHand(); err != nil {
-		return err
 	}
 	return replace(d.file("standby.signal"), nil, true)
 }
