@@ -201,7 +201,7 @@ func (c *Command) Needs() (format int, refusal string) {
 }
 
 func concernsUnheardCopies(c replication.Change) bool {
-	return c.Kind == replication.ChangeResume || c.Kind == replication.ChangeWaited || c.Foreign
+	return c.Kind == replication.ChangeResume || c.Kind == replication.ChangeWaited || c.Foreign || c.ByHand
 }
 
 func (c *Config) usesChecks() bool {

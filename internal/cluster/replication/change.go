@@ -40,6 +40,7 @@ type Change struct {
 	System   string   `json:"system,omitempty"`
 	Data     Data     `json:"data,omitempty"`
 	Foreign  bool     `json:"foreign,omitempty"`
+	ByHand   bool     `json:"by_hand,omitempty"`
 	Position Position `json:"position,omitzero"`
 	History  History  `json:"history,omitempty"`
 	// Set is the proposed or settled set, with the serial of the newest set that the author saw.
@@ -82,7 +83,11 @@ func (r *Record) apply(c Change, ctx Context) error {
 		return r.found(c, ctx)
 	case ChangeRenew:
 		known := r.Copies[c.Node]
-		return r.renew(c.Node, Copy{Rebuild: known.Rebuild, Guarded: known.Guarded && c.Data == Present})
+		next := Copy{Rebuild: known.Rebuild}
+		if c.Data == Present {
+			next.Guarded, next.Disputed = known.Guarded, known.Disputed
+		}
+		return r.renew(c.Node, next)
 	case ChangeGuard:
 		return r.guard(c.Node)
 	case ChangeRebuild:

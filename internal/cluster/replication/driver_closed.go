@@ -39,7 +39,9 @@ func (d *Driver) answer(r Record, ctx Context, rep Report, now time.Duration) St
 	case rep.Copy != known.ID:
 		return order(r, Order{Kind: Label, Copy: known.ID})
 	case r.Answers[d.Node].Position != rep.Position:
-		return propose(r.locate(ChangeAnswer, d.Node, rep))
+		c = r.locate(ChangeAnswer, d.Node, rep)
+		c.ByHand = rep.ByHand
+		return propose(c)
 	case now >= d.began+AnswerWait && OnlyWaits(r, ctx):
 		return propose(r.change(ChangeWaited, d.Node))
 	case supplier == "":

@@ -1,6 +1,7 @@
 package replication
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 )
@@ -33,13 +34,20 @@ func (r Record) Open(node string, ctx Context) (Record, error) {
 		System: r.System, Epoch: r.Epoch + 1, Phase: Granted, Primary: r.Member(node), Floor: chosen.Position,
 		Copies: r.guardSkipped(ctx), Serial: r.Serial + 1, LastTimeline: r.LastTimeline + 1, Superseded: r.Superseded,
 	}
+	for _, rival := range r.rivalsOf(node) {
+		known := next.Copies[rival]
+		known.Guarded = true
+		known.Disputed = cmp.Or(known.Disputed, r.History.Timeline()+1)
+		next.Copies = with(next.Copies, rival, known)
+	}
 	next.LastTimeline += r.skippedTimelines(node, ctx)
 	next.History = append(slices.Clone(chosen.History), Branch{Timeline: next.LastTimeline, Start: chosen.Position.Offset}).recent()
 	var members []Member
 	for _, other := range sortedNodes(r.Answers) {
 		a := r.Answers[other]
-		if other != node && ctx.promotable(other) && !r.Copies[other].Rebuild && next.History.continues(a.History, a.Position) &&
-			chosen.Position.Offset-a.Position.Offset <= catchUpLimit {
+		mayConfirm := other != node && ctx.promotable(other) && !r.Copies[other].Rebuild
+		canFollow := next.History.continues(a.History, a.Position) && !next.Copies[other].disputes(a.Position)
+		if mayConfirm && canFollow && chosen.Position.Offset-a.Position.Offset <= catchUpLimit {
 			members = append(members, r.Member(other))
 		}
 	}
@@ -148,11 +156,14 @@ func (r *Record) answer(c Change, ctx Context) error {
 	if err := c.located(); err != nil {
 		return err
 	}
-	if known := r.Copies[c.Node]; !known.intact(c.History, c.Position) {
+	known := r.Copies[c.Node]
+	if !known.intact(c.History, c.Position) {
 		return fmt.Errorf("the copy on %s ends at %s, but had reached %s", c.Node, c.Position, known.Flushed)
 	}
 	r.Answers = with(r.Answers, c.Node, Answer{Data: Present, Copy: c.Copy, Position: c.Position, History: c.History.recent()})
 	r.LastTimeline = max(r.LastTimeline, c.Position.Timeline)
+	known.ByHand = c.ByHand
+	r.Copies = with(r.Copies, c.Node, known)
 	return r.flush(c)
 }
 

@@ -76,10 +76,9 @@ func (r Record) primaryMayServe(ctx Context) bool {
 
 // furthest returns the highest position that a node's copy can reach by fetching.
 func (r Record) furthest(node string) Position {
-	own := r.Answers[node]
-	best := own.Position
+	best := r.Answers[node].Position
 	for _, other := range sortedNodes(r.Answers) {
-		if a := r.Answers[other]; a.Position.Offset > best.Offset && a.History.continues(own.History, own.Position) {
+		if a := r.Answers[other]; a.Position.Offset > best.Offset && r.mayFetch(node, other) {
 			best = a.Position
 		}
 	}

@@ -82,6 +82,11 @@ type Copy struct {
 	NewHost bool `json:"new_host,omitempty"`
 	// Skipped is true if it is guarded because a promotion did not wait for its answer (rules 9 and 12).
 	Skipped bool `json:"skipped,omitempty"`
+	// ByHand is Report.ByHand of its last answer, until it serves or follows.
+	ByHand bool `json:"by_hand,omitempty"`
+	// Disputed is the timeline from which a guarded copy may have other WAL than the primary at the same
+	// positions, or 0 (rule 12).
+	Disputed uint32 `json:"disputed,omitempty"`
 }
 
 func (c Copy) established() bool { return !c.Flushed.IsZero() }

@@ -79,15 +79,52 @@ func (r Record) divergedByHand(target Position) (nodes []string) {
 	return nodes
 }
 
+// promotedByHand returns the nodes whose copies have answered with WAL of their own on a timeline that
+// the log did not hand out. It includes those that have failed since, because others may have fetched that.
+func (r Record) promotedByHand() (nodes []string) {
+	for _, node := range sortedNodes(r.Copies) {
+		if known := r.Copies[node]; known.ByHand && known.Flushed.Timeline > r.History.Timeline() {
+			nodes = append(nodes, node)
+		}
+	}
+	return nodes
+}
+
+// disputed reports whether copies may have different WAL at a position. Each promotion by hand takes
+// the next timeline number, so two of them can have the same history (rule 7).
+func (r Record) disputed(p Position) bool {
+	return p.Timeline > r.History.Timeline() && len(r.promotedByHand()) > 1
+}
+
+// rivalsOf returns the nodes whose copies may look like a prefix of the chosen one without being that.
+func (r Record) rivalsOf(chosen string) (nodes []string) {
+	if !r.disputed(r.Answers[chosen].Position) {
+		return nil
+	}
+	for _, node := range sortedNodes(r.Copies) {
+		mayHaveFetched := r.Copies[node].established() && !r.heard(r.Member(node))
+		if node != chosen && (r.disputed(r.Answers[node].Position) || mayHaveFetched) {
+			nodes = append(nodes, node)
+		}
+	}
+	return nodes
+}
+
+// disputes reports whether a rival's WAL ends on a timeline that was disputed when another copy was chosen.
+func (c Copy) disputes(end Position) bool { return c.Disputed != 0 && end.Timeline >= c.Disputed }
+
 // uninspected reports whether a node's copy may have been started or promoted by hand, unknown to the record.
 func (r Record) uninspected(node string) bool {
 	return r.Unattended && r.Copies[node].established() && !r.heard(r.Member(node))
 }
 
-// ambiguous reports whether a server that was started by hand has extended a sealed replica on a timeline
+// ambiguous reports whether a server that was started by hand may have extended a sealed replica on a timeline
 // number of the cluster's. Its position then does not identify its content (rule 7).
 func (r Record) ambiguous(node string, rep Report) bool {
 	known := r.Copies[node]
+	if known.disputes(rep.Position) {
+		return true
+	}
 	extended := rep.ByHand && known.established() && rep.Position != known.Flushed
 	mayBeLastPrimary := node == r.Primary.Node || r.Doubted
 	return extended && !mayBeLastPrimary && rep.Position.Timeline <= r.History.Timeline()

@@ -154,13 +154,18 @@ func (r Record) target(ctx Context) Position {
 
 // supplier returns a node from which another can fetch up to the target, or "".
 func (r Record) supplier(node string, target Position) string {
-	own := r.Answers[node]
 	for _, other := range sortedNodes(r.Answers) {
-		if a := r.Answers[other]; other != node && a.holds(target) && a.History.continues(own.History, own.Position) {
+		if other != node && r.Answers[other].holds(target) && r.mayFetch(node, other) {
 			return other
 		}
 	}
 	return ""
+}
+
+// mayFetch reports whether the WAL of a node's copy is known to be a prefix of a source's history.
+func (r Record) mayFetch(node, source string) bool {
+	own, a := r.Answers[node], r.Answers[source]
+	return a.History.continues(own.History, own.Position) && !r.disputed(a.Position)
 }
 
 // missing returns why the answers do not show where the acknowledged commits end, or "".
@@ -174,6 +179,9 @@ func (r Record) missing(target Position, ctx Context) (Reason, []string) {
 	// A doubt adds to rule 4, unless the answers show that the recorded sets belong to a past epoch.
 	if superseded := r.Doubted && target.Timeline > r.History.Timeline(); !superseded && !r.covered(r.heard) && !r.primaryVouches(ctx) {
 		return r.await(Unheard, func(m Member) bool { return m == r.Primary || r.inSets(m) })
+	}
+	if r.disputed(target) {
+		return Diverged, r.promotedByHand()
 	}
 	if nodes := r.divergedByHand(target); len(nodes) > 0 {
 		return Diverged, nodes

@@ -158,6 +158,9 @@ func (l *local) next(now time.Duration, c *call) *replication.Order {
 
 // propose keeps out of the log what is on its way there, or would be refused.
 func (l *local) propose(now time.Duration, change replication.Change) {
+	if l.state.FormatInUse() < cluster.FormatUnheardCopies { // the log would refuse the answer
+		change.ByHand = false
+	}
 	if now < l.proposedAt+proposeWait && reflect.DeepEqual(change, l.proposed) {
 		return
 	}

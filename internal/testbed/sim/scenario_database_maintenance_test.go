@@ -114,6 +114,55 @@ func TestALaggingReplicaIsPromotedByHand(t *testing.T) {
 	}
 }
 
+// promoteTwins gives two stopped replicas the same timeline, with different commits. The second gets more.
+func (s *stage) promoteTwins(shorter, longer int) {
+	if a, b := s.host(shorter).server().Position(), s.host(longer).server().Position(); a != b {
+		s.t.Fatalf("%v: the replicas are at %s and %s", s, a, b)
+	}
+	for i, n := range []int{shorter, longer} {
+		server := s.host(n).server()
+		server.StartByHand(true)
+		for range 10 * (i + 1) {
+			server.Write()
+		}
+		server.Stop()
+	}
+}
+
+// staysUntouched checks that a running copy neither follows nor is overwritten, until it is rebuilt.
+func (s *stage) staysUntouched(n int, end replication.Position) {
+	s.t.Helper()
+	s.never(20, "the copy changes", func() bool { return s.host(n).server().Position() != end })
+	s.wantCritical(s.dbPrimary(), "ha postgres rebuild")
+	s.requestRebuild(s.host(n).name)
+	s.awaitReturn()
+}
+
+func TestTwoReplicasArePromotedByHand(t *testing.T) {
+	for _, keepsShorter := range []bool{false, true} {
+		play(t, sealing(3), func(s *stage) {
+			_, other, kept := s.dbHosts()
+			epoch, end := s.db.record.Epoch, s.maintainDatabase()
+			s.host(s.dbPrimary()).server().Shutdown()
+			for _, h := range s.hosts {
+				h.agents.die(databaseName)
+			}
+			if s.promoteTwins(other, kept); keepsShorter {
+				other, kept = kept, other
+			}
+			otherEnd := s.host(other).server().Position()
+			end()
+			s.staysBlocked(replication.Diverged)
+			s.wantCritical(1, "choose the node whose commits to keep")
+			s.db.Forgive(s.host(kept).name)
+			accept := &cluster.ReplicationChange{Resource: databaseName, Change: s.db.record.AcceptLoss(s.host(kept).name)}
+			s.wish(1, event.Request{Commands: []cluster.Command{{Replication: accept}}})
+			s.awaitCommits(8, epoch)
+			s.staysUntouched(other, otherEnd)
+		})
+	}
+}
+
 func TestAShutdownAfterCommitsByHand(t *testing.T) {
 	play(t, replicated(3), func(s *stage) {
 		primary, epoch, end := s.dbPrimary(), s.db.record.Epoch, s.maintainDatabase()

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/replication"
 	"linuxha/internal/core/event"
 )
 
@@ -53,6 +54,40 @@ func TestACopyPromotedInStandbyIsNotUsed(t *testing.T) {
 		}
 		s.requestRebuild(h.name)
 	})
+}
+
+// Either copy has all of the cluster's commits, so one is promoted without a decision.
+func TestTwoCopiesArePromotedInStandby(t *testing.T) {
+	for _, swapped := range []bool{false, true} {
+		play(t, sealing(3), func(s *stage) {
+			primary, shorter, longer := s.dbHosts()
+			if swapped {
+				shorter, longer = longer, shorter
+			}
+			epoch := s.db.record.Epoch
+			var all event.Request
+			for _, h := range s.hosts {
+				all.Commands = append(all.Commands, standby(h.name).Commands...)
+			}
+			s.wish(1, all)
+			s.pass(5)
+			s.promoteTwins(shorter, longer)
+			s.db.Forgive(s.host(primary).name) // the guarantee excludes those commits
+			ends := map[int]replication.Position{}
+			var both event.Request
+			for _, n := range []int{shorter, longer} {
+				ends[n] = s.host(n).server().Position()
+				both.Commands = append(both.Commands, online(s.host(n).name).Commands...)
+			}
+			s.wish(1, both)
+			s.awaitCommits(8, epoch)
+			s.wish(1, online(s.host(primary).name))
+			delete(ends, s.dbPrimary())
+			for n, end := range ends {
+				s.staysUntouched(n, end)
+			}
+		})
+	}
 }
 
 func (s *stage) requestRebuild(node string) {

@@ -176,7 +176,8 @@ func findUnfitCopies(f *facts) (out []problem) {
 func (f *facts) returnedAhead(d client.Database, node string) bool {
 	record := f.State.Replicated(d.Resource)
 	return record.IsOpen() && slices.ContainsFunc(f.Local.Replicas, func(r event.Replica) bool {
-		keptWorkByHand := r.Report.ByHand && r.Problem != "" // one that has not diverged follows at once
+		byHand := r.Report.ByHand || record.Copies[node].Disputed != 0
+		keptWorkByHand := byHand && r.Problem != "" // one that has not diverged follows at once
 		ahead := keptWorkByHand || replication.ReturnedAhead(record, node, r.Report)
 		return r.Node == node && r.Resource == d.Resource && ahead
 	})
