@@ -1,10 +1,13 @@
 package acceptance
 
 import (
+	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"testing"
 
+	"linuxha/client"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/tier"
 )
@@ -99,7 +102,19 @@ func TestBuiltinPostgresKeepsUnarchivedWALOnAShortDisk(t *testing.T) {
 func TestBuiltinPostgresRecoversFromFullDisks(t *testing.T) {
 	tier.Release(t)
 	d := besideADeadReplica(t, "")
-	d.writeWAL(14)
+	d.await("host3 has left the set, so that its WAL may be given up", func() error {
+		s, err := d.lab.ClusterStatus(t.Context())
+		if err != nil {
+			return err
+		}
+		confirms := slices.ContainsFunc(s.Databases[0].Copies, func(c client.Copy) bool { return c.Node == "host3" && c.Confirms })
+		if confirms || !s.Databases[0].Protected {
+			return errors.New(lab.Describe(s))
+		}
+		return nil
+	})
+	// The WAL is written at once, so that the recorded positions of both copies lie before it.
+	d.sql("select pg_logical_emit_message(false, 'test', ''), pg_switch_wal() from generate_series(1, 14)")
 	d.types("host1", "ha resource stop db; ha wait || true")
 	for _, node := range survivors {
 		d.awaitOn(node, "! pidof postgres")
