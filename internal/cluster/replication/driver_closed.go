@@ -25,7 +25,9 @@ func (d *Driver) answer(r Record, ctx Context, rep Report, now time.Duration) St
 	// Only a seal that was ordered in this closed epoch counts: an earlier report of a sealed copy
 	// may have been overtaken by an order to follow (rule 2).
 	if !rep.sealed() || rep.Epoch != r.Epoch {
-		return seal(r, rep, r.Epoch)
+		step := seal(r, rep, r.Epoch)
+		step.Change = r.releaseWAL(d.Node, rep)
+		return step
 	}
 	switch c, needed := r.review(d.Node, rep); {
 	case r.ambiguous(d.Node, rep):
@@ -37,7 +39,9 @@ func (d *Driver) answer(r Record, ctx Context, rep Report, now time.Duration) St
 	case rep.Copy != known.ID:
 		return order(r, Order{Kind: Label, Copy: known.ID})
 	case r.Answers[d.Node].Position != rep.Position:
-		return propose(r.locate(ChangeAnswer, d.Node, rep))
+		c = r.locate(ChangeAnswer, d.Node, rep)
+		c.ByHand = rep.ByHand
+		return propose(c)
 	case now >= d.began+AnswerWait && OnlyWaits(r, ctx):
 		return propose(r.change(ChangeWaited, d.Node))
 	case supplier == "":
