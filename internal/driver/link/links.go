@@ -36,7 +36,7 @@ type Options struct {
 type Links struct {
 	options Options
 	sockets []socket
-	poller  poller
+	poller  *poller
 	salt    salt
 	wake    int // eventfd: wakes the sending thread
 	rhythm  rhythm
@@ -161,10 +161,23 @@ func (l *Links) noteForeign(from func() netip.AddrPort) {
 
 // receive reads the links until they are closed.
 func (l *Links) receive() {
-	if err := l.poller.readAll(l.sockets, l.take); !l.closed.Load() {
+	if err := l.poller.readAll(l.take, l.readPause); !l.closed.Load() {
 		l.options.Log.Error("heartbeats are no longer received", "error", err)
 	}
 }
+
+// readPause returns for how long heartbeats may wait to be read. In a large cluster, waking up for
+// each would cost more than reading them.
+func (l *Links) readPause() time.Duration {
+	content := l.content.Load()
+	if content == nil || len(content.Notes) == 0 {
+		return 0
+	}
+	return min(content.Packet.Interval/2, maxReadPause)
+}
+
+// maxReadPause is the most by which that delays the detection of a failure.
+const maxReadPause = 50 * time.Millisecond
 
 // take gives a datagram on if it is a peer's fresh heartbeat.
 func (l *Links) take(i int, datagram []byte, from func() netip.AddrPort) {
@@ -199,7 +212,7 @@ func (l *Links) Close() error {
 	l.closing.Unlock()
 	l.kick()
 	var errs []error
-	if l.poller.File != nil {
+	if l.poller != nil {
 		errs = append(errs, l.poller.Close())
 	}
 	l.done.Wait()

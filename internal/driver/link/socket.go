@@ -93,52 +93,6 @@ func sockaddr(a netip.AddrPort) (unsafe.Pointer, uintptr) {
 	return unsafe.Pointer(v6), unix.SizeofSockaddrInet6
 }
 
-// poller waits for datagrams on all links at once.
-type poller struct {
-	*os.File
-	fd int
-}
-
-func newPoller(sockets []socket) (poller, error) {
-	fd, err := unix.EpollCreate1(unix.EPOLL_CLOEXEC)
-	if err != nil {
-		return poller{}, err
-	}
-	if err := unix.SetNonblock(fd, true); err != nil { // makes the runtime's poller wait for ours
-		return poller{}, errors.Join(err, unix.Close(fd))
-	}
-	p := poller{os.NewFile(uintptr(fd), "links"), fd}
-	for _, s := range sockets {
-		event := unix.EpollEvent{Events: unix.EPOLLIN, Fd: int32(s.fd)}
-		if err := unix.EpollCtl(fd, unix.EPOLL_CTL_ADD, int(s.fd), &event); err != nil {
-			return poller{}, errors.Join(err, p.Close())
-		}
-	}
-	return p, nil
-}
-
-// readAll gives every datagram to handle, with the number of its link, until p is
-// closed. Between the waits it does not tell the Go scheduler of its system calls,
-// which therefore wakes no other thread: at rest that would cost more than the
-// heartbeats themselves.
-func (p poller) readAll(sockets []socket, handle func(link int, datagram []byte, from func() netip.AddrPort)) error {
-	raw, err := p.SyscallConn()
-	if err != nil {
-		return err
-	}
-	buffer := make([]byte, maxDatagram+1)
-	var sender unix.RawSockaddrAny
-	from := func() netip.AddrPort { return addrPort(&sender) }
-	return raw.Read(func(uintptr) (done bool) {
-		for i, s := range sockets {
-			for n, ok := s.receive(buffer, &sender); ok; n, ok = s.receive(buffer, &sender) {
-				handle(i, buffer[:n], from)
-			}
-		}
-		return false
-	})
-}
-
 // receive takes one datagram, if there is one.
 func (s socket) receive(buffer []byte, sender *unix.RawSockaddrAny) (n int, ok bool) {
 	size := uint32(unix.SizeofSockaddrAny)
