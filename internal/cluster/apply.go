@@ -86,7 +86,7 @@ type applier struct {
 	ownFencings bool
 	ownServices bool
 
-	sortedGrants bool // known, so that a command with many grants checks it once
+	sortedGrants bool // nothing has changed them since the last grant, so an entry with many checks it once
 }
 
 func newApplier(s *State, index uint64, now time.Time) *applier {
@@ -262,6 +262,7 @@ func compareText(a, b string) int {
 
 // grants returns the grants for changing.
 func (a *applier) grants() []Grant {
+	a.sortedGrants = false
 	if !a.ownGrants {
 		a.s.Grants = slices.Clone(a.s.Grants)
 		a.ownGrants = true

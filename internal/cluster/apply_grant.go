@@ -60,11 +60,10 @@ func (a *applier) grant(c *GrantChange) *Rejection {
 	if len(c.Grants) > 1 {
 		a.ownGrants = false // before stays as it is
 	}
-	defer func() { a.sortedGrants = false }()
 	for i := range c.Grants {
 		if r := a.grantOne(c.Grants[i]); r != nil {
 			a.s.Grants, a.s.NextGrant, a.ownGrants = before, next, a.ownGrants && len(c.Grants) == 1
-			a.s.Databases = databases
+			a.s.Databases, a.sortedGrants = databases, false
 			return r
 		}
 		a.sortedGrants = true
@@ -74,8 +73,9 @@ func (a *applier) grant(c *GrantChange) *Rejection {
 
 // insertGrant adds a grant, and leaves all sorted.
 func (a *applier) insertGrant(g Grant) {
+	sorted := a.sortedGrants || slices.IsSortedFunc(a.s.Grants, compareGrants)
 	grants := a.grants()
-	if !a.sortedGrants && !slices.IsSortedFunc(grants, compareGrants) { // a role has changed
+	if !sorted { // a role has changed
 		a.s.Grants = append(grants, g)
 		slices.SortStableFunc(a.s.Grants, compareGrants)
 		return

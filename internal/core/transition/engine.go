@@ -201,7 +201,7 @@ func (e *Engine) Applied(now event.Time, s *cluster.State) {
 		e.walk.grants.look = true
 		e.walk.partial = e.walk.partial || someoneJoins(s)
 		if granted {
-			e.releaseUnused() // what an aborted transition had asked for may come only now
+			e.releaseUnusedSince(old.NextGrant) // what an aborted transition had asked for may come only now
 		}
 	}
 	e.advance(now)

@@ -171,10 +171,16 @@ func (e *Engine) forgetGiven() {
 
 // releaseUnused gives back what nobody uses: grants of nodes that are well, know
 // of nothing active, and have nothing of the instance under way.
-func (e *Engine) releaseUnused() {
+func (e *Engine) releaseUnused() { e.releaseUnusedSince(0) }
+
+// releaseUnusedSince passes over the plain grants that are older than an ID. A promotion keeps the ID.
+func (e *Engine) releaseUnusedSince(first uint64) {
 	busy := e.inFlight()
 	for i := range e.state.Grants {
 		g := &e.state.Grants[i]
+		if g.ID < first && g.Role != cluster.GrantPromoted && len(g.Holders) == 1 {
+			continue
+		}
 		e.settle(g, busy)
 		for _, h := range g.Holders {
 			m := e.state.Member(h.Node)
