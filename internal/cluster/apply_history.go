@@ -29,7 +29,7 @@ func (a *applier) historyOf(m *Member, resource string, create bool) *ResourceHi
 // histories returns m's histories for changing.
 func (a *applier) histories(m *Member) []ResourceHistory {
 	if !a.ownHistory[m.Name] {
-		m.History = slices.Clone(m.History)
+		m.History = slices.Grow(slices.Clip(m.History), 1) // a copy, with room for the next insertions
 		if a.ownHistory == nil {
 			a.ownHistory = map[string]bool{}
 		}

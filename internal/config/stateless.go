@@ -186,6 +186,7 @@ func (v *validator) meant(names []string) (ids []string) {
 // CheckStateless checks the stateless resources of cfg against the running cluster, and remarks on
 // what a VRRP address does not guarantee.
 func CheckStateless(cfg *cluster.Config, s *cluster.State) (out []Problem) {
+	cfg = &s.WithConfig(*cfg).Config // that has an index of its resources
 	agreed := cluster.Agree(cfg)
 	absent := slices.IndexFunc(s.Members, func(m cluster.Member) bool { return m.State != cluster.NodeOnline && !s.IsWitness(&m) })
 	released, groups, explained := s.Config.VRRPAddressesNotIn(cfg), cfg.SyncGroups(), false

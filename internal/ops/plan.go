@@ -45,7 +45,9 @@ func NewPlan(state *cluster.State, cfg *cluster.Config, p *cluster.Plan) *client
 	}
 	var updated []string
 	if cfg != &state.Config {
-		updated = cluster.Updated(state.WithConfig(*cfg), &state.Config)
+		next := state.WithConfig(*cfg)
+		updated = cluster.Updated(next, &state.Config)
+		cfg = &next.Config // that has an index of its resources
 	}
 	for _, pl := range p.Placements {
 		m := client.PlanMove{Instance: pl.Instance, From: pl.Current, To: pl.Node, Role: pl.Role, What: happens(&pl, kinds[pl.Instance]), Reason: reasons[pl.Instance]}
