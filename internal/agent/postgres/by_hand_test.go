@@ -59,7 +59,7 @@ func TestAFormerPrimaryThatWasRunByHandIsNoticed(t *testing.T) {
 		{"the cluster's options", []func(){stop, withOwnOptions}, true},
 		{"a crash", []func(){crash}, false},
 		{"single-user mode", []func(){stop, singleUser}, true},
-		{"a read-only server", []func(){stop, makeStandby, withOwnOptions}, false},
+		{"a writable and a read-only server", []func(){stop, withOwnOptions, makeStandby, withOwnOptions}, true},
 		{"a crash and single-user mode", []func(){crash, singleUser}, true},
 		{"a writable server and standby.signal", []func(){stop, withOwnOptions, makeStandby}, true},
 		{"an upgrade and single-user mode", []func(){upgrade, stop, singleUser}, true},
@@ -78,5 +78,13 @@ func TestAFormerPrimaryThatWasRunByHandIsNoticed(t *testing.T) {
 	f.b.job(replication.Order{Kind: replication.Rebuild, Source: "a", Timeline: a.report().Position.Timeline})
 	if f.b.seal().ByHand {
 		t.Error("a new copy has inherited its source's note")
+	}
+	f.b.run("stop", cluster.CodeOK)
+	b, err := f.b.agent.instance(resource).database(t.Context(), f.b.op("start"))
+	f.must(err)
+	f.must(os.Rename(b.Dir.Path+"/ha_replica", b.Dir.Path+"/ha_primary")) // as if version 0.6 had started that copy
+	f.b.run("start", cluster.CodeOK)
+	if f.b.seal().ByHand {
+		t.Error("a copy that has run has inherited its source's note")
 	}
 }

@@ -22,6 +22,8 @@ const (
 	// tripwire accompanies primaryFile until any server starts, also in single-user mode: each removes
 	// it as the leftover of a slot. A note of where the primary stopped would be missing after a crash.
 	tripwire = "pg_replslot/ha_promoted.tmp"
+	// usedLabel is what PostgreSQL makes of backup_label when a backup starts. A promotion removes it.
+	usedLabel = "backup_label.old"
 	// optionsFile has the command line of the last postmaster.
 	optionsFile = "postmaster.opts"
 )
@@ -29,12 +31,11 @@ const (
 // evidenceByHand returns the file which shows that somebody else has made the copy writable, or "".
 func (d Dir) evidenceByHand() (string, error) {
 	if d.has(primaryFile) {
-		startedSince := !d.has(tripwire) && !d.IsBackup() // a backup has the note of its source
-		c, err := d.control()
-		if startedSince && !c.inRecovery {
-			return primaryFile, err
+		inherited := d.IsBackup() || d.has(usedLabel) // a backup has the note of its source
+		if d.has(tripwire) || inherited {
+			return "", nil
 		}
-		return "", err
+		return primaryFile, nil // also after a read-only server, which hides whether a writable one came before
 	}
 	if d.has("standby.signal") {
 		return "", nil
@@ -85,7 +86,7 @@ func (d Dir) NotePrimary() error {
 		if d.has(primaryFile) && d.has(tripwire) {
 			return nil
 		}
-		if d.setTripwire() != nil {
+		if d.setTripwire() != nil || remove(d.file(usedLabel)) != nil {
 			return d.forgetRole()
 		}
 		if d.has(replicaFile) {

@@ -86,23 +86,19 @@ func (d Dir) version() int {
 
 // control has the fields at the start of pg_control, whose layout is the same in every version.
 type control struct {
-	system     string // "": the file is incomplete
-	shutDown   bool
-	inRecovery bool // the last server was a replica
+	system   string // "": the file is incomplete
+	shutDown bool
 }
 
 func (d Dir) control() (control, error) {
-	const stateOffset = 16
-	const shutDown, shutDownInRecovery, inArchiveRecovery = 1, 2, 5
+	const stateOffset, shutDown = 16, 1
 	data, err := readFile(d.file("global", "pg_control"))
 	if len(data) < stateOffset+4 || binary.NativeEndian.Uint64(data) == 0 {
 		return control{}, err
 	}
-	state := binary.NativeEndian.Uint32(data[stateOffset:])
 	return control{
-		system:     strconv.FormatUint(binary.NativeEndian.Uint64(data), 10),
-		shutDown:   state == shutDown,
-		inRecovery: state == shutDownInRecovery || state == inArchiveRecovery,
+		system:   strconv.FormatUint(binary.NativeEndian.Uint64(data), 10),
+		shutDown: binary.NativeEndian.Uint32(data[stateOffset:]) == shutDown,
 	}, err
 }
 
