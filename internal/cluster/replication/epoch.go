@@ -162,7 +162,7 @@ func (r *Record) answer(c Change, ctx Context) error {
 	}
 	r.Answers = with(r.Answers, c.Node, Answer{Data: Present, Copy: c.Copy, Position: c.Position, History: c.History.recent()})
 	r.LastTimeline = max(r.LastTimeline, c.Position.Timeline)
-	known.ByHand = c.ByHand
+	known.ByHand, known.Disputed = c.ByHand, 0 // no copy answers with a disputed position
 	r.Copies = with(r.Copies, c.Node, known)
 	return r.flush(c)
 }

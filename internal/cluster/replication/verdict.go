@@ -67,7 +67,7 @@ func (v Verdict) String() string {
 	case ForeignServer:
 		return "a writable server that the cluster did not start is running on " + needed
 	case Diverged:
-		return "the copy on " + needed + " was promoted by hand, and has diverged from another; each may have commits that the other lacks"
+		return "a promotion by hand on " + needed + " has made the copies diverge; each may have commits that another lacks"
 	case NoCandidate:
 		return "no node that may be the primary has a usable copy"
 	case CopiesLost:
