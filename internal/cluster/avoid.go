@@ -15,9 +15,12 @@ const (
 // Quarantined returns the nodes that the cluster had to fence too often in the recent past.
 func (s *State) Quarantined(now time.Time) (nodes []string) {
 	counts := map[string]int{}
+	counted := map[Incarnation]bool{} // a power fencing may follow a storage fencing
 	for i := range s.Fencings {
 		f := &s.Fencings[i]
-		if f.ends() && f.Result == FencingOK && f.Requested == "" && !f.Void && now.Sub(f.Ended) < quarantineWindow {
+		succeeded := f.ends() && f.Result == FencingOK && !f.Void
+		if succeeded && f.Requested == "" && now.Sub(f.Ended) < quarantineWindow && !counted[f.Target] {
+			counted[f.Target] = true
 			if counts[f.Target.Node]++; counts[f.Target.Node] == quarantineFencings {
 				nodes = append(nodes, f.Target.Node)
 			}

@@ -34,6 +34,8 @@ func (f *facts) stageOf(m *cluster.Member) lossStage {
 	s := f.State
 	open, failed := s.OpenFencing(m.Name) != nil, s.FencingFailed(m)
 	switch {
+	case m.Cut && open && lastFailedFencing(s, m) == nil && !readiness.Overdue(s, m.Name, f.Time):
+		return beingFenced
 	case m.Cut:
 		return cutOnly
 	case f.Quorate && !f.suspectUntil(m).IsZero():
@@ -225,18 +227,28 @@ func findFailedFencings(f *facts) []problem {
 		if call != nil && call.Target.Node == m.Name {
 			return []problem{{text: failed(call), hint: "check the device; if you have verified that " + m.Name + " is off, run: ha quorum force"}}
 		}
-		for _, x := range slices.Backward(f.State.Fencings) {
-			if x.Result == cluster.FencingFailed && x.Action != cluster.FenceOn && m.State == cluster.NodeLost && m.Incarnation == x.Target && !x.Void {
-				return []problem{{text: failed(&x), hint: fmt.Sprintf("check the device; if you have verified that %[1]s is off, run: ha fence confirm %[1]s", m.Name), fix: f.confirmation(m)}}
-			}
+		x := lastFailedFencing(f.State, m)
+		if stillDue := m.State == cluster.NodeLost || fencing.Escalates(f.State, m); x == nil || !stillDue {
+			return nil
 		}
-		return nil
+		return []problem{{text: failed(x), hint: fmt.Sprintf("check the device; if you have verified that %[1]s is off, run: ha fence confirm %[1]s", m.Name), fix: f.confirmation(m)}}
 	})
+}
+
+// lastFailedFencing returns the newest failed fencing of a member's incarnation, or nil.
+func lastFailedFencing(s *cluster.State, m *cluster.Member) *cluster.Fencing {
+	for i := range slices.Backward(s.Fencings) {
+		x := &s.Fencings[i]
+		if x.Target == m.Incarnation && x.Result == cluster.FencingFailed && x.Action != cluster.FenceOn && !x.Void {
+			return x
+		}
+	}
+	return nil
 }
 
 func findCutNodes(f *facts) []problem {
 	return f.eachNode(func(m *cluster.Member, _ *client.Node) []problem {
-		if !m.Cut || !f.State.Agreed().Fencing {
+		if !m.Cut || !f.State.Agreed().Fencing || f.stageOf(m) != cutOnly {
 			return nil
 		}
 		var held []string

@@ -66,7 +66,7 @@ func Overdue(s *cluster.State, node string, now time.Time) bool {
 	if f == nil {
 		return false
 	}
-	delay, random := fencing.Delay(s, fencing.Routes(s, node, f.Action), node)
+	delay, random := fencing.Delay(s, fencing.RoutesOf(s, f), node)
 	usual := delay + random
 	if fenced := s.Facts.Node(node).Fenced; fenced != nil {
 		usual = max(usual, fenced.Took)
