@@ -25,6 +25,7 @@ type Host struct {
 	power    bool
 	supplies [2]bool         // what feeds it, where fence devices cut each by itself
 	dead     bool            // nothing gives it power
+	ranFor   time.Duration   // its daemon, before the last cutPower
 	led      bool            // in this boot, or it was told by who leads
 	met      map[string]bool // hosts that it has heard, or that were fenced, since it booted
 	foundOff map[string]bool // hosts of which a fence device has told it since that they have no power

@@ -15,6 +15,9 @@ import (
 // twoServeWithin is how long two healthy hosts may take, without a command.
 const twoServeWithin = 60 * time.Second
 
+// joinsWithin is how long a host that was off may take to come online, which gives it its vote back.
+const joinsWithin = 3 * time.Second
+
 // loseOneOfThree takes a recovered cluster through some outages, after which one host never returns.
 func (w *World) loseOneOfThree() {
 	if w.db == nil || len(w.hosts) != 3 || len(w.truth.Breaches) > 0 || w.well() != "" || !w.replacesLostPrimary() {
@@ -57,6 +60,9 @@ func (w *World) changePower(h *Host) {
 }
 
 func (h *Host) cutPower() {
+	if h.daemon != nil {
+		h.ranFor = h.w.now - h.daemon.began
+	}
 	h.switchOff()
 	h.dead = true
 }
@@ -138,8 +144,10 @@ func (h *Host) needsVoteOf(gone *Host) string {
 	s := h.daemon.state
 	self := s.Member(h.name)
 	booted := self.Voter && self.Incarnation.Boot != h.bootID()
-	// A host that was off can get its vote back only once it is online.
-	thirdIsOff := slices.ContainsFunc(s.Members, func(m cluster.Member) bool { return !m.Voter && (m.Off() || m.State == cluster.NodeJoining) })
+	thirdIsOff := slices.ContainsFunc(s.Members, func(m cluster.Member) bool {
+		justBooted := m.State == cluster.NodeJoining && h.w.byName[m.Name].ranFor < joinsWithin
+		return !m.Voter && (m.Off() || justBooted)
+	})
 	switch {
 	case h.daemon.local.SoleVoter == gone.name:
 		return "the sole voter is lost"
