@@ -72,12 +72,18 @@ func TestNodesAway(t *testing.T) {
 }
 
 func TestTheHintOfAnAvoidedNodeNamesItsCause(t *testing.T) {
-	fencing := cluster.Fencing{Target: cluster.Incarnation{Node: "b"}, Action: cluster.FenceReboot, Result: cluster.FencingOK, Ended: time.Now()}
+	var fencings []cluster.Fencing
+	for counter := range uint64(3) {
+		power := cluster.Fencing{Target: cluster.Incarnation{Node: "b", Counter: counter}, Action: cluster.FenceReboot, Result: cluster.FencingOK, Ended: time.Now()}
+		storage := power
+		storage.Cut = true
+		fencings = append(fencings, storage, power) // they count as one
+	}
 	for _, tt := range []struct {
 		disk     bool
 		fencings int
 	}{{true, 2}, {false, 3}, {true, 3}, {false, 0}} {
-		s := &cluster.State{Fencings: slices.Repeat([]cluster.Fencing{fencing}, tt.fencings), Members: []cluster.Member{
+		s := &cluster.State{Fencings: fencings[:2*tt.fencings], Members: []cluster.Member{
 			{Name: "a", State: cluster.NodeOnline},
 			{Name: "b", State: cluster.NodeOnline, Attributes: []cluster.NVPair{{Name: cluster.AvoidAttribute, Value: "why"}}},
 		}}
