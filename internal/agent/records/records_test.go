@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"slices"
 	"testing"
+	"time"
 )
 
 type thing struct{ Boot string }
@@ -83,5 +84,23 @@ func TestVanished(t *testing.T) {
 	}
 	if got := open(t, dir).Names(); !slices.Equal(got, []string{"one", "three"}) {
 		t.Errorf("the next store has %q", got)
+	}
+}
+
+func TestARecordVanishesFromASettledDirectory(t *testing.T) {
+	dir := t.TempDir()
+	s := open(t, dir)
+	longAgo := time.Now().Add(-time.Hour)
+	if err := errors.Join(s.Put("one", thing{"now"}), os.Chtimes(dir, longAgo, longAgo)); err != nil {
+		t.Fatal(err)
+	}
+	if n, err := s.Repair(); n != 0 || err != nil || s.checked == nil {
+		t.Fatalf("%d records were written, %v; the directory is known as %v", n, err, s.checked)
+	}
+	if err := os.Remove(s.Path("one", suffix)); err != nil {
+		t.Fatal(err)
+	}
+	if n, err := s.Repair(); n != 1 || err != nil {
+		t.Errorf("%d records were written again, %v", n, err)
 	}
 }

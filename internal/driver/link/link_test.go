@@ -307,6 +307,29 @@ func receive(t *testing.T, ch chan received) received {
 }
 
 // The carrier watcher may outlive the links, and the next file that is opened gets their descriptor.
+func TestHeartbeatsAreReadWhileAClusterGrowsAndShrinks(t *testing.T) {
+	ring := keys.NewRing()
+	alpha, _ := openLinks(t, "alpha", ring, &Vitals{}, "127.0.0.1:17693")
+	beta, heard := openLinks(t, "beta", ring, &Vitals{}, "127.0.0.2:17693")
+	alpha.SetPeers(map[string][]netip.AddrPort{"beta": {netip.MustParseAddrPort("127.0.0.2:17693")}})
+	p := example()
+	p.Interval = 10 * time.Millisecond
+	large := []event.Note{{}}
+	for _, notes := range [][]event.Note{large, nil, large, nil} {
+		beta.Send(&event.Heartbeat{Packet: p, Peers: []string{"alpha"}, Notes: notes})
+		if collects := beta.readPause() > 0; collects != (notes != nil) {
+			t.Errorf("with the notes %v, it collects heartbeats: %t", notes, collects)
+		}
+		p.Term++
+		alpha.Send(&event.Heartbeat{Packet: p, Peers: []string{"beta"}})
+		for fresh := 0; fresh < 10; {
+			if receive(t, heard).p.Term == p.Term {
+				fresh++
+			}
+		}
+	}
+}
+
 func TestSendNowAfterCloseWritesNothing(t *testing.T) {
 	l, err := Open(Options{Local: []netip.AddrPort{netip.MustParseAddrPort("127.0.0.1:0")}, Log: slog.New(slog.DiscardHandler)})
 	if err != nil {
