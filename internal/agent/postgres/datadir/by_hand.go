@@ -30,9 +30,9 @@ const (
 
 // evidenceByHand returns the file which shows that somebody else has made the copy writable, or "".
 func (d Dir) evidenceByHand() (string, error) {
-	if d.has(primaryFile) {
-		inherited := d.IsBackup() || d.has(usedLabel) // a backup has the note of its source
-		if d.has(tripwire) || inherited {
+	inherited := d.IsBackup() || d.has(usedLabel) // a backup has the note of its source
+	if d.has(primaryFile) && !inherited {
+		if d.has(tripwire) {
 			return "", nil
 		}
 		return primaryFile, nil // also after a read-only server, which hides whether a writable one came before
@@ -43,7 +43,7 @@ func (d Dir) evidenceByHand() (string, error) {
 	if d.has(replicaFile) {
 		return replicaFile, nil
 	}
-	// An earlier version of ha, or a full disk, has left no note.
+	// The copy was made by hand, or an earlier version of ha or a full disk has left no note.
 	options, err := readFile(d.file(optionsFile))
 	if len(options) == 0 || strings.Contains(string(options), "--config_file="+d.Aside()+"/") {
 		return "", unlessMissing(err)
