@@ -98,6 +98,7 @@ func (c *Core) mayLeave(m *cluster.Member) bool {
 // votersHeardSince reports whether every voter that counts as reachable has been heard since a moment.
 // One that crashed just before still counts for a dead time, and no vote must be given up on that.
 func (c *Core) votersHeardSince(since time.Duration) bool {
+	since += c.detector.Times().Interval / 2 // a heartbeat may have waited that long to be read
 	return !slices.ContainsFunc(c.raft.Conf().GetVoters(), func(id uint64) bool {
 		v := c.peer(c.nodeOf(id))
 		return id != c.identity.RaftID && v.Reachable && v.HeardAt < since

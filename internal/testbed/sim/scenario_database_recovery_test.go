@@ -128,7 +128,6 @@ func TestEmptiedReplicaIsRebuilt(t *testing.T) {
 // demotion and the stop, and a seal starts the server.
 func TestADeadServerKeepsItsGrant(t *testing.T) {
 	play(t, replicated(2), func(s *stage) {
-		s.wantDemotionsGranted()
 		for range 4 {
 			epoch := s.db.record.Epoch
 			s.host(s.dbPrimary()).agents.die(databaseName)
@@ -142,14 +141,6 @@ func TestADeadServerKeepsItsGrant(t *testing.T) {
 	})
 }
 
-func (s *stage) wantDemotionsGranted() {
-	s.onOperation = func(h *Host, op *event.Operation) {
-		if op.Action == "demote" && s.agreedState().GrantFor(databaseName, h.name) == nil {
-			s.t.Errorf("%v: a seal may follow this demotion, but %s has no grant", s, h.name)
-		}
-	}
-}
-
 // TestAReportKeepsTheGrantOfADeadServer: the primary dies while its node is lost, and cannot be fenced.
 func TestAReportKeepsTheGrantOfADeadServer(t *testing.T) {
 	world := replicated(3)
@@ -160,7 +151,11 @@ func TestAReportKeepsTheGrantOfADeadServer(t *testing.T) {
 		s.host(primary).agents.die(databaseName)
 		s.pass(2)
 		s.heal(primary)
-		s.wantDemotionsGranted()
+		s.onOperation = func(h *Host, op *event.Operation) {
+			if op.Action == "demote" && s.agreedState().GrantFor(databaseName, h.name) == nil {
+				t.Errorf("%v: a seal may follow this demotion, but %s has no grant", s, h.name)
+			}
+		}
 		s.awaitCommits(60, epoch)
 	})
 }

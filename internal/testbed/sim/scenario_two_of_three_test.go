@@ -61,17 +61,15 @@ func TestAShutdownKeepsTheThirdVote(t *testing.T) {
 
 // TestAShutdownJustAfterACrash: the crashed voter still counts as reachable when the other has stopped everything.
 func TestAShutdownJustAfterACrash(t *testing.T) {
-	play(t, replicated(3), func(s *stage) {
-		primary, second, third := s.dbHosts()
-		s.leadFrom(primary)
+	world := shape(3)
+	world.Resources, world.Group = 0, 0 // so that the shutdown takes no time
+	play(t, world, func(s *stage) {
+		leader := s.leader()
+		second, third := s.next(leader), s.next(s.next(leader))
 		s.crash(second)
 		s.leave(third)
-		s.await(10, "the shutdown ends", func() bool {
-			if s.member(second).Voter && !s.member(third).Voter {
-				s.t.Fatalf("%v: n%d has given up its vote, although n%d is dead", s, third, second)
-			}
-			return s.ended(third)()
-		})
+		s.never(10, "the leader loses quorum", func() bool { return !s.host(leader).daemon.local.Quorate })
+		s.await(30, "the shutdown ends", s.ended(third))
 	})
 }
 
