@@ -138,10 +138,14 @@ func (w *World) provablyComplete(copies []string) bool {
 
 // needsVoteOf returns why safety rule 7 keeps h from continuing without a voter, or "".
 func (h *Host) needsVoteOf(gone *Host) string {
-	if !h.answers() || h.daemon.local.Quorate || !h.daemon.state.Member(gone.name).Voter {
+	if !h.answers() || h.daemon.local.Quorate {
 		return ""
 	}
 	s := h.daemon.state
+	justAdded := h.daemon.voters > s.VoterCount() // the state records the voters one entry after Raft
+	if !s.Member(gone.name).Voter && !justAdded {
+		return ""
+	}
 	self := s.Member(h.name)
 	booted := self.Voter && self.Incarnation.Boot != h.bootID()
 	thirdIsOff := slices.ContainsFunc(s.Members, func(m cluster.Member) bool {
