@@ -34,7 +34,7 @@ func (c *Core) routes(f *cluster.Fencing) []fencing.Route { return fencing.Route
 // fencing_max_nodes says otherwise. A fault of our own must not shoot a whole
 // cluster: beyond the limit it stands still and says so.
 func (c *Core) tooMany(node string) bool {
-	if m := c.state.Member(node); m != nil && c.state.LossIsFinal(m) {
+	if m := c.state.Member(node); m != nil && c.state.CountsAsFenced(m) {
 		return false // it is one of those already
 	}
 	limit := c.state.FenceLimit()
