@@ -64,7 +64,23 @@ func (r Record) HasSuccessor(ctx Context) bool {
 	available := func(m Member) bool { return r.current(m) && ctx.present(m.Node) }
 	isSuccessor := func(m Member) bool { return available(m) && r.eligible(m.Node, ctx) }
 	trusted := !r.Doubted && !r.Unattended
-	return trusted && r.covered(available) && slices.ContainsFunc(r.Set().Members, isSuccessor)
+	return trusted && r.covered(available) && slices.ContainsFunc(r.heirs(ctx), isSuccessor)
+}
+
+// heirs returns the copies that may have every commit: the members of the set. A lost primary that waits
+// for its first member has acknowledged nothing above the floor, and cannot, so any other copy may do.
+func (r Record) heirs(ctx Context) (copies []Member) {
+	set := r.Set()
+	waitsForMember := set.K > 0 && len(set.Members) == 0
+	if !waitsForMember || !slices.Contains(ctx.Unreachable, r.Primary.Node) {
+		return set.Members
+	}
+	for _, node := range sortedNodes(r.Copies) {
+		if known := r.Copies[node]; node != r.Primary.Node && known.established() && !known.Guarded {
+			copies = append(copies, r.Member(node))
+		}
+	}
+	return copies
 }
 
 // Forecast returns the verdict that is to be expected if a node fails now. For a replica it is

@@ -73,6 +73,22 @@ func TestAShutdownJustAfterACrash(t *testing.T) {
 	})
 }
 
+// TestAPrimaryWithoutMembersIsRevoked: it has acknowledged nothing, so its predecessor has every commit.
+func TestAPrimaryWithoutMembersIsRevoked(t *testing.T) {
+	play(t, leasing(sealing(3, cluster.SynchronousMinParam, "1")), func(s *stage) {
+		primary, second, third := s.dbHosts()
+		s.crash(third)
+		s.pass(5)
+		s.leave(primary)
+		s.await(10, "the last replica is promoted", func() bool { return s.dbPrimary() == second })
+		s.pass(5)
+		s.crash(primary, second)
+		s.host(primary).stopped = false
+		s.boot(primary, third)
+		s.awaitCommits(55, s.db.record.Epoch)
+	})
+}
+
 // TestTheThirdVoteReturnsWithTheSecond: in between, the last host has quorum alone.
 func TestTheThirdVoteReturnsWithTheSecond(t *testing.T) {
 	play(t, sealing(3), func(s *stage) {
