@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"net/netip"
 	"slices"
 	"strings"
@@ -29,8 +30,8 @@ func (d *Daemon) admit(conn *tls.Conn, peer string) {
 	var request joinRequest
 	answer := &joinAnswer{}
 	err := json.NewDecoder(io.LimitReader(conn, maxJoinRequest)).Decode(&request)
-	if errors.Is(err, io.EOF) {
-		return // it asked another member
+	if _, broken := errors.AsType[*net.OpError](err); broken || errors.Is(err, io.EOF) {
+		return // it asked another member, or only looked whether this daemon answers
 	}
 	switch {
 	case err != nil:
