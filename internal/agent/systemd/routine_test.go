@@ -83,7 +83,17 @@ func testRemainingProcesses(t *testing.T) {
 	h := newHost(t, map[string]string{
 		"stubborn.service": "[Service]\nType=forking\nExecStart=/bin/sh -c 'trap \"\" TERM; sleep 600 &'\nTimeoutStopSec=50ms\nSendSIGKILL=no\n",
 		"parent.service":   "[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/bin/sh -c 'sleep 600 &'\nKillMode=process\n",
+		"script.service":   "[Service]\nType=forking\nGuessMainPID=no\nRemainAfterExit=yes\nExecStart=/bin/sh -c 'trap \"\" TERM; sleep 600 &'\nExecStop=/bin/true\nKillMode=process\n",
+		"unkilled.service": "[Service]\nExecStart=/bin/sleep 600\nExecStop=/bin/false\nKillMode=none\n",
 	})
+	for _, name := range []string{"script", "unkilled"} {
+		h.expect(name, "start", cluster.CodeOK)
+		r := h.run(name, "stop", 6*time.Second)
+		if left := processesOf("/system.slice/" + name + ".service"); r.Code != cluster.CodeOK || left != nil {
+			t.Errorf("the stop of %s leaves %v: %+v", name, left, r)
+		}
+	}
+
 	h.expect("stubborn", "start", cluster.CodeOK)
 	if r := h.run("stubborn", "stop", 3*time.Second); r.Code == cluster.CodeOK {
 		t.Error("a stop succeeds while the unit's process runs")
@@ -95,6 +105,9 @@ func testRemainingProcesses(t *testing.T) {
 
 	h.expect("parent", "start", cluster.CodeOK)
 	h.expect("parent", "stop", cluster.CodeOK)
+	if processesOf("/system.slice/parent.service") == nil {
+		t.Error("the stop has ended a child that the unit means to leave")
+	}
 }
 
 func testEndAfterReload(t *testing.T) {

@@ -243,7 +243,7 @@ func (a *Agent) stopUnit(ctx context.Context, m member) event.Result {
 		}
 	}
 	if strings.HasSuffix(m.name, ".service") { // a mount's cgroup may keep a helper that other mounts share
-		if err := a.awaitProcesses(ctx, m.name, m.text("ControlGroup")); err != nil {
+		if err := a.awaitProcesses(ctx, m); err != nil {
 			return failed(err)
 		}
 	}
