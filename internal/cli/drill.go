@@ -92,6 +92,7 @@ The exit code is 1 if the drill is refused or fails.`,
 			return fmt.Errorf("the drill failed: %s\nrun 'ha ready' for the next steps", d.Error)
 		}
 		fmt.Fprintf(text.out, "%s %s took %s over. It was down for %s; %s was expected.\n", text.good("Passed:"), d.To, d.Service, readiness.Length(d.Outage), readiness.Length(d.Expected))
+		fmt.Fprintln(text.out, "A drill does not compare the data that clients see; check that from a client.")
 		if leftOut != nil {
 			fmt.Fprintln(text.out, "Not tested, for lack of a check:")
 			text.items(leftOut)

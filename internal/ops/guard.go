@@ -49,7 +49,7 @@ func (c *Change) guardStop(x fitness.Stop, override string) error {
 	switch all[0].Ground {
 	case fitness.Busy:
 		return unchanged(cluster.RefusedConflict, "%s; wait for its end with 'ha wait'%s", all.Reason(), override)
-	case fitness.SpareFailed:
+	case fitness.SpareFailed, fitness.DataStaysBehind:
 		return unchanged(cluster.RefusedConflict, "%s%s", all.Reason(), override)
 	}
 	return unchanged(cluster.RefusedUnsafe, "%s; see 'ha status', and run 'ha wait' if a start is pending%s", all.Reason(), override)

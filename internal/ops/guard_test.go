@@ -67,6 +67,19 @@ func TestAnInstanceThatHasYetToStartIsNoReplacement(t *testing.T) {
 	}
 }
 
+func TestAPlannedStopLeavesNoDataBehind(t *testing.T) {
+	w := newWorld(t, cluster.Format, `resource "ldap" {
+  agent = "systemd:slapd"
+  meta  = { data = "/var/lib/ldap" }
+}`)
+	w.result("a", "ldap", "monitor", cluster.CodeOK)
+	w.attribute("a", "#private-#storage-ldap", `{"unshared":["/var/lib/ldap"]}`)
+	const text = "the data of ldap in /var/lib/ldap is only on a"
+	w.refused(safeStandby, cluster.RefusedConflict, text)
+	w.refused(client.Order{Do: "move", Resource: "ldap", Node: "b"}, cluster.RefusedConflict, text)
+	w.give(client.Order{Do: "move", Resource: "ldap", Node: "b", Force: true})
+}
+
 func TestACloneWithoutAnAddressKeepsAnInstance(t *testing.T) {
 	w := newWorld(t, cluster.Format, `resource "nginx" { agent = "ocf:test:web" }
 clone "site" { resource = "nginx" }`)

@@ -1,6 +1,7 @@
 package fitness_test
 
 import (
+	"strings"
 	"testing"
 
 	"linuxha/internal/policy/fitness"
@@ -8,7 +9,7 @@ import (
 )
 
 func TestVerdicts(t *testing.T) {
-	const web = `resource "web" {; agent = "systemd:web"; validate = "web -t"; check { command = "true" }; };`
+	const web = `resource "web" {; agent = "systemd:web"; validate = "web -t"; meta = { data = "none" }; check { command = "true" }; };`
 	const served = web + `resource "ip" {; agent = "ha:ip"; params = { address = "10.0.0.9", serves = "web" }; };`
 	for _, c := range []struct {
 		config, service, attribute string // web runs on a
@@ -16,6 +17,7 @@ func TestVerdicts(t *testing.T) {
 		diverts                    bool
 	}{
 		{web, "web", "b #validate-web passed", fitness.Fit, false},
+		{strings.Replace(web, `data = "none"`, "", 1), "web", "b #validate-web passed", fitness.Unverified, false},
 		{web, "web", "b #validate-web inconclusive no mount", fitness.Unverified, false},
 		{web, "web", "b #validate-web failed typo", fitness.Unfit, false},
 		{web, "web", "a #validate-web failed typo", fitness.Unverified, false}, // it serves all the same

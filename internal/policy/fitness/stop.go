@@ -48,11 +48,12 @@ type Objection struct {
 type Ground int
 
 const (
-	Busy           Ground = iota // another workflow has the service
-	WouldNotStart                // the restarted instance would stay down
-	SpareFailed                  // the other instance has failed, and does not return by itself
-	NoReplacement                // no other instance is ready
-	UnfitSuccessor               // only unfit nodes would be left
+	Busy            Ground = iota // another workflow has the service
+	WouldNotStart                 // the restarted instance would stay down
+	SpareFailed                   // the other instance has failed, and does not return by itself
+	NoReplacement                 // no other instance is ready
+	UnfitSuccessor                // only unfit nodes would be left
+	DataStaysBehind               // no other node has the data that it has written
 )
 
 // Objections are all reasons against a stop, in the order of their grounds.
@@ -97,6 +98,7 @@ func (t *Table) MayStop(x Stop) (all Objections) {
 			if t.servesNothing(id, x.Node) {
 				continue
 			}
+			object(DataStaysBehind, id, d.dataStaysBehind(id))
 			object(Busy, id, d.otherWorkflow(v))
 			object(SpareFailed, id, d.failedSpare(v, id))
 			object(NoReplacement, id, d.lastInstance(v, id))

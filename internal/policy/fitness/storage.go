@@ -12,9 +12,11 @@ import (
 
 // storageDoubt returns what a spare has left out of the inspection of a primitive's storage, if it has any.
 func (t *Table) storageDoubt(m *cluster.Member, id string, agent cluster.Agent) (doubt string, hasStorage bool) {
-	hasStorage = cluster.InspectsStorage(t.s, id) && (cluster.IsMountAgent(agent) || cluster.DataDirectories(t.s, id) != nil)
-	if !hasStorage || t.runs(m, id) {
+	if !cluster.InspectsStorage(t.s, id) || t.runs(m, id) {
 		return "", false
+	}
+	if !cluster.IsMountAgent(agent) && cluster.DataDirectories(t.s, id) == nil {
+		return fmt.Sprintf("the data of %s (none is declared; use --data or --no-data with 'ha protect')", id), agent.MayBeUnit()
 	}
 	r := cluster.StorageOn(m, id)
 	if r.Verified {
@@ -24,6 +26,19 @@ func (t *Table) storageDoubt(m *cluster.Member, id string, agent cluster.Agent) 
 		return "", false // that fault has the reason
 	}
 	return fmt.Sprintf("the storage of %s (%s)", id, cmp.Or(r.Unverified, "it has not been inspected")), true
+}
+
+// dataStaysBehind finds a primitive whose declared data only the departing node has.
+func (d departure) dataStaysBehind(id string) string {
+	m := d.s.Member(d.Node)
+	if m == nil || !cluster.InspectsStorage(d.s, id) {
+		return ""
+	}
+	unshared := cluster.StorageOn(m, id).Unshared
+	if unshared == nil {
+		return ""
+	}
+	return fmt.Sprintf("the data of %s in %s is only on %s, and would stay behind", id, strings.Join(unshared, ", "), d.Node)
 }
 
 // isPathCheck reports whether the failure is that of a path check, which a full disk never causes.

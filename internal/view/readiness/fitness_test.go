@@ -89,7 +89,7 @@ func TestASpareThatIsSilentOnAllLinksIsNotBlamedForOne(t *testing.T) {
 }
 
 func TestTheReportSaysWhatWasVerifiedOnEachSpare(t *testing.T) {
-	f := started(factsOf(t, 4, power+`resource "web" {; agent = "systemd:web"; validate = "web -t"; };`+prefers))
+	f := started(factsOf(t, 4, power+`resource "web" {; agent = "systemd:web"; validate = "web -t"; meta = { data = "none" }; };`+prefers))
 	for node, result := range map[string]string{"n2": "failed web exited with 1", "n3": "passed"} {
 		f.State = f.State.WithAttributes([]cluster.AttributeChange{{Node: node, Name: "#validate-web", Value: result}})
 	}
