@@ -10,6 +10,9 @@ import (
 // NoData is the value of the meta attribute data for a resource whose files need not follow it.
 const NoData = "none"
 
+// LeftBehindPrefix marks a directory in that attribute whose files need not follow the resource.
+const LeftBehindPrefix = "!"
+
 // StorageReport is what a node has found out about the storage of a primitive.
 type StorageReport struct {
 	Mounted bool `json:"mounted,omitempty"` // the cluster has its exclusive disk mounted here
@@ -86,6 +89,16 @@ func DataDirectories(s *State, id string) (directories []string) {
 	for word := range strings.FieldsSeq(value) {
 		if strings.HasPrefix(word, "/") { // the configuration's check reports others
 			directories = append(directories, word)
+		}
+	}
+	return directories
+}
+
+// LeftBehind returns the directories in a primitive's meta attribute data that need not follow it.
+func LeftBehind(s *State, id string) (directories []string) {
+	for word := range strings.FieldsSeq(s.Agreed().resources[id].data) {
+		if path, marked := strings.CutPrefix(word, LeftBehindPrefix); marked {
+			directories = append(directories, path)
 		}
 	}
 	return directories

@@ -12,7 +12,9 @@ import (
 // CheckData warns about a meta attribute data that would guard nothing. These are remarks, because an
 // older configuration may use that name for something else.
 func CheckData(cfg *cluster.Config) (out []Problem) {
-	isRelative := func(word string) bool { return !strings.HasPrefix(word, "/") }
+	isRelative := func(word string) bool {
+		return !strings.HasPrefix(strings.TrimPrefix(word, cluster.LeftBehindPrefix), "/")
+	}
 	cfg.EachPath(func(path []*cluster.Resource) {
 		r := path[len(path)-1]
 		agent, _ := cfg.FenceParams(r)

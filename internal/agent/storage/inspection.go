@@ -3,6 +3,7 @@ package storage
 import (
 	"cmp"
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -173,7 +174,7 @@ func managedIdentity(manager Mount, path string) string {
 
 func (in *inspection) checkData(path string) {
 	if identity := in.dataIdentity(resolve(path)); identity == "" {
-		in.object("its data directory %s is not on shared storage; mount that there", path)
+		in.object("its data directory %s is not on shared storage; restore its mount or symbolic link", path)
 	} else {
 		in.compare(path, path, identity)
 	}
@@ -237,6 +238,10 @@ func (in *inspection) checkSpareData(path string) {
 	resolved := resolve(path)
 	if manager, found := managerOf(in.Mounts, resolved); found {
 		in.compare(path, path, managedIdentity(manager, resolved))
+		if !cluster.PathWithin(path, manager.Directory) && in.table.at(manager.Directory) == nil && !in.Banned {
+			// dpkg replaces a dangling link with a directory. The mount will hide this one.
+			_ = os.MkdirAll(resolved, 0o755) // otherwise that replacement is reported
+		}
 		return
 	}
 	if in.Provided && !isNetwork(in.table.holding(resolved).FSType) {

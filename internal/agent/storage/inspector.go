@@ -143,6 +143,7 @@ func (i *Inspector) inspectHeld(ctx context.Context, t task, w *watch) {
 	}
 	if searchDue {
 		w.searched = time.Now()
+		t.Unit.Directories = append(t.Unit.Directories, w.LocalData...) // a file may be open only now and then
 		t.FindData = !t.Unit.Started.IsZero() && !i.host.IsWebServer(t.Unit.Command)
 	}
 	if ctx.Err() != nil || t.Mount == nil && t.Data == nil && !t.Identify && !t.FindData {

@@ -133,10 +133,14 @@ func entriesOf(directory string) (paths []string) {
 	return paths
 }
 
-// localData returns the signs in which the unit has written files that no other node has.
+// localData returns the undeclared signs in which the unit has written files that no other node has.
 func (in *inspection) localData() (directories []string) {
 	const most = 8
-	local := func(path string) bool { return in.dataIdentity(path) == "" }
+	declared := slices.Concat(in.Data, in.Left) // a local one of the first kind has its own report
+	local := func(path string) bool {
+		isDeclared := slices.ContainsFunc(declared, func(dir string) bool { return cluster.PathWithin(path, resolve(dir)) })
+		return !isDeclared && in.dataIdentity(path) == ""
+	}
 	open := openForWriting(in.Unit.PIDs)
 	for _, sign := range signsOf(in.Unit) {
 		isOpen := slices.ContainsFunc(open, func(file string) bool { return cluster.PathWithin(file, sign) && local(file) })

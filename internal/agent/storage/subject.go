@@ -16,6 +16,7 @@ type subject struct {
 	Resource string
 	Mount    *Mount   // that it mounts
 	Data     []string // its declared directories
+	Left     []string // those that are declared to stay behind
 	After    []string // the mount resources that start before it
 	User     string   // its parameter of that name
 	// Provided: an earlier resource may provide its device or its directories, as for DRBD, LVM and ZFS.
@@ -29,9 +30,9 @@ func (s *subject) hasDisk() bool { return s.Mount != nil && s.Mount.isDisk() }
 
 func (s *subject) usesStorage() bool { return s.Mount != nil || s.Data != nil || s.After != nil }
 
-// mayHaveLocalData reports whether it is a unit about whose data the configuration is silent.
+// mayHaveLocalData reports whether it is a unit, which may write outside of its declared directories.
 func (s *subject) mayHaveLocalData() bool {
-	return s.use.Agent.MayBeUnit() && s.Mount == nil && s.Data == nil
+	return s.use.Agent.MayBeUnit() && s.Mount == nil
 }
 
 // layout is the storage of one configuration.
@@ -95,7 +96,7 @@ func (i *Inspector) layoutOf(ctx context.Context, state *cluster.State) *layout 
 		if !cluster.InspectsStorage(state, use.Resource) {
 			continue
 		}
-		s.Data = cluster.DataDirectories(state, use.Resource)
+		s.Data, s.Left = cluster.DataDirectories(state, use.Resource), cluster.LeftBehind(state, use.Resource)
 		if s.Mount != nil || s.Data != nil || use.Agent.MayBeUnit() || hasMounts && s.User != "" {
 			s.findProviders(&state.Config)
 			s.Banned = !use.MayRun(i.host.Node)

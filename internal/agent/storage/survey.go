@@ -2,6 +2,7 @@ package storage
 
 import (
 	"context"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -67,8 +68,12 @@ func locate(path string, mounts []Mount) client.DataPath {
 		p.Resource = manager.Resource
 	}
 	disk := deviceOf(m.Source)
-	if p.Disk = disk.backs(m) && m.Root == "/" && !p.Network && !disk.backs(table.holding("/")); p.Disk {
-		p.Source, p.Options = stableName(m.Source), chosenOptions(m)
+	onDataDisk := disk.backs(m) && !p.Network && !disk.backs(table.holding("/"))
+	switch {
+	case onDataDisk && m.Root == "/":
+		p.Disk, p.Source, p.Options = true, stableName(m.Source), chosenOptions(m)
+	case onDataDisk && p.Resource == "":
+		p.Problem = fmt.Sprintf("it is a bind mount or subvolume of %s; mount the whole file system, and make this a symbolic link into it", m.Source)
 	}
 	return p
 }

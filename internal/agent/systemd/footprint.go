@@ -12,7 +12,7 @@ import (
 
 // Footprint is what systemd knows of the storage of a unit and its parts.
 type Footprint struct {
-	Directories []string // that it is configured to write to
+	Directories []string // that it is configured to write to, or that have its name; they may not exist
 	Users       []string // that systemd starts it as
 	PIDs        []int
 	Started     time.Time
@@ -35,6 +35,9 @@ func (a *Agent) Footprint(ctx context.Context, name string) (f Footprint, err er
 	for _, m := range units {
 		f.add(m.properties)
 	}
+	// A server that runs as root and opens its files on request shows no other sign of its data.
+	program := strings.TrimSuffix(units[0].name, ".service")
+	f.Directories = append(f.Directories, filepath.Join("/var/lib", program), filepath.Join("/var/spool", program))
 	return f, nil
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
@@ -52,9 +53,9 @@ func (d *draft) assemble() error {
 		service.HealthPort = d.HealthPort
 		d.describeTakeover()
 	}
-	for _, clone := range d.clones {
-		added.Colocations = append(added.Colocations, colocation(service.ID, clone))
-		added.Orders = append(added.Orders, cluster.Order{ID: service.ID + "-after-" + clone, First: clone, Then: service.ID})
+	for _, mount := range d.providers {
+		added.Colocations = append(added.Colocations, colocation(service.ID, mount))
+		added.Orders = append(added.Orders, cluster.Order{ID: service.ID + "-after-" + mount, First: mount, Then: service.ID})
 	}
 	if !d.p.Edits {
 		added.Resources = slices.Insert(added.Resources, 0, *service)
@@ -120,6 +121,9 @@ func (d *draft) extend(service *cluster.Resource) {
 	for _, member := range group.Children {
 		d.p.Members = append(d.p.Members, member.ID)
 	}
+	if len(late) > 0 && !d.Stateless {
+		d.p.say("%s joins %s, and stops whenever %s does.", late[0].ID, group.ID, strings.Join(d.p.Members, " or "))
+	}
 	at := slices.IndexFunc(group.Children, func(r cluster.Resource) bool { return slices.Contains(d.p.Resources, r.ID) })
 	if at < 0 {
 		at = len(group.Children)
@@ -182,7 +186,7 @@ func setParam(r *cluster.Resource, name, value string) {
 
 // undoCommand returns "" if 'ha unprotect' would refuse, or would undo more than this change.
 func (d *draft) undoCommand() string {
-	if d.p.Edits || d.clones != nil {
+	if d.p.Edits || d.providers != nil {
 		return ""
 	}
 	command := "ha unprotect"

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"unicode"
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
@@ -38,6 +39,8 @@ func (d *draft) placeData() error {
 			d.p.unshared = "all its files; no data was found"
 		}
 	case len(signs) == 0, d.Stateless && d.p.Repeats:
+	case !slices.ContainsFunc(d.units, d.lacksDeclaration):
+		d.warnOfUnshared(signs)
 	case d.Stateless, d.NoData:
 		d.p.say("Each node keeps its own %s; a failover does not take those files along.", quoted(signs))
 		d.p.unshared = quoted(signs)
@@ -58,16 +61,16 @@ func quoted(paths []string) string {
 	return strings.Join(all, ", ")
 }
 
-// undeclaredSigns returns the signs of data of the units whose resources do not declare it,
-// except in the directories that their service shares already.
+// undeclaredSigns returns the units' signs of data, except in the directories that their service
+// shares already or leaves behind.
 func (d *draft) undeclaredSigns() (signs []string) {
 	for _, u := range d.units {
 		data := ""
 		if !d.isNew(u) {
 			data = declaredData(d.cfg.FindResource(ResourceOf(d.cfg, u.Name)))
 		}
-		undeclared := data == "" || data == cluster.NoData && d.Data != nil
-		if undeclared && !u.isWebServer() {
+		needsNone := data == cluster.NoData && d.Data == nil
+		if !needsNone && !u.isWebServer() {
 			signs = append(signs, u.Active()[0].DataSigns...)
 		}
 	}
@@ -80,11 +83,21 @@ func (d *draft) undeclaredSigns() (signs []string) {
 			signs = outside(signs, directoryOf(*member))
 		}
 		for dir := range strings.FieldsSeq(declaredData(member)) {
-			signs = outside(signs, dir)
+			signs = outside(signs, strings.TrimPrefix(dir, cluster.LeftBehindPrefix))
 		}
 	})
 	slices.Sort(signs)
 	return slices.Compact(signs)
+}
+
+// lacksDeclaration reports whether the configuration is silent about a unit's data.
+func (d *draft) lacksDeclaration(u Unit) bool {
+	return d.isNew(u) || declaredData(d.cfg.FindResource(ResourceOf(d.cfg, u.Name))) == ""
+}
+
+func (d *draft) warnOfUnshared(signs []string) {
+	d.p.warn("%s also keeps files in %s, which a failover does not take along; if it needs them, share them and add --data", d.Unit, quoted(signs))
+	d.p.unshared = quoted(signs)
 }
 
 func declaredData(r *cluster.Resource) string { return cluster.Value(r.Meta, settings.Data.Name) }
@@ -102,8 +115,8 @@ func (d *draft) shareData(signs []string) error {
 		signs = outside(signs, data.MountPoint)
 	}
 	if len(signs) > 0 {
-		d.p.warn("%s also keeps files in %s, which a failover does not take along; if it needs them, share them and add --data", d.Unit, quoted(signs))
-		d.p.unshared = quoted(signs)
+		d.warnOfUnshared(signs)
+		d.leftBehind = signs
 	}
 	// An outer mount comes first.
 	slices.SortFunc(d.mounts, func(a, b cluster.Resource) int { return cmp.Compare(directoryOf(a), directoryOf(b)) })
@@ -167,9 +180,12 @@ func (d *draft) followMount(data client.DataPath) (err error) {
 	switch top := topOf(d.cfg, data.Resource); {
 	case top == nil:
 		return fmt.Errorf("the resource %s was removed meanwhile; try again", data.Resource)
-	case top.ID == d.Service, slices.Contains(d.clones, top.ID), d.dependsOn(top):
+	case top.ID == d.Service, slices.Contains(d.providers, top.ID), slices.Contains(d.providers, data.Resource), d.dependsOn(top):
 	case top.Kind == cluster.Clone:
-		d.clones = append(d.clones, top.ID)
+		d.providers = append(d.providers, top.ID)
+	case d.Service == "" && d.Address != "" && addressesOf(d.cfg, top) != nil:
+		// In that group, it would stop whenever the other service does.
+		d.providers = append(d.providers, data.Resource)
 	case d.Service != "":
 		return fmt.Errorf("%s mounts it, and can move without %s; put both into one group with 'ha config edit'", data.Resource, d.Service)
 	default:
@@ -240,9 +256,17 @@ func (d *draft) declareData(unit *cluster.Resource) {
 	if d.NoData && len(dirs) > 0 {
 		d.p.warn("--no-data does not apply to %s, which keeps its data in %s; to change that: ha config edit", unit.ID, quoted(dirs))
 	}
+	first := len(dirs) == 0
 	for _, dir := range d.Data {
+		dirs = slices.DeleteFunc(dirs, func(word string) bool { return word == cluster.LeftBehindPrefix+dir })
 		if !slices.Contains(dirs, dir) {
 			dirs = append(dirs, dir)
+		}
+	}
+	for _, dir := range d.leftBehind {
+		// A repeated command accepts no directory that has appeared since.
+		if first && !strings.ContainsFunc(dir, unicode.IsSpace) {
+			dirs = append(dirs, cluster.LeftBehindPrefix+dir)
 		}
 	}
 	config.SetMeta(unit, settings.Data.Name, cluster.NVPair{Value: cmp.Or(strings.Join(dirs, " "), cluster.NoData)})

@@ -35,6 +35,19 @@ func TestData(t *testing.T) {
 		`data = "none"`:                             func(w *world) { w.Data, w.NoData = nil, true },
 		`Left behind in a failover: "/var/lib/x"`:   func(w *world) { w.a.DataSigns = []string{"/var/lib/x"} },
 		"Left behind in a failover: all":            func(w *world) { w.Data, w.a.DataSigns = nil, nil },
+		`data = "/srv/db !/var/lib/x"`:              func(w *world) { w.a.DataSigns = []string{"/var/lib/x"} },
+		`order "db-group-after-fs"`: func(w *world) {
+			w.running = mount + `resource "ip" {
+agent = "ha:ip"
+params = { address = "10.0.0.8/24" }
+}
+group "g" { members = ["fs", "ip"] }`
+			w.here.Resource, w.a.Serves = "fs", []string{"g"}
+		},
+		`also keeps files in "/home/new", which`: func(w *world) {
+			w.running = "resource \"db\" {\nagent = \"systemd:db\"\nmeta = { data = \"/srv/db !/var/lib/x\" }\n}\n"
+			w.Data, w.a.DataSigns = nil, []string{"/home/new", "/srv/db", "/var/lib/x"}
+		},
 		"If it is local, move the data":             func(w *world) { w.here.SharedWith, w.here.Obstacles = nil, []string{"missing"} },
 		"No data was found":                         func(w *world) { w.Data, w.a.DataSigns = nil, nil },
 		`also keeps files in "/var/lib/\x1b"`:       func(w *world) { w.a.DataSigns = []string{"/var/lib/\x1b"} },

@@ -95,8 +95,10 @@ type draft struct {
 	units []Unit
 
 	mounts  []cluster.Resource // of the disks to adopt
-	clones  []string           // that mount data on every node
 	members []cluster.Resource // of the units that are new to the cluster
+
+	providers  []string // resources outside the service that mount its data
+	leftBehind []string // signs of data outside the shared directories
 }
 
 // Propose returns the change for a request that has been completed, or why the units cannot be taken

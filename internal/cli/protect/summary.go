@@ -34,7 +34,7 @@ func (d *draft) describeAdoption() {
 		say("The cluster will run the service on one node at a time.")
 	}
 	if d.holder().ConfigDirectory == "" {
-		say("Its configuration files are not compared or copied; a files block does that.")
+		say("Its configuration files are not compared or copied, even if it changes them itself; a files block does that.")
 	}
 }
 

@@ -78,7 +78,7 @@ var (
 	allowUnhealthy = newFlag(MetaAttributes, false, Option{Name: "allow-unhealthy-nodes", By: Scheduler,
 		Meaning: "It stays on nodes whose health is bad (`node_health_strategy`)."})
 	Data = newText(MetaAttributes, Option{Name: "data", Fixed: true, By: Core, Default: "unknown",
-		Meaning: "The directories with its data, separated by spaces. It starts only if they are on the shared storage that last served. `none`: its files need not follow it to another node."})
+		Meaning: "The directories with its data, separated by spaces. It starts only if they are on the shared storage that last served. A directory with a leading `!` stays behind in a failover. `none`: its files need not follow it to another node."})
 	Provides = newText(MetaAttributes, Option{Name: "provides", By: Both, Default: "from the agent's metadata",
 		Meaning: "For a fence device: `unfencing` means that a node must be unfenced by it before it runs resources that require unfencing."})
 )

@@ -73,6 +73,12 @@ var applicationFaults = []faults.Row{
 		Then: "shows 'not on shared storage'",
 		Undo: "rmdir /var/lib/notes; ln -s /srv/disk/notes /var/lib/notes",
 	},
+	{
+		Name: "package-upgraded", On: onSpare, Harmless: true,
+		// Like dpkg with a directory of the package, after the spare's first inspection.
+		Do:   "for i in $(seq 30); do [ -d /var/lib/notes ] || sleep 1; done; [ -d /var/lib/notes ] || { rm /var/lib/notes; mkdir /var/lib/notes; }",
+		Then: "test -L /var/lib/notes",
+	},
 
 	// A second user of the disk.
 	{

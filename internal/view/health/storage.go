@@ -99,7 +99,7 @@ func findLocalData(f *facts) []problem {
 	return f.eachStorage(func(id, node string, r cluster.StorageReport) []problem {
 		return when(r.LocalData != nil, problem{
 			text: fmt.Sprintf("%s writes files in %s on %s, which a failover would leave behind", id, readiness.List(r.LocalData), node),
-			hint: `move them to shared storage, or if it can do without them, give it meta = { data = "none" }`,
+			hint: `move them to shared storage, or if it can do without them, add "!DIRECTORY" to its meta attribute data`,
 		})
 	})
 }
