@@ -17,7 +17,7 @@ import (
 )
 
 // dataRoots are searched for the directories of a unit's users.
-var dataRoots = []string{"/var/lib", "/var/spool", "/srv"}
+var dataRoots = []string{"/var/lib", "/var/spool", "/var/www", "/srv"}
 
 // dispensable reports whether a path is for logs, caches, temporary files or the system itself.
 func dispensable(path string) bool {

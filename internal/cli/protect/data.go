@@ -30,6 +30,7 @@ const mountTime = 2 * time.Minute
 // placeData finds out how the data reaches the other nodes, and refuses a service whose data would not.
 func (d *draft) placeData() error {
 	signs := d.undeclaredSigns()
+	onlyWebServers := !slices.ContainsFunc(d.units, func(u Unit) bool { return !u.isWebServer() })
 	switch {
 	case d.Data != nil:
 		return d.shareData(signs)
@@ -41,8 +42,8 @@ func (d *draft) placeData() error {
 	case len(signs) == 0, d.Stateless && d.p.Repeats:
 	case !slices.ContainsFunc(d.units, d.lacksDeclaration):
 		d.warnOfUnshared(signs)
-	case d.Stateless, d.NoData:
-		d.p.say("Each node keeps its own %s; a failover does not take those files along.", quoted(signs))
+	case d.Stateless, d.NoData, onlyWebServers:
+		d.p.say("Each node keeps its own %s; a failover does not take along what is written there.", quoted(signs))
 		d.p.unshared = quoted(signs)
 	default:
 		return fmt.Errorf("%s seems to keep data in %s, which another node must find after a failover.\n"+
@@ -70,8 +71,8 @@ func (d *draft) undeclaredSigns() (signs []string) {
 			data = declaredData(d.cfg.FindResource(ResourceOf(d.cfg, u.Name)))
 		}
 		needsNone := data == cluster.NoData && d.Data == nil
-		if !needsNone && !u.isWebServer() {
-			signs = append(signs, u.Active()[0].DataSigns...)
+		if !needsNone {
+			signs = append(signs, u.dataSigns()...)
 		}
 	}
 	d.cfg.EachPath(func(path []*cluster.Resource) {
@@ -88,6 +89,15 @@ func (d *draft) undeclaredSigns() (signs []string) {
 	})
 	slices.Sort(signs)
 	return slices.Compact(signs)
+}
+
+// dataSigns leaves out a web server's own directory, which has only its buffers and sockets.
+func (u Unit) dataSigns() []string {
+	signs := slices.Clone(u.Active()[0].DataSigns)
+	if u.isWebServer() {
+		return outside(signs, "/var/lib/"+u.Name)
+	}
+	return signs
 }
 
 // lacksDeclaration reports whether the configuration is silent about a unit's data.

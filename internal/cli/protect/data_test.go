@@ -127,6 +127,15 @@ func TestAFurtherUnitMayUseTheDataOfItsService(t *testing.T) {
 	expect(t, got, `["fs", "app", "worker"]`)
 }
 
+func TestTheDataOfAWebApplicationIsNamed(t *testing.T) {
+	u := webServer(page("a.test", 200))
+	for i := range u.Hosts {
+		u.Hosts[i].DataSigns = []string{"/var/lib/nginx", "/var/lib/wiki"}
+	}
+	_, got := propose(t, Request{Address: "10.0.0.9"}, "", u)
+	expect(t, got, `Left behind in a failover: "/var/lib/wiki".`)
+}
+
 func TestFstabLine(t *testing.T) {
 	cfg := parse(t, strings.Replace(mount, "/dev/sdb", "-L my disk", 1))
 	expect(t, fstabLine(cfg, cfg.FindResource("fs")), `LABEL=my\040disk /srv ext4 defaults 0 0`)
