@@ -66,6 +66,8 @@ func (p readyText) cell(e *report.Effect) string {
 		return "unaffected"
 	case e.Outcome == report.Waits:
 		return p.warn("manual recovery")
+	case e.InPart:
+		return p.warn("some sites stop")
 	case e.Outcome == report.Stops:
 		return p.warn("stops")
 	case e.Outcome == report.Moves:

@@ -82,6 +82,8 @@ func (m *model) readyList() list {
 // outage is the shortest word for an effect. What only might happen is never red.
 func outage(e report.Effect) line {
 	switch {
+	case e.InPart:
+		return warn.say("▲ some sites stop")
 	case e.Outcome.Lasting():
 		return warn.say("▲ stays down")
 	case e.Outage == 0:

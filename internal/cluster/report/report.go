@@ -129,6 +129,8 @@ type Effect struct {
 	Stages []Stage       `json:"stages,omitempty"`
 	Why    string        `json:"why,omitempty"` // it waits or stops
 	Mend   *Mend         `json:"mend,omitempty"`
+	// InPart: of a service that stops, only the sites in Why do.
+	InPart bool `json:"in_part,omitempty"`
 }
 
 // Stage is one part of an expected outage.

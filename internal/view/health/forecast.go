@@ -126,8 +126,11 @@ func atRisk(x report.Service) bool { return x.Worst != nil && x.Worst.Outcome.La
 
 func risk(x report.Service, when string) problem {
 	h := &headline{before: "If " + x.WorstIf.Text() + " " + when + ", ", one: "stays", many: "stay", after: " down.", detail: x.Worst.Why, fix: x.Worst.Mend}
-	if x.Worst.Outcome == report.Waits {
+	switch {
+	case x.Worst.Outcome == report.Waits:
 		h.after = " down until you intervene."
+	case x.Worst.InPart:
+		h.one, h.many, h.after = "serves", "serve", " only some sites."
 	}
 	return problem{resource: x.ID, headline: h}
 }

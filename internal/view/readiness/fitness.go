@@ -84,20 +84,35 @@ func (m *Model) behindDeadLinks() (spares []fitness.Spare) {
 // unhealthy names a fault that keeps a service from working on one of some nodes, or one of those
 // that its address needs.
 func (m *Model) unhealthy(v *cluster.Service, nodes ...string) string {
+	for _, node := range nodes {
+		if faults := m.activeFaults(v, node); faults != nil {
+			return node + " is unfit: " + faults[0].Text
+		}
+	}
+	return ""
+}
+
+func (m *Model) activeFaults(v *cluster.Service, node string) (faults fitness.Fitness) {
 	services := []*cluster.Service{v}
 	if v.VRRP {
 		services = append(m.needs(v), v)
 	}
-	for _, node := range nodes {
-		for _, v := range services {
-			for _, e := range m.fitness.Faults(v, node).Unmodelled() {
-				if !e.Latent && !m.Redefined[e.Resource] {
-					return node + " is unfit: " + e.Text
-				}
+	for _, v := range services {
+		for _, e := range m.fitness.Faults(v, node).Unmodelled() {
+			if !e.Latent && !m.Redefined[e.Resource] {
+				faults = append(faults, e)
 			}
 		}
 	}
-	return ""
+	return faults
+}
+
+// failsOnlySomeSites reports whether a node is unhealthy, but still serves a page.
+func (m *Model) failsOnlySomeSites(v *cluster.Service, node string) bool {
+	faults := m.activeFaults(v, node)
+	return faults != nil && !slices.ContainsFunc(faults, func(e fitness.Evidence) bool {
+		return e.Source != fitness.Check || !cluster.ServesInPart(m.State, m.State.Member(node), e.Resource)
+	})
 }
 
 // mostSpares is for how many services and nodes a report has the fitness. Beyond that, it has only

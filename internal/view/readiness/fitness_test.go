@@ -88,6 +88,22 @@ func TestASpareThatIsSilentOnAllLinksIsNotBlamedForOne(t *testing.T) {
 	}
 }
 
+func TestASpareThatFailsOneSiteServesTheOthers(t *testing.T) {
+	for _, serves := range []bool{false, true} {
+		f := started(factsOf(t, 2, strings.Replace(vrrp, `{ agent = "systemd:nginx" }`, `{; agent = "systemd:nginx"; check { http = "http://127.0.0.1/blog" }; }`, 1)))
+		c := f.State.Config.FindResource("nginx").Checks[0]
+		result := cluster.CheckResult{Key: cluster.CheckKey(c), Name: "blog", State: cluster.CheckFailed, Reason: "503"}
+		reports := map[string]cluster.CheckReport{"nginx": {Results: []cluster.CheckResult{result}, Serves: serves}}
+		for _, c := range cluster.SetCheckReports(f.State, f.State.Member("n2"), reports) {
+			f.State = f.State.WithAttributes([]cluster.AttributeChange{*c.Attribute})
+		}
+		s := New(f).WhatIf("node:n1")
+		if e := s.On("web"); e == nil || !e.Outcome.Lasting() || e.InPart != serves {
+			t.Errorf("serves %v: %+v", serves, e)
+		}
+	}
+}
+
 func TestTheReportSaysWhatWasVerifiedOnEachSpare(t *testing.T) {
 	f := started(factsOf(t, 4, power+`resource "web" {; agent = "systemd:web"; validate = "web -t"; meta = { data = "none" }; };`+prefers))
 	for node, result := range map[string]string{"n2": "failed web exited with 1", "n3": "passed"} {

@@ -19,7 +19,7 @@ func (r *recovery) explain(v *cluster.Service, f *fate) report.Effect {
 	maintained := MendLeftAlone(r.m.State, v, on)
 	failing := r.m.unhealthy(v, r.survivors...)
 	if failing != "" && v.Stateless && len(r.lost) > 0 { // it waits for no fencing
-		return report.Effect{Service: v.ID, Outcome: report.Stops, Why: failing}
+		return r.unhealthyEffect(v, failing)
 	}
 	if e.Why != "" {
 		if e.Mend == nil && maintained != nil {
@@ -40,8 +40,7 @@ func (r *recovery) explain(v *cluster.Service, f *fate) report.Effect {
 		e.Outcome, e.Why = report.Stops, fmt.Sprintf("clients reach %s by link %d, which is then down on every node", part, cut[0].link)
 		return e
 	case reason == nil && failing != "":
-		e.Outcome, e.Why = report.Stops, failing
-		return e
+		return r.unhealthyEffect(v, failing)
 	case reason != nil && reason.Decision == cluster.DecisionStopped:
 		e.Why = part + " is stopped: " + reason.Why
 	case reason != nil:
@@ -164,4 +163,14 @@ func (m *Model) shield(s *report.Service, paths []report.FencePath) {
 			return
 		}
 	}
+}
+
+// unhealthyEffect is that of a service whose survivors are all unfit. They take over nonetheless.
+func (r *recovery) unhealthyEffect(v *cluster.Service, why string) report.Effect {
+	e := report.Effect{Service: v.ID, Outcome: report.Stops, Why: why}
+	e.InPart = slices.ContainsFunc(r.survivors, func(node string) bool { return r.m.failsOnlySomeSites(v, node) })
+	if e.InPart {
+		e.Why += "; its other sites are served"
+	}
+	return e
 }
