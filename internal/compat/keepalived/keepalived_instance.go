@@ -120,14 +120,15 @@ func (h *host) transport(r *router, d defaults) {
 	b := r.source.Block
 	r.from = h.ip(b, "unicast_src_ip", "mcast_src_ip")
 	for _, peer := range h.entries(b, "unicast_peer") {
-		if !isIP(peer.Words[0]) {
+		address, _, _ := strings.Cut(peer.Words[0], "/") // keepalived ignores a prefix length
+		if !isIP(address) {
 			h.leftOut(peer, "the peer %q is not an IP address", peer.Words[0])
 			continue
 		}
 		if len(peer.Words) > 1 {
 			h.leftOut(peer, "the words after the peer %s are not converted; ha has no TTL settings", peer.Words[0])
 		}
-		r.peers = append(r.peers, peer.Words[0])
+		r.peers = append(r.peers, address)
 	}
 	group := d.group4
 	if r.is6() {

@@ -40,6 +40,7 @@ var conversions = []struct {
 	{"AH", instance("authentication {\nauth_type AH\nauth_pass x\n}"), []string{"!password"}, []string{"left out main:6: authentication by AH"}},
 	{"strict", instance("authentication {\nauth_type PASS\nauth_pass x\n}") + "global_defs { vrrp_strict }", []string{"!password"}, []string{"differs main:1: in strict mode"}},
 	{"unicast", instance("unicast_src_ip 10.0.0.1\nunicast_peer { 10.0.0.2 }"), []string{`vrrp_peers = "10.0.0.1 10.0.0.2" vrrp_source = "10.0.0.1"`}, nil},
+	{"a peer with a prefix", instance("unicast_src_ip 10.0.0.1\nunicast_peer { 10.0.0.2/24 }"), []string{`vrrp_peers = "10.0.0.1 10.0.0.2"`}, nil},
 	{"unicast without the own address", instance("unicast_peer { 10.0.0.2 }"), nil, []string{"differs main:1: vrrp_peers must list the address of alpha"}},
 	{"the last value counts", instance("priority 5\npriority 150\npriority 300"), []string{`"149 alpha=150"`}, []string{"left out main:7: priority needs a whole number from 1 to 255"}},
 	{"the owner's priority", instance("priority 255"), []string{`"253 alpha=254"`}, []string{"differs main:1: priority 255 is reserved"}},

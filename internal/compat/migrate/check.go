@@ -219,7 +219,7 @@ func failCounts(status *cluster.Status, cleanup string) (out []string) {
 		for _, p := range pairs(n.Attributes) {
 			if name, is := strings.CutPrefix(p.Name, "fail-count-"); is && p.Value != "0" {
 				resource, _, _ := strings.Cut(name, "#")
-				out = append(out, fmt.Sprintf("%s has failed on %s, and fail counts are not handed over; fix the cause, and run '%s'", resource, n.Name, cleanup))
+				out = append(out, fmt.Sprintf("%s has failed on %s, and fail counts are not handed over, so it may be started again; fix the cause or disable the resource, and run '%s'", resource, n.Name, cleanup))
 			}
 		}
 	}

@@ -202,7 +202,13 @@ func (h *host) readTTL(dynamic section) {
 	if ttl > usual {
 		kind = config.ToDo
 	}
-	h.remark(kind, "ttl", `a pause of a few seconds now causes a failover; to wait as long as Patroni, write detection = { interval = "1s", dead_time = "%ds" } in the cluster block`, ttl)
+	const (
+		deadTimesPerFailover = 5 // one for the detection, and four for the lease
+		leastDeadTime        = 3 // seconds, at that interval
+	)
+	deadTime := max(ttl/deadTimesPerFailover, leastDeadTime)
+	h.remark(kind, "ttl", `a pause of a few seconds now causes a failover; detection = { interval = "1s", dead_time = "%ds" } in the cluster block `+
+		`tolerates pauses of %[1]ds, and fails over after about %ds`, deadTime, deadTime*deadTimesPerFailover)
 }
 
 // slotOf returns the name of the slot that Patroni keeps for a member.

@@ -76,7 +76,7 @@ var keyCases = []struct{ local, dynamic, part, report string }{
 	{"news: SECRET", "", "", "a.yml: news"},
 	{"news: false", "", "", "a.yml: news"},
 	{"", "ttl: 30", "", ""},
-	{"", "ttl: 90", "", `dead_time = "90s"`},
+	{"", "ttl: 90", "", `dead_time = "18s" } in the cluster block tolerates pauses of 18s, and fails over after about 90s`},
 	{"", "pause: true", "", "ha resource maintenance"},
 	{"synchronous_mode_strict: true", "  listen: other", "!synchronous_min", ""},
 	{"bootstrap: {pg_hba: [host all all all md5]}", "  pg_hba:", "!hba", "does not maintain"},

@@ -121,6 +121,9 @@ func obstacle(ctx context.Context, agents Agents, s *cluster.State, use cluster.
 }
 
 func runsOn(s *cluster.State, resource string) (nodes []string) {
+	if v := s.Agreed().ServiceOf(resource); v != nil && v.VRRP { // its speakers also run on the backups
+		return s.Facts.Service(v).On
+	}
 	for i := range s.Members {
 		if m := &s.Members[i]; s.Presence(m, resource) != cluster.Absent {
 			nodes = append(nodes, m.Name)
