@@ -222,8 +222,10 @@ func (p readyText) reserves(r *client.Readiness) {
 func (p readyText) summary(s *report.Scenario) string {
 	var names []string
 	var longest *report.Effect
+	inPart := true
 	for i, e := range s.Effects {
 		if e.Outcome.Lasting() == s.Outcome.Lasting() && e.Outcome != report.Fewer {
+			inPart = inPart && e.InPart
 			if names = append(names, e.Service); e.Worse(longest) {
 				longest = &s.Effects[i]
 			}
@@ -232,6 +234,8 @@ func (p readyText) summary(s *report.Scenario) string {
 	switch {
 	case names == nil:
 		return "all unaffected"
+	case inPart:
+		return p.warn("some sites down until fixed: ") + readiness.List(names)
 	case s.Outcome.Lasting():
 		return p.warn("down until fixed: ") + readiness.List(names)
 	}

@@ -49,7 +49,9 @@ func (c *Change) guardStop(x fitness.Stop, override string) error {
 	switch all[0].Ground {
 	case fitness.Busy:
 		return unchanged(cluster.RefusedConflict, "%s; wait for its end with 'ha wait'%s", all.Reason(), override)
-	case fitness.SpareFailed, fitness.DataStaysBehind:
+	case fitness.DataStaysBehind: // the usual overrides would lose it
+		return unchanged(cluster.RefusedConflict, "%s; stop the service, copy that data to the shared storage, and restore its mount or link", all.Reason())
+	case fitness.SpareFailed:
 		return unchanged(cluster.RefusedConflict, "%s%s", all.Reason(), override)
 	}
 	return unchanged(cluster.RefusedUnsafe, "%s; see 'ha status', and run 'ha wait' if a start is pending%s", all.Reason(), override)

@@ -17,7 +17,10 @@ import (
 )
 
 // dataRoots are searched for the directories of a unit's users.
-var dataRoots = []string{"/var/lib", "/var/spool", "/var/www", "/srv"}
+var dataRoots = []string{"/var/lib", "/var/spool", "/srv"}
+
+// webRoot is searched only by a survey, because each deployment changes its files.
+const webRoot = "/var/www"
 
 // dispensable reports whether a path is for logs, caches, temporary files or the system itself.
 func dispensable(path string) bool {
@@ -29,8 +32,8 @@ func dispensable(path string) bool {
 }
 
 // signsOf returns the outermost directories in which a unit seems to keep data.
-func signsOf(u systemd.Footprint) (signs []string) {
-	found := slices.Concat(u.Directories, directoriesOf(usersOfUnit(u)))
+func signsOf(u systemd.Footprint, roots ...string) (signs []string) {
+	found := slices.Concat(u.Directories, directoriesOf(usersOfUnit(u), roots))
 	for _, file := range openForWriting(u.PIDs) {
 		found = append(found, filepath.Dir(file))
 	}
@@ -90,8 +93,8 @@ func usersOfUnit(u systemd.Footprint) (users []*user.User) {
 
 func idText(id uint32) string { return strconv.FormatUint(uint64(id), 10) }
 
-// directoriesOf returns those in the first two levels of dataRoots that belong to one of the users.
-func directoriesOf(users []*user.User) (found []string) {
+// directoriesOf returns those in the first two levels of the roots that belong to one of the users.
+func directoriesOf(users []*user.User, roots []string) (found []string) {
 	if users == nil {
 		return nil
 	}
@@ -105,7 +108,7 @@ func directoriesOf(users []*user.User) (found []string) {
 			return u.Uid == idText(stat.Uid) || byGroup && u.Gid == idText(stat.Gid)
 		})
 	}
-	for _, root := range dataRoots {
+	for _, root := range roots {
 		for _, top := range entriesOf(root) {
 			inner := slices.DeleteFunc(entriesOf(top), func(path string) bool { return !theirs(path) })
 			if theirs(top) || len(inner) > 1 { // like the queues of a mail server
@@ -142,7 +145,7 @@ func (in *inspection) localData() (directories []string) {
 		return !isDeclared && in.dataIdentity(path) == ""
 	}
 	open := openForWriting(in.Unit.PIDs)
-	for _, sign := range signsOf(in.Unit) {
+	for _, sign := range signsOf(in.Unit, dataRoots...) {
 		isOpen := slices.ContainsFunc(open, func(file string) bool { return cluster.PathWithin(file, sign) && local(file) })
 		if len(directories) < most && (isOpen || changedSince(sign, in.Unit.Started, local)) {
 			directories = append(directories, printable(sign))

@@ -31,7 +31,7 @@ func (i *Inspector) Survey(ctx context.Context, unit string, directories []strin
 
 func survey(t task) (client.UnitFacts, error) {
 	facts := client.UnitFacts{Accounts: map[string]string{}}
-	for _, sign := range signsOf(t.Unit) {
+	for _, sign := range signsOf(t.Unit, append([]string{webRoot}, dataRoots...)...) {
 		facts.DataSigns = append(facts.DataSigns, printable(sign))
 	}
 	for _, u := range usersOfUnit(t.Unit) {
@@ -72,7 +72,7 @@ func locate(path string, mounts []Mount) client.DataPath {
 	switch {
 	case onDataDisk && m.Root == "/":
 		p.Disk, p.Source, p.Options = true, stableName(m.Source), chosenOptions(m)
-	case onDataDisk && p.Resource == "":
+	case onDataDisk && p.Resource == "" && p.Problem == "":
 		p.Problem = fmt.Sprintf("it is a bind mount or subvolume of %s; mount the whole file system, and make this a symbolic link into it", m.Source)
 	}
 	return p

@@ -65,7 +65,7 @@ func processesOf(group string) (pids []int) {
 			}
 			list, _ := os.ReadFile(path) // processes come and go
 			for word := range strings.FieldsSeq(string(list)) {
-				if pid, err := strconv.Atoi(word); err == nil {
+				if pid, err := strconv.Atoi(word); err == nil && pid > 0 { // 0: in another PID namespace
 					pids = append(pids, pid)
 				}
 			}

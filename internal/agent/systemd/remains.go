@@ -28,8 +28,8 @@ func (a *Agent) awaitProcesses(ctx context.Context, m member) error {
 	}
 	leavesProcesses := properties["KillMode"] == "process" || properties["KillMode"] == "none"
 	switch {
-	case leavesProcesses && m.serverMayRemain():
-		endProcesses(ctx, group)
+	case leavesProcesses && m.serverMayRemain(properties["Result"] == "exit-code"):
+		endProcesses(ctx, group, properties["SendSIGKILL"] != false)
 	case leavesProcesses && properties["Result"] != "timeout":
 		return nil
 	}
@@ -43,7 +43,10 @@ func (a *Agent) awaitProcesses(ctx context.Context, m member) error {
 
 // serverMayRemain reports whether the server itself, and not only its children, may have survived the
 // stop. systemd does not know the server of an init script, so it leaves that stop to the script.
-func (m member) serverMayRemain() bool {
+func (m member) serverMayRemain(scriptFailed bool) bool {
+	if m.text("Type") == "oneshot" {
+		return scriptFailed
+	}
 	main, _ := m.properties["ExecMainPID"].(uint32)
 	if main == 0 {
 		return m.text("Type") == "forking"
@@ -53,7 +56,7 @@ func (m member) serverMayRemain() bool {
 
 // endProcesses does what systemd does with its default KillMode. They get half of the stop's
 // remaining time to exit.
-func endProcesses(ctx context.Context, group string) {
+func endProcesses(ctx context.Context, group string, mayKill bool) {
 	signal := func(signal unix.Signal) {
 		for _, pid := range processesOf(group) {
 			_ = unix.Kill(pid, signal) // it may have ended
@@ -64,7 +67,7 @@ func endProcesses(ctx context.Context, group string) {
 	deadline, bounded := ctx.Deadline()
 	killAt := time.Now().Add(time.Until(deadline) / 2)
 	for populated(group) && cadence.Sleep(ctx, pollPause) {
-		if bounded && time.Now().After(killAt) {
+		if mayKill && bounded && time.Now().After(killAt) {
 			signal(unix.SIGKILL)
 		}
 	}

@@ -84,9 +84,10 @@ func testRemainingProcesses(t *testing.T) {
 		"stubborn.service": "[Service]\nType=forking\nExecStart=/bin/sh -c 'trap \"\" TERM; sleep 600 &'\nTimeoutStopSec=50ms\nSendSIGKILL=no\n",
 		"parent.service":   "[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/bin/sh -c 'sleep 600 &'\nKillMode=process\n",
 		"script.service":   "[Service]\nType=forking\nGuessMainPID=no\nRemainAfterExit=yes\nExecStart=/bin/sh -c 'trap \"\" TERM; sleep 600 &'\nExecStop=/bin/true\nKillMode=process\n",
+		"wrapped.service":  "[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/bin/sh -c 'sleep 600 &'\nExecStop=/bin/false\nKillMode=process\n",
 		"unkilled.service": "[Service]\nExecStart=/bin/sleep 600\nExecStop=/bin/false\nKillMode=none\n",
 	})
-	for _, name := range []string{"script", "unkilled"} {
+	for _, name := range []string{"script", "wrapped", "unkilled"} {
 		h.expect(name, "start", cluster.CodeOK)
 		r := h.run(name, "stop", 6*time.Second)
 		if left := processesOf("/system.slice/" + name + ".service"); r.Code != cluster.CodeOK || left != nil {

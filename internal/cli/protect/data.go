@@ -47,7 +47,7 @@ func (d *draft) placeData() error {
 		d.p.unshared = quoted(signs)
 	default:
 		return fmt.Errorf("%s seems to keep data in %s, which another node must find after a failover.\n"+
-			"Name each directory with --data DIRECTORY. It must be on one of these:\n%s\nIf a failover may leave those files behind, add --no-data",
+			"Those are only signs: it may open other files on request, such as mailboxes.\nName each directory with --data DIRECTORY. It must be on one of these:\n%s\nIf a failover may leave those files behind, add --no-data",
 			d.Unit, quoted(signs), waysToShare)
 	}
 	return nil
@@ -264,7 +264,7 @@ func (d *draft) declareData(unit *cluster.Resource) {
 	dirs := strings.Fields(declaredData(unit))
 	dirs = slices.DeleteFunc(dirs, func(dir string) bool { return dir == cluster.NoData })
 	if d.NoData && len(dirs) > 0 {
-		d.p.warn("--no-data does not apply to %s, which keeps its data in %s; to change that: ha config edit", unit.ID, quoted(dirs))
+		d.p.warn("--no-data does not apply to %s, which declares the directories %s; to change that: ha config edit", unit.ID, quoted(dirs))
 	}
 	first := len(dirs) == 0
 	for _, dir := range d.Data {

@@ -99,6 +99,9 @@ func effect(e report.Effect) line {
 	case report.Waits:
 		return warn.sayf("▲ %s stays down until you intervene", e.Service)
 	case report.Stops:
+		if e.InPart {
+			return warn.sayf("▲ some sites of %s stop", e.Service)
+		}
 		return warn.sayf("▲ %s stops", e.Service)
 	case report.Fewer:
 		return plain.sayf("%s keeps running with fewer instances", e.Service)

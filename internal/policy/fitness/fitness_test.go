@@ -18,6 +18,7 @@ func TestVerdicts(t *testing.T) {
 	}{
 		{web, "web", "b #validate-web passed", fitness.Fit, false},
 		{strings.Replace(web, `data = "none"`, "", 1), "web", "b #validate-web passed", fitness.Unverified, false},
+		{strings.Replace(web, `"none"`, `"!/home"`, 1), "web", "b #validate-web passed", fitness.Unverified, false},
 		{web, "web", "b #validate-web inconclusive no mount", fitness.Unverified, false},
 		{web, "web", "b #validate-web failed typo", fitness.Unfit, false},
 		{web, "web", "a #validate-web failed typo", fitness.Unverified, false}, // it serves all the same

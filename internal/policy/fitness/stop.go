@@ -48,12 +48,12 @@ type Objection struct {
 type Ground int
 
 const (
-	Busy            Ground = iota // another workflow has the service
+	DataStaysBehind Ground = iota // no other node has the data that it has written
+	Busy                          // another workflow has the service
 	WouldNotStart                 // the restarted instance would stay down
 	SpareFailed                   // the other instance has failed, and does not return by itself
 	NoReplacement                 // no other instance is ready
 	UnfitSuccessor                // only unfit nodes would be left
-	DataStaysBehind               // no other node has the data that it has written
 )
 
 // Objections are all reasons against a stop, in the order of their grounds.

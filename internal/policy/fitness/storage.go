@@ -15,17 +15,20 @@ func (t *Table) storageDoubt(m *cluster.Member, id string, agent cluster.Agent) 
 	if !cluster.InspectsStorage(t.s, id) || t.runs(m, id) {
 		return "", false
 	}
-	if !cluster.IsMountAgent(agent) && cluster.DataDirectories(t.s, id) == nil {
-		return fmt.Sprintf("the data of %s (none is declared; use --data or --no-data with 'ha protect')", id), agent.MayBeUnit()
-	}
-	r := cluster.StorageOn(m, id)
-	if r.Verified {
-		return "", true
-	}
-	if m.IsUnprepared(id) {
+	isMount := cluster.IsMountAgent(agent)
+	shares := isMount || cluster.DataDirectories(t.s, id) != nil
+	r, left := cluster.StorageOn(m, id), cluster.LeftBehind(t.s, id)
+	switch {
+	case shares && !r.Verified && m.IsUnprepared(id):
 		return "", false // that fault has the reason
+	case shares && !r.Verified:
+		return fmt.Sprintf("the storage of %s (%s)", id, cmp.Or(r.Unverified, "it has not been inspected")), true
+	case left != nil && !isMount:
+		return fmt.Sprintf("whether %s can do without %s, which a failover leaves behind", id, strings.Join(left, ", ")), true
+	case !shares && agent.MayBeUnit():
+		return fmt.Sprintf("the data of %s (none is declared; use --data or --no-data with 'ha protect')", id), true
 	}
-	return fmt.Sprintf("the storage of %s (%s)", id, cmp.Or(r.Unverified, "it has not been inspected")), true
+	return "", shares
 }
 
 // dataStaysBehind finds a primitive whose declared data only the departing node has.

@@ -193,7 +193,7 @@ var table = []kind{
 	{code: "data-unshared", severity: critical, flags: unready, find: findUnsharedData,
 		meaning: "A directory in the meta attribute `data` of a running resource is on a local disk.", action: "Stop it, save those files, and mount its storage."},
 	{code: "local-data", severity: warning, flags: unready, find: findLocalData,
-		meaning: "A unit writes files that a failover would leave behind.", action: "[Share them](../recipes/application.md), or set `meta = { data = \"none\" }`."},
+		meaning: "A unit writes files that a failover would leave behind.", action: "[Share them](../recipes/application.md), or add `!DIRECTORY` to the meta attribute `data`."},
 	{code: "single-copy", severity: warning, delay: failover, flags: unready, find: findSingleCopies,
 		meaning: "By its agent's scores, a promotable clone such as DRBD has no usable second copy.", action: "Repair the replication, or wait for the resync."},
 	{code: "storage", severity: warning, find: findStorageWarnings,
