@@ -81,9 +81,9 @@ func (d *draft) describeGaps(v survey, checks []cluster.Check) {
 	}
 }
 
-// commandChecks returns the checks for the request's commands, which belong to the first unit.
+// commandChecks returns the checks for the request's commands, if they test this unit.
 func (d *draft) commandChecks(u Unit, existing []cluster.Check) (checks []cluster.Check, err error) {
-	if u.Name != d.units[0].Name {
+	if u.Name != d.Tested {
 		return nil, nil
 	}
 	for _, command := range d.Commands {

@@ -141,7 +141,9 @@ func ties(cfg *cluster.Config) (all []tie) {
 		all = append(all, tie{"the colocation " + k.ID, expand(k.Sets, k.Resource, k.With)})
 	}
 	for _, o := range cfg.Orders {
-		all = append(all, tie{"the order " + o.ID, expand(o.Sets, o.First, o.Then)})
+		if !isStopOrder(o) {
+			all = append(all, tie{"the order " + o.ID, expand(o.Sets, o.First, o.Then)})
+		}
 	}
 	return all
 }

@@ -158,7 +158,7 @@ func (d *draft) configure(u Unit) error {
 	}
 	d.p.Resources = append(d.p.Resources, resource.ID)
 	d.declareData(resource)
-	if IsTrigger(u.Name) && u.Name != d.units[0].Name {
+	if IsTrigger(u.Name) && u.Name != d.Tested {
 		return nil
 	}
 	return d.configureChecks(u, resource)
