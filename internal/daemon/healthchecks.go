@@ -10,6 +10,8 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/policy/fitness"
+	"linuxha/internal/policy/traffic"
+	"linuxha/internal/view/coverage"
 )
 
 // configuredChecks are the checks that this node runs, as of one configuration and moment.
@@ -43,6 +45,10 @@ func (l *life) newSupervisor() *check.Supervisor {
 		FailsEverywhere: func(id, key string) bool {
 			state, local := l.d.State()
 			return local.CanCommit() && fitness.FailsEverywhere(state, node, id, key)
+		},
+		NeedsLaterMember: func(id string, symptom traffic.Symptom) bool {
+			state, _ := l.d.State()
+			return coverage.NeedsLaterMember(&state.Config, id, symptom)
 		},
 		Vacated: func(id string) bool {
 			state, _ := l.d.State()

@@ -121,6 +121,7 @@ func (s *Supervisor) awaited(i *instance) *watch {
 	for _, w := range i.watches {
 		switch {
 		case !w.Restarts() || w.healthy():
+		case w.latest != "" && s.o.NeedsLaterMember(i.resource, w.recent.Symptom): // it keeps the time of the start to pass
 		case w.latest != "" && !w.insists && i.results().Serves() && s.o.FailsEverywhere(i.resource, w.recent.Key):
 			w.grace = time.Now()
 		default:

@@ -28,6 +28,8 @@ type Options struct {
 	Reported func(resource, key string) cluster.Finding
 	// FailsEverywhere tells whether the other instances serve without passing that check.
 	FailsEverywhere func(resource, key string) bool
+	// NeedsLaterMember tells whether a page may fail in this way for lack of a later member of the resource's group.
+	NeedsLaterMember func(resource string, symptom traffic.Symptom) bool
 	// Vacated tells whether a resource is about to be stopped here.
 	Vacated func(resource string) bool
 	// Decide tells whether stopping an instance can help. It may run validate until ctx ends.

@@ -14,6 +14,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/policy/fitness"
+	"linuxha/internal/policy/traffic"
 )
 
 // site is a resource "web" whose real server answers with the status in code.
@@ -25,7 +26,7 @@ type site struct {
 	checks          atomic.Pointer[[]cluster.Check]
 	decision        atomic.Pointer[fitness.Decision]
 	vacated, paused atomic.Bool
-	shared          atomic.Bool
+	shared, proxies atomic.Bool
 	notices         chan event.ResourceNotice
 }
 
@@ -45,8 +46,11 @@ func newSite(t *testing.T, c cluster.Check, reported cluster.Finding) *site {
 			return map[string]cluster.NodeChecks{"web": {Checks: *s.checks.Load(), Paused: s.paused.Load()}}
 		},
 		FailsEverywhere: func(string, string) bool { return s.shared.Load() },
-		Reported:        func(string, string) cluster.Finding { return reported },
-		Vacated:         func(string) bool { return s.vacated.Load() },
+		NeedsLaterMember: func(_ string, symptom traffic.Symptom) bool {
+			return s.proxies.Load() && symptom == traffic.Status(503)
+		},
+		Reported: func(string, string) cluster.Finding { return reported },
+		Vacated:  func(string) bool { return s.vacated.Load() },
 		Decide: func(context.Context, fitness.Failure) fitness.Decision {
 			return *cmp.Or(s.decision.Load(), &fitness.Decision{})
 		},
@@ -140,6 +144,21 @@ func TestAnExitEndsTheStart(t *testing.T) {
 	}
 	s.afterProbes(func() { s.code.Store(200) })
 	s.want("start", 0, 0)
+}
+
+func TestAStartDoesNotWaitForALaterMember(t *testing.T) {
+	s := newSite(t, cluster.Check{}, cluster.Finding{})
+	s.code.Store(503)
+	s.proxies.Store(true)
+	ctx, timeOut := context.WithTimeout(t.Context(), 20*time.Second)
+	defer timeOut()
+	if r := s.do(ctx, "start", 0); r.Code != cluster.CodeOK {
+		t.Fatalf("got %+v", r)
+	}
+	s.awaitHealth(plugin.Unhealthy)
+	s.want("watch", 0, 0)
+	s.code.Store(200)
+	s.awaitHealth(plugin.Healthy)
 }
 
 func TestAStartThatNeverPasses(t *testing.T) {
