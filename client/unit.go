@@ -110,4 +110,6 @@ type Site struct {
 	Took    time.Duration `json:"took,omitempty"`
 	Expires time.Time     `json:"expires,omitzero"`  // its certificate
 	Problem string        `json:"problem,omitempty"` // why there is no response, or why Check verifies less than all
+	// Mismatch is why a request over the loopback interface does not show that the site works for clients.
+	Mismatch string `json:"mismatch,omitempty"`
 }

@@ -120,8 +120,15 @@ func (p pushChecks) try(ctx context.Context) (note string, err error) {
 	if older != nil {
 		return "", older
 	}
+	var gaps []string
 	if len(skipped) > 0 {
-		return "not fully checked (" + strings.Join(skipped, ", ") + " failed before the push)", nil
+		gaps = append(gaps, strings.Join(skipped, ", ")+" failed before the push")
+	}
+	for _, id := range p.running {
+		gaps = append(gaps, p.life.d.forecaster.MisleadingChecks(ctx, local.Node, id)...)
+	}
+	if len(gaps) > 0 {
+		return "not fully checked (" + strings.Join(gaps, "; ") + ")", nil
 	}
 	return "checked", nil
 }

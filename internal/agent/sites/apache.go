@@ -17,9 +17,9 @@ func apacheHosts(dump string, nodes []string) (hosts []VirtualHost) {
 		case words[len(words)-1] == "NameVirtualHost": // *:443 is a NameVirtualHost
 			address = words[:1]
 		case len(words) > 3 && words[2] == "namevhost": // port 443 namevhost NAME (FILE:LINE)
-			hosts = append(hosts, virtualHosts(address, words[3:4], nodes)...)
+			hosts = append(hosts, virtualHosts(words[len(words)-1], address, words[3:4], nodes)...)
 		case strings.Contains(words[0], ":"): // *:443 NAME (FILE:LINE)
-			hosts = append(hosts, virtualHosts(words[:1], words[1:2], nodes)...)
+			hosts = append(hosts, virtualHosts(words[len(words)-1], words[:1], words[1:2], nodes)...)
 		}
 	}
 	return hosts

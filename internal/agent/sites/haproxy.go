@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 )
@@ -48,7 +49,7 @@ var (
 // default site gets the pattern "~", like a regular expression of nginx.
 func haproxyHosts(text string, nodes []string) (hosts []VirtualHost) {
 	text = strings.ReplaceAll(haproxyComment.ReplaceAllString(text, ""), "\t", " ")
-	for _, section := range haproxySection.Split(text, -1) {
+	for i, section := range haproxySection.Split(text, -1) {
 		rules := haproxyName.FindAllStringSubmatch(section, -1)
 		var patterns []string
 		if slices.ContainsFunc(haproxyRouting().FindAllString(section, -1), func(line string) bool { return !haproxyName.MatchString(line) }) {
@@ -68,7 +69,7 @@ func haproxyHosts(text string, nodes []string) (hosts []VirtualHost) {
 				}
 			}
 			for _, names := range sites {
-				hosts = append(hosts, virtualHosts(strings.Split(bind[1], ","), names, nodes)...)
+				hosts = append(hosts, virtualHosts(strconv.Itoa(i), strings.Split(bind[1], ","), names, nodes)...)
 			}
 		}
 	}

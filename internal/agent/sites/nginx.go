@@ -4,6 +4,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -77,6 +78,6 @@ func (r *nginxReader) endServer() {
 	if r.listens == nil {
 		r.listens = []string{"80"}
 	}
-	r.hosts = append(r.hosts, virtualHosts(r.listens, r.names, r.nodes)...)
+	r.hosts = append(r.hosts, virtualHosts(strconv.Itoa(len(r.hosts)), r.listens, r.names, r.nodes)...)
 	r.listens, r.names = nil, nil
 }

@@ -91,6 +91,36 @@ func TestSitesAtVirtualIPsAreListed(t *testing.T) {
 	}
 }
 
+func TestALocalRequestMustSelectTheClientsVirtualHost(t *testing.T) {
+	const atVirtual, atLoopback = "another site answers at 192.0.2.1", "another site answers at 127.0.0.1"
+	for dump, want := range map[string]string{
+		"*:443 a (/a:1)":                                                    "a:",
+		"*:443 a (/a:1)\n192.0.2.1:443 b (/b:1)":                            "a:" + atVirtual + " b:" + atLoopback,
+		"*:443 a (/a:1)\n192.0.2.1:443 a (/b:1)":                            "a:" + atLoopback,
+		"*:443 a (/a:1)\n192.0.2.1:443 b (/b:1)\n127.0.0.1:443 b (/b:1)":    "a:" + atVirtual + " b:",
+		"*:443 a (/a:1)\n192.0.2.1:80 b (/b:1)\n127.0.0.1:443 state (/c:1)": "a:",
+	} {
+		s := Survey{Web: true, Virtual: netip.MustParseAddr("192.0.2.1"), Hosts: apacheHosts(dump, nil)}
+		s.Listens = []netip.AddrPort{netip.MustParseAddrPort("0.0.0.0:443")}
+		var got []string
+		for _, target := range s.targets() {
+			got = append(got, target.name+":"+target.mismatch)
+		}
+		if strings.Join(got, " ") != want {
+			t.Errorf("%s: %q, want %s", dump, got, want)
+		}
+	}
+}
+
+func TestPHPSourceIsNoPage(t *testing.T) {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, "<?php echo 1;") }))
+	defer server.Close()
+	site := target{at: netip.MustParseAddrPort(server.Listener.Addr().String()), schemes: []string{"http"}}.visit(t.Context())
+	if site.Mismatch != "it returns PHP source code" {
+		t.Errorf("%+v", site)
+	}
+}
+
 func TestEveryFixedPublicPortIsChecked(t *testing.T) {
 	for listens, want := range map[string]string{
 		"0.0.0.0:139 0.0.0.0:445 0.0.0.0:41234":   "[139 445]",

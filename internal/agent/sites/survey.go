@@ -62,6 +62,7 @@ func (s Survey) targets() (targets []target) {
 				t.at = netip.AddrPortFrom(address, t.at.Port())
 			}
 		}
+		t.mismatch = s.mismatch(t.at, t.name)
 		targets = append(targets, t)
 	}
 	for _, port := range s.ports() {
@@ -76,7 +77,8 @@ func (s Survey) targets() (targets []target) {
 			t.schemes = []string{"https", "http"}
 		}
 		for i, name := range s.names(port) {
-			t.name, t.skip = name, i >= mostRequested || s.onlyAtVirtual(port, name)
+			t.name, t.mismatch = name, s.mismatch(t.at, name)
+			t.skip = i >= mostRequested || t.mismatch != ""
 			targets = append(targets, t)
 		}
 	}
@@ -87,6 +89,10 @@ func (s Survey) targets() (targets []target) {
 }
 
 func (s Survey) isVirtual(a netip.Addr) bool { return a == s.Virtual || slices.Contains(s.Further, a) }
+
+func (s Survey) isPublicHost(h VirtualHost) bool {
+	return !h.Address.IsValid() || s.isVirtual(h.Address)
+}
 
 // unreachable returns the sites on ports that are bound only to virtual IPs. They are named, but not requested.
 func (s Survey) unreachable() (targets []target) {
@@ -133,7 +139,7 @@ func (s Survey) isPublic(port uint16) bool {
 func (s Survey) aliases(port uint16, name string) string {
 	var all []string
 	for _, h := range s.Hosts {
-		if h.Port == port && (h.Name == name || slices.Contains(h.Aliases, name)) {
+		if h.Port == port && h.hasName(name) {
 			all = append(all, h.Aliases...)
 		}
 	}
@@ -150,10 +156,8 @@ func (s Survey) loopback() netip.Addr {
 
 // local returns where to reach a port. A status page on 127.0.0.1 would hide the public sites there.
 func (s Survey) local(port uint16) netip.AddrPort {
-	has := func(a netip.Addr) bool {
-		return slices.ContainsFunc(s.Hosts, func(h VirtualHost) bool { return h.Port == port && h.Address == a })
-	}
-	if s.Virtual.Is4() && has(s.loopback()) && has(netip.Addr{}) {
+	clientsGetWildcard := s.hasHosts(netip.Addr{}, port) && !s.hasHosts(s.Virtual, port)
+	if s.Virtual.Is4() && s.hasHosts(s.loopback(), port) && clientsGetWildcard {
 		return netip.AddrPortFrom(s.loopback().Next(), port)
 	}
 	return netip.AddrPortFrom(s.loopback(), port)
@@ -162,7 +166,7 @@ func (s Survey) local(port uint16) netip.AddrPort {
 // names returns those of the public sites on a port, in the order of the configuration.
 func (s Survey) names(port uint16) (names []string) {
 	for _, h := range s.Hosts {
-		if h.Port == port && (!h.Address.IsValid() || s.isVirtual(h.Address)) && !slices.Contains(names, h.Name) {
+		if h.Port == port && s.isPublicHost(h) && !slices.Contains(names, h.Name) {
 			names = append(names, h.Name)
 		}
 	}
@@ -172,10 +176,43 @@ func (s Survey) names(port uint16) (names []string) {
 	return names
 }
 
-// onlyAtVirtual tells whether another site would answer a local request for this one.
-func (s Survey) onlyAtVirtual(port uint16, name string) bool {
-	at := func(a netip.Addr) bool {
-		return slices.ContainsFunc(s.Hosts, func(h VirtualHost) bool { return h.Address == a && h.Port == port && h.Name == name })
+// selected returns the virtual host that has a name at an address, or nil. If any virtual host names
+// the address, the server ignores those for all addresses there.
+func (s Survey) selected(at netip.AddrPort, name string) *VirtualHost {
+	address := at.Addr()
+	if !s.hasHosts(address, at.Port()) {
+		address = netip.Addr{}
 	}
-	return (at(s.Virtual) || slices.ContainsFunc(s.Further, at)) && !at(netip.Addr{}) && !at(s.local(port).Addr())
+	for i, h := range s.Hosts {
+		if h.Address == address && h.Port == at.Port() && h.hasName(name) {
+			return &s.Hosts[i]
+		}
+	}
+	return nil
+}
+
+func (s Survey) hasHosts(address netip.Addr, port uint16) bool {
+	return slices.ContainsFunc(s.Hosts, func(h VirtualHost) bool { return h.Address == address && h.Port == port })
+}
+
+// mismatch returns why a local request for a public site does not reach the virtual host that its
+// clients get, or "".
+func (s Survey) mismatch(local netip.AddrPort, name string) string {
+	isNamed := func(h VirtualHost) bool { return h.Port == local.Port() && s.isPublicHost(h) && h.hasName(name) }
+	if !slices.ContainsFunc(s.Hosts, isNamed) {
+		return ""
+	}
+	public := s.selected(netip.AddrPortFrom(s.Virtual, local.Port()), name)
+	for _, address := range s.Further {
+		if public == nil && s.hasHosts(address, local.Port()) {
+			public = s.selected(netip.AddrPortFrom(address, local.Port()), name)
+		}
+	}
+	switch checked := s.selected(local, name); {
+	case public == nil:
+		return "another site answers at " + s.Virtual.String()
+	case checked == nil || checked.Block != public.Block:
+		return "another site answers at " + local.Addr().String()
+	}
+	return ""
 }

@@ -16,10 +16,15 @@ type VirtualHost struct {
 	Port    uint16
 	Name    string   // "": it has none that clients of a virtual IP would use
 	Aliases []string // all its names and patterns
+	Block   string   // identifies its place in the configuration, and is the same for all its addresses
+}
+
+func (h VirtualHost) hasName(name string) bool {
+	return h.Name == name || slices.Contains(h.Aliases, name)
 }
 
 // virtualHosts returns a site for each address, such as "443", "*:443" or "[::1]:443".
-func virtualHosts(addresses, names, nodes []string) (hosts []VirtualHost) {
+func virtualHosts(block string, addresses, names, nodes []string) (hosts []VirtualHost) {
 	for _, text := range addresses {
 		host, port := text, "80"
 		if i := strings.LastIndexAny(text, ":]"); i >= 0 && text[i] == ':' {
@@ -32,7 +37,7 @@ func virtualHosts(addresses, names, nodes []string) (hosts []VirtualHost) {
 			address = netip.Addr{}
 		}
 		if n, err := strconv.ParseUint(port, 10, 16); err == nil {
-			hosts = append(hosts, VirtualHost{address, uint16(n), publicName(names, nodes), names})
+			hosts = append(hosts, VirtualHost{address, uint16(n), publicName(names, nodes), names, block})
 		}
 	}
 	return hosts

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/x509"
+	"io"
 	"net/http"
 	"net/netip"
 	"net/url"
@@ -20,6 +21,7 @@ import (
 const (
 	requestTime   = 5 * time.Second
 	mostRedirects = 4
+	phpTag        = "<?php"
 )
 
 // target is a site to visit.
@@ -30,11 +32,13 @@ type target struct {
 	schemes []string // to try in turn
 	nodes   []string // see publicName
 	skip    bool
+
+	mismatch string // see client.Site
 }
 
 // visit returns what the site answers, with an HTTP check or else a TCP check.
 func (t target) visit(ctx context.Context) client.Site {
-	site := client.Site{Port: t.at.Port(), Name: t.name, Path: t.path}
+	site := client.Site{Port: t.at.Port(), Name: t.name, Path: t.path, Mismatch: t.mismatch}
 	if t.skip {
 		return site
 	}
@@ -50,6 +54,9 @@ func (t target) visit(ctx context.Context) client.Site {
 		}
 		site.Check, site.Status, site.Took, site.Problem = &c, response.StatusCode, response.took, ""
 		site.URL = check.Origin(c) + response.Request.URL.EscapedPath()
+		if response.isSource {
+			site.Mismatch = cmp.Or(site.Mismatch, "it returns PHP source code")
+		}
 		if response.TLS != nil {
 			site.Expires = response.TLS.PeerCertificates[0].NotAfter
 			c.Verify, site.Problem = strictest(response.TLS.PeerCertificates, cmp.Or(c.Host, t.at.Addr().String()))
@@ -111,7 +118,8 @@ func (t target) frontPage(ctx context.Context, scheme string, c *cluster.Check) 
 // answer is a response without its body.
 type answer struct {
 	*http.Response
-	took time.Duration
+	took     time.Duration
+	isSource bool // the server has lost its handler for PHP, and sends the script
 }
 
 func request(ctx context.Context, c cluster.Check) (answer, error) {
@@ -120,10 +128,13 @@ func request(ctx context.Context, c cluster.Check) (answer, error) {
 	began := time.Now()
 	c.Verify = settings.VerifyNone
 	response, err := check.Request(ctx, c)
-	if err == nil {
-		response.Body.Close()
+	if err != nil {
+		return answer{}, err
 	}
-	return answer{response, time.Since(began)}, err
+	defer response.Body.Close()
+	took := time.Since(began)
+	start, _ := io.ReadAll(io.LimitReader(response.Body, int64(len(phpTag)))) // a broken body is the check's concern
+	return answer{response, took, string(start) == phpTag}, nil
 }
 
 // strictest returns the highest level of Check.Verify that a chain passes, and why it fails the next.

@@ -41,32 +41,61 @@ func (f *Forecaster) SurveySites(ctx context.Context, wanted func(service string
 }
 
 func (f *Forecaster) surveyService(ctx context.Context, state *cluster.State, s report.Service) (survey SiteSurvey) {
+	node, address := frontOf(state, s)
 	for _, id := range s.Members {
-		r := state.Config.FindResource(id)
-		if r == nil {
+		q, checks := siteQuestion(state, id, address)
+		if q == nil {
 			continue
 		}
-		agent, _ := state.Config.FenceParams(r)
-		checks, known := state.Config.ChecksOf(r), coverage.IsWebServer(agent.Type)
-		mayBeWeb := r.Validate != "" && slices.ContainsFunc(checks, func(c cluster.Check) bool { return c.HTTP != "" })
-		if !agent.MayBeUnit() || !known && !mayBeWeb {
-			continue
-		}
-		node, address := frontOf(state, s)
-		facts := f.askUnit(ctx, node, client.UnitQuestion{Name: agent.Type, Web: known, Address: address, OwnAddress: address == "", Configured: true})
-		switch {
+		switch facts := f.askUnit(ctx, node, *q); {
 		case facts == nil || !facts.Active:
 			survey.Unknown = "the survey on " + node + " failed or timed out"
 		case facts.Invalid != "":
 			survey.Unknown = "its configuration test fails on " + node
 		case coverage.ListsSites(*facts):
+			survey.Unchecked = append(survey.Unchecked, coverage.Vanished(facts.Sites, checks)...)
 			survey.Unchecked = append(survey.Unchecked, coverage.Unchecked(facts.Sites, checks)...)
 			fallthrough
-		case known:
+		case q.Web:
 			survey.Unknown = cmp.Or(survey.Unknown, coverage.Incomplete(*facts))
 		}
 	}
 	return survey
+}
+
+// siteQuestion returns the survey of a primitive and its checks, or nil if it is no web server.
+func siteQuestion(state *cluster.State, id, address string) (*client.UnitQuestion, []cluster.Check) {
+	r := state.Config.FindResource(id)
+	if r == nil {
+		return nil, nil
+	}
+	agent, _ := state.Config.FenceParams(r)
+	checks, known := state.Config.ChecksOf(r), coverage.IsWebServer(agent.Type)
+	mayBeWeb := r.Validate != "" && slices.ContainsFunc(checks, isPageCheck)
+	if !agent.MayBeUnit() || !known && !mayBeWeb {
+		return nil, nil
+	}
+	return &client.UnitQuestion{Name: agent.Type, Web: known, Address: address, OwnAddress: address == "", Configured: true}, checks
+}
+
+func isPageCheck(c cluster.Check) bool { return c.HTTP != "" }
+
+// MisleadingChecks names the sites of a primitive whose checks may pass on a node although they do not work.
+func (f *Forecaster) MisleadingChecks(ctx context.Context, node, id string) []string {
+	ctx, cancel := context.WithTimeout(ctx, surveyTime)
+	defer cancel()
+	state, _ := f.daemon.State()
+	q, checks := siteQuestion(state, id, firstAddress(state, id).Address)
+	if q == nil || !slices.ContainsFunc(checks, isPageCheck) {
+		return nil
+	}
+	switch facts := f.askUnit(ctx, node, *q); {
+	case facts == nil:
+		return []string{"the survey of the sites failed or timed out"}
+	case coverage.ListsSites(*facts) && facts.Invalid == "":
+		return append(coverage.Vanished(facts.Sites, checks), coverage.Mismatched(facts.Sites, checks)...)
+	}
+	return nil
 }
 
 // askUnit returns nil if the answer is missing, or was cut short.
@@ -78,19 +107,28 @@ func (f *Forecaster) askUnit(ctx context.Context, node string, q client.UnitQues
 	return v.Unit
 }
 
+// firstAddress returns the first virtual IP of a resource's service, which is zero if it has none.
+func firstAddress(state *cluster.State, id string) cluster.VirtualIP {
+	agreed := state.Agreed()
+	service := agreed.ServiceOf(id)
+	for _, ip := range state.Config.VirtualIPs() {
+		if agreed.ServiceOf(ip.ID) == service || agreed.ServiceOf(ip.Serves) == service {
+			return ip
+		}
+	}
+	return cluster.VirtualIP{}
+}
+
 // frontOf returns the node that a service's clients use, and its first virtual IP if it has one.
 func frontOf(state *cluster.State, s report.Service) (node, address string) {
-	agreed := state.Agreed()
-	for _, ip := range state.Config.VirtualIPs() {
-		if service := agreed.ServiceOf(s.ID); agreed.ServiceOf(ip.ID) != service && agreed.ServiceOf(ip.Serves) != service {
-			continue
-		}
-		if on := state.Facts.Service(agreed.ServiceOf(ip.ID)).On; len(on) > 0 && slices.Contains(s.On, on[0]) {
-			return on[0], ip.Address
-		}
-		return s.On[0], ip.Address
+	ip := firstAddress(state, s.ID)
+	if ip.ID == "" {
+		return s.On[0], ""
 	}
-	return s.On[0], ""
+	if on := state.Facts.Service(state.Agreed().ServiceOf(ip.ID)).On; len(on) > 0 && slices.Contains(s.On, on[0]) {
+		return on[0], ip.Address
+	}
+	return s.On[0], ip.Address
 }
 
 // LeftOut returns what a drill does not test.

@@ -69,11 +69,16 @@ func (d *draft) describeGaps(v survey, checks []cluster.Check) {
 		return
 	}
 	if d.Checks != nil {
+		d.p.unchecked = append(d.p.unchecked, coverage.Mismatched(v.all, checks)...)
 		d.p.unchecked = append(d.p.unchecked, "other sites, if 'ha ready' lists any")
 		return
 	}
 	if sites := coverage.Unchecked(v.all, checks); sites != nil {
-		d.p.warn("not checked: %s\n  at most %d working sites are checked, and only over the loopback interface; choose them with --check URL", readiness.List(sites), MostChecks)
+		advice := "a check needs a site that works, and that is the same at the loopback address and the virtual IP"
+		if len(checks) >= MostChecks {
+			advice = fmt.Sprintf("at most %d sites are checked; choose them with --check URL", MostChecks)
+		}
+		d.p.warn("not checked: %s\n  %s", readiness.List(sites), advice)
 		d.p.unchecked = append(d.p.unchecked, sites...)
 	}
 	if why := coverage.Incomplete(v.unit.Active()[0].UnitFacts); why != "" {

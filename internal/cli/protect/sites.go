@@ -22,6 +22,9 @@ const chooseURL = "or choose the pages to check with --check URL"
 func title(s site) string { return coverage.Title(s) }
 
 func outcome(s site) string {
+	if s.Mismatch != "" {
+		return "cannot be checked (" + s.Mismatch + ")"
+	}
 	if s.Status == 0 {
 		return "gives no HTTP response"
 	}
@@ -43,7 +46,7 @@ func (d *draft) survey(u Unit) (v survey, err error) {
 	needsPage := u.isWebServer() && d.isNew(u) && d.Checks == nil && d.Commands == nil
 	if needsPage && !slices.ContainsFunc(v.usable, isPage) {
 		found := ""
-		for _, s := range v.usable[:min(len(v.usable), MostChecks)] {
+		for _, s := range v.all[:min(len(v.all), MostChecks)] {
 			found += "\n  " + title(s) + " " + outcome(s)
 		}
 		return v, fmt.Errorf("no page of %s was found, so no check would notice that a site fails; add --check with the URL of one, or with a command%s", u.Name, found)
@@ -80,7 +83,7 @@ func indexOf(sites []site, s site) int {
 // merge makes a, which the node first has reported, also stand for b of the node second.
 func merge(a *site, first string, b site, second string) error {
 	switch {
-	case a.Status != b.Status:
+	case a.Status != b.Status, a.Mismatch != b.Mismatch:
 		return fmt.Errorf("%s %s on %s, but %s on %s; fix that, %s", title(*a), outcome(*a), first, outcome(b), second, chooseURL)
 	case a.Status == 0:
 		return nil
@@ -108,7 +111,7 @@ func usableSites(p *Proposal, all []site) (usable []site, err error) {
 			return nil, fmt.Errorf("--check: the request to %s over the loopback interface %s", title(s), s.Problem)
 		case s.Path != "" && !hasPages:
 			return nil, fmt.Errorf("--check: %s %s; name a page that works", title(s), outcome(s))
-		case s.Check == nil, coverage.IsCatchAll(s, all):
+		case s.Check == nil, s.Path == "" && s.Mismatch != "", coverage.IsCatchAll(s, all):
 		case coverage.LeadsToHTTPS(s, all):
 			if u, err := s.Check.URL(); err == nil && !portChecked {
 				s.Check = &client.Check{TCP: strings.TrimPrefix(fmt.Sprintf("%s:%d", strings.TrimSuffix(u.Host, ":"+u.Port()), s.Port), "127.0.0.1:")}

@@ -91,6 +91,9 @@ func (d *draft) describeEffects(u Unit, checks []cluster.Check) {
 	if timeout := u.Active()[0].StartTimeout; !d.Stateless && !u.isWebServer() {
 		say("If a restart does not pass its check, the service moves only after the start timeout of %s.", settings.DurationText(timeout))
 	}
+	if requests > 0 {
+		say("A page passes by its status, whatever its content. To require a text, add 'contains' to its check with 'ha config edit'.")
+	}
 	if requests > 0 && d.Checks == nil {
 		say("The checks make %d requests a day on each node that runs it, which may fill logs and create sessions.", int(requests))
 		say("--check URL selects a cheaper page.")

@@ -1,7 +1,6 @@
 package protect
 
 import (
-	"net/netip"
 	"regexp"
 	"slices"
 
@@ -18,8 +17,7 @@ var acceptsRefusal = regexp.MustCompile(`^` + otherStatus + `4\d\d$`).MatchStrin
 
 // isGenerated reports whether a check has the form that 'ha protect' writes, whatever its timing.
 func isGenerated(c cluster.Check) bool {
-	target, _ := netip.ParseAddr(c.Target())
-	if !target.IsLoopback() || c.Contains != "" || c.CA != "" || c.Role != "" || c.OnFail == settings.CheckRestarts {
+	if !coverage.IsLocal(c) || c.Contains != "" || c.CA != "" || c.Role != "" || c.OnFail == settings.CheckRestarts {
 		return false
 	}
 	if c.HTTP == "" {
@@ -48,16 +46,17 @@ func (d *draft) updateChecks(v survey, checks []cluster.Check) (kept []cluster.C
 	for _, c := range checks {
 		i, named := coverage.Requested(c, v.all)
 		frontPage := isGenerated(c) && pathOf(c) == "/"
+		obsolete := d.Checks == nil && coverage.ListsSites(v.unit.Hosts[0].UnitFacts) && coverage.LacksSite(c, checks, v.all)
 		switch {
 		case isGenerated(c) && v.lacksPort(c):
 			d.p.say("%s no longer listens on port %d, so that check is removed.", v.unit.Name, coverage.Port(c))
 			continue
-		case d.Checks == nil && v.lacksSite(c, checks) && frontPage:
+		case obsolete && frontPage:
 			d.p.say("%s no longer has the site %s on port %d, so its check is removed.", v.unit.Name, coverage.Name(c), coverage.Port(c))
 			continue
-		case d.Checks == nil && v.lacksSite(c, checks):
+		case obsolete:
 			d.p.warn("a check requests %s, which is not among the sites of %s; if it is obsolete, remove it with 'ha config edit'", coverage.Name(c), v.unit.Name)
-		case !frontPage || i < 0:
+		case !frontPage || i < 0 || v.all[i].Mismatch != "":
 		case c.Status == pageStatus && coverage.LeadsToHTTPS(v.all[i], v.usable):
 			d.p.say("%s now redirects to HTTPS, so its check is replaced.", title(v.all[i]))
 			continue
@@ -77,23 +76,6 @@ func (d *draft) updateChecks(v survey, checks []cluster.Check) (kept []cluster.C
 // lacksPort reports whether a check's port is closed on all nodes. Another program may own it.
 func (v survey) lacksPort(c cluster.Check) bool {
 	return !slices.ContainsFunc(v.unit.Active(), func(h Host) bool { return slices.Contains(h.HostPorts, coverage.Port(c)) })
-}
-
-// lacksSite reports whether a check names a virtual host that the server's configuration does not have.
-func (v survey) lacksSite(c cluster.Check, checks []cluster.Check) bool {
-	target, _ := netip.ParseAddr(c.Target())
-	hasPattern := slices.ContainsFunc(v.all, func(s site) bool { return s.Port == coverage.Port(c) && coverage.HasPattern(s) })
-	ownPort := slices.ContainsFunc(v.all, func(s site) bool { return s.Port == coverage.Port(c) })
-	canTell := coverage.ListsSites(v.unit.Hosts[0].UnitFacts) && target.IsLoopback() && ownPort && !hasPattern
-	i, named := coverage.Requested(c, v.all)
-	if !canTell || named || coverage.Name(c) == "" || c.Status == coverage.AnyStatus {
-		return false
-	}
-	// The default server may be the site that the check means, unless it has a check of its own.
-	return i < 0 || coverage.IsCatchAll(v.all[i], v.all) || slices.ContainsFunc(checks, func(other cluster.Check) bool {
-		j, named := coverage.Requested(other, v.all)
-		return j == i && named
-	})
 }
 
 // supersedes reports whether the check of a site's front page should request what the survey has:

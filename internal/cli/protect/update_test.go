@@ -114,6 +114,19 @@ func TestSitesInAMapKeepTheirChecks(t *testing.T) {
 	expect(t, got, `host = "b.test"`, "Not checked: any further sites of nginx")
 }
 
+func TestACheckThatGetsAnotherSiteCoversNothing(t *testing.T) {
+	hidden := site{Port: 443, Name: "b.test", Mismatch: "another site answers at 10.0.0.9"}
+	source := page("b.test", 200)
+	source.Mismatch = "it returns PHP source code"
+	for _, b := range []site{hidden, source} {
+		after, got := propose(t, Request{}, of06, webServer(page("a.test", 200), b))
+		expect(t, got, "Not checked: "+title(b)+" ("+b.Mismatch+")", "!at most 10")
+		if after != string(config.Format(parse(t, of06))) {
+			t.Errorf("the checks have changed:\n%s", got)
+		}
+	}
+}
+
 func TestASiteMovesToHTTPS(t *testing.T) {
 	for _, stateless := range []bool{true, false} {
 		plain := site{Port: 80, URL: "http://127.0.0.1/", Status: 200, Check: &cluster.Check{HTTP: "/"}}

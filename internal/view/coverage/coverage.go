@@ -56,6 +56,14 @@ func Title(s client.Site) string {
 	return cmp.Or(s.URL, fmt.Sprintf("port %d", s.Port))
 }
 
+// Explained names a site, with its mismatch if it has one.
+func Explained(s client.Site) string {
+	if s.Mismatch == "" {
+		return Title(s)
+	}
+	return Title(s) + " (" + s.Mismatch + ")"
+}
+
 // Answers reports whether a site works. One that returns 403 or 404 does, although it has no front page.
 func Answers(s client.Site) bool { return s.Status > 0 && s.Status < 500 }
 
@@ -125,12 +133,74 @@ func Requested(c cluster.Check, sites []client.Site) (index int, named bool) {
 	return find(func(s client.Site, _ string) bool { return s.Name == "" || len(onPort) == 1 && name == "" }), false
 }
 
-// Covers reports whether one of the checks requests a page of the site with that index.
+// IsLocal reports whether a check connects to a loopback address.
+func IsLocal(c cluster.Check) bool {
+	target, _ := netip.ParseAddr(c.Target())
+	return target.IsLoopback()
+}
+
+// Covers reports whether one of the checks requests a page of the site with that index, and gets what
+// its clients get.
 func Covers(checks []cluster.Check, sites []client.Site, index int) bool {
 	return slices.ContainsFunc(checks, func(c cluster.Check) bool {
 		i, _ := Requested(c, sites)
-		return i == index
+		return i == index && mismatch(c, sites[i]) == ""
 	})
+}
+
+// mismatch returns why a check that names a site does not show that it works, or "".
+func mismatch(c cluster.Check, s client.Site) string {
+	switch {
+	case !IsLocal(c) && c.Target() != "localhost":
+		return ""
+	case c.Target() == "127.0.0.1" && s.Check != nil && s.Check.Target() == "127.0.0.2": // the survey has avoided a private site
+		return "another site answers at 127.0.0.1"
+	}
+	return s.Mismatch
+}
+
+// LacksSite reports whether one of the checks, c, names a virtual host that is not among all of a server's.
+func LacksSite(c cluster.Check, checks []cluster.Check, all []client.Site) bool {
+	hasPattern := slices.ContainsFunc(all, func(s client.Site) bool { return s.Port == Port(c) && HasPattern(s) })
+	ownPort := slices.ContainsFunc(all, func(s client.Site) bool { return s.Port == Port(c) })
+	canTell := IsLocal(c) && ownPort && !hasPattern
+	i, named := Requested(c, all)
+	if !canTell || named || Name(c) == "" || c.Status == AnyStatus {
+		return false
+	}
+	// The default server may be the site that the check means, unless it has a check of its own.
+	return i < 0 || IsCatchAll(all[i], all) || slices.ContainsFunc(checks, func(other cluster.Check) bool {
+		j, named := Requested(other, all)
+		return j == i && named
+	})
+}
+
+// Vanished names the sites that have a check, but that the server does not have. Such a check gets the
+// default site, and may pass.
+func Vanished(sites []client.Site, checks []cluster.Check) (titles []string) {
+	for _, c := range checks {
+		title := Explained(client.Site{Name: Name(c), Port: Port(c), Mismatch: "the server has no such site"})
+		if LacksSite(c, checks, sites) && !slices.Contains(titles, title) {
+			titles = append(titles, title)
+		}
+	}
+	return titles
+}
+
+// Mismatched names the sites that have checks, of which none gets what their clients get.
+func Mismatched(sites []client.Site, checks []cluster.Check) (titles []string) {
+	for _, c := range checks {
+		i, _ := Requested(c, sites)
+		if i < 0 || Covers(checks, sites, i) {
+			continue
+		}
+		s := sites[i]
+		s.Mismatch = mismatch(c, s)
+		if !slices.Contains(titles, Explained(s)) {
+			titles = append(titles, Explained(s))
+		}
+	}
+	return titles
 }
 
 // HasPort reports whether one of the checks connects to a port.
@@ -146,7 +216,7 @@ func Unchecked(sites []client.Site, checks []cluster.Check) (titles []string) {
 		case Covers(checks, sites, i), IsCatchAll(s, sites), LeadsToHTTPS(s, sites):
 		case otherProtocol && HasPort(checks, s.Port):
 		default:
-			titles = append(titles, Title(s))
+			titles = append(titles, Explained(s))
 		}
 	}
 	return titles
