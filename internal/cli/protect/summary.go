@@ -68,7 +68,7 @@ var certificateTests = map[string]string{
 func (d *draft) describeEffects(u Unit, checks []cluster.Check) {
 	say := d.p.say
 	effect := "A failed check moves the address to a node that passes more checks."
-	if !d.Stateless {
+	if !d.Stateless || d.isBackEnd(u) {
 		effect = "A failed check is reported."
 	} else if d.HealthPort != 0 {
 		effect = "A failed check makes the node's health port return 503, if another node passes more checks."
@@ -90,6 +90,9 @@ func (d *draft) describeEffects(u Unit, checks []cluster.Check) {
 	}
 	if timeout := u.Active()[0].StartTimeout; !d.Stateless && !u.isWebServer() {
 		say("If a restart does not pass its check, the service moves only after the start timeout of %s.", settings.DurationText(timeout))
+	}
+	if requests > 0 {
+		say("A page passes by its status, whatever its content. To require a text, add 'contains' to its check with 'ha config edit'.")
 	}
 	if requests > 0 && d.Checks == nil {
 		say("The checks make %d requests a day on each node that runs it, which may fill logs and create sessions.", int(requests))
