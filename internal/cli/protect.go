@@ -36,8 +36,8 @@ func newProtect() *cobra.Command {
 		Short: "Make a running systemd service highly available on a virtual IP",
 		Long: "Take over running systemd units without restarting them, and give them a virtual IP and health checks. The command prints the\n" +
 			"configuration that it adds, asks, applies it, and disables the units at boot. Every node must be online and have the units.\n" +
-			"Several units form one group, and start in the order given. If they are stateless, each runs independently, and the address\n" +
-			"follows only the front server. Their active sockets are included.\n\n" +
+			"Several units form one group, and start in the order given; a stateless service has only one server. Their active sockets\n" +
+			"are included.\n\n" +
 			"A stateless service runs on all nodes; nginx, apache2, httpd, haproxy and caddy count as stateless. Any other runs on one node\n" +
 			"at a time. If it shows signs of data, it needs --data or --no-data. A --data directory must be on a mounted shared disk, a\n" +
 			"network file system, or a file system that the cluster mounts. Nothing is formatted or copied.\n\n" +

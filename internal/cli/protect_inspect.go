@@ -131,7 +131,7 @@ func surveyUnits(ctx context.Context, r protect.Request, units []protect.Unit) (
 				q.URLs = append(q.URLs, url)
 			}
 		}
-		if u.Name == r.Tested {
+		if i == 0 {
 			q.Commands, q.Data = r.Commands, r.Data
 		}
 		if u.Hosts, err = askHosts(ctx, u.Hosts, q); err != nil {

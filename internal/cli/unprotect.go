@@ -27,7 +27,7 @@ func newUnprotect() *cobra.Command {
 			"The file systems of its group leave the cluster too, and stay mounted. The unit is then not enabled: the command prints the\n" +
 			"lines to add to /etc/fstab first.\n\n" +
 			"Every node must be online. The command refuses a unit that a group, colocation or order ties to any other resource, such as\n" +
-			"DRBD. Name all units of a group together; a stateless back end can leave alone. If you interrupt it, run it again.\n\n" +
+			"DRBD. Name all units of a group together. If you interrupt it, run it again.\n\n" +
 			"The exit code is 3 if the unit was removed, but has stopped or could not be enabled.",
 		Example: "  ha unprotect nginx",
 		Args:    cobra.MinimumNArgs(1),

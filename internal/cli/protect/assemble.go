@@ -16,10 +16,8 @@ func attributes(pairs ...cluster.NVPair) []cluster.AttrSet {
 }
 
 // freeID returns an unused id that begins with that of the first unit.
-func (d *draft) freeID(suffix string) string { return d.freeIDOf(d.units[0], suffix) }
-
-func (d *draft) freeIDOf(u Unit, suffix string) string {
-	base := cmp.Or(ResourceOf(d.cfg, u.Name), u.id()) + suffix
+func (d *draft) freeID(suffix string) string {
+	base := cmp.Or(ResourceOf(d.cfg, d.units[0].Name), d.units[0].id()) + suffix
 	id := base
 	for n := 2; d.cfg.FindResource(id) != nil || cluster.PathTo(slices.Concat(d.mounts, d.members), id) != nil; n++ {
 		id = fmt.Sprint(base, n)
@@ -38,19 +36,16 @@ func (d *draft) assemble() error {
 	for _, m := range d.mounts {
 		d.p.Resources = append(d.p.Resources, m.ID)
 	}
-	d.p.Edits = d.Service != "" || len(d.members) < len(d.units)
+	d.p.Edits = d.Service != ""
 	d.p.Address = d.addressID
 
-	backEnds := d.backEnds()
-	members := d.membersOf(func(u Unit) bool { return !d.isBackEnd(u) })
 	service := topOf(d.cfg, d.Service)
 	if service == nil {
-		service = d.newService(d.units[0], members)
+		service = d.newService()
 	} else {
-		d.extend(service, d.units[0], members)
+		d.extend(service)
 	}
 	added := &cluster.Config{}
-	d.addBackEnds(backEnds, service, added)
 	if d.AddsAddress() {
 		d.addAddress(service, added)
 	}
@@ -62,7 +57,7 @@ func (d *draft) assemble() error {
 		added.Colocations = append(added.Colocations, colocation(service.ID, mount))
 		added.Orders = append(added.Orders, cluster.Order{ID: service.ID + "-after-" + mount, First: mount, Then: service.ID})
 	}
-	if d.Service == "" {
+	if !d.p.Edits {
 		added.Resources = slices.Insert(added.Resources, 0, *service)
 	}
 	d.p.Service = service.ID
@@ -79,51 +74,50 @@ func colocation(resource, with string) cluster.Colocation {
 	return cluster.Colocation{ID: resource + "-with-" + with, Resource: resource, With: with, Score: cluster.Infinity}
 }
 
-// newService returns the top-level resource for some members, which is named after a unit.
-func (d *draft) newService(u Unit, members []cluster.Resource) *cluster.Resource {
-	members = slices.Concat(d.mounts, members)
+func (d *draft) newService() *cluster.Resource {
+	members := slices.Concat(d.mounts, d.members)
 	service := members[0]
 	if len(members) > 1 {
-		d.group(&service, u).Children = members
+		d.group(&service).Children = members
 	}
 	if d.Stateless {
 		stateless := attributes(cluster.NVPair{Name: "stateless", Value: "true"})
-		return &cluster.Resource{ID: d.freeIDOf(u, "-clone"), Kind: cluster.Clone, Meta: stateless, Children: []cluster.Resource{service}}
+		return &cluster.Resource{ID: d.freeID("-clone"), Kind: cluster.Clone, Meta: stateless, Children: []cluster.Resource{service}}
 	}
 	return &service
 }
 
 // group returns the group of a service. It replaces a single primitive by a group that contains it.
-func (d *draft) group(service *cluster.Resource, u Unit) *cluster.Resource {
+func (d *draft) group(service *cluster.Resource) *cluster.Resource {
 	if service.Kind == cluster.Clone {
 		service = &service.Children[0]
 	}
 	if service.Kind != cluster.Group {
 		member := *service
 		member.HealthPort = 0
-		*service = cluster.Resource{ID: d.freeIDOf(u, "-group"), Kind: cluster.Group, HealthPort: service.HealthPort, Children: []cluster.Resource{member}}
+		*service = cluster.Resource{ID: d.freeID("-group"), Kind: cluster.Group, HealthPort: service.HealthPort, Children: []cluster.Resource{member}}
 	}
 	return service
 }
 
 // extend adds the mounts and sockets before the first unit of a service, and the other units at its
 // end. All of them are active, so the members that follow them do not restart.
-func (d *draft) extend(service *cluster.Resource, u Unit, members []cluster.Resource) {
-	if d.mounts == nil && members == nil {
+func (d *draft) extend(service *cluster.Resource) {
+	if d.mounts == nil && d.members == nil {
 		return
 	}
 	if d.Stateless {
 		d.p.say("Until a node has probed the new units, it does not count as serving, so the traffic may move once.")
 	}
 	early, late := slices.Clone(d.mounts), []cluster.Resource{}
-	for _, m := range members {
+	for _, m := range d.members {
 		if startRank(m.Agent.Type) < 0 {
 			early = append(early, m)
 		} else {
 			late = append(late, m)
 		}
 	}
-	group := d.group(service, u)
+	group := d.group(service)
 	for _, member := range group.Children {
 		d.p.Members = append(d.p.Members, member.ID)
 	}
@@ -148,7 +142,7 @@ func (d *draft) addAddress(service *cluster.Resource, added *cluster.Config) {
 	d.p.Resources = append(d.p.Resources, address.ID)
 	d.describeTakeover()
 	if !d.Stateless {
-		group := d.group(service, d.units[0])
+		group := d.group(service)
 		group.Children = append(group.Children, address) // last, or its start would restart the units
 		return
 	}

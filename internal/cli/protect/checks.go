@@ -86,9 +86,9 @@ func (d *draft) describeGaps(v survey, checks []cluster.Check) {
 	}
 }
 
-// commandChecks returns the checks for the request's commands, if they test this unit.
+// commandChecks returns the checks for the request's commands, which belong to the first unit.
 func (d *draft) commandChecks(u Unit, existing []cluster.Check) (checks []cluster.Check, err error) {
-	if u.Name != d.Tested {
+	if u.Name != d.units[0].Name {
 		return nil, nil
 	}
 	for _, command := range d.Commands {

@@ -136,6 +136,19 @@ func TestTheDataOfAWebApplicationIsNamed(t *testing.T) {
 	expect(t, got, `Left behind in a failover: "/var/lib/wiki".`)
 }
 
+func TestAStatelessServiceHasOneServer(t *testing.T) {
+	r, nginx := Request{Address: "10.0.0.9", Stateless: true, StatelessGiven: true}, webServer(page("a.test", 200))
+	const refusal = "error: nginx and php cannot share a stateless service"
+	_, got := propose(t, r, "", nginx, unit("php"))
+	expect(t, got, refusal)
+	running, got := propose(t, r, "", nginx, unit("renew.timer"))
+	expect(t, got, `["nginx", "renew.timer"]`)
+	_, got = propose(t, r, running, unit("php"))
+	expect(t, got, refusal)
+	_, got = propose(t, r, running, nginx)
+	expect(t, got, "!error")
+}
+
 func TestFstabLine(t *testing.T) {
 	cfg := parse(t, strings.Replace(mount, "/dev/sdb", "-L my disk", 1))
 	expect(t, fstabLine(cfg, cfg.FindResource("fs")), `LABEL=my\040disk /srv ext4 defaults 0 0`)

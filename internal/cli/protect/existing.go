@@ -42,13 +42,17 @@ func topOf(cfg *cluster.Config, id string) *cluster.Resource {
 	return nil
 }
 
-// findService returns the configured service that has one of the units or the address, or nil.
-func (r Request) findService(units []Unit, cfg *cluster.Config) (service *cluster.Resource, err error) {
+// Complete finds the service that has one of the units or the address, and takes from it what the
+// request omits.
+func (r Request) Complete(units []Unit, cfg *cluster.Config) (Request, error) {
+	var service *cluster.Resource
+	var added []string
 	for _, u := range units {
 		switch top := topOf(cfg, ResourceOf(cfg, u.Name)); {
-		case top == nil, mayBeBackEnd(cfg, top):
+		case top == nil:
+			added = append(added, u.Name)
 		case service != nil && top != service:
-			return nil, fmt.Errorf("%s belongs to %s, and not to %s; to merge them: ha config edit", u.Name, top.ID, service.ID)
+			return r, fmt.Errorf("%s belongs to %s, and not to %s; to merge them: ha config edit", u.Name, top.ID, service.ID)
 		default:
 			service = top
 		}
@@ -56,26 +60,6 @@ func (r Request) findService(units []Unit, cfg *cluster.Config) (service *cluste
 	for _, ip := range cfg.VirtualIPs() {
 		if service == nil && r.isAddressOf(cfg, ip) {
 			service = topOf(cfg, cmp.Or(ip.Serves, ip.ID))
-		}
-	}
-	if service == nil {
-		service = partOf(units, units[frontServer(units)]).top(cfg)
-	}
-	return service, nil
-}
-
-// Complete takes from the configured service what the request omits. For a new stateless service, it
-// moves the front server to the beginning of units.
-func (r Request) Complete(units []Unit, cfg *cluster.Config) (Request, error) {
-	r.Tested = units[0].Name
-	service, err := r.findService(units, cfg)
-	if err != nil {
-		return r, err
-	}
-	var added []string
-	for _, u := range units {
-		if ResourceOf(cfg, u.Name) == "" {
-			added = append(added, u.Name)
 		}
 	}
 	if !r.StatelessGiven {
@@ -87,18 +71,7 @@ func (r Request) Complete(units []Unit, cfg *cluster.Config) (Request, error) {
 			r.Stateless = onlyWebServers && service.Kind == cluster.Clone
 		}
 	}
-	for _, u := range units {
-		top := topOf(cfg, ResourceOf(cfg, u.Name))
-		if top != nil && top != service && !r.Stateless {
-			return r, fmt.Errorf("%s belongs to the stateless %s; omit it or, if the other units keep no data, use --stateless", u.Name, top.ID)
-		}
-	}
 	if service == nil {
-		if i := frontServer(units); i > 0 && r.Stateless {
-			front := units[i]
-			copy(units[1:], units[:i])
-			units[0], r.Unit = front, front.Name
-		}
 		return r, nil
 	}
 	if added != nil && service.Kind == cluster.Clone && !cluster.Agree(cfg).Stateless(service.ID) {
@@ -115,7 +88,7 @@ func (r Request) extending(service *cluster.Resource, cfg *cluster.Config) (Requ
 	r.Service = service.ID
 	switch everywhere := service.Kind == cluster.Clone; {
 	case everywhere && !r.Stateless:
-		return r, fmt.Errorf("%s runs on all nodes, so its units must keep no data; if they keep none, use --stateless, and otherwise protect them separately", service.ID)
+		return r, fmt.Errorf("%s runs on all nodes, so its units must keep no data; leave a back end to systemd, and protect any other service separately", service.ID)
 	case !everywhere && r.Stateless:
 		return contradicts("runs on one node at a time, which contradicts --stateless")
 	case r.HealthPort != 0 && service.HealthPort != 0 && r.HealthPort != service.HealthPort:

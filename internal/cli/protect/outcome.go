@@ -28,7 +28,6 @@ func (p *Proposal) Judge(s *cluster.State) Outcome {
 	o := p.judge(s)
 	p.judgeClaims(s, &o)
 	p.judgeData(s, &o)
-	p.judgeBackEnds(s, &o)
 	for i := range s.Members {
 		o.Failed = o.Failed || slices.ContainsFunc(p.Resources, func(id string) bool { return hasFailed(s, &s.Members[i], id) })
 	}
@@ -46,18 +45,6 @@ func (p *Proposal) judgeData(s *cluster.State, o *Outcome) {
 			if r := cluster.StorageOn(s.Member(node), id); !r.Verified {
 				o.Pending = true
 				o.Warnings = append(o.Warnings, fmt.Sprintf("the data of %s is not verified on %s: %s; see 'ha ready'", id, node, cmp.Or(r.Unverified, "no result yet")))
-			}
-		}
-	}
-}
-
-// judgeBackEnds waits for them on every node, because a page that needs one may have no check.
-func (p *Proposal) judgeBackEnds(s *cluster.State, o *Outcome) {
-	for _, id := range p.backEnds {
-		service := s.Agreed().ServiceOf(id)
-		for _, node := range append([]string{o.Holder}, o.Backups...) {
-			if m := s.Member(node); m != nil && service != nil && !s.ServesAll(m, service.Parts) {
-				o.Problem = cmp.Or(o.Problem, fmt.Sprintf("%s does not work on %s", id, node))
 			}
 		}
 	}

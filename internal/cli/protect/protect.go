@@ -38,7 +38,6 @@ type Request struct {
 	Now            time.Time
 
 	// Complete sets these from the configuration.
-	Tested       string // the unit that the Commands test
 	Service      string // the top-level resource to update; "": a new one
 	FirstAddress string // of that service, by whose family its sites are checked
 	addressID    string // the virtual IP that has Address already
@@ -71,7 +70,6 @@ type Proposal struct {
 	Takeover         Takeover
 	Warnings         []string
 
-	backEnds  []string // the clones behind Service
 	unchecked []string // sites and hangs
 	unshared  string   // the files that a failover leaves behind
 	unfenced  []string // nodes

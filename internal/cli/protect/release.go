@@ -141,9 +141,7 @@ func ties(cfg *cluster.Config) (all []tie) {
 		all = append(all, tie{"the colocation " + k.ID, expand(k.Sets, k.Resource, k.With)})
 	}
 	for _, o := range cfg.Orders {
-		if !isStopOrder(o) {
-			all = append(all, tie{"the order " + o.ID, expand(o.Sets, o.First, o.Then)})
-		}
+		all = append(all, tie{"the order " + o.ID, expand(o.Sets, o.First, o.Then)})
 	}
 	return all
 }

@@ -68,7 +68,7 @@ var certificateTests = map[string]string{
 func (d *draft) describeEffects(u Unit, checks []cluster.Check) {
 	say := d.p.say
 	effect := "A failed check moves the address to a node that passes more checks."
-	if !d.Stateless || d.isBackEnd(u) {
+	if !d.Stateless {
 		effect = "A failed check is reported."
 	} else if d.HealthPort != 0 {
 		effect = "A failed check makes the node's health port return 503, if another node passes more checks."

@@ -70,12 +70,39 @@ func (d *draft) checkUnits() error {
 			}
 		}
 	}
+	if err := d.checkBackEnds(); err != nil {
+		return err
+	}
 	h := d.holder()
 	hasNoProcess := h.Wrapper && h.Parts == nil && len(d.units) == 1
 	if hasNoProcess && !d.p.Repeats && d.Checks == nil && d.Commands == nil {
 		return fmt.Errorf("%s has no process, so it stays active when the service dies; name the unit that runs the server, or add --check", d.Unit)
 	}
 	return nil
+}
+
+// checkBackEnds refuses a second server in a stateless service. A node serves only while all members
+// run, so one back end that cannot start would take every site down.
+func (d *draft) checkBackEnds() error {
+	isServer := func(unit string) bool { return !IsTrigger(unit) && path.Ext(unit) != ".mount" }
+	var servers []string
+	d.cfg.EachPath(func(path []*cluster.Resource) {
+		if r := path[len(path)-1]; path[0].ID == d.Service && r.Agent.MayBeUnit() && isServer(r.Agent.Type) {
+			servers = append(servers, ShortName(r.Agent.Type))
+		}
+	})
+	known := len(servers)
+	for _, u := range d.units {
+		if d.isNew(u) && isServer(u.Name) {
+			servers = append(servers, u.Name)
+		}
+	}
+	if !d.Stateless || len(servers) == known || len(servers) == 1 {
+		return nil
+	}
+	return fmt.Errorf("%s cannot share a stateless service, because the failure of one would stop all.\n"+
+		"Protect only the unit to which clients connect. Leave its back ends enabled in systemd, with Restart=on-failure;\n"+
+		"the traffic moves when a checked page fails with them", readiness.List(servers))
 }
 
 func (d *draft) checkHosts(u Unit) error {
@@ -137,7 +164,11 @@ func (d *draft) warnOfRelatives() {
 	for _, u := range d.units {
 		for _, h := range u.Hosts {
 			for _, other := range leftOut(slices.Concat(h.Dependents, h.Parts)) {
-				d.p.warn("%s stops with %s, and the cluster will not start it again; to include it: ha protect %s %[1]s", other, u.Name, d.Unit)
+				advice := fmt.Sprintf("to include it: ha protect %s %s", d.Unit, other)
+				if d.Stateless {
+					advice = fmt.Sprintf("to have systemd do so, run on each node: systemctl add-wants %s %s", u.Name, other)
+				}
+				d.p.warn("%s stops with %s, and the cluster will not start it again; %s", other, u.Name, advice)
 			}
 			for _, other := range leftOut(h.TriggeredBy) {
 				d.p.warn("%s can start %s on %s, and is left out; disable it, or start it and repeat this command", other, u.Name, h.Name)
@@ -158,7 +189,7 @@ func (d *draft) configure(u Unit) error {
 	}
 	d.p.Resources = append(d.p.Resources, resource.ID)
 	d.declareData(resource)
-	if IsTrigger(u.Name) && u.Name != d.Tested {
+	if IsTrigger(u.Name) && u.Name != d.units[0].Name {
 		return nil
 	}
 	return d.configureChecks(u, resource)

@@ -30,14 +30,15 @@ func TestAWebServerWithABackEnd(t *testing.T) {
 	tier.Release(t)
 	Need(t, "nginx-light", "curl", "python3")
 	f := fencedPair(t, proxiedSites)
-	f.run("host1", "ha protect app nginx --stateless --address 10.77.1.100 --takeover vrrp --yes", `clone "app-clone"`, `files "nginx"`, "nginx is protected")
+	const front = " --address 10.77.1.100 --takeover vrrp --yes"
+	f.run("host1", "ha protect nginx app --stateless"+front+" 2>&1 || true", "cannot share a stateless service")
+	f.run("host1", "ha protect nginx"+front, "nginx is protected")
 
 	const vanished = "app.test on port 80 (the server has no such site)"
 	f.run("host1", "rm /etc/nginx/sites-enabled/app; ha files push nginx --yes", "not fully checked ("+vanished)
 	f.run("host1", "ha ready || true", "Not checked: "+vanished)
 	f.run("host1", "ha files rollback nginx --yes", "reloaded, checked")
 
-	f.run("host1", "ha unprotect app --yes; systemctl is-active app", "no longer manages app")
 	f.run("host1", "curl -fsS -H 'Host: app.test' 10.77.1.100", "application")
 	f.run("host1", "ha unprotect nginx --yes")
 

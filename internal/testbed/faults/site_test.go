@@ -96,14 +96,10 @@ systemctl start backend $PHP nginx
 curl --noproxy '*' -fsS --retry 20 --retry-delay 1 --retry-connrefused http://127.0.0.1:9000/
 `
 
-// protectBackEnds is the preparation of a row in which the cluster also runs those.
-const protectBackEnds = "echo backend $PHP --stateless >/root/more-units"
-
 const protectSite = `
-more=$(cat /root/more-units 2>/dev/null || true)
 case $TAKEOVER in
-haproxy) ha protect nginx $more --health-port ` + faults.HealthPortNumber + ` --yes ;;
-*) ha protect nginx $more --address $ADDRESS --takeover $TAKEOVER --yes ;;
+haproxy) ha protect nginx --health-port ` + faults.HealthPortNumber + ` --yes ;;
+*) ha protect nginx --address $ADDRESS --takeover $TAKEOVER --yes ;;
 esac`
 
 // backend is the application. It needs its page, and room for a session file.

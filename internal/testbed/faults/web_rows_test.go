@@ -164,12 +164,6 @@ var webFaults = []faults.Row{
 		Undo:   "systemctl start backend",
 	},
 	{
-		Name: "protected-backend-cannot-start", On: []faults.Place{faults.Serving, faults.All}, With: both,
-		Prepare: protectBackEnds,
-		Do:      "mv /usr/local/bin/backend /root; systemctl restart backend || true",
-		Undo:    "mv /root/backend /usr/local/bin; systemctl reset-failed backend; systemctl restart backend || true",
-	},
-	{
 		Name: "backend-slow", On: all, With: both, Touches: "backend", Harmless: true,
 		Do:   download + "touch /run/slow",
 		Undo: "rm /run/slow",
