@@ -74,6 +74,7 @@ type Slot struct {
 	Follows bool   `json:"follows,omitempty"` // it is meant to exist on every copy
 	Usable  bool   `json:"usable,omitempty"`  // its consumer could continue on this copy
 	Offset  uint64 `json:"offset,omitempty"`  // the oldest WAL that it needs
+	Stale   bool   `json:"stale,omitempty"`   // another primary may have removed catalog rows that it needs
 }
 
 // CopyState is what a copy is doing.

@@ -113,6 +113,7 @@ func (db database) follow(ctx context.Context, epoch uint64, node, name string) 
 	if err := db.Dir.ForgetByHand(); err != nil {
 		return err
 	}
+	db.markStaleSlots()
 	if err := db.update(func(s *state) { s.role = role{Mute: st.Mute} }); err != nil {
 		return err
 	}

@@ -77,6 +77,9 @@ func (db database) keepSlots(ctx context.Context, s *session.Session, flushed ma
 	if err != nil || st.Enforced == 0 && (st.Name == "" || st.Name == copyName) {
 		return err
 	}
+	if st.Enforced == 0 {
+		db.markStaleSlots()
+	}
 	server, err := db.surveySlots(ctx, s, st.role, flushed)
 	if err != nil {
 		return err
@@ -148,6 +151,7 @@ func (db database) readSlots(ctx context.Context, s *session.Session) (all []slo
 		all = append(all, slots.Slot{
 			Name: row[0], Logical: row.Bool(1), Active: row.Bool(2), Temporary: row.Bool(3), Failover: row.Bool(4), Synced: row.Bool(5), Invalid: row.Bool(6),
 			Restart: row.Number(7), Confirmed: row.Number(8), Retained: row.Number(9), Spare: row.Number(10), HasXmin: row[11] != "", XminAge: row.Number(11),
+			StaleMark: db.Dir.StaleMark(row[0]),
 		})
 	}
 	return all, err

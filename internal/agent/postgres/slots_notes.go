@@ -66,3 +66,20 @@ func (db database) lostSlots(server slots.Server) []replication.Finding {
 	}
 	return server.Losses(erased, settings.Quote(db.notePath(erasedNote)))
 }
+
+// markStaleSlots marks the logical slots of a copy that replays another node's WAL. That node vacuums
+// catalog rows which they need, and decoding without those skips changes or fails. Later versions
+// invalidate such a slot themselves. A full disk must not hold up a failover, so each round tries again.
+func (db database) markStaleSlots() {
+	if db.Version >= firstWithStandbyDecoding {
+		return
+	}
+	for _, name := range db.Dir.Slots() {
+		if !db.Dir.IsLogicalSlot(name) {
+			continue
+		}
+		if err := db.Dir.MarkSlotStale(name); err != nil {
+			db.log.Warn("cannot mark a logical slot as stale; drop it before this node is the primary again", "slot", name, "error", err)
+		}
+	}
+}

@@ -114,6 +114,31 @@ func TestSwitchoverBesideACDCClient(t *testing.T) {
 	a.cure("slot spare was lost")
 }
 
+func TestASlotStaysStaleAfterASwitchback(t *testing.T) {
+	tier.CI(t)
+	f := newLogicalCluster(t)
+	a, b, c := f.a, f.b, f.c
+	if a.configured().Version >= firstWithStandbyDecoding {
+		t.Skip("needs PostgreSQL 15")
+	}
+	const create = "select pg_create_logical_replication_slot('feed', 'test_decoding')"
+	a.sql(create)
+	a.run("demote", cluster.CodeOK)
+	a.succeed(3, b, c)
+	f.awaitUsable("feed", a) // no other node has been the primary
+
+	a.run("demote", cluster.CodeOK)
+	b.succeed(4, a, c)
+	b.run("demote", cluster.CodeOK)
+	a.succeed(5, b, c)
+	f.inspectUntil("the slot is reported", func() bool { return len(a.report().Slots) > 0 })
+	if r := a.report(); !r.Slots[0].Stale || !strings.Contains(fmt.Sprint(r.Findings), "slot feed is stale") {
+		t.Fatalf("after the switchback: %+v, %+v", r.Slots, r.Findings)
+	}
+	a.sql("select pg_drop_replication_slot('feed'); " + create)
+	f.awaitUsable("feed", a)
+}
+
 func TestKeptSlotFollowsThePrimary(t *testing.T) {
 	tier.Release(t)
 	f := newCluster(t)

@@ -136,6 +136,8 @@ type Slot struct {
 	Usable bool `json:"usable,omitempty"`
 	// Offset is the oldest WAL that it needs.
 	Offset uint64 `json:"offset,omitempty"`
+	// Stale is true if another primary may have removed catalog rows that it needs.
+	Stale bool `json:"stale,omitempty"`
 }
 
 // Stream is a replica's connection, as the primary sees it.

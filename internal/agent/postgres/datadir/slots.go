@@ -43,17 +43,53 @@ func (d Dir) Slots() (names []string) {
 	return names
 }
 
+// The layout of a slot's state, which is the same in every supported version.
+const slotMagic, slotDatabaseOffset, slotRestartOffset = 0x1051CA1, 80, 96
+
+func (d Dir) slotState(name string) ([]byte, error) {
+	state, err := d.Read(d.file("pg_replslot", name, "state"))
+	if err != nil {
+		return nil, err
+	}
+	if len(state) < slotRestartOffset+8 || binary.NativeEndian.Uint32(state) != slotMagic {
+		return nil, fmt.Errorf("the state of slot %s has an unknown format", name)
+	}
+	return state, nil
+}
+
 // SlotRestart returns the restart_lsn that a slot has last saved, or 0 if it keeps no WAL.
 func (d Dir) SlotRestart(name string) (uint64, error) {
-	const magic, restartOffset = 0x1051CA1, 96 // the same in every supported version
-	state, err := d.Read(d.file("pg_replslot", name, "state"))
+	state, err := d.slotState(name)
 	if err != nil {
 		return 0, err
 	}
-	if len(state) < restartOffset+8 || binary.NativeEndian.Uint32(state) != magic {
-		return 0, fmt.Errorf("the state of slot %s has an unknown format", name)
+	return binary.NativeEndian.Uint64(state[slotRestartOffset:]), nil
+}
+
+// IsLogicalSlot reports whether a slot belongs to a database, as only logical ones do.
+func (d Dir) IsLogicalSlot(name string) bool {
+	state, err := d.slotState(name)
+	return err == nil && binary.NativeEndian.Uint32(state[slotDatabaseOffset:]) != 0
+}
+
+// staleFile is in a slot's directory, so the server deletes it with the slot, and a new slot of
+// that name does not have it.
+const staleFile = "ha_stale"
+
+// MarkSlotStale notes that a slot can no longer be trusted.
+func (d Dir) MarkSlotStale(name string) error {
+	if d.StaleMark(name) != "" {
+		return nil
 	}
-	return binary.NativeEndian.Uint64(state[restartOffset:]), nil
+	return d.WriteSynced(d.file("pg_replslot", name, staleFile), nil)
+}
+
+// StaleMark returns the path of the file that MarkSlotStale has written, or "".
+func (d Dir) StaleMark(name string) string {
+	if mark := d.file("pg_replslot", name, staleFile); d.Exists(mark) {
+		return mark
+	}
+	return ""
 }
 
 // DropSlot removes a slot while no server runs. It renames it first, as a server does: the next one

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"linuxha/internal/cluster/replication"
+	"linuxha/internal/cluster/settings"
 )
 
 // What a slot may hold back before it is a fault.
@@ -31,8 +32,15 @@ func (s Server) Faults(psql string) (found []replication.Finding) {
 		case !s.Primary && (s.kept(x) || s.failsOver(x) || s.superseded(x)): // the primary reports the original
 		case x.Invalid:
 			add(x.Name, "is invalidated, so its consumer cannot continue", "drop it, and initialise the consumer again: "+drop)
+		case x.StaleMark != "" && s.Primary:
+			add(x.Name, "is stale: another node has been the primary, so its consumer may have skipped changes, or may fail",
+				"stop the consumer, drop the slot and initialise the consumer again: "+drop+
+					"; or, if the consumer has caught up and its data is complete, dismiss this on that node: rm "+settings.Quote(x.StaleMark))
+		case x.StaleMark != "":
+			add(x.Name, "is left behind on this replica, so its consumer has stopped, and may skip changes after a switchback",
+				"initialise the consumer again, and drop the slot on that node: "+drop)
 		case !s.Primary && !x.Active:
-			add(x.Name, "is left behind on this replica, where it can hold back WAL and vacuum", "drop it on that node: "+drop)
+			add(x.Name, "is left behind on this replica, where it has no consumer and can hold back WAL and vacuum", "drop it on that node: "+drop)
 		case x.XminAge > busyXminAge || !x.Active && x.XminAge > idleXminAge:
 			add(x.Name, "holds back vacuum", release)
 		case x.Retained > x.Spare:

@@ -25,6 +25,9 @@ type Slot struct {
 	Spare              uint64 // bytes of WAL until it is invalidated
 	HasXmin            bool
 	XminAge            uint64 // in transactions
+
+	// StaleMark is the file which says that another node has been the primary since the slot's creation, or "".
+	StaleMark string
 }
 
 // Server is what the decisions know about one copy.
@@ -128,6 +131,7 @@ func (s Server) Report() []replication.Slot {
 	var following, others []replication.Slot
 	for _, x := range s.foreign() {
 		slot := replication.Slot{Name: x.Name, Logical: x.Logical, Follows: s.kept(x) || s.failsOver(x), Usable: s.usable(x), Offset: x.Restart}
+		slot.Stale = x.StaleMark != ""
 		if slot.Follows {
 			following = append(following, slot)
 		} else {
