@@ -26,6 +26,9 @@ func (p readyText) spares(services []report.Service) {
 			if !x.Claimed.IsZero() {
 				lines = append(lines, "last claim: "+ago(time.Now(), x.Claimed))
 			}
+			for _, name := range x.LacksSlots {
+				lines = append(lines, "lacks slot "+name+", so its consumer could not continue")
+			}
 			for _, text := range x.Unverified {
 				lines = append(lines, "not verified: "+text)
 			}

@@ -7,6 +7,8 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/cluster/replication"
+	"linuxha/internal/cluster/report"
+	"linuxha/internal/core/event"
 )
 
 // warnOfSlots names the replication slots whose consumers could not continue after the order,
@@ -17,24 +19,50 @@ func (c *Change) warnOfSlots() {
 	}
 	for _, id := range c.env.State.Agreed().Replicated() {
 		primary := c.env.State.Replicated(id).Primary.Node
-		report := c.env.report(id, primary)
-		if name := report.Unlogged; name != "" && c.stopsPrimary(id, primary) {
+		if name := c.env.report(id, primary).Unlogged; name != "" && c.stopsPrimary(id, primary) {
 			c.Result.SlotWarnings = append(c.Result.SlotWarnings, unloggedWarning(builtin.PostgresName(id), name))
 		}
-		slots := report.Slots
-		if len(slots) == 0 {
-			continue
+		if c.env.hasSlots(id) { // finding the successors takes a plan
+			c.Result.SlotWarnings = append(c.Result.SlotWarnings, c.env.slotWarnings(id, primary, c.successors(id, primary))...)
 		}
-		successors := c.successors(id, primary)
-		for _, slot := range slots {
-			i := slices.IndexFunc(successors, func(node string) bool {
-				return !slices.ContainsFunc(c.env.report(id, node).Slots, func(x replication.Slot) bool { return x.Name == slot.Name && x.Usable })
-			})
-			if i >= 0 && slot.Usable {
-				c.Result.SlotWarnings = append(c.Result.SlotWarnings, slotWarning(builtin.PostgresName(id), slot, primary, successors[i]))
+	}
+}
+
+// DrillSlotWarnings names the replication slots whose consumers a drill would harm.
+func DrillSlotWarnings(s *cluster.State, replicas []event.Replica, effects []report.Effect) (warnings []string) {
+	env := Env{State: s, Replicas: replicas}
+	for _, id := range s.Agreed().Replicated() {
+		for _, e := range effects {
+			if e.Service == s.Agreed().ServiceOf(id).ID && e.Outcome == report.Moves {
+				warnings = append(warnings, env.slotWarnings(id, s.Replicated(id).Primary.Node, e.To)...)
 			}
 		}
 	}
+	return warnings
+}
+
+func (e Env) hasSlots(id string) bool {
+	return slices.ContainsFunc(e.Replicas, func(r event.Replica) bool { return r.Resource == id && len(r.Report.Slots) > 0 })
+}
+
+// slotWarnings names each slot that one of the successors lacks, and each stale one that it would put to use.
+func (e Env) slotWarnings(id, primary string, successors []string) (warnings []string) {
+	database, named := builtin.PostgresName(id), map[string]bool{}
+	for _, node := range successors {
+		successor := e.report(id, node)
+		for _, slot := range replication.LostSlots(e.report(id, primary), successor) {
+			if !named[slot.Name] {
+				warnings = append(warnings, slotWarning(database, slot, primary, node))
+			}
+			named[slot.Name] = true
+		}
+		for _, slot := range successor.Slots {
+			if slot.Stale {
+				warnings = append(warnings, staleSlotWarning(database, slot, node))
+			}
+		}
+	}
+	return warnings
 }
 
 func (e Env) report(id, node string) replication.Report {
@@ -81,11 +109,14 @@ func (c *Change) successors(id, primary string) (nodes []string) {
 }
 
 func slotWarning(database string, slot replication.Slot, from, to string) string {
-	cause, cure := "stays on "+from, "physical slots follow the primary if the option 'slots' names them"
+	cause, cure := "stays on "+from, replication.HowSlotsFollow(slot.Logical)
 	if slot.Follows {
 		cause, cure = "is not usable on "+to+" yet", "a copy becomes usable when the slot advances"
-	} else if slot.Logical {
-		cure = "logical slots follow the primary with failover = true, from PostgreSQL 17 on"
 	}
 	return fmt.Sprintf("slot %s of %s %s, so its consumer cannot continue after the switchover; %s", slot.Name, database, cause, cure)
+}
+
+func staleSlotWarning(database string, slot replication.Slot, node string) string {
+	return fmt.Sprintf("slot %s of %s on %s is stale, so its consumer may skip changes after the switchover; "+
+		"drop it first, and initialise the consumer again", slot.Name, database, node)
 }

@@ -6,6 +6,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster/replication"
+	"linuxha/internal/cluster/report"
 	"linuxha/internal/core/event"
 )
 
@@ -29,5 +30,21 @@ func TestSwitchoverNamesTheSlotsThatItLeaves(t *testing.T) {
 	}
 	if got := warnings(client.Order{Do: "standby", Node: "b"}); got != nil {
 		t.Errorf("a replica's standby: %q", got)
+	}
+}
+
+func TestSwitchbackAndDrillNameAStaleSlot(t *testing.T) {
+	env, _ := withDatabase(t, "b").env()
+	id := env.State.Agreed().Replicated()[0]
+	env.Replicas = []event.Replica{{Node: "b", Resource: id, Report: replication.Report{Slots: []replication.Slot{{Name: "feed", Logical: true, Stale: true}}}}}
+	c, err := Prepare(env, client.Order{Do: "move", Resource: "pg"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	drill := DrillSlotWarnings(env.State, env.Replicas, []report.Effect{{Service: "pg", Outcome: report.Moves, To: []string{"b"}}})
+	for _, got := range [][]string{c.Result.SlotWarnings, drill} {
+		if len(got) != 1 || !strings.Contains(got[0], "slot feed of pg on b is stale") {
+			t.Errorf("got %q", got)
+		}
 	}
 }

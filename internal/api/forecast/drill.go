@@ -6,6 +6,7 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"linuxha/client"
@@ -97,6 +98,9 @@ func PlanDrill(facts readiness.Facts, q client.DrillRequest) (*client.DrillPlan,
 		plan.Risk = fmt.Sprintf("This tests only a switchover. If %s fails, %s is not recovered: %s.", d.From, v.ID, loss.On(v.ID).Why)
 	} else if id := state.Agreed().BlockOf(v); !q.Fence && state.Spares(d.From, id) {
 		plan.Risk = fmt.Sprintf("This tests a switchover. To test promote_after = %q too, cut the power of %s.", state.Agreed().PromoteAfter(id), d.From)
+	}
+	for _, warning := range ops.DrillSlotWarnings(state, facts.Replicas, effects) {
+		plan.Risk = strings.TrimSpace(plan.Risk + "\nWarning: " + warning + ".")
 	}
 	if q.Consent != "" && q.Consent != plan.Consent {
 		return nil, event.Refuse(cluster.RefusedConflict, "the cluster has changed since the plan was shown: run the drill again")

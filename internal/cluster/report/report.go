@@ -78,6 +78,8 @@ type NodeFitness struct {
 	Verified   []string `json:"verified,omitempty"`
 	Unverified []string `json:"unverified,omitempty"`
 	Faults     []string `json:"faults,omitempty"`
+	// LacksSlots are the replication slots of a database whose consumers could not continue on this node.
+	LacksSlots []string `json:"lacks_slots,omitempty"`
 	// Claimed is when the node last claimed the virtual IP. Its access may have ended since.
 	Claimed time.Time `json:"claimed,omitzero"`
 }

@@ -8,6 +8,7 @@ import (
 	"linuxha/internal/cluster/replication"
 	"linuxha/internal/cluster/report"
 	"linuxha/internal/cluster/settings"
+	"linuxha/internal/policy/fitness"
 )
 
 // loseDatabases applies the replication rules, which the scheduler sees only as today's scores: a
@@ -45,6 +46,34 @@ func (r *recovery) loseDatabases() {
 			f.waits = why
 		}
 	}
+}
+
+// addCopyFacts adds what only the reports of a database's copies show about a spare.
+func (m *Model) addCopyFacts(spare *report.NodeFitness, v *cluster.Service) {
+	id := v.Parts[0]
+	if !m.agreed.IsReplicated(id) {
+		return
+	}
+	primary := m.copyReport(id, m.State.Replicated(id).Primary.Node)
+	for _, slot := range replication.LostSlots(primary, m.copyReport(id, spare.Node)) {
+		spare.LacksSlots = append(spare.LacksSlots, slot.Name)
+	}
+	if primary.Archive == nil {
+		return
+	}
+	spare.Unverified = append(spare.Unverified, "whether it can archive WAL")
+	if spare.Verdict == string(fitness.Fit) {
+		spare.Verdict = string(fitness.Unverified)
+	}
+}
+
+func (m *Model) copyReport(id, node string) replication.Report {
+	for _, r := range m.Replicas {
+		if r.Resource == id && r.Node == node {
+			return r.Report
+		}
+	}
+	return replication.Report{}
 }
 
 // onlyUnfitCopies names a fault if none of the copies on some nodes could serve.

@@ -128,6 +128,7 @@ func (m *Model) spares(s *report.Service) (all []report.NodeFitness) {
 				x.Verified = append(x.Verified, source)
 			}
 		}
+		m.addCopyFacts(&x, v)
 		all = append(all, x)
 	}
 	return all

@@ -6,6 +6,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/report"
+	"linuxha/internal/core/event"
 	"linuxha/internal/policy/fitness"
 	"linuxha/internal/policy/placement"
 	"linuxha/internal/scheduler"
@@ -23,6 +24,8 @@ type Facts struct {
 	Unfit   map[string][]string // the nodes on which an interface keeps it from being held
 	// CannotTake says why a node could not take the active tie-breaker now.
 	CannotTake map[string]string
+	// Replicas are the reports on the copies of the databases.
+	Replicas []event.Replica
 	// Redefined are primitives with new parameters: that one runs on a node does not show that it can.
 	Redefined map[string]bool
 	// Proposed: State is that after a request, whose migrations are expected to succeed.

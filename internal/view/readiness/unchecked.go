@@ -12,8 +12,28 @@ import (
 // NoticesHangs is false for a TCP check, because the kernel also accepts connections for a hung process.
 func NoticesHangs(c cluster.Check) bool { return c.TCP == "" }
 
-// Reservation returns the sentence that follows a good verdict if sites are left out, with a space before it.
+// Reservation returns the sentences that follow a good verdict, each with a space before it.
 func Reservation(services []report.Service) string {
+	return uncheckedSites(services) + lostSlots(services)
+}
+
+func lostSlots(services []report.Service) string {
+	var slots []string
+	for _, s := range services {
+		for _, spare := range s.Spares {
+			for _, name := range spare.LacksSlots {
+				slots = append(slots, "slot "+name+" of "+s.ID)
+			}
+		}
+	}
+	if slots == nil {
+		return ""
+	}
+	slices.Sort(slots)
+	return " A failover can lose " + List(slices.Compact(slots)) + "."
+}
+
+func uncheckedSites(services []report.Service) string {
 	var sites []string
 	for _, s := range services {
 		sites = append(sites, s.UncheckedSites...)
