@@ -2,8 +2,10 @@ package postgres
 
 import (
 	"context"
+	"path/filepath"
 	"sync"
 
+	"linuxha/internal/agent/postgres/conf"
 	"linuxha/internal/agent/postgres/datadir"
 	"linuxha/internal/agent/postgres/slots"
 	"linuxha/internal/cluster"
@@ -58,12 +60,16 @@ func placeParams(cfg *cluster.Config, id string) (params []cluster.NVPair) {
 	return params
 }
 
-// releaseIfRemoved drops the cluster's slots. A failure must not fail a stop, which would fence the node.
+// releaseIfRemoved drops the cluster's slots, and gives back the settings of ALTER SYSTEM. A failure must
+// not fail a stop, which would fence the node.
 func (in *instance) releaseIfRemoved(dir datadir.Dir) {
 	s, id := in.agent.clusterState(), cluster.ConfiguredID(in.name)
 	removed := s.Revision != 0 && !s.Agreed().IsReplicated(id)
 	if !removed || dir.ClaimedBy() != builtin.PostgresName(id) || dir.Postmaster().PID != 0 {
 		return
+	}
+	if err := reenableSettings(dir); err != nil {
+		in.log.Warn("cannot restore the disabled lines of postgresql.auto.conf; uncomment them yourself", "error", err)
 	}
 	for _, name := range dir.Slots() {
 		if !slots.Reserved(name) {
@@ -73,4 +79,14 @@ func (in *instance) releaseIfRemoved(dir datadir.Dir) {
 			in.log.Warn("cannot drop a slot of the removed database; drop it yourself, or it will retain WAL", "slot", name, "error", err)
 		}
 	}
+}
+
+func reenableSettings(dir datadir.Dir) error {
+	file := filepath.Join(dir.Path, conf.AutoFile)
+	auto, _ := dir.Read(file) // a server does without it too
+	restored := conf.Reenable(string(auto))
+	if restored == string(auto) {
+		return nil
+	}
+	return dir.WriteSynced(file, []byte(restored))
 }

@@ -109,30 +109,43 @@ func (db database) upkeep() (changed bool, err error) {
 	}
 	file := filepath.Join(db.Dir.Path, conf.AutoFile)
 	auto, _ := db.Dir.Read(file) // a server does without it too
-	rest, removed := db.config.Guard(string(auto))
-	if len(removed) == 0 {
+	rest, disabled := db.config.Guard(string(auto))
+	if len(disabled) == 0 {
 		return db.moveArchiving(rest) || changed, nil
 	}
-	db.log.Warn("removed settings from postgresql.auto.conf that only the cluster's configuration may set", "settings", strings.Join(removed, ", "))
-	if slices.Contains(removed, "synchronous_standby_names") { // the set has to be enforced again
+	db.log.Warn("disabled settings in postgresql.auto.conf that only the cluster's configuration may set", "settings", strings.Join(disabled, ", "))
+	// They apply again when the block no longer sets them. A failure must not keep them in force.
+	if err := db.addOwnSettings(conf.Movable(string(auto), disabled)); err != nil {
+		db.log.Warn("cannot copy those settings to postgresql.conf", "error", err)
+	}
+	if slices.Contains(disabled, "synchronous_standby_names") { // the set has to be enforced again
 		err = db.update(func(s *state) { s.Enforced, s.EnforcedAt, s.K = 0, 0, 0 })
 	}
 	return true, errors.Join(err, db.Dir.WriteSynced(file, []byte(rest)))
 }
 
-// moveArchiving reports whether it has moved the archive's command out of postgresql.auto.conf. After a
-// failure the command stays in force, and the next monitor tries again.
-func (db database) moveArchiving(auto string) bool {
-	moved, rest := conf.SplitArchiving(auto)
-	if moved == "" {
-		db.findings.set("archive command")
-		return false
+// addOwnSettings appends assignments to the data directory's postgresql.conf.
+func (db database) addOwnSettings(assignments string) error {
+	if assignments == "" {
+		return nil
 	}
 	file := filepath.Join(db.Dir.Path, conf.ServerFile)
 	own, err := db.Dir.Read(file)
-	if err == nil && !strings.HasSuffix(string(own), "\n"+moved) {
-		err = db.Dir.WriteSynced(file, append(own, "\n"+moved...))
+	if err != nil || strings.HasSuffix(string(own), "\n"+assignments) {
+		return err
 	}
+	return db.Dir.WriteSynced(file, append(own, "\n"+assignments...))
+}
+
+// moveArchiving reports whether it has moved the archive's command out of postgresql.auto.conf. After a
+// failure the command stays in force, and the next monitor tries again.
+func (db database) moveArchiving(auto string) bool {
+	rest, disabled := conf.DisableArchiving(auto)
+	if len(disabled) == 0 {
+		db.findings.set("archive command")
+		return false
+	}
+	err := db.addOwnSettings(conf.Movable(auto, disabled))
 	if err == nil {
 		err = db.Dir.WriteSynced(filepath.Join(db.Dir.Path, conf.AutoFile), []byte(rest))
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"linuxha/internal/agent/postgres/conf"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/replication"
 	"linuxha/internal/testbed/tier"
@@ -53,7 +54,7 @@ func TestAlterSystemCannotWeakenReplication(t *testing.T) {
 	}
 	a.run("monitor", cluster.CodePromoted)
 	f.until("the set is back", func() bool { return a.sql("show synchronous_standby_names") != "" })
-	if auto, _ := os.ReadFile(a.dir + "/data/postgresql.auto.conf"); strings.Contains(string(auto), "sync") || !strings.Contains(string(auto), "work_mem") {
+	if auto, _ := os.ReadFile(a.dir + "/data/postgresql.auto.conf"); len(conf.Values(string(auto))) != 1 || conf.Value(string(auto), "work_mem") == "" {
 		t.Errorf("postgresql.auto.conf has %q", auto)
 	}
 }

@@ -104,7 +104,7 @@ var greyMishaps = []mishap{
 	{name: "postgresql.auto.conf turns confirmations off", inject: func(d *database, primary, _ string) error {
 		d.types(primary, `echo "synchronous_standby_names = ''" >>`+dataDirectory+"/postgresql.auto.conf")
 		d.must(d.onPrimary(primary, "select pg_reload_conf()"))
-		d.await("the setting is removed", func() error { return d.run(primary, "! grep synchronous "+dataDirectory+"/postgresql.auto.conf") })
+		d.await("the setting is removed", func() error { return d.run(primary, "! grep ^synchronous "+dataDirectory+"/postgresql.auto.conf") })
 		return nil
 	}},
 }

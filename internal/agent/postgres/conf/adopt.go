@@ -14,8 +14,8 @@ const adoptedMark = "# Adopted by ha, with its includes. Keep this line, and cha
 
 // Adopt turns a flattened configuration into a ServerFile that fits any node. auto is AutoFile.
 func Adopt(flat, auto string) string {
-	rest, _ := without(strings.ReplaceAll(flat, adoptedMark, ""), func(name, _ string) bool { return builtin.PostgresOwns(name) })
-	// Guard would remove any other spelling from AutoFile, and so end archiving.
+	rest := without(strings.ReplaceAll(flat, adoptedMark, ""), builtin.PostgresOwns)
+	// Guard would disable any other spelling in AutoFile, and so end archiving.
 	if mode := Value(flat+auto, "archive_mode"); mode != "on" && slices.Contains([]string{"always", "on"}, normal(mode)) {
 		rest += "archive_mode = on\n"
 	}
@@ -77,17 +77,4 @@ func normal(value string) string {
 		return "off"
 	}
 	return strings.NewReplacer("/var/run/", "/run/", ", ", ",").Replace(value)
-}
-
-// SplitArchiving takes the archive's command out of AutoFile, where a replica's role could not hide it.
-func SplitArchiving(auto string) (archiving, rest string) {
-	moved := map[string]string{}
-	rest, _ = without(auto, func(name, value string) bool {
-		if name != "archive_command" && name != "archive_library" {
-			return false
-		}
-		moved[name] = value
-		return true
-	})
-	return Assignments(moved), rest
 }

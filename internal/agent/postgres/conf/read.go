@@ -74,28 +74,15 @@ func IsOn(text, setting string) bool {
 	return value != "" && value != "off"
 }
 
-// without removes the lines of some settings from a configuration file, and returns their names.
-func without(text string, unwanted func(name, value string) bool) (rest string, removed []string) {
+// without removes the lines of some settings from a configuration file.
+func without(text string, unwanted func(name string) bool) string {
 	var b strings.Builder
 	for line := range strings.Lines(text) {
-		if name, value := parse(line); name != "" && unwanted(name, value) {
-			removed = append(removed, name)
-		} else {
+		if name, _ := parse(line); name == "" || !unwanted(name) {
 			b.WriteString(line)
 		}
 	}
-	return b.String(), removed
-}
-
-// Guard removes from postgresql.auto.conf, which overrides all other files, what the cluster sets: the
-// configured settings, what has to be the same on every node, and what replicas connect by. An adopted
-// database may have such lines.
-func (s Server) Guard(auto string) (rest string, removed []string) {
-	return without(auto, func(name, value string) bool {
-		_, configured := s.Settings[name]
-		return configured || builtin.CheckPostgresSetting(name, strings.ToLower(value)) != nil || slices.Contains(builtin.PostgresLimits, name) ||
-			name == "ssl_cert_file" || name == "ssl_key_file" || defeatsSlotSync(name, value)
-	})
+	return b.String()
 }
 
 // Values returns all that a configuration file assigns.
