@@ -12,31 +12,57 @@ import (
 	"strings"
 
 	"linuxha/internal/agent/postgres/conf"
+	"linuxha/internal/agent/postgres/slots"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
+	"linuxha/internal/cluster/replication"
 )
 
 // former is the configuration with which a server ran before its adoption.
 type former struct {
 	dir        string // where it is
 	flat, auto string // postgresql.conf with its includes, and postgresql.auto.conf
+	missing    bool   // there is no postgresql.conf
 }
 
 func (db database) readFormer() (f former, err error) {
-	f.dir = db.Dir.Path
-	if debian, ok := db.debian(); ok && db.Dir.Unadopted() {
-		f.dir = debian.Config
-	}
+	f.dir = db.formerDir()
 	auto, _ := db.Dir.Read(filepath.Join(db.Dir.Path, conf.AutoFile)) // a server does without either file
 	f.auto = string(auto)
 	file := filepath.Join(f.dir, conf.ServerFile)
 	if _, err := db.Dir.Read(file); errors.Is(err, fs.ErrNotExist) {
+		f.missing = true
 		return f, nil
 	}
 	if f.flat, err = conf.Flatten(db.Dir, file); err != nil {
 		return f, fmt.Errorf("read the configuration in %s: %w", f.dir, err)
 	}
 	return f, nil
+}
+
+// formerDir returns the directory of the data's postgresql.conf. Data without one continues with the
+// settings of the copy that it has replaced.
+func (db database) formerDir() string {
+	if !db.Dir.Unadopted() {
+		return db.Dir.Path
+	}
+	if debian, ok := db.debian(); ok {
+		return debian.Config
+	}
+	if !db.Dir.Exists(filepath.Join(db.Dir.Path, conf.ServerFile)) && db.lastSettings() != "" {
+		return db.lastSettingsDir()
+	}
+	return db.Dir.Path
+}
+
+const missingSettingsHint = "copy that file there from another node's data directory or the former server; an empty file accepts the defaults"
+
+// checkHasSettings fails for data that would run with PostgreSQL's defaults, and so without archiving.
+func (db database) checkHasSettings() error {
+	if f, _ := db.readFormer(); f.missing { // the other errors are reported where the settings are used
+		return fmt.Errorf("%s has no %s, so the database would lose its settings", f.dir, conf.ServerFile)
+	}
+	return nil
 }
 
 // accessFile returns the path of the former pg_hba.conf or pg_ident.conf.
@@ -114,7 +140,12 @@ func (db database) previewAdoption(ctx context.Context) []cluster.AgentProblem {
 	var r remarks
 	r.add("from then on, change settings in the postgres block", "the database in %s is adopted with the settings in %s", db.Dir.Path, f.dir)
 	db.previewSettings(&r, f, c)
-	db.previewAccess(&r, f)
+	db.previewAutoFile(&r, f)
+	db.previewLog(&r, f)
+	db.previewSlots(&r)
+	if f.dir != db.lastSettingsDir() { // whose rules were not in force
+		db.previewAccess(&r, f)
+	}
 	db.previewDebianFiles(&r)
 	if db.config.Data == "" && filepath.Base(db.Dir.Path) != "ha-"+db.config.Name {
 		r.add(fmt.Sprintf("for the same path on all nodes, set data = %q", db.Dir.Path), "new replicas keep their data in %s", filepath.Join(filepath.Dir(db.Dir.Path), "ha-"+db.config.Name))
@@ -130,18 +161,20 @@ func (db database) previewAdoption(ctx context.Context) []cluster.AgentProblem {
 
 var preloadSettings = []string{"shared_preload_libraries", "session_preload_libraries"}
 
+// shownValue returns the value of a setting as a plan may print it.
+func shownValue(name, value string) string {
+	_, extension, _ := strings.Cut(name, ".") // the server's own names, such as password_encryption, mislead
+	if cluster.MayBeSecret(cluster.NVPair{Name: extension, Value: strings.ReplaceAll(value, ", ", ",")}) {
+		return cluster.HiddenValue
+	}
+	return cmp.Or(value, "the default")
+}
+
 func (db database) previewSettings(r *remarks, f former, c control) {
 	if db.config.Own, db.config.Limits = f.flat, c.limits(); db.Dir.Unadopted() {
 		db.config.Own = conf.Adopt(f.flat, f.auto)
 	}
 	db.config.Sockets = db.adoptedSockets()
-	shown := func(name, value string) string {
-		_, extension, _ := strings.Cut(name, ".") // the server's own names, such as password_encryption, mislead
-		if cluster.MayBeSecret(cluster.NVPair{Name: extension, Value: strings.ReplaceAll(value, ", ", ",")}) {
-			return cluster.HiddenValue
-		}
-		return cmp.Or(value, "the default")
-	}
 	before := conf.Values(f.flat + f.auto)
 	var defaults []string
 	for _, d := range db.config.Differences(f.flat, f.auto) {
@@ -154,16 +187,16 @@ func (db database) previewSettings(r *remarks, f former, c control) {
 		}
 		switch {
 		case slices.Contains([]string{"data_directory", "hba_file", "ident_file", "external_pid_file", "ssl_key_file"}, d.Name): // covered by other remarks
-		case db.needsRestore() && (d.Name == "restore_command" || strings.HasPrefix(d.Name, "recovery_")): // the recovery uses them
+		case db.recoveryUses(d.Name):
 		case d.Name == "ssl_cert_file" && !configured:
 			r.add("for clients that verify it, set ssl_cert_file and ssl_key_file in settings", "the server gets a TLS certificate from the cluster")
 		case d.Name == "ssl_ca_file" && (d.Before == "" || d.Before == db.config.ClientCA):
 		case d.Name == "synchronous_standby_names":
 			r.add(hint, "the adoption replaces %s", d.Name)
 		case before[d.Name] == "":
-			defaults = append(defaults, d.Name+" = "+shown(d.Name, d.After))
+			defaults = append(defaults, d.Name+" = "+shownValue(d.Name, d.After))
 		default:
-			r.add(hint, "the adoption changes %s from %s to %s", d.Name, shown(d.Name, d.Before), shown(d.Name, d.After))
+			r.add(hint, "the adoption changes %s from %s to %s", d.Name, shownValue(d.Name, d.Before), shownValue(d.Name, d.After))
 		}
 	}
 	r.add("", "the adoption makes replication synchronous, and replaces defaults: %s", cmp.Or(strings.Join(defaults, ", "), "none"))
@@ -171,6 +204,42 @@ func (db database) previewSettings(r *remarks, f former, c control) {
 		if _, configured := db.config.Settings[name]; before[name] != "" && !configured {
 			r.add(fmt.Sprintf("to have the plan check every node, set %s = %q in settings", name, before[name]), "every node needs the libraries %s", before[name])
 		}
+	}
+}
+
+// recoveryUses reports whether a setting serves only the recovery of a restored backup.
+func (db database) recoveryUses(name string) bool {
+	return db.needsRestore() && (name == "restore_command" || strings.HasPrefix(name, "recovery_"))
+}
+
+func (db database) previewAutoFile(r *remarks, f former) {
+	rest, guarded := db.config.Guard(f.auto)
+	_, archiving := conf.DisableArchiving(rest)
+	names := slices.DeleteFunc(append(guarded, archiving...), db.recoveryUses)
+	if len(names) > 0 {
+		r.add("they keep their values, unless this plan lists a change", "the adoption comments out these lines of %s: %s", conf.AutoFile, strings.Join(names, ", "))
+	}
+}
+
+func (db database) previewLog(r *remarks, f former) {
+	if conf.IsOn(f.flat+f.auto+conf.Assignments(db.config.Settings), "logging_collector") {
+		return
+	}
+	r.add(`for a complete log, set logging_collector = "on" in settings`,
+		"the server's output goes to %s, which keeps only the last 8 to 16 MB and omits lines in a burst", filepath.Join(db.Dir.Aside(), conf.LogDirectory))
+}
+
+// previewSlots names the replication slots that would not follow the primary.
+func (db database) previewSlots(r *remarks) {
+	for _, name := range db.Dir.Slots() {
+		if slots.Reserved(name) || slices.Contains(db.config.Slots, name) {
+			continue
+		}
+		logical, exception := db.Dir.IsLogicalSlot(name), ""
+		if logical && db.Version >= firstWithSlotSync {
+			exception = ", unless it has failover = true"
+		}
+		r.add(replication.HowSlotsFollow(logical), "slot %s stays on this node, so its consumer cannot continue after a switchover or failover%s", name, exception)
 	}
 }
 

@@ -280,6 +280,7 @@ func TestAdoptionKeepsOrListsEverySetting(t *testing.T) {
 		f.must(db.Dir.MakeDirectory(a.dir+"/"+name, 0o700))
 	}
 	run("initdb", "--no-sync", "-D", db.Dir.Path, "-X", a.dir+"/wal")
+	f.must(db.Dir.MakeDirectory(db.Dir.Path+"/pg_replslot/vault", 0o700))
 	const etc = "etc/postgresql/15/main/"
 	library := a.dir + "/extra.so"
 	install := func() {
@@ -304,6 +305,7 @@ func TestAdoptionKeepsOrListsEverySetting(t *testing.T) {
 	for text, want := range map[string]bool{
 		"from 100GB to 8GB": true, "archive_mode from always to on": true, "restore_command": true, "wal_log_hints = on": true, "variable TOKEN": true,
 		"lines: 2": true, "pg_ident.conf": true, "wal_directory": true, "extra.so": true,
+		"postgresql.auto.conf: archive_mode, archive_command": true, "logging_collector": true, "slot vault stays on this node": true,
 		"SECRET": false, "synchronous_commit": false, "password_encryption": false, "random_page_cost": false, "fsync": false,
 	} {
 		if strings.Contains(plan, text) != want {
@@ -311,6 +313,7 @@ func TestAdoptionKeepsOrListsEverySetting(t *testing.T) {
 		}
 	}
 
+	f.must(os.Remove(db.Dir.Path + "/pg_replslot/vault"))
 	a.run("start", cluster.CodeOK)
 	f.must(a.try(replication.Order{Kind: replication.Label}))
 	f.system = a.seal().System

@@ -152,5 +152,6 @@ func (in *instance) maintain(ctx context.Context, op event.Operation, s *session
 		err = errors.Join(err, db.Dir.NotePrimary())
 	}
 	_, unaudited := db.audit(ctx, s)
-	return errors.Join(err, unaudited, in.noteSpare(ctx, s), in.countConnections(ctx, s), db.Dir.NoteTablespaces(), db.Dir.ForbidAlterSystem())
+	err = errors.Join(err, unaudited, db.saveLastSettings())
+	return errors.Join(err, in.noteSpare(ctx, s), in.countConnections(ctx, s), db.Dir.NoteTablespaces(), db.Dir.ForbidAlterSystem())
 }

@@ -199,5 +199,8 @@ func (db database) checkAdoptable(ctx context.Context, c datadir.Content) []clus
 	if err := db.checkUnlogged(c); err != nil {
 		return refuse(cluster.AgentProblem{Text: err.Error(), Hint: unloggedHint})
 	}
+	if err := db.checkHasSettings(); err != nil {
+		return refuse(cluster.AgentProblem{Text: err.Error(), Hint: missingSettingsHint})
+	}
 	return nil
 }

@@ -19,6 +19,9 @@ func (db database) adopt(content datadir.Content, order replication.Order) error
 	if err := db.checkUnlogged(content); err != nil { // the plan may not have reached this node
 		return err
 	}
+	if err := db.checkHasSettings(); err != nil {
+		return fmt.Errorf("%w; %s", err, missingSettingsHint)
+	}
 	if !db.needsRestore() {
 		return db.label(order.Copy)
 	}
@@ -90,6 +93,9 @@ func (db database) checkReplacement(ctx context.Context) []cluster.AgentProblem 
 	}
 	r := remarks(append(db.checkAdoptable(ctx, c), db.checkWALDirectory()...))
 	r.add("", "%s holds %s", db.Dir.Path, db.describeData(ctx))
+	if f, err := db.readFormer(); err == nil { // the job reports an error
+		db.previewReplacedSettings(&r, f)
+	}
 	if db.Dir.Unadopted() {
 		return append(r, db.previewAdoption(ctx)...)
 	}
