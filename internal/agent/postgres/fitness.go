@@ -84,6 +84,8 @@ func (db database) assess(report *replication.Report) {
 			report.Unlogged = v.unlogged
 		}
 		report.Changed, report.Streams = v.changed, v.markSlowStreams(report.Streams, peers)
+	} else {
+		db.findings.set(subscriptionsTopic) // only the primary reports them
 	}
 	switch epoch := db.state().Epoch; {
 	case epoch != v.epoch: // a failover has the CPU to itself

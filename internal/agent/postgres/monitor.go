@@ -152,6 +152,6 @@ func (in *instance) maintain(ctx context.Context, op event.Operation, s *session
 		err = errors.Join(err, db.Dir.NotePrimary())
 	}
 	_, unaudited := db.audit(ctx, s)
-	err = errors.Join(err, unaudited, db.saveLastSettings())
+	err = errors.Join(err, unaudited, db.auditSubscriptions(ctx, s), db.saveLastSettings())
 	return errors.Join(err, in.noteSpare(ctx, s), in.countConnections(ctx, s), db.Dir.NoteTablespaces(), db.Dir.ForbidAlterSystem())
 }

@@ -102,7 +102,7 @@ var table = []kind{
 	{code: "database-revoked", severity: warning, delay: failover, find: findRevokedServers,
 		meaning: "A database was [revoked](../concepts/promote-after.md#a-failover) from an online node, and its server there has not stopped yet.", action: "If it lasts, check that node's disks, or reboot it."},
 	{code: "slot-fault", severity: warning, delay: failover, find: findInCopies(replication.SlotFault, replication.SlotUnready),
-		meaning: "A [replication slot](../operate/postgresql-slots.md) holds back vacuum or WAL, is invalidated, was left behind, lost or given up, or is not synchronised on a replica.", action: "Let its consumer catch up, or run the command in the hint."},
+		meaning: "A [replication slot](../operate/postgresql-slots.md) holds back vacuum or WAL, is invalidated or stale, was left behind, lost or given up, or is not synchronised on a replica.", action: "Let its consumer catch up, or run the command in the hint."},
 	{code: "replica-unfit", severity: warning, delay: failover, find: findUnfitCopies,
 		meaning: "A replica does not stream from the primary, or a node cannot manage its copy. Critical if it may have commits that a failover has left behind.", action: "Wait for a rewind or rebuild. Otherwise fix the cause that it names, or run `ha postgres rebuild`."},
 	{code: "reindex-due", severity: critical, find: findDamagedIndexes,
@@ -124,7 +124,7 @@ var table = []kind{
 	{code: "restart-due", severity: warning, flags: minor, find: findDueRestarts,
 		meaning: "A changed setting or environment of a database, or an update of PostgreSQL, takes effect only after a restart.", action: "Run `ha resource restart`."},
 	{code: "not-in-force", severity: warning, delay: failover, find: findNotInForce,
-		meaning: "A database server does not use a configured rule, setting or certificate, or files outside the cluster's configuration conflict with it.", action: "Fix the cause that it names. `ha postgres reload` loads changed files, and shows the server's reasons."},
+		meaning: "A database server does not use a configured rule, setting or certificate, or files outside the cluster's configuration or a [subscription](../operate/postgresql-slots.md#subscribing-to-another-server) conflict with it.", action: "Fix the cause that it names. `ha postgres reload` loads changed files, and shows the server's reasons."},
 
 	// Services.
 	{code: ServiceDown, severity: outage, delay: failover, flags: quietWarning, find: findServicesDown,
