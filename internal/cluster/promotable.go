@@ -15,7 +15,8 @@ import (
 // begin while the epoch is open. Afterwards any copy that is ready will do.
 const SealTime = 3 * time.Second
 
-// FetchTime replaces SealTime for a fit copy while an unfit one might be promoted instead.
+// FetchTime replaces SealTime for a fit copy while an unfit one might be promoted instead, and for a
+// last primary that was only stopped.
 const FetchTime = 30 * time.Second
 
 // SealTimeLeft returns what remains of SealTime. Nothing does if the clocks are too far apart to tell.
@@ -60,12 +61,29 @@ func (s *State) Candidates(id string, now time.Time) (nodes []string) {
 		slices.ContainsFunc(ctx.Nodes, func(node string) bool { return faulty(node) && d.Record.Fitness(node, ctx) >= least }) &&
 		!slices.ContainsFunc(d.Record.Verdict(ctx).Ready, fit)
 	for i := range s.Members {
-		name := s.Members[i].Name
-		if d.Record.Fitness(name, ctx) >= least || awaitsFit && fit(name) && (d.Record.MayGetReady(name, ctx) || s.restartsPrimary(&s.Members[i], id)) {
+		m := &s.Members[i]
+		name := m.Name
+		awaited := awaitsFit || d.FetchTimeLeft(now) > 0 && ResumesPrimary(s, m, id)
+		if d.Record.Fitness(name, ctx) >= least || awaited && fit(name) && (d.Record.MayGetReady(name, ctx) || s.restartsPrimary(m, id)) {
 			nodes = append(nodes, name)
 		}
 	}
 	return nodes
+}
+
+// ResumesPrimary reports whether m was the last primary, and was stopped without a failure. It is
+// preferred at the next start, because only it has the replication slots that do not follow a primary.
+func ResumesPrimary(s *State, m *Member, id string) bool {
+	r := s.Replicated(id)
+	if r.IsOpen() || r.Interrupted || r.Primary.Node != m.Name {
+		return false
+	}
+	for c := range m.FailCounts() {
+		if matchesResource(c.Instance, id) {
+			return false
+		}
+	}
+	return true
 }
 
 // restartsPrimary reports whether the last primary's server has failed on m, and is likely to work again.
