@@ -201,6 +201,24 @@ var databaseFaults = []faults.Row{
 		Then: "sql 'create table change ()'" + switchover,
 		Undo: "systemctl stop feed || true\nuntil " + dropSlot + "; do sleep 0.5; done",
 	},
+	{
+		Name: "slot-and-switchback", On: serving, Harmless: true,
+		Report: "https://github.com/patroni/patroni/issues/1749",
+		Do:     createSlot,
+		Then: `until ha ready | grep -q 'can lose slot feed'; do sleep 1; done
+			ha drill db --dry-run | grep -q 'slot feed'
+			ha postgres switchover db $SPARE
+			until ha postgres switchover db $SERVING; do sleep 1; done
+			until ha status | grep -q 'slot feed is stale'; do sleep 1; done`,
+		Undo: dropSlot,
+	},
+	{
+		Name: "subscription-unconfirmed", On: serving, Harmless: true,
+		Do: `sql "create subscription erp connection 'host=/nonexistent' publication p with (connect = false)"
+			sql 'alter subscription erp enable'`,
+		Then: "until ha status | grep -q 'subscription erp'; do sleep 1; done",
+		Undo: "sql 'alter subscription erp set (synchronous_commit = on)'",
+	},
 	{Name: "slot-abandoned", On: serving, Harmless: true, Do: createSlot + "segments", Undo: dropSlot},
 
 	// Routine commands
