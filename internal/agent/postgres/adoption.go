@@ -239,7 +239,7 @@ func (db database) previewSlots(r *remarks) {
 		if logical && db.Version >= firstWithSlotSync {
 			exception = ", unless it has failover = true"
 		}
-		r.add(replication.HowSlotsFollow(logical), "slot %s stays on this node, so its consumer cannot continue after a switchover or failover%s", name, exception)
+		r.add("drop it if nothing needs it; "+replication.HowSlotsFollow(logical), "slot %s stays on this node, so its consumer cannot continue after a switchover or failover%s", name, exception)
 	}
 }
 
