@@ -15,8 +15,7 @@ import (
 // begin while the epoch is open. Afterwards any copy that is ready will do.
 const SealTime = 3 * time.Second
 
-// FetchTime replaces SealTime for a fit copy while an unfit one might be promoted instead, and for a
-// last primary that was only stopped.
+// FetchTime replaces SealTime for a fit copy while an unfit one might be promoted instead.
 const FetchTime = 30 * time.Second
 
 // SealTimeLeft returns what remains of SealTime. Nothing does if the clocks are too far apart to tell.
@@ -38,6 +37,12 @@ func HandoverTimeLeft(s *State, d Database, now time.Time) time.Duration {
 // FetchTimeLeft returns what remains of FetchTime, which starts again with the first answer.
 func (d Database) FetchTimeLeft(now time.Time) time.Duration {
 	return max(remainsOf(FetchTime, now.Sub(d.Closed)), remainsOf(FetchTime, now.Sub(d.Answered)))
+}
+
+// ResumeTimeLeft returns for how long a last primary without a failure is still awaited. That is
+// SealTime from the first answer, because all servers may have been stopped since the close.
+func ResumeTimeLeft(d Database, now time.Time) time.Duration {
+	return max(d.SealTimeLeft(now), remainsOf(SealTime, now.Sub(d.Answered)))
 }
 
 func remainsOf(limit, since time.Duration) time.Duration {
@@ -63,7 +68,7 @@ func (s *State) Candidates(id string, now time.Time) (nodes []string) {
 	for i := range s.Members {
 		m := &s.Members[i]
 		name := m.Name
-		awaited := awaitsFit || d.FetchTimeLeft(now) > 0 && ResumesPrimary(s, m, id)
+		awaited := awaitsFit || ResumeTimeLeft(d, now) > 0 && ResumesPrimary(s, m, id)
 		if d.Record.Fitness(name, ctx) >= least || awaited && fit(name) && (d.Record.MayGetReady(name, ctx) || s.restartsPrimary(m, id)) {
 			nodes = append(nodes, name)
 		}

@@ -63,6 +63,7 @@ func describeRemovals(cfg *cluster.Config, running *cluster.State) (out []Proble
 		remark("copy what you need into the server's own files", "these are no longer in force: %s", strings.Join(ending, ", "))
 		if running.Config.Param(running.Config.FindResource(id), cluster.AdoptParam) != "" {
 			remark("compare the two before the next start", "an adopted Debian cluster reads /etc/postgresql again, and not the postgresql.conf in its data directory")
+			remark("review that file too", "the lines that the cluster has disabled in postgresql.auto.conf apply again, and override postgresql.conf")
 		}
 		if settings["archive_mode"] == "on" || settings["archive_command"]+settings["archive_library"] != "" {
 			remark("set it up before the next start, or the archive gets a gap", "the block's archiving of WAL ends")

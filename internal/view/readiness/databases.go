@@ -51,7 +51,7 @@ func (r *recovery) loseDatabases() {
 // addCopyFacts adds what only the reports of a database's copies show about a spare.
 func (m *Model) addCopyFacts(spare *report.NodeFitness, v *cluster.Service) {
 	id := v.Parts[0]
-	if !m.agreed.IsReplicated(id) {
+	if !m.agreed.IsReplicated(id) || slices.Contains(m.State.ReplicationContext(id).NeverPrimary, spare.Node) {
 		return
 	}
 	primary := m.copyReport(id, m.State.Replicated(id).Primary.Node)

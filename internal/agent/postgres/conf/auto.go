@@ -48,7 +48,7 @@ func DisableArchiving(auto string) (rest string, disabled []string) {
 func Movable(auto string, names []string) string {
 	moved := map[string]string{}
 	for _, name := range names {
-		if value := Value(auto, name); isAllowed(name, value) {
+		if value := Value(auto, name); isAllowed(name, value) && !defeatsSlotSync(name, value) {
 			moved[name] = value
 		}
 	}
@@ -69,6 +69,6 @@ func Reenable(auto string) string {
 }
 
 func belongsToRole(name string) bool {
-	return name == "synchronous_standby_names" || name == "restore_command" ||
+	return name == "synchronous_standby_names" || name == "synchronized_standby_slots" || name == "restore_command" ||
 		strings.HasPrefix(name, "primary_") || strings.HasPrefix(name, "recovery_")
 }
