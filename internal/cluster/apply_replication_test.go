@@ -105,7 +105,7 @@ func TestThePromotedRoleNeedsTheSeals(t *testing.T) {
 	w := newDatabaseWorld(t)
 	w.want("candidates of an open epoch", w.candidates(time.Hour), "a b")
 	w.ok(w.did("a", "demote", CodeOK))
-	w.want("candidates while the copies seal", w.candidates(0), "a b")
+	w.want("candidates while the copies seal", w.candidates(0), "b")
 	w.want("candidates when that takes too long", w.candidates(SealTime), "")
 	w.rejected("cannot be promoted", w.promotion("b"))
 

@@ -39,12 +39,6 @@ func (d Database) FetchTimeLeft(now time.Time) time.Duration {
 	return max(remainsOf(FetchTime, now.Sub(d.Closed)), remainsOf(FetchTime, now.Sub(d.Answered)))
 }
 
-// ResumeTimeLeft returns for how long a last primary without a failure is still awaited. That is
-// SealTime from the first answer, because all servers may have been stopped since the close.
-func ResumeTimeLeft(d Database, now time.Time) time.Duration {
-	return max(d.SealTimeLeft(now), remainsOf(SealTime, now.Sub(d.Answered)))
-}
-
 func remainsOf(limit, since time.Duration) time.Duration {
 	if since.Abs() < limit {
 		return limit - since
@@ -66,29 +60,12 @@ func (s *State) Candidates(id string, now time.Time) (nodes []string) {
 		slices.ContainsFunc(ctx.Nodes, func(node string) bool { return faulty(node) && d.Record.Fitness(node, ctx) >= least }) &&
 		!slices.ContainsFunc(d.Record.Verdict(ctx).Ready, fit)
 	for i := range s.Members {
-		m := &s.Members[i]
-		name := m.Name
-		awaited := awaitsFit || ResumeTimeLeft(d, now) > 0 && ResumesPrimary(s, m, id)
-		if d.Record.Fitness(name, ctx) >= least || awaited && fit(name) && (d.Record.MayGetReady(name, ctx) || s.restartsPrimary(m, id)) {
+		name := s.Members[i].Name
+		if d.Record.Fitness(name, ctx) >= least || awaitsFit && fit(name) && (d.Record.MayGetReady(name, ctx) || s.restartsPrimary(&s.Members[i], id)) {
 			nodes = append(nodes, name)
 		}
 	}
 	return nodes
-}
-
-// ResumesPrimary reports whether m was the last primary, and was stopped without a failure. It is
-// preferred at the next start, because only it has the replication slots that do not follow a primary.
-func ResumesPrimary(s *State, m *Member, id string) bool {
-	r := s.Replicated(id)
-	if r.IsOpen() || r.Interrupted || r.Primary.Node != m.Name {
-		return false
-	}
-	for c := range m.FailCounts() {
-		if matchesResource(c.Instance, id) {
-			return false
-		}
-	}
-	return true
 }
 
 // restartsPrimary reports whether the last primary's server has failed on m, and is likely to work again.

@@ -41,7 +41,7 @@ func (e *Engine) opensEpoch(s *step) bool {
 	}
 	w.grants.unsure = w.grants.unsure || s.before == 0
 	if !d.Record.IsOpen() {
-		w.grants.again(e.now.Mono + cmp.Or(cluster.HandoverTimeLeft(e.state, d, e.now.Wall), cluster.ResumeTimeLeft(d, e.now.Wall), d.FetchTimeLeft(e.now.Wall)))
+		w.grants.again(e.now.Mono + cmp.Or(cluster.HandoverTimeLeft(e.state, d, e.now.Wall), d.FetchTimeLeft(e.now.Wall)))
 	}
 	return false
 }

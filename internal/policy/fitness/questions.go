@@ -57,6 +57,14 @@ func (t *Table) failsOnlyChecks(id, node string) bool {
 	return m != nil && m.State == cluster.NodeOnline && t.s.Finding(m, id).State == cluster.CheckFailed && isStarted(m, id)
 }
 
+// FailsOnlySomeSites reports whether a node has these faults, and still serves a page.
+func (t *Table) FailsOnlySomeSites(node string, faults Fitness) bool {
+	endsAll := func(e Evidence) bool {
+		return e.Source != Check || !cluster.ServesInPart(t.s, t.s.Member(node), e.Resource)
+	}
+	return len(faults) > 0 && !slices.ContainsFunc(faults, endsAll)
+}
+
 // isStarted goes by the operations alone, whatever the checks report.
 func isStarted(m *cluster.Member, id string) bool {
 	return slices.ContainsFunc(m.History, func(h cluster.ResourceHistory) bool {

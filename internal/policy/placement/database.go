@@ -12,11 +12,10 @@ import (
 
 // The promotion scores that stand for a copy's fitness.
 const (
-	incumbentScore   = 1000
-	lastPrimaryScore = candidateScore + 1 // it only breaks a tie
-	candidateScore   = 100
-	lastResortScore  = 10
-	excludedScore    = "-" + cluster.Infinity
+	incumbentScore  = 1000
+	candidateScore  = 100
+	lastResortScore = 10
+	excludedScore   = "-" + cluster.Infinity
 )
 
 // setPromotionScores gives each node the promotion scores that follow from the records. They override
@@ -52,8 +51,6 @@ func setPromotionScores(s *cluster.State, st *cluster.Status, now time.Time) {
 				score = strconv.Itoa(lead/2 + lastResortScore)
 			case s.Member(n.Name).LacksSlots(id):
 				score = strconv.Itoa(lead * 3 / 4)
-			case cluster.ResumesPrimary(s, s.Member(n.Name), id):
-				score = strconv.Itoa(lead + lastPrimaryScore)
 			default:
 				score = strconv.Itoa(lead + candidateScore)
 			}

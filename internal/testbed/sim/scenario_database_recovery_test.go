@@ -110,33 +110,6 @@ func TestDatabaseAfterAClusterStop(t *testing.T) {
 	})
 }
 
-// TestAStopAndStartKeepsThePrimary: only it has the slots that do not follow a primary.
-func TestAStopAndStartKeepsThePrimary(t *testing.T) {
-	for _, pause := range []float64{0.1, 60} {
-		play(t, replicated(3), func(s *stage) {
-			setRole := func(role string) {
-				s.configure(func(c *cluster.Config) {
-					c.Resources = slices.Clone(c.Resources)
-					c.FindResource("p").Meta = attributes("p-meta", "promotable", "true", "target-role", role)
-				})
-			}
-			epoch, primary := s.db.record.Epoch, s.next(s.dbPrimary())
-			s.wish(1, switchover(s.host(primary).name))
-			s.awaitCommits(3, epoch)
-			s.pass(5)
-			epoch = s.db.record.Epoch
-			setRole("Stopped")
-			s.await(10, "the epoch is closed", func() bool { return !s.db.record.IsOpen() })
-			s.pass(pause)
-			setRole("Started")
-			s.awaitCommits(5, epoch)
-			if s.dbPrimary() != primary {
-				t.Errorf("%v: the primary has moved from host %d to %d", s, primary, s.dbPrimary())
-			}
-		})
-	}
-}
-
 // TestEmptiedReplicaIsRebuilt: it returns without its data, and later takes over.
 func TestEmptiedReplicaIsRebuilt(t *testing.T) {
 	play(t, replicated(2), func(s *stage) {

@@ -107,14 +107,6 @@ func (m *Model) activeFaults(v *cluster.Service, node string) (faults fitness.Fi
 	return faults
 }
 
-// failsOnlySomeSites reports whether a node is unhealthy, but still serves a page.
-func (m *Model) failsOnlySomeSites(v *cluster.Service, node string) bool {
-	faults := m.activeFaults(v, node)
-	return faults != nil && !slices.ContainsFunc(faults, func(e fitness.Evidence) bool {
-		return e.Source != fitness.Check || !cluster.ServesInPart(m.State, m.State.Member(node), e.Resource)
-	})
-}
-
 // mostSpares is for how many services and nodes a report has the fitness. Beyond that, it has only
 // the unfit ones.
 const mostSpares = 2000

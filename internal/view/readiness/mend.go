@@ -168,7 +168,9 @@ func (m *Model) shield(s *report.Service, paths []report.FencePath) {
 // unhealthyEffect is that of a service whose survivors are all unfit. They take over nonetheless.
 func (r *recovery) unhealthyEffect(v *cluster.Service, why string) report.Effect {
 	e := report.Effect{Service: v.ID, Outcome: report.Stops, Why: why}
-	e.InPart = slices.ContainsFunc(r.survivors, func(node string) bool { return r.m.failsOnlySomeSites(v, node) })
+	e.InPart = slices.ContainsFunc(r.survivors, func(node string) bool {
+		return r.m.fitness.FailsOnlySomeSites(node, r.m.activeFaults(v, node))
+	})
 	if e.InPart {
 		e.Why += "; its other sites are served"
 	}
