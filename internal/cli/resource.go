@@ -309,6 +309,7 @@ func resourceSwitch(use, role, short string) *cobra.Command {
 		if err != nil {
 			return err
 		}
+		warnOfSlots(cmd, a.Result)
 		warnOf(cmd, a.Result)
 		if why := untouched(r); why != "" {
 			fmt.Fprintf(cmd.ErrOrStderr(), "%s: this takes effect only when that ends\n", why)

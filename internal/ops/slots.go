@@ -92,9 +92,12 @@ func unloggedWarning(block, database string) string {
 
 // successors returns the nodes to which the order may move a database's primary.
 func (c *Change) successors(id, primary string) (nodes []string) {
+	never := c.env.State.ReplicationContext(id).NeverPrimary
+	eligible := func(nodes []string) []string {
+		return slices.DeleteFunc(slices.Clone(nodes), func(node string) bool { return node == primary || slices.Contains(never, node) })
+	}
 	if c.Restarts() && c.database() == id {
-		never := c.env.State.ReplicationContext(id).NeverPrimary
-		return slices.DeleteFunc(slices.Clone(c.Result.Rolling), func(node string) bool { return node == primary || slices.Contains(never, node) })
+		return eligible(c.Result.Rolling)
 	}
 	_, plan, err := c.outcome()
 	if err != nil { // the commit reports it
@@ -104,6 +107,9 @@ func (c *Change) successors(id, primary string) (nodes []string) {
 		if p.Resource == id && p.Role == string(cluster.GrantPromoted) && p.Node != primary {
 			nodes = append(nodes, p.Node)
 		}
+	}
+	if nodes == nil && c.stopsPrimary(id, primary) { // the next start may promote any copy
+		return eligible(c.env.State.ReplicationContext(id).Nodes)
 	}
 	return nodes
 }

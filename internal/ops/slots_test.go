@@ -23,7 +23,7 @@ func TestSwitchoverNamesTheSlotsThatItLeaves(t *testing.T) {
 		}
 		return c.Result.SlotWarnings
 	}
-	for _, o := range []client.Order{{Do: "move", Resource: "pg"}, {Do: "restart", Resource: "pg"}, {Do: "standby", Node: "a"}, {Do: "ban", Resource: "pg", Node: "a"}} {
+	for _, o := range []client.Order{{Do: "move", Resource: "pg"}, {Do: "restart", Resource: "pg"}, {Do: "stop", Resource: "pg"}, {Do: "standby", Node: "a"}, {Do: "ban", Resource: "pg", Node: "a"}} {
 		if got := warnings(o); len(got) != 2 || !strings.Contains(got[0], "new of pg is not usable on b") || !strings.Contains(got[1], "plain of pg stays on a") {
 			t.Errorf("%s: %q", o.Do, got)
 		}
