@@ -25,10 +25,17 @@ func (t *Table) storageDoubt(m *cluster.Member, id string, agent cluster.Agent) 
 		return fmt.Sprintf("the storage of %s (%s)", id, cmp.Or(r.Unverified, "it has not been inspected")), true
 	case left != nil && !isMount:
 		return fmt.Sprintf("whether %s can do without %s, which a failover leaves behind", id, strings.Join(left, ", ")), true
-	case !shares && agent.MayBeUnit():
+	case !shares && agent.MayBeUnit() && !t.hasMount(t.s.Agreed().ServiceOf(id)):
 		return fmt.Sprintf("the data of %s (none is declared; use --data or --no-data with 'ha protect')", id), true
 	}
 	return "", shares
+}
+
+func (t *Table) hasMount(v *cluster.Service) bool {
+	return slices.ContainsFunc(v.Parts, func(id string) bool {
+		agent, _ := t.s.Config.FenceParams(t.s.Config.FindResource(id))
+		return cluster.IsMountAgent(agent)
+	})
 }
 
 // dataStaysBehind finds a primitive whose declared data only the departing node has.
