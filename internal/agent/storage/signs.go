@@ -140,8 +140,11 @@ func entriesOf(directory string) (paths []string) {
 func (in *inspection) localData() (directories []string) {
 	const most = 8
 	declared := slices.Concat(in.Data, in.Left) // a local one of the first kind has its own report
+	for i := range declared {
+		declared[i] = resolve(declared[i])
+	}
 	local := func(path string) bool {
-		isDeclared := slices.ContainsFunc(declared, func(dir string) bool { return cluster.PathWithin(path, resolve(dir)) })
+		isDeclared := slices.ContainsFunc(declared, func(dir string) bool { return cluster.PathWithin(path, dir) })
 		return !isDeclared && in.dataIdentity(path) == ""
 	}
 	open := openForWriting(in.Unit.PIDs)

@@ -174,7 +174,12 @@ func (f *Forecaster) work(ctx context.Context, how Depth, do func(*status.View, 
 	if why := unforeseeable(state, local); why != "" {
 		return &event.Refusal{Kind: cluster.RefusedNoQuorum, Text: "no forecast is possible: " + why}
 	}
-	facts := readiness.Facts{State: state, Now: time.Now(), Leader: local.Leader, Large: local.Large, Deaf: f.hosts.deaf, Unable: f.hosts.unable, Holders: byAddress(state, view.Holders), Unfit: byAddress(state, view.WithoutLink), CannotTake: cannotTake(view), Replicas: local.Replicas, Pause: pause}
+	facts := readiness.Facts{
+		State: state, Now: time.Now(), Leader: local.Leader, Large: local.Large,
+		Deaf: f.hosts.deaf, Unable: f.hosts.unable,
+		Holders: byAddress(state, view.Holders), Unfit: byAddress(state, view.WithoutLink),
+		CannotTake: cannotTake(view), Replicas: local.Replicas, Pause: pause,
+	}
 	return panics.Catch(func() { do(view, facts) })
 }
 

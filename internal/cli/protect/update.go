@@ -17,7 +17,8 @@ var acceptsRefusal = regexp.MustCompile(`^` + otherStatus + `4\d\d$`).MatchStrin
 
 // isGenerated reports whether a check has the form that 'ha protect' writes, whatever its timing.
 func isGenerated(c cluster.Check) bool {
-	if !coverage.IsLocal(c) || c.Contains != "" || c.CA != "" || c.Role != "" || c.OnFail == settings.CheckRestarts {
+	isCustomized := c.Contains != "" || c.CA != "" || c.Role != "" || c.OnFail == settings.CheckRestarts
+	if !coverage.IsLocal(c) || isCustomized {
 		return false
 	}
 	if c.HTTP == "" {
