@@ -3,6 +3,7 @@ package cluster
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"linuxha/internal/cluster/settings"
 )
@@ -35,6 +36,17 @@ func (c *Config) UsesVRRP(r *Resource) bool {
 	}
 	agent, _ := c.FenceParams(r)
 	return agent == VirtualIPAgent && c.Param(r, TakeoverParam) == TakeoverVRRP
+}
+
+// VRRPTimeout is the longest that the backups of a VRRP address wait for an advertisement: four intervals.
+func (c *Config) VRRPTimeout(id string) time.Duration {
+	r, interval := c.FindResource(id), 100*time.Millisecond
+	if ms := settings.Milliseconds(c.Param(r, "vrrp_interval")); ms > 0 {
+		interval = time.Duration(ms) * time.Millisecond
+	} else if c.Param(r, "vrrp_version") == "2" {
+		interval = time.Second
+	}
+	return 4 * interval
 }
 
 // Stateless reports whether a resource or an instance belongs to a stateless clone, or is a VRRP speaker.

@@ -131,7 +131,7 @@ var table = []kind{
 		aliases: aliases{warnings: "not-running", check: "not-running", verdict: Away},
 		meaning: "A resource should run and no instance works, or a promotable clone has no primary. Without quorum, only stateless resources are judged. A warning without an alert during a planned start, stop, move or restart. If it has failed, `ha check` reports `resource`.", action: diagnose},
 	{code: "no-holder", severity: outage, flags: quietWarning, find: findNoHolder,
-		meaning: "Speakers run for a VRRP address, but no reachable node holds it. A warning if the address is unmanaged or the cluster is in maintenance, and for 5 s after a speaker has started, stopped or resigned.", action: "Check the links, the checks, and the clone that the address serves."},
+		meaning: "Speakers run for a VRRP address, but no reachable node holds it. A warning if the address is unmanaged or the cluster is in maintenance, and for four intervals plus 5 s after a speaker has started, stopped or resigned.", action: "Check the links, the checks, and the clone that the address serves."},
 	{code: "address-unserved", severity: outage, delay: failover, flags: quietWarning, find: findMisplacedAddresses,
 		meaning: "A virtual IP is on a node where the clone that it serves is starting or has failed, while another instance works. A warning if either is unmanaged.", action: "If it lasts, see what keeps the address there with `ha explain`."},
 	{code: "vrrp-unfit", severity: warning, find: findUnfitSpeakers,

@@ -9,7 +9,6 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/cluster/report"
-	"linuxha/internal/cluster/settings"
 )
 
 // holder returns the node that has a VRRP address by up: the present holder if it is still fit, else the
@@ -96,16 +95,10 @@ func (m *Model) param(v *cluster.Service, name string) string {
 	return m.State.Config.Param(m.State.Config.FindResource(v.ID), name)
 }
 
-// takeover is the effect on a VRRP address whose holder fails. A backup waits for three to four advertisements.
+// takeover is the effect on a VRRP address whose holder fails.
 func (m *Model) takeover(v *cluster.Service, to []string) report.Effect {
-	interval := 100 * time.Millisecond
-	if ms := settings.Milliseconds(m.param(v, "vrrp_interval")); ms > 0 {
-		interval = time.Duration(ms) * time.Millisecond
-	} else if m.param(v, "vrrp_version") == "2" {
-		interval = time.Second
-	}
 	e := report.Effect{Service: v.ID, Outcome: report.Moves, To: to}
-	stages := []report.Stage{{Name: "detect", Takes: 4 * interval, Basis: report.Configured}}
+	stages := []report.Stage{{Name: "detect", Takes: m.State.Config.VRRPTimeout(v.ID), Basis: report.Configured}}
 	if wait := m.announceTime(v); wait > 0 {
 		stages = append(stages, report.Stage{Name: "start", Takes: wait, Basis: report.Configured})
 	}

@@ -87,7 +87,7 @@ func (x *example) apply(c cluster.Command) {
 func (x *example) result(node, id, operation string, rc, expected int) {
 	x.Helper()
 	m := x.state.Member(node)
-	e := cluster.HistoryEntry{Operation: operation, RC: rc, CallID: m.LastCall + 1, LastRCChange: noon.Unix(), TransitionKey: cluster.TransitionKey(1, 1, expected, "x")}
+	e := cluster.HistoryEntry{Operation: operation, RC: rc, CallID: m.LastCall + 1, LastRun: noon.Unix(), LastRCChange: noon.Unix(), TransitionKey: cluster.TransitionKey(1, 1, expected, "x")}
 	if operation == "monitor" {
 		e.IntervalMS = 10000
 	}

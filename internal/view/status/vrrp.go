@@ -12,8 +12,8 @@ import (
 // The log says where the speakers of a VRRP address run. Only heartbeats say which of them holds
 // it, and they also do without quorum.
 
-// electionTime is how long speakers may take to elect a holder after one has started, stopped or resigned.
-const electionTime = 5 * time.Second
+// electionMargin is how long after their timeout the speakers may take to elect and report a holder.
+const electionMargin = 5 * time.Second
 
 // Holders returns the nodes that hold a VRRP address, as far as the answering node hears them.
 func (v *View) Holders(id string) []string { return v.reporting(heartbeat.AddressOf(id)) }
@@ -64,7 +64,7 @@ func (d *resourceReader) describeAddress(p *Primitive) {
 	switch {
 	case len(holders) > 0:
 		p.Starting = nil // another speaker, which leaves the address where it is
-	case d.Quorate && !p.Stopped && since < electionTime:
+	case d.Quorate && !p.Stopped && since < d.State.Config.VRRPTimeout(p.ID)+electionMargin:
 		p.Starting = slices.Concat(p.Starting, p.Backups, p.Unfit)
 	case len(p.Unheard) == 0 && len(d.reporting(heartbeat.HeardElsewhere(p.ID))) > 0:
 		p.HeldOutside, p.Wanted = true, false
