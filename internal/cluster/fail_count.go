@@ -28,6 +28,12 @@ func (c Counter) key() string { return fmt.Sprintf("%s#%s_%d", c.Instance, c.Ope
 // FailCount returns the value of a counter on a member, "" if it has none.
 func (m *Member) FailCount(c Counter) string { return m.Attribute("fail-count-" + c.key()) }
 
+// HasFailCount reports whether a counter is above zero on a member.
+func (m *Member) HasFailCount(c Counter) bool {
+	count := m.FailCount(c)
+	return count != "" && count != "0"
+}
+
 // LastFailure returns when an operation last failed on a member, or the zero time.
 func (m *Member) LastFailure(c Counter) time.Time {
 	seconds, err := strconv.ParseInt(m.Attribute("last-failure-"+c.key()), 10, 64)

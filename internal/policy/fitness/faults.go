@@ -106,7 +106,7 @@ func (t *Table) failedStart(m *cluster.Member, id string) (at time.Time, failed 
 		return at, !t.runs(m, id)
 	}
 	counter := cluster.Counter{Instance: id, Operation: "start"}
-	if count := m.FailCount(counter); count == "" || count == "0" || t.runs(m, id) {
+	if !m.HasFailCount(counter) || t.runs(m, id) {
 		return at, false
 	}
 	at = m.LastFailure(counter)
