@@ -123,7 +123,7 @@ func (s *subject) findProviders(cfg *cluster.Config) {
 		switch {
 		case cluster.IsMountAgent(agent):
 			s.After = append(s.After, id)
-		case strings.HasPrefix(agent.Type, "IPaddr"):
+		case cluster.IsAddressAgent(agent):
 		case hasOwnData: // an application only uses storage
 		default:
 			s.Provided = true
