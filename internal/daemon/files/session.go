@@ -93,7 +93,10 @@ func (s *session) stage(ctx context.Context, version cluster.FilesVersion, sourc
 	if s.saved, err = s.set.saveEdits(s.overwritten(), s.files().Read); err != nil {
 		return err
 	}
-	if err := cmp.Or(s.set.save(stagedFile, journal{*s.swap, s.block.Resource, unitsOf(s.block)}), s.set.save(nextFile, s.next.compact())); err != nil {
+	if err := s.set.save(stagedFile, journal{*s.swap, s.block.Resource, unitsOf(s.block)}); err != nil {
+		return err
+	}
+	if err := s.set.save(nextFile, s.next.compact()); err != nil {
 		return err
 	}
 	return s.swap.Stage(s.files(), func(w io.Writer, e tree.Entry) error { return cmp.Or(ctx.Err(), s.set.read(w, e)) })
@@ -224,7 +227,7 @@ func (s *session) awaitRecovery() error {
 			return nil
 		}
 	}
-	return errors.New("restored the files, but a check still fails; see 'ha status' before you push again")
+	return errors.New("restored the files, but the service has not recovered; see 'ha status' before you push again")
 }
 
 func (s *session) report() (r cluster.FilesReport) {
