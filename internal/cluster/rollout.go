@@ -106,7 +106,7 @@ func (a *applier) followRollouts() {
 	}
 	for _, restart := range a.s.Restarts {
 		if restart.hasStopped() && (restart.Rolling != nil || !a.s.decidesStopsInLog()) {
-			a.changeRollouts(restart, func(x *Rollout) { a.s.release(x, restart.Node) })
+			a.changeRollouts(restart, func(x *Rollout) { a.s.releaseStopped(x, restart) })
 		}
 	}
 	var open []Rollout
@@ -126,6 +126,22 @@ func (s *State) release(x *Rollout, node string) {
 		m := s.Member(held.Node)
 		return m == nil || (node == "" || m.Name == node) && hasImage(m)
 	})
+}
+
+// releaseStopped gives the new parameters to the nodes that a restart has stopped. One that has started
+// again before its image arrived keeps the former ones, or it would stop once more without the guard.
+func (s *State) releaseStopped(x *Rollout, restart Restart) {
+	if s.decidesStopsInLog() {
+		s.release(x, restart.Node)
+		return
+	}
+	for i := range s.Members {
+		m := &s.Members[i]
+		hasTurn := restart.Rolling == nil || restart.Node == m.Name
+		if hasTurn && !m.MayRun(x.Resource) {
+			s.release(x, m.Name)
+		}
+	}
 }
 
 // releaseFailed gives the new parameters to the nodes on which the former ones have failed. Such a

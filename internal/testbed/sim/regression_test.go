@@ -133,6 +133,7 @@ func TestRegressionLateEvents(t *testing.T) {
 		{1228170080, "forced quorum takes effect after the excluded node has rejoined"},
 		{179903011910039, "a joining node was not told of a member that had dropped its state, and later led"},
 		{179903011910870, "the last check of the status came while a report was still on its way"},
+		{179903726820375, "an image that arrives after a restart stops the last working instance again"},
 	}, planFaults)
 }
 
