@@ -81,8 +81,9 @@ release-check-%: release-deps
 SEEDS ?= 5000
 FIRST ?= $$(date +%s)0000
 seeds: build
-	bin/ha sim --minutes 3 --seeds $(SEEDS) --first $(FIRST)
-	bin/ha sim --minutes 3 --seeds $(SEEDS) --first $(FIRST) --tiebreaker
+	status=0; for kind in '' --tiebreaker; do \
+		bin/ha sim --minutes 3 --seeds $(SEEDS) --first $(FIRST) $$kind || status=1; \
+	done; exit $$status
 
 # The recipes with real services, each fault ROUNDS times; SERVICES selects tests by name.
 ROUNDS   ?= 10
