@@ -371,7 +371,7 @@ func (c *Core) Ready() event.Ready {
 
 // RestsUntil implements event.Machine.
 func (c *Core) RestsUntil() time.Duration {
-	if c.news || c.over {
+	if c.news || c.over || len(c.out.Messages) > 0 {
 		return 0
 	}
 	return c.deadline
