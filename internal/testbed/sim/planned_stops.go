@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -163,10 +164,8 @@ func (x *stopWatch) checkMove(s *cluster.State, cause, resource, node string) {
 
 // follow notes the stops that a newer state has decided.
 func (x *stopWatch) follow(s *cluster.State) {
-	oldest := s.Index // of the states that those decisions may have read
-	if x.state != nil {
-		oldest = min(oldest, x.state.Index)
-	}
+	before := cmp.Or(x.state, s)
+	oldest := min(s.Index, before.Index) // of the states that those decisions may have read
 	x.state = s
 	x.pending = slices.DeleteFunc(x.pending, func(b *basis) bool { return x.w.now-b.at > lateCommit })
 	for _, b := range x.pending {
@@ -186,7 +185,7 @@ func (x *stopWatch) follow(s *cluster.State) {
 			}
 			stays = false
 			if x.stops[i] == nil {
-				exempt := x.faulty[h] >= oldest || x.expectsDowntime(i, cause)
+				exempt := x.faulty[h] >= oldest || x.expectsDowntime(before, i, cause)
 				x.stops[i] = &guardedStop{cause: cause, exempt: exempt}
 				decided = append(decided, x.stops[i])
 			}
@@ -257,8 +256,9 @@ func (x *stopWatch) guardedCause(i instance) string {
 
 // expectsDowntime reports whether a service with only one instance is restarted. That is so if the
 // configuration allows no second one. For a request that restarts the only running instance, the
-// other nodes may also be off, or in an administrator's standby or maintenance.
-func (x *stopWatch) expectsDowntime(i instance, cause string) bool {
+// other nodes may also be off, or in an administrator's standby or maintenance. That may have ended
+// after the request, among the entries that were applied since the state before.
+func (x *stopWatch) expectsDowntime(before *cluster.State, i instance, cause string) bool {
 	if cause != forRestart && cause != forVersion {
 		return false
 	}
@@ -267,10 +267,16 @@ func (x *stopWatch) expectsDowntime(i instance, cause string) bool {
 	atOnce := restart != nil && restart.Rolling == nil
 	return !slices.ContainsFunc(s.Members, func(m cluster.Member) bool {
 		excluded := s.IsWitness(&m) || s.Config.Bans(cloneName, m.Name) || s.Config.Bans(addressName, m.Name)
-		overridden := s.Standby(m.Name) || s.InMode(m.Name, cluster.HoldMaintenance)
-		absent := (m.State != cluster.NodeOnline || overridden) && !drained(s, m.Name)
+		absent := isAway(s, m.Name) || isAway(before, m.Name)
 		return m.Name != i.host.name && !excluded && !(atOnce && absent)
 	})
+}
+
+// isAway reports whether a node is not online, or in an administrator's standby or maintenance.
+func isAway(s *cluster.State, node string) bool {
+	m := s.Member(node)
+	overridden := s.Standby(node) || s.InMode(node, cluster.HoldMaintenance)
+	return (m == nil || m.State != cluster.NodeOnline || overridden) && !drained(s, node)
 }
 
 // outdated reports whether h last started a former version of the site, and no rollout keeps that.
