@@ -287,7 +287,8 @@ func (c *Core) heard(e event.HeartbeatReceived) (news bool) {
 // committed on its disk.
 func (c *Core) knownTo(node cluster.Incarnation) uint64 {
 	if node == c.self {
-		return c.state.Index
+		commit, _ := c.raft.Synced() // the next daemon would not know what is only applied
+		return commit
 	}
 	p := c.peer(node.Node).Packet
 	if p.Counter != node.Counter || p.Boot != node.Boot || p.Lineage != c.identity.Lineage.ID {

@@ -34,3 +34,19 @@ func TestAMigrationWaitsForItsTarget(t *testing.T) {
 		s.heal(target)
 	})
 }
+
+// TestAMigrationWaitsForTheLeadersDisk: the leader is the target, and its daemon dies as the migration
+// begins. The next one is partitioned, so only its disk can tell it that the grant is committed.
+func TestAMigrationWaitsForTheLeadersDisk(t *testing.T) {
+	world := watchdogs(shape(3))
+	world.Resources, world.Group, world.Migrate = 1, 0, true
+	play(t, world, func(s *stage) {
+		s.leadFrom(s.next(s.runs("r1")))
+		source, target := s.heldMigration()
+		s.restart(target, time.Second)
+		s.release(s.host(source), "migrate_to")
+		s.isolate(target)
+		s.await(30, "the watchdog resets the target", func() bool { return s.host(target).boots > 1 })
+		s.heal(target)
+	})
+}
