@@ -29,7 +29,7 @@ func (c Counter) key() string { return fmt.Sprintf("%s#%s_%d", c.Instance, c.Ope
 func (m *Member) FailCount(c Counter) string { return m.Attribute("fail-count-" + c.key()) }
 
 // HasFailCount reports whether a counter is above zero on a member.
-func (m *Member) HasFailCount(c Counter) bool {
+func HasFailCount(m *Member, c Counter) bool {
 	count := m.FailCount(c)
 	return count != "" && count != "0"
 }

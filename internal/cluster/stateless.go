@@ -39,7 +39,7 @@ func (c *Config) UsesVRRP(r *Resource) bool {
 }
 
 // VRRPTimeout is the longest that the backups of a VRRP address wait for an advertisement: four intervals.
-func (c *Config) VRRPTimeout(id string) time.Duration {
+func VRRPTimeout(c *Config, id string) time.Duration {
 	r, interval := c.FindResource(id), 100*time.Millisecond
 	if ms := settings.Milliseconds(c.Param(r, "vrrp_interval")); ms > 0 {
 		interval = time.Duration(ms) * time.Millisecond

@@ -106,7 +106,7 @@ func (t *Table) failedStart(m *cluster.Member, id string) (at time.Time, failed 
 		return at, !t.runs(m, id)
 	}
 	counter := cluster.Counter{Instance: id, Operation: "start"}
-	if !m.HasFailCount(counter) || t.runs(m, id) {
+	if !cluster.HasFailCount(m, counter) || t.runs(m, id) {
 		return at, false
 	}
 	at = m.LastFailure(counter)

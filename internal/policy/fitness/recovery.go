@@ -178,7 +178,7 @@ func (t *Table) IsLastResort(id, node string) bool {
 // isWorthATry reports whether m is fit, apart from starts that failed before this outage and ban it no more.
 func (t *Table) isWorthATry(v *cluster.Service, m *cluster.Member) bool {
 	hasExpired := func(e Evidence) bool {
-		isCounted := m.HasFailCount(cluster.Counter{Instance: e.Resource, Operation: "start"})
+		isCounted := cluster.HasFailCount(m, cluster.Counter{Instance: e.Resource, Operation: "start"})
 		return e.Source == Start && !isCounted && !cluster.FailedInOutage(t.s, m, e.Resource)
 	}
 	return !slices.DeleteFunc(t.Faults(v, m.Name), hasExpired).Unfit()

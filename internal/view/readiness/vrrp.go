@@ -98,7 +98,7 @@ func (m *Model) param(v *cluster.Service, name string) string {
 // takeover is the effect on a VRRP address whose holder fails.
 func (m *Model) takeover(v *cluster.Service, to []string) report.Effect {
 	e := report.Effect{Service: v.ID, Outcome: report.Moves, To: to}
-	stages := []report.Stage{{Name: "detect", Takes: m.State.Config.VRRPTimeout(v.ID), Basis: report.Configured}}
+	stages := []report.Stage{{Name: "detect", Takes: cluster.VRRPTimeout(&m.State.Config, v.ID), Basis: report.Configured}}
 	if wait := m.announceTime(v); wait > 0 {
 		stages = append(stages, report.Stage{Name: "start", Takes: wait, Basis: report.Configured})
 	}

@@ -64,7 +64,7 @@ func (d *resourceReader) describeAddress(p *Primitive) {
 	switch {
 	case len(holders) > 0:
 		p.Starting = nil // another speaker, which leaves the address where it is
-	case d.Quorate && !p.Stopped && since < d.State.Config.VRRPTimeout(p.ID)+electionMargin:
+	case d.Quorate && !p.Stopped && since < cluster.VRRPTimeout(&d.State.Config, p.ID)+electionMargin:
 		p.Starting = slices.Concat(p.Starting, p.Backups, p.Unfit)
 	case len(p.Unheard) == 0 && len(d.reporting(heartbeat.HeardElsewhere(p.ID))) > 0:
 		p.HeldOutside, p.Wanted = true, false
