@@ -57,7 +57,12 @@ func peerOf(guest string) string {
 	return guests[0]
 }
 
+// hasKVM also asks the CPU: without its support, a /dev/kvm may open and yet boot no ordinary kernel.
 func hasKVM() bool {
+	cpus, _ := os.ReadFile("/proc/cpuinfo")
+	if !regexp.MustCompile(`\b(vmx|svm)\b`).Match(cpus) {
+		return false
+	}
 	device, err := os.OpenFile("/dev/kvm", os.O_RDWR, 0)
 	if err != nil {
 		return false
