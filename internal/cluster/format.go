@@ -93,6 +93,7 @@ const (
 	FormatCheckResults = 18 // nodes report each check, and an instance that serves some page is present
 
 	FormatThirdVote     = 18 // an absent member votes beside two that cannot fence each other, and can be removed as a voter
+	FormatAbstention    = 18 // a former third voter stores a promise that stands in for a peer's confirmation
 	FormatUnheardCopies = 18 // a promotion waits for the last primary after a maintenance, and not for a lost replica
 
 	FormatParking = 18 // fencing and alerts can be suspended without a change of their configuration

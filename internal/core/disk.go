@@ -48,6 +48,9 @@ type disk struct {
 // first tells whether this incarnation is not durable yet: nothing else happens before.
 func (d *disk) first() bool { return !d.done }
 
+// hasWritten reports whether the batch of that number is durable.
+func (d *disk) hasWritten(seq uint64) bool { return d.seq > seq || d.seq == seq && !d.out }
+
 // maybePersist hands out the next batch if the last one is durable.
 func (c *Core) maybePersist() {
 	d := &c.disk

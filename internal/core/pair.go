@@ -3,6 +3,7 @@ package core
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
@@ -19,10 +20,13 @@ type pairing struct {
 	conf uint64 // index of the configuration last looked at
 	// held is how long the other one's log was when it first reported conf, while one
 	// of the two led: so much may have been committed by the voters of before, without
-	// this node. Zero: no such report yet.
+	// this node. An abstention stands in for that report. Zero: neither has come yet.
 	held  position
 	unmet bool // held is what an earlier daemon has stored, and this one has not reached the other yet
 	sole  bool // it had this node as the only voter
+
+	askAt           time.Duration // when the former third voter may next be asked to abstain
+	abstentionBatch uint64        // the batch that stores this node's own abstention
 
 	why     string // what keeps this node from voting, as last traced
 	surveys suspicion.Surveys
@@ -64,9 +68,7 @@ func (c *Core) followVoters() {
 	}
 	if m := c.other(); m != nil && p.held == (position{}) {
 		v := c.peer(m.Name)
-		same := v.Packet.Lineage == c.identity.Lineage.ID && v.Packet.RaftID == m.RaftID
-		led := v.Packet.Leader != 0 && (v.Packet.Leader == m.RaftID || v.Packet.Leader == c.identity.RaftID)
-		if v.Heard && same && led && v.Packet.Voters >= p.conf && c.namesUs(&v.Packet) {
+		if v.Heard && c.wasPartner(m, &v.Packet) && v.Packet.Voters >= p.conf {
 			p.held = position{v.Packet.LastTerm, v.Packet.LastIndex}
 		}
 	}
@@ -92,6 +94,14 @@ func (c *Core) keepConfirmation() {
 		Boot: c.self.Boot, Lineage: c.identity.Lineage.ID, Voters: p.conf, Through: max(p.conf, c.raft.Applied()), Term: p.held.term, Index: p.held.index,
 	}
 	c.disk.identity = true
+}
+
+// wasPartner reports whether m sent a packet in this lineage, while it heard this incarnation and
+// one of the two led.
+func (c *Core) wasPartner(m *cluster.Member, p *heartbeat.Packet) bool {
+	same := p.Lineage == c.identity.Lineage.ID && p.RaftID == m.RaftID
+	led := p.Leader != 0 && (p.Leader == m.RaftID || p.Leader == c.identity.RaftID)
+	return same && led && c.namesUs(p)
 }
 
 // namesUs tells whether a packet says that its sender hears this very incarnation:

@@ -29,6 +29,7 @@ func (c *Core) keepAlone() {
 	c.followVoters()
 	if c.fork == nil {
 		c.makeSure()
+		c.askToAbstain()
 		c.keepSurveys()
 		c.keepOrder()
 	}

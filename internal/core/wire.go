@@ -121,6 +121,10 @@ func (c *Core) received(e event.MessageReceived) (news bool) {
 		c.leaves(m.From, m.Leave)
 	case m.Known != nil:
 		c.learnCommitted(m.From.Node, m.Known)
+	case m.Abstain != nil:
+		c.abstain(m.From.Node, *m.Abstain)
+	case m.Abstained != nil:
+		c.abstained(m.From.Node, m.Abstained)
 	case m.Stale != nil:
 		if m.For == c.self && c.isPeer(m.From.Node) {
 			c.exit(event.Exit{Code: 1, Rejoin: true, Reason: fmt.Sprintf(
@@ -241,6 +245,9 @@ func (c *Core) heardBy(id uint64) bool {
 }
 
 func (c *Core) stepRaft(r *raftpb.Message) {
+	if c.abstainsFrom(r) {
+		return
+	}
 	if err := c.raft.Step(r); err != nil {
 		c.trace("%v", err)
 	}

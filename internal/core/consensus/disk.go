@@ -150,7 +150,7 @@ func (n *Node) Durable() (Output, error) {
 				return out, fmt.Errorf("take snapshot at %d: %w", w.snapshot.GetMetadata().GetIndex(), err)
 			}
 			n.applied = w.snapshot.GetMetadata().GetIndex()
-			n.conf, n.confAt = w.snapshot.GetMetadata().GetConfState(), n.applied
+			n.conf, n.confAt, n.before = w.snapshot.GetMetadata().GetConfState(), n.applied, nil
 			out.Restored, n.log.made = w.snapshot, nil
 		}
 		if err := n.log.Append(w.entries); err != nil {

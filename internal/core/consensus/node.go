@@ -45,6 +45,7 @@ type Node struct {
 	log     *storage
 	conf    *raftpb.ConfState // as applied
 	confAt  uint64            // index that conf was applied at
+	before  *raftpb.ConfState // what conf has replaced; nil if conf comes from a snapshot
 	applied uint64
 
 	queue  []*write // not yet given to the disk
@@ -246,6 +247,16 @@ func (n *Node) Pair() bool {
 	return len(n.conf.GetVoters()) == 2 && len(n.conf.GetVotersOutgoing()) == 0 && slices.Contains(n.conf.GetVoters(), n.id)
 }
 
+// Demoted returns the third voter, if the newest change has made a Pair of three voters. Otherwise,
+// or if that is not known, it returns 0.
+func (n *Node) Demoted() uint64 {
+	before := n.before.GetVoters()
+	if !n.Pair() || len(before) != 3 || len(n.before.GetVotersOutgoing()) > 0 {
+		return 0
+	}
+	return before[slices.IndexFunc(before, func(id uint64) bool { return !n.IsVoter(id) })]
+}
+
 // HasQuorum tells whether those that has accepts are a majority of the applied
 // configuration (of both halves of a joint one).
 func (n *Node) HasQuorum(has func(id uint64) bool) bool {
@@ -429,6 +440,7 @@ func (n *Node) apply(m *raftpb.Message, out *Output) error {
 			change = c
 		}
 		if change != nil {
+			n.before = n.conf
 			n.conf, n.confAt, n.must = n.raw.ApplyConfChange(change), e.GetIndex(), true
 			n.trace = append(n.trace, fmt.Sprintf("from %d on voters are %d (outgoing %d), %d learners", n.confAt, n.conf.GetVoters(), n.conf.GetVotersOutgoing(), len(n.conf.GetLearners())))
 		}

@@ -43,6 +43,23 @@ type Message struct {
 	Leave    *Leave       `json:"leave,omitempty"`
 	Stale    *Stale       `json:"stale,omitempty"`
 	Known    *Known       `json:"known,omitempty"`
+
+	Abstain   *Abstention `json:"abstain,omitempty"`   // one of two voters to the former third
+	Abstained *Abstained  `json:"abstained,omitempty"` // its answer
+}
+
+// Abstention is a former voter's promise to form no majority with the node of the Raft ID Peer by
+// the voters that held before the entry Voters (SAFETY.md 6).
+type Abstention struct {
+	Peer   uint64 `json:"peer"`
+	Voters uint64 `json:"voters"`
+}
+
+// Abstained says that the promise is on the disk, and where the log ended after that.
+type Abstained struct {
+	Abstention
+	LastTerm  uint64 `json:"last_term"`
+	LastIndex uint64 `json:"last_index"`
 }
 
 // Known says, while no leader is heard, that the log is committed up to an entry:

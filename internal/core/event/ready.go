@@ -69,6 +69,8 @@ type Identity struct {
 	Unheard string `json:"unheard,omitempty"`
 	// Pair is what the other of two voters has confirmed, for the next daemon of this boot (SAFETY.md 6).
 	Pair PairConfirmed `json:"pair,omitzero"`
+	// Abstention is the newest one that this node has promised (format 18).
+	Abstention Abstention `json:"abstention,omitzero"`
 	// Tiebreaker is this node's newest write to the active record (SAFETY.md 16).
 	Tiebreaker tiebreaker.Memory `json:"tiebreaker,omitzero"`
 	// Calls are the fencings that this node began without a commit, until the log has them.

@@ -1,0 +1,75 @@
+package core
+
+import (
+	"go.etcd.io/raft/v3"
+	"go.etcd.io/raft/v3/raftpb"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+)
+
+// When three voters become two, one of the two may fail before it has confirmed that. It could then
+// form a majority with the former third, so that node's promise not to help it is as good as the
+// confirmation (SAFETY.md 6).
+
+// neededAbstention returns the former third voter and the promise that this node needs of it, or "".
+func (c *Core) neededAbstention() (third string, a event.Abstention) {
+	m := c.other()
+	if m == nil || c.raft.Demoted() == 0 || c.two.held != (position{}) || c.state.FormatInUse() < cluster.FormatAbstention {
+		return "", a
+	}
+	// A peer that was no partner of this incarnation may have continued alone before this host booted.
+	if v := c.peer(m.Name); v.Reachable || !c.wasPartner(m, &v.Packet) {
+		return "", a
+	}
+	return c.nodeOf(c.raft.Demoted()), event.Abstention{Peer: m.RaftID, Voters: c.raft.ConfIndex()}
+}
+
+// askToAbstain repeats the request until it is answered.
+func (c *Core) askToAbstain() {
+	third, a := c.neededAbstention()
+	if third == "" || c.now.Mono < c.two.askAt || !c.peer(third).Reachable {
+		return
+	}
+	c.two.askAt = c.now.Mono + c.detector.Times().Interval
+	c.send(third, event.Message{Abstain: &a})
+}
+
+// abstain takes such a request, and answers its first repetition after the promise is on the disk.
+func (c *Core) abstain(from string, a event.Abstention) {
+	switch {
+	case a.Voters > c.identity.Abstention.Voters:
+		c.identity.Abstention, c.disk.identity = a, true
+		c.two.abstentionBatch = c.disk.seq + 1
+		c.trace("ignores %s until it has the voters of entry %d", c.nodeOf(a.Peer), a.Voters)
+	case a == c.identity.Abstention && c.disk.hasWritten(c.two.abstentionBatch):
+		index, term := c.raft.Last()
+		c.send(from, event.Message{Abstained: &event.Abstained{Abstention: a, LastTerm: term, LastIndex: index}})
+	}
+}
+
+// abstained takes the answer. What the third has committed with the peer is in the third's log.
+func (c *Core) abstained(from string, answer *event.Abstained) {
+	if third, a := c.neededAbstention(); third == from && a == answer.Abstention {
+		c.two.held = position{answer.LastTerm, answer.LastIndex}
+	}
+}
+
+// abstainsFrom reports whether this node has promised to ignore a Raft message.
+func (c *Core) abstainsFrom(r *raftpb.Message) bool {
+	a := c.identity.Abstention
+	if r.GetFrom() != a.Peer {
+		return false
+	}
+	var settled uint64
+	if p := c.peer(c.nodeOf(a.Peer)).Packet; p.RaftID == a.Peer && p.Lineage == c.identity.Lineage.ID {
+		settled = p.Voters
+	}
+	return helpsOldMajority(r.GetType(), settled >= a.Voters, c.raft.Applied() >= a.Voters)
+}
+
+// helpsOldMajority reports whether a message could let its sender or its receiver count the other by
+// the former voters. The receiver counts only responses, and needs the rest to catch up.
+func helpsOldMajority(t raftpb.MessageType, senderKnows, receiverKnows bool) bool {
+	return !senderKnows || !receiverKnows && raft.IsResponseMsg(t)
+}
