@@ -135,6 +135,7 @@ func TestRegressionLateEvents(t *testing.T) {
 		{179903011910870, "the last check of the status came while a report was still on its way"},
 		{179903726820375, "an image that arrives after a restart stops the last working instance again"},
 		{179903759230825, "a standby ends just after a restart that it has allowed"},
+		{179905100000585, "the holder's site restarts between two observations, and its address moves"},
 		{179903759230998, "the answer to a stale satellite waits although the core claims to rest"},
 	}, planFaults)
 }

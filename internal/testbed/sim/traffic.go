@@ -114,12 +114,14 @@ type trafficWatch struct {
 	outdone   map[*Host]time.Duration // another host served more pages
 	best      time.Duration           // no undisturbed host served more than the holder, or any page changed
 	changes   int
+	sites     map[*Host]*process // as last seen: a restart can fit between two observations
 }
 
 func (w *World) watchTraffic() {
 	x := &w.traffic
 	if x.disturbed == nil {
 		x.disturbed, x.outdone = map[*Host]time.Duration{}, map[*Host]time.Duration{}
+		x.sites = map[*Host]*process{}
 	}
 	former := x.holder
 	x.holder = nil
@@ -157,7 +159,9 @@ func (x *trafficWatch) observe(h *Host) {
 		x.split = w.now
 		return
 	}
-	runs := h.checkResults().Runs && h.agents.active[addressName] != nil
+	site := h.agents.active[siteName]
+	runs := site == x.sites[h] && h.checkResults().Runs && h.agents.active[addressName] != nil
+	x.sites[h] = site
 	if !runs || h.suffers(portClosed, gatewayLost, claimFails, pushMissed) || !w.reportedReachable(h.daemon.state, h) {
 		x.disturbed[h] = w.now
 	}
