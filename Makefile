@@ -123,13 +123,15 @@ bin/$(PREVIOUS)/ha:
 	source=$$(mktemp -d) && trap 'rm -r $$source' EXIT && git archive $(PREVIOUS) | tar -x -C $$source && \
 		$(MAKE) -C $$source build && install -D $$source/bin/ha $@
 
+# Two cores cannot carry many more daemons.
+HOSTS ?= 16
 bench: build bin/$(PREVIOUS)/ha # as root, on Debian; 'ha lab bench' alone needs neither
 	scripts/test-deps
 	-scripts/lab-peers
 	bin/ha lab bench --name bench --peers --previous bin/$(PREVIOUS)/ha
 	bin/ha lab bench --name bench --sizes
 	go test ./internal/scheduler -run XXX -bench . -benchtime 5x -timeout 30m
-	bin/ha lab bench --name bench --hosts 64
+	bin/ha lab bench --name bench --hosts $(HOSTS)
 
 clean:
 	rm -rf bin dist
