@@ -29,6 +29,9 @@ type way struct {
 	basis         report.Basis
 }
 
+// expected is the time that a way takes with its delays.
+func (w *way) expected() time.Duration { return w.delay + w.random/2 + w.takes }
+
 func (m *Model) routes(node string) []fencing.Route {
 	return fencing.Configured(m.State, node)
 }
@@ -144,7 +147,7 @@ func (m *Model) fencePath(node string, survivors, failed []string, pair bool) pa
 		}
 		p.Works, p.Why, p.Devices, p.way = true, "", w.devices, w
 		p.Failed = time.Time{} // that was another way
-		p.Takes, p.Basis = w.delay+w.random/2+wasted+w.takes, w.basis
+		p.Takes, p.Basis = wasted+w.expected(), w.basis
 		if wasted > 0 { // a device may as well fail at once
 			p.Basis = report.Guessed
 		}
@@ -226,6 +229,16 @@ func (m *Model) obstacle(w *way, survivors, failed []string, pair bool) string {
 	return ""
 }
 
+// powerWay returns the way by which survivors would cut a node's power, or nil.
+func (m *Model) powerWay(node string, survivors, failed []string) *way {
+	for i := range m.ways[node] {
+		if w := &m.ways[node][i]; w.EndsBoot() && m.obstacle(w, survivors, failed, false) == "" {
+			return w
+		}
+	}
+	return nil
+}
+
 // fence works out how the survivors get rid of the lost nodes. Fencings wait for each other
 // where they share a device, or are more than may be under way.
 func (m *Model) fence(d *damage, lost []string, failed []string, pair bool) {
@@ -238,7 +251,9 @@ func (m *Model) fence(d *damage, lost []string, failed []string, pair bool) {
 		case !p.Works:
 			l.unknown = fmt.Sprintf("%s cannot be confirmed off: %s", node, p.Why)
 		case p.way != nil:
-			l.cut = !p.way.EndsBoot()
+			if l.cut = !p.way.EndsBoot(); l.cut {
+				l.escalation = m.powerWay(node, d.survivors, failed)
+			}
 			if i >= limit {
 				p.Takes += d.fence.Takes
 			} else if devices := strings.Join(p.Devices, " "); p.way.Steps[0].Limit == 1 {

@@ -128,6 +128,8 @@ func TestWhatKeepsAServiceFromComingBack(t *testing.T) {
 		{"host and device", 3, power + web, nil, "node:n1 device:power", "waits|has failed"},
 		{"only the victim may call the device", 3, power + web + `node "n3" { witness = true }; location "l" {; resource = "power"; node = "n2"; score = -infinity; }`, nil, "node:n1", "waits|may call"},
 		{"storage is not power", 3, `fence_device "d" { agent = "fence_scsi" };` + web, nil, "node:n1", "waits|cuts only storage"},
+		{"power follows storage", 3, `fence_device "d" { agent = "fence_scsi" };` + power + web, nil, "node:n1", "moves|fence 10s guessed"},
+		{"unless that device has failed", 3, `fence_device "d" { agent = "fence_scsi" };` + power + web, nil, "node:n1 device:power", "waits|cuts only storage"},
 		{"watchdogs", 3, web, watchdogs, "node:n1", "moves|fence 11.2s configured"},
 		{"watchdogs in a pair", 2, web, watchdogs, "node:n1", "waits|two voters"},
 		{"watchdogs and a tie-breaker", 2, web, both, "node:n1", "moves [n2]|detect 1.5s|fence 11.2s configured"},

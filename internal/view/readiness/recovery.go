@@ -31,6 +31,8 @@ type loss struct {
 	node    string
 	unknown string // why nobody will know that it is off
 	cut     bool   // it loses its storage or network, and not its power
+
+	escalation *way // follows that cut for the services that it does not free; nil if none works
 }
 
 type death struct {
@@ -68,6 +70,7 @@ type fate struct {
 	waits       string // why the cluster cannot act
 	mend        *report.Mend
 	elected     []string // takes a VRRP address whose service has died on its holder
+	escalation  *way     // the second fencing that it waits for
 }
 
 // rounds is how many plans a recovery may take: some steps are planned only when others are done.
@@ -137,7 +140,10 @@ func (r *recovery) lose(l loss) {
 			f.waits, f.mend = "no replica is certain to have all commits of "+l.node+" yet; wait until 'ha status' shows one that confirms them", nil
 		case l.unknown != "":
 			f.waits, f.mend = l.unknown+r.whyNotRevoked(block), mendFencing
-		case l.cut && !r.m.State.CutBy(at.Resource):
+		case !l.cut, r.m.State.CutBy(at.Resource):
+		case l.escalation != nil:
+			f.escalation = l.escalation
+		default:
 			f.waits, f.mend = fmt.Sprintf("%s may keep running: its fence device cuts only storage or network", l.node), mendFencing
 		}
 	}
@@ -249,13 +255,25 @@ func (r *recovery) stages(v *cluster.Service, f *fate) (stages []report.Stage) {
 		stages = append(stages, report.Stage{Name: "detect", Takes: f.detect, Basis: report.Configured})
 	}
 	if r.fence.Name != "" && !v.Stateless && revocation == nil { // what depends on a lost node's services stops before that is fenced
-		stages = append(stages, r.fence)
+		stages = append(stages, escalated(r.fence, f.escalation))
 	}
 	start := report.Stage{Name: "start", Takes: f.back.after - f.since.after, Basis: report.Measured}
 	if f.back.guessed > start.Takes/10 && f.back.guessed > smallGuess {
 		start.Basis = report.Guessed
 	}
 	return append(stages, start)
+}
+
+// escalated adds a second fencing, if there is one, to the stage of the first.
+func escalated(fence report.Stage, second *way) report.Stage {
+	if second == nil {
+		return fence
+	}
+	fence.Takes += second.expected()
+	if second.basis == report.Guessed {
+		fence.Basis = report.Guessed
+	}
+	return fence
 }
 
 // setStages gives an effect its stages, and what follows from them.
