@@ -123,7 +123,7 @@ bin/$(PREVIOUS)/ha:
 	source=$$(mktemp -d) && trap 'rm -r $$source' EXIT && git archive $(PREVIOUS) | tar -x -C $$source && \
 		$(MAKE) -C $$source build && install -D $$source/bin/ha $@
 
-# Two cores cannot carry many more daemons.
+# All hosts share the CPUs, and 64 daemons can lose quorum on two slow cores.
 HOSTS ?= 16
 bench: build bin/$(PREVIOUS)/ha # as root, on Debian; 'ha lab bench' alone needs neither
 	scripts/test-deps
