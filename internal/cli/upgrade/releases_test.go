@@ -29,6 +29,7 @@ var releases = []release{
 	{"0.4.0", "029015a", 6},
 	{"0.5.0", "37c86c3d", 16},
 	{"0.6.0", "8a799f64", 17},
+	{"0.7.0", "efd52af7", 18},
 }
 
 func TestFromEachRelease(t *testing.T) {
