@@ -40,6 +40,38 @@ func (s *stage) reallyServing(state *cluster.State, v *cluster.Service) []string
 	return on
 }
 
+// watchPlansDuringStops returns a set that gains each service for which a new plan is made between
+// its stop and its start. A stopped service has no stickiness, so that plan may choose another node.
+// Whether it is made depends on the agents' timing, which no forecast knows.
+func (s *stage) watchPlansDuringStops(placed map[string][]string) map[string]bool {
+	replanned := map[string]bool{}
+	s.observe = func(leader *Host, r *event.Ready) {
+		if r.Schedule == nil {
+			return
+		}
+		state := leader.daemon.state
+		for _, v := range state.Agreed().Services() {
+			for _, node := range placed[v.ID] {
+				if s.byName[node].awaitsStart(state, v) {
+					replanned[v.ID] = true
+				}
+			}
+		}
+	}
+	return replanned
+}
+
+// awaitsStart reports whether a part of a service has been stopped on h, and its start has not begun.
+func (h *Host) awaitsStart(state *cluster.State, v *cluster.Service) bool {
+	return slices.ContainsFunc(v.Parts, func(part string) bool {
+		starts := func(r *agentRun) bool { return !r.ended && r.op.Resource == part }
+		if h.agents.active[part] != nil || slices.ContainsFunc(h.agents.runs, starts) {
+			return false
+		}
+		return h.power && !state.Member(h.name).MayRun(part)
+	})
+}
+
 // drawFault breaks something at random, and says what.
 func (s *stage) drawFault(rng *rand.Rand) report.Fault {
 	n := 1 + rng.IntN(len(s.hosts))
@@ -83,6 +115,7 @@ func TestForecastsComeTrue(t *testing.T) {
 			faults = append(faults, s.drawFault(rng))
 		}
 		said := model.WhatIf(slices.Compact(faults)...)
+		replanned := s.watchPlansDuringStops(before)
 		s.pass(120)
 		for _, v := range state.Agreed().Services() {
 			e := said.On(v.ID)
@@ -94,13 +127,8 @@ func TestForecastsComeTrue(t *testing.T) {
 			on := slices.DeleteFunc(s.reallyServing(state, v), func(node string) bool { return slices.Contains(said.Lost, node) })
 			// Of two failures either may be dealt with first, which changes where there is most room.
 			elsewhere := len(faults) > 1 && e.Outcome == report.Moves && len(on) == len(e.To)
-			// A service that waits, stopped, for another one has no stickiness if a new plan is made meanwhile.
-			replanned := e.Outcome == report.Restarts && len(said.Lost) > 0 && len(on) == len(e.To)
-			switch {
-			case slices.Equal(on, e.To), elsewhere:
-			case replanned:
-				t.Logf("%v: %s restarts on %v instead of %v", s, v.ID, on, e.To)
-			default:
+			placedAgain := e.Outcome == report.Restarts && replanned[v.ID] && len(on) == len(e.To)
+			if !slices.Equal(on, e.To) && !elsewhere && !placedAgain {
 				world, _ := json.Marshal(shape)
 				t.Errorf("%v: if %s, %s on %v %s %v %s; it is on %v\n%s", s, said.Text, v.ID, before[v.ID], e.Outcome, e.To, e.Why, on, world)
 			}
