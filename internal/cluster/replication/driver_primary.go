@@ -39,7 +39,9 @@ func (d *Driver) lead(r Record, ctx Context, rep Report, now time.Duration) Step
 	}
 	step := d.maintain(r, ctx, rep, now)
 	joining := slices.ContainsFunc(r.candidates(ctx), func(m Member) bool { return ctx.up(m.Node) && !slices.Contains(set.Members, m) })
-	if changing || joining {
+	// A stall keeps load balancers away from the primary, so its end has to show at once.
+	stalled := rep.Stalled || d.Starved(r, ctx.Policy, now)
+	if changing || joining || stalled {
 		step.Again = waitInterval
 	}
 	return step
