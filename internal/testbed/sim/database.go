@@ -115,13 +115,23 @@ func (w *World) replicates() string {
 	return ""
 }
 
-// rebuildSkipped is what an administrator does about a copy that has returned ahead of a promotion.
-// The check of the commits shows that it has none that was acknowledged.
-func (w *World) rebuildSkipped() {
+// needsRebuild reports whether h has diverged data that only an administrator may overwrite. That is
+// a copy that has returned ahead of a promotion (rule 9), or one whose node was removed, so that the
+// record has forgotten its label (rule 8).
+func (h *Host) needsRebuild() bool {
+	r, rep := h.w.db.record, h.server().Inspect()
+	forgotten := h.rejoined && r.Copies[h.name].Guarded
+	diverged := rep.Sealed && !r.History.Includes(rep.Position)
+	return replication.ReturnedAhead(r, h.name, rep) || forgotten && diverged
+}
+
+// rebuildDiverged is what an administrator does about such copies. The check of the commits shows
+// that they have none that was acknowledged.
+func (w *World) rebuildDiverged() {
 	for _, h := range w.hosts {
-		if r := w.db.record; replication.ReturnedAhead(r, h.name, h.server().Inspect()) {
-			change := &cluster.ReplicationChange{Resource: databaseName, Change: r.RequestRebuild(h.name)}
-			w.count("skipped copy rebuilt")
+		if h.needsRebuild() {
+			change := &cluster.ReplicationChange{Resource: databaseName, Change: w.db.record.RequestRebuild(h.name)}
+			w.count("diverged copy rebuilt")
 			w.ask(h, event.Request{Commands: []cluster.Command{{Replication: change}}}, func(reply event.Reply) {
 				if reply.Err == nil {
 					w.forced = w.now

@@ -58,6 +58,7 @@ type Host struct {
 	borrowed  *borrowing // nil unless it runs its site without state
 	next      bool       // the next version of ha is installed
 	stopped   bool       // an administrator stopped the daemon
+	rejoined  bool       // an administrator removed it, and let it join again
 	agents    agents     // what agents left behind in this boot
 	dog       watchdog
 	owed      time.Duration     // until then a call of its former daemon may last

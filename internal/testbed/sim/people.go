@@ -169,7 +169,7 @@ func (w *World) lookAfter() {
 	if w.healed {
 		w.joinAgain()
 		if w.db != nil {
-			w.rebuildSkipped()
+			w.rebuildDiverged()
 		}
 		if w.shape.Lying {
 			w.undoLies()
@@ -267,6 +267,7 @@ func (w *World) joinAgain() {
 		if h.power && h.disk.stored.Identity.RaftID != 0 && leader.daemon.state.Member(h.name) == nil && w.truth.Descends(leader.lineage(), h.lineage()) {
 			w.note("people let %s join again", h.name)
 			w.count("removed node joined again")
+			h.rejoined = true
 			h.disk.wipe()
 			h.counter = 0
 			w.crash(h, 3*time.Second)

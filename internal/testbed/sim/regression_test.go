@@ -140,6 +140,20 @@ func TestRegressionLateEvents(t *testing.T) {
 	}, planFaults)
 }
 
+func TestRegressionRevocationSeeds(t *testing.T) {
+	for _, s := range []failed{
+		{701041320497, "a former primary is removed and joins again, and no administrator rebuilds it"},
+		{701041320671, "the status shows a stall of the commits for two seconds after its end"},
+	} {
+		t.Run(s.name, func(t *testing.T) {
+			t.Parallel()
+			for _, b := range Run(s.seed, Options{Length: 2 * time.Minute, Revocation: true}).Breaches {
+				t.Errorf("seed %d: %v", s.seed, b)
+			}
+		})
+	}
+}
+
 // failed is a seed of three minutes that once broke a rule, and what was wrong then.
 type failed struct {
 	seed uint64

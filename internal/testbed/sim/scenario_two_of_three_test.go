@@ -204,7 +204,7 @@ func (s *stage) staysUntilRebuilt(n int) {
 	s.boot(n)
 	s.never(30, "the copy is overwritten", func() bool { return !server.Has(end) })
 	s.wantCritical(s.dbPrimary(), "ha postgres rebuild")
-	s.rebuildSkipped()
+	s.rebuildDiverged()
 	s.awaitReturn()
 }
 
