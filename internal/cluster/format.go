@@ -99,6 +99,8 @@ const (
 	FormatParking = 18 // fencing and alerts can be suspended without a change of their configuration
 
 	FormatGuard = 18 // the leader decides each planned stop, and Apply only records it
+
+	FormatLostInstances = 19 // restarts and updates go on without the stateless instances of a lost node
 )
 
 // NoChronicle is the refusal of all that needs the chronicle before format 5.

@@ -72,16 +72,24 @@ func (s *State) ActiveOn(r *Resource) []string { return s.nodesWhere(r, (*Resour
 func (s *State) PromotedOn(r *Resource) []string { return s.nodesWhere(r, (*ResourceHistory).promoted) }
 
 // nodesWhere lists the nodes where something is true of a resource, or of any part of it. Like
-// plans, it leaves out a database on a node that it continues without.
+// plans, it leaves out the instances that the cluster continues without.
 func (s *State) nodesWhere(r *Resource, is func(*ResourceHistory) bool) []string {
 	var out []string
 	for i := range s.Members {
 		m := &s.Members[i]
-		if slices.ContainsFunc(m.History, func(h ResourceHistory) bool { return r.Contains(ConfiguredID(h.ID)) && is(&h) && !s.Bypasses(m, h.ID) }) {
+		if slices.ContainsFunc(m.History, func(h ResourceHistory) bool { return r.Contains(ConfiguredID(h.ID)) && is(&h) && !s.continuesWithout(m, h.ID) }) {
 			out = append(out, m.Name)
 		}
 	}
 	return out
+}
+
+// continuesWithout is Bypasses as far as the format in use lets it change what Apply does.
+func (s *State) continuesWithout(m *Member, id string) bool {
+	if s.FormatInUse() < FormatLostInstances && s.Agreed().Stateless(id) {
+		return false
+	}
+	return s.Bypasses(m, id)
 }
 
 func (a *applier) move(m *Move) *Rejection {

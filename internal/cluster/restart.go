@@ -250,9 +250,18 @@ func (a *applier) removeRestart(x Restart, failure string) {
 	a.event(e)
 }
 
-// mayRunAnywhere also counts a node that is lost, and one whose history was erased.
+// mayRunAnywhere also counts a lost node that the resource waits for, and a node whose history was erased.
 func (s *State) mayRunAnywhere(r *Resource) bool {
-	return len(s.ActiveOn(r)) > 0 || slices.ContainsFunc(s.Members, func(m Member) bool { return m.unsureOf(r) })
+	return len(s.ActiveOn(r)) > 0 || slices.ContainsFunc(s.Members, func(m Member) bool { return s.awaitsProbe(&m, r) })
+}
+
+// awaitsProbe reports whether a restart or an update has to wait until it is known what m runs of a resource.
+func (s *State) awaitsProbe(m *Member, r *Resource) bool {
+	if !m.unsureOf(r) {
+		return false
+	}
+	counts := func(part *Resource) bool { return !s.Bypasses(m, part.ID) }
+	return s.FormatInUse() < FormatLostInstances || slices.ContainsFunc(r.Primitives(), counts)
 }
 
 func (m *Member) unsureOf(r *Resource) bool {

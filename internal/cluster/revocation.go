@@ -136,9 +136,10 @@ func (s *State) HasYielded(m *Member, g *Gate) bool {
 	return (m.State == NodeOnline || m.State == NodeLeaving) && !slices.ContainsFunc(g.Parts, runs)
 }
 
-// Bypasses reports whether plans take a primitive for stopped on m, although it may be running (S5).
+// Bypasses reports whether plans take a primitive for stopped on m, although it may be running. That is
+// true of a lost node's stateless instances (SAFETY.md 14), and of a database that continues without m (S5).
 func (s *State) Bypasses(m *Member, part string) bool {
-	if m.Revoked(part) {
+	if m.Revoked(part) || m.State == NodeLost && s.Agreed().Stateless(part) {
 		return true
 	}
 	if m.State != NodeLost && !m.Cut {

@@ -191,7 +191,7 @@ const (
 func (s *State) phaseOf(x *Rollout) rolloutPhase {
 	r, v := s.Config.FindResource(x.Resource), s.Agreed().ServiceOf(x.Resource)
 	switch {
-	case slices.ContainsFunc(s.Members, func(m Member) bool { return x.Holds(m.Name) && m.unsureOf(r) }):
+	case slices.ContainsFunc(s.Members, func(m Member) bool { return x.Holds(m.Name) && s.awaitsProbe(&m, r) }):
 		return rolloutPaused // its probe would record the new parameters for the former version
 	case !s.Agreed().wants(r.ID):
 		return rolloutUnwanted

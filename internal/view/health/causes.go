@@ -41,7 +41,7 @@ func (f *facts) readCauses() *causes {
 	}
 	for _, g := range f.State.Grants {
 		switch service, m := f.serviceOf(g.Resource), f.State.Member(g.Holders[0].Node); {
-		case m == nil, m.State == cluster.NodeLost && f.State.Agreed().Stateless(g.Resource), f.State.Bypasses(m, g.Resource):
+		case m == nil, f.State.Bypasses(m, g.Resource):
 		case m.State == cluster.NodeLost || m.Cut:
 			c.held[service] = m.Name
 		case !m.MayRun(g.Instance), g.Role == cluster.GrantPromoted && !m.MayBePromoted(g.Instance):
