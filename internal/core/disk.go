@@ -269,6 +269,7 @@ func (c *Core) compact() {
 	}
 	d.snapshot = s
 	c.keepConfirmation()
+	c.keepFormerThird()
 }
 
 // Bootstrap returns what makes a new cluster of one voter: the state after its

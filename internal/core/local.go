@@ -63,6 +63,9 @@ func (c *Core) viewLocal() {
 	if voters := c.raft.Conf().GetVoters(); len(voters) == 1 {
 		l.SoleVoter = c.nodeOf(voters[0])
 	}
+	if third, _ := c.neededAbstention(); third != "" && !c.peer(third).Reachable {
+		l.AwaitedThird = third
+	}
 	l.StandbyEnded = !l.CanCommit() && c.standbyEnded()
 	if m := c.other(); m != nil && c.races() && !l.Disk.Stalled() { // the record of a call is synced first
 		l.Suspect, l.Unmet = m.Name, c.two.unmet

@@ -22,7 +22,7 @@ type pairing struct {
 	// of the two led: so much may have been committed by the voters of before, without
 	// this node. An abstention stands in for that report. Zero: neither has come yet.
 	held  position
-	unmet bool // held is what an earlier daemon has stored, and this one has not reached the other yet
+	unmet bool // an earlier daemon has stored what it knew of the other, and this one has not reached that yet
 	sole  bool // it had this node as the only voter
 
 	askAt           time.Duration // when the former third voter may next be asked to abstain
@@ -59,10 +59,14 @@ func (c *Core) followVoters() {
 		if kept := c.identity.Pair; kept.Boot == c.self.Boot && kept.Lineage == c.identity.Lineage.ID && kept.Voters <= at && at <= kept.Through {
 			p.held, p.unmet = position{kept.Term, kept.Index}, true
 		}
+		if _, stored := c.formerThird(); stored {
+			p.unmet = true
+		}
 		if made {
 			p.held = position{c.raft.Term(), at}
 		}
 	}
+	c.noteFormerThird()
 	if m := c.other(); p.unmet && m != nil && c.peer(m.Name).Reachable {
 		p.unmet = false
 	}

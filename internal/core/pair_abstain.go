@@ -12,17 +12,50 @@ import (
 // form a majority with the former third, so that node's promise not to help it is as good as the
 // confirmation (SAFETY.md 6).
 
+// formerThird returns what this boot knows of the change that has led to the applied two voters, if
+// the third voter of before may abstain.
+func (c *Core) formerThird() (event.FormerThird, bool) {
+	kept, at := c.identity.Third, c.raft.ConfIndex()
+	sameHistory := kept.Boot == c.self.Boot && kept.Lineage == c.identity.Lineage.ID
+	return kept, sameHistory && kept.Voters <= at && at <= kept.Through
+}
+
+// noteFormerThird stores that knowledge, because the next daemon of this boot has neither the
+// peer's last heartbeat nor, after a snapshot, the voters of before.
+func (c *Core) noteFormerThird() {
+	m := c.other()
+	if _, known := c.formerThird(); known || m == nil || c.raft.Demoted() == 0 {
+		return
+	}
+	// A peer that was no partner of this incarnation may have continued alone before this host booted.
+	if v := c.peer(m.Name); !c.wasPartner(m, &v.Packet) {
+		return
+	}
+	at := c.raft.ConfIndex()
+	c.identity.Third = event.FormerThird{
+		Boot: c.self.Boot, Lineage: c.identity.Lineage.ID, RaftID: c.raft.Demoted(), Voters: at, Through: max(at, c.raft.Applied()),
+	}
+	c.disk.identity = true
+}
+
+// keepFormerThird extends that record to a snapshot, whose index the next daemon takes for that of the voters.
+func (c *Core) keepFormerThird() {
+	if _, known := c.formerThird(); known {
+		c.identity.Third.Through, c.disk.identity = c.raft.Applied(), true
+	}
+}
+
 // neededAbstention returns the former third voter and the promise that this node needs of it, or "".
 func (c *Core) neededAbstention() (third string, a event.Abstention) {
 	m := c.other()
-	if m == nil || c.raft.Demoted() == 0 || c.two.held != (position{}) || c.state.FormatInUse() < cluster.FormatAbstention {
+	if m == nil || c.peer(m.Name).Reachable || c.two.held != (position{}) {
 		return "", a
 	}
-	// A peer that was no partner of this incarnation may have continued alone before this host booted.
-	if v := c.peer(m.Name); v.Reachable || !c.wasPartner(m, &v.Packet) {
+	former, known := c.formerThird()
+	if !known || c.state.FormatInUse() < cluster.FormatAbstention {
 		return "", a
 	}
-	return c.nodeOf(c.raft.Demoted()), event.Abstention{Peer: m.RaftID, Voters: c.raft.ConfIndex()}
+	return c.nodeOf(former.RaftID), event.Abstention{Peer: m.RaftID, Voters: former.Voters}
 }
 
 // askToAbstain repeats the request until it is answered.

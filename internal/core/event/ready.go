@@ -69,6 +69,8 @@ type Identity struct {
 	Unheard string `json:"unheard,omitempty"`
 	// Pair is what the other of two voters has confirmed, for the next daemon of this boot (SAFETY.md 6).
 	Pair PairConfirmed `json:"pair,omitzero"`
+	// Third is the former third voter whose abstention may stand in for that confirmation.
+	Third FormerThird `json:"third,omitzero"`
 	// Abstention is the newest one that this node has promised (format 18).
 	Abstention Abstention `json:"abstention,omitzero"`
 	// Tiebreaker is this node's newest write to the active record (SAFETY.md 16).
@@ -93,6 +95,16 @@ type PairConfirmed struct {
 	Through uint64 `json:"through"`
 	Term    uint64 `json:"term"`
 	Index   uint64 `json:"index"`
+}
+
+// FormerThird says that the entry Voters took the vote of RaftID, that the remaining two voters held
+// up to the entry Through, and that the other of them was this node's partner in this boot.
+type FormerThird struct {
+	Boot    string `json:"boot"`
+	Lineage string `json:"lineage"`
+	RaftID  uint64 `json:"raft_id"`
+	Voters  uint64 `json:"voters"`
+	Through uint64 `json:"through"`
 }
 
 // Forced is the reason of a forced configuration.
@@ -303,6 +315,7 @@ type Local struct {
 	Borrowed      bool     // it has no state of its own, and shows that of a member
 	StandbyEnded  bool     // its standby has ended for stateless resources, which the state does not show yet
 	AwaitingForce []string // members without state that only forced quorum can readmit
+	AwaitedThird  string   // the absent former third voter, with whose help this node could fence the other of two
 	SoleVoter     string   // the only voter, if there is one; the state of a node that has left may not show that yet
 	Unwritable    bool     // it has quorum, but too many voters cannot write to their disks
 

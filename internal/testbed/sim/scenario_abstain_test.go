@@ -1,11 +1,15 @@
 package sim
 
 import (
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/view/health"
 )
 
 // loseOneBeforeItConfirms crashes n3, and then one of the other two before it has synced that n3 no
@@ -43,6 +47,22 @@ func TestTheFormerThirdVoterAbstains(t *testing.T) {
 		s.never(10, "the survivor continues alone without a confirmation", func() bool { return s.alone(survivor) })
 		s.boot(3)
 		s.await(60, "two of three hosts serve", func() bool { return s.hasLeader() && s.served() && s.voters() == 2 })
+	})
+}
+
+// An administrator naturally restarts a daemon that has no quorum.
+func TestAnAbstentionOutlastsARestartOfTheSurvivor(t *testing.T) {
+	playUnconfirmed(t, func(s *stage, survivor, _ int) {
+		s.pass(10)
+		s.restart(survivor, time.Second)
+		s.pass(10)
+		advice := health.Of(s.host(survivor).view(), nil).Problems
+		namesThird := func(w client.Warning) bool { return w.Code == health.NoQuorum && strings.Contains(w.Hint, " or n3") }
+		if !slices.ContainsFunc(advice, namesThird) {
+			t.Errorf("%v: the status does not say that n3 is enough: %v", s, advice)
+		}
+		s.boot(3)
+		s.await(60, "two of three hosts serve", func() bool { return s.hasLeader() && s.served() })
 	})
 }
 
