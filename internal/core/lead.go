@@ -39,7 +39,7 @@ type leadership struct {
 	tiebreakerAt time.Duration     // before which no change of the tie-breaker is proposed again
 	rounds       map[uint64]func() // what waits for a majority's confirmation
 
-	departures map[string]departure                  // leaving members that have nothing more to stop, or cannot
+	departures map[string]*departure                 // by leaving member
 	lostSince  map[cluster.Incarnation]time.Duration // Boot: since when this leader knows of a committed loss
 	off        map[cluster.Incarnation]time.Duration // of those held for off: what their heartbeats can have said of their own clock until then
 	asks       map[cluster.Incarnation]time.Duration // Mono: when a member without a state last asked to be let in
@@ -147,7 +147,7 @@ func (c *Core) assume() {
 	e := &c.election
 	c.lead = leadership{
 		term: c.raft.Term(), start: last, since: c.now.Mono,
-		wishes: map[string]wish{}, alarmed: map[string]bool{}, rounds: map[uint64]func(){}, disputed: map[string]time.Duration{}, departures: map[string]departure{}, lostSince: map[cluster.Incarnation]time.Duration{}, off: map[cluster.Incarnation]time.Duration{}, asks: map[cluster.Incarnation]time.Duration{},
+		wishes: map[string]wish{}, alarmed: map[string]bool{}, rounds: map[uint64]func(){}, disputed: map[string]time.Duration{}, departures: map[string]*departure{}, lostSince: map[cluster.Incarnation]time.Duration{}, off: map[cluster.Incarnation]time.Duration{}, asks: map[cluster.Incarnation]time.Duration{},
 		answers: map[string]uint64{}, unable: map[string]bool{}, without: c.withoutQuorum(),
 	}
 	if e.lost.node != "" {

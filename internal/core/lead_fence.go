@@ -86,10 +86,7 @@ func (c *Core) leadFencing() {
 				c.want("fence/"+m.Name, cluster.Command{Fence: begin})
 			}
 			servicesWait := !c.state.IsWitness(m) && !c.state.Agreed().OnlyStateless() && !c.state.HoldsOnlyRevocable(m)
-			hasDevice := func() bool {
-				return c.state.Agreed().Fencing && len(fencing.Routes(c.state, m.Name, c.fenceAction())) > 0
-			}
-			if m.WatchdogTimeout == 0 && servicesWait && !hasDevice() {
+			if servicesWait && !fencing.CanConfirmOff(c.state, m) {
 				c.alarm("unfenceable/"+m.Incarnation.Cause(), m.Name, fmt.Sprintf(
 					"%s is lost and no device can fence it, so its services are not recovered; verify that it is off, then run: ha fence confirm %s", m.Name, m.Name))
 			}

@@ -10,74 +10,98 @@ import (
 	"linuxha/internal/core/membership"
 )
 
-// departure is a leaving member that the transition is done with.
+// departure is what the leader knows of a leaving member.
 type departure struct {
-	of    cluster.Incarnation
-	since time.Duration
-	look  time.Duration // when to look again what it holds, and why
+	of       cluster.Incarnation
+	planned  bool          // the transition is done with it
+	since    time.Duration // of planned
+	look     time.Duration // when to look again what it holds, and why
+	progress time.Duration // when an operation that may lead to its shutdown was last under way
 }
 
-// offline commits that a leaving node has stopped everything, once the transition
-// has said so, nothing is held any more, and its vote is not needed.
+// departureOf returns the departure of a member's present incarnation.
+func (c *Core) departureOf(m *cluster.Member) *departure {
+	d := c.lead.departures[m.Name]
+	if d == nil || d.of != m.Incarnation {
+		d = &departure{of: m.Incarnation, progress: c.now.Mono}
+		c.lead.departures[m.Name] = d
+	}
+	return d
+}
+
+// reachShutdown notes that no plan has anything left to stop on a leaving member.
+func (c *Core) reachShutdown(m *cluster.Member) {
+	if d := c.departureOf(m); !d.planned {
+		d.planned, d.since = true, c.now.Mono
+	}
+}
+
+// offline commits that a leaving node has stopped everything, once the transition has said so,
+// nothing is held any more, and its vote is settled.
 func (c *Core) offline(m *cluster.Member) {
-	if c.state.Stop != nil {
+	d, held, detaches := c.departureOf(m), c.state.HeldBy(m), c.detaches(m)
+	stuck := !d.planned && c.shutdownIsStuck(m)
+	switch {
+	case c.state.IsWitness(m), detaches, stuck && len(held) == 0: // no plan need come to its shutdown
+		c.reachShutdown(m)
+	case stuck:
+		c.dismiss(m)
+	}
+	if !d.planned {
+		return
+	}
+	if c.state.Stop != nil && !c.ignoresLostNodes(m) {
 		return // all become offline together
 	}
-	d := c.lead.departures[m.Name]
-	detaches := c.detaches(m)
-	if d.of != m.Incarnation && (c.state.IsWitness(m) || detaches) { // no plan need come to its shutdown
-		d = departure{of: m.Incarnation, since: c.now.Mono}
-		c.lead.departures[m.Name] = d
-	}
-	if d.of != m.Incarnation {
-		return
-	}
-	why := ""
-	switch held := c.state.HeldBy(m); {
+	switch {
 	case len(held) > 0 && !detaches:
-		if c.now.Mono < d.look {
-			return
-		}
-		d.look = c.now.Mono + leavePatience
-		c.lead.departures[m.Name] = d
-		if alone := c.state.LeftAlone(m.Name, c.now.Wall); alone.Why() != "" {
-			if c.state.MayDetach(m) {
-				return // when the transition is over
-			}
-			why = alone.Why() + "; " + alone.Remedy()
-			break
-		}
-		list := strings.Join(held, ", ")
-		why = fmt.Sprintf("%s cannot leave: it still holds %s, which did not stop; stop it manually there, then run: ha resource cleanup", m.Name, list)
-	case !c.mayLeave(m):
-		return
-	case c.raft.IsVoter(m.RaftID) && len(c.raft.Conf().GetVoters()) > 1 && !c.leavesWithVote(m):
-		// It leaves the voters first, while it still helps to decide that.
-		if c.now.Mono < d.look {
-			return // a moment ago something still ran there
-		}
-		why = fmt.Sprintf("%s cannot leave yet: without its vote there is no majority until the lost nodes are confirmed off", m.Name)
-	case c.soleVoter() && m.Name == c.self.Node && (c.raft.ConfPending() || len(c.confChanges(c.raft.Conf())) > 0):
-		return // who is to decide when it is gone gets the vote before
+		c.sayWhatIsHeld(m, held)
+	case !c.mayLeave(m), !c.voteIsSettled(m):
 	default:
 		c.want(lifeKey(m.Incarnation, cluster.NodeOffline), cluster.Command{Node: &cluster.NodeChange{
 			Incarnation: m.Incarnation, State: cluster.NodeOffline, Reason: cluster.HasLeft, Detached: detaches,
 		}})
-		return
-	}
-	if c.now.Mono-d.since >= leavePatience {
-		c.alarm("leaves/"+m.Incarnation.Cause()+"/"+why, m.Name, why)
 	}
 }
 
-// leavesWithVote reports whether a leaving member stays the third voter (SAFETY.md 5).
-func (c *Core) leavesWithVote(m *cluster.Member) bool {
+// sayWhatIsHeld raises an alarm about a leaving member whose services do not stop.
+func (c *Core) sayWhatIsHeld(m *cluster.Member, held []string) {
+	d := c.departureOf(m)
+	if c.now.Mono < d.look || c.now.Mono-d.since < leavePatience {
+		return
+	}
+	d.look = c.now.Mono + leavePatience
+	why := fmt.Sprintf("%s cannot leave: it still holds %s, which did not stop; stop it manually there, then run: ha resource cleanup", m.Name, strings.Join(held, ", "))
+	if alone := c.state.LeftAlone(m.Name, c.now.Wall); alone.Why() != "" {
+		if c.state.MayDetach(m) {
+			return // when the transition is over
+		}
+		why = alone.Why() + "; " + alone.Remedy()
+	}
+	c.alarm("leaves/"+m.Incarnation.Cause()+"/"+why, m.Name, why)
+}
+
+// voteIsSettled reports whether a leaving member has given up its vote, or takes it along (SAFETY.md 5).
+// It gives the vote up where it can, while it still helps to decide that.
+func (c *Core) voteIsSettled(m *cluster.Member) bool {
+	if !c.raft.IsVoter(m.RaftID) {
+		return true
+	}
 	conf := c.raft.Conf()
 	if c.raft.ConfPending() || len(conf.GetVotersOutgoing()) > 0 {
 		return false
 	}
-	candidates, _ := c.voteCandidates(conf)
-	return membership.LeavesWithVote(m.RaftID, candidates, membership.NeedThird(c.state))
+	votersStay := c.state.Stop != nil
+	if !votersStay && len(c.confChanges(conf)) > 0 {
+		return false
+	}
+	if c.soleVoter() {
+		return true
+	}
+	if candidates, _ := c.voteCandidates(conf); membership.MajorityStays(candidates) {
+		return m.Name != c.self.Node || votersStay // a leader hands over first
+	}
+	return c.mayEndQuorum(m)
 }
 
 // detaches tells whether a leaving member goes with services running: people have told the
@@ -90,8 +114,8 @@ func (c *Core) detaches(m *cluster.Member) bool {
 // mayLeave tells whether a leaving member has stopped all that it is to stop: until then it votes. One
 // without which no majority is left waits a moment more: perhaps all are asked to stop.
 func (c *Core) mayLeave(m *cluster.Member) bool {
-	d := c.lead.departures[m.Name]
-	stopped := d.of == m.Incarnation && (len(c.state.HeldBy(m)) == 0 || c.detaches(m))
+	d := c.departureOf(m)
+	stopped := d.planned && (len(c.state.HeldBy(m)) == 0 || c.detaches(m))
 	return stopped && c.votersHeardSince(d.since) && (c.now.Mono-d.since >= allAsked || c.majorityStays())
 }
 

@@ -231,9 +231,7 @@ func (c *Core) takeEngine() {
 	}
 	for _, name := range out.Shutdown {
 		if m := c.state.Member(name); m != nil && m.State == cluster.NodeLeaving {
-			if c.lead.departures[name].of != m.Incarnation {
-				c.lead.departures[name] = departure{of: m.Incarnation, since: c.now.Mono}
-			}
+			c.reachShutdown(m)
 		}
 	}
 	if out.Done != nil {

@@ -303,6 +303,11 @@ func Action(s *cluster.State) cluster.FencingAction {
 // Configured returns the ways of fencing a lost node.
 func Configured(s *cluster.State, node string) []Route { return Routes(s, node, Action(s)) }
 
+// CanConfirmOff reports whether a fence device or a watchdog can end a member's loss, without an administrator.
+func CanConfirmOff(s *cluster.State, m *cluster.Member) bool {
+	return m.WatchdogTimeout > 0 || s.Agreed().Fencing && len(Configured(s, m.Name)) > 0
+}
+
 // EndingBoot returns those routes whose success surely ends the target's boot.
 func EndingBoot(routes []Route) []Route {
 	var ending []Route

@@ -46,19 +46,3 @@ func withThird(chosen, candidates []Candidate, needThird PairRule) []Candidate {
 	})
 	return append(chosen, third)
 }
-
-// LeavesWithVote reports whether a leaving voter may go without giving up its vote: it is the third
-// beside two that are a majority without it. A leader hands over first.
-func LeavesWithVote(id uint64, candidates []Candidate, needThird PairRule) bool {
-	wanted := Voters(candidates, needThird)
-	staying := 0
-	for _, x := range candidates {
-		if x.Voter != slices.Contains(wanted, x.ID) || x.ID == id && x.Leader {
-			return false
-		}
-		if x.Voter && x.Heard && !x.Off && !x.resigns() {
-			staying++
-		}
-	}
-	return len(wanted) == 3 && staying == 2
-}

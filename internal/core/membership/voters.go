@@ -139,6 +139,21 @@ func Next(candidates []Candidate, needThird PairRule) []uint64 {
 	return next
 }
 
+// MajorityStays reports whether the reachable voters that are not about to leave are a majority.
+func MajorityStays(candidates []Candidate) bool {
+	voters, staying := 0, 0
+	for _, x := range candidates {
+		if !x.Voter {
+			continue
+		}
+		voters++
+		if x.Heard && !x.Off && !x.Leaving {
+			staying++
+		}
+	}
+	return cluster.IsMajority(staying, voters)
+}
+
 func heardOf(list []Candidate) (n int) {
 	for _, x := range list {
 		if x.Heard {

@@ -151,11 +151,11 @@ func unfenced(_, _ string) bool { return true }
 func TestThirdVote(t *testing.T) {
 	for _, test := range []struct {
 		have, want string
-		cLeaves    bool // with its vote
+		cLeaves    bool // with its vote, and a majority stays
 	}{
 		{"a+l b+v c>v", "abc", true},
 		{"a+l b<v c>v", "abc", true},
-		{"a+v b+v c>l", "abc", false}, // it hands over first
+		{"a+v b+v c>l", "abc", true},
 		{"a+l b-v c>v", "abc", false}, // its vote is needed
 		{"a+l b>v c>v", "a", false},
 		{"a+l b.v c>v", "a", false},
@@ -174,7 +174,7 @@ func TestThirdVote(t *testing.T) {
 		for _, id := range Next(list, unfenced) {
 			got += string(rune(id))
 		}
-		leaves := strings.Contains(test.have, "c>") && LeavesWithVote('c', list, unfenced)
+		leaves := strings.Contains(test.have, "c>") && strings.Contains(got, "c") && MajorityStays(list)
 		if got != test.want || leaves != test.cLeaves {
 			t.Errorf("%s: voters %q, want %q; c leaves with its vote: %t", test.have, got, test.want, leaves)
 		}

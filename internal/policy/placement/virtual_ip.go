@@ -58,6 +58,13 @@ func placeVirtualIPs(s *cluster.State, c *cluster.Config) {
 			c.Orders = append(slices.Clip(c.Orders), followPrimary(ip)...)
 			continue
 		}
+		// No stop of a stateless instance waits for the fencing of the address's holder (SAFETY.md 14).
+		if served.Stateless && onLostNode(s, ip.ID) {
+			if after.FirstAction == "stop" {
+				continue
+			}
+			after.Symmetrical = "false"
+		}
 		// The move of a balanced address must not wait for a drain.
 		if ip.Balance == "" && !slices.ContainsFunc(c.Orders, func(o cluster.Order) bool {
 			return s.Agreed().ServiceOf(o.First) == s.Agreed().ServiceOf(ip.ID) && s.Agreed().ServiceOf(o.Then) == served
@@ -65,6 +72,10 @@ func placeVirtualIPs(s *cluster.State, c *cluster.Config) {
 			c.Orders = append(slices.Clip(c.Orders), after)
 		}
 	}
+}
+
+func onLostNode(s *cluster.State, id string) bool {
+	return slices.ContainsFunc(s.Members, func(m cluster.Member) bool { return m.State == cluster.NodeLost && m.MayRun(id) })
 }
 
 // preferReadyInstances steers an address to the instances of a clone that work now. It reports

@@ -1,0 +1,156 @@
+package sim
+
+import (
+	"testing"
+	"time"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+)
+
+// A shutdown never hangs because of a lost host (SAFETY.md 5).
+
+// loseIdleHost crashes n3 once it runs nothing, and waits until the others have noticed.
+func (s *stage) loseIdleHost() {
+	s.wish(1, standby("n3"))
+	s.await(30, "n3 runs nothing", func() bool { return len(s.host(3).agents.running()) == 0 && s.served() })
+	s.pass(2)
+	s.crash(3)
+	s.await(10, "n3 is lost", func() bool { return s.member(3).State == cluster.NodeLost })
+}
+
+func (s *stage) rebootStopped(n int) {
+	s.host(n).cutPower()
+	s.pass(5)
+	s.host(n).restorePower()
+}
+
+func (s *stage) returnIdleHost() {
+	s.boot(3)
+	s.wish(s.leader(), online("n3"))
+}
+
+func TestAShutdownTakesItsVoteAlong(t *testing.T) {
+	for name, leader := range map[string]int{"the leader leaves": 2, "a follower leaves": 1} {
+		t.Run(name, func(t *testing.T) {
+			play(t, noFencing(shape(3)), func(s *stage) {
+				s.loseIdleHost()
+				s.leadFrom(leader)
+				s.leave(2)
+				s.await(10, "the shutdown ends", s.ended(2))
+				s.await(1, "n1 knows that n2 has left", func() bool {
+					m := s.host(1).daemon.state.Member("n2")
+					return m.State == cluster.NodeOffline && m.Voter
+				})
+				s.rebootStopped(2)
+				s.await(30, "the two serve again", func() bool { return s.hasLeader() && s.served() })
+				s.returnIdleHost()
+			})
+		})
+	}
+}
+
+// n3 is only partitioned. The vote of n2 still counts, so n1 needs n3 for a majority.
+func TestALostNodeReturnsToAVoterThatHasLeft(t *testing.T) {
+	play(t, noFencing(shape(3)), func(s *stage) {
+		s.isolate(3)
+		s.await(10, "n3 is lost", func() bool { return s.member(3).State == cluster.NodeLost })
+		s.leave(2)
+		s.await(15, "the shutdown ends", s.ended(2))
+		s.pass(3)
+		s.never(10, "a node leads alone", s.hasLeader)
+		s.heal(3)
+		s.await(60, "the other two serve", func() bool { return s.hasLeader() && s.served() })
+	})
+}
+
+func TestAShutdownWaitsForAFencing(t *testing.T) {
+	slowDevice := shape(3)
+	slowDevice.FenceTime = 8 * time.Second
+	for name, world := range map[string]Shape{"a slow device": slowDevice, "watchdogs": patient(watchdogs(shape(3)))} {
+		t.Run(name, func(t *testing.T) {
+			play(t, world, func(s *stage) {
+				s.leadFrom(1)
+				s.loseIdleHost()
+				s.leave(2)
+				s.never(25, "n1 loses quorum", func() bool { return !s.host(1).daemon.local.Quorate })
+				s.await(5, "n1 serves alone", func() bool { return s.ended(2)() && s.alone(1) && s.served() })
+				s.returnIdleHost()
+			})
+		})
+	}
+}
+
+func TestAShutdownOutlastsAFailingDevice(t *testing.T) {
+	play(t, shape(3), func(s *stage) {
+		s.devices[0].fails = s.now + time.Hour
+		s.loseIdleHost()
+		s.leave(2)
+		s.await(fencingTimeout.Seconds()+10, "the shutdown ends", s.ended(2))
+		s.rebootStopped(2)
+		s.await(30, "quorum returns", s.hasLeader)
+		s.returnIdleHost()
+	})
+}
+
+// The stop of a clone follows that of its dependent, which the lost node cannot carry out.
+func TestAShutdownPassesTheStopsOfALostNode(t *testing.T) {
+	world := shape(3)
+	world.Resources, world.Group, world.Clone, world.After = 0, 0, true, afterStart
+	play(t, world, func(s *stage) {
+		lost := s.runs("after")
+		n := s.next(lost)
+		s.devices[0].fails = s.now + time.Hour
+		s.crash(lost)
+		s.pass(10)
+		s.leave(n)
+		s.await(fencingTimeout.Seconds()+10, "the shutdown ends", s.ended(n))
+		if left := s.host(n).agents.running(); len(left) > 0 {
+			t.Errorf("%v: the daemon has left %v running", s, left)
+		}
+	})
+}
+
+// A stop of the whole cluster cannot be completed beside a lost node, but each host can be shut down.
+func TestAShutdownPassesABlockedClusterStop(t *testing.T) {
+	play(t, noFencing(shape(3)), func(s *stage) {
+		s.loseIdleHost()
+		s.wish(1, event.Request{Commands: []cluster.Command{{Stop: &cluster.StopStep{Step: cluster.StopAsked}}}})
+		s.pass(10)
+		s.leave(2)
+		s.await(10, "the shutdown ends", s.ended(2))
+		s.rebootStopped(2)
+		s.await(30, "quorum returns", s.hasLeader)
+		s.wish(1, event.Request{Commands: []cluster.Command{{Stop: &cluster.StopStep{Step: cluster.StopOver}}}})
+		s.returnIdleHost()
+	})
+}
+
+// Whichever host is lost, its instance must not take the place of a stopped one (SAFETY.md 14).
+func TestASiteRestartsBesideALostNode(t *testing.T) {
+	for lost := 1; lost <= 3; lost++ {
+		play(t, site(3), func(s *stage) {
+			s.crash(lost)
+			s.pass(10)
+			for _, n := range []int{s.next(lost), s.next(s.next(lost))} {
+				s.host(n).agents.die(siteName)
+				s.await(5, "the site is restarted", s.servesSite(n))
+			}
+		})
+	}
+}
+
+// The address has to wait for the fencing of its holder, but the instances behind it do not.
+func TestASiteRestartsWhileItsAddressAwaitsAFencing(t *testing.T) {
+	world := site(3)
+	world.Fencing, world.Admin = true, &Administered{Fenced: true}
+	play(t, world, func(s *stage) {
+		lost := s.runs(fencedName)
+		s.devices[0].fails = s.now + time.Hour
+		s.crash(lost)
+		s.pass(10)
+		n := s.next(lost)
+		s.host(n).agents.die(siteName)
+		s.await(10, "the site is restarted", func() bool { return s.has(n, siteName) })
+	})
+}
