@@ -93,7 +93,7 @@ func (c *Core) viewLocal() {
 		judged := c.peer(v.Node)
 		p := event.PeerView{Node: v.Node, Counter: v.Packet.Counter, Reachable: judged.Reachable, Heard: v.Heard, Blocked: v.Blocked, Reason: judged.Reason, Disk: c.diskOf(v.Node)}
 		if p.Restarting = c.restarts(v.Node); v.Heard {
-			p.Holds = v.Packet.Holds
+			p.Holds, p.Late = v.Packet.Holds, now.Mono-v.HeardAt > 2*c.detector.Times().Interval
 		}
 		if lost := c.state.OpenFencing(v.Node); lost != nil {
 			p.Rebooted = hasRebooted(lost.Target, judged)

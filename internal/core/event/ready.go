@@ -367,6 +367,8 @@ type PeerView struct {
 	Restarting bool
 	// Holds are the VRRP addresses that it holds, if it is heard.
 	Holds []heartbeat.Address
+	// Late: its last heartbeats are missing, so Holds may be outdated.
+	Late bool
 }
 
 // LinkView is one link to a peer. A link counts only when both ends hear each other.

@@ -15,8 +15,16 @@ import (
 // electionMargin is how long after their timeout the speakers may take to elect and report a holder.
 const electionMargin = 5 * time.Second
 
-// Holders returns the nodes that hold a VRRP address, as far as the answering node hears them.
-func (v *View) Holders(id string) []string { return v.reporting(heartbeat.AddressOf(id)) }
+// Holders returns the nodes that hold a VRRP address, as far as the answering node hears them. VRRP
+// can replace a crashed holder long before the dead time, so a current report overrides outdated ones.
+func (v *View) Holders(id string) []string {
+	holders := v.reporting(heartbeat.AddressOf(id))
+	current := slices.DeleteFunc(slices.Clone(holders), func(node string) bool { return v.Peer(node).Late })
+	if len(current) > 0 {
+		return current
+	}
+	return holders
+}
 
 // WithoutLink returns the nodes on which an interface keeps a VRRP address from being held.
 func (v *View) WithoutLink(id string) []string { return v.reporting(heartbeat.NoLinkFor(id)) }
