@@ -67,7 +67,7 @@ type Node struct {
 	Standby     bool      `json:"standby,omitempty"`
 	Maintenance bool      `json:"maintenance,omitempty"`
 	Detached    bool      `json:"detached,omitempty"`   // offline, and Running was left running there
-	Bypassed    bool      `json:"bypassed,omitempty"`   // unclean, and by promote_after no service waits for its fencing
+	Bypassed    bool      `json:"bypassed,omitempty"`   // unclean, but no service waits for its fencing
 	Revoked     []string  `json:"revoked,omitempty"`    // the databases that were taken from it without fencing
 	Suspect     bool      `json:"suspect,omitempty"`    // unclean, and its fencing has not begun: it may return with its services
 	Restarting  bool      `json:"restarting,omitempty"` // pending, because its daemon restarts; its services keep running

@@ -330,7 +330,7 @@ var situations = []situation{
 		w.operate("stop", "c", "b", "a")
 		w.startElsewhere("a")
 		w.silence("gamma", cluster.NodeLost, "no heartbeat")
-	}, grade: outage, problems: "node-lost resource service-down", alerts: "node-down resource service-down", site: "failing", primary: true, unready: true},
+	}, grade: outage, problems: "node-lost service-down", alerts: "node-down service-down", site: "failing", primary: true, unready: true},
 	{name: "a service is unmanaged", cause: func(w *world) { w.extend(`members = ["a", "b", "c"]`, `meta = { is_managed = false }`) },
 		grade: warning, problems: "unmanaged", site: "degraded here", primary: true, unready: true},
 	{name: "a host was replaced", cause: func(w *world) { w.apply(cluster.Command{Event: cluster.Replacement("gamma")}) },
@@ -366,17 +366,17 @@ var situations = []situation{
 	{name: "one of two nodes was fenced", pair: true, cause: func(w *world) { w.silence("beta", cluster.NodeFenced, "no heartbeat") },
 		grade: critical, problems: "last-node node-off", alerts: "last-node node-down", site: "ok here", primary: true, unready: true},
 	{name: "a spare is lost and not fenced", cause: func(w *world) { w.silence("gamma", cluster.NodeLost, "no heartbeat") },
-		grade: critical, problems: "node-lost resource", alerts: "node-down resource", site: "ok here", primary: true, unready: true},
+		grade: critical, problems: "node-lost", alerts: "node-down", site: "ok here", primary: true, unready: true},
 	{name: "the active node has returned after its fencing failed", cause: func(w *world) { w.fencing("alpha", cluster.FenceReboot, cluster.FencingFailed) },
 		grade: warning, problems: "last-fencing-failed", alerts: "last-fencing-failed", site: "ok here", primary: true, unready: true},
 	{name: "a lost spare had failed to be unfenced", cause: func(w *world) {
 		w.silence("gamma", cluster.NodeLost, "no heartbeat")
 		w.fencing("gamma", cluster.FenceOn, cluster.FencingFailed)
-	}, grade: critical, problems: "node-lost resource", alerts: "node-down resource", site: "ok here", primary: true, unready: true},
+	}, grade: critical, problems: "node-lost", alerts: "node-down", site: "ok here", primary: true, unready: true},
 	{name: "the active node is lost and not fenced", cause: func(w *world) {
 		w.add(ban("site", "alpha") + "\n" + ban("site", "beta"))
 		w.silence("gamma", cluster.NodeLost, "no heartbeat")
-	}, grade: outage, problems: "node-lost resource service-down", alerts: "node-down resource service-down", site: "failing", primary: true, unready: true},
+	}, grade: outage, problems: "node-lost service-down", alerts: "node-down service-down", site: "failing", primary: true, unready: true},
 	{name: "quorum is lost", cause: (*world).loseQuorum, grade: outage, problems: "no-quorum", site: "unknown", unready: true},
 
 	{name: "fencing is disabled", cause: func(w *world) { w.extend(`cluster "web" {`, `fencing = false`) },

@@ -42,9 +42,9 @@ func (s *State) HasThirdVote() bool {
 	return voters > 2 || s.Config.Tiebreaker != nil && len(s.Members) == 2
 }
 
-// Bypassed reports whether m is lost, databases continue without it, and no service waits for its fencing.
+// Bypassed reports whether m is lost, and no service waits for its fencing.
 func (s *State) Bypassed(m *Member) bool {
-	if m.State != NodeLost || len(s.Agreed().revocable) == 0 {
+	if m.State != NodeLost {
 		return false
 	}
 	involved, known := s.Involved(m)

@@ -93,7 +93,7 @@ func (s *scrape) nodes() {
 	var (
 		state  = s.gauge("ha_node_state", "1 for the state of a node: online, pending, unclean or offline.", "node", "state")
 		mode   = s.gauge("ha_node_mode", "Whether a node is in standby, or in maintenance.", "node", "mode")
-		bypass = s.gauge("ha_node_bypassed", "Whether a node is unclean, but no service waits for its fencing (promote_after).", "node")
+		bypass = s.gauge("ha_node_bypassed", "Whether a node is unclean, but no service waits for its fencing.", "node")
 		info   = s.gauge("ha_node_info", "The version that a node runs.", "node", "version")
 		up     = s.gauge("ha_link_up", "Whether this node and a peer reach each other on a link.", "node", "peer", "link")
 		loss   = s.gauge("ha_link_loss_ratio", "The share of heartbeats that a link has lost recently.", "node", "peer", "link")

@@ -97,9 +97,6 @@ func findLostNodes(f *facts) []problem {
 			p.text += fmt.Sprintf(": its stateless services may keep running; any others are stopped, by its watchdog if necessary, and are recovered %s", f.watchdogEnd(m))
 		case stage == awaitsWatchdog:
 			p.text += fmt.Sprintf(": the wait for its watchdog ends %s, and then any services that it ran are recovered", f.watchdogEnd(m))
-		case p.fix != nil && f.isIdleWitness(m):
-			p.severity, p.text = warning, "the witness "+m.Name+" is lost: no service waits for its fencing"
-			p.hint = "it rejoins by itself when it is back; if it stays down, verify that it is off, and run: " + p.fix.Command
 		case p.fix != nil:
 			p.text, p.hint = p.text+": the state of its services is unknown", "once you have verified that it is off: "+p.fix.Command
 			if stage == fencingNotBegun {

@@ -46,8 +46,16 @@ func findNodesOff(f *facts) []problem {
 			p.text = fmt.Sprintf("%s is up and has not rejoined yet: %s", m.Name, why)
 			p.hint = "check that the cause of the fencing is gone, and see its log; it also waits until every call of its fence device has ended, and a late call may reset it again"
 		}
+		if f.servesWithSpare() {
+			p.severity = warning
+		}
 		return when(why != "" && f.active() && !f.leftBehind(m.Name), p)
 	})
+}
+
+// servesWithSpare reports whether every service that should run is served, and more than one node can run services.
+func (f *facts) servesWithSpare() bool {
+	return !slices.ContainsFunc(f.Primitives, f.down) && len(f.places().usable) > 1
 }
 
 // mayBeUp reports whether an absent member may run behind a broken link, since no device has cut its power.

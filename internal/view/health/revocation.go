@@ -13,6 +13,8 @@ import (
 // lostWithoutFencing returns the problem of a lost node whose fencing no service needs.
 func (f *facts) lostWithoutFencing(m *cluster.Member, n *client.Node) (p problem, applies bool) {
 	switch {
+	case f.isIdleWitness(m):
+		p = problem{severity: warning, text: "the witness " + m.Name + " is lost: no service waits for its fencing"}
 	case n.Bypassed && n.Revoked != nil:
 		p = problem{severity: warning, text: fmt.Sprintf("%s is lost, and %s revoked from it: no service waits for its fencing", m.Name, subject(n.Revoked, "was", "were"))}
 	case n.Bypassed:
@@ -27,6 +29,8 @@ func (f *facts) lostWithoutFencing(m *cluster.Member, n *client.Node) (p problem
 		p.hint = "it rejoins by itself when it is back; if it stays down, verify that it is off, and run: " + p.fix.Command
 	case f.stageOf(m) == suspected:
 		p.hint = "unless it returns, it is fenced " + f.fencingBegins(m)
+	case f.stageOf(m) == beingFenced:
+		p.hint = "it is being fenced; cause: " + m.Reason
 	}
 	return p, true
 }

@@ -120,6 +120,9 @@ func findFailedInstances(f *facts) (out []problem) {
 		}
 		var faults []string
 		for _, i := range p.On {
+			if m := f.State.Member(i.Node); m != nil && m.State == cluster.NodeLost {
+				continue // the node is the one problem
+			}
 			if i.Failed != "" && i.Failed != client.FailedCheck { // that is a problem of its own
 				faults = append(faults, fmt.Sprintf("has failed on %s (%s)", i.Node, i.Failed))
 			} else if i.Unknown && !f.Member(i.Node).Detached {

@@ -169,7 +169,7 @@ var table = []kind{
 	{code: Blocked, severity: critical, find: findBlocked,
 		meaning: "A stop failed.", action: "[Stop it by hand](../operate/troubleshooting.md#a-service-is-blocked)."},
 	{code: instanceFails, severity: critical, delay: failover, flags: tabled, find: findFailedInstances,
-		meaning: "An instance has failed or is on a lost node, while another one works, none is required, or the resource is unmanaged. An outage if the only one has failed on a node in maintenance.", action: diagnose},
+		meaning: "An instance has failed, while another one works, none is required, or the resource is unmanaged. An outage if the only one has failed on a node in maintenance.", action: diagnose},
 	{code: Unhealthy, severity: critical, flags: quietWarning | unready, find: findUnhealthy,
 		meaning: "A [health check](../concepts/checks.md) fails. While a clone still serves other sites, each failing site is one problem for all nodes. A warning without an alert while a start waits for the first pass.", action: "Check the service's log on that node."},
 	{code: Overloaded, severity: critical, flags: unready, find: findOverload,
@@ -255,7 +255,7 @@ var table = []kind{
 
 	// Nodes.
 	{code: "node-lost", severity: critical, aliases: aliases{alert: "node-down"}, find: findLostNodes,
-		meaning: "A node is unreachable and not yet fenced. A warning if, by [`promote_after`](../concepts/promote-after.md), no service waits for that.", action: checkFencing},
+		meaning: "A node is unreachable and not yet fenced. A warning if no service waits for that.", action: checkFencing},
 	{code: "peer-suspect", severity: critical, flags: silent, find: findSuspectPeer,
 		meaning: "One of two nodes has lost its peer, and [fences it](../concepts/two-node.md#the-fencing-race) unless it returns.", action: "None, unless the fencing fails. If the daemon has not reached the peer since a restart, check the links: a running peer fences this node first."},
 	{code: "fencing-failed", severity: critical, find: findFailedFencings,
@@ -263,7 +263,7 @@ var table = []kind{
 	{code: "node-cut", severity: critical, find: findCutNodes,
 		meaning: "A node is fenced from storage or network, but may be running.", action: "Power it off, then run `ha fence confirm`."},
 	{code: "node-off", severity: critical, aliases: aliases{alert: "node-down"}, find: findNodesOff,
-		meaning: "A node is unexpectedly off.", action: "Start it, or remove it."},
+		meaning: "A node is unexpectedly off. A warning while every service is served, and more than one node can run services.", action: "Start it, or remove it."},
 	{code: "left-behind", severity: critical, find: findLeftBehind,
 		meaning: "Quorum was forced without a node that has a newer log.", action: rejoin},
 	{code: "cannot-leave", severity: critical, find: findCannotLeave,
