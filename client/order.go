@@ -71,6 +71,10 @@ type Result struct {
 	Outages []string `json:"outages,omitempty"`
 	// Gap names an instance that has to take over from a node in standby, and is not ready to.
 	Gap string `json:"gap,omitempty"`
+	// QuorumRisk says which services a shutdown of the node in standby would stop, by ending the quorum.
+	QuorumRisk string `json:"quorum_risk,omitempty"`
+	// LeftOut are the lost nodes that a rolling reboot leaves out.
+	LeftOut []string `json:"left_out,omitempty"`
 	// Uncommitted: a node without quorum has ended its own standby, so far only for stateless services.
 	Uncommitted bool `json:"uncommitted,omitempty"`
 	// SlotWarnings name the replication slots that would not be usable after the switchovers that it causes,

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -87,10 +88,18 @@ func rebootPlan(o client.Order, r client.Result) string {
 		lines[len(lines)-1] += " if it has /run/reboot-required or /run/reboot-needed"
 	}
 	lines = append(lines, "  wait until it is fit")
-	for _, text := range r.SlotWarnings {
+	for _, text := range slices.Concat(leftOut(r), r.SlotWarnings) {
 		lines = append(lines, "warning: "+text)
 	}
 	return strings.Join(lines, "\n")
+}
+
+// leftOut returns a warning for each node that a rolling reboot does not include.
+func leftOut(r client.Result) (warnings []string) {
+	for _, node := range r.LeftOut {
+		warnings = append(warnings, node+" is lost, and is neither updated nor rebooted")
+	}
+	return warnings
 }
 
 func cancelReboot(f orderFlags) error {
@@ -127,6 +136,9 @@ func runReboot(f orderFlags, order client.Order, wait time.Duration) error {
 	a, err := give(ctx, order)
 	if err != nil {
 		return err
+	}
+	for _, text := range leftOut(a.Result) {
+		fmt.Fprintln(f.cmd.ErrOrStderr(), "warning:", text)
 	}
 	if warnOfSlots(f.cmd, a.Result); wait <= 0 {
 		return rebootOutcome{"running", "the rolling reboot is under way; see 'ha status'"}.print(f)

@@ -23,7 +23,9 @@ func newStandby() *cobra.Command {
 		Long: "Move everything off a node, keep it empty, and wait until its services run elsewhere. A service that no other node can run\n" +
 			"stops: on a terminal the command asks first, and with --if-safe it refuses. Use --if-safe for rolling updates.\n\n" +
 			"The exit code is 3 if a service has failed to start on its new node. With --if-safe, a standby\n" +
-			"whose takeover fails is withdrawn.",
+			"whose takeover fails is withdrawn.\n\n" +
+			"For a lost node the command returns at once, with exit code 1 if that node may still run an exclusive service.\n" +
+			"With --if-safe, it also refuses if a reboot of the node would end the quorum and so stop a service.",
 		Example: "  ha node standby alpha\n  ha node standby alpha --if-safe && ssh alpha reboot",
 		Args:    cobra.ExactArgs(1), ValidArgsFunction: completeNodes,
 	}
@@ -51,9 +53,12 @@ func newStandby() *cobra.Command {
 			return err
 		}
 		var ran []string
+		lost := false
 		withdrawable, undo := false, client.Order{Do: "online", Node: node}
 		if i := slices.IndexFunc(before.Nodes, func(n client.Node) bool { return n.Name == node }); i >= 0 {
-			ran = slices.Concat(before.Nodes[i].Running, before.Nodes[i].Starting)
+			if lost = before.Nodes[i].State == "unclean" && !before.Nodes[i].Reachable; !lost {
+				ran = slices.Concat(before.Nodes[i].Running, before.Nodes[i].Starting)
+			}
 			withdrawable = *ifSafe && !before.Nodes[i].Standby
 		}
 		d, err := beginDiary(ctx, func(e *client.Event) bool { return e.Node == node || slices.Contains(ran, e.Resource) })
@@ -83,6 +88,10 @@ func newStandby() *cobra.Command {
 			fmt.Fprintln(cmd.ErrOrStderr(), "warning:", notReady(a.Result))
 			result["gap"] = a.Result.Gap
 		}
+		if a.Result.QuorumRisk != "" {
+			fmt.Fprintln(cmd.ErrOrStderr(), "warning:", a.Result.QuorumRisk)
+			result["quorum_risk"] = a.Result.QuorumRisk
+		}
 		if down := hopeless(a.Result); *wait <= 0 && len(down) > 0 {
 			fmt.Fprintf(cmd.ErrOrStderr(), "warning: no other node can run %s, so the standby causes an outage\n", strings.Join(down, ", "))
 		} else if *wait <= 0 && *ifSafe && len(ran) > 0 {
@@ -90,7 +99,7 @@ func newStandby() *cobra.Command {
 		}
 		var troubles, failed []string
 		var migrated map[string]*client.Migrated
-		if *wait > 0 {
+		if *wait > 0 && !lost { // nothing can be stopped on a lost node
 			guests := followMigrations(cmd, slices.DeleteFunc(allPrimitives(before), func(p *client.Resource) bool { return !slices.Contains(ran, p.ID) }))
 			if err := guests.awaitEmpty(ctx, *wait, node); err != nil {
 				return fmt.Errorf("%s is in standby, but resources still run there: %w", node, err)

@@ -100,7 +100,7 @@ const (
 
 	FormatGuard = 18 // the leader decides each planned stop, and Apply only records it
 
-	FormatLostInstances = 19 // restarts and updates go on without the stateless instances of a lost node
+	FormatLostInstances = 19 // restarts, updates and rolling reboots go on without a lost node
 )
 
 // NoChronicle is the refusal of all that needs the chronicle before format 5.

@@ -77,7 +77,9 @@ func (s *State) nodesWhere(r *Resource, is func(*ResourceHistory) bool) []string
 	var out []string
 	for i := range s.Members {
 		m := &s.Members[i]
-		if slices.ContainsFunc(m.History, func(h ResourceHistory) bool { return r.Contains(ConfiguredID(h.ID)) && is(&h) && !s.continuesWithout(m, h.ID) }) {
+		if slices.ContainsFunc(m.History, func(h ResourceHistory) bool {
+			return r.Contains(ConfiguredID(h.ID)) && is(&h) && !s.continuesWithout(m, h.ID)
+		}) {
 			out = append(out, m.Name)
 		}
 	}

@@ -155,6 +155,24 @@ func (a *applier) editReboot() *Reboot {
 	return a.s.Reboot
 }
 
+// NodesToReboot returns the members that a rolling reboot would include if it began now, by name.
+func NodesToReboot(s *State) (nodes []string) {
+	for _, m := range s.Members {
+		if m.State != NodeLost || s.FormatInUse() < FormatLostInstances {
+			nodes = append(nodes, m.Name)
+		}
+	}
+	return nodes
+}
+
+// RebootNeeds reports whether the present or next rolling reboot can go on only while a member is up.
+func RebootNeeds(s *State, m *Member) bool {
+	if s.Reboot == nil || s.FormatInUse() < FormatLostInstances {
+		return slices.Contains(NodesToReboot(s), m.Name)
+	}
+	return slices.Contains(s.Reboot.Nodes, m.Name)
+}
+
 func (a *applier) beginReboot(p RebootPlan, by string) *Rejection {
 	switch x := a.s.Reboot; {
 	case x.Active():
@@ -163,7 +181,7 @@ func (a *applier) beginReboot(p RebootPlan, by string) *Rejection {
 		return reject(RefusedConflict, "a rolling reboot has halted: %s; run 'ha cluster reboot' with --resume or --cancel", x.Halted)
 	case p.Limit <= 0 || p.Limit > MaxDeadline || len(p.Nodes) == 0:
 		return reject(RefusedInvalid, "a rolling reboot needs nodes and a time limit")
-	case !slices.EqualFunc(slices.Sorted(slices.Values(p.Nodes)), a.s.Members, func(node string, m Member) bool { return node == m.Name }):
+	case !slices.Equal(slices.Sorted(slices.Values(p.Nodes)), NodesToReboot(a.s)):
 		return reject(RefusedConflict, "the nodes have changed meanwhile: repeat the command")
 	}
 	a.s.Reboot = &Reboot{ID: a.s.Index, By: by, RebootPlan: p, Node: p.Nodes[0]}
@@ -301,7 +319,9 @@ func (a *applier) followReboot() {
 		return
 	}
 	gone := slices.IndexFunc(a.s.Members, func(m Member) bool {
-		return m.State != NodeOnline && m.State != NodeJoining && (m.Name != x.Node || x.Step != RebootRebooting)
+		up := m.State == NodeOnline || m.State == NodeJoining
+		reboots := m.Name == x.Node && x.Step == RebootRebooting
+		return !up && !reboots && RebootNeeds(a.s, &m)
 	})
 	switch m := a.s.Member(x.Node); {
 	case a.s.Stop != nil:

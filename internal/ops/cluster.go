@@ -32,6 +32,9 @@ func canStopAll(c *Change) error {
 	if no := c.env.State.CannotStop(c.env.Now); no != nil {
 		return rejected(no)
 	}
+	if why := blocksClusterStop(c.env.State); why != "" {
+		return unchanged(cluster.RefusedConflict, "%s", why)
+	}
 	return nil
 }
 

@@ -59,6 +59,7 @@ func keepsServices(c *Change) error {
 			c.Result.Problem = c.order.Node + " cannot be drained: " + why
 		}
 	}
+	c.Result.QuorumRisk = quorumNeeds(c.env.State, c.order.Node)
 	if !c.order.IfSafe {
 		if err == nil && len(c.Result.Down) == 0 {
 			all, _ := c.objections(c.leaving(c.order.Node), plan)
@@ -82,6 +83,9 @@ func keepsServices(c *Change) error {
 	}
 	if err != nil {
 		return err
+	}
+	if c.Result.QuorumRisk != "" {
+		return unchanged(cluster.RefusedUnsafe, "%s", c.Result.QuorumRisk)
 	}
 	if len(c.Result.Outages) == 0 {
 		return c.guardStop(c.leaving(c.order.Node), "")

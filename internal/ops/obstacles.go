@@ -28,6 +28,9 @@ func (c *Change) stuckOn(node string, r *cluster.Resource, next *cluster.State, 
 		}
 	}
 	m := next.Member(node)
+	if why := lostWithExclusives(next, m); r == nil && why != "" {
+		return why
+	}
 	if n := outcomeOf(plan, node); m.State == cluster.NodeOnline && n.State == "unclean" &&
 		!slices.ContainsFunc(plan.Actions, func(a cluster.Action) bool { return a.Kind == cluster.ActionFence && a.Node == node }) {
 		return fmt.Sprintf("a failure on %s requires fencing, which is not possible; see 'ha status', and then run 'ha resource cleanup --node %[1]s'", node)

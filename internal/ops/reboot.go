@@ -14,6 +14,11 @@ import (
 func beginReboot(c *Change) error {
 	o := &c.order
 	c.Result.Rolling = rebootOrder(c.env.State)
+	for _, m := range c.env.State.Members {
+		if !slices.Contains(c.Result.Rolling, m.Name) {
+			c.Result.LeftOut = append(c.Result.LeftOut, m.Name)
+		}
+	}
 	c.add(cluster.Command{Reboot: &cluster.RebootChange{Begin: &cluster.RebootPlan{
 		Nodes: c.Result.Rolling, Update: o.Update, IfNeeded: o.IfNeeded, Limit: cmp.Or(o.For, cluster.RebootLimit),
 	}}})
@@ -37,9 +42,7 @@ func rebootOrder(s *cluster.State) (nodes []string) {
 			}
 		}
 	}
-	for _, m := range s.Members {
-		nodes = append(nodes, m.Name)
-	}
+	nodes = cluster.NodesToReboot(s)
 	slices.SortStableFunc(nodes, func(a, b string) int { return cmp.Or(primaries[a]-primaries[b], services[a]-services[b]) })
 	return nodes
 }
@@ -68,7 +71,7 @@ func canResumeReboot(c *Change) error {
 		return err
 	}
 	if why := absentNode(c.env.State); why != "" {
-		return unchanged(cluster.RefusedUnsafe, "%s; bring it back or remove it first", why)
+		return unchanged(cluster.RefusedUnsafe, "%s; bring it back or remove it first, or cancel the rolling reboot", why)
 	}
 	if x := next.Reboot; x != nil {
 		c.Result.Rolling = x.Nodes[slices.Index(x.Nodes, x.Node):]
@@ -108,6 +111,9 @@ func invalidOn(s *cluster.State, node string) string {
 
 func absentNode(s *cluster.State) string {
 	for _, m := range s.Members {
+		if !cluster.RebootNeeds(s, &m) {
+			continue
+		}
 		if m.State != cluster.NodeOnline {
 			return fmt.Sprintf("%s is %s", m.Name, m.State)
 		}

@@ -121,7 +121,7 @@ func operations() []operation {
 			build:   token, audit: says("creates a join token"), eventKind: "access"},
 		{name: "cluster-stop", command: "ha cluster stop", role: admin,
 			summary: "Stop all services, and then all daemons",
-			build:   stopStep(cluster.StopAsked), guard: canStopAll, refuses: "while a running service is unmanaged or in maintenance"},
+			build:   stopStep(cluster.StopAsked), guard: canStopAll, refuses: "while a running service is unmanaged or in maintenance, or a node is lost that nothing can fence"},
 		{name: "cluster-start", command: "ha cluster start", role: admin,
 			summary: "Cancel a stop of the cluster",
 			build:   stopStep(cluster.StopOver)},

@@ -1,0 +1,91 @@
+package ops
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
+	"linuxha/internal/core/fencing"
+)
+
+// This file has what the guards need to know about lost nodes.
+
+// lostWithExclusives says that a node is lost and may still run exclusive services, or returns "".
+func lostWithExclusives(s *cluster.State, m *cluster.Member) string {
+	if m.State != cluster.NodeLost {
+		return ""
+	}
+	var services []string
+	for _, g := range s.Grants {
+		v := s.Agreed().ServiceOf(g.Resource)
+		exclusive := s.Exclusive(g.Instance) || g.Role == cluster.GrantPromoted
+		if v != nil && exclusive && g.HeldBy(m.Name) && !slices.Contains(services, v.ID) {
+			services = append(services, v.ID)
+		}
+	}
+	if len(services) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("it is lost, and may still run %s; %s", someOf(services), confirmAdvice(m.Name))
+}
+
+func confirmAdvice(node string) string {
+	return "once you have verified that it is off, run 'ha fence confirm " + node + "'"
+}
+
+// quorumNeeds says which services a shutdown of a node would stop, because the lost voters leave no
+// majority without it. It returns "" if there are none.
+func quorumNeeds(s *cluster.State, node string) string {
+	if s.Member(node).State != cluster.NodeOnline {
+		return ""
+	}
+	var lost []string
+	staying := 0
+	for _, m := range s.Members {
+		switch {
+		case m.State == cluster.NodeLost && m.Voter:
+			lost = append(lost, m.Name)
+		case m.State == cluster.NodeOnline && m.Name != node && s.Config.MayVote(m.Name):
+			staying++ // a node without a vote would get that of the leaving one
+		}
+	}
+	if len(lost) == 0 || cluster.IsMajority(staying, staying+len(lost)) {
+		return ""
+	}
+	services := stoppedWithoutQuorum(s)
+	if len(services) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("without %s, which is lost, a shutdown or reboot of %s would end the quorum and stop %s; %s",
+		strings.Join(lost, " and "), node, someOf(services), confirmAdvice(lost[0]))
+}
+
+// stoppedWithoutQuorum returns the services that serve now, and that would not without quorum (SAFETY.md 8 and 17).
+func stoppedWithoutQuorum(s *cluster.State) (services []string) {
+	policy := s.Agreed().NoQuorum
+	stopsAll := policy == settings.QuorumStop || policy == settings.QuorumFence
+	for _, v := range s.Agreed().Services() {
+		if on, _ := s.Serving(v); v.Stateless || len(on) == 0 {
+			continue
+		}
+		demoted := policy == settings.QuorumDemote && v.Promotable
+		gated := s.Agreed().BlockOf(v) != ""
+		if stopsAll || demoted || gated {
+			services = append(services, v.ID)
+		}
+	}
+	return services
+}
+
+// blocksClusterStop says which lost node only an administrator can confirm off, or returns "". A stop
+// of the whole cluster would stop every service, and then wait for that.
+func blocksClusterStop(s *cluster.State) string {
+	for i := range s.Members {
+		if m := &s.Members[i]; m.State == cluster.NodeLost && !fencing.CanConfirmOff(s, m) {
+			return fmt.Sprintf("%s is lost, and may still run services; %s; or stop ha on each other host", m.Name, confirmAdvice(m.Name))
+		}
+	}
+	return ""
+}
