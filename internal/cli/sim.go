@@ -35,6 +35,7 @@ simulation. The same seed gives the same run.`,
 	shrink := cmd.Flags().Bool("shrink", false, "minimize every failed run by removing faults while it still fails (always done for one failure of each kind)")
 	limit := cmd.Flags().Duration("for", 0, "begin no further seed after this time (0: all seeds)")
 	rideOut := cmd.Flags().Bool("ride-out", false, "inject only faults that the cluster must ride out; any fencing or stop of a service fails the run")
+	lostHost := cmd.Flags().Bool("lost-host", false, "let one host stay lost and unfenced, and check that shutdowns, restarts and updates on the others end in time")
 	database := cmd.Flags().Bool("database", false, "give each run a replicated database, and check that no acknowledged commit is lost")
 	revocation := cmd.Flags().Bool("revocation", false, "like --database, with promote_after set to sealing or lease")
 	tiebreaker := cmd.Flags().Bool("tiebreaker", false, "give each run two nodes and a tie-breaker, whose store fails too")
@@ -43,10 +44,17 @@ simulation. The same seed gives the same run.`,
 		if *minutes <= 0 || *seeds <= 0 {
 			return usage("--minutes and --seeds must be above 0")
 		}
-		if *rideOut && (*database || *revocation || *tiebreaker) {
+		choosesWorld := *database || *revocation || *tiebreaker
+		if *rideOut && choosesWorld {
 			return usage("--ride-out cannot be combined with --database, --revocation or --tiebreaker")
 		}
-		o := sim.Options{Length: time.Duration(*minutes * float64(time.Minute)), RideOut: *rideOut, Database: *database, Revocation: *revocation, Tiebreaker: *tiebreaker}
+		if *lostHost && (*rideOut || choosesWorld) {
+			return usage("--lost-host cannot be combined with --ride-out, --database, --revocation or --tiebreaker")
+		}
+		o := sim.Options{
+			Length:  time.Duration(*minutes * float64(time.Minute)),
+			RideOut: *rideOut, LostHost: *lostHost, Database: *database, Revocation: *revocation, Tiebreaker: *tiebreaker,
+		}
 		out := bufio.NewWriter(cmd.OutOrStdout())
 		defer out.Flush()
 		if *seed == 0 {
@@ -57,7 +65,7 @@ simulation. The same seed gives the same run.`,
 		}
 		r := sim.Run(*seed, o)
 		if r.Failed() && *shrink {
-			r = sim.Shrink(r, sim.Options{Length: o.Length, RideOut: o.RideOut}, 2*tries)
+			r = sim.Shrink(r, o, 2*tries)
 		}
 		if *asJSON {
 			if err := printJSON(out, r); err != nil {
@@ -149,6 +157,9 @@ func repeat(r *sim.Result, o sim.Options) string {
 	command := fmt.Sprintf("ha sim --seed %d --minutes %v --trace", r.Shape.Seed, o.Length.Minutes())
 	if o.RideOut {
 		command += " --ride-out"
+	}
+	if o.LostHost {
+		command += " --lost-host"
 	}
 	if o.Revocation {
 		command += " --revocation"

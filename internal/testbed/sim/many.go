@@ -117,7 +117,7 @@ func Shrink(r *Result, o Options, tries int) *Result {
 		if tries--; tries < 0 {
 			return false
 		}
-		try := RunFaults(best.Shape, faults, Options{Length: length, RideOut: o.RideOut})
+		try := RunFaults(best.Shape, faults, Options{Length: length, RideOut: o.RideOut, LostHost: o.LostHost})
 		if !try.Failed() || try.Breaches[0].Rule != rule {
 			return false
 		}

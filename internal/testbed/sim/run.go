@@ -34,6 +34,7 @@ func (r *Result) Failed() bool { return len(r.Breaches) > 0 }
 type Options struct {
 	Length     time.Duration // of the hostile part
 	RideOut    bool          // inject only faults that must cost nothing
+	LostHost   bool          // let one host stay lost while the administrator works on the others
 	Database   bool          // give each world a replicated database, and aim some faults at it
 	Revocation bool          // likewise, and let it fail over without fencing
 	Tiebreaker bool          // give each world two nodes and a tie-breaker
@@ -49,6 +50,10 @@ func Run(seed uint64, o Options) *Result {
 	if o.RideOut {
 		s := rideOutShape(seed)
 		return RunFaults(s, rideOutFaults(s, o.Length), o)
+	}
+	if o.LostHost {
+		s := lostHostShape(seed)
+		return RunFaults(s, lostHostFaults(s, o.Length), o)
 	}
 	s, faults := shapeOf(seed), planFaults
 	if o.Database || o.Revocation {
@@ -81,9 +86,12 @@ func RunFaults(s Shape, faults []Fault, o Options) (r *Result) {
 		}
 	}()
 	if w.form() {
-		if o.RideOut {
+		switch {
+		case o.RideOut:
 			w.rideOut(faults, o.Length)
-		} else {
+		case o.LostHost:
+			w.workBesideLostHost(faults)
+		default:
 			w.trouble(faults, o.Length)
 		}
 		r.Recovery = w.recover()

@@ -126,7 +126,7 @@ func (w *World) falseNodes(v *status.View) (wrong []string) {
 			wrong = append(wrong, n.Name+" is unclean, but it has quorum")
 		case n.Leader && v.Quorate && !h.leads():
 			wrong = append(wrong, n.Name+" leads, but it does not")
-		case n.Witness != (w.shape.Witness && h.index == len(w.hosts)-1):
+		case n.Witness != h.isWitness():
 			wrong = append(wrong, fmt.Sprintf("%s is a witness: %t", n.Name, n.Witness))
 		}
 	}
