@@ -77,9 +77,10 @@ func (s *State) nodesWhere(r *Resource, is func(*ResourceHistory) bool) []string
 	var out []string
 	for i := range s.Members {
 		m := &s.Members[i]
-		if slices.ContainsFunc(m.History, func(h ResourceHistory) bool {
+		counts := func(h ResourceHistory) bool {
 			return r.Contains(ConfiguredID(h.ID)) && is(&h) && !s.continuesWithout(m, h.ID)
-		}) {
+		}
+		if slices.ContainsFunc(m.History, counts) {
 			out = append(out, m.Name)
 		}
 	}
