@@ -3,6 +3,7 @@ package core
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -85,8 +86,7 @@ func (c *Core) leadFencing() {
 			if begin := c.beginFencing(m, m.Reason); begin != nil {
 				c.want("fence/"+m.Name, cluster.Command{Fence: begin})
 			}
-			servicesWait := !c.state.IsWitness(m) && !c.state.Agreed().OnlyStateless() && !c.state.HoldsOnlyRevocable(m)
-			if servicesWait && !fencing.CanConfirmOff(c.state, m) {
+			if c.servicesWaitFor(m) && !fencing.CanConfirmOff(c.state, m) {
 				c.alarm("unfenceable/"+m.Incarnation.Cause(), m.Name, fmt.Sprintf(
 					"%s is lost and no device can fence it, so its services are not recovered; verify that it is off, then run: ha fence confirm %s", m.Name, m.Name))
 			}
@@ -147,6 +147,16 @@ func (c *Core) leadFencing() {
 		}
 	}
 	c.learnDevices()
+}
+
+// servicesWaitFor reports whether a lost member holds a service that moves only once it is known to be off.
+func (c *Core) servicesWaitFor(m *cluster.Member) bool {
+	return slices.ContainsFunc(c.state.Grants, func(g cluster.Grant) bool {
+		if !g.HeldBy(m.Name) || c.state.Agreed().ServiceOf(g.Resource) == nil {
+			return false
+		}
+		return !c.state.Bypasses(m, g.Resource) && !c.state.Spares(m.Name, g.Resource)
+	})
 }
 
 // reportBackfire raises the alarm about a device that resets this node instead of its target. After
