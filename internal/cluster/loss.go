@@ -123,3 +123,13 @@ func (f *Fencing) outcome() string {
 	}
 	return text
 }
+
+// LostVoters returns the lost members that vote. They keep their vote until they are confirmed off.
+func LostVoters(s *State) (nodes []string) {
+	for i := range s.Members {
+		if m := &s.Members[i]; m.State == NodeLost && m.Voter {
+			nodes = append(nodes, m.Name)
+		}
+	}
+	return nodes
+}

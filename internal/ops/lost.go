@@ -41,13 +41,9 @@ func quorumNeeds(s *cluster.State, node string) string {
 	if s.Member(node).State != cluster.NodeOnline {
 		return ""
 	}
-	var lost []string
-	staying := 0
+	lost, staying := cluster.LostVoters(s), 0
 	for _, m := range s.Members {
-		switch {
-		case m.State == cluster.NodeLost && m.Voter:
-			lost = append(lost, m.Name)
-		case m.State == cluster.NodeOnline && m.Name != node && s.Config.MayVote(m.Name):
+		if m.State == cluster.NodeOnline && m.Name != node && s.Config.MayVote(m.Name) {
 			staying++ // a node without a vote would get that of the leaving one
 		}
 	}

@@ -135,6 +135,9 @@ func (m *Model) quorum(r *report.Report) report.Quorum {
 		q.Text = "any failure ends it, but only changes need it: all services are stateless"
 	case q.MayFail == 0:
 		q.Text = "none may fail"
+		if lost := cluster.LostVoters(m.State); lost != nil && len(m.present) == q.Present {
+			q.Text += ", and a shutdown or reboot has the same effect until " + List(lost) + " is back or confirmed off"
+		}
 	case q.MayFail == 1:
 		q.Text = "one may fail"
 	default:
