@@ -139,6 +139,9 @@ func (a *applier) putDatabase(d Database, next replication.Record) {
 	if d.Record.IsOpen() && !next.IsOpen() {
 		d.Closed, d.Halted, d.Refuses = a.time, "", false
 	}
+	if next.Epoch != d.Record.Epoch {
+		d.Recovering = false
+	}
 	if len(d.Record.Answers) == 0 && len(next.Answers) > 0 && a.s.FormatInUse() >= FormatDatabaseCare {
 		d.Answered = a.time
 	}

@@ -102,10 +102,16 @@ func (n *NodeFacts) addCrash(resource string, at time.Time, text string) {
 
 // noteCrash records a failed monitor, before the history has it.
 func (a *applier) noteCrash(m *Member, h *ResourceHistory, c *HistoryChange) {
-	crashed := func(e *HistoryEntry) bool { return e != nil && e.Operation == "monitor" && e.Failed() }
-	if c.FailCount && !c.Agent.IsFence() && crashed(&c.Entry) && !crashed(h.Newest()) { // several monitors can report one crash
+	if isNewCrash(h, c) {
 		a.s.Facts.editNode(m.Name).addCrash(a.s.historyName(c.Resource), a.time, c.failureText())
 	}
+}
+
+// isNewCrash reports whether a result is a failed monitor that the history does not end with already.
+// Several monitors can report one crash.
+func isNewCrash(h *ResourceHistory, c *HistoryChange) bool {
+	crashed := func(e *HistoryEntry) bool { return e != nil && e.Operation == "monitor" && e.Failed() }
+	return c.FailCount && !c.Agent.IsFence() && crashed(&c.Entry) && !crashed(h.Newest())
 }
 
 // forgetCrashes drops the crashes whose fail counts an entry has ended, as a cleanup or a boot does.

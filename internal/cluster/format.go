@@ -100,7 +100,8 @@ const (
 
 	FormatGuard = 18 // the leader decides each planned stop, and Apply only records it
 
-	FormatLostInstances = 19 // restarts, updates and rolling reboots go on without a lost node
+	FormatLostInstances  = 19 // restarts, updates and rolling reboots go on without a lost node
+	FormatPrimaryCrashes = 19 // a database records the crashes of its primaries, which may then restart in place
 )
 
 // NoChronicle is the refusal of all that needs the chronicle before format 5.

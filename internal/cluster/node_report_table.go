@@ -24,6 +24,8 @@ var (
 	copyFaultReport = declareReport("#copy-", jsonCodec[replication.Faults](), causesPlan)
 	copyLagReport   = declareReport("#lag-", textCodec, causesPlan)
 	copySlotsReport = declareReport("#slots-", textCodec, causesPlan)
+
+	copyRecoveryReport = declareReport("#private-#recovery-", textCodec, noPlan) // it acts through State.Candidates
 )
 
 // By primitive, in Unix seconds. Apply derives it from the results that the node reports.

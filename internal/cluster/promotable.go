@@ -78,9 +78,11 @@ func (s *State) Candidates(id string, now time.Time) (nodes []string) {
 	awaitsFit := !d.Record.IsOpen() && d.FetchTimeLeft(now) > 0 &&
 		slices.ContainsFunc(ctx.Nodes, func(node string) bool { return faulty(node) && d.Record.Fitness(node, ctx) >= least }) &&
 		!slices.ContainsFunc(d.Record.Verdict(ctx).Ready, fit)
+	crashed := AwaitedPrimary(s, id, now)
 	for i := range s.Members {
 		name := s.Members[i].Name
-		if d.Record.Fitness(name, ctx) >= least || awaitsFit && fit(name) && (d.Record.MayGetReady(name, ctx) || s.startsCopy(&s.Members[i], id)) {
+		awaitedAsFit := awaitsFit && fit(name) && (d.Record.MayGetReady(name, ctx) || s.startsCopy(&s.Members[i], id))
+		if d.Record.Fitness(name, ctx) >= least || name == crashed || awaitedAsFit {
 			nodes = append(nodes, name)
 		}
 	}

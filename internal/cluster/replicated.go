@@ -47,6 +47,12 @@ type Database struct {
 	// NativeLayout is true if new copies go where the host's distribution keeps its databases
 	// (FormatDatabaseHosts). Those of an older database go where Debian does.
 	NativeLayout bool `json:"native_layout,omitempty"`
+	// Crashes are the recent crashes of its primaries, oldest first (FormatPrimaryCrashes). Unlike
+	// Facts, they outlast the expiry of the fail counts.
+	Crashes []PrimaryCrash `json:"crashes,omitempty"`
+	// Recovering is true from the newest of those crashes until the next epoch opens, or that server
+	// fails again (FormatPrimaryCrashes).
+	Recovering bool `json:"recovering,omitempty"`
 }
 
 // Replicated returns the ids of the replicated resources, in the order of the configuration.

@@ -156,6 +156,8 @@ func (db database) inspectMute(st state, report replication.Report) replication.
 		report.Epoch, report.Source, report.Sealed = st.Epoch, st.Source, st.Sealed
 	} else if !st.Promoted && db.mute() {
 		report.Role = replication.Replica // so that it is sealed
+	} else {
+		report.Recovers = db.sampleStartup().works
 	}
 	return report
 }

@@ -23,25 +23,32 @@ import (
 const muteAfter = time.Second
 
 // mute reports whether a server that accepts no connections has stopped working on it.
-func (db database) mute() bool {
+func (db database) mute() bool { return db.sampleStartup().mute }
+
+// sampleStartup compares the startup process with how it was at least muteAfter ago.
+func (db database) sampleStartup() startupSample {
 	db.mu.Lock()
 	last := db.seen.startup
 	db.mu.Unlock()
 	if time.Since(last.at) < muteAfter {
-		return last.mute
+		return last
 	}
-	now := startupSample{at: time.Now(), activity: db.Dir.StartupActivity()}
+	pid := db.Dir.Startup()
+	now := startupSample{at: time.Now(), activity: datadir.Activity(pid), still: last.still}
 	now.mute = now.activity != "" && now.activity == last.activity
+	now.works = pid != 0 && now.still.observe(replay{pid: pid}, now.at) == 0
 	db.mu.Lock()
 	db.seen.startup = now
 	db.mu.Unlock()
-	return now.mute
+	return now
 }
 
 type startupSample struct {
 	at       time.Time
 	activity string
 	mute     bool
+	still    standstill
+	works    bool // the process has used the CPU or the disks since the sample before
 }
 
 // endOfWAL returns the position that replay reaches without a source.

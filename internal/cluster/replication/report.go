@@ -99,6 +99,8 @@ type Report struct {
 
 	// No safety rule reads the rest.
 	Findings []Finding `json:"findings,omitempty"`
+	// Recovers is true if the server is Starting, and its recovery has advanced within the last seconds.
+	Recovers bool `json:"recovers,omitempty"`
 	// AwaitsReplay is true if the primary's commits wait until replicas have replayed them.
 	AwaitsReplay bool `json:"awaits_replay,omitempty"`
 	// Unlogged names a database whose unlogged tables or sequences a restart would empty without consent.

@@ -46,6 +46,9 @@ type local struct {
 	proposedAt time.Duration
 	nextFaults time.Duration // no faults are reported before
 	nextHalt   time.Duration // no halt is reported before
+
+	recovery     recovery
+	nextRecovery time.Duration // no change of its progress is reported before
 }
 
 // call is the one that is in flight.
@@ -142,6 +145,9 @@ func (l *local) next(now time.Duration, c *call) *replication.Order {
 	if l.steered && answer.Error == "" {
 		l.reportHalt(now, answer.Report)
 		l.reportFaults(now, answer.Report) // before an answer, which makes the copy a candidate
+	}
+	if l.steered {
+		l.reportRecovery(now, answer)
 	}
 	if step.Change != nil {
 		l.propose(now, *step.Change)

@@ -40,8 +40,9 @@ func (e *Engine) opensEpoch(s *step) bool {
 		return false
 	}
 	w.grants.unsure = w.grants.unsure || s.before == 0
-	if !d.Record.IsOpen() {
-		w.grants.again(e.now.Mono + cmp.Or(cluster.HandoverTimeLeft(e.state, d, e.now.Wall), d.FetchTimeLeft(e.now.Wall)))
+	left := cmp.Or(cluster.HandoverTimeLeft(e.state, d, e.now.Wall), cluster.RecoveryTimeLeft(d, e.now.Wall), d.FetchTimeLeft(e.now.Wall))
+	if !d.Record.IsOpen() && left > 0 { // afterwards only a change of the state ends a candidacy
+		w.grants.again(e.now.Mono + left)
 	}
 	return false
 }

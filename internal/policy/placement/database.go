@@ -25,7 +25,7 @@ func setPromotionScores(s *cluster.State, st *cluster.Status, now time.Time) {
 	for _, id := range st.Replicated {
 		candidates, table := s.Candidates(id, now), fitness.In(s)
 		faulty := func(node string) bool { return s.OwnCopyFault(s.Member(node), id) != "" }
-		d := s.Database(id)
+		d, crashed := s.Database(id), cluster.AwaitedPrimary(s, id, now)
 		failing := func(node string) bool { return cluster.PromotionKeepsFailing(d, node) }
 		deposed := func(node string) bool { return table.Deposed(id, node) }
 		impaired := func(node string) bool {
@@ -43,6 +43,8 @@ func setPromotionScores(s *cluster.State, st *cluster.Status, now time.Time) {
 			case deposed(n.Name) && slices.Contains(candidates, n.Name):
 				score = strconv.Itoa(lastResortScore)
 			case s.IsPrimary(id, n.Name): // the others may be about to find the same fault
+				score = strconv.Itoa(lead + incumbentScore)
+			case n.Name == crashed: // a replica is promoted only if the scheduler cannot start this copy
 				score = strconv.Itoa(lead + incumbentScore)
 			case !slices.Contains(candidates, n.Name):
 			case faulty(n.Name), failing(n.Name):

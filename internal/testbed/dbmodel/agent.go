@@ -19,7 +19,7 @@ func (s *Server) Inspect() replication.Report {
 	case s.foreign:
 		return replication.Report{Data: replication.Unusable, Role: replication.Down, Foreign: true}
 	case s.recovering:
-		rep.Role = replication.Starting
+		rep.Role, rep.Recovers = replication.Starting, s.Recovery != RecoveryStalls
 	case s.primary:
 		rep.Role, rep.Position, rep.History = replication.Primary, s.wal.position(), s.wal.history
 		rep.Enforced, rep.EnforcedAt = s.enforced.serial, s.enforcedAt

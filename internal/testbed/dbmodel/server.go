@@ -14,12 +14,23 @@ type Server struct {
 
 	// Findings are the faults of the host, which only its reports show.
 	Findings []replication.Finding
+	// Recovery is how the server's starts go, until it is changed.
+	Recovery Recovery
 
 	db   *Database
 	node string
 	job  *replication.Order
 	*process
 }
+
+// Recovery is how a server that starts gets on with its WAL.
+type Recovery int
+
+const (
+	RecoveryEnds   Recovery = iota
+	RecoveryGoesOn          // it advances, and does not end
+	RecoveryStalls
+)
 
 // Disk is what survives a power cut.
 type Disk struct {
@@ -155,6 +166,7 @@ func (s *Server) Advance(activity int) {
 			s.finishJob()
 		}
 	case s.process == nil:
+	case s.recovering && s.Recovery != RecoveryEnds:
 	case activity == 0:
 		s.reload()
 	case activity == 1:

@@ -1,7 +1,6 @@
 package readiness
 
 import (
-	"maps"
 	"slices"
 
 	"linuxha/internal/cluster"
@@ -15,16 +14,11 @@ import (
 // database stays down if the surviving copies may lack a commit, or are too few to confirm one.
 func (r *recovery) loseDatabases() {
 	for _, id := range r.m.agreed.Replicated() {
-		record, context := r.m.State.Replicated(id), r.m.State.ReplicationContext(id)
+		record := r.m.State.Replicated(id)
 		if !record.IsOpen() || len(r.lost) == 0 {
 			continue
 		}
-		context.Presence = maps.Clone(context.Presence)
-		for _, l := range r.lost {
-			if l.node != record.Primary.Node {
-				delete(context.Presence, l.node)
-			}
-		}
+		context := r.withoutLostReplicas(id)
 		v, primary := r.m.agreed.ServiceOf(id), record.Primary.Node
 		left := slices.DeleteFunc(without(context.Nodes, context.NeverPrimary...), func(node string) bool {
 			return context.Presence[node] != replication.Up || !slices.Contains(r.survivors, node)
@@ -44,6 +38,36 @@ func (r *recovery) loseDatabases() {
 		}
 		if f := r.fates[v]; why != "" && f != nil && f.waits == "" {
 			f.waits = why
+		}
+	}
+}
+
+// withoutLostReplicas returns the context of a database in which the replicas of the lost nodes are off.
+func (r *recovery) withoutLostReplicas(id string) replication.Context {
+	context, primary := r.m.State.ReplicationContext(id), r.m.State.Replicated(id).Primary.Node
+	for _, l := range r.lost {
+		if l.node != primary {
+			delete(context.Presence, l.node)
+		}
+	}
+	return context
+}
+
+// crashPrimary takes the promotion score from a database's primary that dies, if the cluster would
+// fail over. Otherwise the primary keeps today's score, and the scheduler promotes it again.
+func (r *recovery) crashPrimary(at Place) {
+	s, id := r.m.State, at.Resource
+	if !r.m.agreed.IsReplicated(id) || !s.IsPrimary(id, at.Node) {
+		return
+	}
+	context := r.withoutLostReplicas(id)
+	hasSuccessor := s.Replicated(id).Forecast(at.Node, context).Safe()
+	if !hasSuccessor || !cluster.CrashCausesFailover(s, id, context, r.m.Now) {
+		return
+	}
+	for i := range r.status.Nodes {
+		if n := &r.status.Nodes[i]; n.Name == at.Node {
+			n.SetPromotionScore(id, "-"+cluster.Infinity)
 		}
 	}
 }

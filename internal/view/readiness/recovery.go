@@ -177,6 +177,7 @@ func (r *recovery) die(x death) {
 		}
 		return
 	}
+	r.crashPrimary(x.Place)
 	found := rehearsal.Result{Resource: x.name, Operation: "monitor", Interval: x.interval, Node: x.Node, RC: cluster.CodeNotRunning}
 	if status, err := rehearsal.AddResult(r.config, r.status, found, r.m.Now); err == nil { // else the cluster does not act on it
 		r.status = status

@@ -90,6 +90,10 @@ func (d *database) state() (state client.DatabaseState, why string, needs []stri
 	if failed := d.State.Database(d.Primitive.ID); verdict.Safe() && cluster.PromotionKeepsFailing(failed, primary) {
 		return client.DatabasePromoting, "promotions have failed repeatedly, last on " + primary + ", and are retried after a pause", nil
 	}
+	if cluster.AwaitedPrimary(d.State, d.Primitive.ID, d.Time) != "" {
+		why = "the server on " + primary + " has crashed and is being recovered there, because too few replicas are current for a failover"
+		return client.DatabasePromoting, why, nil
+	}
 	if replication.OnlyWaits(d.record, d.context) {
 		why = fmt.Sprintf("waiting up to %v for %s to report its copy", replication.AnswerWait, strings.Join(verdict.Needed, ", "))
 		return client.DatabasePromoting, why, verdict.Needed

@@ -83,10 +83,11 @@ func (d Dir) titled(text string) int {
 	return 0
 }
 
-// StartupActivity returns a text that changes whenever the process that replays the WAL has run. It is
-// empty unless that process is asleep.
-func (d Dir) StartupActivity() string {
-	pid := d.titled(": startup")
+// Startup returns the process that replays the WAL, or 0.
+func (d Dir) Startup() int { return d.titled(": startup") }
+
+// Activity returns a text that changes whenever a process has run. It is empty unless that process is asleep.
+func Activity(pid int) string {
 	status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
 	if _, switches, _ := strings.Cut(string(status), "voluntary_ctxt_switches"); strings.Contains(string(status), "State:\tS") {
 		return fmt.Sprint(pid, switches)
