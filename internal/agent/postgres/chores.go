@@ -22,6 +22,7 @@ type chores struct {
 	saver       serverlog.Saver
 	outlook     outlook     // only lookAhead uses it
 	orphanWatch orphanWatch // only endOrphans uses it
+	temporary   temporaryFiles
 
 	mu                 sync.Mutex
 	ctx                context.Context // it ends when the instance stops

@@ -40,8 +40,19 @@ func (db database) limitWAL(ctx context.Context, report replication.Report) erro
 			return err
 		}
 		victim, err := db.trimWAL(w)
-		if victim == nil || !db.isDue(*victim, began) {
+		if victim == nil {
 			return err
+		}
+		holders := db.temporaryHolders()
+		if !db.isDue(*victim, began) {
+			db.chores.temporary.expectRelease(holders)
+			return nil
+		}
+		if err := db.endHolders(ctx, s, holders); err != nil {
+			return err
+		}
+		if db.chores.temporary.noteEnded(holders) {
+			return nil
 		}
 		_, err = db.giveUp(*victim, &w, func(name string) error {
 			its := " from pg_replication_slots where slot_name = " + session.Literal(name)
@@ -52,11 +63,14 @@ func (db database) limitWAL(ctx context.Context, report replication.Report) erro
 }
 
 // makeRoom precedes a start on a full disk, where a server may not get far enough to be asked. A slot
-// that is not due yet stays for this attempt, which may make room by removing temporary files.
+// that is not due yet stays for this attempt.
 func (db database) makeRoom(ctx context.Context) error {
 	isFull := func() bool { disk := db.walDisk(); return disk.Short() && disk.Room < leastRoom }
 	if !isFull() || db.currentJob() != nil || db.needsRestore() {
 		return nil
+	}
+	if err := db.Dir.DropTemporary(); err != nil {
+		db.log.Warn("cannot remove the temporary files of the last server", "error", err)
 	}
 	w, err := db.readWAL(ctx)
 	if err != nil {

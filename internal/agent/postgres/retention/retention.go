@@ -5,6 +5,7 @@ package retention
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"time"
 )
@@ -49,6 +50,24 @@ func (d Disk) Reserve() uint64 { return min(max(d.Size/10, 128<<20), 1<<30) }
 func (d Disk) Short() bool { return d.Size > 0 && d.Room < d.Reserve() }
 func (d Disk) Tight() bool { return d.Size > 0 && d.Room < 3*d.Reserve() }
 
+// useful is the least room for which a slot or a session is given up.
+func (d Disk) useful() uint64 { return d.Reserve() / 2 }
+
+// Holders returns the processes to end before any slot is given up, given the size of each one's
+// temporary files. They are the fewest that free a useful amount, or nil if even all would free little.
+func Holders(temporary map[int]uint64, d Disk) []int {
+	largestFirst := func(a, b int) int { return cmp.Or(cmp.Compare(temporary[b], temporary[a]), cmp.Compare(a, b)) }
+	pids := slices.SortedFunc(maps.Keys(temporary), largestFirst)
+	var freed uint64
+	for i, pid := range pids {
+		freed += temporary[pid]
+		if freed >= d.useful() {
+			return pids[:i+1]
+		}
+	}
+	return nil
+}
+
 // Claims is all that keeps a copy's WAL.
 type Claims struct {
 	// Floor is the oldest WAL that must stay, whatever happens to the slots.
@@ -71,10 +90,9 @@ func (c Claims) neededWithout(givenUp func(Slot) bool) uint64 {
 
 // Victims returns the slots to give up next, in order, or nil if even all that may go would free little.
 func (c Claims) Victims(d Disk) []Slot {
-	useful := d.Reserve() / 2
 	limit := c.neededWithout(func(s Slot) bool { return !s.Vital })
 	// The slots before this offset all have to go to free that much.
-	goal := c.Needed() + useful
+	goal := c.Needed() + d.useful()
 	if goal > limit {
 		return nil
 	}

@@ -1,6 +1,7 @@
 package retention
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -50,6 +51,22 @@ func TestASlotIsDueAfterItsNotice(t *testing.T) {
 	} {
 		if got := (Slot{Foreign: test.foreign}).Due(Disk{1000 * mb, test.room * mb}, test.announced); got != test.want {
 			t.Errorf("%+v: got %t", test, got)
+		}
+	}
+}
+
+func TestTheFewestHoldersOfTemporaryFilesAreEnded(t *testing.T) {
+	for name, test := range map[string]struct {
+		temporary map[int]uint64
+		want      []int
+	}{
+		"none":             {nil, nil},
+		"too little":       {map[int]uint64{1: 30 * mb, 2: 30 * mb}, nil},
+		"one runaway":      {map[int]uint64{1: mb, 2: 400 * mb, 3: 70 * mb}, []int{2}},
+		"several together": {map[int]uint64{1: 20 * mb, 2: 40 * mb, 3: 30 * mb}, []int{2, 3}},
+	} {
+		if got := Holders(test.temporary, Disk{Size: 1000 * mb}); !slices.Equal(got, test.want) {
+			t.Errorf("%s: got %v, want %v", name, got, test.want)
 		}
 	}
 }
