@@ -66,8 +66,11 @@ func (db database) examine() datadir.Content {
 		return unusable(fmt.Sprint(db.checkNoServer()))
 	}
 	restored := !db.state().Running && db.Dir.AwaitsRecovery() // maybe from another cluster, which had the same IDs
-	if c.Label.Node != db.agent.host.Node || restored {
+	if restored {
 		c.Label = datadir.Label{}
+	}
+	if c.Label.Node != db.agent.host.Node {
+		c.Inherited, c.Label = c.Label.Copy, datadir.Label{}
 	}
 	if c.Data == replication.Present && c.Version != db.Version { // by its label, it can be rebuilt after a major upgrade
 		return datadir.Content{Data: replication.Unusable, Label: c.Label,
@@ -95,7 +98,7 @@ func (db database) inspect(ctx context.Context) replication.Report {
 		}
 	}
 	problem = cmp.Or(c.Problem, problem)
-	report := replication.Report{Data: c.Data, System: c.System, Copy: c.Label.Copy, Role: replication.Down, Problem: problem}
+	report := replication.Report{Data: c.Data, System: c.System, Copy: c.Label.Copy, Inherited: c.Inherited, Role: replication.Down, Problem: problem}
 	report.Vanished = c.Data == replication.Empty && db.Dir.ClaimedBy() == ""
 	report.Foreign = c.Data == replication.Unusable && db.isForeign(db.Dir.Postmaster()) && !db.Dir.IsStandby()
 	report.ByHand = st.Sealed && db.Dir.WrittenByHand()

@@ -38,7 +38,7 @@ var unheardSinceAdoption = Copy{Guarded: true}
 // administrator has undone, or the only copy of later commits.
 func (r Record) Supersedes(node string, rep Report) bool {
 	switch {
-	case r.System == "" || rep.Copy >= r.Superseded:
+	case r.System == "" || max(rep.Copy, rep.Inherited) >= r.Superseded:
 		return false
 	case rep.Vanished: // it is in the former version's directory, or not mounted
 		return r.Copies[node] == unheardSinceAdoption
@@ -57,5 +57,8 @@ func (d *Driver) awaitRebuild(r Record, rep Report) Step {
 	}
 	step := d.answerWithoutCopy(r, Answer{Data: Unusable})
 	step.Problem = "its data is from before the last adoption, and is left untouched"
+	if rep.Data == Present && rep.Copy == 0 && rep.Inherited == 0 {
+		step.Problem = "its data has no label from this cluster, so it may be from before the last adoption, and is left untouched"
+	}
 	return step
 }

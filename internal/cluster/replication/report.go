@@ -48,6 +48,9 @@ type Report struct {
 	// Copy is the label that Label, Create, Rewind or Rebuild wrote, or 0. It is kept inside the data
 	// directory, so that it is lost and restored with the data, and never taken over from a source.
 	Copy CopyID `json:"copy,omitempty"`
+	// Inherited is the label that the data had under another node's name, as before a rename or in a
+	// backup, or 0. It identifies no copy, and shows only how old the data is.
+	Inherited CopyID `json:"inherited,omitempty"`
 	// Job is the Create, Rewind or Rebuild that is running, if any. The driver waits for its end.
 	Job *Job `json:"job,omitempty"`
 

@@ -11,7 +11,7 @@ import (
 
 // Inspect returns what an agent would report.
 func (s *Server) Inspect() replication.Report {
-	rep := replication.Report{Data: s.data, System: s.system, Copy: s.label, Role: replication.Down, Vanished: s.vanished, Findings: s.Findings}
+	rep := replication.Report{Data: s.data, System: s.system, Copy: s.label, Inherited: s.inherited, Role: replication.Down, Vanished: s.vanished, Findings: s.Findings}
 	switch {
 	case s.job != nil:
 		rep.Job = &replication.Job{Kind: s.job.Kind}
@@ -68,7 +68,7 @@ func (s *Server) Execute(o replication.Order) error {
 	}
 	switch o.Kind {
 	case replication.Label:
-		s.label = o.Copy
+		s.label, s.inherited = o.Copy, 0
 		s.extend(s.wal)
 		return nil
 	case replication.Seal:

@@ -34,13 +34,14 @@ const (
 
 // Disk is what survives a power cut.
 type Disk struct {
-	data     replication.Data
-	system   string
-	label    replication.CopyID
-	wal      wal
-	vanished bool
-	byHand   bool   // see Report.ByHand
-	oldest   uint64 // it can supply only the records after this one
+	data      replication.Data
+	system    string
+	label     replication.CopyID
+	inherited replication.CopyID // see Report.Inherited
+	wal       wal
+	vanished  bool
+	byHand    bool   // see Report.ByHand
+	oldest    uint64 // it can supply only the records after this one
 }
 
 // process is what ends with the server.
@@ -122,6 +123,13 @@ func (s *Server) Unmount() (disk Disk) {
 	s.Stop()
 	disk, s.Disk = s.Disk, Disk{data: replication.Empty, vanished: true}
 	return disk
+}
+
+// Inherit replaces the data with a disk that was labelled under another node's name.
+func (s *Server) Inherit(disk Disk) {
+	s.Stop()
+	s.Disk = disk
+	s.inherited, s.label = disk.label, 0
 }
 
 // StopReplay makes a running replica replay nothing until its restart. It still confirms commits.

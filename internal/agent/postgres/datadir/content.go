@@ -30,7 +30,9 @@ type Content struct {
 	System  string
 	Version int
 	Label   Label
-	Problem string // why it is unusable
+	// Inherited is for Report.Inherited. Examine leaves it to the caller, who knows the node's name.
+	Inherited replication.CopyID
+	Problem   string // why it is unusable
 }
 
 // Label names a copy. Its node tells it from the label that a backup of another copy brings along.
