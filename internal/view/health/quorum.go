@@ -16,12 +16,12 @@ import (
 
 const stateDirectory = "/var/lib/ha"
 
+// splitBrainHint is the one repair of diverged logs, whichever problem reports them.
+const splitBrainHint = "split brain: choose the side to keep; on every node of the other one: systemctl stop ha (its services stop with it), empty " +
+	stateDirectory + " and /etc/ha, then ha join with a token of the side that you keep (ha token there)"
+
 func findTwoHistories(f *facts) []problem {
-	return when(f.Local.Forked != "", problem{
-		text: f.Local.Forked,
-		hint: "split brain: choose the side to keep; on every node of the other one: systemctl stop ha (its services stop with it), empty " + stateDirectory +
-			" and /etc/ha, then ha join with a token of the side that you keep (ha token there)",
-	})
+	return when(f.Local.Forked != "", problem{text: f.Local.Forked, hint: splitBrainHint})
 }
 
 func findRemoved(f *facts) []problem {
@@ -212,7 +212,7 @@ func findAwaited(f *facts) (out []problem) {
 		p := problem{object: a.Node, text: fmt.Sprintf("%s has booted, and waits for other nodes before it makes decisions: %s", f.Node, a.Why)}
 		switch {
 		case a.OtherHistory:
-			p.hint = "split brain: choose the side to keep; on every node of the other one: systemctl stop ha, empty " + stateDirectory + ", systemctl start ha"
+			p.hint = splitBrainHint
 		case f.Peer(a.Node).Ahead:
 			p.hint = fmt.Sprintf("%s has the newer state, so check 'ha status' there; if it needs this node's vote, as after a restore from a backup, power this node off and see 'ha quorum force --help' there", a.Node)
 		case f.Peer(a.Node).Heard && f.Peer(a.Node).Reachable: // it has a newer log
