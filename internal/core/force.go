@@ -80,7 +80,10 @@ func (c *Core) mayNotForce() *event.Refusal {
 	case c.fork != nil:
 		return event.Refuse(cluster.RefusedConflict, "it is already in progress")
 	case !c.state.Config.MayVote(c.self.Node) && !c.hearsFormerVoter():
-		return event.Refuse(cluster.RefusedUnsafe, "%s has vote = false and reaches no node that has voted: force quorum on one of those; if all are gone permanently, form a new cluster with a node that may vote, and restore a backup", c.self.Node)
+		return event.Refuse(cluster.RefusedUnsafe, "%s has vote = false and reaches no node that has voted: force quorum on one of those. "+
+			"If all are gone, erase the cluster state here, run 'ha init', and adopt this node's database or restore a backup; "+
+			"erase the former hosts' cluster state before they are connected again. "+
+			"Follow \"Taking over with a distant copy\" in docs/operate/recovery.md", c.self.Node)
 	case c.frozen():
 		return event.Refuse(cluster.RefusedUnsafe, "%s; decide which one to keep, and stop the other first", c.partedWhy)
 	}
