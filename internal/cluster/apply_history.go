@@ -235,7 +235,7 @@ func (a *applier) history(c *HistoryChange) *Rejection {
 	h := a.historyOf(m, c.Resource, true)
 	h.Agent = c.Agent
 	a.noteCrash(m, h, c)
-	a.notePrimaryFailure(m, h, c)
+	a.noteFailedRecovery(m, h, c)
 	a.noteStart(m, c)
 	known, repeated := h.ConfirmedBy(&c.Entry), a.repeatsFailedStart(m, h, c)
 	repeated = repeated || m.Revoked(c.Resource) && c.Entry.Failed() && m.CannotStop(c.Resource) // that stop is retried forever

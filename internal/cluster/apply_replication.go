@@ -187,7 +187,7 @@ func (a *applier) followDatabases(c *Command) {
 	for _, d := range a.s.Databases {
 		next, primary := d.Record, d.Record.Primary.Node
 		if next.IsOpen() && (!a.s.keepsPromotedRole(d.Resource, primary) || a.s.endsPrimary(c, d.Resource, primary)) {
-			next = next.Close()
+			d, next = a.notePrimaryCrash(d), next.Close()
 		}
 		if a.s.Agreed().IsReplicated(d.Resource) {
 			next = next.Observe(a.s.ReplicationContext(d.Resource))

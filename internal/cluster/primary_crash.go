@@ -20,31 +20,39 @@ const (
 	RecoveryPatience = 30 * time.Second
 )
 
-// PrimaryCrash is a failure of a serving primary that its monitor has found.
+// PrimaryCrash is a failure of a serving primary that a monitor or a probe has found.
 type PrimaryCrash struct {
 	Node string    `json:"node"`
 	Time time.Time `json:"time"`
 }
 
-// notePrimaryFailure records a failed operation of a database's newest primary. It must be called
-// before the history has the result, and before the result closes the epoch.
-func (a *applier) notePrimaryFailure(m *Member, h *ResourceHistory, c *HistoryChange) {
-	id := ConfiguredID(c.Resource)
-	if a.s.FormatInUse() < FormatPrimaryCrashes || !c.Entry.Failed() || !a.s.Steers(m.Name, id) {
-		return
+// notePrimaryCrash returns a database whose epoch is about to close, with a crash if that is the cause.
+// The history shows it also if the server has ended while its daemon was restarting.
+func (a *applier) notePrimaryCrash(d Database) Database {
+	m := a.s.Member(d.Record.Primary.Node)
+	if a.s.FormatInUse() < FormatPrimaryCrashes || d.Record.Phase != replication.Serving || m == nil {
+		return d
 	}
-	d := a.s.Database(id)
-	if d.Record.Primary.Node != m.Name {
-		return
-	}
-	switch crashed := isNewCrash(h, c); {
-	case crashed && d.Record.Phase == replication.Serving:
+	h := m.HistoryOf(d.Resource)
+	foundDown := h != nil && h.Newest() != nil && h.Newest().FoundDown()
+	if foundDown && a.s.Steers(m.Name, d.Resource) {
 		d.Crashes = append(crashesBefore(d, a.time), PrimaryCrash{Node: m.Name, Time: a.time})
 		d.Recovering = true
-	case crashed, c.Entry.Operation == "start", c.Entry.Operation == "stop":
-		d.Recovering = false
 	}
-	a.putDatabase(d, d.Record)
+	return d
+}
+
+// noteFailedRecovery ends the recovery of a crashed primary that fails again. It must be called before
+// the history has the result.
+func (a *applier) noteFailedRecovery(m *Member, h *ResourceHistory, c *HistoryChange) {
+	d := a.s.Database(ConfiguredID(c.Resource))
+	if !d.Recovering || d.Record.Primary.Node != m.Name || !c.Entry.Failed() {
+		return
+	}
+	if isNewCrash(h, c) || c.Entry.Operation == "start" || c.Entry.Operation == "stop" {
+		d.Recovering = false
+		a.putDatabase(d, d.Record)
+	}
 }
 
 // crashesBefore returns a new slice with the crashes in the crashWindow that ends at a moment.

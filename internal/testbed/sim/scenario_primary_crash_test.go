@@ -116,6 +116,19 @@ func TestACrashedPrimaryWaitsForNoLostMember(t *testing.T) {
 	})
 }
 
+// TestACrashDuringADaemonRestart: no monitor reports it, and the leader learns of it from a probe.
+func TestACrashDuringADaemonRestart(t *testing.T) {
+	play(t, strict(sealing, 3), func(s *stage) {
+		s.crash(s.next(s.dbPrimary()))
+		s.awaitMembers(1)
+		crashed, epoch := s.killPrimary()
+		s.host(crashed).daemonStep(event.Stopping{Restart: true})
+		if s.awaitCommits(5, epoch); s.dbPrimary() != crashed {
+			t.Errorf("%v: the primary is n%d", s, s.dbPrimary())
+		}
+	})
+}
+
 // TestTheThirdCrashFailsOver: a cleanup, like the expiry of a fail count, makes no crash forgotten.
 func TestTheThirdCrashFailsOver(t *testing.T) {
 	for pause, third := range map[float64]report.Outcome{200: report.Moves, 320: report.Restarts} {
@@ -173,6 +186,7 @@ func TestAFailedCrashRecoveryFailsOver(t *testing.T) {
 		crash  func(*stage, *Host)
 		within float64
 	}{
+		"the promotion fails":   {failOnce("promote"), 3},
 		"the start fails":       {failOnce("start"), 3},
 		"the server ends again": {recoverFor(5, func(h *Host) { h.agents.die(databaseName) }), 3},
 		"the copy is unfit":     {recoverFor(5, func(h *Host) { h.server().Findings = noLocale }), 3},
