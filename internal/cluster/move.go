@@ -89,10 +89,11 @@ func (s *State) nodesWhere(r *Resource, is func(*ResourceHistory) bool) []string
 
 // continuesWithout is Bypasses as far as the format in use lets it change what Apply does.
 func (s *State) continuesWithout(m *Member, id string) bool {
-	if s.FormatInUse() < FormatLostInstances && s.Agreed().Stateless(id) {
+	if !s.Bypasses(m, id) {
 		return false
 	}
-	return s.Bypasses(m, id)
+	revocable := m.Revoked(id) || s.Agreed().blockOf(id) != ""
+	return revocable || s.FormatInUse() >= FormatLostInstances
 }
 
 func (a *applier) move(m *Move) *Rejection {

@@ -137,16 +137,28 @@ func (s *State) HasYielded(m *Member, g *Gate) bool {
 }
 
 // Bypasses reports whether plans take a primitive for stopped on m, although it may be running. That is
-// true of a lost node's stateless instances (SAFETY.md 14), and of a database that continues without m (S5).
+// true of a lost node's stateless instances and replicas (SAFETY.md 14 and 15), and of a database that
+// continues without m (S5).
 func (s *State) Bypasses(m *Member, part string) bool {
-	if m.Revoked(part) || m.State == NodeLost && s.Agreed().Stateless(part) {
+	if m.Revoked(part) {
 		return true
 	}
 	if m.State != NodeLost && !m.Cut {
 		return false
 	}
-	id := s.Agreed().blockOf(part)
-	return id != "" && s.managesBlock(id) && !s.holdsRoleOrAddress(m, id)
+	if id := s.Agreed().blockOf(part); id != "" {
+		return s.managesBlock(id) && !s.holdsRoleOrAddress(m, id)
+	}
+	return m.State == NodeLost && (s.Agreed().Stateless(part) || s.isManagedReplica(m, ConfiguredID(part)))
+}
+
+// isManagedReplica reports whether a primitive is a managed database, whose primary m cannot be.
+func (s *State) isManagedReplica(m *Member, id string) bool {
+	if !s.Steers(m.Name, id) {
+		return false
+	}
+	g := s.GrantFor(id, m.Name)
+	return g == nil || g.Role != GrantPromoted
 }
 
 // BypassesAllLost reports whether there are lost nodes, and a replicated resource waits for none of them.

@@ -103,6 +103,17 @@ func TestACrashedPrimaryRestartsBesideALostNode(t *testing.T) {
 	}
 }
 
+// With promote_after = "fencing", only a lost primary has to be fenced before the database goes on.
+func TestADatabaseWaitsForNoFencingOfAReplica(t *testing.T) {
+	play(t, strict(replicated, 3), func(s *stage) {
+		s.devices[0].fails = s.now + time.Hour
+		s.crash(s.next(s.dbPrimary()))
+		s.awaitMembers(1)
+		s.pass(60)
+		s.crashEndsIn(report.Restarts)
+	})
+}
+
 // TestACrashedPrimaryWaitsForNoLostMember: the lost replica is still in the set.
 func TestACrashedPrimaryWaitsForNoLostMember(t *testing.T) {
 	play(t, strict(sealing, 3), func(s *stage) {
