@@ -168,7 +168,7 @@ func NodesToReboot(s *State) (nodes []string) {
 // RebootNeeds reports whether the present or next rolling reboot can go on only while a member is up.
 func RebootNeeds(s *State, m *Member) bool {
 	if s.Reboot == nil || s.FormatInUse() < FormatLostInstances {
-		return slices.Contains(NodesToReboot(s), m.Name)
+		return !s.leavesReboot(m.Name)
 	}
 	return slices.Contains(s.Reboot.Nodes, m.Name)
 }
@@ -207,9 +207,14 @@ func (a *applier) resumeReboot(by string) *Rejection {
 	x := a.editReboot()
 	x.Halted, x.Voters = "", a.s.VoterCount()
 	a.event(Event{Kind: "node", Text: by + " resumes the rolling reboot"})
-	switch m := a.s.Member(x.Node); {
-	case m == nil:
+	if a.s.leavesReboot(x.Node) {
 		a.nextRebootTurn(x)
+		return nil
+	}
+	if a.s.FormatInUse() >= FormatLostInstances {
+		a.s.pruneReboot(x)
+	}
+	switch m := a.s.Member(x.Node); {
 	case x.Step == RebootVerifying, x.Step == RebootRebooting && m.Incarnation.Boot != x.Boot:
 		a.setRebootStep(x, RebootVerifying)
 	default:
@@ -250,12 +255,18 @@ func (a *applier) setRebootStep(x *Reboot, step RebootStep) {
 	x.Step, x.Serial, x.Until, x.Waits = step, a.s.Index, a.time.Add(x.Limit), ""
 }
 
+// leavesReboot reports whether a rolling reboot goes on without a node, because it was removed or is lost.
+func (s *State) leavesReboot(node string) bool { return !slices.Contains(NodesToReboot(s), node) }
+
+func (s *State) pruneReboot(x *Reboot) {
+	x.Nodes = slices.DeleteFunc(slices.Clone(x.Nodes), s.leavesReboot)
+	x.Skipped = slices.DeleteFunc(slices.Clone(x.Skipped), s.leavesReboot)
+}
+
 func (a *applier) nextRebootTurn(x *Reboot) {
 	rest := x.Nodes[slices.Index(x.Nodes, x.Node)+1:]
-	removed := func(node string) bool { return a.s.Member(node) == nil }
-	x.Nodes = slices.DeleteFunc(slices.Clone(x.Nodes), removed)
-	x.Skipped = slices.DeleteFunc(slices.Clone(x.Skipped), removed)
-	if rest = slices.DeleteFunc(slices.Clone(rest), removed); len(rest) > 0 {
+	a.s.pruneReboot(x)
+	if rest = slices.DeleteFunc(slices.Clone(rest), a.s.leavesReboot); len(rest) > 0 {
 		x.Node, x.Unfinished = rest[0], false
 		x.Boot, x.Fit, x.Critical = "", nil, nil
 		a.setRebootStep(x, RebootChecking)

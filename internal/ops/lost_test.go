@@ -70,3 +70,18 @@ func TestARollingRebootLeavesOutALostNode(t *testing.T) {
 	w.must(cluster.Command{Node: &cluster.NodeChange{Incarnation: w.s.Member("a").Incarnation, State: cluster.NodeLost}})
 	w.rebootShows("halted: a was lost")
 }
+
+func TestAResumedRollingRebootLeavesOutALostNode(t *testing.T) {
+	for first, next := range map[string]string{"c": "checking b (1 of 2)", "a": "checking a (1 of 2)"} {
+		w := lostWorld(t, cluster.Format)
+		order := slices.DeleteFunc([]string{"b", "a", "c"}, func(node string) bool { return node == first })
+		plan := cluster.RebootPlan{Nodes: append([]string{first}, order...), Limit: cluster.RebootLimit}
+		w.s.Reboot = &cluster.Reboot{RebootPlan: plan, Node: first, Step: cluster.RebootChecking, Halted: "c was lost"}
+		w.refused(client.Order{Do: "reboot-resume"}, cluster.RefusedUnsafe, "would end the quorum")
+		w.s.Member("c").Voter = false
+		if r := w.give(client.Order{Do: "reboot-resume"}); !slices.Equal(r.LeftOut, []string{"c"}) {
+			t.Errorf("it leaves out %v", r.LeftOut)
+		}
+		w.rebootShows(next)
+	}
+}

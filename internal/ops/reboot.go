@@ -14,15 +14,21 @@ import (
 func beginReboot(c *Change) error {
 	o := &c.order
 	c.Result.Rolling = rebootOrder(c.env.State)
-	for _, m := range c.env.State.Members {
-		if !slices.Contains(c.Result.Rolling, m.Name) {
-			c.Result.LeftOut = append(c.Result.LeftOut, m.Name)
-		}
-	}
+	c.Result.LeftOut = leftOutOfReboot(c.env.State)
 	c.add(cluster.Command{Reboot: &cluster.RebootChange{Begin: &cluster.RebootPlan{
 		Nodes: c.Result.Rolling, Update: o.Update, IfNeeded: o.IfNeeded, Limit: cmp.Or(o.For, cluster.RebootLimit),
 	}}})
 	return nil
+}
+
+func leftOutOfReboot(s *cluster.State) (nodes []string) {
+	included := cluster.NodesToReboot(s)
+	for _, m := range s.Members {
+		if !slices.Contains(included, m.Name) {
+			nodes = append(nodes, m.Name)
+		}
+	}
+	return nodes
 }
 
 func changeReboot(change cluster.RebootChange) func(*Change) error {
@@ -70,11 +76,17 @@ func canResumeReboot(c *Change) error {
 	if err != nil {
 		return err
 	}
-	if why := absentNode(c.env.State); why != "" {
-		return unchanged(cluster.RefusedUnsafe, "%s; bring it back or remove it first, or cancel the rolling reboot", why)
+	if why := absentNode(next); why != "" {
+		return unchanged(cluster.RefusedUnsafe, "%s; bring it back or remove it first", why)
 	}
 	if x := next.Reboot; x != nil {
 		c.Result.Rolling = x.Nodes[slices.Index(x.Nodes, x.Node):]
+	}
+	c.Result.LeftOut = leftOutOfReboot(next)
+	for _, node := range c.Result.Rolling {
+		if why := quorumNeeds(next, node); why != "" {
+			return unchanged(cluster.RefusedUnsafe, "%s", why)
+		}
 	}
 	return nil
 }
