@@ -12,18 +12,19 @@ import (
 
 // departure is what the leader knows of a leaving member.
 type departure struct {
-	of       cluster.Incarnation
-	planned  bool          // the transition is done with it
-	since    time.Duration // of planned
-	look     time.Duration // when to look again what it holds, and why
-	progress time.Duration // when an operation that may lead to its shutdown was last under way
+	of      cluster.Incarnation
+	planned bool          // the transition is done with it
+	since   time.Duration // of planned
+	look    time.Duration // when to look again what it holds, and why
+
+	ignoresLost bool // it has stopped waiting for the fencing of lost nodes
 }
 
 // departureOf returns the departure of a member's present incarnation.
 func (c *Core) departureOf(m *cluster.Member) *departure {
 	d := c.lead.departures[m.Name]
 	if d == nil || d.of != m.Incarnation {
-		d = &departure{of: m.Incarnation, progress: c.now.Mono}
+		d = &departure{of: m.Incarnation}
 		c.lead.departures[m.Name] = d
 	}
 	return d
@@ -39,13 +40,10 @@ func (c *Core) reachShutdown(m *cluster.Member) {
 // offline commits that a leaving node has stopped everything, once the transition has said so,
 // nothing is held any more, and its vote is settled.
 func (c *Core) offline(m *cluster.Member) {
+	c.replanAfterWait(m)
 	d, held, detaches := c.departureOf(m), c.state.HeldBy(m), c.detaches(m)
-	stuck := !d.planned && c.shutdownIsStuck(m)
-	switch {
-	case c.state.IsWitness(m), detaches, stuck && len(held) == 0: // no plan need come to its shutdown
+	if c.state.IsWitness(m) || detaches { // no plan need come to its shutdown
 		c.reachShutdown(m)
-	case stuck:
-		c.dismiss(m)
 	}
 	if !d.planned {
 		return
@@ -107,8 +105,17 @@ func (c *Core) voteIsSettled(m *cluster.Member) bool {
 // detaches tells whether a leaving member goes with services running: people have told the
 // cluster to leave some alone, and all has stopped that can stop beside them.
 func (c *Core) detaches(m *cluster.Member) bool {
-	atRest := c.settled() && !c.schedule.dirty && !c.schedule.waits && !c.schedule.deferred && !c.engine.Active() && !c.engine.Unseen() && !c.engine.Releasing()
-	return atRest && c.state.MayDetach(m) && len(c.state.LeftAlone(m.Name, c.now.Wall).Instances) > 0
+	planIsDue := c.schedule.dirty || c.schedule.waits || c.schedule.deferred
+	resultsPending := c.engine.Unseen() || c.engine.Releasing()
+	if !c.settled() || planIsDue || resultsPending || !c.state.MayDetach(m) {
+		return false
+	}
+	if c.engine.Active() { // one that waits for a failing fence device never ends
+		if !c.departureOf(m).ignoresLost || c.engine.StopsOn(m.Name) {
+			return false
+		}
+	}
+	return len(c.state.LeftAlone(m.Name, c.now.Wall).Instances) > 0
 }
 
 // mayLeave tells whether a leaving member has stopped all that it is to stop: until then it votes. One

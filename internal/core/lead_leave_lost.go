@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/core/event"
 	"linuxha/internal/core/fencing"
 )
 
@@ -35,33 +34,23 @@ func (c *Core) ignoresLostNodes(leaving *cluster.Member) bool {
 	return slices.ContainsFunc(c.state.Members, unconfirmed) && c.awaitedFencing(leaving) == ""
 }
 
-// shutdownIsStuck reports whether plans have stopped nothing for a while, and only a lost node can change that.
-func (c *Core) shutdownIsStuck(m *cluster.Member) bool {
-	d := c.departureOf(m)
-	if c.engine.WorksTowardsShutdown(m.Name) {
-		d.progress = c.now.Mono
+// replanAfterWait asks for a new plan when a leaving member's wait for a fencing ends.
+func (c *Core) replanAfterWait(m *cluster.Member) {
+	d, ignores := c.departureOf(m), c.ignoresLostNodes(m)
+	if ignores && !d.ignoresLost {
+		c.schedule.dirty, c.schedule.urgent = true, true
 	}
-	planIsDue := c.schedule.dirty || c.schedule.waits || c.schedule.deferred
-	return !planIsDue && c.now.Mono-d.progress >= leavePatience && c.ignoresLostNodes(m)
+	d.ignoresLost = ignores
 }
 
-// dismiss tells a leaving member to stop its remaining services by itself, as it would without a leader.
-func (c *Core) dismiss(m *cluster.Member) {
-	c.departureOf(m).progress = c.now.Mono // the message is repeated if it has no effect
-	if m.Name == c.self.Node {
-		c.dismissed()
-		return
+// leavingBesideLostNodes returns the leaving members whose stops wait for no fencing any more.
+func (c *Core) leavingBesideLostNodes() (nodes []string) {
+	for i := range c.state.Members {
+		if m := &c.state.Members[i]; m.State == cluster.NodeLeaving && c.ignoresLostNodes(m) {
+			nodes = append(nodes, m.Name)
+		}
 	}
-	c.send(m.Name, event.Message{For: m.Incarnation, Dismiss: &event.Dismiss{}})
-}
-
-// dismissed takes that message.
-func (c *Core) dismissed() {
-	if !c.leave.asked || c.leave.restart || c.leave.dismissed {
-		return
-	}
-	c.leave.dismissed = true
-	c.restrain()
+	return nodes
 }
 
 // mayEndQuorum reports whether a voter may leave although the other reachable voters are no majority.

@@ -200,7 +200,8 @@ func (c *Core) scheduled(e event.Scheduled) {
 		}
 	}
 	s.number = max(s.number, c.state.Transition) + 1
-	c.engine.Begin(c.now, s.number, e.Plan, c.state, only...)
+	plan := transition.PassLostNodes(e.Plan, c.state, c.leavingBesideLostNodes())
+	c.engine.Begin(c.now, s.number, plan, c.state, only...)
 	c.takeEngine()
 }
 

@@ -28,18 +28,17 @@ const (
 
 // leaving is this node's own orderly stop.
 type leaving struct {
-	asked     bool
-	restart   bool
-	at        time.Duration
-	led       time.Duration // when a leader was last heard
-	alone     bool          // none is: it stops what it runs by itself
-	dismissed bool          // the leader cannot order the remaining stops, so this node does them by itself
-	unled     bool          // no leader knows of the stateless resources that it stops
-	stopped   time.Duration // since when this node knows that the whole cluster has stopped
-	left      uint64        // index by which it is committed that this node has detached
-	look      time.Duration // when to look again what keeps it
-	told      string        // what the log was told of that
-	delayed   time.Duration // since when a restart waits, before it counts as asked; 0: none does
+	asked   bool
+	restart bool
+	at      time.Duration
+	led     time.Duration // when a leader was last heard
+	alone   bool          // none is: it stops what it runs by itself
+	unled   bool          // no leader knows of the stateless resources that it stops
+	stopped time.Duration // since when this node knows that the whole cluster has stopped
+	left    uint64        // index by which it is committed that this node has detached
+	look    time.Duration // when to look again what keeps it
+	told    string        // what the log was told of that
+	delayed time.Duration // since when a restart waits, before it counts as asked; 0: none does
 }
 
 // stopping begins an orderly stop. A restart tells the others and ends at once:

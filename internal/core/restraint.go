@@ -18,11 +18,8 @@ func (c *Core) restrain() {
 	case policy == "stop" && c.inGrace():
 		policy = "freeze"
 	}
-	stopsAll := policy == "stop" || policy == "fence" || policy == executor.Shutdown
 	switch {
-	case !stopsAll && c.leave.dismissed:
-		c.executor.StopManaged(c.now, c.yields())
-	case !stopsAll && c.mustYield():
+	case policy != "stop" && policy != "fence" && policy != executor.Shutdown && c.mustYield():
 		c.executor.Yield(c.now, c.yields())
 	case policy != "":
 		c.executor.StopAll(c.now, policy)
@@ -52,15 +49,14 @@ func (c *Core) mustYield() bool {
 	return m != nil && m.Incarnation.Boot == c.self.Boot && c.state.MayBeReadmitted(m)
 }
 
-// yields returns how far each instance is brought down for that, or for a dismissal.
+// yields returns how far each instance is brought down for that.
 func (c *Core) yields() executor.Yielding {
 	state, unmanaged := c.state, c.state.LeftAlone(c.self.Node, c.now.Wall).Instances
-	dismissed := c.leave.dismissed
 	return func(instance string) string {
 		switch {
 		case slices.Contains(unmanaged, instance):
 			return ""
-		case dismissed, state.Exclusive(instance):
+		case state.Exclusive(instance):
 			return "stop"
 		}
 		return "demote"

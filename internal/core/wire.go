@@ -119,8 +119,6 @@ func (c *Core) received(e event.MessageReceived) (news bool) {
 		}
 	case m.Leave != nil:
 		c.leaves(m.From, m.Leave)
-	case m.Dismiss != nil:
-		c.dismissed()
 	case m.Known != nil:
 		c.learnCommitted(m.From.Node, m.Known)
 	case m.Abstain != nil:

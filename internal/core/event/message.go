@@ -44,8 +44,6 @@ type Message struct {
 	Stale    *Stale       `json:"stale,omitempty"`
 	Known    *Known       `json:"known,omitempty"`
 
-	Dismiss *Dismiss `json:"dismiss,omitempty"` // leader to a leaving node
-
 	Abstain   *Abstention `json:"abstain,omitempty"`   // one of two voters to the former third
 	Abstained *Abstained  `json:"abstained,omitempty"` // its answer
 }
@@ -178,10 +176,6 @@ type FenceResult struct {
 type Leave struct {
 	Restart bool `json:"restart,omitempty"`
 }
-
-// Dismiss tells a leaving node to stop its remaining services by itself, because every plan orders
-// those stops after the fencing of a lost node. A daemon before 0.8 ignores it.
-type Dismiss struct{}
 
 // Stale tells a node that its state is older than what this one remembers of it
 // (SAFETY.md 9): it must not be used.

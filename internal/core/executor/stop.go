@@ -20,7 +20,7 @@ const Shutdown = "shutdown"
 // fence stop everything, the last started first; demote demotes; freeze and ignore
 // only keep what there is. Until Resume no order is obeyed.
 func (x *Executor) StopAll(now event.Time, policy string) {
-	if x.stopping != nil && x.stopping.policy == policy && x.stopping.yields == nil {
+	if x.stopping != nil && x.stopping.policy == policy {
 		return
 	}
 	s := &stopping{policy: policy, failed: map[string]bool{}}
@@ -43,18 +43,9 @@ type Yielding func(instance string) string
 
 // Yield is StopAll for a node whose fencing has begun: it gives up some instances only.
 func (x *Executor) Yield(now event.Time, yields Yielding) {
-	x.giveUpSome(now, "", yields, "is being fenced: stops its exclusive resources")
-}
-
-// StopManaged is Yield for a leaving node that no plan can empty. It includes the stateless resources.
-func (x *Executor) StopManaged(now event.Time, yields Yielding) {
-	x.giveUpSome(now, Shutdown, yields, "stops the remaining resources by itself, because every plan waits for a lost node")
-}
-
-func (x *Executor) giveUpSome(now event.Time, policy string, yields Yielding, why string) {
-	if x.stopping == nil || x.stopping.yields == nil || x.stopping.policy != policy {
-		x.trace("%s", why)
-		x.restrain(now, &stopping{policy: policy, yields: yields, failed: map[string]bool{}})
+	if x.stopping == nil || x.stopping.yields == nil {
+		x.trace("is being fenced: stops its exclusive resources")
+		x.restrain(now, &stopping{yields: yields, failed: map[string]bool{}})
 		return
 	}
 	x.stopping.yields = yields // a resource may have become managed

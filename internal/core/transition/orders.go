@@ -107,24 +107,6 @@ func (e *Engine) Ordered(node, instance, action string) bool {
 	return false
 }
 
-// WorksTowardsShutdown reports whether a shutdown of node may be waiting for an operation: any that runs
-// there, or one that takes a resource off another node.
-func (e *Engine) WorksTowardsShutdown(node string) bool {
-	brings := func(action string) bool { return action == "start" || action == "promote" }
-	counts := func(where, action string) bool { return action != "monitor" && (where == node || !brings(action)) }
-	for _, o := range e.orders {
-		if counts(o.to.Node, o.sent.Operation.Action) {
-			return true
-		}
-	}
-	for at, action := range e.busy {
-		if counts(at.node, action) {
-			return true
-		}
-	}
-	return false
-}
-
 // outstanding tells whether an operation of instance may be under way on node.
 func (e *Engine) outstanding(node, instance string) bool {
 	at := e.at(node, instance)

@@ -74,10 +74,10 @@ func lostHostFaults(s Shape, length time.Duration) []Fault {
 		loss.Kind = hostIsIsolated
 	}
 	// The first task may begin before the loss is noticed, or even before it happens. With a fence
-	// device, that shutdown could leave two voters, who need the device for their quorum (SAFETY.md 6).
+	// device or a witness, that shutdown could leave too few voters to outlast the loss (SAFETY.md 5).
 	loss.At = time.Duration(rng.Int64N(int64(time.Second)))
 	loss.For = []time.Duration{0, 2 * time.Second, 40 * time.Second}[rng.IntN(3)]
-	if s.Fencing {
+	if s.Fencing || s.Witness {
 		loss.For += loss.At
 	}
 	healthy := func() int { return (loss.Host + 1 + rng.IntN(s.Nodes-1)) % s.Nodes }

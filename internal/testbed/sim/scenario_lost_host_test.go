@@ -111,6 +111,45 @@ func TestAShutdownPassesTheStopsOfALostNode(t *testing.T) {
 	})
 }
 
+// g2 is unmanaged, so g1 must keep running below it.
+func TestANodeDetachesBesideALostNode(t *testing.T) {
+	play(t, shape(3), func(s *stage) {
+		s.devices[0].fails = s.now + time.Hour
+		s.loseIdleHost()
+		n := s.runs("g2")
+		s.configure(func(c *cluster.Config) {
+			c.Resources = s.shape.config().Resources
+			c.FindResource("g2").Meta = attributes("g2-meta", "is-managed", "false")
+		})
+		s.leave(n)
+		s.await(fencingTimeout.Seconds()+10, "the shutdown ends", s.ended(n))
+		if !s.has(n, "g1", "g2") {
+			t.Errorf("%v: only %v keep running", s, s.host(n).agents.running())
+		}
+		s.host(n).stopped = false
+		s.host(n).start()
+		s.await(30, "quorum returns", s.hasLeader)
+		s.configure(func(c *cluster.Config) { c.Resources = s.shape.config().Resources })
+		s.returnIdleHost()
+	})
+}
+
+func TestAFailedStopHoldsItsPrerequisiteBesideALostNode(t *testing.T) {
+	play(t, noFencing(shape(3)), func(s *stage) {
+		s.loseIdleHost()
+		n := s.runs("g2")
+		for range s.host(n).agents.running() {
+			s.agent = append(s.agent, agentTrouble{host: n - 1, action: "stop", fault: agentFails, until: s.now + time.Minute})
+		}
+		s.leave(n)
+		s.never(30, "g1 is stopped below g2", func() bool { return s.has(n, "g2") && !s.has(n, "g1") })
+		if !s.has(n, "g2") {
+			t.Errorf("%v: the stop of g2 has not failed", s)
+		}
+		s.returnIdleHost()
+	})
+}
+
 // A stop of the whole cluster cannot be completed beside a lost node, but each host can be shut down.
 func TestAShutdownPassesABlockedClusterStop(t *testing.T) {
 	play(t, noFencing(shape(3)), func(s *stage) {
