@@ -49,7 +49,7 @@ func (db database) limitWAL(ctx context.Context, report replication.Report) erro
 			return nil
 		}
 		if err := db.endHolders(ctx, s, holders); err != nil {
-			return err
+			db.log.Warn("cannot end a session whose temporary files fill the disk", "error", err)
 		}
 		if db.chores.temporary.noteEnded(holders) {
 			return nil

@@ -55,7 +55,16 @@ func (d Disk) useful() uint64 { return d.Reserve() / 2 }
 
 // Holders returns the processes to end before any slot is given up, given the size of each one's
 // temporary files. They are the fewest that free a useful amount, or nil if even all would free little.
+// It is also nil if the disk would be short without any of those files. Otherwise a client that repeats
+// its query could keep a slot until the WAL has filled the disk.
 func Holders(temporary map[int]uint64, d Disk) []int {
+	relieved := d
+	for _, size := range temporary {
+		relieved.Room += size
+	}
+	if relieved.Short() {
+		return nil
+	}
 	largestFirst := func(a, b int) int { return cmp.Or(cmp.Compare(temporary[b], temporary[a]), cmp.Compare(a, b)) }
 	pids := slices.SortedFunc(maps.Keys(temporary), largestFirst)
 	var freed uint64

@@ -65,8 +65,14 @@ func TestTheFewestHoldersOfTemporaryFilesAreEnded(t *testing.T) {
 		"one runaway":      {map[int]uint64{1: mb, 2: 400 * mb, 3: 70 * mb}, []int{2}},
 		"several together": {map[int]uint64{1: 20 * mb, 2: 40 * mb, 3: 30 * mb}, []int{2, 3}},
 	} {
-		if got := Holders(test.temporary, Disk{Size: 1000 * mb}); !slices.Equal(got, test.want) {
+		if got := Holders(test.temporary, Disk{Size: 1000 * mb, Room: 100 * mb}); !slices.Equal(got, test.want) {
 			t.Errorf("%s: got %v, want %v", name, got, test.want)
 		}
+	}
+}
+
+func TestTemporaryFilesDoNotExcuseWALThatFillsTheDisk(t *testing.T) {
+	if got := Holders(map[int]uint64{1: 70 * mb}, Disk{Size: 1000 * mb, Room: 40 * mb}); got != nil {
+		t.Errorf("the end of %v would leave the disk short", got)
 	}
 }
