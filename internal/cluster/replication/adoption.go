@@ -37,8 +37,10 @@ var unheardSinceAdoption = Copy{Guarded: true}
 // Supersedes reports whether a node's database is from before the last Adopt. It may hold what the
 // administrator has undone, or the only copy of later commits.
 func (r Record) Supersedes(node string, rep Report) bool {
+	// A label that this record cannot have issued is from another cluster.
+	renamedSince := rep.Inherited >= r.Superseded && rep.Inherited <= CopyID(r.Serial)
 	switch {
-	case r.System == "" || max(rep.Copy, rep.Inherited) >= r.Superseded:
+	case r.System == "" || rep.Copy >= r.Superseded || renamedSince:
 		return false
 	case rep.Vanished: // it is in the former version's directory, or not mounted
 		return r.Copies[node] == unheardSinceAdoption
