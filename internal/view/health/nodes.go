@@ -11,6 +11,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/fencing"
+	"linuxha/internal/policy/fitness"
 	"linuxha/internal/view/readiness"
 	"linuxha/internal/view/status"
 )
@@ -46,16 +47,30 @@ func findNodesOff(f *facts) []problem {
 			p.text = fmt.Sprintf("%s is up and has not rejoined yet: %s", m.Name, why)
 			p.hint = "check that the cause of the fencing is gone, and see its log; it also waits until every call of its fence device has ended, and a late call may reset it again"
 		}
+		if why == "" || !f.active() || f.leftBehind(m.Name) {
+			return nil
+		}
 		if f.servesWithSpare() {
 			p.severity = warning
 		}
-		return when(why != "" && f.active() && !f.leftBehind(m.Name), p)
+		return []problem{p}
 	})
 }
 
-// servesWithSpare reports whether every service that should run is served, and more than one node can run services.
+// servesWithSpare reports whether every service that should run is served, and fits on a second node.
 func (f *facts) servesWithSpare() bool {
-	return !slices.ContainsFunc(f.Primitives, f.down) && len(f.places().usable) > 1
+	usable := f.places().usable
+	if len(usable) < 2 || slices.ContainsFunc(f.Primitives, f.down) {
+		return false
+	}
+	table := fitness.In(f.State)
+	for _, v := range f.State.Agreed().Services() {
+		excluded := func(node string) bool { return f.State.Config.Bans(v.ID, node) || table.Faults(v, node).Unfit() }
+		if !v.Stopped && len(slices.DeleteFunc(slices.Clone(usable), excluded)) < 2 {
+			return false
+		}
+	}
+	return true
 }
 
 // mayBeUp reports whether an absent member may run behind a broken link, since no device has cut its power.

@@ -24,6 +24,9 @@ func (f *facts) lostWithoutFencing(m *cluster.Member, n *client.Node) (p problem
 	default:
 		return p, false
 	}
+	if !f.State.IsWitness(m) && !f.servesWithSpare() {
+		p.severity = critical
+	}
 	switch p.fix = f.confirmation(m); {
 	case p.fix != nil:
 		p.hint = "it rejoins by itself when it is back; if it stays down, verify that it is off, and run: " + p.fix.Command

@@ -255,7 +255,7 @@ var table = []kind{
 
 	// Nodes.
 	{code: "node-lost", severity: critical, aliases: aliases{alert: "node-down"}, find: findLostNodes,
-		meaning: "A node is unreachable and not yet fenced. A warning if no service waits for that.", action: checkFencing},
+		meaning: "A node is unreachable and not yet fenced. A warning if no service waits for that, and every service is served and has a spare.", action: checkFencing},
 	{code: "peer-suspect", severity: critical, flags: silent, find: findSuspectPeer,
 		meaning: "One of two nodes has lost its peer, and [fences it](../concepts/two-node.md#the-fencing-race) unless it returns.", action: "None, unless the fencing fails. If the daemon has not reached the peer since a restart, check the links: a running peer fences this node first."},
 	{code: "fencing-failed", severity: critical, find: findFailedFencings,
@@ -263,7 +263,7 @@ var table = []kind{
 	{code: "node-cut", severity: critical, find: findCutNodes,
 		meaning: "A node is fenced from storage or network, but may be running.", action: "Power it off, then run `ha fence confirm`."},
 	{code: "node-off", severity: critical, aliases: aliases{alert: "node-down"}, find: findNodesOff,
-		meaning: "A node is unexpectedly off. A warning while every service is served, and more than one node can run services.", action: "Start it, or remove it."},
+		meaning: "A node is unexpectedly off. A warning while every service is served and has a spare.", action: "Start it, or remove it."},
 	{code: "left-behind", severity: critical, find: findLeftBehind,
 		meaning: "Quorum was forced without a node that has a newer log.", action: rejoin},
 	{code: "cannot-leave", severity: critical, find: findCannotLeave,

@@ -95,7 +95,7 @@ func (f *Failover) add(name string, began time.Time, took time.Duration, text st
 	}
 }
 
-// neededNoFencing reports whether, by promote_after, no service has waited for the end of the loss.
+// neededNoFencing reports whether no service has waited for the end of the loss.
 func (f *Failover) neededNoFencing(s *cluster.State, revoked bool, over time.Time) bool {
 	if m := s.Member(f.Node); f.Open {
 		return m != nil && s.Bypassed(m)
