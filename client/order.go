@@ -73,7 +73,7 @@ type Result struct {
 	Gap string `json:"gap,omitempty"`
 	// QuorumRisk says which services a shutdown of the node in standby would stop, by ending the quorum.
 	QuorumRisk string `json:"quorum_risk,omitempty"`
-	// LeftOut are the lost nodes that a rolling reboot leaves out.
+	// LeftOut are the lost or fenced nodes that a rolling reboot leaves out.
 	LeftOut []string `json:"left_out,omitempty"`
 	// Uncommitted: a node without quorum has ended its own standby, so far only for stateless services.
 	Uncommitted bool `json:"uncommitted,omitempty"`

@@ -97,7 +97,7 @@ func rebootPlan(o client.Order, r client.Result) string {
 // leftOut returns a warning for each node that a rolling reboot does not include.
 func leftOut(r client.Result) (warnings []string) {
 	for _, node := range r.LeftOut {
-		warnings = append(warnings, node+" is lost, and is neither updated nor rebooted")
+		warnings = append(warnings, node+" is down, and is neither updated nor rebooted")
 	}
 	return warnings
 }

@@ -69,7 +69,7 @@ func newStandby() *cobra.Command {
 		if err != nil {
 			return err
 		}
-		if a.Result.Problem != "" && *wait > 0 { // it would wait in vain
+		if a.Result.Problem != "" && (*wait > 0 || lost) { // it would wait in vain
 			return fmt.Errorf("the standby is set, but %s", a.Result.Problem)
 		}
 		warnOfSlots(cmd, a.Result)

@@ -158,7 +158,8 @@ func (a *applier) editReboot() *Reboot {
 // NodesToReboot returns the members that a rolling reboot would include if it began now, by name.
 func NodesToReboot(s *State) (nodes []string) {
 	for _, m := range s.Members {
-		if m.State != NodeLost || s.FormatInUse() < FormatLostInstances {
+		dead := m.State == NodeLost || m.State == NodeFenced
+		if !dead || s.FormatInUse() < FormatLostInstances {
 			nodes = append(nodes, m.Name)
 		}
 	}
@@ -255,7 +256,7 @@ func (a *applier) setRebootStep(x *Reboot, step RebootStep) {
 	x.Step, x.Serial, x.Until, x.Waits = step, a.s.Index, a.time.Add(x.Limit), ""
 }
 
-// leavesReboot reports whether a rolling reboot goes on without a node, because it was removed or is lost.
+// leavesReboot reports whether a rolling reboot goes on without a node, because it was removed, or is lost or fenced.
 func (s *State) leavesReboot(node string) bool { return !slices.Contains(NodesToReboot(s), node) }
 
 func (s *State) pruneReboot(x *Reboot) {

@@ -64,6 +64,7 @@ func TestARollingRebootLeavesOutALostNode(t *testing.T) {
 		}
 	}
 	w := lostWorld(t, cluster.Format)
+	w.s.Member("c").State = cluster.NodeFenced // as after 'ha fence confirm'
 	w.s.Member("a").Incarnation.Boot = "first"
 	w.must(cluster.Command{Reboot: &cluster.RebootChange{Begin: &cluster.RebootPlan{Nodes: []string{"b", "a"}, Limit: cluster.RebootLimit}}})
 	w.rebootShows("checking b")
