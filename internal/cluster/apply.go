@@ -97,127 +97,17 @@ func newApplier(s *State, index uint64, now time.Time) *applier {
 
 // command applies one command.
 func (a *applier) command(c *Command) *Rejection {
-	if n := c.members(); n != 1 {
-		return reject(RefusedInvalid, "a command has %d kinds, must have one", n)
+	kind, members := kindOf(c)
+	if members != 1 {
+		return reject(RefusedInvalid, "a command has %d kinds, must have one", members)
 	}
 	if a.s.Lineage.ID == "" && c.Init == nil {
 		return reject(RefusedInvalid, "the cluster does not exist yet: its first command must be init")
 	}
-	if r := a.s.TooNew(c); r != nil {
+	if r := kind.needs(c).check(a.s); r != nil {
 		return r
 	}
-	switch {
-	case c.Init != nil:
-		return a.init(c.Init)
-	case c.Fork != nil:
-		return a.fork(c.Fork)
-	case c.Admit != nil:
-		return a.admit(c.Admit)
-	case c.Remove != nil:
-		return a.remove(c.Remove)
-	case c.Node != nil:
-		return a.node(c.Node)
-	case c.Report != nil:
-		return a.report(c.Report)
-	case c.Voters != nil:
-		return a.voters(c.Voters)
-	case c.Config != nil:
-		return a.config(c.Config)
-	case c.Grant != nil:
-		return a.grant(c.Grant)
-	case c.Release != nil:
-		return a.release(c.Release)
-	case c.History != nil:
-		return a.history(c.History)
-	case c.Forget != nil:
-		return a.forget(c.Forget)
-	case c.Attribute != nil:
-		return a.attribute(c.Attribute)
-	case c.Fence != nil:
-		return a.fenceBegin(c.Fence)
-	case c.FenceDone != nil:
-		return a.fenceEnd(c.FenceDone)
-	case c.TicketAttribute != nil:
-		return a.ticketAttribute(c.TicketAttribute)
-	case c.Ticket != nil:
-		return a.ticket(c.Ticket)
-	case c.Token != nil:
-		return a.token(c.Token)
-	case c.Access != nil:
-		return a.access(c.Access)
-	case c.Keys != nil:
-		return a.keys(c.Keys)
-	case c.Move != nil:
-		return a.move(c.Move)
-	case c.MoveDone != nil:
-		return a.moveDone(c.MoveDone)
-	case c.Transition != nil:
-		return a.transition(c.Transition)
-	case c.Outbox != nil:
-		return a.outbox(c.Outbox)
-	case c.Device != nil:
-		return a.device(c.Device)
-	case c.Block != nil:
-		return a.block(c.Block)
-	case c.Format != nil:
-		return a.format(c.Format)
-	case c.Stop != nil:
-		return a.stop(c.Stop)
-	case c.Drill != nil:
-		return a.drill(c.Drill)
-	case c.Restart != nil:
-		return a.restart(c.Restart)
-	case c.Guard != nil:
-		return a.guard(c.Guard)
-	case c.Turn != nil:
-		return a.turn(c.Turn)
-	case c.Rollout != nil:
-		return a.rolloutStep(c.Rollout)
-	case c.Reboot != nil:
-		return a.reboot(c.Reboot)
-	case c.Applied != nil:
-		return a.appliedByAll(c.Applied)
-	case c.Replication != nil:
-		return a.replicationChange(c.Replication)
-	case c.Gate != nil:
-		return a.gate(c.Gate)
-	case c.Tiebreaker != nil:
-		return a.tiebreaker(c.Tiebreaker)
-	case c.GuestDisks != nil:
-		return a.guestDisks(c.GuestDisks)
-	case c.Storage != nil:
-		return a.recordStorage(c.Storage)
-	case c.RuledMaintenance != nil:
-		return a.ruledMaintenance(c.RuledMaintenance)
-	case c.Called != nil:
-		return a.called(*c.Called)
-	case c.Event != nil:
-		a.event(*c.Event)
-		a.markSurvived(c.Event)
-		a.s.Facts.learn(c.Event, cmp.Or(c.Event.Time, a.time))
-		return nil
-	}
-	return reject(RefusedInvalid, noApplier)
-}
-
-const noApplier = "this kind of command is not implemented"
-
-// members counts the members of c that are set.
-func (c *Command) members() int {
-	n := 0
-	for _, set := range []bool{
-		c.Init != nil, c.Fork != nil, c.Admit != nil, c.Remove != nil, c.Node != nil, c.Report != nil, c.Voters != nil, c.Gate != nil,
-		c.Access != nil, c.Keys != nil, c.Outbox != nil, c.Drill != nil, c.Called != nil, c.Restart != nil, c.Reboot != nil, c.Applied != nil,
-		c.Config != nil, c.Grant != nil, c.Release != nil, c.History != nil, c.Forget != nil, c.Attribute != nil,
-		c.Fence != nil, c.FenceDone != nil, c.Ticket != nil, c.TicketAttribute != nil, c.Token != nil, c.Move != nil, c.MoveDone != nil,
-		c.Transition != nil, c.Event != nil, c.Device != nil, c.Format != nil, c.Block != nil, c.Stop != nil, c.Replication != nil, c.Tiebreaker != nil,
-		c.GuestDisks != nil, c.Guard != nil, c.Turn != nil, c.Rollout != nil, c.RuledMaintenance != nil, c.Storage != nil,
-	} {
-		if set {
-			n++
-		}
-	}
-	return n
+	return kind.apply(a, c)
 }
 
 // member returns the member called name for changing, or nil.
@@ -341,6 +231,13 @@ func (a *applier) token(t *Token) *Rejection {
 		return old.Hash == t.Hash || !old.Expires.After(a.time)
 	})
 	a.s.Tokens = append(tokens, *t)
+	return nil
+}
+
+func (a *applier) recordEvent(e *Event) *Rejection {
+	a.event(*e)
+	a.markSurvived(e)
+	a.s.Facts.learn(e, cmp.Or(e.Time, a.time))
 	return nil
 }
 

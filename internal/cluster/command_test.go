@@ -4,6 +4,8 @@ import (
 	"encoding/json"
 	"reflect"
 	"testing"
+
+	"linuxha/internal/cluster/replication"
 )
 
 // commandFormats has the format that introduced each member of Command. A released row never
@@ -33,20 +35,17 @@ func forEachKind(t *testing.T, test func(t *testing.T, kind string, c Command)) 
 	}
 }
 
-func TestEveryCommandHasAnApplier(t *testing.T) {
+func TestEveryCommandHasOneRow(t *testing.T) {
 	forEachKind(t, func(t *testing.T, kind string, c Command) {
-		if c.members() != 1 {
-			t.Fatalf("Command.members does not count %s", kind)
+		if _, rows := kindOf(&c); rows != 1 {
+			t.Fatalf("commandTable has %d rows for %s", rows, kind)
 		}
 		w := newWorld(t, "a")
 		w.s.Format = Format
 		if r := w.s.TooNew(&c); r != nil {
 			t.Fatalf("%s needs a format after cluster.Format", kind)
 		}
-		// Its applier may well reject an empty command.
-		if r := w.apply(c)[0]; r != nil && r.Text == noApplier {
-			t.Errorf("applier.command has no case for %s", kind)
-		}
+		w.apply(c) // The applier may reject an empty command, but must neither panic nor change the old state.
 	})
 }
 
@@ -79,5 +78,57 @@ func TestAnEmptyReloadNeedsItsFormat(t *testing.T) {
 	}
 	if format, _ := c.Needs(); format != FormatFilesReload {
 		t.Errorf("it needs format %d", format)
+	}
+}
+
+func TestTheHighestFormatCountsInAnyOrder(t *testing.T) {
+	older, newer := since(FormatAlerts, "older"), since(FormatGuard, "newer")
+	unused := since(Format, "unused").when(func(*Command) bool { return false })
+	for _, requirements := range [][]requirement{{older, newer, unused}, {unused, newer, older}} {
+		kind := commandKind{requirements: requirements}
+		if got := kind.needs(&Command{}); got.format != FormatGuard || got.refusal != "newer" {
+			t.Errorf("got format %d and the refusal %q", got.format, got.refusal)
+		}
+	}
+}
+
+func TestAnAdoptionKeepsItsReleasedFormat(t *testing.T) {
+	change := replication.Change{Kind: replication.ChangeAdopt, ByHand: true}
+	c := Command{Replication: &ReplicationChange{Change: change}}
+	if format, _ := c.Needs(); format != FormatAdoption {
+		t.Errorf("it needs format %d", format)
+	}
+}
+
+func TestRequestPermissions(t *testing.T) {
+	own, other := inc("a", 1, "b1"), inc("b", 1, "b1")
+	rebuild := replication.Change{Kind: replication.ChangeRebuild}
+	for name, test := range map[string]struct {
+		command Command
+		want    RequestPermission
+	}{
+		"no command":          {Command{}, RequestNever},
+		"grant":               {Command{Grant: &GrantChange{}}, RequestNever},
+		"result of a fencing": {Command{FenceDone: &FenceEnd{}}, RequestNever},
+		"configuration":       {Command{Config: &ConfigChange{}}, RequestUnlessStopping},
+		"cleanup":             {Command{Forget: &HistoryForget{}}, RequestAlways},
+
+		"begin of a stop":  {Command{Stop: &StopStep{Step: StopAsked}}, RequestAlways},
+		"end of a stop":    {Command{Stop: &StopStep{Step: StopDone}}, RequestNever},
+		"detached members": {Command{Stop: &StopStep{Step: StopAsked, Detached: []string{"a"}}}, RequestNever},
+
+		"own gate":            {Command{Gate: &GateChange{Incarnation: own}}, RequestAlways},
+		"another node's gate": {Command{Gate: &GateChange{Incarnation: other}}, RequestNever},
+		"revocation":          {Command{Gate: &GateChange{Incarnation: own, State: GateRevoked}}, RequestNever},
+
+		"own replica":            {Command{Replication: &ReplicationChange{From: own}}, RequestAlways},
+		"another node's replica": {Command{Replication: &ReplicationChange{From: other}}, RequestNever},
+		"doubt":                  {Command{Replication: &ReplicationChange{From: own, Doubt: "l2"}}, RequestNever},
+		"rebuild":                {Command{Replication: &ReplicationChange{Change: rebuild}}, RequestUnlessStopping},
+		"forget a database":      {Command{Replication: &ReplicationChange{Forget: true}}, RequestUnlessStopping},
+	} {
+		if got := PermissionFor(&test.command, own); got != test.want {
+			t.Errorf("%s: got permission %d, want %d", name, got, test.want)
+		}
 	}
 }

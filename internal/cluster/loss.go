@@ -85,7 +85,8 @@ func (a *applier) stateEvent(m *Member, was NodeState, since time.Time) Event {
 
 // called adds to the history a fencing that a node carried out without a commit (SAFETY.md 6).
 // It is a record only, and changes no member.
-func (a *applier) called(f Fencing) *Rejection {
+func (a *applier) called(c *Fencing) *Rejection {
+	f := *c // the entry must not change
 	switch {
 	case f.Open() || !f.ends() || f.Caller == "":
 		return reject(RefusedInvalid, "the record of a fencing needs a caller, an action and a result")

@@ -104,48 +104,54 @@ func (c *Core) proposeFor(p proposal, asked ...cluster.Command) *event.Refusal {
 	return nil
 }
 
-// carryOutCommands proposes an administrator's commands, of the kinds that are
-// his to give.
+// carryOutCommands proposes the commands of a request, unless one of them is refused.
 func (c *Core) carryOutCommands(p proposal) *event.Refusal {
 	for i := range p.wish.Commands {
-		x := &p.wish.Commands[i]
-		if r := c.state.TooNew(x); r != nil {
-			return event.Refuse(r.Kind, "%s", r.Text)
-		}
-		switch {
-		case x.Stop != nil && x.Stop.Step != cluster.StopDone && x.Stop.Detached == nil:
-			if refusal := c.leftAlone(); refusal != nil && x.Stop.Step == cluster.StopAsked {
-				return refusal
-			}
-		case x.Outbox != nil, x.GuestDisks != nil, x.Storage != nil:
-		case x.Gate != nil && x.Gate.Incarnation == p.from && x.Gate.State != cluster.GateRevoked:
-		case x.Replication != nil && x.Replication.Doubt == "" && x.Replication.From == p.from:
-		case c.state.Stop != nil && x.Stop == nil && x.Forget == nil && x.Event == nil && x.Attribute == nil:
-			return event.Refuse(cluster.RefusedConflict, "%s: nothing is changed until it has started again (to cancel that: ha cluster start)", c.state.Stop)
-		case x.Config != nil, x.Admit != nil, x.Remove != nil, x.Forget != nil, x.Attribute != nil, x.Access != nil, x.Keys != nil, x.Drill != nil,
-			x.Ticket != nil, x.TicketAttribute != nil, x.Token != nil, x.Move != nil, x.MoveDone != nil, x.Event != nil, x.Called != nil, x.Restart != nil, x.Reboot != nil,
-			x.Guard != nil, x.Turn != nil, x.Rollout != nil,
-			x.Replication != nil && x.Replication.Doubt == "" && (x.Replication.Forget || x.Replication.Change.ByAdministrator()):
-		default:
-			return event.Refuse(cluster.RefusedUnsafe, "command %d is the cluster's own, not for a request", i+1)
-		}
-		if x.Remove != nil && x.Remove.Node == c.self.Node {
-			return event.Refuse(cluster.RefusedConflict, "%s leads the cluster: stop it first", c.self.Node)
-		}
-		if x.Admit != nil && x.Admit.Member.RaftID >= 1<<63 {
-			return event.Refuse(cluster.RefusedInvalid, "Raft id %x is out of range", x.Admit.Member.RaftID)
-		}
-		if x.Admit != nil {
-			refusal := c.asksAgain(x.Admit)
-			if refusal == nil && c.state.Member(x.Admit.Member.Name) == nil {
-				refusal = c.mayGrow(x.Admit.Member.Name)
-			}
-			if refusal != nil {
-				return refusal
-			}
+		if refusal := c.checkCommand(p, i); refusal != nil {
+			return refusal
 		}
 	}
 	return c.proposeFor(p, p.wish.Commands...)
+}
+
+// checkCommand returns why the leader does not propose command i of a request, or nil.
+func (c *Core) checkCommand(p proposal, i int) *event.Refusal {
+	x := &p.wish.Commands[i]
+	if r := c.state.TooNew(x); r != nil {
+		return event.Refuse(r.Kind, "%s", r.Text)
+	}
+
+	permission := cluster.PermissionFor(x, p.from)
+	waitsForStart := c.state.Stop != nil && x.Stop == nil && permission != cluster.RequestAlways
+	if waitsForStart {
+		return event.Refuse(cluster.RefusedConflict, "%s: nothing is changed until it has started again (to cancel that: ha cluster start)", c.state.Stop)
+	}
+	if permission == cluster.RequestNever {
+		return event.Refuse(cluster.RefusedUnsafe, "command %d is the cluster's own, not for a request", i+1)
+	}
+
+	// The remaining checks need what only the leader knows, so Apply cannot make them.
+	switch {
+	case x.Stop != nil && x.Stop.Step == cluster.StopAsked:
+		return c.leftAlone()
+	case x.Remove != nil && x.Remove.Node == c.self.Node:
+		return event.Refuse(cluster.RefusedConflict, "%s leads the cluster: stop it first", c.self.Node)
+	case x.Admit != nil:
+		return c.checkAdmit(x.Admit)
+	}
+	return nil
+}
+
+// checkAdmit returns why a node cannot join now, or nil.
+func (c *Core) checkAdmit(admit *cluster.Admit) *event.Refusal {
+	member := &admit.Member
+	if member.RaftID >= 1<<63 {
+		return event.Refuse(cluster.RefusedInvalid, "Raft id %x is out of range", member.RaftID)
+	}
+	if c.state.Member(member.Name) == nil {
+		return c.mayGrow(member.Name)
+	}
+	return c.asksAgain(admit)
 }
 
 // mayGrow refuses a new member while most of those who have ever voted are away: they do
