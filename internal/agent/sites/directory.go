@@ -8,6 +8,7 @@ import (
 
 	"linuxha/internal/agent/systemd"
 	"linuxha/internal/cluster"
+	"linuxha/internal/policy/webserver"
 )
 
 // ConfigDirectory returns the usual directory of a known server's configuration. It is "" if the
@@ -17,19 +18,20 @@ func ConfigDirectory(c systemd.Command) string {
 		return ""
 	}
 	var dirs, selected []string
-	switch program, arguments := filepath.Base(c.Words[0]), c.Words[1:]; program {
-	case "nginx", "openresty":
+	program, arguments := filepath.Base(c.Words[0]), c.Words[1:]
+	switch webserver.Named(program).Family {
+	case webserver.Nginx:
 		dirs, selected = []string{"/etc/" + program}, options(arguments, "cp")
-	case "apachectl", "apache2ctl", "apache2", "httpd", "start_apache2":
+	case webserver.Apache:
 		dirs, selected = []string{"/etc/apache2", "/etc/httpd"}, options(arguments, "fd")
 		for _, word := range c.Prefix {
 			if dir, ok := strings.CutPrefix(word, "APACHE_CONFDIR="); ok {
 				dirs = []string{dir}
 			}
 		}
-	case "haproxy":
+	case webserver.HAProxy:
 		dirs, selected = []string{"/etc/haproxy"}, options(arguments, "fC")
-	case "caddy":
+	case webserver.Caddy:
 		dirs, selected = []string{"/etc/caddy"}, arguments
 	}
 	for _, dir := range dirs {

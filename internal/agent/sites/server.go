@@ -14,6 +14,7 @@ import (
 	"linuxha/internal/agent/systemd"
 	"linuxha/internal/cluster/settings"
 	"linuxha/internal/host/spawn"
+	"linuxha/internal/policy/webserver"
 )
 
 // Server is nginx, Apache or HAProxy, as a unit starts it.
@@ -33,12 +34,12 @@ func Recognize(c systemd.Command) *Server {
 	with := func(letters string) []string {
 		return slices.Concat(c.Prefix, c.Words[:1], options(c.Words[1:], letters))
 	}
-	switch filepath.Base(c.Words[0]) {
-	case "nginx", "openresty":
+	switch webserver.Named(filepath.Base(c.Words[0])).Family {
+	case webserver.Nginx:
 		return &Server{with("cpeg"), []string{"-t", "-q"}, []string{"-T"}, nginxHosts, func(dump string) string { return dump }}
-	case "apachectl", "apache2ctl", "apache2", "httpd", "start_apache2":
+	case webserver.Apache:
 		return &Server{with("fdDCc"), []string{"-t"}, []string{"-t", "-D", "DUMP_VHOSTS"}, apacheHosts, apacheText}
-	case "haproxy":
+	case webserver.HAProxy:
 		text := func(string) string { return haproxyText(options(c.Words[1:], "f")) }
 		read := func(_ string, nodes []string) []VirtualHost { return haproxyHosts(text(""), nodes) }
 		return &Server{with("fC"), []string{"-c"}, []string{"-c"}, read, text}

@@ -14,11 +14,8 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/host/spawn"
+	"linuxha/internal/policy/webserver"
 )
-
-// forkingServers start new workers at each reload. Their units only send a signal, so systemd reports
-// success even if the server keeps its old configuration, as when a new port is in use.
-var forkingServers = []string{"nginx", "openresty", "angie", "haproxy"}
 
 const (
 	workerWait = 10 * time.Second
@@ -118,12 +115,12 @@ func queueReload(conn *dbus.Conn, ctx context.Context, unit, _ string, done chan
 	return conn.ReloadUnitContext(ctx, unit, "fail", done)
 }
 
-// workers returns those of a unit that runs one of forkingServers.
+// workers returns those of a unit that runs a server which starts new workers at each reload.
 func workers(properties map[string]any) []int {
 	pid, _ := properties["MainPID"].(uint32)
 	name, _ := os.ReadFile(fmt.Sprintf("/proc/%d/comm", pid))                 // it may have ended
 	isH2O := strings.Contains(commandLine(int(pid)), "/h2o/start_server\x00") // its master is a Perl script
-	if !isH2O && !slices.Contains(forkingServers, strings.TrimSpace(string(name))) {
+	if !isH2O && !webserver.Named(strings.TrimSpace(string(name))).ForksOnReload {
 		return nil
 	}
 	return slices.DeleteFunc(spawn.Children(int(pid)), func(child int) bool { return commandLine(child) == "" })

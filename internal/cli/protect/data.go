@@ -13,6 +13,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/settings"
 	"linuxha/internal/config"
+	"linuxha/internal/policy/webserver"
 	"linuxha/internal/view/readiness"
 )
 
@@ -95,8 +96,8 @@ func (d *draft) undeclaredSigns() (signs []string) {
 // dataSigns leaves out the directories that have only a web server's buffers and sockets.
 func (u Unit) dataSigns() []string {
 	signs := slices.Clone(u.Active()[0].DataSigns)
-	for _, server := range []string{"nginx", "apache2", "httpd", "haproxy"} { // they may share a user
-		signs = outside(signs, "/var/lib/"+server)
+	for _, dir := range webserver.BufferDirectories() { // the servers may share a user
+		signs = outside(signs, dir)
 	}
 	return signs
 }

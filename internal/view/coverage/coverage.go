@@ -15,6 +15,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/policy/webserver"
 )
 
 // AnyStatus is the status of a check that asks only whether the server answers. It covers no site.
@@ -28,7 +29,7 @@ func CommandCheck(command string) cluster.Check {
 
 // IsWebServer reports whether a unit is a known web server or proxy, which keeps no data of its own.
 func IsWebServer(unit string) bool {
-	return slices.Contains([]string{"nginx", "apache2", "httpd", "haproxy", "caddy"}, strings.TrimSuffix(unit, ".service"))
+	return webserver.Named(strings.TrimSuffix(unit, ".service")).StatelessUnit
 }
 
 // ServesPages reports whether one of the checks requests a page. A stateless unit with such a check may
