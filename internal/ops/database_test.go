@@ -49,7 +49,7 @@ func TestSwitchoverNeedsAReplicaThatConfirms(t *testing.T) {
 
 	w = withDatabase(t, "b")
 	w.give(client.Order{Do: "ban", Resource: "pg", Node: "b", Promoted: true})
-	w.refused(client.Order{Do: "move", Resource: "pg", Node: "b"}, client.RefusedConflict, "pg cannot move")
+	w.refused(client.Order{Do: "move", Resource: "pg", Node: "b"}, client.RefusedConflict, "pg cannot move: on b it is not promoted")
 	w.give(client.Order{Do: "clear", Resource: "pg"})
 	w.give(client.Order{Do: "move", Resource: "pg", Node: "b"})
 }

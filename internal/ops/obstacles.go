@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/config"
 	"linuxha/internal/policy/placement"
 )
@@ -91,7 +92,8 @@ func wouldMove(c *Change) error {
 func forbids(s *cluster.State, plan *cluster.Plan, r *cluster.Resource, node string) string {
 	reasons := reasonsOf(plan, r)
 	for _, reason := range reasons {
-		if strings.HasPrefix(reason.Promotion, "not ") && (node == "" || node == reason.Node) {
+		concernsNode := node == "" || node == reason.Node
+		if concernsNode && staysUnpromoted(plan, reason) {
 			return fmt.Sprintf("on %s it is %s", reason.Node, reason.Promotion)
 		}
 	}
@@ -111,6 +113,16 @@ func forbids(s *cluster.State, plan *cluster.Plan, r *cluster.Resource, node str
 		}
 	}
 	return inherited
+}
+
+// staysUnpromoted reports whether a reason explains why the plan does not promote its instance.
+func staysUnpromoted(plan *cluster.Plan, reason cluster.Reason) bool {
+	if reason.Promotion == "" { // The instance is not promotable, or runs nowhere.
+		return false
+	}
+	return slices.ContainsFunc(plan.Placements, func(p cluster.Placement) bool {
+		return p.Instance == reason.Instance && p.Role != settings.RolePromoted.String()
+	})
 }
 
 // passesBanOn reports whether a constraint only extends the ban of one resource to those that run with it.
