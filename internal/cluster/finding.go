@@ -45,6 +45,14 @@ func parseFinding(value string) Finding {
 	return Finding{CheckState(state), reason}
 }
 
+// NoSpaceLeft ends the reason of a path check that has found its file system full. Nodes of other
+// releases store and read this text, so it cannot change.
+const NoSpaceLeft = "no space left on device"
+
+// FoundNoSpace reports whether a finding is about a full file system. The released encoding of a
+// finding has no field for the cause, so this function decodes the reason. No other code may do that.
+func FoundNoSpace(f Finding) bool { return strings.HasSuffix(f.Reason, NoSpaceLeft) }
+
 // Finding returns what a member has reported of a resource. It outlasts the restart of an
 // unhealthy instance, so the instance may be stopped.
 func (s *State) Finding(m *Member, id string) Finding {

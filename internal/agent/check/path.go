@@ -44,7 +44,9 @@ func (p Prober) probePath(ctx context.Context, c cluster.Check, report func(outc
 			switch {
 			case err == nil:
 				report(outcome{})
-			case err == syscall.ENOSPC || err == syscall.EDQUOT || err == errNotRun: // no recovery would help
+			case err == syscall.ENOSPC: // no recovery would help
+				report(outcome{verdict: warned, reason: subject + " failed: " + cluster.NoSpaceLeft})
+			case err == syscall.EDQUOT || err == errNotRun: // no recovery would help either
 				report(outcome{verdict: warned, reason: fmt.Sprintf("%s failed: %v", subject, err)})
 			default:
 				report(outcome{verdict: failed, reason: fmt.Sprintf("%s failed: %v", subject, err)})

@@ -107,7 +107,7 @@ func findLocalData(f *facts) []problem {
 // findStorageWarnings reports the results of path checks that cause no recovery.
 func findStorageWarnings(f *facts) (out []problem) {
 	f.eachFinding(func(id, node string, x cluster.Finding) {
-		full := strings.HasSuffix(x.Reason, "no space left on device")
+		full := cluster.FoundNoSpace(x)
 		if x.State != cluster.CheckWarns || full && cluster.DiskIsFull(f.State, f.State.Member(node), id) {
 			return
 		}
