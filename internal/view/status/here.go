@@ -37,8 +37,9 @@ func (v *View) Here(q Question) Answer {
 		return Answer{Text: q.Resource + " does not run " + where, Provisional: v.startsUp()}
 	}
 	why := cmp.Or(v.gated(q.Resource), v.Unserved(q.Resource, v.Node, q.Role))
+	lagIsUnknown := false
 	if d := v.Database(q.Resource); why == "" && d != nil && q.MaxLag != nil {
-		why = v.lagsBeyond(d, v.Node, *q.MaxLag)
+		why, lagIsUnknown = v.lagsBeyond(d, v.Node, *q.MaxLag)
 	}
 	if service := v.State.Agreed().ServiceOf(q.Resource); why == "" && v.Current() && service != nil && v.mayDivert(service) {
 		why = fitness.In(v.State).Diversion(service, v.Node)
@@ -46,7 +47,7 @@ func (v *View) Here(q Question) Answer {
 	if why == "" {
 		return Answer{OK: true, Text: q.Resource + " runs " + where}
 	}
-	return Answer{Text: q.Resource + " runs " + where + ", but " + why, Provisional: v.startsUp() || why == lagUnknown && !v.outdated()}
+	return Answer{Text: q.Resource + " runs " + where + ", but " + why, Provisional: v.startsUp() || lagIsUnknown && !v.outdated()}
 }
 
 // answersHere reports whether all of r works on this node, or only fails checks without yielding.

@@ -9,13 +9,14 @@ import (
 const lagUnknown = "its lag is unknown"
 
 // lagsBeyond returns why a node's copy of a database may lack more than some bytes of WAL, or "".
-func (v *View) lagsBeyond(d *client.Database, node string, limit uint64) string {
+// unknown is true if the only reason is that the lag has not been measured.
+func (v *View) lagsBeyond(d *client.Database, node string, limit uint64) (why string, unknown bool) {
 	if d.Primary == node || d.Primary == "" && !v.outdated() { // nothing is written during a failover
-		return ""
+		return "", false
 	}
 	written := v.replicaOn(d, d.Primary).Report.Position.Offset
 	if v.outdated() || written == 0 {
-		return lagUnknown
+		return lagUnknown, true
 	}
 	received := v.replicaOn(d, node).Report.Position.Offset
 	lag, known := written-min(written, received), received != 0
@@ -25,12 +26,12 @@ func (v *View) lagsBeyond(d *client.Database, node string, limit uint64) string 
 		}
 	}
 	if !known { // a new daemon has yet to inspect its copy
-		return lagUnknown
+		return lagUnknown, true
 	}
 	if lag > limit {
-		return "it is " + Size(lag) + " behind"
+		return "it is " + Size(lag) + " behind", false
 	}
-	return ""
+	return "", false
 }
 
 // replicaOn returns a node's report on its copy, which may be empty.
