@@ -127,8 +127,7 @@ func (c *Core) contacted(m *event.Message) (news bool) {
 	}
 	if c.givesContact() && len(k.waiting) < max(1000, 4*len(c.state.Members)) {
 		k.waiting = append(k.waiting, waitingContact{m.From, m.Contact.SentAt})
-		c.board.Note(m.From.Node, m.Contact.Bulletin.Endings)
-		c.board.NoteReplicas(m.From.Node, m.Contact.Bulletin.Replicas)
+		c.board.NoteRequest(m.From, m.Contact)
 		// Nothing starts on a new node before the answer; with a tie-breaker, an old lease looks like a fault.
 		if k.served[m.From.Node] != m.From.Counter || c.state.Tiebreaker != nil {
 			k.nextAsk = min(k.nextAsk, c.now.Mono)

@@ -6,6 +6,7 @@ package bulletin
 import (
 	"reflect"
 	"slices"
+	"time"
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
@@ -19,6 +20,27 @@ type Board struct {
 	endings map[string][]event.Ending // by node
 
 	replicas map[string][]event.Replica // likewise
+	newest   map[string]word            // likewise
+}
+
+// word identifies what a node has said, by its own clock.
+type word struct {
+	from   cluster.Incarnation
+	sentAt time.Duration
+}
+
+// NoteRequest replaces what a node has said by the content of its lease request, unless a later
+// request has overtaken that one.
+func (b *Board) NoteRequest(from cluster.Incarnation, request *event.Contact) {
+	if last := b.newest[from.Node]; last.from == from && request.SentAt < last.sentAt {
+		return
+	}
+	if b.newest == nil {
+		b.newest = map[string]word{}
+	}
+	b.newest[from.Node] = word{from, request.SentAt}
+	b.Note(from.Node, request.Bulletin.Endings)
+	b.NoteReplicas(from.Node, request.Bulletin.Replicas)
 }
 
 // Limit returns how many entries of each kind a bulletin holds. Every member gets a copy several

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+	"time"
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
@@ -58,5 +59,22 @@ func TestABulletinOfALargeClusterIsShort(t *testing.T) {
 	}
 	if got := b.Issue(members, make([]cluster.Incarnation, 500), nil); len(got.Endings) != 16 || len(got.Silent) != 16 {
 		t.Errorf("%d endings, %d silent members", len(got.Endings), len(got.Silent))
+	}
+}
+
+func TestALateRequestReplacesNoNewerOne(t *testing.T) {
+	var b Board
+	say := func(counter uint64, sentAt time.Duration, name string) {
+		request := &event.Contact{SentAt: sentAt, Bulletin: event.Bulletin{Endings: stop("n0", name)}}
+		b.NoteRequest(cluster.Incarnation{Node: "n0", Counter: counter}, request)
+	}
+	say(1, 9*time.Second, "newer")
+	say(1, 8*time.Second, "late")
+	if got := b.Issue(online(1), nil, nil).Endings; !slices.Equal(got, stop("n0", "newer")) {
+		t.Errorf("after a late request: %v", got)
+	}
+	say(2, time.Second, "after a boot")
+	if got := b.Issue(online(1), nil, nil).Endings; !slices.Equal(got, stop("n0", "after a boot")) {
+		t.Errorf("after a boot: %v", got)
 	}
 }
