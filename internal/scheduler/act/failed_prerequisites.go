@@ -3,11 +3,12 @@ package act
 import (
 	"slices"
 
+	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/settings"
 	"linuxha/internal/scheduler/model"
 )
 
-// holdDependentsOfFailures keeps a resource from starting after a start or promotion that has failed.
+// holdDependentsOfFailures keeps a resource from starting after a start or promotion that has failed or was undone.
 // If that instance is unmanaged, no recovery is planned that the ordering could wait for. A dependent
 // that already runs is not held; what depends on one that is held is stopped, as usual.
 func (rn *transition) holdDependentsOfFailures() {
@@ -56,10 +57,24 @@ func neverReached(r *model.Resource, role settings.Role) bool {
 	return slices.ContainsFunc(r.Children, fails) && !(r.IsClone() && slices.ContainsFunc(r.Children, serves))
 }
 
-// failedToReach tells whether the last operation of an unmanaged primitive was a failed step towards a role.
+// failedToReach tells whether the last result of an unmanaged primitive is a failure which shows that it lacks a role.
 func failedToReach(r *model.Resource, role settings.Role) bool {
-	return r.Failed && !r.Managed && slices.ContainsFunc(r.History, func(h *model.NodeHistory) bool {
+	if !r.Failed || r.Managed {
+		return false
+	}
+	return slices.ContainsFunc(r.History, func(h *model.NodeHistory) bool {
 		last := h.Source.Newest()
-		return last != nil && last.Failed() && (last.Operation == model.TaskStart || last.Operation == model.TaskPromote && role == settings.RolePromoted)
+		if last == nil || !last.Failed() {
+			return false
+		}
+		switch last.Operation {
+		case model.TaskStart:
+			return true
+		case model.TaskPromote:
+			return role == settings.RolePromoted
+		case model.TaskMonitor:
+			return role == settings.RolePromoted && last.RC == cluster.CodeOK && last.IntervalMS > 0 // it runs unpromoted
+		}
+		return false
 	})
 }

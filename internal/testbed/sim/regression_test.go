@@ -154,6 +154,13 @@ func TestRegressionRevocationSeeds(t *testing.T) {
 	}
 }
 
+// A primary that is blocked by a failed stop seals itself, and a service that needs its promotion starts.
+func TestRegressionDemotedWhileBlocked(t *testing.T) {
+	for _, b := range Run(801041440495, Options{Length: 3 * time.Minute, Revocation: true}).Breaches {
+		t.Error(b)
+	}
+}
+
 // failed is a seed of three minutes that once broke a rule, and what was wrong then.
 type failed struct {
 	seed uint64
