@@ -42,7 +42,8 @@ func (m member) mountsOnDemand() bool {
 	return m.text("FragmentPath") != "" && !slices.ContainsFunc(names(m.properties, "RequiredBy", "WantedBy"), isTarget)
 }
 
-// Guard gives the exclusive units their guards, and deletes all others. Calls must not overlap.
+// Guard gives the exclusive units their guards, and deletes all others. It also brings the drop-ins
+// of the running units up to date. Calls must not overlap.
 func (a *Agent) Guard(ctx context.Context, uses []Use) error {
 	if !hasSystemd() {
 		return nil
@@ -52,9 +53,9 @@ func (a *Agent) Guard(ctx context.Context, uses []Use) error {
 		return err
 	}
 	changed, err := replaceGuards(guards)
-	if changed || a.guardsUnread {
-		reloaded := a.reload(ctx)
-		a.guardsUnread, err = reloaded != nil, errors.Join(err, reloaded)
+	if changed || a.dropInsUnread {
+		reloaded := a.loadDropIns(ctx)
+		a.dropInsUnread, err = reloaded != nil, errors.Join(err, reloaded)
 	}
 	return err
 }

@@ -49,7 +49,7 @@ func (a *Agent) unhold(unit string) error {
 	return setUnheldMarker(unit, a.lifted[unit])
 }
 
-// lift updates a unit's Restart= and, unless it is held, its marker. One that runs keeps the marker until
+// lift updates a unit's drop-in and, unless it is held, its marker. One that runs keeps the marker until
 // the cluster stops it.
 func (a *Agent) lift(unit string, lifted, runs bool) error {
 	a.mu.Lock()
@@ -58,8 +58,8 @@ func (a *Agent) lift(unit string, lifted, runs bool) error {
 	if lifted { // the administrator may now start it elsewhere
 		os.Remove(upgradePath(unit))
 	}
-	changed, err := setOwnRestart(unit, lifted)
-	a.guardsUnread = a.guardsUnread || changed
+	changed, err := updateDropIn(unit, lifted)
+	a.dropInsUnread = a.dropInsUnread || changed
 	if err != nil || isHeld(unit) {
 		return err
 	}

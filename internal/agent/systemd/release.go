@@ -35,9 +35,12 @@ func isRunning(state string) bool { return state == "active" || state == "reload
 
 // Claim keeps systemd from starting a unit at boot, and undoes a Release.
 func Claim(ctx context.Context, name string) error {
-	os.Remove(releasePath(Unit(name)))
+	reclaim(Unit(name))
 	return systemctl(ctx, "disable", Unit(name))
 }
+
+// reclaim undoes a Release.
+func reclaim(unit string) { os.Remove(releasePath(unit)) }
 
 // removalLag is how long after the stop of a removed resource a node may learn of the removal.
 const removalLag = 10 * time.Second

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -147,12 +148,20 @@ func testOwnRestart(t *testing.T) {
 	}
 
 	h.expect(unit, "start", cluster.CodeOK)
+	// No monitor converts the drop-in of an earlier release while the unit is in maintenance.
+	h.must(writeRunFile(dropInPath(unit), "[Service]\nRestart=no\n\n[Unit]\nBefore=ha.service\n"))
+	h.must(h.agent.reload(t.Context()))
 	for _, want := range []string{"on-failure", "no"} {
 		if err := h.agent.Guard(t.Context(), []Use{{Unit: unit, Lifted: want != "no"}}); err != nil {
 			t.Fatal(err)
 		}
-		if properties, err := h.agent.properties(t.Context(), unit); properties["Restart"] != want {
-			t.Errorf("Restart=%v, %v; want %s", properties["Restart"], err, want)
+		properties, err := h.agent.properties(t.Context(), unit)
+		h.must(err)
+		if properties["Restart"] != want {
+			t.Errorf("Restart=%v; want %s", properties["Restart"], want)
+		}
+		if before := names(properties, "Before"); slices.Contains(before, "ha.service") || !slices.Contains(before, orderTarget) {
+			t.Errorf("Before=%v; want %s, and not ha.service", before, orderTarget)
 		}
 	}
 	h.expect(unit, "stop", cluster.CodeOK)

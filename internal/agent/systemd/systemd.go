@@ -39,7 +39,7 @@ type Agent struct {
 	connecting chan struct{} // a lock on conn that can be waited for with a timeout
 	conn       *dbus.Conn
 
-	guardsUnread bool // systemd has not been reloaded since Guard changed them
+	dropInsUnread bool // systemd has not been reloaded since Guard changed a guard or another drop-in
 
 	mu         sync.Mutex           // guards the fields below, and the markers
 	watched    map[string]string    // resource by unit
@@ -157,14 +157,19 @@ func (a *Agent) start(ctx context.Context, op event.Operation, unit string) even
 	if state := s[0].text("LoadState"); state != "loaded" {
 		return notInstalled(fmt.Errorf("unit %s is %s", unit, state))
 	}
-	if err := errors.Join(a.hold(unit), writeDropIn(unit, starting(unit))); err != nil {
+	reclaim(unit)
+	if err := a.hold(unit); err != nil {
+		return failed(err)
+	}
+	if _, err := a.writeDropIn(unit); err != nil {
 		return failed(err)
 	}
 	if err := a.prepareStart(ctx, s); err != nil {
 		return failed(err)
 	}
 	result := a.job(ctx, "start", unit, (*dbus.Conn).StartUnitContext)
-	if err := a.completeDropIn(ctx, unit); err != nil && result.Code == cluster.CodeOK {
+	// The reload comes after the start, so that it does not lengthen a failover.
+	if err := a.loadDropIns(ctx); err != nil && result.Code == cluster.CodeOK {
 		return failed(err)
 	}
 	if result.Code != cluster.CodeOK {
@@ -218,8 +223,8 @@ func (a *Agent) stop(ctx context.Context, op event.Operation, unit string) event
 		return failed(err)
 	}
 	s.forgetParts()
-	// The drop-in goes first: while ha.service itself stops, a unit that is ordered
-	// before it could not stop until the daemon has ended, which waits for the unit.
+	// The drop-in goes first: at a shutdown, a unit that has it could not stop until the
+	// daemon has ended, which waits for the unit.
 	if err := errors.Join(a.unhold(unit), a.removeDropIn(ctx, unit)); err != nil {
 		return failed(err)
 	}
@@ -293,12 +298,11 @@ func (a *Agent) monitor(ctx context.Context, op event.Operation, unit string) ev
 // foundRunning completes a monitor of a service that runs.
 func (a *Agent) foundRunning(ctx context.Context, op event.Operation, s service) event.Result {
 	unit := s[0].name
-	_ = a.hold(unit)                                    // no failure of the service; the next monitor tries again
-	if err := a.completeDropIn(ctx, unit); err != nil { // of a start that an earlier daemon began
-		return failed(err)
-	}
-	if op.Interval > 0 && !slices.Contains(op.Meta, unmanaged) {
-		a.adoptUnit(ctx, unit)
+	// An error in these two steps is no failure of the service, so the next monitor just tries again.
+	_ = a.hold(unit)
+	isManaged := op.Interval > 0 && !slices.Contains(op.Meta, unmanaged)
+	if isManaged || hasDropIn(unit) {
+		_ = a.ensureDropIn(ctx, s[0])
 	}
 	a.watch(op.Name, s)
 	s.noteRunningParts()

@@ -59,6 +59,7 @@ func TestPackageUnderSystemd(t *testing.T) {
 		{"limits", h.limits},
 		{"a new daemon leaves services alone", h.newDaemon},
 		{"restart while a unit starts", h.restartWhileStarting},
+		{"restart together with a slow unit", h.restartTogether},
 		{"damaged program", h.damagedProgram},
 		{"stop during a reload", h.stopDuringReload},
 		{"stop during a restart", h.stopDuringRestart},
@@ -139,9 +140,24 @@ func (h *hosts) restartWhileStarting() {
 	h.sh("touch /srv/shared/slow; systemctl kill shop")
 	h.until("systemctl is-active shop | grep -q activating")
 	h.sh("timeout 25 systemctl restart ha; rm /srv/shared/slow")
-	h.until("[ -e /run/guest.pid ] && systemctl show -p Before shop | grep -q ha.service")
+	h.until("[ -e /run/guest.pid ] && systemctl show -p Before shop | grep -q linux-ha-units.target")
 	h.sh("ha resource cleanup; ha upgrade wait")
 	h.awaitServices("")
+}
+
+// restartTogether checks that the daemon is back while the unit is still starting.
+func (h *hosts) restartTogether() {
+	const invocation = "$(systemctl show -P InvocationID ha)"
+	for _, units := range []string{"shop ha", "ha shop"} {
+		before := h.sh("echo " + invocation)
+		h.sh("touch /srv/shared/slow; systemctl --no-block restart " + units)
+		h.until("systemctl is-active shop | grep -q activating")
+		h.until("[ '" + before + "' != \"" + invocation + "\" ] && systemctl is-active ha")
+		h.sh("rm /srv/shared/slow")
+		h.until("systemctl is-active shop && [ -e /run/guest.pid ]")
+		h.sh("ha upgrade wait; ha resource cleanup; ha wait")
+		h.awaitServices("")
+	}
 }
 
 func (h *hosts) damagedProgram() {

@@ -94,6 +94,11 @@ func (s site) until(host, condition string) {
 // bothTickets holds if nothing is lost of what was written before the upgrade, and during it.
 const bothTickets = "ha ticket list; [ $(ha ticket list | grep -cE '^(here|mixed) +granted') = 2 ]"
 
+// orderedByTarget holds if the drop-in of the running unit is converted: a restart of the daemon no
+// longer waits for the unit, and a shutdown still stops the daemon first.
+const orderedByTarget = `{ ! systemctl show -p After ha | grep shop.service &&
+	systemctl show -p After linux-ha-units.target | grep shop.service && systemctl is-active linux-ha-units.target; }`
+
 func put(program string) string {
 	return "install " + program + " /usr/sbin/ha.new; mv /usr/sbin/ha.new /usr/sbin/ha; "
 }
@@ -178,6 +183,9 @@ func (r release) nodeByNode(t *testing.T, old string) {
 	}
 	s.until("host1", fmt.Sprintf("ha upgrade check | grep 'uses format %d'", cluster.Format))
 	s.until("host2", "ha availability site | grep '^site .* none  *none ' && ha ready --json | grep worst_if") // the chronicle begins with what runs
+	for _, node := range s.lab.Nodes() {
+		s.until(node, "! systemctl is-active shop || "+orderedByTarget)
+	}
 	if r.format < cluster.Format {
 		s.sh("host1", put("old")+"systemctl reload ha")
 		s.until("host1", "journalctl -u ha -p err | grep 'cannot read this cluster'")

@@ -65,7 +65,7 @@ func TestProtect(t *testing.T) {
 		t.Errorf("nginx was restarted: %s, then %s", before, after)
 	}
 	for _, host := range l.Nodes() {
-		if got := run(host, "systemctl show --value --property UnitFileState --property Before nginx"); !strings.Contains(got, "disabled") || !strings.Contains(got, "ha.service") {
+		if got := run(host, "systemctl show --value --property UnitFileState --property Before nginx"); !strings.Contains(got, "disabled") || !strings.Contains(got, "linux-ha-units.target") {
 			t.Errorf("on %s, nginx is still enabled or lacks the drop-in: %s", host, got)
 		}
 	}

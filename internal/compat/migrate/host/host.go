@@ -176,7 +176,7 @@ func syncUnits() error { return atomicfile.SyncDir("/etc/systemd/system") }
 type dropIn struct{ file, order string }
 
 var (
-	ours       = dropIn{"50-linux-ha.conf", "Before=ha.service"}
+	ours       = dropIn{systemd.DropInName, systemd.ShutdownOrder}
 	pacemakers = dropIn{"50-pacemaker.conf", "Before=" + pacemakerUnit}
 )
 
