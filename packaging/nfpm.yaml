@@ -39,6 +39,7 @@ contents:
   - {packager: deb, src: usr/share/zsh/site-functions/*, dst: /usr/share/zsh/vendor-completions/}
   - {packager: deb, src: copyright, dst: /usr/share/doc/linux-ha/copyright}
   - {packager: deb, src: lintian-overrides, dst: /usr/share/lintian/overrides/linux-ha}
+  - {packager: deb, src: needrestart.conf, dst: /etc/needrestart/conf.d/linux-ha.conf, type: config, file_info: {mode: 0644}}
 
   - {packager: rpm, src: usr/share/zsh/site-functions/*, dst: /usr/share/zsh/site-functions/}
   - {packager: rpm, dst: /usr/share/licenses/linux-ha, type: dir}
