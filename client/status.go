@@ -277,6 +277,8 @@ func (c *Client) WatchStatus(ctx context.Context, take func(*Status) error) erro
 // Pending is what the cluster still has to do.
 type Pending struct {
 	Waits []string `json:"waits"` // for people; none: the cluster is at rest
+	// Blocked are those of Waits that last until a lost node returns, or is confirmed off by an administrator.
+	Blocked []string `json:"blocked,omitempty"`
 }
 
 // Pending returns what the cluster still has to do.

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 	"time"
 
@@ -44,7 +45,7 @@ The exit code is 1 on timeout.`,
 		if *node != "" && len(args) == 0 {
 			return usage("--on needs a resource and a state: ha wait RESOURCE started --on %s", *node)
 		}
-		look, said := pendingWork(), "the cluster has no pending actions"
+		look, said := allPendingWork(), "the cluster has no pending actions"
 		if len(args) > 0 {
 			look = func(ctx context.Context) ([]string, error) {
 				v, err := verdictOn(ctx, args[0], args[1], *node)
@@ -114,16 +115,29 @@ func waitFor(cmd *cobra.Command, limit time.Duration, look outstanding) ([]strin
 	}
 }
 
-// pendingWork asks what the cluster has left to do. Nothing counts only the second time in a
-// row: an order or a result may be on its way between two nodes.
+// allPendingWork asks what the cluster has left to do.
+func allPendingWork() outstanding {
+	return askPending(func(p *client.Pending) []string { return p.Waits })
+}
+
+// pendingWork leaves out what a lost node blocks. That can last for days, and must not hold up a
+// command for another service.
 func pendingWork() outstanding {
+	return askPending(func(p *client.Pending) []string {
+		return slices.DeleteFunc(p.Waits, func(wait string) bool { return slices.Contains(p.Blocked, wait) })
+	})
+}
+
+// askPending returns the selected waits. An empty list counts only the second time in a row: an order
+// or a result may be on its way between two nodes.
+func askPending(selected func(*client.Pending) []string) outstanding {
 	quiet := false
 	return func(ctx context.Context) ([]string, error) {
 		p, err := connect().Pending(ctx)
-		before := quiet
-		if quiet = err == nil && len(p.Waits) == 0; quiet && !before {
+		waits, before := selected(p), quiet
+		if quiet = err == nil && len(waits) == 0; quiet && !before {
 			return []string{"the last results"}, nil
 		}
-		return p.Waits, err
+		return waits, err
 	}
 }
