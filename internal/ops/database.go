@@ -69,6 +69,9 @@ func notesLoss(c *Change) error {
 // has no effect.
 func canMove(c *Change) error {
 	id, to := c.database(), c.order.Node
+	if err := leavesNoLostNode(c); err != nil {
+		return err
+	}
 	if err := wouldMove(c); err != nil || slices.Contains(c.Result.From, to) {
 		return err
 	}

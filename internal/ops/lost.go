@@ -31,6 +31,17 @@ func lostWithExclusives(s *cluster.State, m *cluster.Member) string {
 	return fmt.Sprintf("it is lost, and may still run %s; %s", someOf(services), confirmAdvice(m.Name))
 }
 
+// leavesNoLostNode refuses the move of a service that only an administrator can take from its lost node.
+func leavesNoLostNode(c *Change) error {
+	s := c.env.State
+	for _, node := range c.Result.From {
+		if m := s.Member(node); m.State == cluster.NodeLost && !fencing.CanConfirmOff(s, m) {
+			return unchanged(cluster.RefusedConflict, "%s is lost, and may still run %s; %s", node, c.order.Resource, confirmAdvice(node))
+		}
+	}
+	return nil
+}
+
 func confirmAdvice(node string) string {
 	return "once you have verified that it is off, run 'ha fence confirm " + node + "'"
 }

@@ -36,6 +36,12 @@ func TestTheStandbyOfALostNodeNamesItsExclusiveServices(t *testing.T) {
 	}
 }
 
+func TestAServiceOfALostNodeIsNotMoved(t *testing.T) {
+	w := lostWorld(t, cluster.Format)
+	w.s.Grants = []cluster.Grant{{ID: 1, Resource: "far", Instance: "far", Holders: []cluster.Incarnation{w.s.Member("c").Incarnation}}}
+	w.refused(client.Order{Do: "move", Resource: "far", Node: "b"}, cluster.RefusedConflict, "c is lost, and may still run far")
+}
+
 func TestAStandbySaysWhatAShutdownWouldStop(t *testing.T) {
 	const warning = "without c, which is lost, a shutdown or reboot of b would end the quorum and stop web"
 	w := lostWorld(t, cluster.Format)

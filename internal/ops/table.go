@@ -43,7 +43,7 @@ func operations() []operation {
 	return []operation{
 		{name: "move", command: "ha resource move", role: operator, needs: list{resource}, takes: list{node, force},
 			summary: "Move a resource to a node, or away from its node",
-			build:   move, guard: canMove, refuses: "during its restart; to a node that is unfit, or not ready to serve its clients, or during a drill or rolling reboot, unless `force` is set; for a VRRP address; without `node`, unless it runs on one node; for a database, unless the target is a replica that confirms commits",
+			build:   move, guard: canMove, refuses: "during its restart; to a node that is unfit, or not ready to serve its clients, or during a drill or rolling reboot, unless `force` is set; for a VRRP address; off a lost node that cannot be fenced; without `node`, unless it runs on one node; for a database, unless the target is a replica that confirms commits",
 			audit: func(o *client.Order) string { return moveText(&cluster.Move{Resource: o.Resource, Node: o.Node}) }},
 		{name: "ban", command: "ha resource ban", role: operator, needs: list{resource}, takes: list{node, lasts, promoted, force},
 			summary: "Keep a resource, or its promoted role, off a node",
