@@ -51,5 +51,5 @@ func (h hosts) balancedTo() string {
 }
 
 func (h hosts) addressOf(node string) string {
-	return lab.Address(slices.Index(h.nodes, node)+1, 1).String()
+	return lab.Address(slices.Index(h.lab.Nodes(), node)+1, 1).String()
 }

@@ -47,8 +47,10 @@ type hosts struct {
 	t         *testing.T
 	lab       *lab.Lab
 	service   Service
-	nodes     []string
+	nodes     []string // those that have the service, without a dead one
 	reference string
+	witness   string // empty if there is none
+	dead      string // the host that stays off and unfenced; empty if there is none
 	takeover  Takeover
 }
 
@@ -59,11 +61,29 @@ func boot(t *testing.T, s Service, takeover Takeover) hosts {
 	}
 	booting.Lock()
 	defer booting.Unlock()
-	l := labtest.Up(t, lab.Spec{Nodes: s.Nodes + 1, Links: 1, Systemd: true, DataDisk: s.DataDisk})
-	h := hosts{t, l, s, l.Nodes()[:s.Nodes], l.Nodes()[s.Nodes], takeover}
+	spec := lab.Spec{Nodes: s.Nodes + 1, Links: 1, Systemd: true, DataDisk: s.DataDisk}
+	if s.Witness {
+		spec.Nodes++
+	}
+	l := labtest.Up(t, spec)
+	h := hosts{t: t, lab: l, service: s, nodes: l.Nodes()[:s.Nodes], reference: l.Nodes()[s.Nodes], takeover: takeover}
+	if s.Witness {
+		h.witness = l.Nodes()[s.Nodes+1]
+	}
 	h.run("ip address add "+clientAddress+"/32 dev lo", lab.Client)
-	h.run(network+s.Install(t, l), l.Nodes()...)
+	h.run(network+s.Install(t, l), h.withService()...)
 	return h
+}
+
+// withService returns the nodes and the reference host.
+func (h hosts) withService() []string { return append(slices.Clone(h.nodes), h.reference) }
+
+// members returns the nodes and the witness.
+func (h hosts) members() []string {
+	if h.witness == "" {
+		return h.nodes
+	}
+	return append(slices.Clone(h.nodes), h.witness)
 }
 
 // running returns those of the hosts that have power.
@@ -96,7 +116,7 @@ func (h hosts) must(err error) {
 // form runs the commands of the README.
 func (h hosts) form() {
 	invite := "ha init --name faults --link " + lab.Address(1, 1).String()
-	for _, node := range h.nodes[1:] {
+	for _, node := range h.members()[1:] {
 		h.run(regexp.MustCompile(`ha join .*`).FindString(labtest.Shell(h.t, h.lab, h.nodes[0], invite)), node)
 		invite = "ha token"
 	}
@@ -105,6 +125,9 @@ func (h hosts) form() {
 			h.t.Log(h.describe())
 		}
 	})
+	if h.witness != "" {
+		h.run("ha config set --yes node."+h.witness+".witness=true", h.nodes[0])
+	}
 	if h.takeover == Fence {
 		h.run(fmt.Sprintf(fenceDevice, strings.Join(h.nodes, `", "`)), h.nodes[0])
 	}
@@ -171,6 +194,14 @@ func (h hosts) at(place Place) []string {
 		h.t.Fatalf("'ha ready' is green, but the %s nodes are %q", place, found)
 	}
 	return found[:1]
+}
+
+// spare returns the first node that gets no traffic, or "" if there is only one node.
+func (h hosts) spare() string {
+	if len(h.nodes) == 1 {
+		return ""
+	}
+	return h.at(Spare)[0]
 }
 
 // getsTraffic asks the node's kernel or its health port, and not the cluster's status.

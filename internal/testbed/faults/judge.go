@@ -106,7 +106,7 @@ func (r record) failedRecovery() string {
 		return fmt.Sprintf("the client was not served %v after the undo", servedWithin)
 	case !allGreen(r.checks, r.undone, deadline):
 		return fmt.Sprintf("'ha check' was not OK %v after the undo", greenWithin)
-	case !allGreen(r.readies, r.undone, deadline):
+	case !r.besideDeadHost && !allGreen(r.readies, r.undone, deadline):
 		return fmt.Sprintf("'ha ready' was not green %v after the undo", greenWithin)
 	}
 	return ""

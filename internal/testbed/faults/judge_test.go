@@ -54,7 +54,7 @@ func TestJudge(t *testing.T) {
 			r.readies = append(r.readies, report{at: at, returned: at, green: c.notReady.failure(at) == nil})
 		}
 		if got := judge(r); !slices.Equal(slices.Sorted(maps.Keys(got)), c.want) {
-			t.Errorf("%s: got %q, want %q\n%s", name, got, c.want, r.timeline())
+			t.Errorf("%s: got %q, want %q\n%s", name, got, c.want, r.timeline(nil))
 		}
 	}
 }

@@ -26,6 +26,7 @@ type observer struct {
 	hosts
 	record
 	origin time.Time
+	check  string // the subcommand that tells whether the cluster is healthy
 
 	toCluster, toReference Dial
 	namespace              *os.File // the client's
@@ -53,6 +54,7 @@ func observe(h hosts, checkTimeout time.Duration) *observer {
 	o := &observer{
 		hosts: h, namespace: namespace, origin: time.Now(), record: record{checkTimeout: checkTimeout, requests: map[string]series{}},
 		toCluster: dialer(namespace, virtualIP), toReference: dialer(namespace, referenceAddress), acknowledged: Writes{},
+		check: labtest.Check,
 	}
 	var client sync.WaitGroup
 	client.Go(func() {
@@ -79,7 +81,7 @@ func observe(h hosts, checkTimeout time.Duration) *observer {
 	})
 	h.t.Cleanup(func() {
 		client.Wait()
-		h.t.Logf("timeline:\n%s", o.timeline())
+		h.t.Logf("timeline:\n%s", o.timeline(o.nodes))
 		o.collect()
 		namespace.Close()
 	})
@@ -131,7 +133,8 @@ func (o *observer) collect() {
 
 // reset empties the record, and counts time from now.
 func (o *observer) reset() {
-	o.origin, o.record = time.Now(), record{checkTimeout: o.checkTimeout, requests: map[string]series{}}
+	o.origin = time.Now()
+	o.record = record{checkTimeout: o.checkTimeout, besideDeadHost: o.dead != "", requests: map[string]series{}}
 }
 
 // ask runs a subcommand of ha on each node, and returns on how many it was green.
@@ -152,7 +155,7 @@ func (o *observer) ask(command string, reports *[]report) (green int) {
 func (o *observer) watch(deadline time.Duration, done func() bool) bool {
 	for tick := time.Tick(pollInterval); ; <-tick {
 		last := o.now() > deadline
-		o.ask(labtest.Check, &o.checks)
+		o.ask(o.check, &o.checks)
 		o.collect()
 		if ok := done(); ok || last {
 			return ok
@@ -163,7 +166,18 @@ func (o *observer) watch(deadline time.Duration, done func() bool) bool {
 // healthy reports whether all has been well for the last period. 'ha ready' comes last: it makes
 // the nodes validate the service again, and a recovery must not depend on that.
 func (o *observer) healthy(period time.Duration) bool {
+	works := o.servedSinceUndo(period) && o.always(o.end-period, o.end, referenceServed)
+	if !works || !allGreen(o.checks, o.undone, o.end) {
+		return false
+	}
+	if o.besideDeadHost {
+		return o.idleSurvivor() == ""
+	}
+	return o.ask("ready", &o.readies) == len(o.nodes)
+}
+
+// servedSinceUndo reports whether the client has been served for the last period, which follows the undo.
+func (o *observer) servedSinceUndo(period time.Duration) bool {
 	from := o.end - period
-	return from >= o.undone && o.always(from, o.end, served) && o.always(from, o.end, referenceServed) &&
-		allGreen(o.checks, o.undone, o.end) && o.ask("ready", &o.readies) == len(o.nodes)
+	return from >= o.undone && o.always(from, o.end, served)
 }

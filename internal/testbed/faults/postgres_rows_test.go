@@ -142,7 +142,7 @@ var databaseFaults = []faults.Row{
 		Undo: onNodes("ha node online $(hostname)"),
 	},
 	{
-		Name: "volume-mounted-late", On: spare, Harmless: true,
+		Name: "volume-mounted-late", On: spare, Spoils: true, Harmless: true,
 		Do: onNodes(`until cp -aT /var/lib/postgresql /srv/volume; do :; done # files come and go
 			mount --bind /srv/volume /var/lib/postgresql`),
 	},
@@ -180,7 +180,7 @@ var databaseFaults = []faults.Row{
 	},
 	{
 		// Only the primary keeps one segment, so its loss leaves a hole that must be reported.
-		Name: "archive-fails-and-wal-deleted", On: all, Harmless: true,
+		Name: "archive-fails-and-wal-deleted", On: all, Spoils: true, Harmless: true,
 		Do: remove(archive) + onNodes(`if [ $(local_sql 'select pg_is_in_recovery()') = f ]; then
 				segments >/srv/shared/unarchived
 				sql 'create table marker (); checkpoint'
@@ -213,7 +213,7 @@ var databaseFaults = []faults.Row{
 		Undo: dropSlot,
 	},
 	{
-		Name: "subscription-unconfirmed", On: serving, Harmless: true,
+		Name: "subscription-unconfirmed", On: serving, Spoils: true, Harmless: true,
 		Do: `sql "create subscription erp connection 'host=/nonexistent' publication p with (connect = false)"
 			sql 'alter subscription erp enable'`,
 		Then: "until ha status | grep -q 'subscription erp'; do sleep 1; done",

@@ -20,6 +20,8 @@ type record struct {
 	lost         string   // what an audit of the data has found
 	comparisons  []comparison
 	unstable     string // how the row's Stability was exceeded
+	// besideDeadHost: the cluster cannot become ready for a further failure.
+	besideDeadHost bool
 
 	held    time.Duration // until then the fault was left alone
 	moved   time.Duration // when load first reached another node; 0: it did not
@@ -110,7 +112,7 @@ func allGreen(reports []report, from, to time.Duration) bool {
 }
 
 // timeline lists the steps of the trial, and every change that was observed.
-func (r record) timeline() string {
+func (r record) timeline(nodes []string) string {
 	type line struct {
 		at   time.Duration
 		text string
@@ -133,7 +135,7 @@ func (r record) timeline() string {
 			note(s.at, "cluster, "+name, outcome(s.cluster))
 			note(s.at, "reference, "+name, outcome(s.reference))
 			for i, err := range s.nodes {
-				note(s.at, fmt.Sprintf("host%d, %s", i+1, name), outcome(err))
+				note(s.at, nodes[i]+", "+name, outcome(err))
 			}
 		}
 	}

@@ -1,6 +1,7 @@
 package faults
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -15,6 +16,10 @@ import (
 // which is false on the reference host.
 type Service struct {
 	Nodes int
+	// Witness adds a host that only votes.
+	Witness bool
+	// NeedsSpare: the service waits while only one node runs it, like a database with synchronous_min = 1.
+	NeedsSpare bool
 	// DataDisk is that of lab.Spec.
 	DataDisk int
 	// Functions precedes every script.
@@ -56,6 +61,7 @@ const (
 	VRRP       Takeover = "vrrp"
 	Fence      Takeover = "fence"
 	HealthPort Takeover = "haproxy"
+	Sealing    Takeover = "sealing" // of a database without a fence device
 )
 
 // Row is a fault. It runs in each of its places with each of its kinds of takeover.
@@ -89,6 +95,8 @@ type Row struct {
 	FailsOver bool
 	// Harmless: an unclustered host serves despite the fault. This only tests the row itself.
 	Harmless bool
+	// Spoils: the undo leaves traces, so no other row may use the same cluster afterwards.
+	Spoils bool
 	// Limit lists the rules that the product is known to break. The row fails if it keeps them.
 	Limit []Rule
 }
@@ -115,12 +123,7 @@ func play(t *testing.T, s Service, takeover Takeover, row Row, faults ...Fault) 
 	trial := func(name string, undo bool) (ready bool) {
 		t.Run(name, func(t *testing.T) {
 			o := start(t, s, takeover, row)
-			var struck []target
-			for _, f := range faults {
-				on := append(o.at(f.Place), o.reference)
-				t.Logf("%s strikes %v", f.Name, on)
-				struck = append(struck, target{f, on})
-			}
+			struck := o.aim(faults...)
 			first := o.at(Serving)[0]
 			ready = o.strike(row, struck)
 			o.collect()
@@ -139,13 +142,7 @@ func play(t *testing.T, s Service, takeover Takeover, row Row, faults ...Fault) 
 			o.audit()
 			verdict := judge(o.record)
 			maps.Copy(broken, verdict)
-			for _, rule := range slices.Sorted(maps.Keys(verdict)) {
-				if slices.Contains(row.Limit, rule) {
-					t.Logf("known limit: %s: %s", rule, verdict[rule])
-				} else {
-					t.Errorf("%s: %s", rule, verdict[rule])
-				}
-			}
+			o.announce(verdict, row.Limit)
 		})
 		return ready
 	}
@@ -160,10 +157,31 @@ func play(t *testing.T, s Service, takeover Takeover, row Row, faults ...Fault) 
 	}
 }
 
+// aim selects the hosts of each fault.
+func (o *observer) aim(faults ...Fault) (targets []target) {
+	for _, f := range faults {
+		on := append(o.at(f.Place), o.reference)
+		o.t.Logf("%s strikes %v", f.Name, on)
+		targets = append(targets, target{f, on})
+	}
+	return targets
+}
+
+// announce fails the test for each broken rule that is not a known limit.
+func (o *observer) announce(verdict map[Rule]string, limits []Rule) {
+	for _, rule := range slices.Sorted(maps.Keys(verdict)) {
+		if slices.Contains(limits, rule) {
+			o.t.Logf("known limit: %s: %s", rule, verdict[rule])
+		} else {
+			o.t.Errorf("%s: %s", rule, verdict[rule])
+		}
+	}
+}
+
 // start returns a new cluster that is green: otherwise rules 2 and 3 would hold trivially.
 func start(t *testing.T, s Service, takeover Takeover, row Row) *observer {
 	h := boot(t, s, takeover)
-	h.run(row.Prepare, h.lab.Nodes()...)
+	h.run(row.Prepare, h.withService()...)
 	h.run(s.Start, h.reference)
 	h.form()
 	o := observe(h, max(row.Timeout, h.configuredTimeout()))
@@ -176,7 +194,7 @@ func start(t *testing.T, s Service, takeover Takeover, row Row) *observer {
 
 // strike keeps the fault until the status must show it. It reports whether any node is then ready.
 func (o *observer) strike(row Row, targets []target) (ready bool) {
-	serving, spare := o.at(Serving)[0], o.at(Spare)[0]
+	serving, spare := o.at(Serving)[0], o.spare()
 	for _, x := range targets {
 		if x.Freezes != "" {
 			for _, host := range x.hosts {
@@ -185,7 +203,7 @@ func (o *observer) strike(row Row, targets []target) (ready bool) {
 		}
 		o.run(x.Do, x.hosts...)
 	}
-	o.run("SERVING="+serving+" SPARE="+spare+"\n"+row.Then, spare)
+	o.run("SERVING="+serving+" SPARE="+spare+"\n"+row.Then, cmp.Or(spare, serving))
 	power := Power{Serving: serving, Spare: spare, Nodes: o.nodes, hosts: o.hosts}
 	if row.PowerCut {
 		power.Cut(serving)

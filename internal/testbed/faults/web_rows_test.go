@@ -286,7 +286,7 @@ var webFaults = []faults.Row{
 	},
 	{
 		// The other program starts first, as at a boot.
-		Name: "port-in-use", On: spare, With: vrrp, Touches: "nginx",
+		Name: "port-in-use", On: spare, With: vrrp, Spoils: true, Touches: "nginx",
 		Report: "https://github.com/learningequality/ka-lite/issues/503",
 		Do: `systemd-run --quiet --unit other --property Before=nginx.service --property 'ExecStartPost=/bin/sleep 2' --no-block \
 			sh -c 'kill $(cat /run/nginx.pid); until backend :80; do sleep 0.1; done'`,
@@ -294,7 +294,7 @@ var webFaults = []faults.Row{
 	},
 	{
 		// The cluster could not stop a server that is not in its unit, so it does not adopt one.
-		Name: "started-outside-systemd", On: all, With: vrrp, Harmless: true, Limit: []faults.Rule{faults.NoWorse, faults.BestNode},
+		Name: "started-outside-systemd", On: all, With: vrrp, Spoils: true, Harmless: true, Limit: []faults.Rule{faults.NoWorse, faults.BestNode},
 		Report: "https://github.com/certbot/certbot/issues/5486",
 		Do:     "systemctl stop nginx || true; nginx || true",
 		Undo:   "fuser --kill -TERM 443/tcp || true" + restart,
