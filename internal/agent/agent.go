@@ -25,7 +25,6 @@ import (
 	"linuxha/internal/agent/storage"
 	"linuxha/internal/agent/systemd"
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/core/event"
 	"linuxha/internal/host/spawn"
 	"linuxha/internal/policy/traffic"
@@ -57,26 +56,20 @@ type Options struct {
 	ResourceTemp string
 
 	// The functions are called from any goroutine and must not block for long.
-	Results func(event.Result)         // once for each Run, and each of Orphans
-	Fenced  func(event.FenceCalled)    // once for each Fence
-	Notices func(event.ResourceNotice) // something changed by itself; may be nil
-	Holds   func(event.AddressHeld)    // a VRRP address came or went; may be nil
-	Found   func()                     // see plugin.Host
+	Results   func(event.Result)           // once for each Run, and each of Orphans
+	Fenced    func(event.FenceCalled)      // once for each Fence
+	Inspected func(event.ReplicaInspected) // once for each Replicate
 
-	Inspected  func(event.ReplicaInspected) // once for each Replicate
-	Replicated func(event.ReplicaChanged)   // may be nil
-
+	Daemon plugin.Node       // nil outside a daemon
 	Checks *check.Supervisor // nil: no health checks are run
-	// Health, Compare, Restarting, GatewayLost, Members, Secrets, Configured, Granted, Revoked, DialTarget and Disks are passed on to the built-in agents; they may be nil.
+
+	// These are passed on in plugin.Host, and may be nil.
 	Health      func(id string) plugin.Health
 	Compare     func(id, address string) traffic.Judgement
 	Restarting  func() bool
 	GatewayLost func(id string) bool
 	Reports     func() []event.Replica
-	Members     func() []plugin.Member
 	Secrets     func(purpose string) [][32]byte
-	Configured  func(id string) bool
-	Revoked     func(id string) (time.Duration, bool)
 	Granted     func(event.Operation) bool
 	DialTarget  plugin.DialTarget
 	Disks       plugin.DiskRecords
@@ -86,9 +79,6 @@ type Options struct {
 	// HoldFiles keeps the files of a resource complete during its start; may be nil.
 	HoldFiles func(ctx context.Context, resource string) (release func(), err error)
 
-	// State returns the replicated state; may be nil.
-	State func() *cluster.State
-
 	Log *slog.Logger // nil is slog.Default(); it never gets values of parameters
 }
 
@@ -96,6 +86,7 @@ type Options struct {
 // goroutine.
 type Runner struct {
 	o         Options
+	host      plugin.Host            // without the active operations, which only openBuiltins needs
 	records   *records.Store[record] // of what is in flight
 	active    *records.Store[record] // of what is active, by resource
 	lost      bool                   // what a former daemon of this boot had recorded is gone
@@ -169,7 +160,8 @@ func (r *Runner) open(gone bool) (err error) {
 	if r.active, err = openRecords(filepath.Join(o.Run, "active"), o.Boot); err != nil {
 		return err
 	}
-	r.systemd = systemd.New(systemd.Options{Notices: o.Notices, Changed: o.Found, Granted: o.Granted, IsResource: o.ConfiguresUnit})
+	r.host = r.newHost()
+	r.systemd = systemd.New(systemd.Options{Notices: r.host.MonitorNow, Changed: r.host.NoteFinding, Granted: o.Granted, IsResource: o.ConfiguresUnit})
 	if o.Checks != nil {
 		o.Checks.FollowUpgrades(r.upgrading)
 	}
@@ -203,18 +195,6 @@ func (o *Options) complete() error {
 		o.Program = program
 	}
 	o.places()
-	if o.Notices == nil {
-		o.Notices = func(event.ResourceNotice) {}
-	}
-	if o.Found == nil {
-		o.Found = func() {}
-	}
-	if o.Holds == nil {
-		o.Holds = func(event.AddressHeld) {}
-	}
-	if o.Replicated == nil {
-		o.Replicated = func(event.ReplicaChanged) {}
-	}
 	if o.Health == nil {
 		o.Health = func(string) plugin.Health { return plugin.Absent }
 	}
@@ -398,7 +378,7 @@ func (r *Runner) Close() {
 
 // perform runs op by its agent's class.
 func (r *Runner) perform(ctx context.Context, op event.Operation, record *record) event.Result {
-	params, err := resolve(op)
+	params, err := plugin.ResolveParams(op)
 	if err != nil {
 		return event.Result{Code: cluster.CodeNotInstalled, Status: cluster.StatusNoSecrets, Reason: err.Error()}
 	}
@@ -474,36 +454,4 @@ func closedBy(ctx context.Context, result event.Result) event.Result {
 
 func notInstalled(err error) event.Result {
 	return event.Result{Code: cluster.CodeNotInstalled, Status: cluster.StatusNotInstalled, Reason: err.Error()}
-}
-
-// maxSecret bounds the content of a file that stands for a value, in bytes.
-const maxSecret = 32 << 10
-
-// resolve reads the parameters that are files. A stop goes on without those that
-// cannot be read: it must not fail for lack of a password.
-func resolve(op event.Operation) ([]cluster.NVPair, error) {
-	params := slices.Clone(op.Params)
-	startFile := builtin.CapabilitiesOf(op.Agent).StartFile
-	if op.Interval > 0 || slices.Contains([]string{"stop", "migrate_to", "migrate_from", "reload", "reload-agent"}, op.Action) {
-		// It is not even opened, because its storage may hang.
-		params = slices.DeleteFunc(params, func(p cluster.NVPair) bool { return p.File != "" && p.Name == startFile })
-	}
-	for i := 0; i < len(params); i++ {
-		if params[i].File == "" {
-			continue
-		}
-		content, err := readParam(op, params[i])
-		if err == nil {
-			params[i].Value, params[i].File = content, ""
-			continue
-		}
-		// A container's file is the registry's password, and its image is normally there already.
-		dispensable := params[i].Name == startFile && (op.Action == "monitor" || op.Action == "start" && op.Agent == cluster.ContainerAgent)
-		if op.Action != "stop" && !dispensable {
-			return nil, fmt.Errorf("parameter %s of %s: %w", params[i].Name, op.Name, err)
-		}
-		params = slices.Delete(params, i, i+1)
-		i--
-	}
-	return params, nil
 }

@@ -14,6 +14,7 @@ import (
 	"sync"
 
 	"linuxha/internal/agent/fence"
+	"linuxha/internal/agent/plugin"
 	"linuxha/internal/agent/systemd"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
@@ -131,7 +132,7 @@ func (c *checker) use(ctx context.Context, use *cluster.AgentUse) {
 		if p.File == "" {
 			continue
 		}
-		if _, err := readParam(event.Operation{Agent: use.Agent}, p); err != nil {
+		if _, err := plugin.ReadParam(event.Operation{Agent: use.Agent}, p); err != nil {
 			readable = false
 			c.add(use, cluster.AgentProblem{Parameter: p.Name, Text: err.Error()})
 		}

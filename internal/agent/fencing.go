@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"linuxha/internal/agent/fence"
+	"linuxha/internal/agent/plugin"
 	"linuxha/internal/agent/said"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
@@ -131,7 +132,7 @@ func (r *Runner) openDevice(ctx context.Context, agent cluster.Agent, params []c
 	if d.settings, err = cluster.ParseFenceDevice(params); err != nil {
 		r.o.Log.Warn("a fence device has parameters that are ignored", "agent", agent.Type, "error", err)
 	}
-	if d.params, err = resolve(event.Operation{Name: agent.Type, Params: params}); err != nil {
+	if d.params, err = plugin.ResolveParams(event.Operation{Name: agent.Type, Params: params}); err != nil {
 		return nil, err
 	}
 	d.secrets = said.Secrets(params, d.params)

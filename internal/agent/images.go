@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"linuxha/internal/agent/container"
+	"linuxha/internal/agent/plugin"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 )
@@ -25,7 +26,7 @@ func (r *Runner) containers() *container.Agent {
 func (r *Runner) KeepImages(ctx context.Context, images []WantedImage) (reports []cluster.ImageReport) {
 	var wanted []container.Wanted
 	for _, w := range images {
-		op, err := operationOf(w.Use, "prepare")
+		op, err := plugin.OperationOf(w.Use, "prepare")
 		if err != nil {
 			op.Params = w.Use.Params
 		}
@@ -41,7 +42,7 @@ func (r *Runner) PullEnded() <-chan struct{} { return r.containers().PullEnded()
 func (r *Runner) ResolveImages(ctx context.Context, uses []cluster.AgentUse) (answers []cluster.ImageAnswer) {
 	var ops []event.Operation
 	for _, use := range uses {
-		if op, err := operationOf(use, "prepare"); err != nil {
+		if op, err := plugin.OperationOf(use, "prepare"); err != nil {
 			answers = append(answers, cluster.ImageAnswer{Resource: use.Resource, Problem: err.Error()})
 		} else {
 			ops = append(ops, op)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"linuxha/internal/agent/logtail"
+	"linuxha/internal/agent/plugin"
 	"linuxha/internal/agent/process"
 	"linuxha/internal/agent/systemd"
 	"linuxha/internal/cluster"
@@ -29,7 +30,7 @@ func (r *Runner) ReadLog(ctx context.Context, use cluster.AgentUse, q logtail.Re
 		return logtail.Part{}, fmt.Errorf("%s is not a systemd unit on this node, and has no log", use.Agent)
 	}
 	// As for a stop, a secret that cannot be read does not matter.
-	op, err := operationOf(use, "stop")
+	op, err := plugin.OperationOf(use, "stop")
 	if err != nil {
 		return logtail.Part{}, err
 	}

@@ -22,13 +22,6 @@ func (r *Runner) preparerOf(agent cluster.Agent) preparer {
 	return r.builtins[agent]
 }
 
-// operationOf returns an operation with a use's parameters, their files read.
-func operationOf(use cluster.AgentUse, action string) (op event.Operation, err error) {
-	op = event.Operation{Name: use.Resource, Resource: use.Resource, Instance: use.Resource, Action: action, Agent: use.Agent, Params: use.Params}
-	op.Params, err = resolve(op)
-	return op, err
-}
-
 // Prepare reports what would keep a resource from starting here.
 func (r *Runner) Prepare(ctx context.Context, use cluster.AgentUse) []cluster.AgentProblem {
 	return append(r.prepareAgent(ctx, use), r.storage.Prepare(ctx, use)...)
@@ -44,7 +37,7 @@ func (r *Runner) prepareAgent(ctx context.Context, use cluster.AgentUse) []clust
 	if agent == nil {
 		return nil
 	}
-	op, err := operationOf(use, "prepare")
+	op, err := plugin.OperationOf(use, "prepare")
 	if err != nil {
 		return []cluster.AgentProblem{{Resource: use.Resource, Text: err.Error()}}
 	}
@@ -65,7 +58,7 @@ func (r *Runner) Stray(ctx context.Context, use cluster.AgentUse) (stop string, 
 	if !ok || r.manages(use) {
 		return "", nil
 	}
-	op, err := operationOf(use, "monitor")
+	op, err := plugin.OperationOf(use, "monitor")
 	if err != nil {
 		return "", err
 	}

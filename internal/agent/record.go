@@ -3,9 +3,6 @@ package agent
 import (
 	"errors"
 	"fmt"
-	"io"
-	"os"
-	"strings"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -63,22 +60,4 @@ func bootClock() time.Duration {
 		panic(err) // Linux has had it since 2.6.39
 	}
 	return time.Duration(now.Nano())
-}
-
-// ReadSecret reads a file that stands for a value; a line end at its end does
-// not count.
-func ReadSecret(path string) (string, error) {
-	file, err := os.Open(path)
-	if err != nil {
-		return "", err
-	}
-	defer file.Close()
-	data, err := io.ReadAll(io.LimitReader(file, maxSecret+1))
-	if err != nil {
-		return "", err
-	}
-	if len(data) > maxSecret {
-		return "", fmt.Errorf("%s holds more than %d bytes", path, maxSecret)
-	}
-	return strings.TrimSuffix(strings.TrimSuffix(string(data), "\n"), "\r"), nil
 }

@@ -13,7 +13,6 @@ import (
 	"linuxha/internal/agent/web"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
-	"linuxha/internal/core/event"
 )
 
 // registry connects each built-in agent's description to its implementation. An agent comes
@@ -30,25 +29,39 @@ var registry = []struct {
 	{builtin.VM, vm.Open},
 }
 
-func (r *Runner) openBuiltins() error {
-	r.builtins = map[cluster.Agent]plugin.Agent{}
-	active := r.Recorded().Active
-	for i, op := range active {
-		if params, err := resolve(op); err == nil && op.Agent.IsBuiltin() { // otherwise the agent sees which file is unread
-			active[i].Params = params
-		}
-	}
+func (r *Runner) newHost() plugin.Host {
 	host := plugin.Host{
-		Node: r.o.Node, Run: r.o.Run, Boot: r.o.Boot, Program: r.o.Program, Links: r.o.Links, Active: active, Lost: r.lost,
-		Agent: func(name cluster.Agent) plugin.Agent { return r.builtins[name] },
-		State: r.o.State, Holds: r.o.Holds, Found: r.o.Found, Compare: r.o.Compare, Restarting: r.o.Restarting,
-		Health: r.o.Health, GatewayLost: r.o.GatewayLost, Members: r.o.Members, Secrets: r.o.Secrets, Configured: r.o.Configured, Granted: r.o.Granted, DialTarget: r.o.DialTarget,
-		Revoked: r.o.Revoked, Disks: r.o.Disks, Reports: r.o.Reports, Notices: r.o.Notices, Announced: r.noteAnnounced, Log: r.o.Log,
-		Replicated: func(name string) { r.o.Replicated(event.ReplicaChanged{Name: name}) },
+		Node: r.o.Node, Run: r.o.Run, Boot: r.o.Boot, Program: r.o.Program, Links: r.o.Links, Lost: r.lost,
+		Daemon:      r.o.Daemon,
+		Agent:       func(name cluster.Agent) plugin.Agent { return r.builtins[name] },
+		Health:      r.o.Health,
+		Compare:     r.o.Compare,
+		Restarting:  r.o.Restarting,
+		GatewayLost: r.o.GatewayLost,
+		Secrets:     r.o.Secrets,
+		Granted:     r.o.Granted,
+		Reports:     r.o.Reports,
+		DialTarget:  r.o.DialTarget,
+		Disks:       r.o.Disks,
+		Announced:   r.noteAnnounced,
+		Log:         r.o.Log,
 	}
 	if r.o.Checks != nil {
 		host.Exited = r.o.Checks.Exited
 	}
+	return host
+}
+
+func (r *Runner) openBuiltins() error {
+	r.builtins = map[cluster.Agent]plugin.Agent{}
+	active := r.Recorded().Active
+	for i, op := range active {
+		if params, err := plugin.ResolveParams(op); err == nil && op.Agent.IsBuiltin() { // otherwise the agent sees which file is unread
+			active[i].Params = params
+		}
+	}
+	host := r.host
+	host.Active = active
 	for _, entry := range registry {
 		a, err := entry.open(host)
 		if err != nil {
@@ -57,6 +70,17 @@ func (r *Runner) openBuiltins() error {
 		r.builtins[entry.Agent] = a
 	}
 	return nil
+}
+
+// Features returns the parts of the runner that have work outside of operations.
+func (r *Runner) Features() []plugin.Feature {
+	var features []plugin.Feature
+	for _, entry := range registry {
+		if feature, ok := r.builtins[entry.Agent].(plugin.Feature); ok {
+			features = append(features, feature)
+		}
+	}
+	return features
 }
 
 // InterfaceFor returns the name of the network interface that a virtual IP would use on this

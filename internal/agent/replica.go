@@ -40,7 +40,7 @@ func (r *Runner) replicate(ctx context.Context, call event.ReplicaCall) event.Re
 		answer.Error = fmt.Sprintf("the agent %s does not replicate", op.Agent)
 		return answer
 	}
-	params, err := resolve(op)
+	params, err := plugin.ResolveParams(op)
 	if err != nil {
 		answer.Error = err.Error()
 		return answer

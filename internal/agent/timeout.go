@@ -86,7 +86,7 @@ func (r *Runner) performByUnit(ctx context.Context, op event.Operation, rec *rec
 }
 
 func (r *Runner) isLastResort(op event.Operation) bool {
-	return r.o.State != nil && fitness.In(r.o.State()).IsLastResort(op.Resource, r.o.Node)
+	return r.o.Daemon != nil && fitness.In(r.host.State()).IsLastResort(op.Resource, r.o.Node)
 }
 
 // yieldToFitNode ends a start that has exceeded its usual timeout as soon as another node could take over.

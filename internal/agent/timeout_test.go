@@ -33,3 +33,10 @@ func TestTimeoutOf(t *testing.T) {
 		}
 	}
 }
+
+func TestAnUnplannedStopLetsAGuestShutDown(t *testing.T) {
+	op := event.Operation{Agent: cluster.VMAgent, Action: "stop", Timeout: 20 * time.Second, Params: []cluster.NVPair{{Name: cluster.ShutdownTimeoutParam, Value: "5min"}}}
+	if got, _ := new(Runner).timeoutOf(op); got != 5*time.Minute+cluster.VMPowerOffTime {
+		t.Errorf("got %v", got)
+	}
+}

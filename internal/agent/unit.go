@@ -30,5 +30,5 @@ func (r *Runner) upgrading(id string) bool { return slices.Contains(r.systemd.Up
 func (r *Runner) DisturbedByUpgrade(id string) bool { return r.systemd.DisturbedByUpgrade(id) }
 
 func (r *Runner) skipReleased(ctx context.Context, op event.Operation) (event.Result, bool) {
-	return r.systemd.SkipReleased(ctx, op, func() bool { return r.o.Configured != nil && !r.o.Configured(op.Resource) })
+	return r.systemd.SkipReleased(ctx, op, func() bool { return r.o.Daemon != nil && !r.host.Configured(op.Resource) })
 }

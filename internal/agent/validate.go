@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"linuxha/internal/agent/ocf"
+	"linuxha/internal/agent/plugin"
 	"linuxha/internal/agent/said"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
@@ -36,7 +37,7 @@ var validations = map[cluster.Agent]validation{
 // validate reports what would keep one of those agents from starting a resource. These are
 // remarks, so a configuration can be applied before its image or guest is installed.
 func (r *Runner) validate(ctx context.Context, use cluster.AgentUse, v validation) []cluster.AgentProblem {
-	op, err := operationOf(use, "validate-all")
+	op, err := plugin.OperationOf(use, "validate-all")
 	if err != nil {
 		return []cluster.AgentProblem{{Resource: use.Resource, Text: err.Error()}}
 	}

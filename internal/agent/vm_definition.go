@@ -6,6 +6,7 @@ import (
 	"os"
 	"strings"
 
+	"linuxha/internal/agent/plugin"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
 )
@@ -16,7 +17,7 @@ func VMDefinition(use cluster.AgentUse) cluster.VMDefinition {
 	if use.Agent != cluster.VMAgent {
 		return cluster.VMDefinition{}
 	}
-	op, err := operationOf(use, "prepare")
+	op, err := plugin.OperationOf(use, "prepare")
 	if err != nil {
 		return cluster.VMDefinition{}
 	}

@@ -6,12 +6,12 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 	"sync"
 	"time"
 
+	"linuxha/internal/agent/plugin"
 	"linuxha/internal/api"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
@@ -19,11 +19,7 @@ import (
 	"linuxha/internal/driver/stream"
 )
 
-// Bounds of the check protocol: one question, one answer, both JSON.
-const (
-	maxCheck  = 32 << 20
-	checkTime = 10 * time.Second
-)
+const checkTime = plugin.QuestionTime
 
 // CheckAgents asks each node what would keep it from running what it is asked about.
 func (d *Daemon) CheckAgents(ctx context.Context, questions map[string][]cluster.AgentUse) map[string]api.NodeAnswer {
@@ -39,10 +35,10 @@ func (d *Daemon) CheckAgents(ctx context.Context, questions map[string][]cluster
 			if node == d.settings.Node {
 				a.HostAnswer, a.Err = d.checkHere(ctx, uses)
 			} else {
-				a.Err = d.call(ctx, state.Member(node), stream.ProtocolCheck, uses, &a.HostAnswer)
+				a.Err = plugin.Ask(ctx, d, state.Member(node), stream.ProtocolCheck, uses, &a.HostAnswer)
 			}
-			if l := d.life.Load(); l != nil && a.Index > 0 {
-				l.awaitApplied(ctx, a.Index-1)
+			if a.Index > 0 {
+				d.AwaitApplied(ctx, a.Index-1)
 			}
 			mu.Lock()
 			defer mu.Unlock()
@@ -107,24 +103,6 @@ func (d *Daemon) connect(ctx context.Context, m *cluster.Member, protocol string
 		return nil, errors.New("an older version of ha runs there")
 	}
 	return conn, err
-}
-
-// call asks another member.
-func (d *Daemon) call(ctx context.Context, m *cluster.Member, protocol string, question, answer any) error {
-	conn, err := d.connect(ctx, m, protocol)
-	if err != nil {
-		return err
-	}
-	defer conn.Close()
-	stop := context.AfterFunc(ctx, func() { conn.NetConn().Close() })
-	defer stop()
-	if err := json.NewEncoder(conn).Encode(question); err != nil {
-		return errors.Join(err, ctx.Err())
-	}
-	if err := json.NewDecoder(io.LimitReader(conn, maxCheck)).Decode(answer); err != nil {
-		return errors.Join(err, ctx.Err())
-	}
-	return nil
 }
 
 // serveCheck answers a member that asks what this host could run.

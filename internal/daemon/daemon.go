@@ -196,6 +196,9 @@ func (d *Daemon) run(ctx context.Context) error {
 	d.listener.Handle(stream.ProtocolMigrate, d.serveMigration)
 	d.listener.Handle(stream.ProtocolFiles, d.serveFiles)
 	d.listener.Handle(stream.ProtocolKeys, d.serveKeys)
+	for _, protocol := range featureProtocols {
+		d.listener.Handle(protocol, d.serveFeature(protocol))
+	}
 	d.listener.SetHolders(d.knownKeys())
 	d.listener.HandleForeign(d.strangers.met)
 	closeAPI, err := d.serveAPI()

@@ -52,10 +52,10 @@ func (l *life) observeDrill(ctx context.Context, id uint64) {
 		}
 		switch {
 		case worst.Verdict == portprobe.Closed:
-			l.commit(ctx, failDrill(d, worst.Text)...)
+			l.d.Commit(ctx, failDrill(d, worst.Text)...)
 		case d.Observed || len(d.Addresses) == 0:
 		case meter.sample(state, d.Addresses[0]) && !d.Recovered.IsZero() && worst.Verdict != portprobe.Pending:
-			l.commit(ctx, cluster.Command{Drill: &cluster.Drill{ID: id, Observed: true, Outage: meter.down}})
+			l.d.Commit(ctx, cluster.Command{Drill: &cluster.Drill{ID: id, Observed: true, Outage: meter.down}})
 		}
 	}
 }
@@ -64,7 +64,7 @@ func (l *life) observeDrill(ctx context.Context, id uint64) {
 func (l *life) checkDrillTarget(ctx context.Context, state *cluster.State) {
 	if d := state.OpenDrill(); d != nil && d.To == l.d.settings.Node {
 		if r := portprobe.HealthPortsAfter(state, d); r.Verdict == portprobe.Closed {
-			l.commit(ctx, failDrill(d, "on "+d.To+", health "+r.Text)...)
+			l.d.Commit(ctx, failDrill(d, "on "+d.To+", health "+r.Text)...)
 		}
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"linuxha/client"
+	"linuxha/internal/agent/plugin"
 	"linuxha/internal/cluster"
 	"linuxha/internal/daemon/files"
 	"linuxha/internal/driver/stream"
@@ -26,7 +27,7 @@ func (d *Daemon) newFileKeeper() *files.Keeper {
 			return d.connect(ctx, state().Member(node), stream.ProtocolFiles)
 		},
 		Announce: func(ctx context.Context, text string) {
-			ctx, cancel := context.WithTimeout(ctx, tellTime)
+			ctx, cancel := context.WithTimeout(ctx, plugin.CommitTime)
 			defer cancel()
 			d.announceOrLog(ctx, cluster.Event{Kind: "node", Text: text})
 		},
@@ -57,7 +58,7 @@ func (d *Daemon) serveFiles(conn *tls.Conn, peer string) {
 func (l *life) watchFiles() {
 	ctx, cancel := l.context()
 	defer cancel()
-	l.awaitApplied(ctx, 0)
+	l.node().AwaitApplied(ctx, 0)
 	var seen *cluster.State
 	for active := false; ctx.Err() == nil; {
 		changed := l.d.Changed()
@@ -66,7 +67,7 @@ func (l *life) watchFiles() {
 		}
 		var tick <-chan time.Time
 		if active {
-			tick = cadence.Next(tellPause)
+			tick = cadence.Next(plugin.ReportPause)
 		}
 		select {
 		case <-ctx.Done():
@@ -104,7 +105,7 @@ func (d *Daemon) Files(ctx context.Context, by string, r client.FilesRequest, te
 	default:
 		e.Text += fmt.Sprintf("has installed version %d on %s", version.Number, strings.Join(version.Nodes, ", "))
 	}
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), tellTime)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), plugin.CommitTime)
 	defer cancel()
 	if d.announceOrLog(ctx, e) {
 		d.awaitFileReports(ctx, r.Set, version)
@@ -129,6 +130,6 @@ func (d *Daemon) awaitFileReports(ctx context.Context, id string, v cluster.File
 		}) {
 			return
 		}
-		l.awaitApplied(ctx, state.Index)
+		l.node().AwaitApplied(ctx, state.Index)
 	}
 }

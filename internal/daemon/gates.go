@@ -1,8 +1,6 @@
 package daemon
 
 import (
-	"time"
-
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/driver/gate"
@@ -32,13 +30,4 @@ func (l *life) setGates(gates []event.Gate) {
 		servers[i] = gate.Server{Name: g.Resource, Port: g.Port, Addresses: g.Addresses, Until: g.Until}
 	}
 	l.gates.Set(servers)
-}
-
-// revoked implements plugin.Host.Revoked.
-func (d *Daemon) revoked(id string) (lease time.Duration, is bool) {
-	state, _ := d.State()
-	for _, node := range state.RevokedFrom(id) {
-		lease, is = max(lease, state.Member(node).Gate(id).Expiry()), true
-	}
-	return lease, is
 }

@@ -44,7 +44,7 @@ func (l *life) watchGateways() {
 				l.d.log.Warn("cannot find the gateways of the virtual IPs", "error", err)
 			}
 		}
-		if pause = tellPause; l.gateways.Any() {
+		if pause = plugin.ReportPause; l.gateways.Any() {
 			pause = gateway.Interval
 		}
 		if l.gateways.Probe(ctx) {
@@ -156,7 +156,7 @@ func (l *life) silentGateways(quorate bool) (gateways []string) {
 // cut off, so without peers it keeps the address for the clients on its own network.
 func (l *life) gatewayLost(id string) bool {
 	if confirmed := l.lostGateways.Load(); confirmed != nil && (*confirmed)[id] == cluster.NoRoute {
-		return slices.ContainsFunc(l.d.members(), func(m plugin.Member) bool { return m.Heard })
+		return slices.ContainsFunc(plugin.Members(l.d), func(m plugin.Member) bool { return m.Heard })
 	}
 	return l.gateways.Lost()[id].IsValid()
 }

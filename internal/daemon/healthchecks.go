@@ -26,9 +26,9 @@ func (l *life) newSupervisor() *check.Supervisor {
 	node := l.d.settings.Node
 	// The operations of an earlier daemon resume before the stored state is applied.
 	loaded := sync.OnceFunc(func() {
-		ctx, cancel := context.WithTimeout(context.Background(), tellTime)
+		ctx, cancel := context.WithTimeout(context.Background(), plugin.CommitTime)
 		defer cancel()
-		l.awaitApplied(ctx, 0)
+		l.node().AwaitApplied(ctx, 0)
 	})
 	return check.New(check.Options{
 		Prober: check.Prober{Reachable: l.storageReachable},
@@ -68,7 +68,7 @@ func (l *life) newSupervisor() *check.Supervisor {
 func (l *life) checksNow() map[string]cluster.NodeChecks {
 	state, _ := l.d.State()
 	c := l.configured.Load()
-	if c == nil || c.state.Revision != state.Revision || !cluster.SameRestarts(c.state, state) || time.Since(c.at) > tellPause {
+	if c == nil || c.state.Revision != state.Revision || !cluster.SameRestarts(c.state, state) || time.Since(c.at) > plugin.ReportPause {
 		c = &configuredChecks{state, time.Now(), state.ChecksOn(cluster.Incarnation{Node: l.d.settings.Node, Boot: l.d.boot}, time.Now())}
 		l.configured.Store(c)
 	}
@@ -87,14 +87,6 @@ func (l *life) health(id string) plugin.Health {
 		health = min(health, l.checks.Health(part))
 	}
 	return health
-}
-
-// wake signals a loop without waiting for it.
-func wake(loop chan<- struct{}) {
-	select {
-	case loop <- struct{}{}:
-	default:
-	}
 }
 
 // followChecks applies each new configuration to the checks, notes when quorum ends, and wakes
@@ -116,7 +108,7 @@ func (l *life) followChecks() {
 			wake(l.comparing.askNow) // a service that fails may have a new address
 			l.noteFinding()
 		}
-		canReport := reportingMember(state, local) != nil
+		canReport := plugin.ReportingMember(state, local) != nil
 		// An operation on a guest changes its condition, which the next plan needs.
 		guestsMayDiffer := state.Index != index && len(state.Agreed().VMs()) > 0
 		if canReport && (!couldReport || guestsMayDiffer) {
@@ -131,22 +123,6 @@ func (l *life) followChecks() {
 	}
 }
 
-// awaitApplied waits until the state is newer than index.
-func (l *life) awaitApplied(ctx context.Context, index uint64) {
-	for ctx.Err() == nil {
-		changed := l.d.Changed()
-		if state, _ := l.d.State(); state.Index > index {
-			return
-		}
-		select {
-		case <-changed:
-		case <-ctx.Done():
-		case <-l.ended:
-			return
-		}
-	}
-}
-
 // withOwnFindings adds what this node has found and cannot commit.
 func (d *Daemon) withOwnFindings(state *cluster.State, local *event.Local) *cluster.State {
 	if l := d.life.Load(); l != nil && !local.CanCommit() {
@@ -154,3 +130,6 @@ func (d *Daemon) withOwnFindings(state *cluster.State, local *event.Local) *clus
 	}
 	return state
 }
+
+// noteFinding has what this node has found reported at once.
+func (l *life) noteFinding() { l.node().Wake(plugin.StatusAndReports) }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"linuxha/internal/agent/plugin"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/heartbeat"
@@ -33,13 +34,13 @@ func (d *Daemon) reportHolds(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 		case <-changed:
-		case <-cadence.Next(tellPause):
+		case <-cadence.Next(plugin.ReportPause):
 		}
 	}
 }
 
 func (d *Daemon) record(ctx context.Context, commands ...cluster.Command) bool {
-	ctx, cancel := context.WithTimeout(ctx, tellTime)
+	ctx, cancel := context.WithTimeout(ctx, plugin.CommitTime)
 	defer cancel()
 	return d.request(ctx, event.Request{Commands: commands}).Err == nil
 }
@@ -72,7 +73,7 @@ func (d *Daemon) reportGaps(ctx context.Context, seen time.Time) {
 		state, local := d.State()
 		now := time.Now()
 		// The lease has ended by then. A shorter silence is a change of the leader, or a restart.
-		long := !seen.IsZero() && now.Sub(seen) > slack+max(state.Config.Detection.StallTime(), 2*tellPause)
+		long := !seen.IsZero() && now.Sub(seen) > slack+max(state.Config.Detection.StallTime(), 2*plugin.ReportPause)
 		if local.Quorate && local.Leader != "" {
 			// Of two voters, neither has quorum while the other is paused.
 			if long && (lacked || countVoters(state) <= 2) && local.Leader == local.Node && slices.ContainsFunc(state.Agreed().Services(), state.HasHiddenOutages) {
@@ -94,7 +95,7 @@ func (d *Daemon) reportGaps(ctx context.Context, seen time.Time) {
 		select {
 		case <-ctx.Done():
 		case <-changed:
-		case <-cadence.Next(tellPause):
+		case <-cadence.Next(plugin.ReportPause):
 		}
 	}
 }

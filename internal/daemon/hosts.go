@@ -5,10 +5,10 @@ import (
 	"crypto/tls"
 	"encoding/json"
 	"errors"
-	"io"
 	"time"
 
 	"linuxha/client"
+	"linuxha/internal/agent/plugin"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/driver/register/caller"
@@ -35,7 +35,7 @@ func (d *Daemon) AskHost(ctx context.Context, node string, q client.HostQuestion
 	case m == nil:
 		return nil, event.Refuse(cluster.RefusedNotFound, "there is no node %.60q", node)
 	default:
-		if err := d.call(ctx, m, stream.ProtocolHost, q, v); err != nil {
+		if err := plugin.Ask(ctx, d, m, stream.ProtocolHost, q, v); err != nil {
 			return nil, err
 		}
 	}
@@ -63,11 +63,10 @@ func (d *Daemon) serveHost(conn *tls.Conn, peer string) {
 
 // readQuestion reads what a peer asks, and tells whether it is to be answered: only members are.
 func (d *Daemon) readQuestion(conn *tls.Conn, peer string, question any) bool {
-	conn.SetDeadline(time.Now().Add(checkTime))
 	if !d.fromMember(conn, peer) {
 		return false
 	}
-	err := json.NewDecoder(io.LimitReader(conn, maxCheck)).Decode(question)
+	err := plugin.ReadQuestion(conn, question)
 	if err != nil {
 		d.log.Debug("cannot read a query", "from", peer, "error", err)
 	}

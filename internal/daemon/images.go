@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"linuxha/internal/agent"
+	"linuxha/internal/agent/plugin"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
 	"linuxha/internal/host/cadence"
@@ -32,14 +33,14 @@ func (l *life) keepImages() {
 			wanted := wantedImages(state, m.Name, uses)
 			serving = serving.markProven(state, wanted, time.Now())
 			reports := l.runner.KeepImages(ctx, wanted)
-			submitted := l.submitReports(ctx, state, m.SetImages(reports))
+			submitted := l.d.Report(ctx, state, m.SetImages(reports))
 			if submitted && slices.ContainsFunc(reports, func(r cluster.ImageReport) bool { return r.Problem != "" }) {
 				wake(l.inspectNow) // 'ha wait' ends with this report, and 'ha check' comes next
 			}
 		}
 		var recheck <-chan time.Time
 		if len(uses) > 0 {
-			recheck = cadence.Next(tellPause)
+			recheck = cadence.Next(plugin.ReportPause)
 		}
 		select {
 		case <-ctx.Done():

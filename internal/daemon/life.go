@@ -14,6 +14,7 @@ import (
 
 	"linuxha/internal/agent"
 	"linuxha/internal/agent/check"
+	"linuxha/internal/agent/plugin"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core"
 	"linuxha/internal/core/event"
@@ -50,6 +51,7 @@ type life struct {
 	work       chan func()           // what touches agents, in order
 
 	runner     *agent.Runner
+	duties     []plugin.Duties // of the features
 	tickler    *tickle.Tickler
 	gates      *gate.Servers
 	relay      *relay.Relay
@@ -155,23 +157,16 @@ func (l *life) run(ctx context.Context, restarted bool) (_ *event.Exit, err erro
 			l.post(event.OperationDone{Result: r})
 		},
 		Fenced:     func(f event.FenceCalled) { l.post(f) },
-		Notices:    func(n event.ResourceNotice) { l.post(n) },
-		Found:      l.noteFinding,
-		Holds:      func(h event.AddressHeld) { l.post(h) },
 		Inspected:  func(i event.ReplicaInspected) { l.post(i) },
-		Replicated: func(c event.ReplicaChanged) { l.post(c) },
 		Secrets:    func(purpose string) [][32]byte { return d.credentials.ring().Derive(purpose) },
-		Configured: func(id string) bool { state, _ := d.State(); return state.Config.FindResource(id) != nil },
 		Granted:    d.granted,
-		State:      func() *cluster.State { state, _ := d.State(); return state },
-		Revoked:    d.revoked,
 		Reports:    d.replicaReports,
 		DialTarget: l.relay.Dial,
 		Disks:      diskRecords{l},
 		HoldFiles:  d.files.Hold,
 		Compare:    l.comparing.judge,
 		Restarting: d.restarts.Load,
-		Members:    d.members, Checks: l.checks, Health: l.health, GatewayLost: l.gatewayLost,
+		Daemon:     l.node(), Checks: l.checks, Health: l.health, GatewayLost: l.gatewayLost,
 
 		ConfiguresUnit: d.configuresUnit,
 	})
@@ -182,10 +177,15 @@ func (l *life) run(ctx context.Context, restarted bool) (_ *event.Exit, err erro
 		return nil, err
 	}
 	l.surveyor = survey.New(d.linkAddresses(), l.virtualIPs, d.log)
+	for _, feature := range l.features() {
+		l.duties = append(l.duties, feature.Duties())
+	}
 	d.view.forget()
 	d.vitals.LoopTurned()
 	d.vitals.SyncEnded()
 	d.life.Store(l)
+	tasks, endTasks := context.WithCancel(context.Background())
+	l.startTasks(tasks)
 	l.working.Go(l.save)
 	l.working.Go(l.runWork)
 	l.working.Go(l.writeDown)
@@ -221,6 +221,7 @@ func (l *life) run(ctx context.Context, restarted bool) (_ *event.Exit, err erro
 	}
 	d.life.Store(nil)
 	close(l.ended)
+	endTasks()
 	if exit != nil && !exit.Rejoin && l.streams != nil {
 		l.streams.Flush(lastWords)
 	}

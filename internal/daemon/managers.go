@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"linuxha/client"
+	"linuxha/internal/agent/plugin"
 	"linuxha/internal/cluster"
 	"linuxha/internal/compat/detect"
 	"linuxha/internal/compat/migrate/host"
@@ -36,7 +37,7 @@ func (l *life) watchManagers() {
 		if state.Revision != revision || time.Now().After(due) {
 			began := time.Now()
 			l.d.findManagers()
-			revision, due = state.Revision, began.Add(min(max(sparePause, spareRest*time.Since(began)), maxSparePause)-tellPause/2)
+			revision, due = state.Revision, began.Add(min(max(sparePause, spareRest*time.Since(began)), maxSparePause)-plugin.ReportPause/2)
 			if l.d.migrates() {
 				if err := l.d.managers.handover.NoteActivity(handoverNode{l.d}, state); err != nil {
 					l.d.log.Warn("cannot record that ha manages the services", "error", err)
@@ -50,7 +51,7 @@ func (l *life) watchManagers() {
 		case <-changed:
 		case <-l.ended:
 			return
-		case <-cadence.Next(tellPause):
+		case <-cadence.Next(plugin.ReportPause):
 		}
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"net"
 	"slices"
 
+	"linuxha/internal/agent/plugin"
 	"linuxha/internal/core/event"
 	"linuxha/internal/driver/relay"
 	"linuxha/internal/driver/stream"
@@ -15,7 +16,7 @@ import (
 
 func (l *life) newRelay() *relay.Relay {
 	return relay.New(relay.Options{
-		Node: l.d.settings.Node, Connect: l.d.connectTarget, State: l.d.watchState,
+		Node: l.d.settings.Node, Connect: l.d.connectTarget, State: plugin.Watch(l.d),
 		Receive: func(ctx context.Context, resource string) (net.Conn, error) {
 			state, _ := l.d.State()
 			r := state.Config.FindResource(resource)

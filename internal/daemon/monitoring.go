@@ -7,7 +7,7 @@ import (
 	"net/http"
 	"time"
 
-	"linuxha/internal/agent"
+	"linuxha/internal/agent/plugin"
 	"linuxha/internal/api/forecast"
 	"linuxha/internal/api/metrics"
 	"linuxha/internal/cluster"
@@ -41,7 +41,7 @@ func (d *Daemon) TestAlert(ctx context.Context, to cluster.Destination) error {
 }
 
 func (d *Daemon) alerts() *alert.Dispatcher {
-	return &alert.Dispatcher{Node: alertingNode{d}, Log: d.log, Tools: d.root.tools(), ReadFile: agent.ReadSecret, Notes: alertNotes(d.root.alertNotes())}
+	return &alert.Dispatcher{Node: alertingNode{d}, Log: d.log, Tools: d.root.tools(), ReadFile: plugin.ReadSecret, Notes: alertNotes(d.root.alertNotes())}
 }
 
 // alertingNode shows the alerts the same findings as the status.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"linuxha/client"
+	"linuxha/internal/agent/plugin"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/heartbeat"
@@ -90,18 +91,18 @@ func (l *life) announceMove() {
 		select {
 		case <-l.ended:
 			return
-		case <-cadence.Next(tellPause):
+		case <-cadence.Next(plugin.ReportPause):
 		}
 		state, _ := l.d.State()
 		if self := state.Member(own.Node); self == nil || slices.Equal(self.Links, own.Links) {
 			continue
 		}
-		limited, done := context.WithTimeout(ctx, tellTime)
+		limited, done := context.WithTimeout(ctx, plugin.CommitTime)
 		var telling sync.WaitGroup
 		for _, m := range state.Members {
 			if m.Name != own.Node {
 				telling.Go(func() {
-					_ = l.d.call(limited, &m, stream.ProtocolHost, memberQuestion{MovedTo: own.Links}, &client.HostView{}) // it is repeated
+					_ = plugin.Ask(limited, l.d, &m, stream.ProtocolHost, memberQuestion{MovedTo: own.Links}, &client.HostView{}) // it is repeated
 				})
 			}
 		}

@@ -1,47 +1,19 @@
 package daemon
 
 import (
-	"context"
 	"slices"
 	"time"
 
 	"linuxha/internal/agent/check"
+	"linuxha/internal/agent/plugin"
 	"linuxha/internal/cluster"
-	"linuxha/internal/core/event"
 	"linuxha/internal/daemon/spare"
 	"linuxha/internal/host/cadence"
 )
 
-// The daemon's reports (cluster.NodeReport) all reach the log through submitReports. publishReports
+// The daemon's reports (cluster.NodeReport) all reach the log through Daemon.Report. publishReports
 // calls it for everything that can be read from memory. A collector that waits for the host or the
 // network calls it from its own goroutine, so that it never delays a failed check.
-
-// reportingMember returns this node's member if it may report, or else nil.
-func reportingMember(state *cluster.State, local *event.Local) *cluster.Member {
-	m := state.Member(local.Node)
-	// Until Reported is set, a restarted daemon has not found its resources.
-	if !local.CanCommit() || m == nil || m.Incarnation != local.Incarnation || !m.Reported {
-		return nil
-	}
-	return m
-}
-
-// submitReports proposes the commands that bring this node's reports in state up to date, as one log
-// entry. If it returns true, it has waited for a newer state. Callers need no retry: their next
-// comparison with the state yields whatever is still missing.
-func (l *life) submitReports(ctx context.Context, state *cluster.State, commands []cluster.Command) bool {
-	_, local := l.d.State()
-	if len(commands) == 0 || ctx.Err() != nil || reportingMember(state, local) == nil {
-		return false
-	}
-	ctx, cancel := context.WithTimeout(ctx, tellTime)
-	defer cancel()
-	if !l.commit(ctx, commands...) {
-		return false
-	}
-	l.awaitApplied(ctx, state.Index) // during an election, attributes are accepted before they are committed
-	return true
-}
 
 // publishReports keeps the reports that this node has in memory in the replicated state.
 func (l *life) publishReports() {
@@ -51,12 +23,14 @@ func (l *life) publishReports() {
 	var inspected *spare.Findings
 	var validations map[string]check.Validation
 	for {
+		routine := false
 		select {
 		case <-l.ended:
 			return
 		case <-l.reportNow:
-		case <-cadence.Next(tellPause):
+		case <-cadence.Next(plugin.ReportPause):
 			l.checks.Refresh()
+			routine = true
 		}
 		state, local := l.d.State()
 		found := l.spare.Load()
@@ -66,12 +40,17 @@ func (l *life) publishReports() {
 			l.episodes.Store(new(l.episodes.Load().Next(state, time.Now())))
 		}
 		l.validator.Keep(validations)
-		m := reportingMember(state, local)
+		for _, duties := range l.duties {
+			if duties.Refresh != nil {
+				duties.Refresh(state, local, routine)
+			}
+		}
+		m := plugin.ReportingMember(state, local)
 		if m == nil {
 			continue
 		}
 		l.cleanUpClaims(m)
-		if l.submitReports(ctx, state, l.reportChanges(state, m)) {
+		if l.d.Report(ctx, state, l.reportChanges(state, m)) {
 			wake(l.reportNow) // a value may have changed back meanwhile
 		}
 	}
@@ -82,7 +61,7 @@ func (l *life) reportChanges(state *cluster.State, m *cluster.Member) []cluster.
 	if state.FormatInUse() < cluster.FormatChecks { // the oldest of these reports
 		return nil
 	}
-	return slices.Concat(
+	commands := slices.Concat(
 		cluster.SetCheckReports(state, m, l.comparing.reports()),
 		l.validationChanges(m),
 		l.claimChanges(state, m),
@@ -93,10 +72,10 @@ func (l *life) reportChanges(state *cluster.State, m *cluster.Member) []cluster.
 		l.definitionChanges(m),
 		l.runner.Storage().Reports(state, m),
 	)
-}
-
-// noteFinding has what this node has found reported at once.
-func (l *life) noteFinding() {
-	l.d.view.set(func() {}) // without quorum no commit would wake those who watch the status
-	wake(l.reportNow)
+	for _, duties := range l.duties {
+		if duties.Collect != nil {
+			commands = append(commands, duties.Collect(state, m)...)
+		}
+	}
+	return commands
 }

@@ -52,7 +52,7 @@ func (l *life) probePeers() {
 // state returns the state, or nil if this node is in no position to judge others.
 func (p *probing) state() *cluster.State {
 	state, local := p.l.d.State()
-	m := reportingMember(state, local)
+	m := plugin.ReportingMember(state, local)
 	if m == nil || m.State != cluster.NodeOnline || state.IsWitness(m) {
 		return nil
 	}
@@ -79,7 +79,7 @@ func (p *probing) round(ctx context.Context) {
 	for i := range changes {
 		commands[i].Attribute = &changes[i]
 	}
-	p.l.submitReports(ctx, state, commands)
+	p.l.d.Report(ctx, state, commands)
 }
 
 // scan probes the endpoints that are due, all at once.
@@ -153,7 +153,7 @@ func (p *probing) ask(ctx context.Context, m *cluster.Member, r portprobe.Round)
 	ctx, cancel := context.WithTimeout(ctx, scanTime)
 	defer cancel()
 	var answer reachAnswer
-	if p.l.d.call(ctx, m, stream.ProtocolReach, reachQuestion{Endpoint: r.Endpoint.ID}, &answer) != nil {
+	if plugin.Ask(ctx, p.l.d, m, stream.ProtocolReach, reachQuestion{Endpoint: r.Endpoint.ID}, &answer) != nil {
 		return nil
 	}
 	return answer.Host

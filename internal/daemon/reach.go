@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"linuxha/internal/agent/check"
+	"linuxha/internal/agent/plugin"
 	"linuxha/internal/cluster"
 	"linuxha/internal/driver/stream"
 	"linuxha/internal/policy/portprobe"
@@ -49,7 +50,7 @@ func (l *life) askPeers(ctx context.Context, limit time.Duration, q reachQuestio
 	for _, m := range peers[:min(len(peers), reachPeers)] {
 		asking.Go(func() {
 			var a reachAnswer
-			if l.d.call(ctx, &m, stream.ProtocolReach, q, &a) == nil {
+			if plugin.Ask(ctx, l.d, &m, stream.ProtocolReach, q, &a) == nil {
 				mu.Lock()
 				defer mu.Unlock()
 				answers = append(answers, a)

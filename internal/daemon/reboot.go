@@ -94,7 +94,7 @@ func (r *rebootStep) advance(ctx context.Context, s *cluster.State) (requested u
 	if change.Step == "" && change.Halt == "" && cluster.Shortened(change.Waits) == x.Waits {
 		return 0
 	}
-	r.l.commit(ctx, cluster.Command{Reboot: &change})
+	r.l.d.Commit(ctx, cluster.Command{Reboot: &change})
 	// Only a step that was committed just now causes a reboot, never one that is found in the state.
 	s, _ = d.State()
 	if x = s.Reboot; change.Step != cluster.RebootRebooting || !x.Active() || x.Step != change.Step || x.Serial == r.serial || x.Node != d.settings.Node {
@@ -102,7 +102,7 @@ func (r *rebootStep) advance(ctx context.Context, s *cluster.State) (requested u
 	}
 	d.log.Info("rebooting this host", "requested_by", x.By)
 	if err := r.host.Reboot(ctx); err != nil && ctx.Err() == nil {
-		r.l.commit(ctx, cluster.Command{Reboot: &cluster.RebootChange{Serial: x.Serial, Halt: err.Error()}})
+		r.l.d.Commit(ctx, cluster.Command{Reboot: &cluster.RebootChange{Serial: x.Serial, Halt: err.Error()}})
 	}
 	return x.Serial
 }

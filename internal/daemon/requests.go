@@ -21,17 +21,6 @@ func (d *Daemon) Request(ctx context.Context, r event.Request) event.Reply {
 	return d.request(ctx, r)
 }
 
-// commit proposes commands, and waits until this node has applied them. It returns false after a refusal.
-func (l *life) commit(ctx context.Context, commands ...cluster.Command) bool {
-	ctx, cancel := context.WithTimeout(ctx, tellTime)
-	defer cancel()
-	reply := l.d.Request(ctx, event.Request{Commands: commands})
-	if reply.Err == nil && reply.Index > 0 {
-		l.awaitApplied(ctx, reply.Index-1)
-	}
-	return reply.Err == nil
-}
-
 // request hands a request to the core and waits for its answer.
 func (d *Daemon) request(ctx context.Context, r event.Request) event.Reply {
 	l := d.life.Load()

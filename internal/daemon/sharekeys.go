@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"linuxha/internal/agent/plugin"
 	"linuxha/internal/cluster"
 	"linuxha/internal/driver/keys"
 	"linuxha/internal/driver/stream"
@@ -98,7 +99,7 @@ func (d *Daemon) shareKeys(ctx context.Context, set *keys.Set, members []cluster
 	for i := range members {
 		sharing.Go(func() {
 			var theirs sharedKeys
-			switch err := d.call(ctx, &members[i], stream.ProtocolKeys, sharedKeys{Set: *set}, &theirs); {
+			switch err := plugin.Ask(ctx, d, &members[i], stream.ProtocolKeys, sharedKeys{Set: *set}, &theirs); {
 			case err != nil:
 				errs[i] = err
 			case theirs.Error != "":

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"linuxha/internal/agent/plugin"
 	"linuxha/internal/cluster"
 	"linuxha/internal/daemon/spare"
 	"linuxha/internal/host/cadence"
@@ -31,7 +32,7 @@ func (l *life) watchSpare() {
 		select {
 		case <-l.ended:
 			return
-		case <-cadence.Next(tellPause):
+		case <-cadence.Next(plugin.ReportPause):
 		case <-l.inspectNow:
 			due = time.Time{}
 		}
@@ -57,7 +58,7 @@ func (l *life) watchSpare() {
 			rest = problemRest * time.Since(began)
 		}
 		// Half a tick early, or the next inspection would just miss its tick.
-		inspected, due = state, began.Add(min(max(sparePause, rest), maxSparePause)-tellPause/2)
+		inspected, due = state, began.Add(min(max(sparePause, rest), maxSparePause)-plugin.ReportPause/2)
 	}
 }
 

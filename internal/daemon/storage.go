@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"linuxha/client"
+	"linuxha/internal/agent/plugin"
 	"linuxha/internal/host/cadence"
 )
 
@@ -17,7 +18,7 @@ func (l *life) watchStorage() {
 		select {
 		case <-l.ended:
 			return
-		case <-cadence.Next(tellPause):
+		case <-cadence.Next(plugin.ReportPause):
 		}
 		if l.runner.Storage().Refresh(ctx) {
 			wake(l.reportNow)

@@ -5,6 +5,7 @@ import (
 	"crypto/tls"
 	"encoding/json"
 
+	"linuxha/internal/agent/plugin"
 	"linuxha/internal/cluster"
 	"linuxha/internal/driver/stream"
 	"linuxha/internal/driver/tickle"
@@ -12,9 +13,9 @@ import (
 
 func (d *Daemon) newTickler() *tickle.Tickler {
 	return tickle.New(tickle.Options{
-		Node: d.settings.Node, State: d.watchState, Log: d.log,
+		Node: d.settings.Node, State: plugin.Watch(d), Log: d.log,
 		Send: func(ctx context.Context, to *cluster.Member, lists tickle.Lists) error {
-			return d.call(ctx, to, stream.ProtocolClients, lists, &struct{}{})
+			return plugin.Ask(ctx, d, to, stream.ProtocolClients, lists, &struct{}{})
 		},
 	})
 }

@@ -101,7 +101,7 @@ func (c *comparing) ask(ctx context.Context, peer string, question serviceResult
 	defer cancel()
 	state, _ := c.l.d.State()
 	var answer reachAnswer
-	if err := c.l.d.call(ctx, state.Member(peer), stream.ProtocolReach, reachQuestion{Results: question}, &answer); err != nil {
+	if err := plugin.Ask(ctx, c.l.d, state.Member(peer), stream.ProtocolReach, reachQuestion{Results: question}, &answer); err != nil {
 		c.l.d.log.Debug("cannot compare the health checks with another node", "node", peer, "error", err)
 		return
 	}

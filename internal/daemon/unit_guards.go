@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"linuxha/internal/agent/plugin"
 	"linuxha/internal/agent/systemd"
 	"linuxha/internal/cluster"
 	"linuxha/internal/compat/migrate/host"
@@ -37,7 +38,7 @@ func (l *life) guardUnits() {
 		state, local := l.d.State()
 		inputs := guardInputs{state.Revision, state.InMaintenance(local.Incarnation), local.Removed != ""}
 		// Before that format, the node may return to a release that writes no markers.
-		current := reportingMember(state, local) != nil && state.FormatInUse() >= cluster.FormatExclusiveUnits
+		current := plugin.ReportingMember(state, local) != nil && state.FormatInUse() >= cluster.FormatExclusiveUnits
 		if (current || inputs.removed) && (due || inputs != applied) {
 			var uses []systemd.Use
 			if !inputs.removed && !l.d.leavesUnitsToPacemaker(state) {

@@ -82,7 +82,7 @@ func (l *life) validateAndReport(ctx context.Context, uses []cluster.AgentUse) (
 		if m := state.Member(local.Node); m == nil || !local.CanCommit() || ctx.Err() != nil || l.d.life.Load() != l || len(l.validationChanges(m)) == 0 {
 			return state.Index
 		}
-		l.awaitApplied(ctx, state.Index)
+		l.node().AwaitApplied(ctx, state.Index)
 	}
 }
 

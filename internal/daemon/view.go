@@ -93,10 +93,3 @@ func (d *Daemon) Changed() <-chan struct{} {
 	defer d.view.mu.Unlock()
 	return d.view.changed
 }
-
-// watchState returns the applied state together with Changed.
-func (d *Daemon) watchState() (*cluster.State, <-chan struct{}) {
-	d.view.mu.Lock()
-	defer d.view.mu.Unlock()
-	return d.view.state, d.view.changed
-}

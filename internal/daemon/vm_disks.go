@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"linuxha/internal/agent/plugin"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 )
@@ -32,13 +33,13 @@ func (r diskRecords) Record(ctx context.Context, g cluster.GuestDisks) bool {
 	if !local.Quorate || state.FormatInUse() < cluster.FormatGuestDisks {
 		return harmless
 	}
-	ctx, cancel := context.WithTimeout(ctx, tellTime)
+	ctx, cancel := context.WithTimeout(ctx, plugin.CommitTime)
 	defer cancel()
 	change := &cluster.GuestDisksChange{GuestDisks: g, Node: local.Node}
 	if r.life.d.Request(ctx, event.Request{Commands: []cluster.Command{{GuestDisks: change}}}).Err != nil {
 		return harmless
 	}
-	r.life.awaitApplied(ctx, state.Index) // the next call compares with it
+	r.life.node().AwaitApplied(ctx, state.Index) // the next call compares with it
 	return true
 }
 

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"linuxha/internal/agent"
+	"linuxha/internal/agent/plugin"
 	"linuxha/internal/cluster"
 	"linuxha/internal/host/cadence"
 )
@@ -52,7 +53,7 @@ func (l *life) definitionChanges(m *cluster.Member) []cluster.Command {
 func (l *life) conditionChanges(state *cluster.State, m *cluster.Member) []cluster.Command {
 	conditions := l.runner.Conditions()
 	// Each report is followed by another comparison, so a migration's progress would flood the log.
-	tooSoon := time.Since(l.conditionsAt) < tellPause/2
+	tooSoon := time.Since(l.conditionsAt) < plugin.ReportPause/2
 	for id, c := range conditions {
 		reported := m.Condition(id).Migrating
 		switch {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"linuxha/client"
+	"linuxha/internal/agent/plugin"
 	"linuxha/internal/cluster"
 	"linuxha/internal/host/cadence"
 	"linuxha/internal/view/health"
@@ -75,11 +76,6 @@ func (l *life) addHostFacts(h *health.Host) {
 	h.GuardError, _ = l.guardError.Load().(string)
 }
 
-const (
-	tellPause = 2 * time.Second // between two looks for something new to tell
-	tellTime  = 5 * time.Second // for the cluster to record it
-)
-
 // tellTroubles has the troubles of this host logged when they begin and when they are over,
 // so that every node shows them.
 func (l *life) tellTroubles() {
@@ -90,7 +86,7 @@ func (l *life) tellTroubles() {
 		select {
 		case <-l.ended:
 			return
-		case <-cadence.Next(tellPause):
+		case <-cadence.Next(plugin.ReportPause):
 		case <-l.tellNow:
 		}
 		// A restarted daemon cannot report a problem as resolved before it has looked.
@@ -105,14 +101,14 @@ func (l *life) tellTroubles() {
 				events = append(events, cluster.Command{Event: e})
 			}
 		}
-		if m := reportingMember(h.State, h.Local); m != nil {
+		if m := plugin.ReportingMember(h.State, h.Local); m != nil {
 			// They share an entry, because an event has the reason why a resource is unprepared.
-			l.submitReports(ctx, h.State, append(l.unpreparedChanges(m), events...))
+			l.d.Report(ctx, h.State, append(l.unpreparedChanges(m), events...))
 		} else if len(events) > 0 {
-			l.commit(ctx, events...) // they may explain why this node cannot finish joining
+			l.d.Commit(ctx, events...) // they may explain why this node cannot finish joining
 		}
 		if m := h.State.Member(h.Node); m != nil && m.Attribute(cluster.TestedAttribute) != "" {
-			limited, done := context.WithTimeout(ctx, tellTime)
+			limited, done := context.WithTimeout(ctx, plugin.CommitTime)
 			l.d.endInterruptedTest(limited)
 			done()
 		}

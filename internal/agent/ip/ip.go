@@ -89,10 +89,7 @@ func New(o Options) (*Agent, error) {
 	if a.speaking, err = openSpeaking(o); err != nil {
 		return nil, fmt.Errorf("read which VRRP speakers were started: %w", err)
 	}
-	if o.Host.Found == nil {
-		o.Host.Found = func() {}
-	}
-	if a.claims, err = claimer.Open(claimer.Options{Node: o.Host.Node, Run: o.Run + "-claims", Boot: o.Boot, Changed: o.Host.Found, Log: o.Log}); err != nil {
+	if a.claims, err = claimer.Open(claimer.Options{Node: o.Host.Node, Run: o.Run + "-claims", Boot: o.Boot, Changed: o.Host.NoteFinding, Log: o.Log}); err != nil {
 		return nil, fmt.Errorf("read which addresses were claimed: %w", err)
 	}
 	a.speakers = speaker.NewSet(o.Host)

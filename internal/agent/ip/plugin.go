@@ -35,7 +35,7 @@ func Open(host plugin.Host) (plugin.Agent, error) {
 	}
 	return New(Options{
 		Run: filepath.Join(host.Run, "address"), Boot: host.Boot, Started: started, Lost: host.Lost, Links: host.Links, Host: host,
-		Notices: host.Notices, Announced: func(a Announcement) { host.Announced(a.Resource, a.At) }, Log: host.Log,
+		Notices: host.MonitorNow, Announced: func(a Announcement) { host.Announced(a.Resource, a.At) }, Log: host.Log,
 	})
 }
 

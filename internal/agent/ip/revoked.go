@@ -8,12 +8,15 @@ import "time"
 // revokedPause is the longest pause between announcements during that lease.
 const revokedPause = 500 * time.Millisecond
 
-// revoked is plugin.Host.Revoked.
+// revoked reports whether a resource was revoked from a node that has not stopped it yet, and the
+// length of that node's lease.
 func (a *Agent) revoked(resource string) (lease time.Duration, is bool) {
-	if a.o.Host.Revoked == nil {
-		return 0, false
+	state := a.o.Host.State()
+	for _, node := range state.RevokedFrom(resource) {
+		lease = max(lease, state.Member(node).Gate(resource).Expiry())
+		is = true
 	}
-	return a.o.Host.Revoked(resource)
+	return lease, is
 }
 
 // pauseBefore returns the wait before an announcement; 0: there is none.

@@ -97,7 +97,7 @@ func (a *Agent) speakerLeft(resource string) (bool, error) {
 }
 
 func (a *Agent) startSpeaker(s speaker.Config, r *router, former speaker.Tenure) error {
-	if a.o.Host.Members == nil {
+	if a.o.Host.Daemon == nil {
 		return errors.New("a VRRP speaker runs only in the daemon")
 	}
 	own, err := a.OwnAddresses()
@@ -120,7 +120,7 @@ func (a *Agent) resumeSpeakers() {
 	for _, op := range a.o.Host.Active {
 		record, recorded := a.speaking.Get(cluster.ConfiguredID(op.Name))
 		c, err := parseConfig(op.Params)
-		if !recorded || err != nil || !c.vrrp || a.o.Host.Members == nil {
+		if !recorded || err != nil || !c.vrrp || a.o.Host.Daemon == nil {
 			continue
 		}
 		s, r, err := a.parseRouter(op, c)
@@ -179,7 +179,7 @@ func (a *Agent) prepareSpeaker(op event.Operation, c config) (problems []cluster
 	if problem := r.intruder(); problem != "" && len(problems) == 0 {
 		problems = append(problems, cluster.AgentProblem{Parameter: "address", Text: problem, Remark: true})
 	}
-	if a.o.Host.Members == nil {
+	if a.o.Host.Daemon == nil {
 		return problems
 	}
 	return append(problems, a.speakers.Prepare(s, r)...)

@@ -16,6 +16,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"linuxha/internal/agent/plugin"
+	"linuxha/internal/agent/plugin/plugintest"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/driver/gate"
@@ -30,14 +31,15 @@ func speakingWorld(t *testing.T, lost bool) (w *world, holds *atomic.Bool) {
 	w, holds = newWorld(t), new(atomic.Bool)
 	w.agent.Close()
 	o := w.agent.o
+	daemon := plugintest.New("alpha")
+	daemon.Notified = func(n event.Notice) { holds.Store(n.(event.AddressHeld).Holds) }
 	o.Lost, o.Host = lost, plugin.Host{
 		Node: "alpha", Log: slog.New(slog.DiscardHandler),
-		Members:     func() []plugin.Member { return []plugin.Member{{Name: "alpha"}} },
+		Daemon:      daemon,
 		Compare:     func(string, string) traffic.Judgement { return traffic.Judgement{} },
 		Restarting:  func() bool { return false },
 		Health:      func(string) plugin.Health { return plugin.Healthy },
 		GatewayLost: func(string) bool { return false },
-		Holds:       func(e event.AddressHeld) { holds.Store(e.Holds) },
 	}
 	w.begin(o)
 	return w, holds

@@ -1,12 +1,11 @@
-// Package plugin is the interface between the agent runner and the built-in agents.
-// CONTRIBUTING.md has the checklist for adding one.
+// Package plugin is the interface between the daemon and its built-in agents and features.
+// CONTRIBUTING.md has the checklists for adding them.
 package plugin
 
 import (
 	"context"
 	"errors"
 	"log/slog"
-	"net/netip"
 	"time"
 
 	"linuxha/internal/cluster"
@@ -75,6 +74,8 @@ type Host struct {
 	Active []event.Operation // by which an earlier daemon of this boot made resources active
 	Lost   bool              // that daemon's records are gone, so more may be active
 
+	Daemon Node // nil outside a daemon
+
 	// Agent returns another built-in agent to build on. It must come earlier in the registry.
 	Agent func(cluster.Agent) Agent
 	// Health tells from memory how a resource, group or clone does on this node.
@@ -85,48 +86,24 @@ type Host struct {
 	Restarting func() bool
 	// GatewayLost tells whether the gateway of a virtual IP used to answer, and no longer does.
 	GatewayLost func(id string) bool
-	// Members returns the nodes that run resources, this one included. It is nil outside a daemon.
-	Members func() []Member
 	// Reports returns the newest report on each copy of the replicated resources, and none without
 	// quorum. It is nil outside a daemon.
 	Reports func() []event.Replica
 	// Secrets returns what all nodes derive for a purpose from each cluster key in use, that of the
 	// active key first. A rotation of the keys changes them. It is nil outside a daemon.
 	Secrets func(purpose string) [][32]byte
-	// State returns the replicated state. It is nil outside a daemon.
-	State func() *cluster.State
-	// Configured tells whether the configuration has a resource. It is nil outside a daemon.
-	Configured func(id string) bool
 	// Granted reports whether this node may repair the instance of an operation in place: it holds the
 	// grant and a lease, and the resource is managed. It is nil outside a daemon.
 	Granted func(event.Operation) bool
-	// Revoked reports whether a resource was revoked from a node that has not stopped it yet, and the
-	// length of that node's lease. It is nil outside a daemon.
-	Revoked func(id string) (lease time.Duration, is bool)
 	// DialTarget reaches the target of a migration. It is nil outside a daemon.
 	DialTarget DialTarget
 	// Disks is nil outside a daemon.
 	Disks DiskRecords
-	// Notices has a resource monitored at once.
-	Notices func(event.ResourceNotice)
 	// Exited fails a start that still waits for the checks of a process that has ended. It may be nil.
 	Exited func(name, how string)
-	// Replicated has a Replicator's copy inspected at once. It does not block for long.
-	Replicated func(name string)
-	// Holds reports that a VRRP speaker has taken or given up its address, for the status. It does not block for long.
-	Holds func(event.AddressHeld)
-	// Found has a change in the commands of a virtual IP reported. It does not block, and may be nil.
-	Found func()
 	// Announced reports when a start first told the network of the resource.
 	Announced func(resource string, at time.Time)
 	Log       *slog.Logger
-}
-
-// Member is a node of the cluster.
-type Member struct {
-	Name  string
-	Links []netip.Addr // its addresses on the cluster links
-	Heard bool         // it is another node, and its heartbeats arrive
 }
 
 // ErrDaemonStops is the cause that ends an operation's context when the daemon exits.
@@ -139,3 +116,32 @@ const ProbeGrace = 10 * time.Second
 
 // PrepareAdoption is the action of a Prepare for cluster.AgentUse.Adopt.
 const PrepareAdoption = "prepare-adoption"
+
+// State returns the replicated state, which is empty outside a daemon.
+func (h Host) State() *cluster.State {
+	if h.Daemon == nil {
+		return &cluster.State{}
+	}
+	state, _ := h.Daemon.State()
+	return state
+}
+
+// Configured reports whether the configuration has a resource. It is false outside a daemon.
+func (h Host) Configured(id string) bool { return h.State().Config.FindResource(id) != nil }
+
+// Notify passes a notice to the core, if there is a daemon.
+func (h Host) Notify(notice event.Notice) {
+	if h.Daemon != nil {
+		h.Daemon.Notify(notice)
+	}
+}
+
+// MonitorNow is Notify for the packages that take a function for their notices.
+func (h Host) MonitorNow(notice event.ResourceNotice) { h.Notify(notice) }
+
+// NoteFinding has what an agent has found shown and reported at once, if there is a daemon.
+func (h Host) NoteFinding() {
+	if h.Daemon != nil {
+		h.Daemon.Wake(StatusAndReports)
+	}
+}

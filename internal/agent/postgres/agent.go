@@ -76,7 +76,7 @@ func Open(host plugin.Host) (plugin.Agent, error) {
 // ended passes on the end of a server, unless it was wanted.
 func (a *Agent) ended(notice event.ResourceNotice) {
 	if s, _ := a.states.Get(notice.Name); s.Running {
-		a.host.Notices(notice)
+		a.host.Notify(notice)
 	}
 }
 
@@ -210,16 +210,6 @@ func (a *Agent) Close() {
 		in.vitals.disks.Release()
 	}
 	a.servers.Close()
-}
-
-// clusterState is empty outside a daemon.
-func (a *Agent) clusterState() *cluster.State {
-	if a.host.State != nil {
-		if s := a.host.State(); s != nil {
-			return s
-		}
-	}
-	return &cluster.State{}
 }
 
 // startedIn reports whether an instance other than the named one is started with a data directory.

@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"linuxha/internal/agent/plugin"
+	"linuxha/internal/agent/plugin/plugintest"
 	"linuxha/internal/agent/postgres/session"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
@@ -52,6 +53,7 @@ type node struct {
 	address netip.Addr
 	dir     string
 	host    plugin.Host
+	daemon  *plugintest.Node
 	agent   *Agent
 	params  map[string]string
 	notices chan event.ResourceNotice
@@ -110,19 +112,17 @@ func newHosts(t *testing.T) *fixture {
 	f.must(err)
 	port := f.reserved.Addr().(*net.TCPAddr).Port
 	t.Cleanup(func() { f.reserved.Close() })
-	var members []plugin.Member
 	for i, n := range []**node{&f.a, &f.b, &f.c} {
 		name, address := string(rune('a'+i)), netip.AddrFrom4([4]byte{127, 0, 0, byte(11 + i)})
-		members = append(members, plugin.Member{Name: name, Links: []netip.Addr{address}})
 		dir := filepath.Join(root, name)
 		self := &node{f: f, name: name, id: replication.CopyID(i + 1), address: address, dir: dir, notices: make(chan event.ResourceNotice, 100)}
 		self.params = map[string]string{
 			"bin": bin, "data": dir + "/data", "port": strconv.Itoa(port), "user": serverUser(t), "clients": "127.0.0.0/8",
 			"settings": fmt.Sprintf("unix_socket_directories = %s/data.ha\nshared_buffers = 8MB\nmax_connections = 20\n", dir),
 		}
+		self.daemon = newDaemon(name, self.notices)
 		self.host = plugin.Host{Node: name, Run: dir + "/run", Boot: boot, Log: slog.New(slog.NewTextHandler(t.Output(), nil)),
-			Members: func() []plugin.Member { return members },
-			Notices: func(notice event.ResourceNotice) { self.notices <- notice },
+			Daemon: self.daemon,
 			Reports: func() []event.Replica {
 				f.mu.Lock()
 				defer f.mu.Unlock()
@@ -139,6 +139,22 @@ func newHosts(t *testing.T) *fixture {
 		t.Cleanup(self.close)
 	}
 	return f
+}
+
+// newDaemon returns a member of the cluster of a, b and c.
+func newDaemon(name string, notices chan<- event.ResourceNotice) *plugintest.Node {
+	daemon := plugintest.New(name)
+	daemon.Change(func(state *cluster.State, _ *event.Local) {
+		state.Members = []cluster.Member{
+			{Name: "a", Links: []string{"127.0.0.11"}}, {Name: "b", Links: []string{"127.0.0.12"}}, {Name: "c", Links: []string{"127.0.0.13"}},
+		}
+	})
+	daemon.Notified = func(n event.Notice) {
+		if notice, ok := n.(event.ResourceNotice); ok {
+			notices <- notice
+		}
+	}
+	return daemon
 }
 
 // newCluster returns a primary a, whose commits b or c confirms.

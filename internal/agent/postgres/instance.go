@@ -142,7 +142,7 @@ func (in *instance) database(ctx context.Context, op event.Operation) (database,
 		return database{}, plugin.BadParam("user", "%w", err)
 	}
 	host := in.agent.layout
-	host.Native = in.agent.clusterState().Database(cluster.ConfiguredID(op.Name)).NativeLayout
+	host.Native = in.agent.host.State().Database(cluster.ConfiguredID(op.Name)).NativeLayout
 	place, err := host.Find(ctx, name, params, dir)
 	if err != nil {
 		return database{}, err
@@ -171,8 +171,8 @@ func owner(name string) (datadir.Dir, spawn.Account, error) {
 
 // addresses returns a node's own addresses. A virtual IP could lead to another server (rule 1).
 func (in *instance) addresses(node string) ([]netip.Addr, error) {
-	if members := in.agent.host.Members; members != nil {
-		for _, m := range members() {
+	if daemon := in.agent.host.Daemon; daemon != nil {
+		for _, m := range plugin.Members(daemon) {
 			if m.Name == node && len(m.Links) > 0 {
 				return m.Links, nil
 			}
@@ -183,7 +183,5 @@ func (in *instance) addresses(node string) ([]netip.Addr, error) {
 
 // changed has the copy inspected at once.
 func (in *instance) changed() {
-	if replicated := in.agent.host.Replicated; replicated != nil {
-		replicated(in.name)
-	}
+	in.agent.host.Notify(event.ReplicaChanged{Name: in.name})
 }

@@ -76,7 +76,7 @@ func TestSettingsOfAlterSystemReturn(t *testing.T) {
 	a.wantSettings("work_mem=12MB")
 
 	a.run("stop", cluster.CodeOK)
-	a.agent.host.State = func() *cluster.State { return &cluster.State{Revision: 1} } // without the block
+	a.daemon.Configure(cluster.Config{}) // without the block
 	db := a.configured()
 	db.releaseIfRemoved(db.Dir)
 	auto, err := db.Dir.Read(db.Dir.Path + "/" + conf.AutoFile)

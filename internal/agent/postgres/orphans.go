@@ -66,7 +66,7 @@ func (db database) endOrphans(ctx context.Context, report replication.Report) er
 
 // readAddress is invalid if the block has none.
 func (db database) readAddress() netip.Addr {
-	cfg := &db.agent.clusterState().Config
+	cfg := &db.agent.host.State().Config
 	r := cfg.FindResource(db.config.Name + cluster.ReadAddressSuffix)
 	if r == nil {
 		return netip.Addr{}

@@ -37,7 +37,7 @@ func (db database) probePorts(own replication.Report, peers map[string]replicati
 	defer db.ports.mu.Unlock()
 	var found []replication.Finding
 	probed := map[string]port{}
-	state := db.agent.clusterState()
+	state := db.agent.host.State()
 	// A host that has crashed is lost after the dead time, and is not to be taken for a firewall before.
 	patience := state.Config.Detection.Resolve().DeadTime + surveyInterval
 	for _, node := range slices.Sorted(maps.Keys(peers)) {

@@ -144,7 +144,7 @@ func (db database) checkData(ctx context.Context) []cluster.AgentProblem {
 	}
 	c, node, path := db.examine(), db.agent.host.Node, db.Dir.Path
 	st, started := db.agent.states.Get(db.name)
-	if db.agent.clusterState().Replicated(cluster.ConfiguredID(db.name)).Epoch != 0 {
+	if db.agent.host.State().Replicated(cluster.ConfiguredID(db.name)).Epoch != 0 {
 		db.config.Adopt = "" // it selects only the first primary
 	}
 	remark := func(text, hint string) []cluster.AgentProblem {
@@ -164,7 +164,7 @@ func (db database) checkData(ctx context.Context) []cluster.AgentProblem {
 		return refuse(cluster.AgentProblem{Text: "there is no database to adopt in " + path, Hint: "set data to its directory, or adopt to the node that has it"})
 	case c.Data != replication.Present:
 		return nil
-	case db.config.Adopt == "", db.config.Adopt != node && db.agent.host.Configured != nil && db.agent.host.Configured(db.name):
+	case db.config.Adopt == "", db.config.Adopt != node && db.agent.host.Configured(db.name):
 		return remark(path+" holds a database that the cluster did not create, and is left untouched",
 			fmt.Sprintf("to make it the database, run 'ha resource stop %s', 'ha wait' and 'ha postgres adopt %[1]s %s' after this change; otherwise move it away", db.config.Name, node))
 	case db.config.Adopt != node:

@@ -14,6 +14,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/replication"
+	"linuxha/internal/core/event"
 	"linuxha/internal/testbed/tier"
 )
 
@@ -140,7 +141,7 @@ func TestPrepare(t *testing.T) {
 		{"adopt after the database exists", func(n *node) {
 			n.params["adopt"] = "a"
 			existing := cluster.Database{Resource: cluster.ConfiguredID(resource), Record: replication.Record{Epoch: 3}}
-			n.agent.host.State = func() *cluster.State { return &cluster.State{Databases: []cluster.Database{existing}} }
+			n.daemon.Change(func(s *cluster.State, _ *event.Local) { s.Databases = []cluster.Database{existing} })
 		}, "", false},
 		{"a possible replica", func(n *node) { n.params["adopt"] = "b"; n.foreign("data") }, "is kept if", true},
 	} {

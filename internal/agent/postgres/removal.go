@@ -24,7 +24,7 @@ type removals struct {
 }
 
 func (a *Agent) followRemovals() {
-	r, s := &a.removals, a.clusterState()
+	r, s := &a.removals, a.host.State()
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.places == nil {
@@ -63,7 +63,7 @@ func placeParams(cfg *cluster.Config, id string) (params []cluster.NVPair) {
 // releaseIfRemoved drops the cluster's slots, and gives back the settings of ALTER SYSTEM. A failure must
 // not fail a stop, which would fence the node.
 func (in *instance) releaseIfRemoved(dir datadir.Dir) {
-	s, id := in.agent.clusterState(), cluster.ConfiguredID(in.name)
+	s, id := in.agent.host.State(), cluster.ConfiguredID(in.name)
 	removed := s.Revision != 0 && !s.Agreed().IsReplicated(id)
 	if !removed || dir.ClaimedBy() != builtin.PostgresName(id) || dir.Postmaster().PID != 0 {
 		return

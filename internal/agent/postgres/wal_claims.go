@@ -78,7 +78,7 @@ func (db database) redo(ctx context.Context) replication.Position {
 
 // needs returns the database's record, and what the other nodes need of this copy's WAL.
 func (db database) needs() (replication.Record, map[string]replication.Need) {
-	s, id := db.agent.clusterState(), cluster.ConfiguredID(db.name)
+	s, id := db.agent.host.State(), cluster.ConfiguredID(db.name)
 	r := s.Replicated(id)
 	return r, replication.Needs(r, s.ReplicationContext(id), db.agent.host.Node)
 }

@@ -71,7 +71,7 @@ type record struct {
 
 // Open returns the agent of a daemon.
 func Open(host plugin.Host) (plugin.Agent, error) {
-	return New(Options{Run: filepath.Join(host.Run, "process"), Boot: host.Boot, Notices: host.Notices, Exited: host.Exited, Log: host.Log})
+	return New(Options{Run: filepath.Join(host.Run, "process"), Boot: host.Boot, Notices: host.MonitorNow, Exited: host.Exited, Log: host.Log})
 }
 
 // New returns the agent. Records of other boots are dropped.

@@ -97,14 +97,14 @@ func (a *Agent) expectReboot(domain libvirt.Domain, reason string) {
 func (a *Agent) note(domain libvirt.Domain, reason string, change func(*record)) {
 	for _, g := range a.watched(func(g *guest) bool { return g.is(domain) }) {
 		a.amend(g, change)
-		a.host.Notices(event.ResourceNotice{Name: g.name, Reason: reason})
+		a.host.Notify(event.ResourceNotice{Name: g.name, Reason: reason})
 	}
 }
 
 // notice has the matching guests monitored at once.
 func (a *Agent) notice(reason string, match func(*guest) bool) {
 	for _, g := range a.watched(match) {
-		a.host.Notices(event.ResourceNotice{Name: g.name, Reason: reason})
+		a.host.Notify(event.ResourceNotice{Name: g.name, Reason: reason})
 	}
 }
 

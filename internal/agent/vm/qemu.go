@@ -70,7 +70,7 @@ func (a *Agent) search(resource, definition string) ([]record, error) {
 	// A copied definition must not claim another resource's guest. A renamed resource does take its own.
 	uuids = slices.DeleteFunc(uuids, func(uuid string) bool {
 		owner := saved[uuid].mark.Resource
-		return owner != resource && a.host.Configured != nil && a.host.Configured(owner)
+		return owner != resource && a.host.Configured(owner)
 	})
 	slices.Sort(uuids)
 	var found []record
@@ -147,7 +147,7 @@ func (a *Agent) watch(g *guest, q *qemu, rec record) error {
 		}
 		a.mu.Unlock()
 		if news {
-			a.host.Notices(event.ResourceNotice{Name: g.name, Reason: ended(q.PID)})
+			a.host.Notify(event.ResourceNotice{Name: g.name, Reason: ended(q.PID)})
 		}
 	})
 	a.watchers.Go(func() { a.keepPreserving(g, q) })

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"linuxha/internal/agent/plugin"
+	"linuxha/internal/agent/plugin/plugintest"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 )
@@ -28,6 +29,7 @@ type fixture struct {
 	agent   *Agent
 	libvirt string
 	uuid    string
+	daemon  *plugintest.Node
 	disks   plugin.DiskRecords
 	notices chan event.ResourceNotice
 }
@@ -36,6 +38,8 @@ func newFixture(t *testing.T) *fixture {
 	id := make([]byte, 6)
 	rand.Read(id)
 	f := &fixture{T: t, libvirt: t.TempDir(), uuid: fmt.Sprintf("00000000-0000-4000-8000-%x", id), notices: make(chan event.ResourceNotice, 10)}
+	f.daemon = plugintest.New("here", "there")
+	f.daemon.Notified = func(n event.Notice) { f.notices <- n.(event.ResourceNotice) }
 	f.restart(t.TempDir())
 	t.Cleanup(func() { f.agent.Close() })
 	return f
@@ -55,7 +59,7 @@ func (f *fixture) restart(run string) {
 	}
 	var err error
 	f.agent, err = open(plugin.Host{Node: "here", Run: run, Boot: "boot", Disks: f.disks, Log: slog.New(slog.DiscardHandler),
-		Notices:    func(n event.ResourceNotice) { f.notices <- n },
+		Daemon:     f.daemon,
 		DialTarget: func(context.Context, string, string) (net.Conn, error) { return nil, net.ErrClosed },
 	}, f.libvirt)
 	f.must(err)

@@ -40,7 +40,7 @@ func daemon(t *testing.T, dir string) (expect func(action string, code int, para
 	check(err)
 	program, err := os.Executable()
 	check(err)
-	host := plugin.Host{Run: dir, Boot: boot, Program: program, Notices: func(event.ResourceNotice) {}, Log: slog.New(slog.DiscardHandler)}
+	host := plugin.Host{Run: dir, Boot: boot, Program: program, Log: slog.New(slog.DiscardHandler)}
 	below, err := process.Open(host)
 	check(err)
 	host.Agent = func(cluster.Agent) plugin.Agent { return below }

@@ -3,12 +3,13 @@ package speaker
 import (
 	"fmt"
 	"net/netip"
-	"slices"
 	"strings"
 	"testing"
 
 	"linuxha/internal/agent/plugin"
+	"linuxha/internal/agent/plugin/plugintest"
 	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
 	"linuxha/internal/policy/traffic"
 	"linuxha/internal/policy/vrrp"
 )
@@ -137,12 +138,15 @@ func TestFitness(t *testing.T) {
 	} {
 		config, _ := parse("10.0.0.100", c.params)
 		config.serves = "web"
-		known := slices.Clone(members)
-		known[1].Heard = !c.alone
-		s := speaker{addresses: claimable{}, config: config, members: known, host: plugin.Host{
+		daemon := plugintest.New("a", "b")
+		daemon.Change(func(_ *cluster.State, local *event.Local) {
+			local.Peers = []event.PeerView{{Node: "b", Heard: !c.alone}}
+		})
+		s := speaker{addresses: claimable{}, config: config, members: plugin.Members(daemon), host: plugin.Host{
 			Compare:     func(string, string) traffic.Judgement { return traffic.Judgement{} },
 			Health:      func(id string) plugin.Health { return map[string]plugin.Health{"web": c.service, "site": c.own}[id] },
-			GatewayLost: func(string) bool { return c.noGateway }, Members: func() []plugin.Member { return known },
+			GatewayLost: func(string) bool { return c.noGateway },
+			Daemon:      daemon,
 		}}
 		if got, why := s.fitness(); got != c.want {
 			t.Errorf("%+v: got %d, %s", c, got, why)

@@ -4,6 +4,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"linuxha/internal/agent/plugin"
 	"linuxha/internal/core/event"
 	"linuxha/internal/policy/vrrp"
 )
@@ -90,7 +91,7 @@ func (k *keeper) read() snapshot {
 // survey finds the speaker's route. After a problem the old one still carries the resignation.
 func (k *keeper) survey() {
 	s, now := k.s, k.read()
-	r, err := now.config.findRoute(now.addresses, s.host.Node, s.host.Members())
+	r, err := now.config.findRoute(now.addresses, s.host.Node, plugin.Members(s.host.Daemon))
 	if err == nil {
 		err = s.socket.join(now.config.multicast, r.link)
 	}
@@ -160,7 +161,7 @@ func (k *keeper) remove() error {
 func (k *keeper) report(now event.AddressHeld) {
 	if now != k.reported {
 		k.reported, now.Resource = now, k.read().config.Resource
-		k.s.host.Holds(now)
+		k.s.host.Notify(now)
 	}
 }
 

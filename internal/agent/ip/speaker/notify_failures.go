@@ -25,7 +25,7 @@ func (set *Set) recorderFor(resource string) func(notification, error) {
 			set.failed = append(set.failed, failedNotification{n, resource, spawn.Ending(err, notifyTimeout)})
 		}
 		set.mu.Unlock()
-		set.host.Found()
+		set.host.NoteFinding()
 	}
 }
 

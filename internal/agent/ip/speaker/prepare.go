@@ -28,7 +28,7 @@ func (set *Set) Prepare(c Config, addresses Addresses) (problems []cluster.Agent
 	if err := gate.Check(); err != nil && !c.addressless {
 		remark("takeover", "the VRRP gate cannot be loaded: %v; %s", err, withoutGate)
 	}
-	members := set.host.Members()
+	members := plugin.Members(set.host.Daemon)
 	if _, err := addresses.Locate(); err == nil {
 		if _, err := c.findRoute(addresses, set.host.Node, members); errors.Is(err, errNoClusterLink) {
 			problems = append(problems, cluster.AgentProblem{Parameter: "takeover", Text: err.Error()})

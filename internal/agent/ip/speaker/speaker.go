@@ -67,7 +67,7 @@ type outcome struct {
 // assess returns how well this host could serve, and logs changes.
 func (s *speaker) assess() vrrp.Fitness {
 	if now := gate.Now(); now >= s.nextPoll {
-		if members := s.host.Members(); !slices.EqualFunc(members, s.members, sameMember) {
+		if members := plugin.Members(s.host.Daemon); !slices.EqualFunc(members, s.members, sameMember) {
 			s.members = members
 			s.keeper.refresh()
 		}
@@ -148,7 +148,7 @@ func (s *speaker) hasStrangers(speakers int) bool {
 
 // reachable returns the number of other members whose heartbeats arrive.
 func (s *speaker) reachable() (count int) {
-	for _, m := range s.host.Members() {
+	for _, m := range plugin.Members(s.host.Daemon) {
 		if m.Heard {
 			count++
 		}

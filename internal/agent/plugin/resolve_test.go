@@ -1,11 +1,10 @@
-package agent
+package plugin
 
 import (
 	"os"
 	"path/filepath"
 	"syscall"
 	"testing"
-	"time"
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
@@ -18,22 +17,15 @@ func TestAProbeDoesNotWaitForAHungDefinition(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer os.WriteFile(path, nil, 0) // releases the reader
-	params, err := resolve(event.Operation{Agent: cluster.VMAgent, Action: "monitor", Params: []cluster.NVPair{{Name: cluster.DefinitionParam, File: path}}})
+	params, err := ResolveParams(event.Operation{Agent: cluster.VMAgent, Action: "monitor", Params: []cluster.NVPair{{Name: cluster.DefinitionParam, File: path}}})
 	if err != nil || len(params) > 0 {
 		t.Errorf("got %v, %v", params, err)
 	}
 }
 
-func TestAnUnplannedStopLetsAGuestShutDown(t *testing.T) {
-	op := event.Operation{Agent: cluster.VMAgent, Action: "stop", Timeout: 20 * time.Second, Params: []cluster.NVPair{{Name: cluster.ShutdownTimeoutParam, Value: "5min"}}}
-	if got, _ := new(Runner).timeoutOf(op); got != 5*time.Minute+cluster.VMPowerOffTime {
-		t.Errorf("got %v", got)
-	}
-}
-
 func TestOnlyAContainerStartsWithoutItsStartFile(t *testing.T) {
 	for agent, name := range map[cluster.Agent]string{cluster.ContainerAgent: "registry_password", cluster.VMAgent: cluster.DefinitionParam} {
-		_, err := resolve(event.Operation{Agent: agent, Action: "start", Params: []cluster.NVPair{{Name: name, File: filepath.Join(t.TempDir(), "none")}}})
+		_, err := ResolveParams(event.Operation{Agent: agent, Action: "start", Params: []cluster.NVPair{{Name: name, File: filepath.Join(t.TempDir(), "none")}}})
 		if (err == nil) != (agent == cluster.ContainerAgent) {
 			t.Errorf("%s: %v", agent, err)
 		}

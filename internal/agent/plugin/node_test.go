@@ -1,4 +1,4 @@
-package daemon
+package plugin
 
 import (
 	"testing"
@@ -25,7 +25,7 @@ func TestWhenANodeMayReport(t *testing.T) {
 		state := &cluster.State{Members: []cluster.Member{{Name: "a", State: cluster.NodeOnline, Reported: true}}}
 		local := &event.Local{Node: "a", Quorate: true}
 		test.change(&state.Members[0], local)
-		if got := reportingMember(state, local) != nil; got != test.want {
+		if got := ReportingMember(state, local) != nil; got != test.want {
 			t.Errorf("%s: may report %t, want %t", test.name, got, test.want)
 		}
 	}

@@ -1,0 +1,38 @@
+package plugin
+
+import (
+	"context"
+	"net"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+)
+
+// Feature is a built-in agent, or a package of the daemon, that has work outside of operations.
+type Feature interface {
+	// Duties is called once for each run of a core.
+	Duties() Duties
+}
+
+// Duties are what the daemon runs for a feature while a core runs. All are optional.
+type Duties struct {
+	// Tasks must return soon after the core has ended, because a shutdown waits for them.
+	Tasks []Task
+	// Detached tasks may hang, as on a dead network file system, so a shutdown does not wait for them.
+	Detached []Task
+	// Refresh precedes each round of the collectors, also while this node may not report. A routine
+	// round is one that ReportPause has caused.
+	Refresh func(state *cluster.State, local *event.Local, routine bool)
+	// Collect returns the commands that bring this node's reports in state up to date. It must not
+	// block: a feature that waits for the host or the network calls Node.Report from a task.
+	Collect func(state *cluster.State, self *cluster.Member) []cluster.Command
+	// Servers answer other nodes, by the name of the protocol.
+	Servers map[string]Server
+}
+
+// Task runs in its own goroutine. Its context ends with the core.
+type Task func(ctx context.Context)
+
+// Server answers a connection from a member whose key the daemon has verified. Its context ends with
+// the core. The daemon closes the connection when it returns.
+type Server func(ctx context.Context, conn net.Conn, peer string)

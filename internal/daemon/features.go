@@ -1,0 +1,16 @@
+package daemon
+
+import (
+	"linuxha/internal/agent/plugin"
+)
+
+// This file lists the features and connects them to each other. No other file of the package imports one.
+
+// featureProtocols are those of the features' servers. The listener offers them from the start and
+// between two cores, because a peer takes a missing protocol for an older version.
+var featureProtocols = []string{}
+
+// features returns those that run with this life's core, in the order of their reports.
+func (l *life) features() []plugin.Feature {
+	return l.runner.Features()
+}
