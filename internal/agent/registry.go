@@ -72,6 +72,9 @@ func (r *Runner) openBuiltins() error {
 	return nil
 }
 
+// Builtin returns a built-in agent, or nil.
+func (r *Runner) Builtin(name cluster.Agent) plugin.Agent { return r.builtins[name] }
+
 // Features returns the parts of the runner that have work outside of operations.
 func (r *Runner) Features() []plugin.Feature {
 	var features []plugin.Feature

@@ -55,7 +55,7 @@ func (d *Daemon) checkHere(ctx context.Context, uses []cluster.AgentUse) (a clus
 		return a, errors.New("it is not taking part in the cluster just now")
 	}
 	if len(uses) > 0 && uses[0].Resolve {
-		return cluster.HostAnswer{Images: l.runner.ResolveImages(ctx, uses)}, nil
+		return cluster.HostAnswer{Images: l.containers().ResolveImages(ctx, uses)}, nil
 	}
 	if len(uses) > 0 && uses[0].Validate {
 		return cluster.HostAnswer{Index: l.validateAndReport(ctx, uses)}, nil

@@ -1,7 +1,9 @@
 package daemon
 
 import (
+	"linuxha/internal/agent/container"
 	"linuxha/internal/agent/plugin"
+	"linuxha/internal/cluster"
 )
 
 // This file lists the features and connects them to each other. No other file of the package imports one.
@@ -13,4 +15,8 @@ var featureProtocols = []string{}
 // features returns those that run with this life's core, in the order of their reports.
 func (l *life) features() []plugin.Feature {
 	return l.runner.Features()
+}
+
+func (l *life) containers() *container.Agent {
+	return l.runner.Builtin(cluster.ContainerAgent).(*container.Agent)
 }

@@ -210,7 +210,6 @@ func (l *life) run(ctx context.Context, restarted bool) (_ *event.Exit, err erro
 	go l.watchFiles()
 	go l.watchManagers()
 	go l.readDefinitions()
-	go l.keepImages()
 	go l.raiseFalseReport()
 	exit := l.loop(ctx)
 	if exit != nil && exit.Reset {

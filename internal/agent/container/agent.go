@@ -27,6 +27,7 @@ import (
 
 // Agent runs the operations of ha:container.
 type Agent struct {
+	daemon  plugin.Node // nil outside a daemon
 	process *process.Agent
 	boot    string
 	run     string // directory of the files that podman is given
@@ -44,6 +45,7 @@ type Agent struct {
 // Open returns the agent of a daemon.
 func Open(host plugin.Host) (plugin.Agent, error) {
 	a := &Agent{process: host.Agent(builtin.Process.Agent).(*process.Agent), boot: host.Boot, run: filepath.Join(host.Run, "container"), log: host.Log, podman: podman{program: "podman"}}
+	a.daemon = host.Daemon
 	a.images = newStore(a.podman, host.Log)
 	return a, nil
 }

@@ -56,9 +56,9 @@ type pull struct {
 	next   time.Time
 }
 
-// Keep starts the pulls that are due, ends those that are no longer wanted, and reports on the
-// images. It does not wait for a pull. The daemon calls it every few seconds, from one goroutine.
-func (a *Agent) Keep(ctx context.Context, containers []Wanted) (reports []cluster.ImageReport) {
+// keep starts the pulls that are due, ends those that are no longer wanted, and reports on the
+// images. It does not wait for a pull. keepImages calls it every few seconds, from one goroutine.
+func (a *Agent) keep(ctx context.Context, containers []Wanted) (reports []cluster.ImageReport) {
 	wanted := wantsOf(containers)
 	if len(wanted) > 0 {
 		if err := a.podman.usable(); err != nil {
@@ -90,9 +90,6 @@ func wantsOf(containers []Wanted) (wanted []want) {
 	}
 	return wanted
 }
-
-// PullEnded signals that Keep has something new to report.
-func (a *Agent) PullEnded() <-chan struct{} { return a.images.pullEnded }
 
 func (s *store) keep(ctx context.Context, wanted []want) (reports []cluster.ImageReport) {
 	s.mu.Lock()

@@ -26,9 +26,9 @@ func sourceOf(spec builtin.ContainerSpec) source {
 	return source{spec.Image, login{file: spec.AuthFile, registry: spec.Image.Registry, user: spec.RegistryUser, password: spec.RegistryPassword}}
 }
 
-// Resolve tells what the tags of containers stand for, in their registries or else on this node.
+// resolveAll tells what the tags of containers stand for, in their registries or else on this node.
 // It pulls nothing.
-func (a *Agent) Resolve(ctx context.Context, ops []event.Operation) (answers []cluster.ImageAnswer) {
+func (a *Agent) resolveAll(ctx context.Context, ops []event.Operation) (answers []cluster.ImageAnswer) {
 	registries, cancel := context.WithTimeout(ctx, registryTime)
 	defer cancel()
 	resources := map[source][]string{}

@@ -35,7 +35,7 @@ func (n *Node) Publish(t *testing.T, feature plugin.Feature) {
 // Await fails the test unless a condition comes true.
 func Await(t *testing.T, what string, condition func() bool) {
 	t.Helper()
-	deadline := time.Now().Add(time.Minute)
+	deadline := time.Now().Add(30 * time.Second)
 	for !condition() {
 		if time.Now().After(deadline) {
 			t.Fatalf("timed out waiting until %s", what)

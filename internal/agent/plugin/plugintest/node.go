@@ -34,7 +34,7 @@ type Node struct {
 
 // New returns a node that has quorum and may report. All members are online, and the first is this node.
 func New(self string, others ...string) *Node {
-	state := &cluster.State{Format: cluster.Format, Index: 1}
+	state := &cluster.State{Format: cluster.Format, Index: 1, Lineage: cluster.Lineage{ID: "test"}}
 	for _, name := range append([]string{self}, others...) {
 		incarnation := cluster.Incarnation{Node: name, Counter: 1, Boot: Boot}
 		state.Members = append(state.Members, cluster.Member{Name: name, State: cluster.NodeOnline, Incarnation: incarnation, Reported: true})
