@@ -71,8 +71,6 @@ type Options struct {
 	Reports     func() []event.Replica
 	Secrets     func(purpose string) [][32]byte
 	Granted     func(event.Operation) bool
-	DialTarget  plugin.DialTarget
-	Disks       plugin.DiskRecords
 
 	// ConfiguresUnit reports whether a resource runs a systemd unit; may be nil.
 	ConfiguresUnit func(unit string) bool

@@ -16,6 +16,7 @@ import (
 	"linuxha/internal/agent/fence"
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/agent/systemd"
+	"linuxha/internal/agent/vm"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/cluster/settings"
@@ -35,7 +36,7 @@ func (r *Runner) Check(ctx context.Context, uses []cluster.AgentUse) []cluster.A
 	for i := range uses {
 		c.use(ctx, &uses[i])
 	}
-	return slices.Concat(c.problems, duplicateVMs(uses), r.tryChecks(ctx, uses))
+	return slices.Concat(c.problems, vm.Duplicates(uses), r.tryChecks(ctx, uses))
 }
 
 // checker collects what is wrong with uses of agents.

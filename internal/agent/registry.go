@@ -41,8 +41,6 @@ func (r *Runner) newHost() plugin.Host {
 		Secrets:     r.o.Secrets,
 		Granted:     r.o.Granted,
 		Reports:     r.o.Reports,
-		DialTarget:  r.o.DialTarget,
-		Disks:       r.o.Disks,
 		Announced:   r.noteAnnounced,
 		Log:         r.o.Log,
 	}
@@ -77,7 +75,7 @@ func (r *Runner) Builtin(name cluster.Agent) plugin.Agent { return r.builtins[na
 
 // Features returns the parts of the runner that have work outside of operations.
 func (r *Runner) Features() []plugin.Feature {
-	var features []plugin.Feature
+	features := []plugin.Feature{&conditionReporter{runner: r}}
 	for _, entry := range registry {
 		if feature, ok := r.builtins[entry.Agent].(plugin.Feature); ok {
 			features = append(features, feature)

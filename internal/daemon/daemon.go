@@ -193,7 +193,6 @@ func (d *Daemon) run(ctx context.Context) error {
 	d.listener.Handle(stream.ProtocolClients, d.serveClients)
 	d.listener.Handle(stream.ProtocolHost, d.serveHost)
 	d.listener.Handle(stream.ProtocolMember, d.serveMembership)
-	d.listener.Handle(stream.ProtocolMigrate, d.serveMigration)
 	d.listener.Handle(stream.ProtocolFiles, d.serveFiles)
 	d.listener.Handle(stream.ProtocolKeys, d.serveKeys)
 	for _, protocol := range featureProtocols {

@@ -4,13 +4,14 @@ import (
 	"linuxha/internal/agent/container"
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/cluster"
+	"linuxha/internal/driver/stream"
 )
 
 // This file lists the features and connects them to each other. No other file of the package imports one.
 
 // featureProtocols are those of the features' servers. The listener offers them from the start and
 // between two cores, because a peer takes a missing protocol for an older version.
-var featureProtocols = []string{}
+var featureProtocols = []string{stream.ProtocolMigrate}
 
 // features returns those that run with this life's core, in the order of their reports.
 func (l *life) features() []plugin.Feature {

@@ -25,7 +25,6 @@ import (
 	"linuxha/internal/driver/keys"
 	"linuxha/internal/driver/link"
 	"linuxha/internal/driver/register/caller"
-	"linuxha/internal/driver/relay"
 	"linuxha/internal/driver/store"
 	"linuxha/internal/driver/stream"
 	"linuxha/internal/driver/survey"
@@ -54,7 +53,6 @@ type life struct {
 	duties     []plugin.Duties // of the features
 	tickler    *tickle.Tickler
 	gates      *gate.Servers
-	relay      *relay.Relay
 	surveyor   *survey.Surveyor
 	guardError atomic.Value // a string; see guardUnits
 
@@ -72,14 +70,12 @@ type life struct {
 	balancing    *balancing
 	configured   atomic.Pointer[configuredChecks]
 	gateways     survey.Gateways
-	lostGateways atomic.Pointer[map[string]string]               // those that other nodes reach, by virtual IP; nil at first
-	quorumLost   atomic.Pointer[time.Time]                       // nil while this node has quorum
-	definitions  atomic.Pointer[map[string]cluster.VMDefinition] // of the guests; nil until they are read
-	conditionsAt time.Time                                       // when conditionChanges last found a change
-	reportNow    chan struct{}                                   // wakes publishReports
-	inspectNow   chan struct{}                                   // wakes watchSpare
-	turnNow      chan struct{}                                   // wakes loop
-	tellNow      chan struct{}                                   // wakes tellTroubles
+	lostGateways atomic.Pointer[map[string]string] // those that other nodes reach, by virtual IP; nil at first
+	quorumLost   atomic.Pointer[time.Time]         // nil while this node has quorum
+	reportNow    chan struct{}                     // wakes publishReports
+	inspectNow   chan struct{}                     // wakes watchSpare
+	turnNow      chan struct{}                     // wakes loop
+	tellNow      chan struct{}                     // wakes tellTroubles
 
 	turning     sync.Mutex // guards the core and the fields below
 	timer       *clock.Timer
@@ -140,7 +136,7 @@ func (d *Daemon) newLife(c event.Machine) *life {
 	l.episodes.Store(&fitness.Episodes{})
 	l.comparing = &comparing{l: l, askNow: make(chan struct{}, 1)}
 	l.validator = check.NewValidator(l.noteFinding, d.log)
-	l.checks, l.tiebreaker, l.relay = l.newSupervisor(), caller.New(), l.newRelay()
+	l.checks, l.tiebreaker = l.newSupervisor(), caller.New()
 	return l
 }
 
@@ -161,8 +157,6 @@ func (l *life) run(ctx context.Context, restarted bool) (_ *event.Exit, err erro
 		Secrets:    func(purpose string) [][32]byte { return d.credentials.ring().Derive(purpose) },
 		Granted:    d.granted,
 		Reports:    d.replicaReports,
-		DialTarget: l.relay.Dial,
-		Disks:      diskRecords{l},
 		HoldFiles:  d.files.Hold,
 		Compare:    l.comparing.judge,
 		Restarting: d.restarts.Load,
@@ -209,7 +203,6 @@ func (l *life) run(ctx context.Context, restarted bool) (_ *event.Exit, err erro
 	go l.watchSpare()
 	go l.watchFiles()
 	go l.watchManagers()
-	go l.readDefinitions()
 	go l.raiseFalseReport()
 	exit := l.loop(ctx)
 	if exit != nil && exit.Reset {

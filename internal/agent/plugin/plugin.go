@@ -95,10 +95,6 @@ type Host struct {
 	// Granted reports whether this node may repair the instance of an operation in place: it holds the
 	// grant and a lease, and the resource is managed. It is nil outside a daemon.
 	Granted func(event.Operation) bool
-	// DialTarget reaches the target of a migration. It is nil outside a daemon.
-	DialTarget DialTarget
-	// Disks is nil outside a daemon.
-	Disks DiskRecords
 	// Exited fails a start that still waits for the checks of a process that has ended. It may be nil.
 	Exited func(name, how string)
 	// Announced reports when a start first told the network of the resource.

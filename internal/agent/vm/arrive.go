@@ -14,8 +14,8 @@ import (
 	"linuxha/internal/host/cadence"
 )
 
-// Receive implements plugin.Receiver: the source of a migration talks to this node's libvirt.
-func (a *Agent) Receive(ctx context.Context, resource string) (net.Conn, error) {
+// receive connects the source of a migration to this node's libvirt.
+func (a *Agent) receive(ctx context.Context, resource string) (net.Conn, error) {
 	uuid := anyUUID // if this daemon has not read the definition yet
 	if last, known := a.lastUUIDs.Load(resource); known {
 		uuid = last.(string)

@@ -1,13 +1,11 @@
 package vm
 
 import (
-	"context"
 	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -74,31 +72,9 @@ func TestTwoDisksNeverGetOneImage(t *testing.T) {
 	}
 }
 
-// lateRecords is a cluster that records nothing until it works.
-type lateRecords struct {
-	works atomic.Bool
-	disks atomic.Value
-}
-
-func (r *lateRecords) Available() bool { return true }
-
-func (r *lateRecords) Recorded(string) []cluster.GuestDisk {
-	disks, _ := r.disks.Load().([]cluster.GuestDisk)
-	return disks
-}
-
-func (r *lateRecords) Record(_ context.Context, g cluster.GuestDisks) bool {
-	works := r.works.Load()
-	if works {
-		r.disks.Store(g.Disks)
-	}
-	return works
-}
-
 func TestDisksAreKeptUntilTheyAreRecorded(t *testing.T) {
-	f, records := newFixture(t), &lateRecords{}
-	f.disks = records
-	f.restart(f.agent.host.Run)
+	f := newFixture(t)
+	f.daemon.SetQuorate(false)
 	disks, _ := currentDisks(withChain("overlay base", ""), nil, nil)
 	process, ended := f.process(f.uuid)
 	f.expect("probe", cluster.CodeOK, f.definition())
@@ -115,7 +91,7 @@ func TestDisksAreKeptUntilTheyAreRecorded(t *testing.T) {
 	check("after the stop", true)
 	f.restart(f.agent.host.Run)
 	check("after a restart", true)
-	records.works.Store(true)
+	f.daemon.SetQuorate(true)
 	for deadline := time.Now().Add(time.Minute); unrecorded() && time.Now().Before(deadline); {
 		time.Sleep(10 * time.Millisecond)
 	}
@@ -123,10 +99,7 @@ func TestDisksAreKeptUntilTheyAreRecorded(t *testing.T) {
 }
 
 func TestStatusFilesAreFollowedBetweenSessions(t *testing.T) {
-	f, records := newFixture(t), &lateRecords{}
-	records.works.Store(true)
-	f.disks = records
-	f.restart(f.agent.host.Run)
+	f := newFixture(t)
 	f.save("running", "")
 	f.process(f.uuid)
 	f.expect("probe", cluster.CodeOK, f.definition())
@@ -136,7 +109,7 @@ func TestStatusFilesAreFollowedBetweenSessions(t *testing.T) {
 		f.agent.amend(f.agent.guest("mail"), func(rec *record) { rec.Disks = disks })
 		f.must(os.WriteFile(status+".new", nil, 0o600))
 		f.must(os.Rename(status+".new", status))
-		for deadline := time.Now().Add(20 * time.Second); !slices.EqualFunc(records.Recorded(f.uuid), disks, cluster.GuestDisk.Equal); time.Sleep(10 * time.Millisecond) {
+		for deadline := time.Now().Add(20 * time.Second); !slices.EqualFunc(f.agent.host.State().DisksOf(f.uuid), disks, cluster.GuestDisk.Equal); time.Sleep(10 * time.Millisecond) {
 			if time.Now().After(deadline) {
 				t.Fatalf("change %d was not noticed", i)
 			}

@@ -103,7 +103,7 @@ func (a *Agent) migrateTo(ctx context.Context, g *guest, op event.Operation, par
 
 // connect reaches both libvirts, and marks the guest for its target.
 func (m *migration) connect(ctx context.Context, resource string) (err error) {
-	if m.host.DialTarget == nil {
+	if m.relay == nil {
 		return errors.New("a migration needs the cluster's daemon")
 	}
 	if m.source, err = m.Agent.connect(ctx); err != nil {
@@ -111,7 +111,7 @@ func (m *migration) connect(ctx context.Context, resource string) (err error) {
 	}
 	dialing, cancel := context.WithTimeout(ctx, 3*patience)
 	defer cancel()
-	control, err := m.host.DialTarget(dialing, resource, m.target)
+	control, err := m.relay.Dial(dialing, resource, m.target)
 	if err != nil {
 		return err
 	}
@@ -121,7 +121,7 @@ func (m *migration) connect(ctx context.Context, resource string) (err error) {
 	if err := m.source.briefly(m.prepareSource); err != nil {
 		return fmt.Errorf("%w on %s", err, m.host.Node)
 	}
-	data, err := m.host.DialTarget(dialing, resource, m.target)
+	data, err := m.relay.Dial(dialing, resource, m.target)
 	if err != nil {
 		return err
 	}

@@ -11,7 +11,7 @@ import (
 // recordDisks passes a guest's disks on to the cluster. They are pending until it has them, or no
 // longer needs them. The caller holds g.preserving.
 func (a *Agent) recordDisks(ctx context.Context, g *guest) {
-	if a.host.Disks == nil {
+	if a.host.Daemon == nil {
 		return
 	}
 	disks, pending := a.pending.Get(g.name)
@@ -23,7 +23,7 @@ func (a *Agent) recordDisks(ctx context.Context, g *guest) {
 		}
 	}
 	// After a migration, only the target knows the current disks.
-	if pending && (rec.MigratedBy != "" || a.host.Disks.Record(ctx, disks)) {
+	if pending && (rec.MigratedBy != "" || a.commitDisks(ctx, disks)) {
 		a.pending.Remove(g.name) // otherwise it is tried again
 	}
 	a.reportPending(g)
@@ -41,7 +41,7 @@ func (a *Agent) reportPending(g *guest) {
 
 func (a *Agent) keepRecording(g *guest) {
 	for again := true; again && cadence.Sleep(a.life, time.Second); {
-		if a.host.Disks != nil && a.host.Disks.Available() {
+		if a.host.Daemon != nil && a.isCurrent() {
 			g.inTurn(a.life, func() { a.recordDisks(a.life, g) })
 		}
 		a.mu.Lock()
@@ -58,8 +58,5 @@ func (a *Agent) recordedDisks(uuid string) []cluster.GuestDisk {
 			return pending.Disks
 		}
 	}
-	if a.host.Disks == nil {
-		return nil
-	}
-	return a.host.Disks.Recorded(uuid)
+	return a.host.State().DisksOf(uuid)
 }

@@ -16,6 +16,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"linuxha/internal/agent/plugin"
@@ -23,6 +24,8 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/core/event"
+	"linuxha/internal/driver/relay"
+	"linuxha/internal/driver/stream"
 	"linuxha/internal/host/spawn"
 )
 
@@ -35,6 +38,9 @@ type Agent struct {
 	pending *records.Store[cluster.GuestDisks]
 	// lastUUIDs, by resource, identify a guest that was started by hand while its definition is unreadable.
 	lastUUIDs sync.Map
+
+	definitions atomic.Pointer[map[string]cluster.VMDefinition] // by resource; nil until they are read
+	relay       *relay.Relay                                    // nil outside a daemon
 
 	life      context.Context // ends with Close
 	close     context.CancelFunc
@@ -90,6 +96,9 @@ func Open(host plugin.Host) (plugin.Agent, error) { return open(host, "/run/libv
 
 func open(host plugin.Host, libvirt string) (*Agent, error) {
 	a := &Agent{host: host, libvirt: libvirt, guests: map[string]*guest{}}
+	if host.Daemon != nil {
+		a.relay = a.newRelay()
+	}
 	var err error
 	a.records, err = records.Open(filepath.Join(host.Run, "vm"), func(rec *record) error {
 		if rec.Process.Boot != host.Boot {
@@ -108,6 +117,15 @@ func open(host plugin.Host, libvirt string) (*Agent, error) {
 		a.reportPending(a.guest(resource))
 	}
 	return a, nil
+}
+
+// Duties implements plugin.Feature.
+func (a *Agent) Duties() plugin.Duties {
+	return plugin.Duties{
+		Detached: []plugin.Task{a.readDefinitions},
+		Collect:  a.definitionChanges,
+		Servers:  map[string]plugin.Server{stream.ProtocolMigrate: a.serveMigration},
+	}
 }
 
 // Repair rewrites the records that have vanished, and returns their number.

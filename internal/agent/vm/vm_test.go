@@ -2,7 +2,6 @@ package vm
 
 import (
 	"bufio"
-	"context"
 	"crypto/rand"
 	"encoding/xml"
 	"fmt"
@@ -30,7 +29,6 @@ type fixture struct {
 	libvirt string
 	uuid    string
 	daemon  *plugintest.Node
-	disks   plugin.DiskRecords
 	notices chan event.ResourceNotice
 }
 
@@ -58,9 +56,8 @@ func (f *fixture) restart(run string) {
 		f.agent.Close()
 	}
 	var err error
-	f.agent, err = open(plugin.Host{Node: "here", Run: run, Boot: "boot", Disks: f.disks, Log: slog.New(slog.DiscardHandler),
-		Daemon:     f.daemon,
-		DialTarget: func(context.Context, string, string) (net.Conn, error) { return nil, net.ErrClosed },
+	f.agent, err = open(plugin.Host{Node: "here", Run: run, Boot: "boot", Log: slog.New(slog.DiscardHandler),
+		Daemon: f.daemon,
 	}, f.libvirt)
 	f.must(err)
 }

@@ -1,4 +1,4 @@
-package agent
+package vm
 
 import (
 	"fmt"
@@ -20,11 +20,11 @@ func TestDuplicateVMs(t *testing.T) {
 		return cluster.AgentUse{Resource: id, Agent: cluster.VMAgent, Params: []cluster.NVPair{{Name: "definition", File: file}}}
 	}
 	mail := guest("mail", "mail", 1)
-	if d := VMDefinition(mail); d.CPUs != 3 || d.MemoryMiB != 2048 {
+	if d := definitionOf(mail); d.CPUs != 3 || d.MemoryMiB != 2048 {
 		t.Errorf("got %+v", d)
 	}
 	var got []string
-	for _, p := range duplicateVMs([]cluster.AgentUse{mail, mail, guest("copy", "copy", 1), guest("a", "x", 2), guest("b", "x", 3), guest("c", "c", 4)}) {
+	for _, p := range Duplicates([]cluster.AgentUse{mail, mail, guest("copy", "copy", 1), guest("a", "x", 2), guest("b", "x", 3), guest("c", "c", 4)}) {
 		got = append(got, p.Resource+": "+p.Text)
 	}
 	const uuid = "the UUID 00000000-0000-0000-0000-000000000001"
