@@ -81,7 +81,7 @@ func (r *Runner) Features() []plugin.Feature {
 			features = append(features, feature)
 		}
 	}
-	return features
+	return append(features, r.storage)
 }
 
 // InterfaceFor returns the name of the network interface that a virtual IP would use on this

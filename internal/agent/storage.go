@@ -11,7 +11,7 @@ func (r *Runner) Storage() *storage.Inspector { return r.storage }
 
 func (r *Runner) newInspector() *storage.Inspector {
 	return storage.New(storage.Host{
-		Node: r.o.Node, State: r.host.State, Footprint: r.systemd.Footprint, Manages: r.manages, Changed: r.host.NoteFinding, Log: r.o.Log,
+		Host: r.host, Footprint: r.systemd.Footprint, Manages: r.manages,
 		IsWebServer: func(c systemd.Command) bool { return sites.Recognize(c) != nil },
 	})
 }

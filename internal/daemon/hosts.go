@@ -136,3 +136,13 @@ func (d *Daemon) announce(ctx context.Context, e cluster.Event) error {
 	}
 	return nil
 }
+
+func (d *Daemon) answerDisk(ctx context.Context, q *client.DiskQuestion) (*client.DiskAnswer, error) {
+	ctx, cancel := context.WithTimeout(ctx, checkTime)
+	defer cancel()
+	l := d.life.Load()
+	if l == nil {
+		return nil, errors.New("it is not taking part in the cluster just now")
+	}
+	return l.runner.Storage().Answer(ctx, *q)
+}

@@ -190,7 +190,6 @@ func (l *life) run(ctx context.Context, restarted bool) (_ *event.Exit, err erro
 	l.working.Go(l.followClaims)
 	l.working.Go(l.guardUnits)
 	l.working.Go(l.publishReports)
-	l.working.Go(l.watchStorage)
 	l.working.Go(func() { l.gates.Run(l.ended) })
 	l.working.Go(l.runTickler)
 	l.working.Go(l.announceAfterSurvivors)

@@ -68,7 +68,6 @@ func (l *life) reportChanges(state *cluster.State, m *cluster.Member) []cluster.
 		l.balancing.commands(m),
 		m.SetFiles(l.d.files.Reports(state)),
 		l.gatewayChanges(m),
-		l.runner.Storage().Reports(state, m),
 	)
 	for _, duties := range l.duties {
 		if duties.Collect != nil {

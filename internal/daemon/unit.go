@@ -39,7 +39,7 @@ func (d *Daemon) answerUnit(ctx context.Context, by string, q *client.UnitQuesti
 	facts.ID, facts.Static, facts.Wrapper, facts.StartTimeout, facts.ListensUDP = s.ID, s.Static, s.Wrapper, s.StartTimeout, s.ListensUDP
 	facts.Parts, facts.TriggeredBy, facts.Triggers, facts.Dependents = s.Parts, s.TriggeredBy, s.Triggers, s.Dependents
 	facts.ConfigDirectory = sites.ConfigDirectory(s.Command)
-	if err := l.findData(ctx, q, facts); err != nil {
+	if err := l.runner.Storage().FindData(ctx, q, facts, d.AskHost); err != nil {
 		return nil, err
 	}
 	if q.Address == "" && !q.OwnAddress {

@@ -3,7 +3,6 @@ package storage
 import (
 	"cmp"
 	"context"
-	"log/slog"
 	"maps"
 	"reflect"
 	"slices"
@@ -11,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"linuxha/internal/agent/plugin"
 	"linuxha/internal/agent/systemd"
 	"linuxha/internal/cluster"
 )
@@ -26,13 +26,10 @@ const (
 
 // Host is what an Inspector needs of its node.
 type Host struct {
-	Node        string
-	State       func() *cluster.State
+	plugin.Host
 	Footprint   func(ctx context.Context, unit string) (systemd.Footprint, error)
 	Manages     func(cluster.AgentUse) bool // the cluster has started or found it here
 	IsWebServer func(systemd.Command) bool
-	Changed     func() // Reports may have news; it must not block
-	Log         *slog.Logger
 }
 
 // Inspector watches the storage of a node's resources, and guards their starts and stops.

@@ -107,7 +107,7 @@ func (i *Inspector) reportIfFull(ctx context.Context, mount string) {
 	if _, found := i.refresh(ctx, mount, diskPause); found.Full == nil {
 		return
 	}
-	i.host.Changed()
+	i.host.NoteFinding()
 	ctx, cancel := context.WithTimeout(ctx, inspectionTime)
 	defer cancel()
 	_ = cadence.Poll(ctx, func() (bool, error) { // a late report is no reason to fail the start
