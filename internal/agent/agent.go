@@ -68,7 +68,6 @@ type Options struct {
 	Compare     func(id, address string) traffic.Judgement
 	Restarting  func() bool
 	GatewayLost func(id string) bool
-	Reports     func() []event.Replica
 	Secrets     func(purpose string) [][32]byte
 	Granted     func(event.Operation) bool
 

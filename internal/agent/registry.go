@@ -40,7 +40,6 @@ func (r *Runner) newHost() plugin.Host {
 		GatewayLost: r.o.GatewayLost,
 		Secrets:     r.o.Secrets,
 		Granted:     r.o.Granted,
-		Reports:     r.o.Reports,
 		Announced:   r.noteAnnounced,
 		Log:         r.o.Log,
 	}

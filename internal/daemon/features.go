@@ -1,8 +1,13 @@
 package daemon
 
 import (
+	"context"
+	"errors"
+
+	"linuxha/client"
 	"linuxha/internal/agent/container"
 	"linuxha/internal/agent/plugin"
+	"linuxha/internal/agent/postgres"
 	"linuxha/internal/cluster"
 	"linuxha/internal/driver/stream"
 )
@@ -20,4 +25,14 @@ func (l *life) features() []plugin.Feature {
 
 func (l *life) containers() *container.Agent {
 	return l.runner.Builtin(cluster.ContainerAgent).(*container.Agent)
+}
+
+func (d *Daemon) reloadDatabase(ctx context.Context, by, resource string) (*client.Reloaded, error) {
+	ctx, cancel := context.WithTimeout(ctx, checkTime)
+	defer cancel()
+	l := d.life.Load()
+	if l == nil {
+		return nil, errors.New("the daemon is restarting; try again")
+	}
+	return l.runner.Builtin(cluster.PostgresAgent).(*postgres.Agent).ReloadOnRequest(ctx, by, resource, d.announce)
 }

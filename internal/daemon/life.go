@@ -156,7 +156,6 @@ func (l *life) run(ctx context.Context, restarted bool) (_ *event.Exit, err erro
 		Inspected:  func(i event.ReplicaInspected) { l.post(i) },
 		Secrets:    func(purpose string) [][32]byte { return d.credentials.ring().Derive(purpose) },
 		Granted:    d.granted,
-		Reports:    d.replicaReports,
 		HoldFiles:  d.files.Hold,
 		Compare:    l.comparing.judge,
 		Restarting: d.restarts.Load,

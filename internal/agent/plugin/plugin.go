@@ -86,9 +86,6 @@ type Host struct {
 	Restarting func() bool
 	// GatewayLost tells whether the gateway of a virtual IP used to answer, and no longer does.
 	GatewayLost func(id string) bool
-	// Reports returns the newest report on each copy of the replicated resources, and none without
-	// quorum. It is nil outside a daemon.
-	Reports func() []event.Replica
 	// Secrets returns what all nodes derive for a purpose from each cluster key in use, that of the
 	// active key first. A rotation of the keys changes them. It is nil outside a daemon.
 	Secrets func(purpose string) [][32]byte

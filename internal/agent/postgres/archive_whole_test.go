@@ -190,14 +190,14 @@ func TestArchiveIsSuppliedByTheSuccessor(t *testing.T) {
 func TestArchiveBacklogOfAPrimaryWithoutALedger(t *testing.T) {
 	tier.Release(t)
 	dir, hosts := sharedTempDir(t), newFixture(t)
-	reports := hosts.b.host.Reports
-	hosts.b.host.Reports = func() []event.Replica {
-		all := reports()
+	daemon := hosts.b.host.Daemon.(withReplicas)
+	hosts.b.host.Daemon = withReplicas{daemon.Node, func() []event.Replica {
+		all := daemon.replicas()
 		for i := range all {
 			all[i].Report.Archive = nil
 		}
 		return all
-	}
+	}}
 	hosts.b.agent.Close()
 	hosts.b.open()
 	f := archiving(dir, hosts, refusingCommand+"; test $? = 0") // no duplicate is recognised

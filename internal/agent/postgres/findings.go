@@ -44,11 +44,15 @@ func (f *findings) all() (found []replication.Finding) {
 
 // peers returns the other nodes' reports by node. They may be seconds old, and omit lost nodes.
 func (in *instance) peers() map[string]replication.Report {
-	if in.agent.host.Reports == nil {
+	if in.agent.host.Daemon == nil {
+		return nil
+	}
+	_, local := in.agent.host.Daemon.State()
+	if !local.Quorate { // the reports are outdated
 		return nil
 	}
 	reports := map[string]replication.Report{}
-	for _, r := range in.agent.host.Reports() {
+	for _, r := range local.Replicas {
 		if r.Resource == cluster.ConfiguredID(in.name) && r.Node != in.agent.host.Node {
 			reports[r.Node] = r.Report
 		}

@@ -122,12 +122,11 @@ func newHosts(t *testing.T) *fixture {
 		}
 		self.daemon = newDaemon(name, self.notices)
 		self.host = plugin.Host{Node: name, Run: dir + "/run", Boot: boot, Log: slog.New(slog.NewTextHandler(t.Output(), nil)),
-			Daemon: self.daemon,
-			Reports: func() []event.Replica {
+			Daemon: withReplicas{self.daemon, func() []event.Replica {
 				f.mu.Lock()
 				defer f.mu.Unlock()
 				return slices.Collect(maps.Values(f.reports))
-			},
+			}},
 			Secrets: func(string) [][32]byte {
 				f.mu.Lock()
 				defer f.mu.Unlock()
@@ -139,6 +138,19 @@ func newHosts(t *testing.T) *fixture {
 		t.Cleanup(self.close)
 	}
 	return f
+}
+
+// withReplicas is a daemon that knows the newest reports of all nodes.
+type withReplicas struct {
+	plugin.Node
+	replicas func() []event.Replica
+}
+
+func (d withReplicas) State() (*cluster.State, *event.Local) {
+	state, local := d.Node.State()
+	current := *local
+	current.Replicas = d.replicas()
+	return state, &current
 }
 
 // newDaemon returns a member of the cluster of a, b and c.
