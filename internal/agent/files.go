@@ -3,7 +3,6 @@ package agent
 import (
 	"context"
 
-	"linuxha/internal/agent/systemd"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 )
@@ -14,16 +13,6 @@ func (r *Runner) ReloadUnit(ctx context.Context, agent cluster.Agent, needsGrant
 		return false, nil
 	}
 	return r.systemd.ReloadIfActive(ctx, agent.Type, needsGrant)
-}
-
-// ReloadOrRestartUnit has a systemd unit that is not a resource read its files again.
-func (r *Runner) ReloadOrRestartUnit(ctx context.Context, unit string, evenIfStopped bool) (reloaded, restarted bool, err error) {
-	return r.systemd.ReloadOrRestart(ctx, unit, evenIfStopped)
-}
-
-// BackEnd returns the state of a systemd unit that is not a resource.
-func (r *Runner) BackEnd(ctx context.Context, unit string) (systemd.BackEnd, error) {
-	return r.systemd.BackEnd(ctx, unit)
 }
 
 // carryOutWithFiles is carryOut that lets no start see a part of a push, or the wrong storage.

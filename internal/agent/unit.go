@@ -8,6 +8,9 @@ import (
 	"linuxha/internal/core/event"
 )
 
+// Systemd returns the agent of systemd's units.
+func (r *Runner) Systemd() *systemd.Agent { return r.systemd }
+
 // InspectUnit reads the state of a systemd unit.
 func (r *Runner) InspectUnit(ctx context.Context, name string) (systemd.State, error) {
 	return r.systemd.Inspect(ctx, name)

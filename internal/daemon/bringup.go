@@ -18,7 +18,6 @@ import (
 	"linuxha/internal/core"
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/heartbeat"
-	"linuxha/internal/daemon/files"
 	"linuxha/internal/driver/keys"
 	"linuxha/internal/driver/link"
 	"linuxha/internal/driver/store"
@@ -152,7 +151,7 @@ func install(root Root, b *bringUp) error {
 			return fmt.Errorf("remove state of an unfinished bring-up: %w", err)
 		}
 	}
-	if err := files.ForgetVersions(root.fileSets()); err != nil {
+	if err := root.forgetFileVersions(); err != nil {
 		return err
 	}
 	s, _, err := store.Open(root.state())

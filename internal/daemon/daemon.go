@@ -27,7 +27,6 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/standby"
-	"linuxha/internal/daemon/files"
 	"linuxha/internal/driver/link"
 	"linuxha/internal/driver/store"
 	"linuxha/internal/driver/stream"
@@ -54,6 +53,8 @@ type Options struct {
 
 // Daemon is one process. It lives on when its core has to join afresh.
 type Daemon struct {
+	daemonFeatures
+
 	options     Options
 	log         *slog.Logger
 	root        Root
@@ -66,7 +67,6 @@ type Daemon struct {
 	vitals      link.Vitals
 	measures    measures
 	forecaster  *forecast.Forecaster
-	files       *files.Keeper
 	metrics     http.Handler
 	strangers   strangers
 	managers    otherManagers
@@ -182,7 +182,7 @@ func (d *Daemon) run(ctx context.Context) error {
 		d.log.Info("this daemon ends", "reason", err)
 		return nil
 	}
-	d.files = d.newFileKeeper() // the state's lock shows that no other daemon is at work on them
+	d.openFiles() // the state's lock shows that no other daemon is at work on them
 	if d.listener, err = stream.Listen(d.credentials.identity, d.local, d.log); err != nil {
 		return err
 	}
@@ -193,7 +193,6 @@ func (d *Daemon) run(ctx context.Context) error {
 	d.listener.Handle(stream.ProtocolClients, d.serveClients)
 	d.listener.Handle(stream.ProtocolHost, d.serveHost)
 	d.listener.Handle(stream.ProtocolMember, d.serveMembership)
-	d.listener.Handle(stream.ProtocolFiles, d.serveFiles)
 	d.listener.Handle(stream.ProtocolKeys, d.serveKeys)
 	for _, protocol := range featureProtocols {
 		d.listener.Handle(protocol, d.serveFeature(protocol))

@@ -3,24 +3,31 @@ package daemon
 import (
 	"context"
 	"errors"
+	"strings"
 
 	"linuxha/client"
 	"linuxha/internal/agent/container"
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/agent/postgres"
 	"linuxha/internal/cluster"
+	"linuxha/internal/daemon/files"
 	"linuxha/internal/driver/stream"
 )
 
 // This file lists the features and connects them to each other. No other file of the package imports one.
 
+// daemonFeatures outlive a core.
+type daemonFeatures struct {
+	files *files.Feature
+}
+
 // featureProtocols are those of the features' servers. The listener offers them from the start and
 // between two cores, because a peer takes a missing protocol for an older version.
-var featureProtocols = []string{stream.ProtocolMigrate}
+var featureProtocols = []string{stream.ProtocolMigrate, stream.ProtocolFiles}
 
 // features returns those that run with this life's core, in the order of their reports.
 func (l *life) features() []plugin.Feature {
-	return l.runner.Features()
+	return append([]plugin.Feature{l.d.files}, l.runner.Features()...)
 }
 
 func (l *life) containers() *container.Agent {
@@ -35,4 +42,27 @@ func (d *Daemon) reloadDatabase(ctx context.Context, by, resource string) (*clie
 		return nil, errors.New("the daemon is restarting; try again")
 	}
 	return l.runner.Builtin(cluster.PostgresAgent).(*postgres.Agent).ReloadOnRequest(ctx, by, resource, d.announce)
+}
+
+func (r Root) fileSets() string { return r.path("var/lib/ha/files") }
+
+func (r Root) forgetFileVersions() error { return files.ForgetVersions(r.fileSets()) }
+
+func (d *Daemon) openFiles() {
+	d.files = files.NewFeature(files.Host{
+		Daemon: d, Node: d.settings.Node, Root: strings.TrimSuffix(d.root.path(), "/"), Dir: d.root.fileSets(), Log: d.log,
+		View: d.View, Announce: d.announce, MisleadingChecks: d.forecaster.MisleadingChecks,
+		Runtime: func() *files.Runtime {
+			l := d.life.Load()
+			if l == nil {
+				return nil
+			}
+			return &files.Runtime{Systemd: l.runner.Systemd(), ReloadUnit: l.runner.ReloadUnit, Checks: l.checks, Validator: l}
+		},
+	})
+}
+
+// Files carries out 'ha files'.
+func (d *Daemon) Files(ctx context.Context, by string, r client.FilesRequest, tell func(client.FilesUpdate)) error {
+	return d.files.CarryOut(ctx, by, r, tell)
 }

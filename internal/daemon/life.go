@@ -199,7 +199,6 @@ func (l *life) run(ctx context.Context, restarted bool) (_ *event.Exit, err erro
 	go l.observeDrills()
 	go l.takeRebootTurns()
 	go l.watchSpare()
-	go l.watchFiles()
 	go l.watchManagers()
 	go l.raiseFalseReport()
 	exit := l.loop(ctx)

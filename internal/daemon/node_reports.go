@@ -36,7 +36,7 @@ func (l *life) publishReports() {
 		found := l.spare.Load()
 		if state != seen || found != inspected {
 			seen, inspected = state, found
-			validations = l.validations(state)
+			validations = l.Validations(state)
 			l.episodes.Store(new(l.episodes.Load().Next(state, time.Now())))
 		}
 		l.validator.Keep(validations)
@@ -66,7 +66,6 @@ func (l *life) reportChanges(state *cluster.State, m *cluster.Member) []cluster.
 		l.validationChanges(m),
 		l.claimChanges(state, m),
 		l.balancing.commands(m),
-		m.SetFiles(l.d.files.Reports(state)),
 		l.gatewayChanges(m),
 	)
 	for _, duties := range l.duties {

@@ -18,8 +18,8 @@ import (
 // validateWait is how long a request or a recovery waits for validate. After that, the former result stands.
 const validateWait = 5 * time.Second
 
-// validations returns the validate commands of the resources that this node may run.
-func (l *life) validations(s *cluster.State) map[string]check.Validation {
+// Validations returns the validate commands of the resources that this node may run.
+func (l *life) Validations(s *cluster.State) map[string]check.Validation {
 	node, inspected := l.d.settings.Node, l.spare.Load()
 	m, all := s.Member(node), map[string]check.Validation{}
 	if m == nil || s.IsWitness(m) {
@@ -62,12 +62,20 @@ func (l *life) validate(ctx context.Context, ids ...string) {
 	defer cancel()
 	state, _ := l.d.State()
 	asked := time.Now()
-	l.validator.Keep(l.validations(state))
+	l.validator.Keep(l.Validations(state))
 	var running sync.WaitGroup
 	for _, id := range ids {
 		running.Go(func() { l.validator.Renew(ctx, id, asked) })
 	}
 	running.Wait()
+}
+
+// NoteValidation takes the result of a validate command that has run outside of the routine. If that
+// differs from the known one, the routine runs now, or the status would lag by minutes.
+func (l *life) NoteValidation(ctx context.Context, id string, result cluster.Validation) {
+	if result != l.validator.Results()[id] {
+		l.validate(ctx, id)
+	}
 }
 
 // validateAndReport returns the index of a state that has the new results.

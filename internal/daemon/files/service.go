@@ -1,4 +1,4 @@
-package daemon
+package files
 
 import (
 	"cmp"
@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/daemon/files"
 	"linuxha/internal/policy/fitness"
 )
 
@@ -18,48 +17,46 @@ const reloadTime = 100 * time.Second
 
 var errRestarting = errors.New("the daemon is restarting")
 
-// fileService is the resource of a files block, as package files needs it.
-type fileService struct{ d *Daemon }
+// liveService implements Service with this node's units and checks.
+type liveService struct{ *Host }
 
-func (f fileService) primitives(resource string) (*cluster.State, []*cluster.Resource) {
-	state, _ := f.d.State()
+func (f liveService) primitives(resource string) (*cluster.State, []*cluster.Resource) {
+	state, _ := f.Daemon.State()
 	if r := state.Config.FindResource(resource); r != nil {
 		return state, r.Primitives()
 	}
 	return state, nil
 }
 
-func (f fileService) Validate(ctx context.Context, resource string) (note string, err error) {
-	l := f.d.life.Load()
-	if l == nil {
+func (f liveService) Validate(ctx context.Context, resource string) (note string, err error) {
+	rt := f.Runtime()
+	if rt == nil {
 		return "", errRestarting
 	}
 	state, primitives := f.primitives(resource)
-	validations := l.validations(state)
+	validations := rt.Validator.Validations(state)
 	for _, r := range primitives {
 		v, ok := validations[r.ID]
 		if !ok {
 			continue
 		}
 		result, err := v.Require()
-		if result != l.validator.Results()[r.ID] { // or the status would lag by minutes
-			l.validate(ctx, r.ID)
-		}
+		rt.Validator.NoteValidation(ctx, r.ID, result)
 		switch {
 		case err != nil:
 			return "", fmt.Errorf("validate fails for %s: %w", r.ID, err)
 		case result.State != cluster.ValidationPassed:
 			note = "not validated (" + result.Reason + ")"
 		case note == "":
-			note = files.Validated
+			note = Validated
 		}
 	}
 	return note, nil
 }
 
-func (f fileService) Reload(ctx context.Context, resource string, units files.Units, ran []string) (result files.Reloaded, err error) {
-	l := f.d.life.Load()
-	if l == nil {
+func (f liveService) Reload(ctx context.Context, resource string, units Units, ran []string) (result Reloaded, err error) {
+	rt := f.Runtime()
+	if rt == nil {
 		return result, errRestarting
 	}
 	state, primitives := f.primitives(resource)
@@ -72,10 +69,10 @@ func (f fileService) Reload(ctx context.Context, resource string, units files.Un
 			primitives = append(primitives, owners...)
 			continue
 		}
-		err = cmp.Or(err, l.reloadBackEnd(ctx, unit, slices.Contains(ran, unit), &result))
+		err = cmp.Or(err, rt.reloadBackEnd(ctx, unit, slices.Contains(ran, unit), &result))
 	}
 	for _, r := range primitives {
-		err = cmp.Or(err, l.reloadPrimitive(ctx, state, r, &result))
+		err = cmp.Or(err, rt.reloadPrimitive(ctx, state, f.Node, r, &result))
 	}
 	return result, err
 }
@@ -89,14 +86,14 @@ func primitivesOfUnit(state *cluster.State, unit string) (primitives []*cluster.
 	return primitives
 }
 
-func (l *life) reloadBackEnd(ctx context.Context, unit string, ran bool, result *files.Reloaded) error {
+func (rt *Runtime) reloadBackEnd(ctx context.Context, unit string, ran bool, result *Reloaded) error {
 	ctx, cancel := context.WithTimeout(ctx, reloadTime)
 	defer cancel()
-	before, err := l.runner.BackEnd(ctx, unit)
+	before, err := rt.Systemd.BackEnd(ctx, unit)
 	if err != nil {
 		return err
 	}
-	reloaded, restarted, err := l.runner.ReloadOrRestartUnit(ctx, unit, ran)
+	reloaded, restarted, err := rt.Systemd.ReloadOrRestart(ctx, unit, ran)
 	switch {
 	case err != nil && before.Failing: // that says nothing about the files, and must not keep a node from catching up
 		result.Failed = append(result.Failed, unit)
@@ -109,15 +106,15 @@ func (l *life) reloadBackEnd(ctx context.Context, unit string, ran bool, result 
 	return err
 }
 
-func (l *life) reloadPrimitive(ctx context.Context, state *cluster.State, r *cluster.Resource, result *files.Reloaded) error {
+func (rt *Runtime) reloadPrimitive(ctx context.Context, state *cluster.State, node string, r *cluster.Resource, result *Reloaded) error {
 	ctx, cancel := context.WithTimeout(ctx, reloadTime)
 	defer cancel()
 	agent, _ := state.Config.FenceParams(r)
 	needsGrant := !state.Agreed().Stateless(r.ID)
-	reloaded, err := l.runner.ReloadUnit(ctx, agent, needsGrant)
-	self := state.Member(l.d.settings.Node)
+	reloaded, err := rt.ReloadUnit(ctx, agent, needsGrant)
+	self := state.Member(node)
 	starting := agent.Class != "systemd" && self != nil && self.MayRun(r.ID) // a unit that starts is reloaded
-	switch active, _ := l.checks.Runs(r.ID); {
+	switch active, _ := rt.Checks.Runs(r.ID); {
 	case reloaded:
 		result.Units = append(result.Units, agent.Type)
 	case (active || starting) && agent != cluster.VirtualIPAgent:
@@ -127,8 +124,8 @@ func (l *life) reloadPrimitive(ctx context.Context, state *cluster.State, r *clu
 }
 
 // Serves goes by the last known placement if there is no quorum.
-func (f fileService) Serves(resource, node string) bool {
-	state, local := f.d.State()
+func (f liveService) Serves(resource, node string) bool {
+	state, local := f.Daemon.State()
 	if !local.Quorate {
 		return f.Load(resource, node) > 0
 	}
@@ -136,8 +133,8 @@ func (f fileService) Serves(resource, node string) bool {
 }
 
 // Load counts the resource and its virtual IPs.
-func (f fileService) Load(resource, node string) (load int) {
-	view := f.d.View()
+func (f liveService) Load(resource, node string) (load int) {
+	view := f.View()
 	state := view.State
 	m, service := state.Member(node), state.Agreed().ServiceOf(resource)
 	if m == nil || service == nil {

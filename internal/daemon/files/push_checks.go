@@ -1,4 +1,4 @@
-package daemon
+package files
 
 import (
 	"cmp"
@@ -12,7 +12,6 @@ import (
 	"linuxha/internal/agent/check"
 	"linuxha/internal/api/forecast"
 	"linuxha/internal/cluster"
-	"linuxha/internal/daemon/files"
 	"linuxha/internal/host/cadence"
 	"linuxha/internal/policy/fitness"
 	"linuxha/internal/view/coverage"
@@ -28,7 +27,8 @@ const (
 
 // pushChecks judges whether new files have harmed a resource on this node.
 type pushChecks struct {
-	life            *life
+	*Host
+	runtime         *Runtime
 	hasUntriedFiles bool
 	running         []string // primitives
 	checks          []pushCheck
@@ -44,12 +44,12 @@ type pushCheck struct {
 }
 
 // Checks leaves out those that fail already, since a dead backend must not block a new certificate.
-func (f fileService) Checks(ctx context.Context, block cluster.FileSet, hasUntriedFiles bool) func() (string, error) {
-	l := f.d.life.Load()
-	if l == nil {
+func (f liveService) Checks(ctx context.Context, block cluster.FileSet, hasUntriedFiles bool) func() (string, error) {
+	rt := f.Runtime()
+	if rt == nil {
 		return func() (string, error) { return "", errRestarting }
 	}
-	p := pushChecks{life: l, block: block, hasUntriedFiles: hasUntriedFiles}
+	p := pushChecks{Host: f.Host, runtime: rt, block: block, hasUntriedFiles: hasUntriedFiles}
 	state, primitives := f.primitives(block.Resource)
 	for _, unit := range block.Reload { // it may belong to another service
 		for _, r := range primitivesOfUnit(state, unit) {
@@ -59,7 +59,7 @@ func (f fileService) Checks(ctx context.Context, block cluster.FileSet, hasUntri
 		}
 	}
 	for _, r := range primitives {
-		active, promoted := l.checks.Runs(r.ID)
+		active, promoted := rt.Checks.Runs(r.ID)
 		if !active && !p.mayHaveCausedRestart(r.ID) {
 			continue
 		}
@@ -77,7 +77,7 @@ func (f fileService) Checks(ctx context.Context, block cluster.FileSet, hasUntri
 		}
 	}
 	for _, unit := range f.BackEnds(block.Reload) {
-		before, err := l.backEnd(ctx, unit)
+		before, err := rt.backEnd(ctx, unit)
 		staysStopped := before.Stopped && !before.Failing
 		if err == nil && !staysStopped { // the reload reports an error
 			p.backEnds = append(p.backEnds, backEndWatch{unit: unit, workedBefore: before.Works()})
@@ -88,16 +88,16 @@ func (f fileService) Checks(ctx context.Context, block cluster.FileSet, hasUntri
 
 // mayHaveCausedRestart reports whether the new files may be why an instance is between two starts.
 func (p pushChecks) mayHaveCausedRestart(id string) bool {
-	state, local := p.life.d.State()
+	state, local := p.Daemon.State()
 	service := state.Agreed().ServiceOf(id)
-	restarting := service.IsPlainClone() && p.life.checks.Findings()[id].Withdrawn()
+	restarting := service.IsPlainClone() && p.runtime.Checks.Findings()[id].Withdrawn()
 	return restarting && p.hasUntriedFiles && local.Quorate && fitness.In(state).ServesBesides(service, local.Node)
 }
 
 // wasDueForRestart reports whether an instance alone failed a check before the push. Its stop is then
 // no news, and only its checks judge the files.
 func (p pushChecks) wasDueForRestart(id string) bool {
-	state, local := p.life.d.State()
+	state, local := p.Daemon.State()
 	return slices.ContainsFunc(p.checks, func(c pushCheck) bool {
 		failedBefore := c.primitive == id && c.Restarts() && !c.passedBefore
 		return failedBefore && cluster.PassesElsewhere(state, local.Node, id, cluster.CheckKey(c.Check))
@@ -135,7 +135,7 @@ func (p pushChecks) await(ctx context.Context) (note string, err error) {
 			return "", fmt.Errorf("with the new files, %w", unitErr)
 		case mayWait && !isWrongAnswer(err):
 			continue
-		case first == nil, errors.Is(first, files.ErrFailedBefore):
+		case first == nil, errors.Is(first, ErrFailedBefore):
 			first = err
 		}
 		failures++
@@ -148,7 +148,7 @@ func (p pushChecks) await(ctx context.Context) (note string, err error) {
 
 // startTime is shorter if the clients have no other node to go to meanwhile.
 func (p pushChecks) startTime() time.Duration {
-	state, local := p.life.d.State()
+	state, local := p.Daemon.State()
 	service := state.Agreed().ServiceOf(p.block.Resource)
 	if service.IsPlainClone() && local.Quorate && fitness.In(state).ServesBesides(service, local.Node) {
 		return backEndStartTime
@@ -164,10 +164,10 @@ func isWrongAnswer(err error) bool {
 
 // tryBackEnds skips those that did not work before the push either, like the checks.
 func (p pushChecks) tryBackEnds(ctx context.Context, mayWait bool) (skipped []string, failure error) {
-	state, local := p.life.d.State()
+	state, local := p.Daemon.State()
 	for i := range p.backEnds {
 		w := &p.backEnds[i]
-		now, err := p.life.backEnd(ctx, w.unit)
+		now, err := p.runtime.backEnd(ctx, w.unit)
 		if err == nil {
 			err = w.observe(now, time.Now())
 		}
@@ -178,7 +178,7 @@ func (p pushChecks) tryBackEnds(ctx context.Context, mayWait bool) (skipped []st
 		case w.workedBefore, mayWait && errors.Is(err, errStarting):
 			failure = err
 		case p.hasUntriedFiles && local.Quorate && worksElsewhere(state, local.Node, p.block.ID, w.unit):
-			failure = cmp.Or(failure, fmt.Errorf("%w\n  %w; if the files are not the cause, push from another node", err, files.ErrFailedBefore))
+			failure = cmp.Or(failure, fmt.Errorf("%w\n  %w; if the files are not the cause, push from another node", err, ErrFailedBefore))
 		default:
 			skipped = append(skipped, w.unit)
 		}
@@ -199,11 +199,11 @@ func (c pushCheck) advice(reason string) string {
 
 func (p pushChecks) try(ctx context.Context) (skipped []string, err error) {
 	for _, id := range p.running {
-		if active, _ := p.life.checks.Runs(id); !active && !p.wasDueForRestart(id) {
+		if active, _ := p.runtime.Checks.Runs(id); !active && !p.wasDueForRestart(id) {
 			return nil, fmt.Errorf("%s has stopped", id)
 		}
 	}
-	state, local := p.life.d.State() // the other nodes may only just have noticed a shared failure
+	state, local := p.Daemon.State() // the other nodes may only just have noticed a shared failure
 	var older error
 	for _, c := range p.checks {
 		if !c.counts(state, local.Node, p.hasUntriedFiles && local.Quorate) {
@@ -216,7 +216,7 @@ func (p pushChecks) try(ctx context.Context) (skipped []string, err error) {
 			return nil, fmt.Errorf("%s\n  %s", reason, c.advice(reason))
 		default:
 			older = fmt.Errorf("%s\n  %w; if the files are not the cause, repair %s or put it in standby, and push again",
-				reason, files.ErrFailedBefore, local.Node)
+				reason, ErrFailedBefore, local.Node)
 		}
 	}
 	return slices.Compact(skipped), older
@@ -229,7 +229,7 @@ func (p pushChecks) note(ctx context.Context, skipped []string) string {
 		gaps = append(gaps, strings.Join(skipped, ", ")+" failed before the push")
 	}
 	for _, id := range p.running {
-		gaps = append(gaps, p.life.d.forecaster.MisleadingChecks(ctx, p.life.d.settings.Node, id)...)
+		gaps = append(gaps, p.MisleadingChecks(ctx, p.Node, id)...)
 	}
 	if len(gaps) > 0 {
 		return "not fully checked (" + strings.Join(gaps, "; ") + ")"

@@ -1,4 +1,4 @@
-package daemon
+package files
 
 import (
 	"context"
@@ -24,18 +24,18 @@ var (
 )
 
 // BackEnds returns the units that are no resources.
-func (f fileService) BackEnds(units []string) []string {
-	state, _ := f.d.State()
+func (f liveService) BackEnds(units []string) []string {
+	state, _ := f.Daemon.State()
 	return slices.DeleteFunc(slices.Clone(units), func(unit string) bool { return primitivesOfUnit(state, unit) != nil })
 }
 
-func (f fileService) Running(ctx context.Context, units []string) (running []string, err error) {
-	l := f.d.life.Load()
+func (f liveService) Running(ctx context.Context, units []string) (running []string, err error) {
+	rt := f.Runtime()
 	for _, unit := range f.BackEnds(units) {
-		if l == nil {
+		if rt == nil {
 			return nil, errRestarting
 		}
-		now, err := l.backEnd(ctx, unit)
+		now, err := rt.backEnd(ctx, unit)
 		if err != nil {
 			return nil, err
 		}
@@ -46,23 +46,23 @@ func (f fileService) Running(ctx context.Context, units []string) (running []str
 	return running, nil
 }
 
-func (f fileService) Failed(units []string) (failed []string) {
-	l := f.d.life.Load()
-	if l == nil {
+func (f liveService) Failed(units []string) (failed []string) {
+	rt := f.Runtime()
+	if rt == nil {
 		return nil
 	}
 	for _, unit := range f.BackEnds(units) {
-		if now, err := l.backEnd(context.Background(), unit); err == nil && now.Failing {
+		if now, err := rt.backEnd(context.Background(), unit); err == nil && now.Failing {
 			failed = append(failed, unit)
 		}
 	}
 	return failed
 }
 
-func (l *life) backEnd(ctx context.Context, unit string) (systemd.BackEnd, error) {
+func (rt *Runtime) backEnd(ctx context.Context, unit string) (systemd.BackEnd, error) {
 	ctx, cancel := context.WithTimeout(ctx, unitQueryTime)
 	defer cancel()
-	return l.runner.BackEnd(ctx, unit)
+	return rt.Systemd.BackEnd(ctx, unit)
 }
 
 // backEndWatch follows a back end after its reload.
