@@ -20,6 +20,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/settings"
 	"linuxha/internal/host/spawn"
+	"linuxha/internal/policy/traffic"
 )
 
 // Prober runs single probes.
@@ -50,24 +51,35 @@ func (p Prober) probe(ctx context.Context, c cluster.Check, report func(outcome)
 	case errors.Is(err, errEmpty):
 		report(outcome{verdict: empty})
 	case errors.Is(err, context.DeadlineExceeded) || ctx.Err() != nil:
-		report(outcome{failed, fmt.Sprintf("%s timed out after %s", subject, settings.DurationText(c.Timeout)), timeoutSymptom()})
+		reason := fmt.Sprintf("%s timed out after %s", subject, settings.DurationText(c.Timeout))
+		report(outcome{verdict: failed, reason: reason, symptom: timeoutSymptom()})
 	default:
-		report(outcome{failed, subject + " " + err.Error(), symptomOf(c, err)})
+		report(outcome{verdict: failed, reason: subject + " " + err.Error(), symptom: symptomOf(c, err), answered: isAnswer(err)})
 	}
 }
 
 // Try runs a check once, within ctx, and returns why it fails. A probe that ctx cuts short shows nothing.
-func Try(ctx context.Context, c cluster.Check) (reason string) {
+func Try(ctx context.Context, c cluster.Check) (reason string) { return Diagnose(ctx, c).Reason }
+
+// Failure is how one probe has failed. It is zero for a probe that has passed.
+type Failure struct {
+	Reason   string
+	Symptom  traffic.Symptom
+	Answered bool // a page has returned a status or a body that the check does not accept
+}
+
+// Diagnose is Try for a caller that decides by the kind of the failure.
+func Diagnose(ctx context.Context, c cluster.Check) (failure Failure) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	alone := Prober{Reachable: func(context.Context, []Disk) bool { return false }}
 	alone.probe(ctx, c.WithDefaults(), func(o outcome) {
 		if ctx.Err() == nil && o.verdict > slow {
-			reason = o.reason
+			failure = Failure{Reason: o.reason, Symptom: o.symptom, Answered: o.answered}
 		}
 		cancel()
 	})
-	return reason
+	return failure
 }
 
 // Lacks returns what a check needs and this host does not have, or nil.
@@ -112,7 +124,7 @@ func get(ctx context.Context, c cluster.Check) (subject string, err error) {
 	case err != nil:
 		return subject, networkError(err)
 	case c.Contains != "":
-		return subject, errors.New("returned a body without the expected text")
+		return subject, errWrongBody
 	}
 	if response.StatusCode >= http.StatusMultipleChoices {
 		return subject, errEmpty

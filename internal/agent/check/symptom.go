@@ -22,7 +22,15 @@ func (code wrongStatus) Error() string { return fmt.Sprintf("returned %d", int(c
 // errEmpty is no failure: the check accepts the response, but that is a redirect or an error page.
 var errEmpty = errors.New("returned no page")
 
+var errWrongBody = errors.New("returned a body without the expected text")
+
 var errIncomplete = errors.New("got no complete response")
+
+// isAnswer reports whether a check has failed because of what a page has returned.
+func isAnswer(err error) bool {
+	_, isStatus := errors.AsType[wrongStatus](err)
+	return isStatus || errors.Is(err, errWrongBody)
+}
 
 // symptomOf classifies a failure other than a timeout.
 func symptomOf(c cluster.Check, err error) traffic.Symptom {

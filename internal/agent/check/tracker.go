@@ -23,8 +23,9 @@ const (
 // outcome is the result of one probe.
 type outcome struct {
 	verdict
-	reason  string
-	symptom traffic.Symptom
+	reason   string
+	symptom  traffic.Symptom
+	answered bool // see Failure
 }
 
 // tracker turns the outcomes of one check into a finding, by its rise and fall.

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 	"slices"
 	"strings"
 	"time"
@@ -14,6 +15,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/host/cadence"
 	"linuxha/internal/policy/fitness"
+	"linuxha/internal/policy/traffic"
 	"linuxha/internal/view/coverage"
 )
 
@@ -156,10 +158,23 @@ func (p pushChecks) startTime() time.Duration {
 	return backEndStartTime / 2
 }
 
-// isWrongAnswer reports whether a page has returned a status other than a proxy's for a missing back end.
+// checkError is the error of a check that has failed.
+type checkError struct {
+	error
+	failure check.Failure
+}
+
+func (e checkError) Unwrap() error { return e.error }
+
+// missingBackEnd has the statuses that a proxy returns while its back end is not there.
+var missingBackEnd = []traffic.Symptom{
+	traffic.Status(http.StatusBadGateway), traffic.Status(http.StatusServiceUnavailable), traffic.Status(http.StatusGatewayTimeout),
+}
+
+// isWrongAnswer reports whether a page has returned something that waiting for a back end cannot change.
 func isWrongAnswer(err error) bool {
-	_, rest, answered := strings.Cut(err.Error(), " returned ")
-	return answered && !slices.Contains([]string{"502", "503", "504"}, rest[:min(3, len(rest))])
+	e, isCheck := errors.AsType[checkError](err)
+	return isCheck && e.failure.Answered && !slices.Contains(missingBackEnd, e.failure.Symptom)
 }
 
 // tryBackEnds skips those that did not work before the push either, like the checks.
@@ -187,8 +202,8 @@ func (p pushChecks) tryBackEnds(ctx context.Context, mayWait bool) (skipped []st
 }
 
 // advice is for a check that has begun to fail.
-func (c pushCheck) advice(reason string) string {
-	if strings.Contains(reason, " returned 429") {
+func (c pushCheck) advice(symptom traffic.Symptom) string {
+	if symptom == traffic.Status(http.StatusTooManyRequests) {
 		return "exempt the loopback addresses from the rate limit, since the checks come from there"
 	}
 	if c.probe.Target() != c.Target() {
@@ -210,13 +225,14 @@ func (p pushChecks) try(ctx context.Context) (skipped []string, err error) {
 			skipped = append(skipped, cluster.CheckName(c.Check))
 			continue
 		}
-		switch reason := check.Try(ctx, c.probe); {
-		case reason == "":
+		switch failure := check.Diagnose(ctx, c.probe); {
+		case failure.Reason == "":
 		case c.passedBefore:
-			return nil, fmt.Errorf("%s\n  %s", reason, c.advice(reason))
+			return nil, checkError{fmt.Errorf("%s\n  %s", failure.Reason, c.advice(failure.Symptom)), failure}
 		default:
-			older = fmt.Errorf("%s\n  %w; if the files are not the cause, repair %s or put it in standby, and push again",
-				reason, ErrFailedBefore, local.Node)
+			cause := fmt.Errorf("%s\n  %w; if the files are not the cause, repair %s or put it in standby, and push again",
+				failure.Reason, ErrFailedBefore, local.Node)
+			older = checkError{cause, failure}
 		}
 	}
 	return slices.Compact(skipped), older

@@ -2,9 +2,13 @@ package files
 
 import (
 	"errors"
+	"net/http"
+	"net/http/httptest"
+	"strings"
 	"testing"
 	"time"
 
+	"linuxha/internal/agent/plugin/plugintest"
 	"linuxha/internal/agent/systemd"
 	"linuxha/internal/cluster"
 )
@@ -42,6 +46,36 @@ func TestABackEndMustKeepRunning(t *testing.T) {
 		}
 		if !errors.Is(got, c.want) {
 			t.Errorf("%s: %v, want %v", name, got, c.want)
+		}
+	}
+}
+
+func TestWhichFailuresAreWrongAnswers(t *testing.T) {
+	for _, c := range []struct {
+		status int // 0: the connection is closed
+		wrong  bool
+		advice string
+	}{
+		{http.StatusOK, true, "change the check"}, // it lacks the expected text
+		{http.StatusInternalServerError, true, "change the check"},
+		{http.StatusTooManyRequests, true, "rate limit"},
+		{http.StatusBadGateway, false, "change the check"},
+		{http.StatusServiceUnavailable, false, "change the check"},
+		{http.StatusGatewayTimeout, false, "change the check"},
+		{0, false, "change the check"},
+	} {
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			if c.status == 0 {
+				panic(http.ErrAbortHandler)
+			}
+			w.WriteHeader(c.status)
+		}))
+		page := cluster.Check{HTTP: server.URL, Contains: "welcome"}
+		p := pushChecks{Host: &Host{Daemon: plugintest.New("a")}, checks: []pushCheck{{Check: page, probe: page, passedBefore: true}}}
+		_, err := p.try(t.Context())
+		server.Close()
+		if err == nil || isWrongAnswer(err) != c.wrong || !strings.Contains(err.Error(), c.advice) {
+			t.Errorf("%+v: got %v", c, err)
 		}
 	}
 }
