@@ -71,8 +71,6 @@ type Options struct {
 	Secrets     func(purpose string) [][32]byte
 	Granted     func(event.Operation) bool
 
-	// ConfiguresUnit reports whether a resource runs a systemd unit; may be nil.
-	ConfiguresUnit func(unit string) bool
 	// HoldFiles keeps the files of a resource complete during its start; may be nil.
 	HoldFiles func(ctx context.Context, resource string) (release func(), err error)
 
@@ -158,7 +156,7 @@ func (r *Runner) open(gone bool) (err error) {
 		return err
 	}
 	r.host = r.newHost()
-	r.systemd = systemd.New(systemd.Options{Notices: r.host.MonitorNow, Changed: r.host.NoteFinding, Granted: o.Granted, IsResource: o.ConfiguresUnit})
+	r.systemd = systemd.New(systemd.Options{Notices: r.host.MonitorNow, Changed: r.host.NoteFinding, Granted: o.Granted, IsResource: r.ConfiguresUnit})
 	if o.Checks != nil {
 		o.Checks.FollowUpgrades(r.upgrading)
 	}

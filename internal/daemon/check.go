@@ -52,7 +52,7 @@ func (d *Daemon) CheckAgents(ctx context.Context, questions map[string][]cluster
 func (d *Daemon) checkHere(ctx context.Context, uses []cluster.AgentUse) (a cluster.HostAnswer, err error) {
 	l := d.life.Load()
 	if l == nil {
-		return a, errors.New("it is not taking part in the cluster just now")
+		return a, errNotTakingPart
 	}
 	if len(uses) > 0 && uses[0].Resolve {
 		return cluster.HostAnswer{Images: l.containers().ResolveImages(ctx, uses)}, nil

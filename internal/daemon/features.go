@@ -11,6 +11,7 @@ import (
 	"linuxha/internal/agent/postgres"
 	"linuxha/internal/cluster"
 	"linuxha/internal/daemon/files"
+	"linuxha/internal/daemon/units"
 	"linuxha/internal/driver/stream"
 )
 
@@ -21,13 +22,23 @@ type daemonFeatures struct {
 	files *files.Feature
 }
 
+// coreFeatures end with a core. So do the built-in agents, which agent/registry.go lists.
+type coreFeatures struct {
+	units *units.Units
+}
+
 // featureProtocols are those of the features' servers. The listener offers them from the start and
 // between two cores, because a peer takes a missing protocol for an older version.
 var featureProtocols = []string{stream.ProtocolMigrate, stream.ProtocolFiles}
 
-// features returns those that run with this life's core, in the order of their reports.
-func (l *life) features() []plugin.Feature {
-	return append([]plugin.Feature{l.d.files}, l.runner.Features()...)
+// openFeatures returns those that run with this life's core, in the order of their reports.
+func (l *life) openFeatures() []plugin.Feature {
+	d := l.d
+	l.units = units.New(units.Options{
+		Daemon: l.node(), Node: d.settings.Node, Runner: l.runner, Log: d.log, OwnsHost: d.root.path() == "/",
+		AskHost: d.AskHost, Announce: d.announce, Handover: handoverNode{d}.Load,
+	})
+	return append([]plugin.Feature{d.files, l.units}, l.runner.Features()...)
 }
 
 func (l *life) containers() *container.Agent {

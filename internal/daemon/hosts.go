@@ -45,6 +45,9 @@ func (d *Daemon) AskHost(ctx context.Context, node string, q client.HostQuestion
 	return v, nil
 }
 
+// errNotTakingPart is the answer between two cores.
+var errNotTakingPart = errors.New("it is not taking part in the cluster just now")
+
 // serveHost answers a member.
 func (d *Daemon) serveHost(conn *tls.Conn, peer string) {
 	defer conn.Close()
@@ -142,7 +145,15 @@ func (d *Daemon) answerDisk(ctx context.Context, q *client.DiskQuestion) (*clien
 	defer cancel()
 	l := d.life.Load()
 	if l == nil {
-		return nil, errors.New("it is not taking part in the cluster just now")
+		return nil, errNotTakingPart
 	}
 	return l.runner.Storage().Answer(ctx, *q)
+}
+
+func (d *Daemon) answerUnit(ctx context.Context, by string, q *client.UnitQuestion) (*client.UnitFacts, error) {
+	l := d.life.Load()
+	if l == nil {
+		return nil, errNotTakingPart
+	}
+	return l.units.Answer(ctx, by, q)
 }

@@ -36,6 +36,8 @@ import (
 
 // life is one run of one core with its drivers.
 type life struct {
+	coreFeatures
+
 	d        *Daemon
 	core     event.Machine
 	stopping <-chan event.Stopping // nil on a borrowed state: Daemon.rejoin stops that
@@ -49,12 +51,11 @@ type life struct {
 	members    chan []cluster.Member // the newest, to be written down
 	work       chan func()           // what touches agents, in order
 
-	runner     *agent.Runner
-	duties     []plugin.Duties // of the features
-	tickler    *tickle.Tickler
-	gates      *gate.Servers
-	surveyor   *survey.Surveyor
-	guardError atomic.Value // a string; see guardUnits
+	runner   *agent.Runner
+	duties   []plugin.Duties // of the features
+	tickler  *tickle.Tickler
+	gates    *gate.Servers
+	surveyor *survey.Surveyor
 
 	spare    atomic.Pointer[spare.Findings]  // nil until the first inspection
 	watchdog atomic.Pointer[watchdog.Device] // nil: none is armed
@@ -160,8 +161,6 @@ func (l *life) run(ctx context.Context, restarted bool) (_ *event.Exit, err erro
 		Compare:    l.comparing.judge,
 		Restarting: d.restarts.Load,
 		Daemon:     l.node(), Checks: l.checks, Health: l.health, GatewayLost: l.gatewayLost,
-
-		ConfiguresUnit: d.configuresUnit,
 	})
 	if errors.Is(err, agent.ErrNotKnown) {
 		d.reset(err.Error())
@@ -170,7 +169,7 @@ func (l *life) run(ctx context.Context, restarted bool) (_ *event.Exit, err erro
 		return nil, err
 	}
 	l.surveyor = survey.New(d.linkAddresses(), l.virtualIPs, d.log)
-	for _, feature := range l.features() {
+	for _, feature := range l.openFeatures() {
 		l.duties = append(l.duties, feature.Duties())
 	}
 	d.view.forget()
@@ -187,7 +186,6 @@ func (l *life) run(ctx context.Context, restarted bool) (_ *event.Exit, err erro
 	l.working.Go(l.tellTroubles)
 	l.working.Go(l.followChecks)
 	l.working.Go(l.followClaims)
-	l.working.Go(l.guardUnits)
 	l.working.Go(l.publishReports)
 	l.working.Go(func() { l.gates.Run(l.ended) })
 	l.working.Go(l.runTickler)

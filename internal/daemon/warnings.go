@@ -73,7 +73,7 @@ func (l *life) addHostFacts(h *health.Host) {
 	h.Unrouted = l.unroutedLikePeers()
 	h.PlanningError = l.schedule.recentFailure()
 	l.addSpareFacts(h)
-	h.GuardError, _ = l.guardError.Load().(string)
+	h.GuardError = l.units.GuardError()
 }
 
 // tellTroubles has the troubles of this host logged when they begin and when they are over,

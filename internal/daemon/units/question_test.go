@@ -1,4 +1,4 @@
-package daemon
+package units
 
 import (
 	"context"
@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"linuxha/client"
+	"linuxha/internal/agent/plugin/plugintest"
 	"linuxha/internal/agent/systemd"
 )
 
@@ -22,7 +23,7 @@ func TestASlowConfigurationTestIsNoInvalidConfiguration(t *testing.T) {
 	defer cancel()
 	var facts client.UnitFacts
 	unit := systemd.State{Command: systemd.Command{Words: []string{program}}}
-	err := healthyDaemon(t).surveySites(ctx, &client.UnitQuestion{Name: "nginx"}, unit, netip.IPv4Unspecified(), &facts)
+	err := (&Units{o: Options{Daemon: plugintest.New("a")}}).surveySites(ctx, &client.UnitQuestion{Name: "nginx"}, unit, netip.IPv4Unspecified(), &facts)
 	if !strings.Contains(fmt.Sprint(err), "timed out") || facts.Invalid != "" {
 		t.Errorf("error %v, invalid %q", err, facts.Invalid)
 	}

@@ -1,4 +1,4 @@
-package daemon
+package units
 
 import (
 	"cmp"
@@ -7,7 +7,14 @@ import (
 	"testing"
 	"time"
 
+	"context"
+
+	"linuxha/client"
+	"linuxha/internal/agent"
+	"linuxha/internal/agent/plugin/plugintest"
+	"linuxha/internal/agent/systemd"
 	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
 )
 
 func TestUnitUses(t *testing.T) {
@@ -40,4 +47,31 @@ func TestUnitUses(t *testing.T) {
 			t.Errorf("%s: got %s, want %s", node, got, want)
 		}
 	}
+}
+
+func TestTheGuardsFollowTheConfiguration(t *testing.T) {
+	daemon := plugintest.New("a")
+	runner, err := agent.New(agent.Options{Node: "a", Run: t.TempDir(), Results: func(event.Result) {}, Fenced: func(event.FenceCalled) {}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(runner.Close)
+	u := New(Options{
+		Daemon: daemon, Node: "a", Runner: runner, OwnsHost: true,
+		Handover: func() (client.HandoverRecord, error) { return client.HandoverRecord{}, nil },
+	})
+	u.guard = func(_ context.Context, uses []systemd.Use) error {
+		if len(uses) == 0 {
+			return nil
+		}
+		return fmt.Errorf("cannot guard %s (exclusive: %t)", uses[0].Unit, uses[0].Exclusive)
+	}
+	plugintest.Run(t, u)
+
+	db := cluster.Resource{ID: "db", Kind: cluster.Primitive, Agent: cluster.Agent{Class: "systemd", Type: "db"}}
+	daemon.Configure(cluster.Config{Resources: []cluster.Resource{db}})
+	plugintest.Await(t, "the unit is guarded", func() bool { return u.GuardError() == "cannot guard db.service (exclusive: true)" })
+
+	daemon.Change(func(_ *cluster.State, local *event.Local) { local.Removed, local.Quorate = "by root", false })
+	plugintest.Await(t, "the removed node has no guards", func() bool { return u.GuardError() == "" })
 }

@@ -1,4 +1,4 @@
-package daemon
+package units
 
 import (
 	"context"
@@ -24,29 +24,24 @@ type guardInputs struct {
 }
 
 // guardUnits keeps the drop-ins of the exclusive units in step with the configuration.
-func (l *life) guardUnits() {
-	if l.d.root.path() != "/" { // the host's units belong to its own daemon
-		return
-	}
-	ctx, cancel := l.context()
-	defer cancel()
+func (u *Units) guardUnits(ctx context.Context) {
 	var applied guardInputs
 	var renewal <-chan time.Time
 	due := true
 	for {
-		changed := l.d.Changed()
-		state, local := l.d.State()
+		changed := u.o.Daemon.Changed()
+		state, local := u.o.Daemon.State()
 		inputs := guardInputs{state.Revision, state.InMaintenance(local.Incarnation), local.Removed != ""}
 		// Before that format, the node may return to a release that writes no markers.
 		current := plugin.ReportingMember(state, local) != nil && state.FormatInUse() >= cluster.FormatExclusiveUnits
 		if (current || inputs.removed) && (due || inputs != applied) {
 			var uses []systemd.Use
-			if !inputs.removed && !l.d.leavesUnitsToPacemaker(state) {
-				uses = unitUses(state, local.Incarnation, time.Now(), l.runner.Unit)
+			if !inputs.removed && !u.leavesUnitsToPacemaker(state) {
+				uses = unitUses(state, local.Incarnation, time.Now(), u.o.Runner.Unit)
 			}
 			applied, due, renewal = inputs, false, nil
-			mayChange := slices.ContainsFunc(uses, func(u systemd.Use) bool { return u.Exclusive || u.Lifted })
-			if done := l.applyGuards(ctx, uses); !done || mayChange {
+			mayChange := slices.ContainsFunc(uses, func(use systemd.Use) bool { return use.Exclusive || use.Lifted })
+			if done := u.applyGuards(ctx, uses); !done || mayChange {
 				renewal = time.After(guardPause)
 			}
 		}
@@ -54,39 +49,39 @@ func (l *life) guardUnits() {
 		case <-changed:
 		case <-renewal:
 			due = true
-		case <-l.ended:
-			if l.d.leavesUnitsToPacemaker(state) {
-				l.d.removeGuards()
+		case <-ctx.Done():
+			if u.leavesUnitsToPacemaker(state) {
+				u.removeGuards()
 			}
 			return
 		}
 	}
 }
 
-func (l *life) applyGuards(ctx context.Context, uses []systemd.Use) (done bool) {
+func (u *Units) applyGuards(ctx context.Context, uses []systemd.Use) (done bool) {
 	ctx, cancel := context.WithTimeout(ctx, guardPause)
 	defer cancel()
 	why := ""
-	if err := l.runner.GuardUnits(ctx, uses); err != nil {
+	if err := u.guard(ctx, uses); err != nil {
 		why = err.Error()
 	}
-	l.guardError.Store(why)
+	u.guardError.Store(why)
 	return why == ""
 }
 
 // removeGuards is for an administrator who completes an interrupted 'ha migrate back' by hand. After any
 // other stop they stay, because the other nodes still run the units.
-func (d *Daemon) removeGuards() {
+func (u *Units) removeGuards() {
 	ctx, cancel := context.WithTimeout(context.Background(), guardPause)
 	defer cancel()
 	if err := systemd.RemoveGuards(ctx); err != nil {
-		d.log.Error("cannot remove the drop-ins of the exclusive units", "error", err)
+		u.o.Log.Error("cannot remove the drop-ins of the exclusive units", "error", err)
 	}
 }
 
 // leavesUnitsToPacemaker reports whether 'ha migrate' has handed the services back, or not yet taken them.
-func (d *Daemon) leavesUnitsToPacemaker(state *cluster.State) bool {
-	record, _ := handoverNode{d}.Load() // 'ha migrate' reports a damaged file
+func (u *Units) leavesUnitsToPacemaker(state *cluster.State) bool {
+	record, _ := u.o.Handover() // 'ha migrate' reports a damaged file
 	phase := steps.Phase(record.Phase)
 	return phase != steps.None && !phase.WithHA() && host.Paused(&state.Config)
 }
@@ -122,12 +117,4 @@ func unitUses(s *cluster.State, self cluster.Incarnation, now time.Time, unitOf 
 		uses[i].Lifted = uses[i].Lifted || paused || meta.Maintenance || !meta.Managed
 	}
 	return uses
-}
-
-// configuresUnit reports whether a resource runs a unit.
-func (d *Daemon) configuresUnit(unit string) bool {
-	state, _ := d.State()
-	return slices.ContainsFunc(config.Uses(&state.Config), func(u config.Use) bool {
-		return u.Agent.MayBeUnit() && systemd.Unit(u.Agent.Type) == unit
-	})
 }

@@ -1,4 +1,4 @@
-package daemon
+package units
 
 import (
 	"cmp"
@@ -12,6 +12,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/agent/check"
+	"linuxha/internal/agent/plugin"
 	"linuxha/internal/agent/sites"
 	"linuxha/internal/agent/systemd"
 	"linuxha/internal/cluster"
@@ -20,18 +21,14 @@ import (
 	"linuxha/internal/view/coverage"
 )
 
-// answerUnit inspects, claims or releases a systemd unit, for 'ha protect' and 'ha unprotect'.
-func (d *Daemon) answerUnit(ctx context.Context, by string, q *client.UnitQuestion) (*client.UnitFacts, error) {
-	ctx, cancel := context.WithTimeout(ctx, 2*checkTime)
+// Answer inspects, claims or releases a systemd unit, for 'ha protect' and 'ha unprotect'.
+func (u *Units) Answer(ctx context.Context, by string, q *client.UnitQuestion) (*client.UnitFacts, error) {
+	ctx, cancel := context.WithTimeout(ctx, 2*plugin.QuestionTime)
 	defer cancel()
-	l := d.life.Load()
-	if l == nil {
-		return nil, errors.New("it is not taking part in the cluster just now")
-	}
 	if q.Disable || q.Release {
-		return d.handOverUnit(ctx, l, by, q)
+		return u.handOverUnit(ctx, by, q)
 	}
-	s, err := l.runner.InspectUnit(ctx, q.Name)
+	s, err := u.o.Runner.Systemd().Inspect(ctx, q.Name)
 	if err != nil {
 		return nil, err
 	}
@@ -39,7 +36,7 @@ func (d *Daemon) answerUnit(ctx context.Context, by string, q *client.UnitQuesti
 	facts.ID, facts.Static, facts.Wrapper, facts.StartTimeout, facts.ListensUDP = s.ID, s.Static, s.Wrapper, s.StartTimeout, s.ListensUDP
 	facts.Parts, facts.TriggeredBy, facts.Triggers, facts.Dependents = s.Parts, s.TriggeredBy, s.Triggers, s.Dependents
 	facts.ConfigDirectory = sites.ConfigDirectory(s.Command)
-	if err := l.runner.Storage().FindData(ctx, q, facts, d.AskHost); err != nil {
+	if err := u.o.Runner.Storage().FindData(ctx, q, facts, u.o.AskHost); err != nil {
 		return nil, err
 	}
 	if q.Address == "" && !q.OwnAddress {
@@ -52,7 +49,7 @@ func (d *Daemon) answerUnit(ctx context.Context, by string, q *client.UnitQuesti
 		return nil, event.Refuse(cluster.RefusedInvalid, "%v", err)
 	}
 	if !q.OwnAddress && !q.Configured {
-		facts.Interface, facts.AddressProblem = l.runner.Addresses().Vacant(ctx, q.Address, q.Claimed)
+		facts.Interface, facts.AddressProblem = u.o.Runner.Addresses().Vacant(ctx, q.Address, q.Claimed)
 	}
 	facts.NonlocalBind = bindsNonlocal(address.Addr())
 	if q.NoSites {
@@ -62,13 +59,13 @@ func (d *Daemon) answerUnit(ctx context.Context, by string, q *client.UnitQuesti
 		return nil, err
 	}
 	facts.FailedCommands = tryCommands(ctx, q.Commands, s.Active)
-	return facts, d.surveySites(ctx, q, s, address.Addr(), facts)
+	return facts, u.surveySites(ctx, q, s, address.Addr(), facts)
 }
 
 // surveySites adds the sites of a unit to facts, and the test of its configuration.
-func (d *Daemon) surveySites(ctx context.Context, q *client.UnitQuestion, s systemd.State, virtual netip.Addr, facts *client.UnitFacts) (err error) {
+func (u *Units) surveySites(ctx context.Context, q *client.UnitQuestion, s systemd.State, virtual netip.Addr, facts *client.UnitFacts) (err error) {
 	survey := sites.Survey{Listens: s.Listens, Virtual: virtual, Web: q.Web}
-	state, _ := d.State()
+	state, _ := u.o.Daemon.State()
 	for _, m := range state.Members {
 		survey.Nodes = append(survey.Nodes, m.Name)
 	}
@@ -78,11 +75,11 @@ func (d *Daemon) surveySites(ctx context.Context, q *client.UnitQuestion, s syst
 		}
 	}
 	for _, text := range q.URLs {
-		u, err := cluster.Check{HTTP: text}.URL()
+		url, err := cluster.Check{HTTP: text}.URL()
 		if err != nil {
 			return event.Refuse(cluster.RefusedInvalid, "%v", err)
 		}
-		survey.URLs = append(survey.URLs, u)
+		survey.URLs = append(survey.URLs, url)
 	}
 	if server := sites.Recognize(s.Command); server != nil {
 		began := time.Now()
@@ -148,21 +145,21 @@ func bindsNonlocal(address netip.Addr) bool {
 }
 
 // handOverUnit gives a configured unit to the cluster or, with Release, back to systemd.
-func (d *Daemon) handOverUnit(ctx context.Context, l *life, by string, q *client.UnitQuestion) (*client.UnitFacts, error) {
+func (u *Units) handOverUnit(ctx context.Context, by string, q *client.UnitQuestion) (*client.UnitFacts, error) {
 	unit := systemd.Unit(q.Name)
-	if !d.configuresUnit(unit) {
+	if !u.o.Runner.ConfiguresUnit(unit) {
 		return nil, event.Refuse(cluster.RefusedNotFound, "no resource runs the unit %.60q", unit)
 	}
-	text := fmt.Sprintf("%s disables %s at boot on %s", by, unit, d.settings.Node)
+	text := fmt.Sprintf("%s disables %s at boot on %s", by, unit, u.o.Node)
 	if q.Release {
-		text = fmt.Sprintf("%s hands %s back to systemd on %s", by, unit, d.settings.Node)
+		text = fmt.Sprintf("%s hands %s back to systemd on %s", by, unit, u.o.Node)
 	}
-	if err := d.announce(ctx, cluster.Event{Kind: "node", Text: text}); err != nil {
+	if err := u.o.Announce(ctx, cluster.Event{Kind: "node", Text: text}); err != nil {
 		return nil, err
 	}
 	if !q.Release {
 		return &client.UnitFacts{}, systemd.Claim(ctx, unit)
 	}
-	active, err := l.runner.ReleaseUnit(ctx, unit, q.Mounts)
+	active, err := u.o.Runner.Systemd().Release(ctx, unit, q.Mounts)
 	return &client.UnitFacts{Active: active}, err
 }
