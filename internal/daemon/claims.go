@@ -78,6 +78,9 @@ func (l *life) claimChanges(s *cluster.State, m *cluster.Member) []cluster.Comma
 	return m.SetClaims(reports)
 }
 
+// AwaitsVerify reports whether the verify command of a virtual IP has yet to run.
+func (l *life) AwaitsVerify(id string) bool { return l.runner.Addresses().Claims().AwaitsVerify(id) }
+
 // cleanUpClaims carries out 'ha resource cleanup'.
 func (l *life) cleanUpClaims(m *cluster.Member) {
 	for _, id := range m.WithClaims() {

@@ -9,9 +9,12 @@ import (
 	"linuxha/internal/agent/container"
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/agent/postgres"
+	"linuxha/internal/agent/reboot"
 	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
 	"linuxha/internal/daemon/files"
 	"linuxha/internal/daemon/units"
+	"linuxha/internal/daemon/workflow"
 	"linuxha/internal/driver/stream"
 )
 
@@ -24,7 +27,8 @@ type daemonFeatures struct {
 
 // coreFeatures end with a core. So do the built-in agents, which agent/registry.go lists.
 type coreFeatures struct {
-	units *units.Units
+	units     *units.Units
+	workflows *workflow.Workflows
 }
 
 // featureProtocols are those of the features' servers. The listener offers them from the start and
@@ -38,7 +42,11 @@ func (l *life) openFeatures() []plugin.Feature {
 		Daemon: l.node(), Node: d.settings.Node, Runner: l.runner, Log: d.log, OwnsHost: d.root.path() == "/",
 		AskHost: d.AskHost, Announce: d.announce, Handover: handoverNode{d}.Load,
 	})
-	return append([]plugin.Feature{d.files, l.units}, l.runner.Features()...)
+	l.workflows = &workflow.Workflows{
+		Daemon: l.node(), Forecasts: d, Serving: l, Node: d.settings.Node, Host: reboot.Host{Root: d.root.path(), Boot: d.boot}, Log: d.log,
+		EndStandby: func(ctx context.Context, by string) { d.request(ctx, event.Request{EndStandby: true, By: by}) },
+	}
+	return append([]plugin.Feature{d.files, l.units, l.workflows}, l.runner.Features()...)
 }
 
 func (l *life) containers() *container.Agent {

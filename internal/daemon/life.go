@@ -194,8 +194,6 @@ func (l *life) run(ctx context.Context, restarted bool) (_ *event.Exit, err erro
 	go l.watchGateways()
 	go l.probePeers()
 	go l.comparing.keepAsking()
-	go l.observeDrills()
-	go l.takeRebootTurns()
 	go l.watchSpare()
 	go l.watchManagers()
 	go l.raiseFalseReport()

@@ -64,7 +64,7 @@ func (p *probing) round(ctx context.Context) {
 	if before == nil {
 		return
 	}
-	p.l.checkDrillTarget(ctx, before)
+	p.l.workflows.CheckDrillTarget(ctx, before)
 	rounds := p.scan(before)
 	state := p.state()
 	if state == nil || state.ReconfiguredSince(before) {
@@ -91,7 +91,7 @@ func (p *probing) scan(state *cluster.State) (rounds []portprobe.Round) {
 	var record []func(portprobe.Answer)
 	for _, e := range p.prober.Next(state) {
 		if !p.sources[e].Address.IsValid() {
-			source, err := p.l.sourceFor(e)
+			source, err := p.l.SourceFor(e)
 			if err != nil {
 				p.l.d.log.Debug("cannot find the source address for probes", "resource", e.ID, "error", err)
 				continue
@@ -126,7 +126,8 @@ func (p *probing) scan(state *cluster.State) (rounds []portprobe.Round) {
 	return rounds
 }
 
-func (l *life) sourceFor(e *cluster.Endpoint) (syn.Source, error) {
+// SourceFor returns the address from which this node probes an endpoint.
+func (l *life) SourceFor(e *cluster.Endpoint) (syn.Source, error) {
 	if e.Direct() { // the load balancer's network is unknown
 		if own := l.d.local[0].Addr(); own.IsGlobalUnicast() {
 			return syn.Source{Address: own}, nil
@@ -146,7 +147,7 @@ func (l *life) sourceFor(e *cluster.Endpoint) (syn.Source, error) {
 
 // ask returns what a node says about a failed probe, unless the cause is this node's own interface.
 func (p *probing) ask(ctx context.Context, m *cluster.Member, r portprobe.Round) *portprobe.Host {
-	if source, err := p.l.sourceFor(r.Endpoint); err != nil || source != p.sources[r.Endpoint] {
+	if source, err := p.l.SourceFor(r.Endpoint); err != nil || source != p.sources[r.Endpoint] {
 		p.located = time.Time{}
 		return nil
 	}
@@ -167,7 +168,7 @@ func (l *life) describeHost(id string) *portprobe.Host {
 	if e == nil || self == nil {
 		return nil
 	}
-	source, err := l.sourceFor(e)
+	source, err := l.SourceFor(e)
 	if err != nil || source.Address != portprobe.Source(e, self) {
 		return nil
 	}

@@ -56,6 +56,12 @@ func (l *life) validationChanges(m *cluster.Member) []cluster.Command {
 	return m.SetValidations(results)
 }
 
+// Validating has the commands repeated whose results are older than since. It reports whether one is
+// still running, or its result is not yet in the state.
+func (l *life) Validating(self *cluster.Member, since time.Time) bool {
+	return !l.validator.Refresh(since) || len(l.validationChanges(self)) > 0
+}
+
 // validate runs the commands of some resources now.
 func (l *life) validate(ctx context.Context, ids ...string) {
 	ctx, cancel := context.WithTimeout(ctx, validateWait)

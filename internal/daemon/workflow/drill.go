@@ -1,4 +1,4 @@
-package daemon
+package workflow
 
 import (
 	"context"
@@ -15,17 +15,15 @@ import (
 const samplePause = 20 * time.Millisecond
 
 // observeDrills follows each drill whose observer is this node.
-func (l *life) observeDrills() {
-	ctx, cancel := l.context()
-	defer cancel()
+func (w *Workflows) observeDrills(ctx context.Context) {
 	for {
-		changed := l.d.Changed()
-		state, _ := l.d.State()
-		if d := state.OpenDrill(); d != nil && d.Observer == l.d.settings.Node {
-			l.observeDrill(ctx, d.ID)
+		changed := w.Daemon.Changed()
+		state, _ := w.Daemon.State()
+		if d := state.OpenDrill(); d != nil && d.Observer == w.Node {
+			w.observeDrill(ctx, d.ID)
 		}
 		select {
-		case <-l.ended:
+		case <-ctx.Done():
 			return
 		case <-changed:
 		}
@@ -35,11 +33,11 @@ func (l *life) observeDrills() {
 // observeDrill measures the downtime of the drill's first address, and ends the drill if any becomes
 // unreachable. In a two-node cluster this node takes the address over and then answers its own samples,
 // so the verdict comes from the regular probes.
-func (l *life) observeDrill(ctx context.Context, id uint64) {
-	meter := downtimeMeter{l: l, last: time.Now()}
+func (w *Workflows) observeDrill(ctx context.Context, id uint64) {
+	meter := downtimeMeter{serving: w.Serving, last: time.Now()}
 	defer meter.scanner.Close()
 	for ticks := time.Tick(samplePause); ctx.Err() == nil; <-ticks {
-		state, _ := l.d.State()
+		state, _ := w.Daemon.State()
 		d := state.OpenDrill()
 		if d == nil || d.ID != id {
 			return
@@ -52,19 +50,20 @@ func (l *life) observeDrill(ctx context.Context, id uint64) {
 		}
 		switch {
 		case worst.Verdict == portprobe.Closed:
-			l.d.Commit(ctx, failDrill(d, worst.Text)...)
+			w.Daemon.Commit(ctx, failDrill(d, worst.Text)...)
 		case d.Observed || len(d.Addresses) == 0:
 		case meter.sample(state, d.Addresses[0]) && !d.Recovered.IsZero() && worst.Verdict != portprobe.Pending:
-			l.d.Commit(ctx, cluster.Command{Drill: &cluster.Drill{ID: id, Observed: true, Outage: meter.down}})
+			w.Daemon.Commit(ctx, cluster.Command{Drill: &cluster.Drill{ID: id, Observed: true, Outage: meter.down}})
 		}
 	}
 }
 
-// checkDrillTarget fails a drill towards this node if load balancers cannot find the service here.
-func (l *life) checkDrillTarget(ctx context.Context, state *cluster.State) {
-	if d := state.OpenDrill(); d != nil && d.To == l.d.settings.Node {
+// CheckDrillTarget fails a drill towards this node if load balancers cannot find the service here. It
+// runs before each round of probes.
+func (w *Workflows) CheckDrillTarget(ctx context.Context, state *cluster.State) {
+	if d := state.OpenDrill(); d != nil && d.To == w.Node {
 		if r := portprobe.HealthPortsAfter(state, d); r.Verdict == portprobe.Closed {
-			l.d.Commit(ctx, failDrill(d, "on "+d.To+", health "+r.Text)...)
+			w.Daemon.Commit(ctx, failDrill(d, "on "+d.To+", health "+r.Text)...)
 		}
 	}
 }
@@ -81,7 +80,7 @@ func failDrill(d *cluster.Drill, finding string) []cluster.Command {
 
 // downtimeMeter adds up the time for which a virtual IP accepts no connections.
 type downtimeMeter struct {
-	l       *life
+	serving Serving
 	scanner syn.Scanner
 	targets []syn.Target
 	last    time.Time
@@ -91,7 +90,7 @@ type downtimeMeter struct {
 // sample reports whether the address answers now.
 func (m *downtimeMeter) sample(state *cluster.State, id string) bool {
 	if e := portprobe.EndpointOf(state, id); e != nil && m.targets == nil {
-		if source, _ := m.l.sourceFor(e); source.Address.IsValid() { // the next sample tries again
+		if source, _ := m.serving.SourceFor(e); source.Address.IsValid() { // the next sample tries again
 			for _, port := range portprobe.WorkingPorts(state, e) {
 				m.targets = append(m.targets, syn.Target{From: source, To: netip.AddrPortFrom(e.Address, port), Via: e.Address, OneHop: e.Balanced})
 			}

@@ -1,11 +1,10 @@
-package daemon
+package workflow
 
 import (
 	"context"
 	"slices"
 	"time"
 
-	"linuxha/internal/agent/reboot"
 	"linuxha/internal/api/forecast"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
@@ -18,8 +17,7 @@ const rebootPause = 250 * time.Millisecond
 
 // rebootStep is what a node remembers during one step of its turn. A restarted daemon can do without it.
 type rebootStep struct {
-	l      *life
-	host   reboot.Host
+	*Workflows
 	serial uint64
 
 	validated time.Time // when validate was requested
@@ -29,14 +27,12 @@ type rebootStep struct {
 }
 
 // takeRebootTurns carries out this node's steps of each rolling reboot.
-func (l *life) takeRebootTurns() {
-	ctx, cancel := l.context()
-	defer cancel()
+func (w *Workflows) takeRebootTurns(ctx context.Context) {
 	var step rebootStep
 	var requested uint64 // the step in which systemd was asked for the reboot
 	for ctx.Err() == nil {
-		changed := l.d.Changed()
-		state, local := l.d.State()
+		changed := w.Daemon.Changed()
+		state, local := w.Daemon.State()
 		x := state.Reboot
 		if !x.Active() && !x.AwaitsHook() || x.Node != local.Node || x.Step == cluster.RebootRebooting && x.Serial == requested {
 			select {
@@ -46,7 +42,7 @@ func (l *life) takeRebootTurns() {
 			continue
 		}
 		if step.serial != x.Serial {
-			step = rebootStep{l: l, host: reboot.Host{Root: l.d.root.path(), Boot: l.d.boot}, serial: x.Serial, quorate: time.Now()}
+			step = rebootStep{Workflows: w, serial: x.Serial, quorate: time.Now()}
 		}
 		if m := state.Member(x.Node); !local.Quorate {
 			step.withoutQuorum(ctx, state)
@@ -62,27 +58,27 @@ func (l *life) takeRebootTurns() {
 // dead. That halts the rolling reboot when it is committed.
 func (r *rebootStep) withoutQuorum(ctx context.Context, s *cluster.State) {
 	x := s.Reboot
-	own := x.Drained && x.Boot == r.host.Boot && !s.Config.Has(cluster.Hold{Kind: cluster.HoldStandby, Node: x.Node})
+	own := x.Drained && x.Boot == r.Host.Boot && !s.Config.Has(cluster.Hold{Kind: cluster.HoldStandby, Node: x.Node})
 	if own && s.Agreed().HasStateless() && time.Since(r.quorate) > event.UsualRestart {
-		r.l.d.request(ctx, event.Request{EndStandby: true, By: "the rolling reboot"}) // repeating it has no effect
+		r.EndStandby(ctx, "the rolling reboot") // repeating it has no effect
 	}
 }
 
 // advance commits what is due. If it has begun the reboot, it returns the serial of that step.
 func (r *rebootStep) advance(ctx context.Context, s *cluster.State) (requested uint64) {
-	d, x := r.l.d, s.Reboot
+	d, x := r.Forecasts, s.Reboot
 	if r.validated.IsZero() {
 		r.validated = time.Now()
 		forecast.Validate(ctx, d, "") // it does not wait for slow commands
 		return 0
 	}
 	host := r.runHost(ctx, x)
-	host.Validating = !r.l.validator.Refresh(r.validated) || len(r.l.validationChanges(s.Member(x.Node))) > 0
-	host.AwaitsVerify = slices.ContainsFunc(s.Agreed().ClaimedAddresses(), r.l.runner.Addresses().Claims().AwaitsVerify)
+	host.Validating = r.Serving.Validating(s.Member(x.Node), r.validated)
+	host.AwaitsVerify = slices.ContainsFunc(s.Agreed().ClaimedAddresses(), r.Serving.AwaitsVerify)
 	host.Problems = health.Of(d.View(), d.Warnings()).Problems
 	next := ops.DecideReboot(ops.Env{
 		State: s, Now: time.Now(), Caller: ops.Caller{Role: cluster.Admin}, Schedule: d.Foresee,
-		Unable: func(next *cluster.State) ([]string, error) { return d.forecaster.Unable(ctx, next) },
+		Unable: func(next *cluster.State) ([]string, error) { return d.Forecaster().Unable(ctx, next) },
 	}, host)
 	if next.Step != r.last.Step || next.After != r.last.After {
 		r.last, r.since = next, time.Now()
@@ -94,15 +90,15 @@ func (r *rebootStep) advance(ctx context.Context, s *cluster.State) (requested u
 	if change.Step == "" && change.Halt == "" && cluster.Shortened(change.Waits) == x.Waits {
 		return 0
 	}
-	r.l.d.Commit(ctx, cluster.Command{Reboot: &change})
+	r.Daemon.Commit(ctx, cluster.Command{Reboot: &change})
 	// Only a step that was committed just now causes a reboot, never one that is found in the state.
-	s, _ = d.State()
-	if x = s.Reboot; change.Step != cluster.RebootRebooting || !x.Active() || x.Step != change.Step || x.Serial == r.serial || x.Node != d.settings.Node {
+	s, _ = r.Daemon.State()
+	if x = s.Reboot; change.Step != cluster.RebootRebooting || !x.Active() || x.Step != change.Step || x.Serial == r.serial || x.Node != r.Node {
 		return 0
 	}
-	d.log.Info("rebooting this host", "requested_by", x.By)
-	if err := r.host.Reboot(ctx); err != nil && ctx.Err() == nil {
-		r.l.d.Commit(ctx, cluster.Command{Reboot: &cluster.RebootChange{Serial: x.Serial, Halt: err.Error()}})
+	r.Log.Info("rebooting this host", "requested_by", x.By)
+	if err := r.Host.Reboot(ctx); err != nil && ctx.Err() == nil {
+		r.Daemon.Commit(ctx, cluster.Command{Reboot: &cluster.RebootChange{Serial: x.Serial, Halt: err.Error()}})
 	}
 	return x.Serial
 }
@@ -110,23 +106,23 @@ func (r *rebootStep) advance(ctx context.Context, s *cluster.State) (requested u
 // runHost does the host's part of the step.
 func (r *rebootStep) runHost(ctx context.Context, x *cluster.Reboot) (h ops.RebootHost) {
 	if x.AwaitsHook() { // no hook may begin after a halt
-		if h.Updating = r.host.Updating(); !h.Updating {
-			forecast.Validate(ctx, r.l.d, "")
+		if h.Updating = r.Host.Updating(); !h.Updating {
+			forecast.Validate(ctx, r.Forecasts, "")
 		}
 		return h
 	}
 	var err error
 	switch x.Step {
 	case cluster.RebootChecking, cluster.RebootRechecking:
-		if h.Updating, err = r.host.Updating(), r.host.Check(ctx); err == nil && x.Update {
-			err = r.host.CheckHook()
+		if h.Updating, err = r.Host.Updating(), r.Host.Check(ctx); err == nil && x.Update {
+			err = r.Host.CheckHook()
 		}
 	case cluster.RebootUpdating:
-		if h.Updating, err = r.host.Update(x.Serial); err != nil {
-			forecast.Validate(ctx, r.l.d, "") // before the halt lets services return
+		if h.Updating, err = r.Host.Update(x.Serial); err != nil {
+			forecast.Validate(ctx, r.Forecasts, "") // before the halt lets services return
 		}
 	}
-	if h.Needed = r.host.Needed(); err != nil {
+	if h.Needed = r.Host.Needed(); err != nil {
 		h.Problem = err.Error()
 	}
 	return h
