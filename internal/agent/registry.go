@@ -2,7 +2,6 @@ package agent
 
 import (
 	"fmt"
-	"net/netip"
 
 	"linuxha/internal/agent/container"
 	"linuxha/internal/agent/ip"
@@ -82,15 +81,6 @@ func (r *Runner) Features() []plugin.Feature {
 	}
 	return append(features, r.storage)
 }
-
-// InterfaceFor returns the name of the network interface that a virtual IP would use on this
-// host, or "" if there is none. configured is the interface that the resource names, if any.
-func (r *Runner) InterfaceFor(address netip.Addr, configured string) (string, error) {
-	return r.Addresses().InterfaceFor(address, configured)
-}
-
-// OwnAddresses returns the addresses that ha:ip never removes from this host, each with the reason.
-func (r *Runner) OwnAddresses() (map[netip.Addr]string, error) { return r.Addresses().OwnAddresses() }
 
 // Addresses returns ha:ip, which alone knows this host's addresses from the cluster's.
 func (r *Runner) Addresses() *ip.Agent { return r.builtins[builtin.IP.Agent].(*ip.Agent) }

@@ -15,9 +15,6 @@ func (r *Runner) Systemd() *systemd.Agent { return r.systemd }
 // upgrading reports whether the package manager has stopped a resource's unit.
 func (r *Runner) upgrading(id string) bool { return slices.Contains(r.systemd.Upgrading(), id) }
 
-// DisturbedByUpgrade reports whether that is so, or has only just ended.
-func (r *Runner) DisturbedByUpgrade(id string) bool { return r.systemd.DisturbedByUpgrade(id) }
-
 func (r *Runner) skipReleased(ctx context.Context, op event.Operation) (event.Result, bool) {
 	return r.systemd.SkipReleased(ctx, op, func() bool { return r.o.Daemon != nil && !r.host.Configured(op.Resource) })
 }

@@ -87,8 +87,6 @@ type Daemon struct {
 	identity    event.Identity // the newest that was written
 
 	ownCertificate ownCertificate
-	healthPorts    *healthport.Server
-	healthSockets  healthport.Sockets // for the successor
 }
 
 // New reads the node's files. Nothing is opened before Run.
@@ -111,7 +109,7 @@ func New(o Options) (*Daemon, error) {
 		return nil, err
 	}
 	d.view.init(settings)
-	d.healthPorts = healthport.New(d, o.HealthSockets)
+	d.openHealthPorts()
 	d.copies.recall = d.recallSecrets()
 	d.metrics, d.forecaster = metrics.Handler(d), forecast.New(d)
 	return d, nil
@@ -189,8 +187,6 @@ func (d *Daemon) run(ctx context.Context) error {
 	defer d.closing("listener", d.listener.Close)
 	d.listener.Handle(stream.ProtocolJoin, d.admit)
 	d.listener.Handle(stream.ProtocolCheck, d.serveCheck)
-	d.listener.Handle(stream.ProtocolReach, d.serveReach)
-	d.listener.Handle(stream.ProtocolClients, d.serveClients)
 	d.listener.Handle(stream.ProtocolHost, d.serveHost)
 	d.listener.Handle(stream.ProtocolMember, d.serveMembership)
 	d.listener.Handle(stream.ProtocolKeys, d.serveKeys)

@@ -10,9 +10,11 @@ import (
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/agent/postgres"
 	"linuxha/internal/agent/reboot"
+	"linuxha/internal/api/healthport"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/daemon/files"
+	"linuxha/internal/daemon/serving"
 	"linuxha/internal/daemon/units"
 	"linuxha/internal/daemon/workflow"
 	"linuxha/internal/driver/stream"
@@ -22,18 +24,30 @@ import (
 
 // daemonFeatures outlive a core.
 type daemonFeatures struct {
-	files *files.Feature
+	files         *files.Feature
+	healthPorts   *serving.HealthPorts
+	healthSockets healthport.Sockets // for the successor
 }
 
 // coreFeatures end with a core. So do the built-in agents, which agent/registry.go lists.
 type coreFeatures struct {
-	units     *units.Units
-	workflows *workflow.Workflows
+	serving *serving.Serving
+	units   *units.Units
 }
 
 // featureProtocols are those of the features' servers. The listener offers them from the start and
 // between two cores, because a peer takes a missing protocol for an older version.
-var featureProtocols = []string{stream.ProtocolMigrate, stream.ProtocolFiles}
+var featureProtocols = []string{stream.ProtocolMigrate, stream.ProtocolFiles, stream.ProtocolReach, stream.ProtocolClients}
+
+// openServing precedes the runner, whose agents depend on it. ctx ends with this life.
+func (l *life) openServing(ctx context.Context) (err error) {
+	d := l.d
+	l.serving, err = serving.Open(ctx, serving.Options{
+		Daemon: l.node(), Cluster: d, Node: d.settings.Node, Boot: d.boot, RunDir: d.root.run(), Links: d.linkAddresses(), Log: d.log,
+		Spares: l.spare.Load, InOrder: l.do,
+	})
+	return err
+}
 
 // openFeatures returns those that run with this life's core, in the order of their reports.
 func (l *life) openFeatures() []plugin.Feature {
@@ -42,11 +56,12 @@ func (l *life) openFeatures() []plugin.Feature {
 		Daemon: l.node(), Node: d.settings.Node, Runner: l.runner, Log: d.log, OwnsHost: d.root.path() == "/",
 		AskHost: d.AskHost, Announce: d.announce, Handover: handoverNode{d}.Load,
 	})
-	l.workflows = &workflow.Workflows{
-		Daemon: l.node(), Forecasts: d, Serving: l, Node: d.settings.Node, Host: reboot.Host{Root: d.root.path(), Boot: d.boot}, Log: d.log,
+	workflows := &workflow.Workflows{
+		Daemon: l.node(), Forecasts: d, Serving: l.serving, Node: d.settings.Node, Host: reboot.Host{Root: d.root.path(), Boot: d.boot}, Log: d.log,
 		EndStandby: func(ctx context.Context, by string) { d.request(ctx, event.Request{EndStandby: true, By: by}) },
 	}
-	return append([]plugin.Feature{d.files, l.units, l.workflows}, l.runner.Features()...)
+	l.serving.Connect(l.runner, workflows.CheckDrillTarget)
+	return append([]plugin.Feature{l.serving, d.files, l.units, workflows}, l.runner.Features()...)
 }
 
 func (l *life) containers() *container.Agent {
@@ -76,7 +91,7 @@ func (d *Daemon) openFiles() {
 			if l == nil {
 				return nil
 			}
-			return &files.Runtime{Systemd: l.runner.Systemd(), ReloadUnit: l.runner.ReloadUnit, Checks: l.checks, Validator: l}
+			return &files.Runtime{Systemd: l.runner.Systemd(), ReloadUnit: l.runner.ReloadUnit, Checks: l.serving.Checks(), Validator: l.serving}
 		},
 	})
 }
@@ -85,3 +100,22 @@ func (d *Daemon) openFiles() {
 func (d *Daemon) Files(ctx context.Context, by string, r client.FilesRequest, tell func(client.FilesUpdate)) error {
 	return d.files.CarryOut(ctx, by, r, tell)
 }
+
+func (d *Daemon) openHealthPorts() {
+	d.healthPorts = serving.NewHealthPorts(d, d, d.options.HealthSockets)
+}
+
+// serveHealthPorts keeps the configured ports open, and returns the function that ends that.
+func (d *Daemon) serveHealthPorts() (stop func()) {
+	release := d.healthPorts.Serve()
+	return func() {
+		if sockets := release(); d.restarts.Load() {
+			d.healthSockets = sockets
+		} else {
+			sockets.Close()
+		}
+	}
+}
+
+// HealthSockets returns the sockets for the successor, once Run has ended for a restart.
+func (d *Daemon) HealthSockets() healthport.Sockets { return d.healthSockets }

@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"linuxha/internal/agent"
-	"linuxha/internal/agent/check"
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core"
@@ -28,10 +27,8 @@ import (
 	"linuxha/internal/driver/store"
 	"linuxha/internal/driver/stream"
 	"linuxha/internal/driver/survey"
-	"linuxha/internal/driver/tickle"
 	"linuxha/internal/driver/watchdog"
 	"linuxha/internal/host/cadence"
-	"linuxha/internal/policy/fitness"
 )
 
 // life is one run of one core with its drivers.
@@ -53,7 +50,6 @@ type life struct {
 
 	runner   *agent.Runner
 	duties   []plugin.Duties // of the features
-	tickler  *tickle.Tickler
 	gates    *gate.Servers
 	surveyor *survey.Surveyor
 
@@ -63,20 +59,11 @@ type life struct {
 	beats    atomic.Pointer[link.Links]      // links, for readers outside the loop
 	streams  *stream.Streams                 // likewise
 
-	tiebreaker   *caller.Caller
-	checks       *check.Supervisor
-	validator    *check.Validator
-	comparing    *comparing
-	episodes     atomic.Pointer[fitness.Episodes]
-	balancing    *balancing
-	configured   atomic.Pointer[configuredChecks]
-	gateways     survey.Gateways
-	lostGateways atomic.Pointer[map[string]string] // those that other nodes reach, by virtual IP; nil at first
-	quorumLost   atomic.Pointer[time.Time]         // nil while this node has quorum
-	reportNow    chan struct{}                     // wakes publishReports
-	inspectNow   chan struct{}                     // wakes watchSpare
-	turnNow      chan struct{}                     // wakes loop
-	tellNow      chan struct{}                     // wakes tellTroubles
+	tiebreaker *caller.Caller
+	reportNow  chan struct{} // wakes publishReports
+	inspectNow chan struct{} // wakes watchSpare
+	turnNow    chan struct{} // wakes loop
+	tellNow    chan struct{} // wakes tellTroubles
 
 	turning     sync.Mutex // guards the core and the fields below
 	timer       *clock.Timer
@@ -130,37 +117,38 @@ func (d *Daemon) newLife(c event.Machine) *life {
 		d: d, ended: make(chan struct{}), core: c,
 		events: make(chan event.Event, eventQueue), heartbeats: make(chan event.HeartbeatReceived, heartbeatQueue),
 		saves: make(chan *event.Persist, 1), work: make(chan func(), workQueue), members: make(chan []cluster.Member, 1),
-		waiting: map[uint64]chan event.Reply{}, asks: make(chan ask), reportNow: make(chan struct{}, 1), gateways: survey.Gateways{Log: d.log},
+		waiting: map[uint64]chan event.Reply{}, asks: make(chan ask), reportNow: make(chan struct{}, 1),
 		inspectNow: make(chan struct{}, 1), tellNow: make(chan struct{}, 1), turnNow: make(chan struct{}, 1),
 	}
-	l.tickler, l.gates = d.newTickler(), l.newGates()
-	l.episodes.Store(&fitness.Episodes{})
-	l.comparing = &comparing{l: l, askNow: make(chan struct{}, 1)}
-	l.validator = check.NewValidator(l.noteFinding, d.log)
-	l.checks, l.tiebreaker = l.newSupervisor(), caller.New()
+	l.gates, l.tiebreaker = l.newGates(), caller.New()
 	return l
 }
 
 // run drives the core until it exits or ctx ends. restarted: another daemon has run in this boot.
 func (l *life) run(ctx context.Context, restarted bool) (_ *event.Exit, err error) {
 	d := l.d
-	if err := l.openBalancing(); err != nil {
+	tasks, endTasks := context.WithCancel(context.Background())
+	defer endTasks()
+	if err := l.openServing(tasks); err != nil {
 		return nil, err
 	}
 	l.runner, err = agent.New(agent.Options{
 		Node: d.settings.Node, Run: d.root.run(), Boot: d.boot, Restarted: restarted, Links: d.settings.Links, Tools: d.root.tools(), Log: d.log,
 		Results: func(r event.Result) {
-			l.balancing.ended(r)
+			l.serving.Ended(r)
 			l.post(event.OperationDone{Result: r})
 		},
-		Fenced:     func(f event.FenceCalled) { l.post(f) },
-		Inspected:  func(i event.ReplicaInspected) { l.post(i) },
-		Secrets:    func(purpose string) [][32]byte { return d.credentials.ring().Derive(purpose) },
-		Granted:    d.granted,
-		HoldFiles:  d.files.Hold,
-		Compare:    l.comparing.judge,
-		Restarting: d.restarts.Load,
-		Daemon:     l.node(), Checks: l.checks, Health: l.health, GatewayLost: l.gatewayLost,
+		Fenced:      func(f event.FenceCalled) { l.post(f) },
+		Inspected:   func(i event.ReplicaInspected) { l.post(i) },
+		Secrets:     func(purpose string) [][32]byte { return d.credentials.ring().Derive(purpose) },
+		Granted:     d.granted,
+		HoldFiles:   d.files.Hold,
+		Compare:     l.serving.Compare,
+		Restarting:  d.restarts.Load,
+		Daemon:      l.node(),
+		Checks:      l.serving.Checks(),
+		Health:      l.serving.Health,
+		GatewayLost: l.serving.GatewayLost,
 	})
 	if errors.Is(err, agent.ErrNotKnown) {
 		d.reset(err.Error())
@@ -176,7 +164,6 @@ func (l *life) run(ctx context.Context, restarted bool) (_ *event.Exit, err erro
 	d.vitals.LoopTurned()
 	d.vitals.SyncEnded()
 	d.life.Store(l)
-	tasks, endTasks := context.WithCancel(context.Background())
 	l.startTasks(tasks)
 	l.working.Go(l.save)
 	l.working.Go(l.runWork)
@@ -184,16 +171,8 @@ func (l *life) run(ctx context.Context, restarted bool) (_ *event.Exit, err erro
 	l.working.Go(l.keepDeadlines)
 	l.working.Go(l.copyConfiguration)
 	l.working.Go(l.tellTroubles)
-	l.working.Go(l.followChecks)
-	l.working.Go(l.followClaims)
 	l.working.Go(l.publishReports)
 	l.working.Go(func() { l.gates.Run(l.ended) })
-	l.working.Go(l.runTickler)
-	l.working.Go(l.announceAfterSurvivors)
-	l.working.Go(l.balancing.keep)
-	go l.watchGateways()
-	go l.probePeers()
-	go l.comparing.keepAsking()
 	go l.watchSpare()
 	go l.watchManagers()
 	go l.raiseFalseReport()
@@ -223,8 +202,7 @@ func (l *life) close() {
 		l.streams.Close()
 	}
 	l.runner.Close()
-	l.balancing.Close()
-	l.checks.Close() // after the runner, or a start that waits for them would succeed
+	l.serving.Close()
 	l.working.Wait()
 	l.tiebreaker.Release()
 	if l.released {

@@ -218,7 +218,7 @@ func (l *life) handle(r event.Ready) {
 // act hands operations, fence calls and schedules to those who carry them out.
 func (l *life) act(r *event.Ready) {
 	for _, op := range r.Operations {
-		l.do(func() { l.balancing.run(op) })
+		l.do(func() { l.serving.Run(op) })
 	}
 	for _, call := range r.Replicas {
 		l.do(func() { l.runner.Replicate(call) })

@@ -1,13 +1,8 @@
 package daemon
 
 import (
-	"slices"
-	"time"
-
-	"linuxha/internal/agent/check"
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/cluster"
-	"linuxha/internal/daemon/spare"
 	"linuxha/internal/host/cadence"
 )
 
@@ -19,9 +14,6 @@ import (
 func (l *life) publishReports() {
 	ctx, cancel := l.context()
 	defer cancel()
-	var seen *cluster.State
-	var inspected *spare.Findings
-	var validations map[string]check.Validation
 	for {
 		routine := false
 		select {
@@ -29,17 +21,9 @@ func (l *life) publishReports() {
 			return
 		case <-l.reportNow:
 		case <-cadence.Next(plugin.ReportPause):
-			l.checks.Refresh()
 			routine = true
 		}
 		state, local := l.d.State()
-		found := l.spare.Load()
-		if state != seen || found != inspected {
-			seen, inspected = state, found
-			validations = l.Validations(state)
-			l.episodes.Store(new(l.episodes.Load().Next(state, time.Now())))
-		}
-		l.validator.Keep(validations)
 		for _, duties := range l.duties {
 			if duties.Refresh != nil {
 				duties.Refresh(state, local, routine)
@@ -49,7 +33,6 @@ func (l *life) publishReports() {
 		if m == nil {
 			continue
 		}
-		l.cleanUpClaims(m)
 		if l.d.Report(ctx, state, l.reportChanges(state, m)) {
 			wake(l.reportNow) // a value may have changed back meanwhile
 		}
@@ -61,13 +44,7 @@ func (l *life) reportChanges(state *cluster.State, m *cluster.Member) []cluster.
 	if state.FormatInUse() < cluster.FormatChecks { // the oldest of these reports
 		return nil
 	}
-	commands := slices.Concat(
-		cluster.SetCheckReports(state, m, l.comparing.reports()),
-		l.validationChanges(m),
-		l.claimChanges(state, m),
-		l.balancing.commands(m),
-		l.gatewayChanges(m),
-	)
+	var commands []cluster.Command
 	for _, duties := range l.duties {
 		if duties.Collect != nil {
 			commands = append(commands, duties.Collect(state, m)...)

@@ -35,7 +35,7 @@ func (l *life) virtualIPs() ([]survey.Address, error) {
 	state, _ := l.d.State()
 	var out []survey.Address
 	for _, v := range config.VirtualIPs(&state.Config) {
-		name, err := l.runner.InterfaceFor(v.Address, v.Interface)
+		name, err := l.runner.Addresses().InterfaceFor(v.Address, v.Interface)
 		if err != nil {
 			return nil, err
 		}

@@ -93,3 +93,11 @@ func (d *Daemon) Changed() <-chan struct{} {
 	defer d.view.mu.Unlock()
 	return d.view.changed
 }
+
+// withOwnFindings adds what this node has found and cannot commit.
+func (d *Daemon) withOwnFindings(state *cluster.State, local *event.Local) *cluster.State {
+	if l := d.life.Load(); l != nil && !local.CanCommit() {
+		return l.serving.WithOwnFindings(state, local)
+	}
+	return state
+}

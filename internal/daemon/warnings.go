@@ -68,9 +68,7 @@ func (l *life) addHostFacts(h *health.Host) {
 	if device := l.watchdog.Load(); device != nil {
 		h.WatchdogTimeout = device.Timeout()
 	}
-	h.OwnAddresses = l.ownAddresses(&h.State.Config)
-	h.SilentGateways = l.silentGateways(h.Local != nil && h.Local.Quorate)
-	h.Unrouted = l.unroutedLikePeers()
+	l.serving.AddHostFacts(h)
 	h.PlanningError = l.schedule.recentFailure()
 	l.addSpareFacts(h)
 	h.GuardError = l.units.GuardError()

@@ -15,7 +15,6 @@ import (
 	"time"
 
 	"linuxha/client"
-	"linuxha/internal/api/healthport"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/driver/keys"
@@ -25,7 +24,7 @@ import (
 func healthyDaemon(t *testing.T) *Daemon {
 	settings := &Settings{Node: "a", Cluster: "c", Links: []string{"10.0.0.1"}}
 	d := &Daemon{root: Root(t.TempDir()), settings: settings, log: slog.New(slog.DiscardHandler), credentials: &credentials{}}
-	d.healthPorts = healthport.New(d, nil)
+	d.openHealthPorts()
 	d.credentials.shared.Store(&keys.Set{Ring: keys.NewRing()})
 	if err := makeDirectories(d.root); err != nil {
 		t.Fatal(err)

@@ -1,4 +1,4 @@
-package daemon
+package serving
 
 import (
 	"context"
@@ -24,7 +24,7 @@ const applyLag = time.Second
 // balancing connects the balancers to the state and to the operations.
 type balancing struct {
 	*balancer.Set
-	l          *life
+	sv         *Serving
 	began      time.Time
 	configured atomic.Pointer[configuredBalancers]
 	running    sync.Map // the primitives of the operations on balanced clones, by their ids
@@ -36,13 +36,15 @@ type configuredBalancers struct {
 	list     []cluster.Balancer
 }
 
-func (l *life) openBalancing() (err error) {
-	b := &balancing{l: l, began: time.Now()}
+func (sv *Serving) openBalancing() (err error) {
+	b := &balancing{sv: sv, began: time.Now()}
 	b.Set, err = balancer.Open(balancer.Options{
-		Node: l.d.settings.Node, Boot: l.d.boot, Run: filepath.Join(l.d.root.run(), "balancers"), Goals: b.goals, Changed: l.noteFinding, Log: l.d.log,
-		InterfaceFor: func(address netip.Addr, link string) (string, error) { return l.runner.InterfaceFor(address, link) },
+		Node: sv.Node, Boot: sv.Boot, Run: filepath.Join(sv.RunDir, "balancers"), Goals: b.goals, Changed: sv.noteFinding, Log: sv.Log,
+		InterfaceFor: func(address netip.Addr, link string) (string, error) {
+			return sv.runner.Addresses().InterfaceFor(address, link)
+		},
 	})
-	l.balancing = b
+	sv.balancing = b
 	return err
 }
 
@@ -56,12 +58,12 @@ func (b *balancing) balancers(state *cluster.State) []cluster.Balancer {
 }
 
 func (b *balancing) goals() (goals []balancer.Goal, known bool) {
-	state, local := b.l.d.State()
+	state, local := b.sv.Daemon.State()
 	self, age := state.Member(local.Node), time.Since(b.began)
 	if self == nil || state.IsWitness(self) {
 		return nil, state.Index > 0
 	}
-	lost := b.l.lostGateways.Load()
+	lost := b.sv.lostGateways.Load()
 	for _, c := range b.balancers(state) {
 		served := state.Agreed().ServiceOf(c.Serves)
 		if served == nil {
@@ -70,17 +72,17 @@ func (b *balancing) goals() (goals []balancer.Goal, known bool) {
 		// This is read before the health: a probe that ends in between must not make the instance look absent.
 		unprobed := slices.ContainsFunc(served.Parts, func(part string) bool { _, found := b.found.Load(part); return !found })
 		g := balancer.Goal{
-			Balancer: c, Health: b.l.comparing.health(c.Serves, c.ID), Vacated: state.Vacates(self.Name, served.Parts[0]), CutOff: lost != nil && (*lost)[c.ID] != "",
+			Balancer: c, Health: b.sv.comparing.health(c.Serves, c.ID), Vacated: state.Vacates(self.Name, served.Parts[0]), CutOff: lost != nil && (*lost)[c.ID] != "",
 			Peers: map[string]cluster.Backend{}, RollsAt: state.RollsAt(served),
 			Monitored: func() bool {
 				monitors := state.Monitors(local.Incarnation, time.Now())
 				return !slices.ContainsFunc(served.Parts, func(part string) bool { return monitors[part].Interval == 0 })
 			},
 		}
-		if self.Incarnation.Boot == b.l.d.boot {
+		if self.Incarnation.Boot == b.sv.Boot {
 			g.Unreached = self.Backend(c.ID).Unreached
 		}
-		if age < plugin.ProbeGrace && self.Incarnation.Boot == b.l.d.boot && unprobed {
+		if age < plugin.ProbeGrace && self.Incarnation.Boot == b.sv.Boot && unprobed {
 			g.Unprobed = self.Backend(c.ID).State
 		}
 		for i := range state.Members {
@@ -94,15 +96,15 @@ func (b *balancing) goals() (goals []balancer.Goal, known bool) {
 }
 
 // keep follows the state, the peers and the health of the instances.
-func (b *balancing) keep() {
+func (b *balancing) keep(ctx context.Context) {
 	for {
-		changed := b.l.d.Changed()
+		changed := b.sv.Daemon.Changed()
 		var poll <-chan time.Time
 		if b.Sync() {
 			poll = cadence.Next(balancer.Poll)
 		}
 		select {
-		case <-b.l.ended:
+		case <-ctx.Done():
 			return
 		case <-changed:
 		case <-poll:
@@ -113,18 +115,18 @@ func (b *balancing) keep() {
 // run starts an operation. The planned stop of a healthy, balanced instance first waits for its
 // connections, and for external load balancers; the stop's timeout begins after that.
 func (b *balancing) run(op event.Operation) {
-	l := b.l
-	state, _ := l.d.State()
+	sv := b.sv
+	state, _ := sv.Daemon.State()
 	served := state.Agreed().ServiceOf(op.Resource)
 	var notice time.Duration
 	if op.Action == "stop" {
 		notice = state.HealthPortDrain(served)
 	}
 	if served == nil || notice <= 0 && !slices.ContainsFunc(b.balancers(state), func(c cluster.Balancer) bool { return c.Serves == served.ID }) {
-		l.runner.Run(op)
+		sv.runner.Run(op)
 		return
 	}
-	mayWait := func() bool { return !status.Outdated(l.d.State()) }
+	mayWait := func() bool { return !status.Outdated(sv.Daemon.State()) }
 	b.running.Store(op.ID, op.Resource)
 	if op.Action == "stop" {
 		b.Stopping(op.ID, served.ID)
@@ -133,19 +135,17 @@ func (b *balancing) run(op event.Operation) {
 	case op.Action == "start":
 		go func() {
 			b.Sync() // the server may bind to the address
-			l.do(func() { l.runner.Run(op) })
+			sv.InOrder(func() { sv.runner.Run(op) })
 		}()
-	case op.Action == "stop" && op.Order != 0 && mayWait() && l.comparing.health(served.ID, "") == plugin.Healthy:
+	case op.Action == "stop" && op.Order != 0 && mayWait() && sv.comparing.health(served.ID, "") == plugin.Healthy:
 		go func() {
-			ctx, cancel := l.context()
-			defer cancel()
 			if b.isPlanned(op) {
-				b.drain(ctx, served, notice, mayWait)
+				b.drain(sv.life, served, notice, mayWait)
 			}
-			l.do(func() { l.runner.Run(op) })
+			sv.InOrder(func() { sv.runner.Run(op) })
 		}()
 	default:
-		l.runner.Run(op)
+		sv.runner.Run(op)
 	}
 }
 
@@ -153,7 +153,7 @@ func (b *balancing) run(op event.Operation) {
 // meanwhile, because their recovery and the restart of this one wait for the stop.
 func (b *balancing) drain(ctx context.Context, v *cluster.Service, notice time.Duration, mayWait func() bool) {
 	replaced := func() bool {
-		state, local := b.l.d.State()
+		state, local := b.sv.Daemon.State()
 		return fitness.In(state).ServesBesides(v, local.Node)
 	}
 	noticed := time.Now().Add(notice) // a health port returns 503 from the order on
@@ -168,8 +168,8 @@ func (b *balancing) drain(ctx context.Context, v *cluster.Service, notice time.D
 // this node has applied the entry that says so.
 func (b *balancing) isPlanned(op event.Operation) bool {
 	for late := time.After(applyLag); ; {
-		changed := b.l.d.Changed()
-		if state, local := b.l.d.State(); state.StopIsPlanned(local.Node, op.Resource) {
+		changed := b.sv.Daemon.Changed()
+		if state, local := b.sv.Daemon.State(); state.StopIsPlanned(local.Node, op.Resource) {
 			return true
 		}
 		select {

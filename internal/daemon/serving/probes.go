@@ -1,4 +1,4 @@
-package daemon
+package serving
 
 import (
 	"context"
@@ -26,7 +26,7 @@ var answerOf = [...]portprobe.Answer{syn.None: portprobe.NoAnswer, syn.Accepted:
 
 // probing sends this node's probes to its peers, and reports the changes.
 type probing struct {
-	l       *life
+	sv      *Serving
 	prober  portprobe.Prober
 	scanner syn.Scanner
 	sources map[*cluster.Endpoint]syn.Source
@@ -34,14 +34,12 @@ type probing struct {
 	failing bool // the sockets could not be opened
 }
 
-func (l *life) probePeers() {
-	ctx, cancel := l.context()
-	defer cancel()
-	p := &probing{l: l, prober: portprobe.Prober{Node: l.d.settings.Node}}
+func (sv *Serving) probePeers(ctx context.Context) {
+	p := &probing{sv: sv, prober: portprobe.Prober{Node: sv.Node}}
 	defer p.scanner.Close()
 	for {
 		select {
-		case <-l.ended:
+		case <-ctx.Done():
 			return
 		case <-cadence.Next(portprobe.Interval):
 			p.round(ctx)
@@ -51,7 +49,7 @@ func (l *life) probePeers() {
 
 // state returns the state, or nil if this node is in no position to judge others.
 func (p *probing) state() *cluster.State {
-	state, local := p.l.d.State()
+	state, local := p.sv.Daemon.State()
 	m := plugin.ReportingMember(state, local)
 	if m == nil || m.State != cluster.NodeOnline || state.IsWitness(m) {
 		return nil
@@ -64,7 +62,7 @@ func (p *probing) round(ctx context.Context) {
 	if before == nil {
 		return
 	}
-	p.l.workflows.CheckDrillTarget(ctx, before)
+	p.sv.beforeProbes(ctx, before)
 	rounds := p.scan(before)
 	state := p.state()
 	if state == nil || state.ReconfiguredSince(before) {
@@ -79,7 +77,7 @@ func (p *probing) round(ctx context.Context) {
 	for i := range changes {
 		commands[i].Attribute = &changes[i]
 	}
-	p.l.d.Report(ctx, state, commands)
+	p.sv.Daemon.Report(ctx, state, commands)
 }
 
 // scan probes the endpoints that are due, all at once.
@@ -91,9 +89,9 @@ func (p *probing) scan(state *cluster.State) (rounds []portprobe.Round) {
 	var record []func(portprobe.Answer)
 	for _, e := range p.prober.Next(state) {
 		if !p.sources[e].Address.IsValid() {
-			source, err := p.l.SourceFor(e)
+			source, err := p.sv.SourceFor(e)
 			if err != nil {
-				p.l.d.log.Debug("cannot find the source address for probes", "resource", e.ID, "error", err)
+				p.sv.Log.Debug("cannot find the source address for probes", "resource", e.ID, "error", err)
 				continue
 			}
 			p.sources[e] = source
@@ -114,7 +112,7 @@ func (p *probing) scan(state *cluster.State) (rounds []portprobe.Round) {
 	replies, err := p.scanner.Scan(targets, scanTime)
 	if err != nil {
 		if replies = slices.Repeat([]syn.Reply{syn.NotSent}, len(targets)); !p.failing {
-			p.l.d.log.Warn("cannot probe the ports of other nodes", "error", err)
+			p.sv.Log.Warn("cannot probe the ports of other nodes", "error", err)
 		}
 	}
 	p.failing = err != nil
@@ -127,18 +125,18 @@ func (p *probing) scan(state *cluster.State) (rounds []portprobe.Round) {
 }
 
 // SourceFor returns the address from which this node probes an endpoint.
-func (l *life) SourceFor(e *cluster.Endpoint) (syn.Source, error) {
+func (sv *Serving) SourceFor(e *cluster.Endpoint) (syn.Source, error) {
 	if e.Direct() { // the load balancer's network is unknown
-		if own := l.d.local[0].Addr(); own.IsGlobalUnicast() {
+		if own := sv.Links[0]; own.IsGlobalUnicast() {
 			return syn.Source{Address: own}, nil
 		}
 		return syn.Source{}, nil
 	}
-	name, err := l.runner.InterfaceFor(e.Address, e.Link)
+	name, err := sv.runner.Addresses().InterfaceFor(e.Address, e.Link)
 	if err != nil {
 		return syn.Source{}, err
 	}
-	own, err := l.runner.OwnAddresses()
+	own, err := sv.runner.Addresses().OwnAddresses()
 	if err != nil {
 		return syn.Source{}, err
 	}
@@ -147,14 +145,14 @@ func (l *life) SourceFor(e *cluster.Endpoint) (syn.Source, error) {
 
 // ask returns what a node says about a failed probe, unless the cause is this node's own interface.
 func (p *probing) ask(ctx context.Context, m *cluster.Member, r portprobe.Round) *portprobe.Host {
-	if source, err := p.l.SourceFor(r.Endpoint); err != nil || source != p.sources[r.Endpoint] {
+	if source, err := p.sv.SourceFor(r.Endpoint); err != nil || source != p.sources[r.Endpoint] {
 		p.located = time.Time{}
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, scanTime)
 	defer cancel()
 	var answer reachAnswer
-	if plugin.Ask(ctx, p.l.d, m, stream.ProtocolReach, reachQuestion{Endpoint: r.Endpoint.ID}, &answer) != nil {
+	if plugin.Ask(ctx, p.sv.Daemon, m, stream.ProtocolReach, reachQuestion{Endpoint: r.Endpoint.ID}, &answer) != nil {
 		return nil
 	}
 	return answer.Host
@@ -162,13 +160,13 @@ func (p *probing) ask(ctx context.Context, m *cluster.Member, r portprobe.Round)
 
 // describeHost answers a peer whose probe of an endpoint has failed. It returns nil if that peer
 // has used an address that this node no longer has.
-func (l *life) describeHost(id string) *portprobe.Host {
-	state, local := l.d.State()
+func (sv *Serving) describeHost(id string) *portprobe.Host {
+	state, local := sv.Daemon.State()
 	e, self := portprobe.EndpointOf(state, id), state.Member(local.Node)
 	if e == nil || self == nil {
 		return nil
 	}
-	source, err := l.SourceFor(e)
+	source, err := sv.SourceFor(e)
 	if err != nil || source.Address != portprobe.Source(e, self) {
 		return nil
 	}
@@ -184,8 +182,8 @@ func (l *life) describeHost(id string) *portprobe.Host {
 		return nil
 	}
 	h.Runs = !slices.ContainsFunc(e.Served.Parts, func(part string) bool {
-		active, _ := l.checks.Runs(part)
-		return !active || l.checks.Health(part) != plugin.Healthy && !l.checks.Results([]string{part}).Serves()
+		active, _ := sv.checks.Runs(part)
+		return !active || sv.checks.Health(part) != plugin.Healthy && !sv.checks.Results([]string{part}).Serves()
 	})
 	return h
 }

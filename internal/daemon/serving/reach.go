@@ -1,9 +1,9 @@
-package daemon
+package serving
 
 import (
 	"context"
-	"crypto/tls"
 	"encoding/json"
+	"net"
 	"slices"
 	"sync"
 	"time"
@@ -38,19 +38,19 @@ const (
 )
 
 // askPeers returns the answers that nodes which could take over give within limit.
-func (l *life) askPeers(ctx context.Context, limit time.Duration, q reachQuestion) (answers []reachAnswer) {
+func (sv *Serving) askPeers(ctx context.Context, limit time.Duration, q reachQuestion) (answers []reachAnswer) {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
-	state, _ := l.d.State()
+	state, _ := sv.Daemon.State()
 	peers := slices.DeleteFunc(slices.Clone(state.Members), func(m cluster.Member) bool {
-		return m.Name == l.d.settings.Node || m.State != cluster.NodeOnline || state.IsWitness(&m) || state.Standby(m.Name)
+		return m.Name == sv.Node || m.State != cluster.NodeOnline || state.IsWitness(&m) || state.Standby(m.Name)
 	})
 	var mu sync.Mutex
 	var asking sync.WaitGroup
 	for _, m := range peers[:min(len(peers), reachPeers)] {
 		asking.Go(func() {
 			var a reachAnswer
-			if plugin.Ask(ctx, l.d, &m, stream.ProtocolReach, q, &a) == nil {
+			if plugin.Ask(ctx, sv.Daemon, &m, stream.ProtocolReach, q, &a) == nil {
 				mu.Lock()
 				defer mu.Unlock()
 				answers = append(answers, a)
@@ -61,28 +61,34 @@ func (l *life) askPeers(ctx context.Context, limit time.Duration, q reachQuestio
 	return answers
 }
 
-func (l *life) storageReachable(ctx context.Context, disks []check.Disk) bool {
-	return slices.ContainsFunc(l.askPeers(ctx, readTime+time.Second, reachQuestion{Disks: disks}), func(a reachAnswer) bool { return a.Disks })
+func (sv *Serving) storageReachable(ctx context.Context, disks []check.Disk) bool {
+	return slices.ContainsFunc(sv.askPeers(ctx, readTime+time.Second, reachQuestion{Disks: disks}), func(a reachAnswer) bool { return a.Disks })
 }
 
 // serveReach answers a reachQuestion. A node whose own state disk stalls vouches for no storage:
 // separate virtual disks often share one datastore.
-func (d *Daemon) serveReach(conn *tls.Conn, peer string) {
-	defer conn.Close()
+func (sv *Serving) serveReach(ctx context.Context, conn net.Conn, peer string) {
 	var q reachQuestion
-	l := d.life.Load()
-	if !d.readQuestion(conn, peer, &q) || l == nil {
+	if !sv.readQuestion(conn, peer, &q) {
 		return
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), readTime)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), readTime)
 	defer cancel()
-	_, local := d.State()
+	_, local := sv.Daemon.State()
 	// A gateway that answers is no evidence of a route: it may be that of the other address family.
 	q.Gateways = slices.DeleteFunc(q.Gateways, func(id string) bool { return slices.Contains(q.Routes, id) })
-	answer := reachAnswer{Gateways: l.gateways.Steady(q.Gateways), Disks: len(q.Disks) > 0 && !local.Disk.Stalled() && check.Read(ctx, q.Disks)}
-	answer.Gateways, answer.Host = append(answer.Gateways, l.gateways.Routed(q.Routes)...), l.describeHost(q.Endpoint)
-	answer.Results = l.comparing.answer(ctx, peer, q.Results)
+	answer := reachAnswer{Gateways: sv.gateways.Steady(q.Gateways), Disks: len(q.Disks) > 0 && !local.Disk.Stalled() && check.Read(ctx, q.Disks)}
+	answer.Gateways, answer.Host = append(answer.Gateways, sv.gateways.Routed(q.Routes)...), sv.describeHost(q.Endpoint)
+	answer.Results = sv.comparing.answer(ctx, peer, q.Results)
 	if err := json.NewEncoder(conn).Encode(answer); err != nil {
-		d.log.Debug("cannot answer a query about gateways or disks", "from", peer, "error", err)
+		sv.Log.Debug("cannot answer a query about gateways or disks", "from", peer, "error", err)
 	}
+}
+
+func (sv *Serving) readQuestion(conn net.Conn, peer string, question any) bool {
+	err := plugin.ReadQuestion(conn, question)
+	if err != nil {
+		sv.Log.Debug("cannot read a query", "from", peer, "error", err)
+	}
+	return err == nil
 }

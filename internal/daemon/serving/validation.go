@@ -1,4 +1,4 @@
-package daemon
+package serving
 
 import (
 	"cmp"
@@ -19,8 +19,8 @@ import (
 const validateWait = 5 * time.Second
 
 // Validations returns the validate commands of the resources that this node may run.
-func (l *life) Validations(s *cluster.State) map[string]check.Validation {
-	node, inspected := l.d.settings.Node, l.spare.Load()
+func (sv *Serving) Validations(s *cluster.State) map[string]check.Validation {
+	node, inspected := sv.Node, sv.Spares()
 	m, all := s.Member(node), map[string]check.Validation{}
 	if m == nil || s.IsWitness(m) {
 		return nil
@@ -46,8 +46,8 @@ func (l *life) Validations(s *cluster.State) map[string]check.Validation {
 
 // validationChanges returns the commands that report this node's results. A restarted daemon
 // leaves the former result until it has its own.
-func (l *life) validationChanges(m *cluster.Member) []cluster.Command {
-	results := l.validator.Results()
+func (sv *Serving) validationChanges(m *cluster.Member) []cluster.Command {
+	results := sv.validator.Results()
 	for id, r := range results {
 		if results[id] = cmp.Or(r, m.Validation(id)); results[id].State == "" {
 			delete(results, id)
@@ -58,68 +58,68 @@ func (l *life) validationChanges(m *cluster.Member) []cluster.Command {
 
 // Validating has the commands repeated whose results are older than since. It reports whether one is
 // still running, or its result is not yet in the state.
-func (l *life) Validating(self *cluster.Member, since time.Time) bool {
-	return !l.validator.Refresh(since) || len(l.validationChanges(self)) > 0
+func (sv *Serving) Validating(self *cluster.Member, since time.Time) bool {
+	return !sv.validator.Refresh(since) || len(sv.validationChanges(self)) > 0
 }
 
 // validate runs the commands of some resources now.
-func (l *life) validate(ctx context.Context, ids ...string) {
+func (sv *Serving) validate(ctx context.Context, ids ...string) {
 	ctx, cancel := context.WithTimeout(ctx, validateWait)
 	defer cancel()
-	state, _ := l.d.State()
+	state, _ := sv.Daemon.State()
 	asked := time.Now()
-	l.validator.Keep(l.Validations(state))
+	sv.validator.Keep(sv.Validations(state))
 	var running sync.WaitGroup
 	for _, id := range ids {
-		running.Go(func() { l.validator.Renew(ctx, id, asked) })
+		running.Go(func() { sv.validator.Renew(ctx, id, asked) })
 	}
 	running.Wait()
 }
 
 // NoteValidation takes the result of a validate command that has run outside of the routine. If that
 // differs from the known one, the routine runs now, or the status would lag by minutes.
-func (l *life) NoteValidation(ctx context.Context, id string, result cluster.Validation) {
-	if result != l.validator.Results()[id] {
-		l.validate(ctx, id)
+func (sv *Serving) NoteValidation(ctx context.Context, id string, result cluster.Validation) {
+	if result != sv.validator.Results()[id] {
+		sv.validate(ctx, id)
 	}
 }
 
-// validateAndReport returns the index of a state that has the new results.
-func (l *life) validateAndReport(ctx context.Context, uses []cluster.AgentUse) (index uint64) {
+// ValidateAndReport returns the index of a state that has the new results.
+func (sv *Serving) ValidateAndReport(ctx context.Context, uses []cluster.AgentUse) (index uint64) {
 	var ids []string
 	for _, use := range uses {
 		ids = append(ids, use.Resource)
 	}
-	l.validate(ctx, ids...)
+	sv.validate(ctx, ids...)
 	for {
-		state, local := l.d.State()
-		if m := state.Member(local.Node); m == nil || !local.CanCommit() || ctx.Err() != nil || l.d.life.Load() != l || len(l.validationChanges(m)) == 0 {
+		state, local := sv.Daemon.State()
+		if m := state.Member(local.Node); m == nil || !local.CanCommit() || ctx.Err() != nil || sv.life.Err() != nil || len(sv.validationChanges(m)) == 0 {
 			return state.Index
 		}
-		l.node().AwaitApplied(ctx, state.Index)
+		sv.Daemon.AwaitApplied(ctx, state.Index)
 	}
 }
 
 // decideRecovery runs validate before it allows a restart: here, and if it fails, on the other nodes.
-func (l *life) decideRecovery(ctx context.Context, f fitness.Failure) fitness.Decision {
-	invalid := func() bool { return l.validator.Results()[f.Resource].State == cluster.ValidationFailed }
+func (sv *Serving) decideRecovery(ctx context.Context, f fitness.Failure) fitness.Decision {
+	invalid := func() bool { return sv.validator.Results()[f.Resource].State == cluster.ValidationFailed }
 	decide := func() fitness.Decision {
-		state, local := l.d.State()
-		if v := state.Agreed().ServiceOf(f.Resource); v != nil && !f.Starting && slices.ContainsFunc(v.Parts, l.runner.DisturbedByUpgrade) {
+		state, local := sv.Daemon.State()
+		if v := state.Agreed().ServiceOf(f.Resource); v != nil && !f.Starting && slices.ContainsFunc(v.Parts, sv.runner.Systemd().DisturbedByUpgrade) {
 			return fitness.Decision{Leave: "a package is being upgraded"}
 		}
 		return fitness.DecideRecovery(fitness.Situation{
-			Failure: f, State: state, Now: time.Now(), Node: local.Node, Quorate: local.Quorate, Unwritable: local.Unwritable, Invalid: invalid(), Episodes: l.episodes.Load().Next(state, time.Now()),
-			Reprieve: l.comparing.reprieve(f),
-			DiskFull: l.runner.Storage().IsFull(context.WithoutCancel(ctx), f.Resource), // that of a start has ended
-			Holders:  func(address string) []string { return l.d.View().Holders(address) },
+			Failure: f, State: state, Now: time.Now(), Node: local.Node, Quorate: local.Quorate, Unwritable: local.Unwritable, Invalid: invalid(), Episodes: sv.episodes.Load().Next(state, time.Now()),
+			Reprieve: sv.comparing.reprieve(f),
+			DiskFull: sv.runner.Storage().IsFull(context.WithoutCancel(ctx), f.Resource), // that of a start has ended
+			Holders:  func(address string) []string { return sv.Cluster.View().Holders(address) },
 		})
 	}
 	if d := decide(); d.Leave != "" {
 		return d
 	}
-	if l.validate(ctx, f.Resource); invalid() {
-		forecast.Validate(ctx, l.d, f.Resource)
+	if sv.validate(ctx, f.Resource); invalid() {
+		forecast.Validate(ctx, sv.Cluster, f.Resource)
 	}
 	return decide()
 }

@@ -1,4 +1,4 @@
-package daemon
+package serving
 
 import (
 	"maps"
@@ -17,7 +17,7 @@ import (
 // comparing connects the comparisons of package traffic to this node's checks and to the state.
 // traffic_exchange.go connects them to the peers.
 type comparing struct {
-	l      *life
+	sv     *Serving
 	askNow chan struct{}                                  // wakes keepAsking
 	noted  atomic.Pointer[map[string]cluster.CheckReport] // by noteChange
 
@@ -36,7 +36,7 @@ type compared struct {
 
 // follow derives the services from the present state. The caller holds the mutex.
 func (c *comparing) follow() *event.Local {
-	state, local := c.l.d.State()
+	state, local := c.sv.Daemon.State()
 	if state == c.state {
 		return local
 	}
@@ -49,8 +49,8 @@ func (c *comparing) follow() *event.Local {
 		if x == nil {
 			x = &compared{Comparison: traffic.NewComparison()}
 		}
-		x.service, x.around = v, table.Surroundings(v, c.l.d.settings.Node)
-		isBalanced := slices.ContainsFunc(c.l.balancing.balancers(state), func(b cluster.Balancer) bool { return b.Serves == v.ID })
+		x.service, x.around = v, table.Surroundings(v, c.sv.Node)
+		isBalanced := slices.ContainsFunc(c.sv.balancing.balancers(state), func(b cluster.Balancer) bool { return b.Serves == v.ID })
 		x.shared = isBalanced || slices.Contains(x.around.Addresses, "")
 		services[v.ID] = x
 	}
@@ -68,7 +68,7 @@ func (c *comparing) with(id string, use func(*compared)) {
 		return
 	}
 	x := c.services[v.ID]
-	own := c.l.checks.Results(v.Parts)
+	own := c.sv.checks.Results(v.Parts)
 	own.HasTraffic = x.shared || slices.ContainsFunc(x.around.Addresses, func(address string) bool { return c.holds(local, address) })
 	around := x.around
 	for i, p := range around.Peers {
@@ -86,7 +86,7 @@ func (c *comparing) holds(local *event.Local, address string) bool {
 	if c.state.Agreed().ServiceOf(address).VRRP {
 		return slices.Contains(local.Holds, heartbeat.AddressOf(address))
 	}
-	return c.l.checks.Health(address) != plugin.Absent
+	return c.sv.checks.Health(address) != plugin.Absent
 }
 
 // ids returns those of the compared services.
@@ -103,9 +103,9 @@ func (c *comparing) judge(id, address string) (j traffic.Judgement) {
 	return j
 }
 
-// health is life.health for a balancer: an instance that answers is healthy unless another is better.
+// health is Serving.Health for a balancer: an instance that answers is healthy unless another is better.
 func (c *comparing) health(id, address string) plugin.Health {
-	switch health, j := c.l.health(id), c.judge(id, address); {
+	switch health, j := c.sv.Health(id), c.judge(id, address); {
 	case health == plugin.Absent || j.Verdict == traffic.Unknown:
 		return health
 	case j.Keeps() && !j.Silent:
@@ -122,7 +122,7 @@ func (c *comparing) reprieve(f fitness.Failure) (why string) {
 
 // reports returns those of this node's checks, with the outcome of their comparison.
 func (c *comparing) reports() map[string]cluster.CheckReport {
-	reports := c.l.checks.Reports()
+	reports := c.sv.checks.Reports()
 	for id, r := range reports {
 		c.with(id, func(x *compared) { reports[id] = x.Annotate(r) })
 	}

@@ -1,4 +1,4 @@
-package daemon
+package serving
 
 import (
 	"context"
@@ -18,45 +18,43 @@ import (
 const relocatePause = 10 * time.Second
 
 // watchGateways probes the gateways of the virtual IPs, and reports those that only this node has lost.
-func (l *life) watchGateways() {
-	ctx, cancel := l.context()
-	defer cancel()
+func (sv *Serving) watchGateways(ctx context.Context) {
 	var revision uint64
 	var located time.Time
 	for pause := gateway.Interval; ; {
 		select {
-		case <-l.ended:
+		case <-ctx.Done():
 			return
 		case <-cadence.Next(pause):
 		}
-		state, _ := l.d.State()
-		m := state.Member(l.d.settings.Node)
+		state, _ := sv.Daemon.State()
+		m := state.Member(sv.Node)
 		if m == nil || state.IsWitness(m) {
 			continue
 		}
-		if l.lostGateways.Load() == nil {
-			l.inheritLostGateways(m)
+		if sv.lostGateways.Load() == nil {
+			sv.inheritLostGateways(m)
 		}
-		relocate := l.gateways.Rerouted() || state.Revision != revision || time.Since(located) > relocatePause
+		relocate := sv.gateways.Rerouted() || state.Revision != revision || time.Since(located) > relocatePause
 		if relocate {
 			revision, located = state.Revision, time.Now()
-			if err := l.gateways.Locate(l.gatewayTargets(state)); err != nil {
-				l.d.log.Warn("cannot find the gateways of the virtual IPs", "error", err)
+			if err := sv.gateways.Locate(sv.gatewayTargets(state)); err != nil {
+				sv.Log.Warn("cannot find the gateways of the virtual IPs", "error", err)
 			}
 		}
-		if pause = plugin.ReportPause; l.gateways.Any() {
+		if pause = plugin.ReportPause; sv.gateways.Any() {
 			pause = gateway.Interval
 		}
-		if l.gateways.Probe(ctx) {
+		if sv.gateways.Probe(ctx) {
 			located = time.Time{} // the route or the carrier may have changed
 		}
-		l.confirmLostGateways(ctx, relocate)
+		sv.confirmLostGateways(ctx, relocate)
 	}
 }
 
 // gatewayChanges returns the commands that report the lost gateways, once they are known.
-func (l *life) gatewayChanges(m *cluster.Member) []cluster.Command {
-	lost := l.lostGateways.Load()
+func (sv *Serving) gatewayChanges(m *cluster.Member) []cluster.Command {
+	lost := sv.lostGateways.Load()
 	if lost == nil {
 		return nil
 	}
@@ -64,24 +62,24 @@ func (l *life) gatewayChanges(m *cluster.Member) []cluster.Command {
 }
 
 // inheritLostGateways continues from what an earlier daemon of this boot has reported.
-func (l *life) inheritLostGateways(m *cluster.Member) {
+func (sv *Serving) inheritLostGateways(m *cluster.Member) {
 	lost := map[string]string{}
 	for _, x := range m.LostGateways() {
-		if m.Incarnation.Boot == l.d.boot {
+		if m.Incarnation.Boot == sv.Boot {
 			lost[x.Name] = x.Value
 		}
 	}
-	l.lostGateways.Store(&lost)
+	sv.lostGateways.Store(&lost)
 }
 
-func (l *life) gatewayTargets(state *cluster.State) map[string]survey.Target {
-	targets, lost := map[string]survey.Target{}, *l.lostGateways.Load()
+func (sv *Serving) gatewayTargets(state *cluster.State) map[string]survey.Target {
+	targets, lost := map[string]survey.Target{}, *sv.lostGateways.Load()
 	for _, ip := range state.Config.VirtualIPs() {
 		prefix, err := cluster.ParseAddress(ip.Address)
 		if err != nil || ip.Gateway == "none" {
 			continue
 		}
-		if name, _ := l.runner.InterfaceFor(prefix.Addr(), ip.Link); name != "lo" {
+		if name, _ := sv.runner.Addresses().InterfaceFor(prefix.Addr(), ip.Link); name != "lo" {
 			configured, _ := netip.ParseAddr(ip.Gateway)
 			targets[ip.ID] = survey.Target{
 				Address: survey.Address{IP: prefix.Addr(), Interface: name}, Gateway: configured, VRRP: ip.VRRP,
@@ -94,12 +92,12 @@ func (l *life) gatewayTargets(state *cluster.State) map[string]survey.Target {
 
 // confirmLostGateways asks the other nodes about each gateway that is lost here. If none of them
 // reaches it, the gateway itself has failed, and moving an address would only interrupt its service.
-func (l *life) confirmLostGateways(ctx context.Context, relocated bool) {
-	lost, before := map[string]string{}, *l.lostGateways.Load()
-	for _, id := range l.gateways.Unrouted() {
+func (sv *Serving) confirmLostGateways(ctx context.Context, relocated bool) {
+	lost, before := map[string]string{}, *sv.lostGateways.Load()
+	for _, id := range sv.gateways.Unrouted() {
 		lost[id] = cluster.NoRoute
 	}
-	for id, address := range l.gateways.Lost() {
+	for id, address := range sv.gateways.Lost() {
 		lost[id] = address.String()
 	}
 	confirmed, open := map[string]string{}, reachQuestion{}
@@ -110,7 +108,7 @@ func (l *life) confirmLostGateways(ctx context.Context, relocated bool) {
 			open.Routes = append(open.Routes, id)
 		}
 	}
-	for _, id := range l.gateways.NeverRouted() {
+	for _, id := range sv.gateways.NeverRouted() {
 		switch {
 		case lost[id] != "":
 		case before[id] == cluster.NoRoute:
@@ -120,7 +118,7 @@ func (l *life) confirmLostGateways(ctx context.Context, relocated bool) {
 		}
 	}
 	if len(open.Gateways)+len(open.Routes) > 0 {
-		for _, answer := range l.askPeers(ctx, gateway.Interval, open) {
+		for _, answer := range sv.askPeers(ctx, gateway.Interval, open) {
 			for _, id := range answer.Gateways {
 				if lost[id] != "" {
 					confirmed[id] = lost[id]
@@ -129,21 +127,21 @@ func (l *life) confirmLostGateways(ctx context.Context, relocated bool) {
 		}
 	}
 	if !maps.Equal(confirmed, before) {
-		l.lostGateways.Store(&confirmed)
-		l.noteFinding()
+		sv.lostGateways.Store(&confirmed)
+		sv.noteFinding()
 	}
 }
 
 // silentGateways returns the lost gateways that no other node has confirmed. A node without
 // quorum also reports one that has never answered, because it may have booted cut off from everything.
-func (l *life) silentGateways(quorate bool) (gateways []string) {
+func (sv *Serving) silentGateways(quorate bool) (gateways []string) {
 	if !quorate {
-		for _, address := range l.gateways.NeverAnswered() {
+		for _, address := range sv.gateways.NeverAnswered() {
 			gateways = append(gateways, address.String())
 		}
 	}
-	confirmed := l.lostGateways.Load()
-	for id, address := range l.gateways.Lost() {
+	confirmed := sv.lostGateways.Load()
+	for id, address := range sv.gateways.Lost() {
 		if confirmed != nil && (*confirmed)[id] == "" {
 			gateways = append(gateways, address.String())
 		}
@@ -152,17 +150,17 @@ func (l *life) silentGateways(quorate bool) (gateways []string) {
 	return slices.Compact(gateways)
 }
 
-// gatewayLost tells a VRRP speaker to give way. A vanished route does not suggest that this node is
+// GatewayLost tells a VRRP speaker to give way. A vanished route does not suggest that this node is
 // cut off, so without peers it keeps the address for the clients on its own network.
-func (l *life) gatewayLost(id string) bool {
-	if confirmed := l.lostGateways.Load(); confirmed != nil && (*confirmed)[id] == cluster.NoRoute {
-		return slices.ContainsFunc(plugin.Members(l.d), func(m plugin.Member) bool { return m.Heard })
+func (sv *Serving) GatewayLost(id string) bool {
+	if confirmed := sv.lostGateways.Load(); confirmed != nil && (*confirmed)[id] == cluster.NoRoute {
+		return slices.ContainsFunc(plugin.Members(sv.Daemon), func(m plugin.Member) bool { return m.Heard })
 	}
-	return l.gateways.Lost()[id].IsValid()
+	return sv.gateways.Lost()[id].IsValid()
 }
 
 // unroutedLikePeers reports whether a default route has vanished that no other node has confirmed.
-func (l *life) unroutedLikePeers() bool {
-	confirmed := l.lostGateways.Load()
-	return confirmed != nil && slices.ContainsFunc(l.gateways.Unrouted(), func(id string) bool { return (*confirmed)[id] == "" })
+func (sv *Serving) unroutedLikePeers() bool {
+	confirmed := sv.lostGateways.Load()
+	return confirmed != nil && slices.ContainsFunc(sv.gateways.Unrouted(), func(id string) bool { return (*confirmed)[id] == "" })
 }

@@ -1,4 +1,4 @@
-package daemon
+package serving
 
 import (
 	"context"
@@ -27,13 +27,11 @@ type serviceResults map[string]traffic.Results
 
 // keepAsking exchanges results with the peers while a check fails here. That needs no quorum, and
 // costs nothing while all checks pass.
-func (c *comparing) keepAsking() {
-	ctx, cancel := c.l.context()
-	defer cancel()
+func (c *comparing) keepAsking(ctx context.Context) {
 	var poll <-chan time.Time
 	for {
 		select {
-		case <-c.l.ended:
+		case <-ctx.Done():
 			return
 		case <-c.askNow:
 		case <-poll:
@@ -48,6 +46,14 @@ func (c *comparing) keepAsking() {
 			c.noteChange() // a peer's results may have expired
 		}
 		cadence.Sleep(ctx, askGap)
+	}
+}
+
+// askSoon wakes keepAsking without waiting for it.
+func (c *comparing) askSoon() {
+	select {
+	case c.askNow <- struct{}{}:
+	default:
 	}
 }
 
@@ -72,8 +78,8 @@ func (c *comparing) questions() (questions map[string]serviceResults, suspect bo
 
 // message returns this node's results of a service, and the reachable peers.
 func (c *comparing) message(id string) (r traffic.Results, peers []traffic.Peer) {
-	claims := c.l.runner.Addresses().Reports()
-	_, local := c.l.d.State()
+	claims := c.sv.runner.Addresses().Reports()
+	_, local := c.sv.Daemon.State()
 	c.with(id, func(x *compared) {
 		peers = slices.DeleteFunc(slices.Clone(x.around.Peers), func(p traffic.Peer) bool { return !p.Reachable })
 		r = x.Message()
@@ -83,7 +89,7 @@ func (c *comparing) message(id string) (r traffic.Results, peers []traffic.Peer)
 			if v == nil {
 				continue
 			}
-			speaks := v.VRRP && c.l.checks.Health(address) != plugin.Absent
+			speaks := v.VRRP && c.sv.checks.Health(address) != plugin.Absent
 			if speaks {
 				r.Speakers = append(r.Speakers, address)
 			}
@@ -99,10 +105,10 @@ func (c *comparing) message(id string) (r traffic.Results, peers []traffic.Peer)
 func (c *comparing) ask(ctx context.Context, peer string, question serviceResults) {
 	ctx, cancel := context.WithTimeout(ctx, traffic.AnswerTime)
 	defer cancel()
-	state, _ := c.l.d.State()
+	state, _ := c.sv.Daemon.State()
 	var answer reachAnswer
-	if err := plugin.Ask(ctx, c.l.d, state.Member(peer), stream.ProtocolReach, reachQuestion{Results: question}, &answer); err != nil {
-		c.l.d.log.Debug("cannot compare the health checks with another node", "node", peer, "error", err)
+	if err := plugin.Ask(ctx, c.sv.Daemon, state.Member(peer), stream.ProtocolReach, reachQuestion{Results: question}, &answer); err != nil {
+		c.sv.Log.Debug("cannot compare the health checks with another node", "node", peer, "error", err)
 		return
 	}
 	for id, theirs := range answer.Results {
@@ -120,7 +126,7 @@ func (c *comparing) answer(ctx context.Context, peer string, question serviceRes
 		c.with(id, func(x *compared) {
 			x.Hear(peer, theirs)
 			parts := x.service.Parts
-			retries.Go(func() { c.l.checks.Retry(ctx, parts, theirs.Retry) })
+			retries.Go(func() { c.sv.checks.Retry(ctx, parts, theirs.Retry) })
 		})
 	}
 	retries.Wait()
@@ -136,6 +142,6 @@ func (c *comparing) answer(ctx context.Context, peer string, question serviceRes
 func (c *comparing) noteChange() {
 	reports := c.reports()
 	if last := c.noted.Swap(&reports); last == nil || !reflect.DeepEqual(*last, reports) {
-		c.l.noteFinding()
+		c.sv.noteFinding()
 	}
 }

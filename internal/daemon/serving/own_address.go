@@ -1,4 +1,4 @@
-package daemon
+package serving
 
 import (
 	"sync"
@@ -10,8 +10,8 @@ import (
 
 // ownAddresses returns the ha:ip resources whose address belongs to this host. A new one is
 // refused, but an earlier version may have stored one, or the host may have been offline.
-func (l *life) ownAddresses(cfg *cluster.Config) (found []health.OwnAddress) {
-	ownAddresses := sync.OnceValues(l.runner.OwnAddresses)
+func (sv *Serving) ownAddresses(cfg *cluster.Config) (found []health.OwnAddress) {
+	ownAddresses := sync.OnceValues(sv.runner.Addresses().OwnAddresses)
 	for _, vip := range config.VirtualIPs(cfg) {
 		if !vip.Builtin {
 			continue
