@@ -1,8 +1,6 @@
 package plugin
 
-import (
-	"linuxha/internal/core/event"
-)
+import "linuxha/internal/core/event"
 
 // Concluder is an Agent whose migrations survive a restart of the daemon. Its migrate_from may be
 // repeated.

@@ -59,7 +59,7 @@ func (sv *Serving) newSupervisor() *check.Supervisor {
 		Decide:  sv.decideRecovery,
 		Notices: func(n event.ResourceNotice) { sv.Daemon.Notify(n) },
 		Changed: sv.noteFinding,
-		Compare: func() { sv.comparing.askSoon() },
+		Compare: sv.comparing.askSoon,
 		Log:     sv.Log,
 	})
 }
