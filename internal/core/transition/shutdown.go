@@ -1,7 +1,6 @@
 package transition
 
 import (
-	"maps"
 	"slices"
 
 	"linuxha/internal/cluster"
@@ -18,28 +17,36 @@ func PassLostNodes(plan *cluster.Plan, s *cluster.State, leaving []string) *clus
 	held := heldByLostNodes(plan, s, order)
 	freed := leadToShutdowns(plan, leaving, order)
 
-	// A held action that stays so is replaced by those of its predecessors that can finish.
 	next := *plan
 	next.Actions = slices.Clone(plan.Actions)
-	standIns := make([][]int, len(plan.Actions))
+	standIns := make([][]int, len(plan.Actions)) // what a freed successor waits for, instead of this action
+	dropped := make([][]int, len(plan.Actions))  // what this action no longer waits for, but its other successors must
 	for _, i := range order {
 		a := &next.Actions[i]
 		if !held[i] {
 			standIns[i] = []int{a.ID}
 			continue
 		}
-		predecessors := map[int]bool{}
+		var runnable, blocked []int
 		for _, id := range a.After {
-			for _, standIn := range standIns[id-1] {
-				predecessors[standIn] = true
+			runnable = append(runnable, standIns[id-1]...)
+			blocked = append(blocked, dropped[id-1]...)
+			if held[id-1] && !freed[id-1] {
+				blocked = append(blocked, id)
 			}
 		}
-		standIns[i] = slices.Sorted(maps.Keys(predecessors))
 		if freed[i] {
-			a.After, standIns[i] = standIns[i], []int{a.ID}
+			a.After, standIns[i], dropped[i] = ascending(runnable), []int{a.ID}, ascending(blocked)
+		} else {
+			a.After, standIns[i] = ascending(slices.Concat(a.After, blocked)), ascending(runnable)
 		}
 	}
 	return &next
+}
+
+func ascending(ids []int) []int {
+	slices.Sort(ids)
+	return slices.Compact(ids)
 }
 
 // heldByLostNodes marks the fencings of lost nodes, and the actions that wait for one.
