@@ -121,8 +121,12 @@ func (t turn) check() RebootDecision {
 	return d
 }
 
+// criticalProblems omits those of the nodes that the reboot leaves out, which no turn can have caused.
 func (t turn) criticalProblems() []client.Warning {
-	return slices.DeleteFunc(slices.Clone(t.host.Problems), func(p client.Warning) bool { return p.Severity != client.SeverityError })
+	leftOut := leftOutOfReboot(t.State)
+	return slices.DeleteFunc(slices.Clone(t.host.Problems), func(p client.Warning) bool {
+		return p.Severity != client.SeverityError || slices.Contains(leftOut, p.Object)
+	})
 }
 
 func problemKey(p client.Warning) string { return p.Code + ":" + p.Object }
