@@ -73,13 +73,9 @@ func lostHostFaults(s Shape, length time.Duration) []Fault {
 	if rng.IntN(4) == 0 {
 		loss.Kind = hostIsIsolated
 	}
-	// The first task may begin before the loss is noticed, or even before it happens. With a fence
-	// device or a witness, that shutdown could leave too few voters to outlast the loss (SAFETY.md 5).
+	// The first task may begin before the loss is noticed, or even before it happens.
 	loss.At = time.Duration(rng.Int64N(int64(time.Second)))
 	loss.For = []time.Duration{0, 2 * time.Second, 40 * time.Second}[rng.IntN(3)]
-	if s.Fencing || s.Witness {
-		loss.For += loss.At
-	}
 	healthy := func() int { return (loss.Host + 1 + rng.IntN(s.Nodes-1)) % s.Nodes }
 	kinds := hostTasks
 	if s.Admin != nil {
@@ -104,6 +100,7 @@ func (w *World) workBesideLostHost(faults []Fault) {
 		d.fails = w.now + 24*time.Hour
 	}
 	var lost *Host
+	keepsQuorum := true
 	for _, f := range faults {
 		if len(w.truth.Breaches) > 0 {
 			return
@@ -112,6 +109,8 @@ func (w *World) workBesideLostHost(faults []Fault) {
 		w.count("fault " + f.Kind)
 		if f.Kind == hostDies || f.Kind == hostIsIsolated {
 			lost = w.hosts[f.Host]
+			// A shutdown that precedes the loss leaves no third vote beside a fence device or a witness (SAFETY.md 5).
+			keepsQuorum = f.For >= f.At || !w.shape.Fencing && !w.shape.Witness
 			w.after(f.At, func() { w.loseHost(f) })
 			w.run(w.now + f.For)
 			continue
@@ -119,6 +118,9 @@ func (w *World) workBesideLostHost(faults []Fault) {
 		healthy := slices.DeleteFunc(slices.Clone(w.hosts), func(h *Host) bool { return h == lost })
 		w.doTask(f, healthy)
 		w.checkSiteRuns(f, healthy)
+		if keepsQuorum {
+			w.checkWorkEnds(f, healthy)
+		}
 	}
 	for _, h := range w.hosts {
 		h.dead = false
@@ -154,6 +156,7 @@ func (w *World) doTask(f Fault, healthy []*Host) {
 	case taskKillSite:
 		h.agents.die(siteName)
 	case askReboot:
+		w.awaitKnownProblems(h)
 		h.order(client.Order{Do: "reboot", For: stepLimit})
 		w.run(w.now + 2*time.Second)
 		w.awaitEach(healthy, workflowLimit, "end the rolling reboot", func(h *Host) bool { return h.answers() && h.daemon.state.Reboot == nil })
@@ -161,6 +164,18 @@ func (w *World) doTask(f Fault, healthy []*Host) {
 		w.beginRequest(f, h)
 		w.run(w.now + f.For + 2*time.Second) // by then a ban or a standby has ended
 	}
+}
+
+// awaitKnownProblems lets the cluster notice the loss, and that its fence device fails. Any critical
+// problem that first appears during a rolling reboot halts it.
+func (w *World) awaitKnownProblems(h *Host) {
+	w.run(w.now + 5*time.Second)
+	if !w.shape.Fencing {
+		return
+	}
+	hasFailed := func(f cluster.Fencing) bool { return f.Result == cluster.FencingFailed }
+	w.until(time.Minute, time.Second, func() bool { return h.answers() && slices.ContainsFunc(h.daemon.state.Fencings, hasFailed) })
+	w.run(w.now + 2*time.Second)
 }
 
 func (w *World) cyclePower(off time.Duration, hosts ...*Host) {
@@ -196,13 +211,17 @@ func (w *World) shutDown(hosts ...*Host) {
 // migrates reports whether a migration is under way, whose source has yet to get its stop.
 func (w *World) migrates() bool {
 	isMigration := func(r *agentRun) bool { return !r.ended && strings.HasPrefix(r.op.Action, "migrate_") }
-	return slices.ContainsFunc(w.hosts, func(h *Host) bool { return slices.ContainsFunc(h.agents.runs, isMigration) })
+	return slices.ContainsFunc(w.hosts, func(h *Host) bool { return h.power && slices.ContainsFunc(h.agents.runs, isMigration) })
 }
 
-// checkSiteRuns reports a breach unless the site runs on every healthy node, and no restart or update
-// is left to do. An update of the only instance waits for the administrator, as it does beside a host that is off.
+// checkSiteRuns reports a breach unless the site runs on every healthy node.
 func (w *World) checkSiteRuns(f Fault, healthy []*Host) {
 	w.awaitEach(healthy, siteRunsWithin, "run its stateless instances after "+f.Kind, (*Host).runsStateless)
+}
+
+// checkWorkEnds reports a breach unless the healthy nodes are online, and no restart or update is left to
+// do. An update of the only instance waits for the administrator, as it does beside a host that is off.
+func (w *World) checkWorkEnds(f Fault, healthy []*Host) {
 	hasOneInstance := slices.ContainsFunc(healthy, (*Host).isWitness)
 	w.awaitEach(healthy, siteRunsWithin, "end its restarts and updates after "+f.Kind, func(h *Host) bool {
 		if !h.answers() {
