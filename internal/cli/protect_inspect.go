@@ -186,6 +186,13 @@ func proveSharing(ctx context.Context, r protect.Request, u protect.Unit) error 
 	return err
 }
 
+// unitsOutOfReach is a refusal, so that the command does not wait for a lost node.
+func unitsOutOfReach(node string) error {
+	text := fmt.Sprintf("%s is lost, so its units can be neither inspected nor changed; "+
+		"bring it back, or if it is gone permanently, run 'ha fence confirm %[1]s' and 'ha node remove %[1]s'", node)
+	return &client.Refusal{Kind: cluster.RefusedUnsafe, Text: text}
+}
+
 // awaitAllOnline gives a node that has just joined some time. An older node would misread the questions about a unit.
 func awaitAllOnline(cmd *cobra.Command, format int) (status *client.Status, err error) {
 	_, err = waitFor(cmd, 15*time.Second, func(ctx context.Context) (waits []string, err error) {
@@ -193,9 +200,13 @@ func awaitAllOnline(cmd *cobra.Command, format int) (status *client.Status, err 
 			return nil, err
 		}
 		for _, n := range status.Nodes {
-			if n.State != "online" && !n.Witness {
-				waits = append(waits, n.Name+" to be online")
+			if n.State == "online" || n.Witness {
+				continue
 			}
+			if n.State == "unclean" && !n.Reachable {
+				return nil, unitsOutOfReach(n.Name)
+			}
+			waits = append(waits, n.Name+" to be online")
 		}
 		if waits == nil && !status.Quorate {
 			waits = []string{"quorum"}

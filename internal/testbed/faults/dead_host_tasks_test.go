@@ -159,6 +159,7 @@ var commonTasks = []faults.Task{
 		Do:   "at_once ha node standby $DEAD",
 		Undo: "at_once ha node online $DEAD",
 	},
+	{Name: "protect", Do: refused(removal, "ha protect nginx --yes") + "[ $code = 1 ]"},
 	{Name: "remove", Operations: []string{"remove"}, Do: refused(removal, "ha node remove $DEAD")},
 	{
 		Name: "confirm-and-remove", Operations: []string{"fence-confirm", "remove"}, Spoils: true,
