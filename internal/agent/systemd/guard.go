@@ -52,9 +52,13 @@ func (a *Agent) Guard(ctx context.Context, uses []Use) error {
 	if err != nil {
 		return err
 	}
+	load := a.loadDropIns
+	if len(uses) == 0 {
+		load = a.reload // no unit is left to order
+	}
 	changed, err := replaceGuards(guards)
 	if changed || a.dropInsUnread {
-		reloaded := a.loadDropIns(ctx)
+		reloaded := load(ctx)
 		a.dropInsUnread, err = reloaded != nil, errors.Join(err, reloaded)
 	}
 	return err
