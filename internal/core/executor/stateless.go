@@ -133,5 +133,17 @@ func (x *Executor) outdated(r *resource, j *job) bool {
 	if x.keeps && j.kind == ordered && j.op.Action == "stop" && x.stateless(r) {
 		return true
 	}
-	return j.kind == ordered && (j.op.Action == "start" || j.op.Action == "stop") && x.unreported(r)
+	switch {
+	case j.kind != ordered:
+		return false
+	case j.op.Action == "start":
+		return x.unreported(r) || r.runsByOwnStart() // the order may have crossed the commit of the result
+	}
+	return j.op.Action == "stop" && x.unreported(r)
+}
+
+// runsByOwnStart reports whether the resource runs because this node has started it without an order.
+func (r *resource) runsByOwnStart() bool {
+	isOwnStart := func(e cluster.HistoryEntry) bool { return e.Operation == "start" && e.CallID <= r.ownCall }
+	return r.role == started && slices.ContainsFunc(r.history.Operations, isOwnStart)
 }

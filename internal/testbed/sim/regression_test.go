@@ -183,3 +183,10 @@ func replayIn(t *testing.T, shape func(uint64) Shape, seeds []failed, faults fun
 		})
 	}
 }
+
+// The order to start a site arrives after the commit of the start that its node made without a leader.
+func TestRegressionOrderCrossesOwnStart(t *testing.T) {
+	for _, b := range Run(801041450901, Options{Length: 3 * time.Minute}).Breaches {
+		t.Error(b)
+	}
+}
