@@ -3,9 +3,26 @@ package daemon
 import (
 	"context"
 	"crypto/tls"
+	"fmt"
+	"maps"
+	"slices"
 
+	"linuxha/internal/agent/plugin"
 	"linuxha/internal/driver/stream"
 )
+
+// checkProtocols fails unless featureProtocols lists each server of the features, and lists it once.
+func checkProtocols(all []plugin.Duties) error {
+	var served []string
+	for _, duties := range all {
+		served = slices.AppendSeq(served, maps.Keys(duties.Servers))
+	}
+	slices.Sort(served)
+	if listed := slices.Sorted(slices.Values(featureProtocols)); !slices.Equal(served, listed) {
+		return fmt.Errorf("the features serve the protocols %v, but the listener offers %v", served, listed)
+	}
+	return nil
+}
 
 // startTasks starts those of all features. ctx ends with this life.
 func (l *life) startTasks(ctx context.Context) {
@@ -32,6 +49,7 @@ func (d *Daemon) serveFeature(protocol string) stream.Handler {
 		for _, duties := range l.duties {
 			if serve := duties.Servers[protocol]; serve != nil {
 				serve(ctx, conn, peer)
+				return
 			}
 		}
 	}

@@ -160,6 +160,9 @@ func (l *life) run(ctx context.Context, restarted bool) (_ *event.Exit, err erro
 	for _, feature := range l.openFeatures() {
 		l.duties = append(l.duties, feature.Duties())
 	}
+	if err := checkProtocols(l.duties); err != nil {
+		return nil, err
+	}
 	d.view.forget()
 	d.vitals.LoopTurned()
 	d.vitals.SyncEnded()

@@ -26,7 +26,7 @@ type Duties struct {
 	// Collect returns the commands that bring this node's reports in state up to date. It must not
 	// block: a feature that waits for the host or the network calls Node.Report from a task.
 	Collect func(state *cluster.State, self *cluster.Member) []cluster.Command
-	// Servers answer other nodes, by the name of the protocol.
+	// Servers answer other nodes, by the name of the protocol, which must begin with "ha-".
 	Servers map[string]Server
 }
 

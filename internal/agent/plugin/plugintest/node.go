@@ -119,7 +119,12 @@ func (n *Node) Commit(_ context.Context, commands ...cluster.Command) error {
 	if !n.local.CanCommit() {
 		return errors.New("no quorum")
 	}
-	entry := &cluster.Entry{Version: cluster.Format, Time: time.Now(), Proposer: n.local.Incarnation, Commands: commands}
+	for i := range commands {
+		if cluster.PermissionFor(&commands[i], n.local.Incarnation) == cluster.RequestNever {
+			return errors.New("only the leader may propose this command")
+		}
+	}
+	entry := &cluster.Entry{Version: cluster.Format, Time: time.Now(), Proposer: n.local.Incarnation, Commands: commands, Atomic: true}
 	state, rejections := n.state.Apply(n.state.Index+1, entry)
 	n.state = state
 	n.signal()
