@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -63,8 +62,8 @@ func (a *Agent) start(ctx context.Context, op event.Operation, spec builtin.Cont
 	return a.launch(ctx, op, spec, id)
 }
 
-// podmanFailed matches the exit codes by which podman reports that no container ran.
-var podmanFailed = regexp.MustCompile(`exited with status 12[567]\b`)
+// podmanFailed reports whether the exit code is one by which podman says that no container ran.
+func podmanFailed(result event.Result) bool { return 125 <= result.ExitCode && result.ExitCode <= 127 }
 
 // launch runs the image that has an ID.
 func (a *Agent) launch(ctx context.Context, op event.Operation, spec builtin.ContainerSpec, id string) event.Result {
@@ -107,7 +106,7 @@ func (a *Agent) launch(ctx context.Context, op event.Operation, spec builtin.Con
 	}
 	result := a.process.Run(ctx, asProcess(op, runCommand(spec, image, id, name, files)...))
 	if result.Code != cluster.CodeOK {
-		if line := lastLine(result.Output); podmanFailed.MatchString(result.Reason) && strings.HasPrefix(line, "Error: ") {
+		if line := lastLine(result.Output); podmanFailed(result) && strings.HasPrefix(line, "Error: ") {
 			result.Reason = "podman: " + condense(line)
 		}
 		return result

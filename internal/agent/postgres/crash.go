@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"linuxha/internal/core/event"
-	"linuxha/internal/host/spawn"
 )
 
 // logEntry is the first line of a message in the server's log.
@@ -50,7 +49,7 @@ func whyEnded(end event.Result) string {
 	}
 	// A postmaster that exits by itself outlives its children, and so has written the last entry.
 	last := entries[len(entries)-1]
-	exited := containsAny(end.Reason, spawn.Exit{Known: true, Code: 1}.String(), spawn.Exit{Known: true, Code: 2}.String())
+	exited := end.ExitCode == 1 || end.ExitCode == 2
 	if last.text == farewell {
 		entries = entries[:len(entries)-1]
 	} else if !exited {

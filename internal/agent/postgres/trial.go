@@ -10,7 +10,6 @@ import (
 
 	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/core/event"
-	"linuxha/internal/host/spawn"
 )
 
 // Settings that a running server accepts may keep the next one from starting, on every node at once. So
@@ -126,7 +125,7 @@ func (in *instance) judgeTrial(end event.Result) {
 func gaveUp(end event.Result) bool {
 	last := end.Output[max(0, strings.LastIndex(end.Output, "FATAL:  ")):]
 	switch {
-	case !strings.Contains(end.Reason, spawn.Exit{Known: true, Code: 1}.String()): // it was stopped or killed
+	case end.ExitCode != 1: // it was stopped or killed
 		return false
 	case containsAny(last, "replication slot") && containsAny(last, "wal_level", "max_replication_slots"):
 		return true

@@ -12,13 +12,14 @@ import (
 
 func TestGaveUp(t *testing.T) {
 	const (
-		exited   = "process 7 exited with status 1"
-		settings = "FATAL:  could not map anonymous shared memory\nLOG:  database system is shut down\n"
-		recovery = "FATAL:  recovery aborted because of insufficient parameter settings\nLOG:  aborting startup due to startup process failure\n"
+		exited, killed = 1, 0
+		settings       = "FATAL:  could not map anonymous shared memory\nLOG:  database system is shut down\n"
+		recovery       = "FATAL:  recovery aborted because of insufficient parameter settings\nLOG:  aborting startup due to startup process failure\n"
 	)
 	for _, tt := range []struct {
-		reason, output string
-		want           bool
+		exitCode int
+		output   string
+		want     bool
 	}{
 		{exited, recovery + settings, true},
 		{exited, settings + recovery, false},
@@ -26,11 +27,11 @@ func TestGaveUp(t *testing.T) {
 		{exited, "FATAL:  could not write lock file \"postmaster.pid\": No space left on device\n", false},
 		{exited, "FATAL:  could not create shared memory segment: No space left on device\n", true},
 		{exited, settings + "LOG:  shutting down because restart_after_crash is off", false},
-		{"process 7 was ended by signal 9 (killed)", settings, false},
-		{"context canceled", settings, false},
+		{killed, settings, false},
+		{2, settings, false},
 	} {
-		if got := gaveUp(event.Result{Reason: tt.reason, Output: tt.output}); got != tt.want {
-			t.Errorf("%q after %q: %v", tt.reason, tt.output, got)
+		if got := gaveUp(event.Result{ExitCode: tt.exitCode, Output: tt.output}); got != tt.want {
+			t.Errorf("exit code %d after %q: %v", tt.exitCode, tt.output, got)
 		}
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
 )
 
 func TestAMonitorThatSeesTheEndFirstGivesItsCause(t *testing.T) {
@@ -25,11 +26,11 @@ func TestAMonitorThatSeesTheEndFirstGivesItsCause(t *testing.T) {
 	// Back to the moment between the process's end and its supervisor's wakeup.
 	f.agent.mu.Lock()
 	s := f.agent.services["srv"]
-	s.process, s.last, s.said = s.latest, "", ""
+	s.process, s.last = s.latest, event.Result{}
 	f.agent.mu.Unlock()
 
 	r := f.run("monitor", time.Second, params)
-	if r.Code != cluster.CodeNotRunning || !strings.Contains(r.Reason, "status 3") || !strings.Contains(r.Output, "bad setting") {
+	if r.Code != cluster.CodeNotRunning || r.ExitCode != 3 || !strings.Contains(r.Reason, "status 3") || !strings.Contains(r.Output, "bad setting") {
 		t.Errorf("monitor: %+v", r)
 	}
 }

@@ -55,8 +55,7 @@ type service struct {
 	latest   *spawn.Process // the same, but it stays after its end
 	log      string         // its bounded log, or ""
 	stopping bool           // its end is wanted
-	last     string         // how the last process ended
-	said     string         // what it printed last, if it failed
+	last     event.Result   // how the last process ended, see endOf
 }
 
 // record is on file while a process is, or may be, running.
@@ -256,26 +255,35 @@ func (a *Agent) boundLogs() {
 }
 
 // endOf returns how a process has ended and, if it failed, its last output, which may give the cause.
-func endOf(p *spawn.Process, log string) (how, said string) {
+func endOf(p *spawn.Process, log string) event.Result {
+	end := event.Result{Reason: fmt.Sprintf("process %d %v", p.PID, p.Exit()), ExitCode: exitCode(p)}
 	if p.Exit().Code != 0 && log != "" {
-		said = tail(log)
+		end.Output = tail(log)
 	}
-	return fmt.Sprintf("process %d %v", p.PID, p.Exit()), said
+	return end
+}
+
+// exitCode returns 0 unless the process has exited by itself.
+func exitCode(p *spawn.Process) int {
+	if p.Alive() || !p.Exit().Known || p.Exit().Signal != 0 {
+		return 0
+	}
+	return p.Exit().Code
 }
 
 func (a *Agent) ended(resource string, s *service, p *spawn.Process, log string) {
-	how, said := endOf(p, log)
+	end := endOf(p, log)
 	a.mu.Lock()
 	news := s.process == p && !s.stopping && !a.isClosed()
 	if s.process == p {
-		s.process, s.last, s.said = nil, how, said
+		s.process, s.last = nil, end
 	}
 	a.mu.Unlock()
 	if news {
 		if a.o.Exited != nil {
 			a.o.Exited(resource, p.Exit().String())
 		}
-		a.o.Notices(event.ResourceNotice{Name: resource, Reason: how})
+		a.o.Notices(event.ResourceNotice{Name: resource, Reason: end.Reason})
 	}
 }
 
@@ -293,12 +301,13 @@ func (a *Agent) monitor(ctx context.Context, op event.Operation, c config) event
 			return event.Result{Code: cluster.CodeError, Reason: "its main process has ended, but others still run"}
 		}
 		a.mu.Lock()
-		dead, how, said := s.process, s.last, s.said
+		dead, end := s.process, s.last
 		a.mu.Unlock()
 		if dead != nil { // its supervisor has not recorded the end yet
-			how, said = endOf(dead, rec.Log)
+			end = endOf(dead, rec.Log)
 		}
-		return event.Result{Code: cluster.CodeNotRunning, Reason: how, Output: said}
+		end.Code = cluster.CodeNotRunning
+		return end
 	}
 	if op.Interval == 0 {
 		return event.Result{} // a probe asks what is there, not how it does

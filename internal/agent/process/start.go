@@ -102,7 +102,7 @@ func (a *Agent) completeStart(ctx context.Context, op event.Operation, c config,
 
 // startFailed ends what did not become ready.
 func (a *Agent) startFailed(ctx context.Context, op event.Operation, p *spawn.Process, log string, err error) event.Result {
-	result := event.Result{Code: cluster.CodeError, Reason: err.Error(), Output: tail(log)}
+	result := event.Result{Code: cluster.CodeError, Reason: err.Error(), Output: tail(log), ExitCode: exitCode(p)}
 	if ctx.Err() != nil {
 		result.Status = cluster.StatusError
 	}

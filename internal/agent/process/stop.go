@@ -45,7 +45,7 @@ func (a *Agent) stop(ctx context.Context, op event.Operation, c config) event.Re
 	}
 	a.removeGroup(rec.Process.Group)
 	a.mu.Lock()
-	s.process, s.last = nil, ""
+	s.process, s.last = nil, event.Result{Output: s.last.Output}
 	a.mu.Unlock()
 	if err := a.records.Remove(op.Name); err != nil {
 		return failed(err)

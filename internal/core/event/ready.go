@@ -213,6 +213,8 @@ type Result struct {
 	Output   string // bounded to 4 KiB
 	Started  time.Time
 	Duration time.Duration
+	// ExitCode is that of a supervised process that has exited by itself. It is 0 in any other case.
+	ExitCode int `json:",omitempty"`
 	// Announced is how long after Started the neighbours were first told of an
 	// address that was started; 0: there was none.
 	Announced time.Duration
