@@ -309,6 +309,8 @@ func (c *Core) shouldHandOver() bool {
 		return false
 	case c.state.LossIsFinal(m): // somebody else has to fence this node
 		return true
+	case m.Off() && c.state.OpenFencing(m.Name) != nil: // it cannot join before another leader ends that
+		return c.nodeCanLead(nil)
 	case c.state.IsWitness(m), !c.state.Config.MayVote(m.Name): // it leads only until a regular voter can
 		return c.nodeCanLead(nil)
 	case c.state.Standby(c.self.Node): // a drained leader makes way

@@ -190,3 +190,10 @@ func TestRegressionOrderCrossesOwnStart(t *testing.T) {
 		t.Error(b)
 	}
 }
+
+// A fencing begins as the whole cluster stops, and its target is the first leader after the start.
+func TestRegressionOfflineLeaderInheritsItsFencing(t *testing.T) {
+	for _, b := range Run(801041520316, Options{Length: 3 * time.Minute, Revocation: true}).Breaches {
+		t.Error(b)
+	}
+}
