@@ -19,6 +19,8 @@ type setup struct {
 	prepare string // as Row.Prepare
 	before  string // as Task.Before
 	only    string // the name of a trial that spoils its cluster
+	// spareDies replaces the crash of the serving host.
+	spareDies bool
 }
 
 // trial is a row or a task.
@@ -36,7 +38,7 @@ func RunBesideDeadHost(t *testing.T, s Service, takeover Takeover, rows []Row) {
 	var trials []trial
 	for _, row := range rows {
 		for _, place := range placesBesideDeadHost(s, row) {
-			x := trial{name: row.Name + "." + string(place), setup: setup{prepare: row.Prepare}}
+			x := trial{name: row.Name + "." + string(place), setup: setup{prepare: row.Prepare, spareDies: row.NeedsFirstHost}}
 			if row.Spoils || row.Prepare != "" {
 				x.setup.only = x.name
 			}
@@ -80,8 +82,18 @@ func (o *observer) playRow(row Row, place Place) {
 		delete(verdict, NoWorse) // the configuration asks the service to wait for that node
 	}
 	o.announce(verdict, row.Limit)
-	o.run("ha resource cleanup", o.nodes[0]) // or the fail counts of many rows would add up
+	o.cleanUp()
 	o.run("systemctl stop 'run-*'", o.withService()...)
+}
+
+// cleanUp keeps the fail counts of many rows from adding up. The cluster also forgets which ports have
+// answered, so the next row must not close one before it has been probed again.
+func (o *observer) cleanUp() {
+	o.run("ha resource cleanup", o.nodes[0])
+	labtest.Eventually(o.t, greenWithin, "the ports are probed again", func() bool {
+		evidence, _ := o.output(o.nodes[0], "ha", "ready")
+		return !strings.Contains(evidence, "yet to be probed")
+	})
 }
 
 // runTrials gives each setup its own cluster, and a new one after each failure.
@@ -119,6 +131,9 @@ func runTrials(t *testing.T, s Service, takeover Takeover, trials []trial) {
 func playOnOneCluster(t *testing.T, s Service, takeover Takeover, trials []trial, played *int) {
 	o := start(t, s, takeover, Row{Prepare: trials[0].setup.prepare})
 	o.dead = o.at(Serving)[0]
+	if trials[0].setup.spareDies {
+		o.dead = o.at(Spare)[0]
+	}
 	if before := trials[0].setup.before; before != "" {
 		others := slices.DeleteFunc(slices.Clone(o.members()), func(node string) bool { return node == o.dead })
 		o.run(o.names()+before, others...)

@@ -98,8 +98,11 @@ func TestDeadHostWebFaults(t *testing.T) {
 
 func TestDeadHostDatabaseFaults(t *testing.T) {
 	tier.Release(t)
+	// This row commits while a replica is away, but synchronous_min needs the only one that is left.
+	needsTwoReplicas := func(row faults.Row) bool { return row.Name == "replica-absent-and-wal-grows" }
+	rows := slices.DeleteFunc(slices.Clone(databaseFaults), needsTwoReplicas)
 	inEachCluster(t, postgres(t), func(t *testing.T, s faults.Service) {
-		faults.RunBesideDeadHost(t, withSealing(s), faults.Sealing, databaseFaults)
+		faults.RunBesideDeadHost(t, withSealing(s), faults.Sealing, rows)
 	})
 }
 

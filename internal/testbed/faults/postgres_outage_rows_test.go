@@ -30,7 +30,7 @@ var twoOfThree = []faults.Row{
 // commitsInMaintenance starts the primary with Debian's configuration, so that it waits for no
 // replica. The client commits there too. The maintenance ends while that server still runs.
 var commitsInMaintenance = faults.Row{
-	Name: "commits-in-maintenance", On: serving, Spoils: true, FailsOver: true,
+	Name: "commits-in-maintenance", On: serving, Spoils: true, FailsOver: true, NeedsFirstHost: true,
 	Do: "unit stop\n" + onNodes(`by_hand() { runuser -u postgres -- pg_ctl -D $DATA -l /tmp/by-hand.log "$@"; }
 		ha resource maintenance db on
 		by_hand stop

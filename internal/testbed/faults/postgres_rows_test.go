@@ -114,7 +114,7 @@ var databaseFaults = []faults.Row{
 
 	// Disks
 	{
-		Name: "wal-disk-hangs", On: serving, Timeout: hangTimeout, FailsOver: true, Freezes: "/srv/wal",
+		Name: "wal-disk-hangs", On: serving, Timeout: hangTimeout, FailsOver: true, Freezes: "/srv/wal", NeedsFirstHost: true,
 		Prepare: walDisk,
 		Do:      "fsfreeze --freeze /srv/wal; touch /run/frozen",
 		Undo:    "[ ! -e /run/frozen ] || fsfreeze --unfreeze /srv/wal",
@@ -223,7 +223,7 @@ var databaseFaults = []faults.Row{
 
 	// Routine commands
 	{
-		Name: "hba-invalid", On: serving, Harmless: true,
+		Name: "hba-invalid", On: serving, Harmless: true, NeedsFirstHost: true,
 		Do: `line='hostssl all app 10.77.0.0/16 md5 clientcert=1'
 			if $CLUSTERED; then
 				sed "/hba/s|\[|[\"$line\", |" /root/cluster.hcl >/root/new.hcl

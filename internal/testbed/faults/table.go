@@ -97,6 +97,8 @@ type Row struct {
 	Harmless bool
 	// Spoils: the undo leaves traces, so no other row may use the same cluster afterwards.
 	Spoils bool
+	// NeedsFirstHost: the scripts use files that only the first node has, so that one must serve.
+	NeedsFirstHost bool
 	// Limit lists the rules that the product is known to break. The row fails if it keeps them.
 	Limit []Rule
 }
