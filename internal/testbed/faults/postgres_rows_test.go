@@ -205,8 +205,11 @@ var databaseFaults = []faults.Row{
 		Name: "slot-and-switchback", On: serving, Harmless: true,
 		Report: "https://github.com/patroni/patroni/issues/1749",
 		Do:     createSlot,
-		Then: `until ha ready | grep -q 'can lose slot feed'; do sleep 1; done
-			ha drill db --dry-run | grep -q 'slot feed'
+		Then: `until ha ready | grep -q 'lacks slot feed'; do sleep 1; done
+			if ! ha status | grep -q ' is lost'; then # else there is neither a failover nor a drill
+				until ha ready | grep -q 'can lose slot feed'; do sleep 1; done
+				ha drill db --dry-run | grep -q 'slot feed'
+			fi
 			ha postgres switchover db $SPARE
 			until ha postgres switchover db $SERVING; do sleep 1; done
 			until ha status | grep -q 'slot feed is stale'; do sleep 1; done`,
