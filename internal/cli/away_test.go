@@ -29,7 +29,13 @@ func TestMonitoringOfNodesAway(t *testing.T) {
 	for _, on := range l.Nodes() {
 		h.run("node", "online", on)
 	}
-	for _, x := range []struct{ on, words string }{{"host3", "host3 is off"}, {"host2", "host2 is off|host3 is off|only host1 may run services"}} {
+	for _, x := range []struct {
+		on, words     string
+		status, check int // exit codes
+	}{
+		{"host3", "host3 is off", 0, 1}, // a warning, because a spare is left
+		{"host2", "host2 is off|host3 is off|only host1 may run services", 3, 2},
+	} {
 		h.await("all who are up vote", func(s *client.Status) bool {
 			return !slices.ContainsFunc(s.Nodes, func(n client.Node) bool { return n.State == "online" && !n.Voter })
 		})
@@ -39,6 +45,7 @@ func TestMonitoringOfNodesAway(t *testing.T) {
 		h.await(x.on+" is off", func(s *client.Status) bool {
 			return slices.ContainsFunc(s.Nodes, func(n client.Node) bool { return n.Name == x.on && n.State == "offline" && !n.Voter })
 		})
-		h.screen(3, x.words, "status", "--exit-code")
+		h.screen(x.status, x.words, "status", "--exit-code")
+		h.screen(x.check, x.on+" is off", "check")
 	}
 }
