@@ -35,11 +35,16 @@ func lostWithExclusives(s *cluster.State, m *cluster.Member) string {
 func leavesNoLostNode(c *Change) error {
 	s := c.env.State
 	for _, node := range c.Result.From {
-		if m := s.Member(node); m.State == cluster.NodeLost && !fencing.CanConfirmOff(s, m) {
+		if needsConfirmation(s, s.Member(node)) {
 			return unchanged(cluster.RefusedConflict, "%s is lost, and may still run %s; %s", node, c.order.Resource, confirmAdvice(node))
 		}
 	}
 	return nil
+}
+
+// needsConfirmation reports whether a member is lost, and only an administrator can confirm that it is off.
+func needsConfirmation(s *cluster.State, m *cluster.Member) bool {
+	return m.State == cluster.NodeLost && !fencing.CanConfirmOff(s, m)
 }
 
 func confirmAdvice(node string) string {
@@ -90,7 +95,7 @@ func stoppedWithoutQuorum(s *cluster.State) (services []string) {
 // of the whole cluster would stop every service, and then wait for that.
 func blocksClusterStop(s *cluster.State) string {
 	for i := range s.Members {
-		if m := &s.Members[i]; m.State == cluster.NodeLost && !fencing.CanConfirmOff(s, m) {
+		if m := &s.Members[i]; needsConfirmation(s, m) {
 			return fmt.Sprintf("%s is lost, and may still run services; %s; or stop ha on each other host", m.Name, confirmAdvice(m.Name))
 		}
 	}

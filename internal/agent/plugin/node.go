@@ -54,8 +54,12 @@ const (
 // ReportingMember returns this node's member if it may report, or else nil.
 func ReportingMember(state *cluster.State, local *event.Local) *cluster.Member {
 	m := state.Member(local.Node)
+	if m == nil || !local.CanCommit() {
+		return nil
+	}
 	// Until Reported is set, a restarted daemon has not found its resources.
-	if !local.CanCommit() || m == nil || m.Incarnation != local.Incarnation || !m.Reported {
+	knowsItsResources := m.Incarnation == local.Incarnation && m.Reported
+	if !knowsItsResources {
 		return nil
 	}
 	return m

@@ -41,7 +41,8 @@ func ResolveParams(op event.Operation) ([]cluster.NVPair, error) {
 			continue
 		}
 		// A container's file is the registry's password, and its image is normally there already.
-		dispensable := params[i].Name == startFile && (op.Action == "monitor" || op.Action == "start" && op.Agent == cluster.ContainerAgent)
+		startsContainer := op.Action == "start" && op.Agent == cluster.ContainerAgent
+		dispensable := params[i].Name == startFile && (op.Action == "monitor" || startsContainer)
 		if op.Action != "stop" && !dispensable {
 			return nil, fmt.Errorf("parameter %s of %s: %w", params[i].Name, op.Name, err)
 		}
