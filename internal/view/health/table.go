@@ -255,7 +255,7 @@ var table = []kind{
 
 	// Nodes.
 	{code: "node-lost", severity: critical, aliases: aliases{alert: "node-down"}, find: findLostNodes,
-		meaning: "A node is unreachable and not yet fenced. A warning if no service waits for that, and every service is served and has a spare.", action: checkFencing},
+		meaning: "A node is unreachable and not yet fenced. A warning if no service waits for its fencing, and every service is running and has a spare.", action: checkFencing},
 	{code: "peer-suspect", severity: critical, flags: silent, find: findSuspectPeer,
 		meaning: "One of two nodes has lost its peer, and [fences it](../concepts/two-node.md#the-fencing-race) unless it returns.", action: "None, unless the fencing fails. If the daemon has not reached the peer since a restart, check the links: a running peer fences this node first."},
 	{code: "fencing-failed", severity: critical, find: findFailedFencings,
