@@ -28,6 +28,7 @@ type Comparison struct {
 	relief   relief
 	relieved failures // that have ended here, from the loss of the traffic
 	load     failures
+	moves    moves
 }
 
 // Surroundings is what the replicated state and the heartbeats add to the results.
@@ -67,7 +68,7 @@ func (c *Comparison) Observe(own Results, around Surroundings) {
 // Message returns this node's results for its peers.
 func (c *Comparison) Message() Results {
 	r := c.own
-	r.Relieved, r.Load = c.relieved, c.load
+	r.Relieved, r.Load, r.Moves = c.relieved, c.load, c.moves.recent(c.own)
 	for _, x := range r.Checks {
 		if x.Failing && !c.isLoad(x) && !c.isShown(x.Key) {
 			r.Retry = append(r.Retry, x.Key)

@@ -87,6 +87,10 @@ const (
 	aTimesOut = "at b+ a?t? "
 	bTimesOut = " bt a+ b?t?"
 	overload  = aTimesOut + "a++" + bTimesOut
+
+	aFails     = "a2 b+ a?2?"
+	bFails     = " b2 a+ b?2?"
+	deployment = aFails + "++ 10s" + bFails + "++ "
 )
 
 func TestVerdicts(t *testing.T) {
@@ -113,13 +117,10 @@ func TestVerdicts(t *testing.T) {
 		{"load that the first node recovers from late", aTimesOut + "btt? a++ b?t?", Ties},
 		{"both know of the load", overload + "?++ " + aTimesOut, Ties},
 		{"the traffic returns first", aTimesOut + "a++ " + aTimesOut, Ties},
-		{"an error returns on one node", "a2 b+ a?2?++2 b+ a?2?", Yields},
 		{"load with a status", "a4 b+ a?4?++ b4 a+ b?4?", Ties},
-		{"a deployment, host by host", "a2 b+ a?2?++ b2 a+ b?2?", Yields},
-		{"an error that follows twice", "a2 b+ a?2?++ b2 a+ b?2?++ a2 b+ a?2?", Ties},
-		{"busy workers", "ah b+ a?h?++ bh a+ b?h?++ ah b+ a?h?", Ties},
-		{"another status", "a3 b+ a?3?++ b4 a+ b?4?", Yields},
-		{"hangs", "ah b+ a?h?++ bh a+ b?h?", Yields},
+		{"load with a status lasts", "a4 b+ a?4?++ b4 a+ b?4? 5m a+ b4?4?", Ties},
+		{"busy workers", "ah b+ a?h?++ bh a+ b?h?", Ties},
+		{"another status", "a3 b+ a?3?++ 10s b4 a+ b?4?", Yields},
 		{"one missed answer under load", overload + "h?", Ties},
 		{"a hang under load", overload + "hh?", Yields},
 		{"a restart has cured it", aTimesOut + "aR++" + bTimesOut, Yields},
@@ -127,6 +128,19 @@ func TestVerdicts(t *testing.T) {
 		{"load lasts", overload + "? 9m" + bTimesOut, Ties},
 		{"load expires", overload + "? 10m" + bTimesOut, Yields},
 		{"a cleanup", overload + "?C?", Yields},
+
+		{"the first error status waits for nothing", aFails, Yields},
+		{"it does not delay itself", aFails + "2?2?", Yields},
+		{"nor after a single pass", aFails + "+2 b+ a?2?", Yields},
+		{"the second move waits", aFails + "++" + bFails, Ties},
+		{"the second move follows", aFails + "++ 10s" + bFails, Yields},
+		{"it also waits on the same node", aFails + "++ " + aFails, Ties},
+		{"the third move waits longer", deployment + "15s " + aFails, Ties},
+		{"a failure after a deployment", deployment + "20s " + aFails, Yields},
+		{"the delay is limited", strings.Repeat(aFails+"++ 30s"+bFails+"++ 30s ", 5) + aFails, Yields},
+		{"old moves do not count", deployment + "2m " + aFails + "++ 10s" + bFails, Yields},
+		{"a timeout does not wait", deployment + aTimesOut, Yields},
+		{"a cleanup ends the delay", deployment + "aC " + aFails, Yields},
 	} {
 		if got := play(c.script).Judge("").Verdict; got != c.want {
 			t.Errorf("%s: verdict %d, want %d", c.name, got, c.want)
@@ -144,6 +158,7 @@ func TestReprieve(t *testing.T) {
 		aTimesOut + "bhh a?": false,
 		aTimesOut + "aX":     false,
 		overload + " 5m":     true,
+		deployment + aFails:  true,
 	} {
 		if why := play(script).Reprieve("shop"); (why != "") != want {
 			t.Errorf("%s: %q", script, why)

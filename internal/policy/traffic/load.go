@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// A failure is load if it follows the traffic: it ends by itself on the node that the traffic has
-// left, and appears on the next one. A further move or a restart would only cut connections.
+// A timeout, or the status 429 or 504, is load if it follows the traffic: it ends by itself on the node that
+// the traffic has left, and appears on the next one. A further move or a restart would only cut connections.
 const (
 	// RecoveryTime is how long an instance that has lost its traffic is not restarted.
 	RecoveryTime = 30 * time.Second
@@ -23,17 +23,13 @@ type failure string
 // failure makes all timeouts one, since the sites of a server wait in the same queues.
 func (c Check) failure() failure {
 	switch c.Symptom {
-	case Other, NoAnswer:
-		return ""
 	case Timeout, Hang:
 		return failure(c.Symptom)
+	case Status(429), Status(504):
+		return failure(c.Key + " " + string(c.Symptom))
 	}
-	return failure(c.Key + " " + string(c.Symptom))
+	return ""
 }
-
-// suggestsLoad is false of the symptoms that work on one host after the other causes too, such as the
-// 502 of a stopped application. Those have to follow the traffic twice.
-func (s Symptom) suggestsLoad() bool { return s == Timeout || s == Status(429) || s == Status(504) }
 
 // failures have the time from which each one counts.
 type failures map[failure]time.Time
@@ -49,7 +45,7 @@ func (all failures) add(f failure, at time.Time) {
 
 // expire removes those that are older than limit, or than the last cleanup.
 func (all failures) expire(own Results, limit time.Duration) {
-	maps.DeleteFunc(all, func(_ failure, at time.Time) bool { return own.Taken.Sub(at) >= limit || at.Before(own.Probed) })
+	maps.DeleteFunc(all, func(_ failure, at time.Time) bool { return own.hasForgotten(at, limit) })
 }
 
 func (all failures) shifted(shift func(time.Time) time.Time) failures {
@@ -77,6 +73,7 @@ func (c *Comparison) followRelief() {
 		*r = relief{}
 	case yields && now.Sub(r.held) < freshFor:
 		*r = relief{lost: now, suffers: map[string]failure{}}
+		c.noteMove()
 	case !yields && !is(Unknown) && c.own.HasTraffic:
 		r.held = now
 	}
@@ -107,8 +104,7 @@ func (c *Comparison) findLoad() {
 		p.Relieved.expire(c.own, followTime)
 		for _, x := range c.own.Checks {
 			f := x.failure()
-			hasFollowed := p.Relieved.has(f) && (x.Symptom.suggestsLoad() || c.relieved.has(f))
-			if f != "" && x.Failed && c.own.HasTraffic && hasFollowed {
+			if f != "" && x.Failed && c.own.HasTraffic && p.Relieved.has(f) {
 				c.load.add(f, c.own.Taken)
 			}
 		}
@@ -160,6 +156,8 @@ func (c *Comparison) Reprieve(key string) string {
 		return "the cause is load"
 	case c.own.HasTraffic && c.isSlowEverywhere(c.own.check(key)):
 		return "it is slow on all nodes"
+	case c.isDelayed(c.own.check(key)):
+		return "the traffic has only just moved"
 	case isReplaced && c.own.Taken.Sub(c.relief.lost) < RecoveryTime:
 		return "it may recover without its traffic"
 	}

@@ -19,12 +19,17 @@ const (
 // Status is the symptom of a page with the wrong HTTP status.
 func Status(code int) Symptom { return Symptom(strconv.Itoa(code)) }
 
+func (s Symptom) isStatus() bool {
+	_, err := strconv.Atoi(string(s))
+	return err == nil
+}
+
 func (s Symptom) isSilent() bool { return s == Hang || s == NoAnswer }
 
 // Check is the recent past of one check on one node.
 type Check struct {
 	Key   string `json:"key"`
-	Page  bool   `json:"page,omitempty"`  // it is an HTTP check
+	Page  bool   `json:"page,omitempty"`  // it is an HTTP check that asks for more than any answer
 	Empty bool   `json:"empty,omitempty"` // it has last passed by a redirect or an expected error
 	// Failed: it is unhealthy, by its rise and fall. Inherited: it has been so ever since the instance
 	// or the daemon started, which was too recently for a result.
@@ -39,7 +44,8 @@ type Check struct {
 	// Passes are the last two since any failure, oldest first.
 	Passes []time.Time `json:"passes,omitempty"`
 
-	passes, unlike int // in a row: passes, and failures with another symptom
+	passes, unlike int       // in a row: passes, and failures with another symptom
+	began          time.Time // the first failed probe since the check was last healthy
 }
 
 // Pass records a probe. Only the rise-th in a row shows anything to a peer.
@@ -47,6 +53,7 @@ func (c *Check) Pass(at time.Time, rise int) {
 	c.Failing, c.FirstFail, c.LastFail = false, time.Time{}, time.Time{}
 	c.passes++
 	if c.passes >= rise {
+		c.began = time.Time{}
 		newest := c.Passes[max(len(c.Passes)-1, 0):]
 		c.Passes = append(slices.Clone(newest), at)
 	}
@@ -60,6 +67,9 @@ func (c *Check) Fail(at time.Time, symptom Symptom, fall int) {
 	}
 	if !c.Failing {
 		c.Failing, c.FirstFail = true, at
+	}
+	if c.began.IsZero() {
+		c.began = at
 	}
 	c.LastFail, c.Passes, c.passes = at, nil, 0
 }
@@ -83,6 +93,7 @@ type Results struct {
 	Retry    []string `json:"retry,omitempty"` // the checks that the receiver should probe at once
 	Relieved failures `json:"relieved,omitempty"`
 	Load     failures `json:"load,omitempty"`
+	Moves    moves    `json:"moves,omitempty"`
 
 	// These stay on their node.
 	HasTraffic bool      `json:"-"`
@@ -120,6 +131,11 @@ func (r Results) Failed() (keys []string) {
 	return keys
 }
 
+// hasForgotten reports whether a moment is older than limit, or than the last cleanup.
+func (r Results) hasForgotten(at time.Time, limit time.Duration) bool {
+	return r.Taken.Sub(at) >= limit || at.Before(r.Probed)
+}
+
 // check returns the one with a key. One that the node does not run, as in maintenance, passes.
 func (r Results) check(key string) Check {
 	if i := slices.IndexFunc(r.Checks, func(c Check) bool { return c.Key == key }); i >= 0 {
@@ -141,5 +157,6 @@ func (r Results) takenAt(now time.Time) Results {
 		}
 	}
 	r.Relieved, r.Load = r.Relieved.shifted(shift), r.Load.shifted(shift)
+	r.Moves = r.Moves.shifted(shift)
 	return r
 }

@@ -95,7 +95,7 @@ func (c *Comparison) standing(node, address string, r Results) Standing {
 func (c *Comparison) proven(own Standing, p *peer) Standing {
 	own.Failing = slices.DeleteFunc(slices.Clone(own.Failing), func(key string) bool {
 		x := c.own.check(key)
-		isOwn := (p.shown[key] || x.Inherited) && !c.isLoad(x)
+		isOwn := (p.shown[key] || x.Inherited) && !c.isLoad(x) && !c.isDelayed(x)
 		return !isOwn && !p.check(key).Failed
 	})
 	return own
