@@ -100,7 +100,7 @@ func (s *Supervisor) awaitPass(ctx context.Context, i *instance) (reason string)
 			w.find(cluster.CheckFailed, reason)
 			s.o.Changed()
 			if i.exit == "" {
-				timedOut = new(w.failure(i.resource, time.Now()))
+				timedOut = new(i.failure(w))
 				timedOut.Starting = true
 			}
 		}

@@ -147,6 +147,17 @@ func (s *Supervisor) Runs(resource string) (active, promoted bool) {
 	return active, promoted
 }
 
+// failure describes a failed check of the instance, for the decision about a restart.
+func (i *instance) failure(w *watch) fitness.Failure {
+	return fitness.Failure{
+		Resource: i.resource,
+		Check:    w.recent.Key,
+		Futile:   w.isFutile(time.Now()),
+		Insists:  w.insists,
+		Serves:   i.results().Serves(),
+	}
+}
+
 func (i *instance) find(match func(*watch) bool) *watch {
 	for _, w := range i.watches {
 		if match(w) {
@@ -175,9 +186,10 @@ func (s *Supervisor) reconcile(i *instance, configured cluster.NodeChecks, start
 			delete(i.watches, c)
 		}
 	}
-	for _, c := range checks {
+	for n, c := range checks {
 		if runs && c.AppliesTo(i.promoted) && i.watches[c] == nil {
 			w := &watch{tracker: newTracker(c, i.last.of(cluster.CheckKey(c))), retry: make(chan struct{}, 1)}
+			w.lead = w.Interval * time.Duration(n) / time.Duration(len(checks))
 			if startLimit > 0 {
 				w.start(time.Now(), startLimit)
 			}
@@ -241,7 +253,7 @@ func (s *Supervisor) take(ctx context.Context, i *instance, w *watch, o outcome)
 	w.add(time.Now(), o)
 	w.latest = o.reason
 	isNews := w.isFalling() || w.summary().Failed != was.Failed
-	after, undecided, failure := w.finding, o.verdict == failed && w.needsDecision(), w.failure(i.resource, time.Now())
+	after, undecided, failure := w.finding, o.verdict == failed && w.needsDecision(), i.failure(w)
 	s.mu.Unlock()
 
 	if isNews {

@@ -40,6 +40,8 @@ type tracker struct {
 	// unproven: it has not passed since a start, or not for long if it failed before that.
 	unproven bool
 	provenAt time.Time
+	// lead shortens the first regular pause, so that the checks of an instance take turns.
+	lead time.Duration
 
 	// From a start to the first pass:
 	starting     bool
@@ -48,7 +50,7 @@ type tracker struct {
 
 // newTracker continues from what was last found of an instance.
 func newTracker(c cluster.Check, last cluster.Finding) tracker {
-	recent := traffic.Check{Key: cluster.CheckKey(c), Page: c.HTTP != ""}
+	recent := traffic.Check{Key: cluster.CheckKey(c), Page: c.RequestsPage()}
 	return tracker{Check: c.WithDefaults(), recent: recent, finding: last, inherited: true, insists: c.OnFail != ""}
 }
 
@@ -137,8 +139,9 @@ func (t *tracker) failsMonitor() bool { return t.recovery.Confirmed }
 // needsDecision tells whether the check has failed often enough for a recovery that has not begun.
 func (t *tracker) needsDecision() bool { return t.Restarts() && t.fails >= t.Fall && !t.failsMonitor() }
 
-func (t *tracker) failure(resource string, now time.Time) fitness.Failure {
-	return fitness.Failure{Resource: resource, Check: t.recent.Key, Futile: t.unproven && now.Sub(t.grace) < fitness.RetryAfter, Insists: t.insists}
+// isFutile reports whether a recent start has not cured the check.
+func (t *tracker) isFutile(now time.Time) bool {
+	return t.unproven && now.Sub(t.grace) < fitness.RetryAfter
 }
 
 // secondLook is the pause before a second probe, which traffic needs to move even if fall is 1.
@@ -152,5 +155,18 @@ func (t *tracker) pause(now time.Time) time.Duration {
 	if t.Fall == 1 && t.fails == 1 {
 		return min(secondLook, t.Interval)
 	}
-	return t.Interval
+	if t.isUndecided() {
+		return t.RepeatPause()
+	}
+	pause := t.Interval - t.lead
+	t.lead = 0
+	return pause
+}
+
+// isUndecided reports whether the last probe contradicts the finding.
+func (t *tracker) isUndecided() bool {
+	if t.finding.State == cluster.CheckFailed {
+		return t.passes > 0
+	}
+	return t.fails > 0
 }

@@ -1,6 +1,7 @@
 package check
 
 import (
+	"fmt"
 	"testing"
 	"time"
 
@@ -59,8 +60,31 @@ func TestARestartThatHelpsOnlyBrieflyIsFutile(t *testing.T) {
 			now = now.Add(time.Second)
 			x.add(now, outcome{})
 		}
-		if got := x.failure("web", now).Futile; got != want {
+		if got := x.isFutile(now); got != want {
 			t.Errorf("after %d passes: %v", passes, got)
+		}
+	}
+}
+
+func TestOnlyACheckThatRestartsNothingIsRepeatedEarly(t *testing.T) {
+	const outcomes = "+---++"
+	for _, c := range []struct {
+		check cluster.Check
+		want  string
+	}{
+		{cluster.Check{HTTP: "/", OnFail: "withdraw"}, "[7s 500ms 7s 7s 500ms 7s]"},
+		{cluster.Check{HTTP: "/"}, "[7s 7s 7s 7s 7s 7s]"},
+		{cluster.Check{Command: "true", OnFail: "withdraw"}, "[7s 7s 7s 7s 7s 7s]"},
+	} {
+		c.check.Interval, c.check.Fall = 7*time.Second, 2
+		now, x := time.Unix(1, 0), newTracker(c.check, cluster.Finding{})
+		var pauses []time.Duration
+		for _, o := range outcomes {
+			x.add(now, outcome{verdict: map[rune]verdict{'-': failed}[o]})
+			pauses = append(pauses, x.pause(now))
+		}
+		if got := fmt.Sprint(pauses); got != c.want {
+			t.Errorf("%+v: %s, want %s", c.check, got, c.want)
 		}
 	}
 }

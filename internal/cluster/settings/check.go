@@ -49,6 +49,12 @@ const (
 	VerifyNone  = "none"
 )
 
+// AnyStatus is the status of a liveness check, which asks only whether the server answers.
+const AnyStatus = "100-599"
+
+// quickRepeat is the longest pause after a probe whose result may change what a check reports.
+const quickRepeat = 500 * time.Millisecond
+
 // Limits of checks.
 const (
 	MaxChecks        = 16 // of one resource
@@ -72,6 +78,26 @@ func (c Check) WithDefaults() Check {
 
 // Restarts tells whether a failure counts as a failed monitor.
 func (c Check) Restarts() bool { return c.OnFail != CheckWithdraws }
+
+// RequestsPage tells whether the check is an HTTP check that needs more than any answer.
+func (c Check) RequestsPage() bool { return c.HTTP != "" && c.Status != AnyStatus }
+
+// RepeatPause returns the time to the next probe while the check is about to fail or to recover. A
+// network check that restarts nothing does not wait for its interval then, so that it can be long.
+func (c Check) RepeatPause() time.Duration {
+	interval := c.WithDefaults().Interval
+	isNetworkCheck := c.HTTP != "" || c.TCP != ""
+	if isNetworkCheck && !c.Restarts() {
+		return min(interval, quickRepeat)
+	}
+	return interval
+}
+
+// DetectionTime returns how long the check can take to notice a fault that makes its probes fail at once.
+func (c Check) DetectionTime() time.Duration {
+	full := c.WithDefaults()
+	return full.Interval + time.Duration(full.Fall-1)*c.RepeatPause()
+}
 
 // UsesTLS tells whether the check requests an https URL.
 func (c Check) UsesTLS() bool { return strings.HasPrefix(strings.ToLower(c.HTTP), "https:") }

@@ -19,6 +19,8 @@ type Failure struct {
 	Futile bool
 	// Insists: the check itself sets on_fail = "restart".
 	Insists bool
+	// Serves: the instance still passes another check with a page.
+	Serves bool
 	// Starting: the start has timed out, and fails unless the instance is left running.
 	Starting bool
 }
@@ -66,19 +68,20 @@ func DecideRecovery(x Situation) Decision {
 		spare = spare || x.mayTakeOver(m, table.Faults(v, m.Name))
 	}
 	withdrawalSuffices := coordinated && healthy && !x.hasFollowers(v)
-	isReplaced := healthy && !x.keepsClients(v)
 	switch {
 	case x.DiskFull && !x.Insists && !x.isPathCheck():
 		return Decision{Leave: "its disk is full"}
 	case x.Starting && !x.State.Agreed().RetriesStart(x.Resource): // its dependents must not start
 		return Decision{}
+	case x.Serves && v.IsPlainClone() && !x.Insists && !x.hasFollowers(v):
+		return Decision{Leave: "it still serves other pages"}
 	case x.Invalid && (!spare || withdrawalSuffices):
 		return Decision{Leave: "validate fails, so it would not start again"}
 	case !coordinated:
 		return Decision{}
 	case x.Reprieve != "" && !x.hasFollowers(v):
 		return Decision{Leave: x.Reprieve}
-	case x.Futile && !isReplaced:
+	case x.Futile && !healthy:
 		return Decision{Leave: "a restart has not helped"}
 	case x.Unwritable && x.holds(x.Node, v): // the address would have left for a healthy instance
 		return Decision{Leave: "it still holds the address, so the cause is probably shared"}
@@ -100,16 +103,6 @@ func DecideRecovery(x Situation) Decision {
 func (x Situation) mayTakeOver(m *cluster.Member, faults Fitness) bool {
 	return !faults.only(Prepare, Validate, Check).Unfit() && m.Validation(x.Resource).State != cluster.ValidationExcluded &&
 		m.FailCount(cluster.Counter{Instance: x.Resource, Operation: "start"}) != cluster.Infinity
-}
-
-// keepsClients reports whether this instance serves other pages, and no node is better.
-func (x Situation) keepsClients(v *cluster.Service) bool {
-	m := x.State.Member(x.Node)
-	if m == nil || x.hasFollowers(v) {
-		return false
-	}
-	report := cluster.ReportedChecks(x.State, m, x.Resource)
-	return report.Keeps && report.Serves
 }
 
 // hasFollowers reports whether resources are colocated with v. They leave only an instance that stops.

@@ -11,9 +11,10 @@ import (
 
 func TestWhichInstancesAreRestarted(t *testing.T) {
 	const (
-		single  = `resource "web" {; agent = "systemd:web"; validate = "web -t"; check { tcp = 80 }; };`
-		address = `resource "ip" {; agent = "ha:ip"; params = { address = "10.0.0.9", serves = "site", takeover = "vrrp" }; };`
-		site    = single + address + `clone "site" {; resource = "web"; meta = { stateless = true }; };`
+		single   = `resource "web" {; agent = "systemd:web"; validate = "web -t"; check { tcp = 80 }; };`
+		address  = `resource "ip" {; agent = "ha:ip"; params = { address = "10.0.0.9", serves = "site", takeover = "vrrp" }; };`
+		site     = single + address + `clone "site" {; resource = "web"; meta = { stateless = true }; };`
+		follower = `resource "job" { agent = "systemd:job" }; colocation "x" {; resource = "job"; with = "site"; score = infinity; }`
 	)
 	for _, c := range []struct {
 		name, config              string
@@ -33,10 +34,15 @@ func TestWhichInstancesAreRestarted(t *testing.T) {
 		{name: "none would start", config: site, running: "abc", failing: "abc", invalid: "abc"},
 		{name: "the state is stale", config: site, running: "abc", failing: "ab", noQuorum: true, want: "ab"},
 		{name: "explicit on_fail", config: site, running: "abc", failing: "abc", failure: Failure{Insists: true}, want: "abc"},
+		{name: "it serves another page", config: site, running: "abc", failing: "a", failure: Failure{Serves: true}},
+		{name: "the last node serves another page", config: site, running: "a", failing: "a", noQuorum: true, failure: Failure{Serves: true}},
+		{name: "explicit on_fail despite another page", config: site, running: "abc", failing: "a", failure: Failure{Serves: true, Insists: true}, want: "a"},
+		{name: "a follower despite another page", config: site + follower, running: "abc", failing: "a", failure: Failure{Serves: true}, want: "a"},
+		{name: "single, with another page", config: single, running: "a", failing: "a", failure: Failure{Serves: true}, want: "a"},
 		{name: "explicit threshold", config: strings.Replace(site, "stateless", "migration_threshold = 2, stateless", 1), running: "abc", failing: "abc", want: "abc"},
 		{name: "a spare has long been broken", config: site, running: "ab", failing: "ab", earlier: "b #check-web failed 404", want: "ab"},
 		{name: "withdrawn", config: site, running: "abc", failing: "a", invalid: "a"},
-		{name: "a follower has to move", config: site + `resource "job" { agent = "systemd:job" }; colocation "x" {; resource = "job"; with = "site"; score = infinity; }`, running: "abc", failing: "a", invalid: "a", want: "a"},
+		{name: "a follower has to move", config: site + follower, running: "abc", failing: "a", invalid: "a", want: "a"},
 		{name: "single, with an unprepared spare", config: single, running: "a", failing: "a", invalid: "ab", also: "c #unprepared-web true"},
 		{name: "single, with a spare", config: single, running: "a", failing: "a", invalid: "ab", want: "a"},
 		{name: "single, with a spare that once failed", config: single, running: "a", failing: "a", invalid: "ab", also: "c fail-count-web#start_0 1", want: "a"},
@@ -95,19 +101,6 @@ func TestTheNextRestartWaitsForTheCureToLast(t *testing.T) {
 	for after, want := range map[time.Duration]bool{CuredAfter / 2: false, CuredAfter: true} {
 		if x.Now = passed.Add(after); (DecideRecovery(x).Leave == "") != want {
 			t.Errorf("after %v: %+v", after, DecideRecovery(x))
-		}
-	}
-}
-
-// The check passes on b, which cannot take the traffic, for example because it has lost its route.
-func TestAnInstanceThatKeepsItsClientsIsRestartedOnlyOnce(t *testing.T) {
-	const site = `resource "web" {; agent = "systemd:web"; check { tcp = 80 }; }; clone "site" { resource = "web" }`
-	for _, c := range []struct{ keeps, futile, restarts bool }{{true, false, true}, {true, true, false}, {false, true, true}} {
-		report := cluster.CheckReport{Results: []cluster.CheckResult{{Key: "blog", State: cluster.CheckFailed}}, Serves: true, Keeps: c.keeps}
-		state := cluster.WithCheckReports(statetest.Web(t, site, "ab"), "a", map[string]cluster.CheckReport{"web": report})
-		x := Situation{Failure: Failure{Resource: "web", Check: "blog", Futile: c.futile}, State: state, Node: "a", Quorate: true}
-		if d := DecideRecovery(x); (d.Leave == "") != c.restarts {
-			t.Errorf("%+v: %+v", c, d)
 		}
 	}
 }

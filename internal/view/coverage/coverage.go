@@ -18,9 +18,6 @@ import (
 	"linuxha/internal/policy/webserver"
 )
 
-// AnyStatus is the status of a check that asks only whether the server answers. It covers no site.
-const AnyStatus = "100-599"
-
 // CommandCheck returns the check that 'ha protect' writes for a command. It tolerates a server that
 // is busy for a while, because its failure causes a restart.
 func CommandCheck(command string) cluster.Check {
@@ -125,7 +122,7 @@ func matchesWildcard(s client.Site, name string) bool {
 // Requested returns the index of the site that answers a check, or -1 if that is unknown. named is
 // false if the site answers only because none has the check's name.
 func Requested(c cluster.Check, sites []client.Site) (index int, named bool) {
-	if c.HTTP == "" || c.Status == AnyStatus {
+	if !c.RequestsPage() {
 		return -1, false
 	}
 	port, name := Port(c), Name(c)
@@ -174,7 +171,7 @@ func LacksSite(c cluster.Check, checks []cluster.Check, all []client.Site) bool 
 	ownPort := slices.ContainsFunc(all, func(s client.Site) bool { return s.Port == Port(c) })
 	canTell := IsLocal(c) && ownPort && !hasPattern
 	i, named := Requested(c, all)
-	if !canTell || named || Name(c) == "" || c.Status == AnyStatus {
+	if !canTell || named || Name(c) == "" || !c.RequestsPage() {
 		return false
 	}
 	// The default server may be the site that the check means, unless it has a check of its own.
