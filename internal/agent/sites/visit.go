@@ -71,8 +71,22 @@ func (t target) visit(ctx context.Context) client.Site {
 	c := cluster.Check{TCP: strings.TrimPrefix(t.at.String(), "127.0.0.1:")}
 	if check.Try(ctx, c) == "" && ctx.Err() == nil {
 		site.Check = &c
+		if t.path != "" {
+			t.assumePage(&site)
+		}
 	}
 	return site
+}
+
+// assumePage gives a named page that does not answer yet the check that would request it. The issuer
+// and names of its certificate are unknown.
+func (t target) assumePage(site *client.Site) {
+	c := cluster.Check{HTTP: t.url(t.schemes[0], t.path), Host: t.name}
+	if c.UsesTLS() {
+		c.Verify = settings.VerifyDates
+	}
+	u, _ := c.URL() // the question's URL was valid
+	site.Check, site.URL = &c, check.Origin(c)+u.EscapedPath()
 }
 
 // url returns the shortest form of a check's URL.

@@ -37,22 +37,19 @@ func (d *draft) configureChecks(u Unit, resource *cluster.Resource) error {
 		}
 	}
 
-	lostMain := slices.ContainsFunc(before, cluster.Check.Restarts) && !slices.ContainsFunc(kept, cluster.Check.Restarts)
+	lostRestart := slices.ContainsFunc(before, cluster.Check.Restarts) && !slices.ContainsFunc(kept, cluster.Check.Restarts)
 	addsFirstPage := len(sites) > 0 && sites[0].Check.HTTP != "" && !slices.ContainsFunc(kept, readiness.NoticesHangs)
-	if len(kept) == 0 || addsFirstPage || lostMain && !d.Stateless {
-		resource.Checks = append(d.checks(u.Name, sites), resource.Checks...)
-	} else {
-		resource.Checks = append(resource.Checks, minorChecks(sites, len(kept)+len(sites))...)
-	}
-	if lostMain && d.Stateless && !addsFirstPage {
-		promote(resource.Checks, before[slices.IndexFunc(before, cluster.Check.Restarts)])
+	resource.Checks = addSites(resource.Checks, sites, pageInterval(before))
+	if len(kept) == 0 || addsFirstPage || lostRestart {
+		resource.Checks = d.addRestartCheck(u.Name, resource.Checks)
 	}
 	resource.Checks = append(resource.Checks, commands...)
 
 	if len(changed)+len(sites)+len(commands) > 0 {
-		d.p.say("The new health checks of %s pass now:", u.Name)
+		d.p.say("The new health checks of %s get these answers now:", u.Name)
 		d.describeSites(slices.Concat(changed, sites), commands)
 	}
+	d.p.unserved = d.p.unserved || len(sites) > 0 && !slices.ContainsFunc(v.usable, coverage.Answers) && failsEverywhere(sites[0])
 	if addsFirstPage || len(before) == 0 && len(resource.Checks) > 0 {
 		d.describeEffects(u, resource.Checks)
 	}
@@ -151,56 +148,90 @@ const (
 	otherStatus = "200-399, " // and the one that the site returns
 )
 
-// siteCheck returns a check that keeps requiring what a site has answered.
+// siteCheck returns a check that keeps requiring what a site has answered. It restarts nothing, because
+// that would interrupt all other sites.
 func siteCheck(s site) cluster.Check {
 	c := *s.Check
 	if c.Verify == settings.VerifyFull {
 		c.Verify = ""
 	}
-	if s.Status >= 400 {
+	c.Fall, c.OnFail = 2, settings.CheckWithdraws
+	if c.HTTP == "" {
+		return c
+	}
+	if s.Status/100 == 4 {
 		c.Status = fmt.Sprint(otherStatus, s.Status)
-	} else if s.Status/100 == 2 {
+	} else if s.Status/100 != 3 {
 		c.Status = pageStatus
 	}
-	if c.HTTP != "" { // a page that is merely slow must not cost clients their connections
-		c.Timeout, c.Fall = max(3*time.Second, 3*s.Took.Round(time.Second)), 2
-	}
+	// A page that is merely slow must not cost clients their connections.
+	c.Timeout = max(3*time.Second, 3*s.Took.Round(time.Second))
 	return c
 }
 
-// minorChecks returns checks that restart nothing. Together, total of them make a request a second.
-func minorChecks(sites []site, total int) (checks []cluster.Check) {
+// pageInterval returns the interval at which some checks request at most one page a second. Several
+// pages stay below that rate, so that a rate limit recovers when all are requested at once.
+func pageInterval(checks []cluster.Check) time.Duration {
+	var interval time.Duration
+	for _, c := range checks {
+		if c.RequestsPage() {
+			interval += time.Second
+		}
+	}
+	if interval <= time.Second {
+		return time.Second
+	}
+	return interval + time.Second
+}
+
+// addSites appends a check for each site. The existing checks that have the former common interval get the new one.
+func addSites(checks []cluster.Check, sites []site, former time.Duration) []cluster.Check {
+	existing := len(checks)
 	for _, s := range sites {
-		c := siteCheck(s)
-		c.Interval, c.Fall, c.OnFail = time.Duration(total)*time.Second, 2, settings.CheckWithdraws
-		checks = append(checks, c)
+		checks = append(checks, siteCheck(s))
+	}
+	interval := pageInterval(checks)
+	for i, c := range checks {
+		hasCommonInterval := isGenerated(c) && !c.Restarts() && c.Interval == former
+		if i >= existing || hasCommonInterval {
+			checks[i].Interval = interval
+		}
 	}
 	return checks
 }
 
-// checks returns one for each site. Only the main site may restart the server, since that
-// interrupts all the others.
-func (r Request) checks(unit string, sites []site) []cluster.Check {
-	if len(sites) == 0 {
-		return nil
-	}
-	checks := append([]cluster.Check{siteCheck(sites[0])}, minorChecks(sites[1:], len(sites))...)
-	// HAProxy's pages come from other servers, which its restart would not help.
-	if unit == "haproxy" && checks[0].HTTP != "" {
-		checks[0].OnFail = settings.CheckWithdraws
-	}
-	// A bad page or certificate is usually bad on every node. It would fail every start of the only
-	// instance, and take the other pages down too. So that is restarted only if it does not answer.
-	if !r.Stateless && checks[0].Restarts() && checks[0].HTTP != "" {
-		page, alive := checks[0], &checks[0]
-		page.OnFail, page.Interval = settings.CheckWithdraws, time.Duration(len(sites)+1)*time.Second
-		if alive.Status, alive.Timeout = coverage.AnyStatus, max(alive.Timeout, 10*time.Second); alive.UsesTLS() {
-			alive.Verify = settings.VerifyNone
-		}
-		alive.HTTP = livenessURL(unit, page)
-		checks = append(checks, page)
+// addRestartCheck gives a unit the one check that may restart it. That is a liveness check or, for a
+// server without pages, the connection to its first port.
+func (r Request) addRestartCheck(unit string, checks []cluster.Check) []cluster.Check {
+	page := slices.IndexFunc(checks, func(c cluster.Check) bool { return isGenerated(c) && c.RequestsPage() })
+	port := slices.IndexFunc(checks, func(c cluster.Check) bool { return isGenerated(c) && c.TCP != "" })
+	switch {
+	case page >= 0 && onlyForwards(unit):
+	case page >= 0:
+		return slices.Insert(checks, 0, r.livenessCheck(unit, checks[page]))
+	case port >= 0:
+		checks[port] = cluster.Check{TCP: checks[port].TCP}
 	}
 	return checks
+}
+
+// onlyForwards reports whether a unit's answers come from other servers, which its restart would not help.
+func onlyForwards(unit string) bool { return unit == "haproxy" }
+
+// livenessCheck returns a check that fails only if the server of a page answers nothing. A bad page or
+// certificate is usually bad on every node, and no restart repairs it.
+func (r Request) livenessCheck(unit string, page cluster.Check) cluster.Check {
+	c := cluster.Check{HTTP: livenessURL(unit, page), Host: page.Host, Status: settings.AnyStatus, Fall: 2}
+	c.Timeout = max(page.Timeout, 10*time.Second)
+	if r.Stateless {
+		// The pages move the traffic, so this check can wait in the queue of a saturated server.
+		c.Interval = 5 * time.Second
+		c.Timeout = max(c.Timeout, 30*time.Second)
+	}
+	if c.UsesTLS() {
+		c.Verify = settings.VerifyNone
+	}
+	return c
 }
 
 // livenessURL returns one on the server of a page that depends on no backend. Web servers reject a

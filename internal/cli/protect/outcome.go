@@ -25,6 +25,9 @@ type Outcome struct {
 // Judge requires one holder that answers at the virtual IP, and a fit backup.
 func (p *Proposal) Judge(s *cluster.State) Outcome {
 	s = s.WithConfig(s.Config) // a state from the API would make new services at each query, and they compare by identity
+	if p.unserved {
+		return p.judgeUnserved(s)
+	}
 	o := p.judge(s)
 	p.judgeClaims(s, &o)
 	p.judgeData(s, &o)
@@ -32,6 +35,22 @@ func (p *Proposal) Judge(s *cluster.State) Outcome {
 		o.Failed = o.Failed || slices.ContainsFunc(p.Resources, func(id string) bool { return hasFailed(s, &s.Members[i], id) })
 	}
 	return o
+}
+
+// judgeUnserved is Judge for a service whose checks cannot pass yet. It requires only a holder of the address.
+func (p *Proposal) judgeUnserved(s *cluster.State) Outcome {
+	address := s.Agreed().ServiceOf(p.Address)
+	if address == nil {
+		return Outcome{}
+	}
+	holders := s.ActiveOn(s.Config.FindResource(p.Address))
+	if address.VRRP { // its speaker is active on every node
+		holders = slices.DeleteFunc(holders, func(node string) bool { return !s.Member(node).HoldsAddress(p.Address) })
+	}
+	if len(holders) != 1 {
+		return Outcome{Problem: "the virtual IP does not have exactly one holder"}
+	}
+	return Outcome{Holder: holders[0]}
 }
 
 // judgeData waits for the backups' own inspections. Only those compare the owners of the files, for a

@@ -75,6 +75,7 @@ type Proposal struct {
 
 	unchecked []string // sites and hangs
 	unshared  string   // the files that a failover leaves behind
+	unserved  bool     // the pages that --check names fail on all nodes, and there is no other
 	unfenced  []string // nodes
 	drilled   string   // the resource whose drill moves all of the service
 	undo      string   // the command that undoes it, if there is one

@@ -100,13 +100,13 @@ func TestPropose(t *testing.T) {
 		many = append(many, page(fmt.Sprint("n", i), 200))
 	}
 	for want, changes := range map[string][]change{
-		"pass now:\n  port 443":              {onA(redirect, good)},
+		"answers now:\n  port 443":           {onA(redirect, good)},
 		"301, a redirect; only the conn":     {onA(redirect, good)},
 		"not checked: https://n9/\n":         {nginx, onA(many...)},
 		`"200-399, 403"`:                     {onA(page("a.test", 403))},
 		`"nginx -t"`:                         {nginx, onA(good)},
 		"error: no page of nginx was found":  {nginx, onA(redirect)},
-		"86400 requests a day":               {onA(good)},
+		"103680 requests a day":              {onA(good)},
 		`vrrp_interval = "1s"`:               {noDevice, func(r *Request, _, _ *Host, _ *cluster.Config) { r.Claim = "/claim" }},
 		"sets LoadCredential, so":            {onA(good), func(_ *Request, a, _ *Host, _ *cluster.Config) { a.Untestable = "LoadCredential" }},
 		`op "start"`:                         {nginx, stateful, onA(good)},
@@ -122,7 +122,7 @@ func TestPropose(t *testing.T) {
 		"error: on a: nginx listens on":      {nginx, listens("10.0.0.1:80", "0.0.0.0:8080")},
 		"error: nginx could not start on b":  {nginx, func(_ *Request, _, b *Host, _ *cluster.Config) { b.Invalid = "a typo" }},
 		"once the node is fenced":            {bothRun},
-		`on_fail = "withdraw"`: {func(r *Request, a, _ *Host, _ *cluster.Config) {
+		"It restarts nothing": {func(r *Request, a, _ *Host, _ *cluster.Config) {
 			r.Unit, a.Sites = "haproxy", []site{page("a.test", 200)}
 		}},
 		`takeover = "vrrp"`:                     {noDevice},
@@ -154,10 +154,48 @@ func TestPropose(t *testing.T) {
 	}
 }
 
-func TestABadPageOrCertificateNeverStopsTheOnlyInstance(t *testing.T) {
-	c := Request{}.checks("app", []site{page("a.test", 200)})
-	if len(c) != 2 || !c[0].Restarts() || c[0].Verify != "none" || c[0].Status != "100-599" || !strings.HasSuffix(c[0].HTTP, "/ha-alive") || c[1].Status != "200-299" || c[1].Restarts() || c[1].Verify != "" {
-		t.Errorf("%+v", c)
+func checksAfter(t *testing.T, r Request, u Unit) []cluster.Check {
+	t.Helper()
+	r.Address, r.StatelessGiven = "10.0.0.9", true
+	after, got := propose(t, r, "", u)
+	if after == "" {
+		t.Fatal(got)
+	}
+	return parse(t, after).FindResource(u.Name).Checks
+}
+
+func TestOnlyAServerThatAnswersNothingIsRestarted(t *testing.T) {
+	for _, stateless := range []bool{true, false} {
+		checks := checksAfter(t, Request{Stateless: stateless}, webServer(page("a.test", 200), page("b.test", 200)))
+		alive := checks[0]
+		if len(checks) != 3 || !alive.Restarts() || alive.RequestsPage() || alive.Verify != "none" {
+			t.Fatalf("stateless %v: %+v", stateless, checks)
+		}
+		for _, c := range checks[1:] {
+			if c.Restarts() || c.Status != "200-299" || c.Verify != "" || c.Interval != 3*time.Second {
+				t.Errorf("stateless %v: %+v", stateless, c)
+			}
+		}
+	}
+}
+
+func TestACheckThatFailsOnAllNodes(t *testing.T) {
+	for _, c := range []struct {
+		unit   string
+		status int
+		want   []string
+	}{
+		{"haproxy", 0, []string{`status = "200-299"`, "gives no HTTP response on all nodes", "no node passes its check yet", "!ha-alive"}},
+		{"nginx", 502, []string{`status = "200-299"`, "returns 502 on all nodes", "no node passes its check yet"}},
+		{"nginx", 0, []string{"error: --check: the request"}},
+		{"nginx", 404, []string{"error: --check: https://a.test/ returns 404"}},
+	} {
+		named := page("a.test", c.status)
+		named.Path = "/"
+		u := webServer(named)
+		u.Name = c.unit
+		_, got := propose(t, Request{Address: "10.0.0.9", Checks: []string{"https://a.test/"}}, "", u)
+		expect(t, got, c.want...)
 	}
 }
 

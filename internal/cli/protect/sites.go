@@ -34,13 +34,17 @@ func outcome(s site) string {
 // isPage reports whether a site has content of its own, even if only for some clients.
 func isPage(s site) bool { return s.Status/100 == 2 || s.Status == 401 || s.Status == 403 }
 
+// failsEverywhere reports whether the server of a --check URL runs, but gets nothing from its back
+// ends. Those may need the virtual IP before they can start, as a new Kubernetes cluster does.
+func failsEverywhere(s site) bool { return s.Path != "" && s.Check != nil && !coverage.Answers(s) }
+
 // survey returns the sites of a unit, or why they cannot be checked.
 func (d *draft) survey(u Unit) (v survey, err error) {
 	v.unit = u
 	if v.all, err = commonSites(u); err != nil {
 		return v, err
 	}
-	if v.usable, err = usableSites(d.p, v.all); err != nil {
+	if v.usable, err = usableSites(d.p, u.Name, v.all); err != nil {
 		return v, err
 	}
 	needsPage := u.isWebServer() && d.isNew(u) && d.Checks == nil && d.Commands == nil
@@ -99,7 +103,7 @@ func merge(a *site, first string, b site, second string) error {
 }
 
 // usableSites returns the sites that are worth a check, and warns of the others.
-func usableSites(p *Proposal, all []site) (usable []site, err error) {
+func usableSites(p *Proposal, unit string, all []site) (usable []site, err error) {
 	for _, s := range all {
 		onPort := func(sites []site, match func(site) bool) bool {
 			return slices.ContainsFunc(sites, func(o site) bool { return o.Port == s.Port && match(o) })
@@ -108,6 +112,9 @@ func usableSites(p *Proposal, all []site) (usable []site, err error) {
 		hasPages := isPage(s) || s.Status/100 == 3
 		isSidePort := s.Port != 80 && s.Port != 443 && slices.ContainsFunc(all, isPage)
 		switch {
+		case failsEverywhere(s) && (s.Status != 0 || onlyForwards(unit)):
+			p.warn("--check: %s %s on all nodes; no node is verified until it returns a page, so run 'ha ready' then", title(s), outcome(s))
+			usable = append(usable, s)
 		case s.Path != "" && s.Status == 0:
 			return nil, fmt.Errorf("--check: the request to %s over the loopback interface %s", title(s), s.Problem)
 		case s.Path != "" && !hasPages:

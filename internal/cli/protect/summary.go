@@ -8,6 +8,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/settings"
+	"linuxha/internal/view/coverage"
 	"linuxha/internal/view/readiness"
 )
 
@@ -42,13 +43,15 @@ func (d *draft) describeAdoption() {
 func (d *draft) describeSites(sites []site, commands []cluster.Check) {
 	for _, s := range sites {
 		seen := s.URL + " " + outcome(s)
-		if s.Status == 0 {
+		switch {
+		case s.Status == 0 && s.Check.HTTP == "":
 			seen = "accepts connections"
-		}
-		if s.Status != 0 && s.Check.HTTP == "" {
+		case s.Check.HTTP == "":
 			seen += ", a redirect; only the connection is checked"
+		case coverage.Answers(s) && s.Status/100 != 2:
+			seen += ", which verifies only the port"
 		}
-		if tested := certificateTests[s.Check.Verify]; tested != "" {
+		if tested := certificateTests[s.Check.Verify]; tested != "" && s.Status != 0 {
 			seen += fmt.Sprintf("; certificate valid until %s, %s", s.Expires.UTC().Format(time.DateOnly), tested)
 		}
 		d.p.say("  port %-5d %s", s.Port, seen)
@@ -76,7 +79,7 @@ func (d *draft) describeEffects(u Unit, checks []cluster.Check) {
 	var causes []string
 	var requests time.Duration // in a day
 	for _, c := range checks {
-		if cause := d.restartCause(c); c.Restarts() && !slices.Contains(causes, cause) {
+		if cause := restartCause(c); c.Restarts() && !slices.Contains(causes, cause) {
 			causes = append(causes, cause)
 		}
 		if c.HTTP != "" {
@@ -88,6 +91,9 @@ func (d *draft) describeEffects(u Unit, checks []cluster.Check) {
 	} else {
 		say("%s %s can be restarted if %s.", effect, u.Name, strings.Join(causes, ", or if "))
 	}
+	if d.Stateless && slices.ContainsFunc(checks, cluster.Check.RequestsPage) && causes != nil {
+		say("It is not restarted while it serves any checked page.")
+	}
 	if timeout := u.Active()[0].StartTimeout; !d.Stateless && !u.isWebServer() {
 		say("If a restart does not pass its check, the service moves only after the start timeout of %s.", settings.DurationText(timeout))
 	}
@@ -96,18 +102,18 @@ func (d *draft) describeEffects(u Unit, checks []cluster.Check) {
 	}
 	if requests > 0 && d.Checks == nil {
 		say("The checks make %d requests a day on each node that runs it, which may fill logs and create sessions.", int(requests))
-		say("--check URL selects a cheaper page.")
+		say("--check URL selects a cheaper page. Exempt the loopback address from any rate limit.")
 	}
 }
 
-func (d *draft) restartCause(c cluster.Check) string {
+func restartCause(c cluster.Check) string {
 	switch {
 	case c.Command != "":
 		return "a command fails"
 	case c.TCP != "":
 		return "port " + c.TCP + " closes"
-	case d.Stateless:
-		return "the first check fails"
+	case c.RequestsPage():
+		return "a page fails"
 	}
 	return "it stops answering requests"
 }
@@ -147,6 +153,8 @@ func (p *Proposal) Success(r Request, o Outcome) string {
 	var state string
 	var next []string
 	switch backups := strings.Join(o.Backups, " or "); {
+	case p.unserved:
+		return fmt.Sprintf("%s is configured, but no node passes its check yet. When the back ends run, 'ha ready' shows whether it is protected.", r.Unit)
 	case p.Address != "":
 		state = fmt.Sprintf("%s serves %s, and %s can take over", o.Holder, r.Front(), backups)
 		next = append(next, fmt.Sprintf("'ha drill %s' tests a failover", p.drilled))

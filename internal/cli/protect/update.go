@@ -24,7 +24,7 @@ func isGenerated(c cluster.Check) bool {
 	if c.HTTP == "" {
 		return c.OnFail == settings.CheckWithdraws
 	}
-	usualStatus := slices.Contains([]string{"", pageStatus, coverage.AnyStatus}, c.Status) || acceptsRefusal(c.Status)
+	usualStatus := slices.Contains([]string{"", pageStatus, settings.AnyStatus}, c.Status) || acceptsRefusal(c.Status)
 	return usualStatus && c.Fall != 0 && c.Timeout != 0
 }
 
@@ -108,11 +108,4 @@ func (v survey) covered(s site, checks []cluster.Check) bool {
 		return slices.ContainsFunc(checks, func(c cluster.Check) bool { return sameRequest(c, *s.Check) })
 	}
 	return coverage.Covers(checks, v.all, indexOf(v.all, s))
-}
-
-// promote lets the first remaining page take the place of a main check that was removed.
-func promote(checks []cluster.Check, main cluster.Check) {
-	if i := slices.IndexFunc(checks, func(c cluster.Check) bool { return isGenerated(c) && c.HTTP != "" }); i >= 0 {
-		checks[i].Interval, checks[i].OnFail = main.Interval, main.OnFail
-	}
 }

@@ -76,7 +76,7 @@ func TestChecksFollowTheSites(t *testing.T) {
 	expect(t, after, `"7s"`, "c.test", "!b.test", "!validate")
 
 	after, _ = propose(t, Request{}, of06, webServer(b))
-	expect(t, after, "!a.test", "!withdraw")
+	expect(t, after, "!a.test", `/ha-alive%00" status = "100-599" host = "b.test"`)
 
 	edited := strings.Replace(of06, `interval = "2s"`, `contains = "Blog"`, 1)
 	_, got := propose(t, Request{}, edited, webServer(a))
@@ -94,6 +94,13 @@ func TestChecksFollowTheSites(t *testing.T) {
 	a.Name, a.Check.Host, a.Aliases = "www.a.test", "www.a.test", "a.test www.a.test"
 	after, _ = propose(t, Request{Checks: []string{"https://www.a.test/login"}}, of06, webServer(a))
 	expect(t, after, `host = "www.a.test" timeout = "7s"`, `!"a.test"`)
+}
+
+func TestANewSiteDoesNotRaiseTheRateOfRequests(t *testing.T) {
+	running, _ := propose(t, Request{Address: "10.0.0.9"}, "", webServer(page("a.test", 200)))
+	expect(t, running, `interval = "1s"`)
+	after, _ := propose(t, Request{}, running, webServer(page("a.test", 200), page("b.test", 200)))
+	expect(t, after, `"a.test" interval = "3s"`, `"b.test" interval = "3s"`)
 }
 
 func TestACheckFollowsItsFrontPage(t *testing.T) {
