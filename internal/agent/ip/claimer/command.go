@@ -34,7 +34,8 @@ func execute(ctx context.Context, c claim.Config, command claim.Command, node, r
 	defer cancel()
 	tail := &spawn.Tail{Limit: maxOutput}
 	root, _ := spawn.LookUpAccount("root", "") // for HOME, where providers' tools keep their credentials
-	env := []string{"PATH=" + os.Getenv("PATH"), "HA_ADDRESS=" + c.Address, "HA_NODE=" + node, "HA_RESOURCE=" + resource}
+	// The daemon's environment may name the proxy through which the provider is reached.
+	env := append(os.Environ(), "HA_ADDRESS="+c.Address, "HA_NODE="+node, "HA_RESOURCE="+resource)
 	err := spawn.Run(ctx, spawn.Job{
 		Args: wordsOf(c, command), Env: append(env, root.Environment...), Dir: "/",
 		Stdout: tail, Stderr: tail, Tethered: true,

@@ -28,6 +28,15 @@ func TestExecute(t *testing.T) {
 	}
 }
 
+func TestACommandHasTheDaemonsEnvironment(t *testing.T) {
+	t.Setenv("HTTPS_PROXY", "http://proxy.test:3128")
+	t.Setenv("HA_NODE", "another")
+	c := claim.Config{Claim: `sh -c 'test "$HTTPS_PROXY $HA_NODE" = "http://proxy.test:3128 alpha"'`, Timeout: time.Minute}
+	if got, output := execute(t.Context(), c, claim.Claim, "alpha", "ip"); got.Error != "" {
+		t.Errorf("%+v, with the output %q", got, output)
+	}
+}
+
 func TestATenureNeedsPermissionAndOutlastsTheDaemon(t *testing.T) {
 	o := Options{Run: t.TempDir(), Boot: "1", Changed: func() {}, Log: slog.New(slog.DiscardHandler)}
 	open := func() *Set {
