@@ -255,7 +255,8 @@ func (r *reader) configuration(e *element) {
 }
 
 func (r *reader) options(e *element) {
-	r.config.Options = r.attrSets(e, "cluster_property_set", optionSpelling)
+	r.config.Options = r.attrSets(e, "cluster_property_set", nil)
+	r.modernizeOptions(e)
 	for _, set := range r.config.Options {
 		for _, p := range set.Pairs {
 			if p.Name == "cluster-name" && set.Rule == nil && r.config.Name == "" {

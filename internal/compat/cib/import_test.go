@@ -111,6 +111,38 @@ func cibWith(configuration string) string {
 	return "<cib>\n<configuration>\n" + configuration + "\n</configuration>\n<status/></cib>"
 }
 
+func TestAnOptionWithBothNames(t *testing.T) {
+	const (
+		legacy = `<nvpair id="old" name="stonith-enabled" value="false"/>`
+		modern = `<nvpair id="new" name="fencing-enabled" value="true"/>`
+		apart  = `</cluster_property_set><cluster_property_set id="b">`
+		rule   = `<rule id="r"><date_expression id="d" operation="gt" start="2030-01-01"/></rule>`
+	)
+	for _, c := range []struct {
+		pairs, want string
+		warnings    int
+	}{
+		{legacy, "fencing-enabled=false", 0},
+		{legacy + modern, "fencing-enabled=true", 1},
+		{modern + legacy, "fencing-enabled=true", 1},
+		{strings.Replace(legacy, "false", "true", 1) + modern, "fencing-enabled=true", 0},
+		{modern + apart + legacy, "fencing-enabled=true;", 1},
+		{legacy + apart + rule + modern, "fencing-enabled=false;fencing-enabled=true", 0},
+	} {
+		doc, err := Parse(cibWith(`<crm_config><cluster_property_set id="a">`+c.pairs+`</cluster_property_set></crm_config>`), Options{Lenient: true})
+		if err != nil {
+			t.Fatal(err)
+		}
+		var sets []string
+		for _, set := range doc.Config.Options {
+			sets = append(sets, pairs(set))
+		}
+		if got := strings.Join(sets, ";"); got != c.want || len(doc.Warnings) != c.warnings {
+			t.Errorf("%s: got %s, with the warnings %v", c.pairs, got, doc.Warnings)
+		}
+	}
+}
+
 func TestFaults(t *testing.T) {
 	dummy := `<resources><primitive id="a" class="ocf" provider="x" type="Dummy"/></resources>`
 	tests := []struct{ name, xml, want string }{

@@ -42,6 +42,43 @@ func optionSpelling(p cluster.NVPair) cluster.NVPair {
 	return p
 }
 
+// modernizeOptions renames the cluster options that were read from e. An option may be set under both
+// of its names, and Pacemaker then uses the modern one, wherever it stands.
+func (r *reader) modernizeOptions(e *element) {
+	sets := r.config.Options
+	unconditional := map[string]cluster.NVPair{}
+	for _, set := range sets {
+		if set.Rule == nil {
+			addPairs(unconditional, set.Pairs)
+		}
+	}
+	for i := range sets {
+		own := map[string]cluster.NVPair{}
+		addPairs(own, sets[i].Pairs)
+		kept := sets[i].Pairs[:0]
+		for _, written := range sets[i].Pairs {
+			p := optionSpelling(written)
+			modern := cmp.Or(own[p.Name], unconditional[p.Name])
+			switch {
+			case p.Name == written.Name || modern.Name == "":
+				kept = append(kept, p)
+			case optionSpelling(modern).Value != p.Value:
+				r.fault(e.pos, "%s = %q: Pacemaker uses %s = %q instead", written.Name, written.Value, modern.Name, modern.Value)
+			}
+		}
+		sets[i].Pairs = kept
+	}
+}
+
+// addPairs adds the pairs whose names are new.
+func addPairs(byName map[string]cluster.NVPair, pairs []cluster.NVPair) {
+	for _, p := range pairs {
+		if _, known := byName[p.Name]; !known {
+			byName[p.Name] = p
+		}
+	}
+}
+
 func metaSpelling(p cluster.NVPair) cluster.NVPair {
 	switch p.Name {
 	case "master-max":
