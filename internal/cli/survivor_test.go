@@ -51,6 +51,10 @@ func TestAllOutputsOfALoneSurvivor(t *testing.T) {
 		{situation{name: "nginx is stopped", cause: func(w *world) {
 			w.local.Holds, w.local.Own = nil, slices.DeleteFunc(w.local.Own, func(h cluster.ResourceHistory) bool { return h.ID == "nginx" })
 		}, grade: outage, problems: "no-holder no-quorum service-down"}, false, "nginx is down: it does not run on alpha"},
+		{situation{name: "it has only just booted", cause: func(w *world) {
+			w.local.Contact, w.local.Age = -1, time.Second
+			w.local.Holds, w.local.Own = nil, slices.DeleteFunc(w.local.Own, func(h cluster.ResourceHistory) bool { return h.ID == "nginx" })
+		}, grade: outage, problems: "no-holder no-quorum service-down"}, false, "nginx is down: it has not started yet on alpha"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			w := newWorld(t, "alpha", "beta")
@@ -105,6 +109,23 @@ func TestAnAddressWithoutAHolder(t *testing.T) {
 	for _, want := range []string{"backup: alpha; unfit: beta", "a VRRP router outside the cluster holds ip", "beta cannot take over ip"} {
 		if !strings.Contains(text.String(), want) || s.Level != client.LevelDegraded {
 			t.Errorf("%s, without %q in:\n%s", s.Level, want, &text)
+		}
+	}
+}
+
+func TestFailedChecksAreNotCalledSomethingElse(t *testing.T) {
+	for want, failing := range map[string][]cluster.AttributeChange{
+		"ip fails its health check on alpha":             {{Node: "alpha", Name: "#check-ip", Value: "failed nft exited with 1"}},
+		"nginx fails its health check on alpha and beta": {{Node: "alpha", Name: "#check-nginx", Value: "failed timed out"}, {Node: "beta", Name: "#check-nginx", Value: "failed timed out"}},
+	} {
+		w := newWorld(t, "alpha", "beta")
+		w.text = ""
+		w.add(strings.Replace(siteConfig, `agent  = "ha:ip"`, "agent = \"ha:ip\"\ncheck { command = \"nft list ruleset\" }", 1))
+		w.local.Holds = []heartbeat.Address{heartbeat.AddressOf("ip")}
+		var text bytes.Buffer
+		printStatus(&text, style{}, health.Of(status.Of(w.state.WithAttributes(failing), &w.local, time.Now().Add(time.Minute)), nil).Status())
+		if got := text.String(); !strings.Contains(got, want) || strings.Contains(got, "no node holds") {
+			t.Errorf("want %q in:\n%s", want, got)
 		}
 	}
 }

@@ -26,7 +26,7 @@ func (f *facts) down(p status.Primitive) bool { return f.active() && p.Wanted &&
 func findServicesDown(f *facts) (out []problem) {
 	out = append(f.downWithoutQuorum(), f.undelivered()...)
 	for _, p := range f.Primitives {
-		if !f.down(p) || elects(p) {
+		if !f.down(p) || f.elects(p) {
 			continue
 		}
 		causes := f.causes()
@@ -53,6 +53,9 @@ func findServicesDown(f *facts) (out []problem) {
 			x.text = p.ID + " is stopping" + onNodes(p.On)
 		case "failed", "blocked", "unknown":
 			x.text, x.checkCode = p.ID+" should be running but is "+p.State+onNodes(p.On), instanceFails
+			if failsOnlyChecks(p) {
+				x.text = p.ID + " fails its health check" + onNodes(p.On)
+			}
 		case "partial":
 			x.checkCode = instanceFails
 			fallthrough
@@ -64,6 +67,12 @@ func findServicesDown(f *facts) (out []problem) {
 		out = append(out, x)
 	}
 	return out
+}
+
+// failsOnlyChecks reports whether a primitive has instances, and all of them run and fail a check.
+func failsOnlyChecks(p status.Primitive) bool {
+	hasOtherFault := func(i client.Instance) bool { return i.Unknown || i.Failed != client.FailedCheck }
+	return len(p.On) > 0 && !slices.ContainsFunc(p.On, hasOtherFault)
 }
 
 func findMisplacedAddresses(f *facts) (out []problem) {

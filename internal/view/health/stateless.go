@@ -3,6 +3,7 @@ package health
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
@@ -12,12 +13,14 @@ import (
 
 // elects reports whether speakers run for a VRRP address that has no known holder. The cluster has
 // then done its part, so the address is not reported like a resource that does not start.
-func elects(p status.Primitive) bool { return !p.Up() && len(p.Backups)+len(p.Unfit) > 0 }
+func (f *facts) elects(p status.Primitive) bool {
+	return len(p.Backups)+len(p.Unfit) > 0 && len(f.Holders(p.ID)) == 0
+}
 
 func findNoHolder(f *facts) (out []problem) {
 	for _, p := range f.Primitives {
 		unwatched := slices.ContainsFunc(p.Unheard, func(node string) bool { return f.Member(node).Unwatched })
-		if !elects(p) || unwatched || !f.Service(p.ID).Wanted { // heartbeats name the holder in maintenance too
+		if !f.elects(p) || unwatched || !f.Service(p.ID).Wanted { // heartbeats name the holder in maintenance too
 			continue
 		}
 		x := problem{object: p.ID, resource: p.ID, text: "no node holds " + p.ID}
@@ -120,7 +123,7 @@ func (f *facts) downWithoutQuorum() (out []problem) {
 		return nil
 	}
 	for _, p := range f.Primitives {
-		if !p.Wanted || p.Up() || elects(p) || !f.State.Agreed().Stateless(p.ID) {
+		if !p.Wanted || p.Up() || f.elects(p) || !f.State.Agreed().Stateless(p.ID) {
 			continue
 		}
 		why, hint := "does not run", "see 'journalctl -u ha' on "+f.Node
@@ -132,10 +135,23 @@ func (f *facts) downWithoutQuorum() (out []problem) {
 			why, hint = "fails its health check", "check the service's log on "+f.Node+": "+finding.Reason
 		case i >= 0 && p.On[i].Failed != "":
 			why, hint = "has failed", "check the service's log on "+f.Node
+		case f.mayAwaitPeers():
+			why, hint = "has not started yet", fmt.Sprintf("after a boot, %s waits up to %v for the other nodes, and then starts it by itself", f.Node, f.bootWait())
 		}
 		out = append(out, problem{object: p.ID, resource: p.ID, text: fmt.Sprintf("%s is down: it %s on %s, and no other node is known to run it", p.ID, why, f.Node), hint: hint})
 	}
 	return out
+}
+
+// bootWait is how long after a boot a node without quorum leaves its stateless resources to a leader.
+func (f *facts) bootWait() time.Duration {
+	return max(f.State.Config.Detection.Resolve().StallTime(), f.State.Lease())
+}
+
+// mayAwaitPeers reports whether that wait can still be going on.
+func (f *facts) mayAwaitPeers() bool {
+	neverHadContact := f.Local.Contact < 0 && !f.Local.Restarted
+	return neverHadContact && f.Local.Age < f.bootWait()
 }
 
 func findAwaitingMembers(f *facts) (out []problem) {
