@@ -262,6 +262,10 @@ var situations = []situation{
 		w.claim(cluster.ClaimReport{Delivered: true, Notify: cluster.NotifyFailure{Text: "vrrp_notify exited with 1"}})
 	},
 		grade: warning, problems: "notify-failed", alerts: "notify-failed", site: "ok here", primary: true, unready: true},
+	{name: "a route cannot be added", cause: func(w *world) {
+		w.claim(cluster.ClaimReport{Delivered: true, RouteFailure: `cannot add the route "default via 192.0.2.1"`})
+	},
+		grade: warning, problems: "route-failed", alerts: "route-failed", site: "ok here", primary: true, unready: true},
 	{name: "a node cannot balance", cause: func(w *world) { w.balance(cluster.Backend{State: cluster.BackendBroken, Reason: "no nft"}) },
 		grade: warning, problems: "balancer-broken", alerts: "balancer-broken", site: "ok here", primary: true},
 	{name: "a balancer's nodes do not reach each other", cause: func(w *world) { w.balance(cluster.Backend{State: cluster.BackendServing, Unreached: "gamma"}) },

@@ -27,6 +27,8 @@ type ClaimReport struct {
 	Claimed time.Time `json:"claimed,omitzero"`
 
 	Notify NotifyFailure `json:"notify,omitzero"`
+	// RouteFailure is why a VRRP speaker could not add a route (FormatRoutes). It yields to other nodes.
+	RouteFailure string `json:"route_failure,omitempty"`
 	// Cleaned is set by a cleanup. The node then forgets its past failures.
 	Cleaned bool `json:"cleaned,omitempty"`
 }
@@ -113,7 +115,7 @@ func (a *applier) cleanUpClaims(resource string) {
 			continue
 		}
 		for _, m := range a.s.Members {
-			if r := m.Claim(ip.ID); r.Failure != "" || r.Notify.Text != "" {
+			if r := m.Claim(ip.ID); r.Failure != "" || r.Notify.Text != "" || r.RouteFailure != "" {
 				r.Cleaned = true
 				a.member(m.Name).setAttribute(claimReport.Name(ip.ID), claimReport.Encode(r))
 			}

@@ -29,6 +29,8 @@ const (
 // configRequirements are the formats that a change of the configuration may need. The newest come
 // first, which saves searching the configuration for the features of older formats.
 var configRequirements = []requirement{
+	since(FormatRoutes, "some node runs an older version of ha, whose virtual IPs have no routes: upgrade it first").
+		whenConfig(usesRoutes),
 	since(FormatParking, upgradeFirst).when(parksCluster),
 	since(FormatFilesReload, "some node runs an older version of ha, whose files blocks have no option reload: upgrade it first").
 		whenConfig(usesFilesReload),
@@ -82,12 +84,21 @@ func (c *Config) usesChecks() bool {
 }
 
 func (c *Config) usesVRRPChecksum() bool {
-	sets := func(r Resource) bool {
-		return slices.ContainsFunc(r.Params, func(set AttrSet) bool {
-			return slices.ContainsFunc(set.Pairs, func(p NVPair) bool { return p.Name == "vrrp_checksum" })
-		})
-	}
+	sets := func(r Resource) bool { return namesParam(r.Params, "vrrp_checksum") }
 	return slices.ContainsFunc(c.Resources, sets) || slices.ContainsFunc(c.Templates, sets)
+}
+
+func usesRoutes(c *Config) bool {
+	inTemplate := func(t Resource) bool { return t.Agent == VirtualIPAgent && namesParam(t.Params, RoutesParam) }
+	inResource := func(ip VirtualIP) bool { return namesParam(c.FindResource(ip.ID).Params, RoutesParam) }
+	return slices.ContainsFunc(c.Templates, inTemplate) || slices.ContainsFunc(c.VirtualIPs(), inResource)
+}
+
+// namesParam reports whether any of the sets has a parameter, whatever its rule.
+func namesParam(sets []AttrSet, name string) bool {
+	return slices.ContainsFunc(sets, func(set AttrSet) bool {
+		return slices.ContainsFunc(set.Pairs, func(p NVPair) bool { return p.Name == name })
+	})
 }
 
 var newPostgresParams = []string{"client_ca", "disk_timeout", "environment", "ident", "max_lag", PromoteAfterParam, "slots", "wal_directory"}

@@ -5,6 +5,9 @@ import (
 	"strings"
 )
 
+// RoutesParam is the parameter of ha:ip that lists the routes which the holder has with the address.
+const RoutesParam = "routes"
+
 // NoRoute stands for the gateway of a node whose default route has vanished.
 const NoRoute = "(no default route)"
 

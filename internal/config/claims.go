@@ -33,7 +33,7 @@ func (v *validator) claims(ip cluster.VirtualIP) {
 	if v.cfg.MayHaveAddress(r) || lacksAddress(params) {
 		return
 	}
-	for _, name := range append([]string{cluster.BalanceParam, "label", "gateway"}, cluster.CompanionParams...) {
+	for _, name := range append([]string{cluster.BalanceParam, "label", "gateway", cluster.RoutesParam}, cluster.CompanionParams...) {
 		if v.cfg.Param(r, name) != "" {
 			v.add(at, ParamMember(name), "add address, or remove "+name, "%s has no effect without address", name)
 		}

@@ -391,6 +391,16 @@ func TestStoppingAFenceDeviceWarns(t *testing.T) {
 	}
 }
 
+func TestRoutesNeedTheirFormat(t *testing.T) {
+	for agent, refused := range map[cluster.Agent]bool{cluster.VirtualIPAgent: true, {Class: "ocf", Provider: "site", Type: "router"}: false} {
+		r := cluster.Resource{ID: "ip", Kind: cluster.Primitive, Agent: agent, Params: cluster.Overriding(cluster.NVPair{Name: "routes", Value: "default dev eth0"})}
+		change := cluster.Command{Config: &cluster.ConfigChange{Config: cluster.Config{Resources: []cluster.Resource{r}}}}
+		if err := newWorld(t, cluster.FormatRoutes-1, "").s.TooNew(&change); (err != nil) != refused {
+			t.Errorf("%v beside an older node: %v", agent, err)
+		}
+	}
+}
+
 func TestTheVRRPChecksumNeedsItsFormat(t *testing.T) {
 	ip := cluster.Resource{ID: "ip", Params: cluster.Overriding(cluster.NVPair{Name: "vrrp_checksum", Value: "rfc9568"})}
 	change := cluster.Command{Config: &cluster.ConfigChange{Config: cluster.Config{Resources: []cluster.Resource{ip}}}}

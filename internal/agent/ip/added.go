@@ -70,5 +70,6 @@ func (a *Agent) Repair() (int, error) {
 	addresses, err := a.added.Repair()
 	speakers, speakersErr := a.speaking.Repair()
 	claims, claimsErr := a.claims.Repair()
-	return addresses + speakers + claims, errors.Join(err, speakersErr, claimsErr)
+	routes, routesErr := a.routes.Repair()
+	return addresses + speakers + claims + routes, errors.Join(err, speakersErr, claimsErr, routesErr)
 }

@@ -22,7 +22,7 @@ import (
 // Claims returns the runner of the claim and verify commands.
 func (a *Agent) Claims() *claimer.Set { return a.claims }
 
-// Reports returns the state of the claim, verify and notify commands, by resource.
+// Reports returns the state of the claim, verify and notify commands and of the routes, by resource.
 func (a *Agent) Reports() map[string]cluster.ClaimReport {
 	reports := a.claims.Reports()
 	for id, failure := range a.speakers.NotifyFailures() {
@@ -30,13 +30,19 @@ func (a *Agent) Reports() map[string]cluster.ClaimReport {
 		r.Notify = failure
 		reports[id] = r
 	}
+	for id, failure := range a.speakers.RouteFailures() {
+		r := reports[id]
+		r.RouteFailure = failure
+		reports[id] = r
+	}
 	return reports
 }
 
-// CleanUp forgets the past failures of those commands.
+// CleanUp forgets the past failures of those commands and routes.
 func (a *Agent) CleanUp(id string) {
 	a.claims.Update(id, (*claim.Schedule).Forgive)
 	a.speakers.ForgetNotifyFailures(id)
+	a.speakers.ForgetRouteFailure(id)
 }
 
 // runClaimed performs an operation other than stop, for a resource with claim and without VRRP.

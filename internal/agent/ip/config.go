@@ -13,6 +13,7 @@ import (
 	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/cluster/settings"
 	"linuxha/internal/policy/claim"
+	"linuxha/internal/policy/iproute"
 )
 
 // config is what the parameters of ha:ip say.
@@ -21,6 +22,7 @@ type config struct {
 	bits      int        // prefix length; -1: that of the interface's network
 	link      string     // "": the interface whose network contains addr
 	label     string
+	routes    string        // see routeList
 	preferred bool          // IPv6: new connections of the host may come from it
 	interval  time.Duration // between announcements; 0 none
 	vrrp      bool          // a speaker decides when the address is here
@@ -48,6 +50,9 @@ func parseConfig(params []cluster.NVPair) (config, error) {
 			c.link = p.Value
 		case "label":
 			c.label = p.Value
+		case cluster.RoutesParam:
+			c.routes = p.Value
+			_, err = iproute.Parse(p.Value)
 		case "preferred_lft":
 			c.preferred = p.Value == "forever"
 			if !c.preferred && p.Value != "0" {

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"linuxha/internal/agent/ip/claimer"
+	"linuxha/internal/agent/ip/routing"
 	"linuxha/internal/agent/ip/speaker"
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/agent/records"
@@ -56,6 +57,7 @@ type Agent struct {
 	grace time.Duration // for a lost carrier
 
 	claims   *claimer.Set
+	routes   *routing.Set
 	speakers *speaker.Set
 	speaking *records.Store[speaking] // by resource
 
@@ -91,6 +93,9 @@ func New(o Options) (*Agent, error) {
 	}
 	if a.claims, err = claimer.Open(claimer.Options{Node: o.Host.Node, Run: o.Run + "-claims", Boot: o.Boot, Changed: o.Host.NoteFinding, Log: o.Log}); err != nil {
 		return nil, fmt.Errorf("read which addresses were claimed: %w", err)
+	}
+	if a.routes, err = routing.Open(o.Run+"-routes", o.Boot, o.Log); err != nil {
+		return nil, fmt.Errorf("read which routes were added: %w", err)
 	}
 	a.speakers = speaker.NewSet(o.Host)
 	a.watch()
@@ -185,7 +190,7 @@ func (a *Agent) start(ctx context.Context, op event.Operation, c config) event.R
 	if c.addr.Is4() {
 		a.promoteSecondaries(p)
 	}
-	return event.Result{}
+	return a.keepRoutes(op, c)
 }
 
 // takeOver adds the address, unless somebody else answers for it. It returns false if
@@ -230,7 +235,7 @@ func (a *Agent) monitor(ctx context.Context, op event.Operation, c config) event
 	if problem := cmp.Or(p.problem(), contested); problem != "" {
 		return event.Result{Code: cluster.CodeError, Reason: problem}
 	}
-	return event.Result{}
+	return a.restoreRoutes(op, c)
 }
 
 // reload takes over what may change while the address stays.
@@ -249,7 +254,7 @@ func (a *Agent) reload(op event.Operation, c config) event.Result {
 		}
 	}
 	a.hold(op.Name, c, p)
-	return event.Result{}
+	return a.keepRoutes(op, c)
 }
 
 // hold begins, or goes on, watching and announcing an address that is at p. A daemon

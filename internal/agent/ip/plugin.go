@@ -56,7 +56,7 @@ func (a *Agent) Prepare(_ context.Context, op event.Operation) []cluster.AgentPr
 	if !c.addr.IsValid() {
 		return problems
 	}
-	return slices.Concat(a.checkOwn(c), a.checkLink(c), problems)
+	return slices.Concat(a.checkOwn(c), a.checkLink(c), checkRoutes(c.routeList(), c), problems)
 }
 
 // checkOwn refuses an address that belongs to this host: the cluster could never move it.

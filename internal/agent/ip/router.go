@@ -10,6 +10,7 @@ import (
 	"github.com/vishvananda/netlink"
 
 	"linuxha/internal/agent/ip/claimer"
+	"linuxha/internal/policy/iproute"
 )
 
 // router is the addresses of a virtual router, for its speaker. Each is recorded, watched and
@@ -19,6 +20,7 @@ type router struct {
 	resource string
 	first    config // of the parameter address, even if that is not set
 	configs  []config
+	routes   []iproute.Route
 }
 
 func (r *router) name(c config) string { return r.resource + " " + c.addr.String() }
@@ -70,6 +72,10 @@ func (r *router) Add() error {
 	return nil
 }
 
+func (r *router) Routes() []iproute.Route { return r.routes }
+
+func (r *router) KeepRoutes() error { return r.agent.routes.Keep(r.resource, r.routes) }
+
 func (r *router) CannotClaim() bool { return r.agent.claims.Unfit(r.resource) }
 
 func (r *router) add(c config) error {
@@ -116,10 +122,10 @@ func (r *router) Announce() {
 	}
 }
 
-// Remove removes the configured addresses, and those that were added under other parameters.
+// Remove removes the routes, the configured addresses, and those that were added under other parameters.
 func (r *router) Remove() error {
 	r.agent.claims.Release(r.resource)
-	var errs []error
+	errs := []error{r.agent.routes.Remove(r.resource, r.routes)}
 	for _, c := range r.configs {
 		_, err := r.agent.removeAll(r.name(c), c)
 		errs = append(errs, err)

@@ -2,6 +2,7 @@ package ip
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	"linuxha/internal/core/event"
@@ -19,8 +20,9 @@ func (a *Agent) stop(ctx context.Context, op event.Operation) event.Result {
 	if c.vrrp { // without a speaker, the address belongs to another program
 		c = config{}
 	}
+	routesErr := a.routes.Remove(op.Name, c.routeList())
 	withdrawn, err := a.removeAll(op.Name, c)
-	if err != nil {
+	if err := errors.Join(routesErr, err); err != nil {
 		return failed(err)
 	}
 	return event.Result{Withdrawn: withdrawn}

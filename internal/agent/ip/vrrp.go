@@ -35,7 +35,7 @@ func openSpeaking(o Options) (*records.Store[speaking], error) {
 // parseRouter reads the parameters of a speaker, and returns its addresses too.
 func (a *Agent) parseRouter(op event.Operation, c config) (speaker.Config, *router, error) {
 	id := cluster.ConfiguredID(op.Name)
-	r, primary := &router{agent: a, resource: id, first: c, configs: []config{c}}, c.addr
+	r, primary := &router{agent: a, resource: id, first: c, configs: []config{c}, routes: c.routeList()}, c.addr
 	if !primary.IsValid() {
 		if r.configs, primary = nil, netip.IPv4Unspecified(); !slices.ContainsFunc(a.linkAddresses(), netip.Addr.Is4) {
 			primary = netip.IPv6Unspecified()
@@ -179,6 +179,7 @@ func (a *Agent) prepareSpeaker(op event.Operation, c config) (problems []cluster
 	if problem := r.intruder(); problem != "" && len(problems) == 0 {
 		problems = append(problems, cluster.AgentProblem{Parameter: "address", Text: problem, Remark: true})
 	}
+	problems = append(problems, checkRoutes(r.routes, r.configs...)...)
 	if a.o.Host.Daemon == nil {
 		return problems
 	}

@@ -44,6 +44,9 @@ var IP = declare(Description{
 				Long: "At most 10 minutes. It does not count towards the timeout of the stop."},
 			{Name: "gateway", Type: "string", Reloadable: true, Short: "A host on the clients' network that must answer, or none",
 				Long: "By default the interface's default gateway. The address leaves a node that gets no answer for 1.5 s, if another node does."},
+			{Name: cluster.RoutesParam, Type: "string", Reloadable: true, Short: "Routes that are added, restored and removed with the address: \"default via 192.0.2.1 dev eth1\"",
+				Long: "Separate at most 256 routes by commas or line breaks. Each is a destination, followed by via, dev, src, metric, table (a number) or onlink, as in ip route. " +
+					"It may instead begin with blackhole, unreachable or prohibit."},
 			{Name: "label", Type: "label", Short: "Label of an IPv4 address, such as eth0:web"},
 			{Name: "preferred_lft", Type: "select", Options: []string{"0", "forever"}, Default: "0", Reloadable: true, Short: "How long the host prefers an IPv6 address as the source of outgoing connections",
 				Long: "With 0, outgoing connections use the host's other addresses, and do not break when this one moves. With forever the kernel may choose it for them."},

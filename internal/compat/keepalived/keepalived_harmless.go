@@ -66,7 +66,7 @@ const (
 	useAlert   = "add an alert block to be notified of failovers"
 	useMetrics = "ha has Prometheus metrics and alerts instead"
 	useNetwork = "put it in the host's network configuration"
-	useNotify  = "add and remove them in vrrp_notify_master and vrrp_notify_backup"
+	useNotify  = "add and remove it in vrrp_notify_master and vrrp_notify_backup"
 	useBalance = `if the real servers are the cluster's nodes, set balance = "PORT" and serves on the virtual IP (docs/concepts/balancer.md); otherwise run HAProxy behind it`
 	useIPVSAdm = "if the hosts use IPVS, start its connection synchronization with ipvsadm"
 	ownMAC     = "the address uses the MAC address of the holder's interface, and is announced at each takeover"
@@ -79,8 +79,8 @@ var alternatives = map[string]string{
 	"smtp_alert": useAlert, "smtp_alert_vrrp": useAlert,
 	"enable_traps": useMetrics, "enable_snmp_vrrp": useMetrics, "enable_snmp_checker": useMetrics, "enable_snmp_rfc": useMetrics,
 	"static_ipaddress": useNetwork, "static_routes": useNetwork, "static_rules": useNetwork,
-	"virtual_routes": useNotify, "virtual_rules": useNotify,
-	"use_vmac": ownMAC, "use_vmac_addr": ownMAC, "use_ipvlan": ownMAC,
+	"virtual_rules": useNotify,
+	"use_vmac":      ownMAC, "use_vmac_addr": ownMAC, "use_ipvlan": ownMAC,
 	"track_file":         "use a check block with a command that tests the file, or 'ha node standby' for maintenance",
 	"no_accept":          "the holder accepts packets for the address; drop them in the firewall",
 	"dont_track_primary": "a node whose interface is down does not hold the address",

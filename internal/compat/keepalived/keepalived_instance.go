@@ -64,6 +64,7 @@ func (h *host) instance(s *syntax.Statement, d defaults) *router {
 	if strict {
 		h.differs(s, "in strict mode keepalived ignores the password and may drop packets to the address; ha sends no password either, but accepts the packets")
 	}
+	h.routes(r)
 	h.transport(r, d)
 	h.protocol(r, d, strict)
 	h.election(r)

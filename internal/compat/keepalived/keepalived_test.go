@@ -50,6 +50,12 @@ var conversions = []struct {
 	{"addresses", instance("virtual_ipaddress {\n10.0.0.8 scope global\n10.0.1.9/24 brd 10.0.1.255 dev eth1 label eth1:a\n2001:db8::1\n10.0.0.9 peer 10.0.0.1\n}\nvirtual_ipaddress_excluded { 2001:db8::2 dev eth2 }"),
 		[]string{`vrrp_addresses = "10.0.0.8/32 10.0.1.9/24@eth1:a 10.0.0.9/32"`, `vrrp_unadvertised = "2001:db8::2/128@eth2"`, `vrrp_track_links = "eth1 eth2"`},
 		[]string{"left out main:8: 2001:db8::1 is not of", `left out main:9: the option "peer 10.0.0.1"`}},
+	{"routes", instance("virtual_routes {\nsrc 10.0.0.7 to 10.1.0.0/16 via 10.0.0.1 dev eth0\n0.0.0.0/0 gw 10.0.0.1 table 100\n10.2.0.0/16 dev eth2 scope link no_track\n" +
+		"blackhole 10.3.0.0/16\ndefault6 via fe80::1 dev eth0 metric 5\n10.4.0.0/16 via 10.0.0.1 or 10.0.0.2\ndefault via 10.0.0.1 mtu 1400\nblackhole 10.3.0.0/16\n}"),
+		[]string{`routes = "10.1.0.0/16 via 10.0.0.1 dev eth0 src 10.0.0.7, default via 10.0.0.1 table 100, 10.2.0.0/16 dev eth2, blackhole 10.3.0.0/16, default via fe80::1 dev eth0 metric 5"`},
+		[]string{"differs main:8: no_track", `left out main:11: the route is not converted: "or" is none of`, `left out main:12: the route is not converted: "mtu" is none of`}},
+	{"a route without an address", "vrrp_instance site {\nstate MASTER\ninterface eth0\nvirtual_router_id 7\nnotify_master /bin/well\nvirtual_routes { default dev eth0 }\n}",
+		[]string{"!routes"}, []string{"left out main:6: the route needs an address"}},
 	{"another interface", strings.Replace(instance(""), "/24", "/24 dev eth1 label eth1:0", 1), []string{`link = "eth1" label = "eth1:0"`, `vrrp_link = "eth0"`}, nil},
 	{"interfaces", instance("track_interface {\neth0\neth1\neth2 weight -5\n}"), []string{`vrrp_track_links = "eth1 eth2"`}, []string{`differs main:8: weight -5 of "eth2"`}},
 

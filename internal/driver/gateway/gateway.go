@@ -13,6 +13,9 @@ import (
 	"golang.org/x/sys/unix"
 )
 
+// VirtualIPProtocol marks the routes that belong to a virtual IP. 'ip route' shows it as "proto 104".
+const VirtualIPProtocol = 104
+
 // Gateway is the next hop of a default route.
 type Gateway struct {
 	Address   netip.Addr

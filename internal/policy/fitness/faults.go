@@ -46,6 +46,9 @@ func (t *Table) Faults(v *cluster.Service, node string) (f Fitness) {
 		if m.CannotClaim(id) {
 			f = append(f, fault(Claim, id, "it could not claim %s: %s", id, m.Claim(id).Failure))
 		}
+		if why := m.Claim(id).RouteFailure; why != "" {
+			f = append(f, fault(Claim, id, "it %s", why))
+		}
 	}
 	if t.hasPorts(v) {
 		if r := portprobe.Node(t.s, v, node); r.Verdict == portprobe.Closed {

@@ -80,3 +80,18 @@ func findFailedNotifies(f *facts) []problem {
 		return p
 	})
 }
+
+func findFailedRoutes(f *facts) []problem {
+	return f.eachClaim(func(id, node string, r cluster.ClaimReport) (p problem) {
+		switch {
+		case r.RouteFailure == "":
+		case slices.Contains(f.Holders(id), node):
+			p.text = fmt.Sprintf("%s holds %s, but %s", node, id, r.RouteFailure)
+			p.hint = "it keeps trying; correct the parameter routes, or the network of " + node
+		default:
+			p.severity, p.text = warning, fmt.Sprintf("%s has given up %s, because it %s", node, id, r.RouteFailure)
+			p.hint = fmt.Sprintf("correct the parameter routes; or repair the network of %s, and run 'ha resource cleanup %s'", node, id)
+		}
+		return p
+	})
+}

@@ -33,6 +33,9 @@ type keeper struct {
 	failure   error            // of the last attempt to add the addresses
 	retry     <-chan time.Time // ends the failure, and repeats the survey
 	starting  <-chan time.Time // nil after startGrace
+
+	routesDue    <-chan time.Time // a holder restores its routes
+	refusedSince time.Time        // the kernel has refused a route since then, in this tenure
 }
 
 func (k *keeper) wake() {
@@ -58,6 +61,7 @@ func (k *keeper) run() {
 			k.stale.Store(true)
 		case <-k.starting:
 			k.starting = nil
+		case <-k.routesDue:
 		case <-k.work:
 		}
 		changed := k.stale.Swap(false)
@@ -127,6 +131,11 @@ func (k *keeper) follow(changed bool) {
 			k.retry = time.After(retryPause)
 			k.s.log.Error("cannot remove the virtual IP", "error", err)
 		}
+	}
+	if want.Holds {
+		k.keepRoutes(want.addresses)
+	} else {
+		k.refusedSince = time.Time{}
 	}
 	if want.Holds && want.announcements != k.announced {
 		k.announced = want.announcements

@@ -36,6 +36,14 @@ func (c *Config) findRoute(addresses Addresses, node string, members []plugin.Me
 			return route{}, err
 		}
 	}
+	for _, r := range addresses.Routes() {
+		if r.Link == "" {
+			continue
+		}
+		if _, err := workingLink(r.Link); err != nil {
+			return route{}, err
+		}
+	}
 	if c.link != "" {
 		name = c.link
 	}

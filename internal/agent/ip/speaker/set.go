@@ -18,6 +18,7 @@ import (
 	"linuxha/internal/core/event"
 	"linuxha/internal/driver/clock"
 	"linuxha/internal/driver/gate"
+	"linuxha/internal/policy/iproute"
 	"linuxha/internal/policy/vrrp"
 )
 
@@ -37,7 +38,11 @@ type Addresses interface {
 	// Add adds and announces those that are missing.
 	Add() error
 	Announce()
+	// Remove removes the routes too.
 	Remove() error
+	// Routes returns those that belong to the addresses, and KeepRoutes adds the missing ones.
+	Routes() []iproute.Route
+	KeepRoutes() error
 	// CannotClaim reports, without blocking, whether the claim command keeps failing on this host.
 	CannotClaim() bool
 }
@@ -154,6 +159,7 @@ func (set *Set) Reload(c Config, addresses Addresses) {
 			s.addresses, s.config.serves, s.config.unhealthy, s.config.notify = addresses, c.serves, c.unhealthy, c.notify
 			s.config.priorities, s.config.preempt, s.config.preemptDelay = c.priorities, c.preempt, c.preemptDelay
 		})
+		s.setRouteFailure("") // the routes may have been corrected
 		s.keeper.refresh()
 	}
 }

@@ -41,20 +41,21 @@ type speaker struct {
 	virtual  []netip.Addr // its addresses, which no reload changes
 
 	// The election's mutex guards these.
-	config     Config
-	addresses  Addresses
-	router     vrrp.Router
-	route      route
-	problem    error           // why this host cannot hold the addresses
-	guarded    bool            // the addresses may be present, so the gate follows the election
-	grace      time.Duration   // until then a restarted daemon may not have probed the service
-	resumed    bool            // it holds the addresses through a pause, and so is fit during the grace
-	verdict    traffic.Verdict // the worse one of the service and of the address itself
-	condition  string          // why it is not fit, as last logged
-	members    []plugin.Member
-	nextPoll   time.Duration // of the members
-	complained time.Duration
-	outcome    outcome
+	config       Config
+	addresses    Addresses
+	router       vrrp.Router
+	route        route
+	problem      error           // why this host cannot hold the addresses
+	routeFailure string          // why it could not add a route when it last held them
+	guarded      bool            // the addresses may be present, so the gate follows the election
+	grace        time.Duration   // until then a restarted daemon may not have probed the service
+	resumed      bool            // it holds the addresses through a pause, and so is fit during the grace
+	verdict      traffic.Verdict // the worse one of the service and of the address itself
+	condition    string          // why it is not fit, as last logged
+	members      []plugin.Member
+	nextPoll     time.Duration // of the members
+	complained   time.Duration
+	outcome      outcome
 }
 
 // outcome is what the election demands of a speaker's keeper.
@@ -116,6 +117,8 @@ func (s *speaker) fitness() (vrrp.Fitness, string) {
 		return s.config.unhealthy, "the virtual IP is starting, or one of its checks fails"
 	case s.addresses.CannotClaim():
 		return vrrp.Degraded, "its claim has failed"
+	case s.routeFailure != "":
+		return vrrp.Degraded, s.routeFailure
 	case noGateway:
 		return vrrp.Degraded, "the gateway does not answer"
 	}
