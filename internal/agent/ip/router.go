@@ -68,7 +68,7 @@ func (r *router) Add() error {
 			return fmt.Errorf("add %v: %w", c.addr, err)
 		}
 	}
-	r.agent.claims.Hold(r.resource, r.first.claim, claimer.Tenure{Permitted: func() bool { return r.agent.speakers.Holds(r.resource) }})
+	r.agent.claims.Hold(r.resource, r.first.claim, claimer.Tenure{Permitted: func() bool { return r.agent.speakers.MayClaim(r.resource) }})
 	return nil
 }
 
@@ -77,6 +77,8 @@ func (r *router) Routes() []iproute.Route { return r.routes }
 func (r *router) KeepRoutes() error { return r.agent.routes.Keep(r.resource, r.routes) }
 
 func (r *router) CannotClaim() bool { return r.agent.claims.Unfit(r.resource) }
+
+func (r *router) InterruptClaim() { r.agent.claims.Interrupt(r.resource) }
 
 func (r *router) add(c config) error {
 	a, name := r.agent, r.name(c)

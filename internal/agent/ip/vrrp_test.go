@@ -5,6 +5,8 @@ import (
 	"log/slog"
 	"net"
 	"net/netip"
+	"os"
+	"path/filepath"
 	"runtime"
 	"slices"
 	"strings"
@@ -114,6 +116,35 @@ func TestLifeOfASpeaker(t *testing.T) {
 	if gated, err := gate.Exists("vip"); gated || err != nil || holds.Load() || w.has(address) {
 		t.Errorf("gate %v (%v), holds %v, address %v", gated, err, holds.Load(), w.has(address))
 	}
+}
+
+func TestAnIsolatedSpeakerKeepsTheAddressAndDoesNotClaim(t *testing.T) {
+	const address = "10.9.0.100/24"
+	w, holds := speakingWorld(t, false)
+	w.agent.Close()
+	var lost atomic.Bool
+	o := w.agent.o
+	o.Host.GatewayLost = func(string) bool { return lost.Load() }
+	w.begin(o)
+	calls := filepath.Join(t.TempDir(), "calls")
+	pids := func() []string {
+		text, _ := os.ReadFile(calls) // it does not exist before the first call
+		return strings.Fields(string(text))
+	}
+	claim := cluster.NVPair{Name: "claim", Value: "sh -c 'echo $$ >>" + calls + "; exec sleep 600'"}
+	w.expect("start", address, cluster.CodeOK, append([]cluster.NVPair{claim}, vrrpParams...)...)
+	w.until("a claim", func() bool { return len(pids()) == 1 })
+
+	lost.Store(true)
+	w.until("its end", func() bool { _, err := os.Stat("/proc/" + pids()[0]); return err != nil })
+	for range 100 {
+		if time.Sleep(10 * time.Millisecond); !w.has(address) || len(pids()) != 1 {
+			t.Fatalf("holds %v, address %v, claims %v", holds.Load(), w.has(address), pids())
+		}
+	}
+	lost.Store(false)
+	w.until("the next claim", func() bool { return len(pids()) == 2 })
+	w.expect("stop", address, cluster.CodeOK)
 }
 
 func TestASpeakerLeavesTheHostsOwnAddress(t *testing.T) {

@@ -84,7 +84,7 @@ type Host struct {
 	Compare func(id, address string) traffic.Judgement
 	// Restarting tells whether another daemon follows this one at once.
 	Restarting func() bool
-	// GatewayLost tells whether the gateway of a virtual IP used to answer, and no longer does.
+	// GatewayLost tells whether a virtual IP has lost the gateway or the default route of one of its interfaces.
 	GatewayLost func(id string) bool
 	// Secrets returns what all nodes derive for a purpose from each cluster key in use, that of the
 	// active key first. A rotation of the keys changes them. It is nil outside a daemon.

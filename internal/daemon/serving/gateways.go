@@ -1,16 +1,16 @@
 package serving
 
 import (
+	"cmp"
 	"context"
 	"maps"
-	"net/netip"
 	"slices"
 	"time"
 
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/cluster"
+	"linuxha/internal/core/heartbeat"
 	"linuxha/internal/driver/gateway"
-	"linuxha/internal/driver/survey"
 	"linuxha/internal/host/cadence"
 )
 
@@ -21,26 +21,26 @@ const relocatePause = 10 * time.Second
 func (sv *Serving) watchGateways(ctx context.Context) {
 	var revision uint64
 	var located time.Time
+	var held []heartbeat.Address
 	for pause := gateway.Interval; ; {
 		select {
 		case <-ctx.Done():
 			return
 		case <-cadence.Next(pause):
 		}
-		state, _ := sv.Daemon.State()
+		state, local := sv.Daemon.State()
 		m := state.Member(sv.Node)
 		if m == nil || state.IsWitness(m) {
 			continue
 		}
 		if sv.lostGateways.Load() == nil {
-			sv.inheritLostGateways(m)
+			sv.inheritLostGateways(&state.Config, m)
 		}
-		relocate := sv.gateways.Rerouted() || state.Revision != revision || time.Since(located) > relocatePause
+		changed := state.Revision != revision || !slices.Equal(local.Holds, held) // a holder may have more gateways
+		relocate := sv.gateways.Rerouted() || changed || time.Since(located) > relocatePause
 		if relocate {
-			revision, located = state.Revision, time.Now()
-			if err := sv.gateways.Locate(sv.gatewayTargets(state)); err != nil {
-				sv.Log.Warn("cannot find the gateways of the virtual IPs", "error", err)
-			}
+			revision, held, located = state.Revision, local.Holds, time.Now()
+			sv.locateGateways(&state.Config)
 		}
 		if pause = plugin.ReportPause; sv.gateways.Any() {
 			pause = gateway.Interval
@@ -52,42 +52,52 @@ func (sv *Serving) watchGateways(ctx context.Context) {
 	}
 }
 
-// gatewayChanges returns the commands that report the lost gateways, once they are known.
+// locateGateways finds the gateways of the virtual IPs, and tells the survey what this node has reported.
+func (sv *Serving) locateGateways(cfg *cluster.Config) {
+	targets, lost := sv.gatewayTargets(cfg), *sv.lostGateways.Load()
+	for name, t := range targets {
+		t.WasLost, t.WasUnrouted = lost[name] != "", lost[name] == cluster.NoRoute
+		targets[name] = t
+	}
+	if err := sv.gateways.Locate(targets, virtualNetworks(cfg)); err != nil {
+		sv.Log.Warn("cannot find the gateways of the virtual IPs", "error", err)
+	}
+}
+
+// gatewayChanges returns the commands that report one lost gateway for each virtual IP, once they are known.
 func (sv *Serving) gatewayChanges(m *cluster.Member) []cluster.Command {
 	lost := sv.lostGateways.Load()
 	if lost == nil {
 		return nil
 	}
-	return m.SetLostGateways(*lost)
+	byResource := map[string]string{}
+	for _, name := range slices.Sorted(maps.Keys(*lost)) {
+		id := resourceOfTarget(name)
+		byResource[id] = cmp.Or(byResource[id], (*lost)[name])
+	}
+	return m.SetLostGateways(byResource)
 }
 
-// inheritLostGateways continues from what an earlier daemon of this boot has reported.
-func (sv *Serving) inheritLostGateways(m *cluster.Member) {
+// inheritLostGateways continues from what an earlier daemon of this boot has reported. A report does
+// not name the interface, so all gateways of the virtual IP count as lost until they answer. A vanished
+// route has no such test, and is inherited only if there is one interface.
+func (sv *Serving) inheritLostGateways(cfg *cluster.Config, m *cluster.Member) {
+	targetsOf := map[string][]string{}
+	for name := range sv.gatewayTargets(cfg) {
+		id := resourceOfTarget(name)
+		targetsOf[id] = append(targetsOf[id], name)
+	}
 	lost := map[string]string{}
 	for _, x := range m.LostGateways() {
-		if m.Incarnation.Boot == sv.Boot {
-			lost[x.Name] = x.Value
+		isAmbiguous := x.Value == cluster.NoRoute && len(targetsOf[x.Name]) > 1
+		if m.Incarnation.Boot != sv.Boot || isAmbiguous {
+			continue
+		}
+		for _, name := range targetsOf[x.Name] {
+			lost[name] = x.Value
 		}
 	}
 	sv.lostGateways.Store(&lost)
-}
-
-func (sv *Serving) gatewayTargets(state *cluster.State) map[string]survey.Target {
-	targets, lost := map[string]survey.Target{}, *sv.lostGateways.Load()
-	for _, ip := range state.Config.VirtualIPs() {
-		prefix, err := cluster.ParseAddress(ip.Address)
-		if err != nil || ip.Gateway == "none" {
-			continue
-		}
-		if name, _ := sv.runner.Addresses().InterfaceFor(prefix.Addr(), ip.Link); name != "lo" {
-			configured, _ := netip.ParseAddr(ip.Gateway)
-			targets[ip.ID] = survey.Target{
-				Address: survey.Address{IP: prefix.Addr(), Interface: name}, Gateway: configured, VRRP: ip.VRRP,
-				WasLost: lost[ip.ID] != "", WasUnrouted: lost[ip.ID] == cluster.NoRoute,
-			}
-		}
-	}
-	return targets
 }
 
 // confirmLostGateways asks the other nodes about each gateway that is lost here. If none of them
@@ -132,12 +142,12 @@ func (sv *Serving) confirmLostGateways(ctx context.Context, relocated bool) {
 	}
 }
 
-// silentGateways returns the lost gateways that no other node has confirmed. A node without
-// quorum also reports one that has never answered, because it may have booted cut off from everything.
+// silentGateways returns the lost gateways that no other node has confirmed. One that has never answered
+// counts if only the holder has it, or if this node lacks quorum and so may have booted cut off from everything.
 func (sv *Serving) silentGateways(quorate bool) (gateways []string) {
-	if !quorate {
-		for _, address := range sv.gateways.NeverAnswered() {
-			gateways = append(gateways, address.String())
+	for _, g := range sv.gateways.NeverAnswered() {
+		if g.HolderOnly || !quorate {
+			gateways = append(gateways, g.Address.String())
 		}
 	}
 	confirmed := sv.lostGateways.Load()
@@ -150,13 +160,22 @@ func (sv *Serving) silentGateways(quorate bool) (gateways []string) {
 	return slices.Compact(gateways)
 }
 
-// GatewayLost tells a VRRP speaker to give way. A vanished route does not suggest that this node is
-// cut off, so without peers it keeps the address for the clients on its own network.
+// GatewayLost tells a VRRP speaker to give way: on one of its interfaces, the gateway has stopped
+// answering, or a default route is missing that another node has.
 func (sv *Serving) GatewayLost(id string) bool {
-	if confirmed := sv.lostGateways.Load(); confirmed != nil && (*confirmed)[id] == cluster.NoRoute {
-		return slices.ContainsFunc(plugin.Members(sv.Daemon), func(m plugin.Member) bool { return m.Heard })
+	for name := range sv.gateways.Lost() {
+		if resourceOfTarget(name) == id {
+			return true
+		}
 	}
-	return sv.gateways.Lost()[id].IsValid()
+	if confirmed := sv.lostGateways.Load(); confirmed != nil {
+		for name, what := range *confirmed {
+			if what == cluster.NoRoute && resourceOfTarget(name) == id {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // unroutedLikePeers reports whether a default route has vanished that no other node has confirmed.

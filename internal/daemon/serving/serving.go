@@ -58,7 +58,7 @@ type Serving struct {
 	balancing    *balancing
 	tickler      *tickle.Tickler
 	gateways     survey.Gateways
-	lostGateways atomic.Pointer[map[string]string] // those that other nodes reach, by virtual IP; nil at first
+	lostGateways atomic.Pointer[map[string]string] // those that other nodes reach, by target; nil at first
 }
 
 // Open returns the feature without its runner, because the runner's agents ask it for the health of

@@ -21,6 +21,9 @@ type Gateway struct {
 	Address   netip.Addr
 	Interface int  // index
 	ForIPv4   bool // it has an IPv6 address, but is the next hop of an IPv4 route
+	// HolderOnly: the host has this gateway only while it holds a virtual IP. List sets it for the
+	// routes of one.
+	HolderOnly bool
 }
 
 // Routes reports whether g is a gateway for the family of an address.
@@ -54,19 +57,19 @@ func List() ([]Gateway, error) {
 		return cmp.Or(cmp.Compare(a.Family, b.Family), cmp.Compare(table(a), table(b)), cmp.Compare(a.Priority, b.Priority))
 	})
 	var found []Gateway
-	add := func(ip net.IP, via netlink.Destination, index int) {
+	add := func(r netlink.Route, ip net.IP, via netlink.Destination, index int) {
 		v, forIPv4 := via.(*netlink.Via)
 		if forIPv4 {
 			ip = v.Addr
 		}
 		if address, ok := netip.AddrFromSlice(ip); ok {
-			found = append(found, Gateway{address.Unmap(), index, forIPv4})
+			found = append(found, Gateway{Address: address.Unmap(), Interface: index, ForIPv4: forIPv4, HolderOnly: r.Protocol == VirtualIPProtocol})
 		}
 	}
 	for _, r := range routes {
-		add(r.Gw, r.Via, r.LinkIndex)
+		add(r, r.Gw, r.Via, r.LinkIndex)
 		for _, hop := range r.MultiPath {
-			add(hop.Gw, hop.Via, hop.LinkIndex)
+			add(r, hop.Gw, hop.Via, hop.LinkIndex)
 		}
 	}
 	return found, nil

@@ -16,11 +16,12 @@ import (
 	"linuxha/internal/driver/neighbor"
 )
 
-// Target is a virtual IP whose gateway is watched.
+// Target is an interface of a virtual IP, whose gateway is watched.
 type Target struct {
 	Address
 	Gateway     netip.Addr // invalid: the default gateway of its interface
 	VRRP        bool
+	BringsRoute bool // the virtual IP has a default route, so the host needs none of its own
 	WasLost     bool // this node has reported that it alone has lost the gateway
 	WasUnrouted bool // and that the cause is a vanished route
 }
@@ -32,19 +33,21 @@ type Gateways struct {
 
 	mu      sync.Mutex
 	targets map[string]Target
-	of      map[string]gateway.Gateway // by resource
+	of      map[string]gateway.Gateway // by target
 	records map[gateway.Gateway]gateway.Record
-	routes  map[string]route      // by resource
+	routes  map[string]route      // by target
 	hops    map[netip.Addr]string // as Rerouted last saw them
 	flags   map[string]uint32     // likewise, of the interfaces without a route
 	lacking []string              // see NeverRouted
 	failing bool                  // the last attempt to probe has ended in an error
 }
 
-// Locate finds the gateways of these virtual IPs, by resource. An interface without a carrier has
-// none: the address's own monitor deals with that. But a gateway that only this node has lost stays
-// so until it answers, even if its route expires.
-func (g *Gateways) Locate(targets map[string]Target) error {
+// Locate finds the gateways of these targets, by name. virtual has all virtual IPs with their networks.
+// An interface without a carrier has no gateway: the address's own monitor deals with that. But a
+// gateway that only this node has lost stays so until it answers, even if its route expires.
+//
+// A gateway that only a holder has is forgotten with the address, so that no backup is judged by it.
+func (g *Gateways) Locate(targets map[string]Target, virtual []netip.Prefix) error {
 	of, routes := map[string]gateway.Gateway{}, map[string]route{}
 	var lacking []string
 	if len(targets) > 0 {
@@ -56,9 +59,14 @@ func (g *Gateways) Locate(targets map[string]Target) error {
 		if err != nil {
 			return fmt.Errorf("list network interfaces: %w", err)
 		}
+		networks, err := readNetworks(virtual)
+		if err != nil {
+			return err
+		}
 		for id, t := range targets {
 			device := named(t.Interface, interfaces)
 			u := uplinkOf(t.IP, device, defaults)
+			u.gateway = networks.judge(u.gateway)
 			was := g.routes[id]
 			if g.routes == nil && t.WasUnrouted { // by an earlier daemon
 				was = route{device: t.Interface, state: vanished}
@@ -69,7 +77,7 @@ func (g *Gateways) Locate(targets map[string]Target) error {
 				lacking = append(lacking, id)
 			}
 			if device != nil && t.Gateway.IsValid() {
-				u.gateway = gateway.Gateway{Address: t.Gateway, Interface: device.Index}
+				u.gateway = networks.judge(gateway.Gateway{Address: t.Gateway, Interface: device.Index})
 			}
 			if u.carrier && u.hasGateway() {
 				of[id] = u.gateway
@@ -81,7 +89,7 @@ func (g *Gateways) Locate(targets map[string]Target) error {
 	records := map[gateway.Gateway]gateway.Record{}
 	for id, t := range targets {
 		x, found := of[id]
-		if old := g.targets[id]; !found && t.WasLost && t.Address == old.Address && t.Gateway == old.Gateway && g.records[g.of[id]].Lost() {
+		if !found && g.staysLost(id, t) {
 			x, found, of[id] = g.of[id], true, g.of[id]
 		}
 		if r, known := g.records[x]; found && !known && t.WasLost && !t.WasUnrouted && g.of == nil {
@@ -92,6 +100,13 @@ func (g *Gateways) Locate(targets map[string]Target) error {
 	}
 	g.targets, g.of, g.records, g.routes, g.lacking = targets, of, records, routes, lacking
 	return nil
+}
+
+// staysLost reports whether a target keeps the gateway that it has lost, although its route is gone.
+func (g *Gateways) staysLost(id string, t Target) bool {
+	old, former := g.targets[id], g.of[id]
+	unchanged := t.Address == old.Address && t.Gateway == old.Gateway
+	return t.WasLost && unchanged && !former.HolderOnly && g.records[former].Lost()
 }
 
 // Probe asks each gateway once, and tells whether one that used to answer did not.
@@ -120,24 +135,26 @@ func (g *Gateways) Probe(ctx context.Context) (missed bool) {
 }
 
 // probe pings a gateway. Before that makes or leaves it lost, it also asks by ARP or neighbor
-// discovery: a busy router drops pings first, and a firewall may begin to filter them.
+// discovery: a busy router drops pings first, and a firewall may begin to filter them. It does the
+// same for a holder's gateway that has never answered, because that one is reported too.
 func probe(ctx context.Context, x gateway.Gateway, r gateway.Record) (bool, error) {
 	const limit = gateway.Interval * 9 / 10
+	isMissed := func() bool { return r.Lost() || x.HolderOnly && r.Silent() }
 	wait := limit
-	if r.Lost() { // both questions must fit into the interval, for the sake of the other gateways
+	if isMissed() { // both questions must fit into the interval, for the sake of the other gateways
 		wait /= 2
 	}
 	ping, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
 	answered, err := x.Ping(ping)
-	if r.Add(time.Now(), answered); err != nil || !r.Lost() {
+	if r.Add(time.Now(), answered); err != nil || !isMissed() {
 		return answered, err
 	}
 	presence, _ := neighbor.Find(ctx, x.Interface, []netip.Addr{x.Address}, limit/2)
 	return presence == neighbor.Present, nil
 }
 
-// Lost returns the gateways that are lost, by resource.
+// Lost returns the gateways that are lost, by target.
 func (g *Gateways) Lost() map[string]netip.Addr {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -151,22 +168,24 @@ func (g *Gateways) Lost() map[string]netip.Addr {
 }
 
 // NeverAnswered returns the gateways that have answered none of several probes.
-func (g *Gateways) NeverAnswered() (silent []netip.Addr) {
+func (g *Gateways) NeverAnswered() (silent []gateway.Gateway) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	for x, r := range g.records {
 		if r.Silent() && !r.Known() {
-			silent = append(silent, x.Address)
+			silent = append(silent, x)
 		}
 	}
 	return silent
 }
 
-// Steady returns those of the virtual IPs whose gateways answer reliably.
+// Steady returns those of the targets whose gateways answer reliably, and could also answer a backup.
 func (g *Gateways) Steady(ids []string) []string {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	return slices.DeleteFunc(slices.Clone(ids), func(id string) bool { return !g.records[g.of[id]].Steady(time.Now()) })
+	return slices.DeleteFunc(slices.Clone(ids), func(id string) bool {
+		return g.of[id].HolderOnly || !g.records[g.of[id]].Steady(time.Now())
+	})
 }
 
 // Any tells whether there is a gateway or a route to watch.

@@ -24,7 +24,7 @@ func TestALostGatewayDoesNotStayLost(t *testing.T) {
 	expect := func(what string, lost bool) {
 		t.Helper()
 		for start := time.Now(); time.Since(start) < 20*time.Second; {
-			if err := g.Locate(map[string]Target{"ip": target}); err != nil {
+			if err := g.Locate(map[string]Target{"ip": target}, nil); err != nil {
 				t.Fatal(err)
 			}
 			if g.Probe(t.Context()); g.Lost()["ip"].IsValid() == lost {
@@ -65,7 +65,7 @@ func TestRoutesOfADualStackHost(t *testing.T) {
 		if len(g.routes) > 0 && !g.Rerouted() {
 			t.Errorf("%s: not noticed", command)
 		}
-		if err := g.Locate(map[string]Target{"ip": {Address: Address{netip.MustParseAddr("10.1.0.100"), "front"}}}); err != nil {
+		if err := g.Locate(map[string]Target{"ip": {Address: Address{netip.MustParseAddr("10.1.0.100"), "front"}}}, nil); err != nil {
 			t.Fatal(err)
 		}
 		r, watched := g.routes["ip"]
@@ -87,4 +87,40 @@ func TestRoutesOfADualStackHost(t *testing.T) {
 	after("ip -4 route add default via inet6 fe80::1 dev front", routed, 0)
 	after("ip link set front down", unplugged, 0)
 	after("ip link set front up", vanished, 0)
+}
+
+func TestABackupIsNotJudgedByTheHoldersGateway(t *testing.T) {
+	if !nettest.Isolated(t) {
+		return
+	}
+	router := nettest.NewHost(t)
+	router.Connect("wan")
+	router.Run("ip address add 192.0.2.1/30 dev wan", "ip address add 10.1.0.1/24 dev wan")
+	nettest.Run(t, "ip address add 10.1.0.10/24 dev wan")
+	const add, remove = "ip address add 192.0.2.2/30 dev wan", "ip address del 192.0.2.2/30 dev wan"
+	virtual := netip.MustParsePrefix("192.0.2.2/30")
+	for name, c := range map[string]struct {
+		gateway      netip.Addr
+		take, giveUp []string
+	}{
+		"a route of a notify command": {take: []string{add, "ip route add default via 192.0.2.1"}, giveUp: []string{"ip route del default", remove}},
+		"a route of the address":      {take: []string{"ip route add default via 10.1.0.1 proto 104"}, giveUp: []string{"ip route del default"}},
+		"the parameter gateway":       {gateway: netip.MustParseAddr("192.0.2.1"), take: []string{add}, giveUp: []string{remove}},
+	} {
+		g := &Gateways{Log: slog.Default()}
+		locate := func() {
+			target := Target{Address: Address{virtual.Addr(), "wan"}, Gateway: c.gateway, VRRP: true}
+			if err := g.Locate(map[string]Target{"ip": target}, []netip.Prefix{virtual}); err != nil {
+				t.Fatal(err)
+			}
+		}
+		nettest.Run(t, c.take...)
+		if locate(); !g.of["ip"].HolderOnly || g.routes["ip"].state == routed {
+			t.Errorf("%s: the holder watches %+v, and has the route %+v", name, g.of, g.routes)
+		}
+		nettest.Run(t, c.giveUp...)
+		if locate(); g.Any() {
+			t.Errorf("%s: the backup watches %+v and %+v", name, g.of, g.routes)
+		}
+	}
 }

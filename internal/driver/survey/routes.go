@@ -17,7 +17,7 @@ const (
 	routedAfter = 3 * time.Second
 )
 
-// route is the default route of a virtual IP's interface and family, once there has been one.
+// route is the host's own default route for a target's interface and family, once there has been one.
 type route struct {
 	device string
 	state  routeState
@@ -33,11 +33,14 @@ const (
 	vanished
 )
 
+// needsRoute reports whether a host is expected to have a default route of its own for a target.
+func (t Target) needsRoute() bool { return !t.Gateway.IsValid() && !t.BringsRoute }
+
 // next returns the route after a look at the interface.
 func (r route) next(t Target, u uplink, now time.Time) route {
 	state := vanished
 	switch {
-	case t.Gateway.IsValid():
+	case !t.needsRoute() || u.gateway.HolderOnly:
 		return route{}
 	case u.carrier && u.gateway.Routes(t.IP):
 		state, r.device = routed, t.Interface
@@ -67,7 +70,7 @@ func (g *Gateways) Unrouted() (ids []string) {
 // lacksRoute reports whether the host has no default route at all for a virtual IP. It excepts the
 // holder of an exclusive one, which has always worked that way, and whose move would restart services.
 func lacksRoute(t Target, interfaces []netlink.Link) bool {
-	if t.Gateway.IsValid() || nextHop(beyond(t.IP)) != unreachable {
+	if !t.needsRoute() || nextHop(beyond(t.IP)) != unreachable {
 		return false
 	}
 	if t.VRRP || t.WasUnrouted {

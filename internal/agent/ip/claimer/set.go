@@ -160,6 +160,16 @@ func (s *Set) Release(id string) {
 	}
 }
 
+// Interrupt kills the command of a virtual IP. That is no failure: the command stays due, and a claim
+// waits for its permission again.
+func (s *Set) Interrupt(id string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if w := s.workers[id]; w != nil {
+		w.interrupt()
+	}
+}
+
 // Update passes an event to the schedule of a virtual IP, if it has one.
 func (s *Set) Update(id string, event func(*claim.Schedule)) {
 	s.mu.Lock()

@@ -29,6 +29,7 @@ type keeper struct {
 	present   bool              // the addresses may be on their interfaces
 	reported  event.AddressHeld // without the resource
 	announced int
+	isolated  bool
 	notified  vrrp.State
 	failure   error            // of the last attempt to add the addresses
 	retry     <-chan time.Time // ends the failure, and repeats the survey
@@ -113,6 +114,10 @@ func (k *keeper) survey() {
 // restores addresses that another program has removed.
 func (k *keeper) follow(changed bool) {
 	want := k.read()
+	if want.isolated && !k.isolated {
+		want.addresses.InterruptClaim()
+	}
+	k.isolated = want.isolated
 	switch {
 	case want.Holds && (!k.reported.Holds || changed):
 		if !k.present {

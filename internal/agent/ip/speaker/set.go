@@ -45,6 +45,8 @@ type Addresses interface {
 	KeepRoutes() error
 	// CannotClaim reports, without blocking, whether the claim command keeps failing on this host.
 	CannotClaim() bool
+	// InterruptClaim kills that command if it is running. It is repeated once the speaker MayClaim.
+	InterruptClaim()
 }
 
 // Set is the speakers of one daemon. Calls for the same resource must not overlap.
@@ -141,15 +143,16 @@ func (set *Set) get(resource string) *speaker {
 // Runs reports whether a resource has a speaker.
 func (set *Set) Runs(resource string) bool { return set.get(resource) != nil }
 
-// Holds reports whether a resource's speaker is the elected holder at this moment.
-func (set *Set) Holds(resource string) bool {
+// MayClaim reports whether a resource's speaker is the elected holder at this moment, and is not
+// isolated. An isolated speaker hears no rival, and its claim would take the address from one that serves.
+func (set *Set) MayClaim(resource string) bool {
 	s := set.get(resource)
 	if s == nil {
 		return false
 	}
 	s.election.mu.Lock()
 	defer s.election.mu.Unlock()
-	return s.router.HoldsUntil() > gate.Now()
+	return s.router.HoldsUntil() > gate.Now() && !s.isolated
 }
 
 // Reload applies the reloadable parameters to a running speaker.

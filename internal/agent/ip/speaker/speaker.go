@@ -47,6 +47,7 @@ type speaker struct {
 	route        route
 	problem      error           // why this host cannot hold the addresses
 	routeFailure string          // why it could not add a route when it last held them
+	isolated     bool            // it reaches neither the gateway nor another node
 	guarded      bool            // the addresses may be present, so the gate follows the election
 	grace        time.Duration   // until then a restarted daemon may not have probed the service
 	resumed      bool            // it holds the addresses through a pause, and so is fit during the grace
@@ -63,6 +64,7 @@ type outcome struct {
 	event.AddressHeld // without the resource
 	state             vrrp.State
 	announcements     int
+	isolated          bool
 }
 
 // assess returns how well this host could serve, and logs changes.
@@ -101,11 +103,10 @@ func (s *speaker) fitness() (vrrp.Fitness, string) {
 		s.grace = 0
 	}
 	noGateway := s.host.GatewayLost(s.config.Resource)
+	s.isolated = noGateway && s.reachable() == 0
 	switch {
 	case s.problem != nil:
 		return vrrp.Unfit, s.problem.Error()
-	case noGateway && len(s.members) > 1 && s.reachable() == 0:
-		return vrrp.Unfit, "neither the gateway nor another node is reachable"
 	case gate.Now() < s.grace && s.resumed && serviceVerdict != traffic.Yields:
 	case gate.Now() < s.grace:
 		return vrrp.Degraded, "the restarted daemon has not found the service healthy yet"
@@ -236,7 +237,7 @@ func (s *speaker) publish(state vrrp.State, fitness vrrp.Fitness, noLink bool) {
 		Unfit:     state != vrrp.Master && fitness != vrrp.Fit,
 		NoLink:    noLink,
 	}
-	if now := (outcome{held, state, s.router.Announcements()}); now != s.outcome {
+	if now := (outcome{held, state, s.router.Announcements(), s.isolated}); now != s.outcome {
 		s.outcome = now
 		s.keeper.wake()
 	}
