@@ -22,8 +22,9 @@ func newUnprotect() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "unprotect UNIT...",
 		Short: "Hand a unit back to systemd without stopping it",
-		Long: "Remove a systemd unit from the cluster, and leave it running. It is enabled at boot on the nodes where it runs. Its virtual\n" +
-			"IPs are removed, so first point its clients to a host's own address.\n\n" +
+		Long: "Remove a systemd unit from the cluster, and leave it running. It is enabled at boot on the nodes where it runs. The virtual\n" +
+			"IPs that 'ha protect' has added are removed, so first point their clients to a host's own address. Any other virtual IP\n" +
+			"stays in the cluster, and no longer follows the unit.\n\n" +
 			"The file systems of its group leave the cluster too, and stay mounted. The unit is then not enabled: the command prints the\n" +
 			"lines to add to /etc/fstab first.\n\n" +
 			"Every node must be online. The command refuses a unit that a group, colocation or order ties to any other resource, such as\n" +

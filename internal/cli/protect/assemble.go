@@ -197,7 +197,7 @@ func setParam(r *cluster.Resource, name, value string) {
 
 // undoCommand returns "" if 'ha unprotect' would refuse, or would undo more than this change.
 func (d *draft) undoCommand() string {
-	if d.p.Edits || d.p.Attaches || d.providers != nil {
+	if d.p.Edits || d.providers != nil {
 		return ""
 	}
 	command := "ha unprotect"

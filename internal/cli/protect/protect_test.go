@@ -215,6 +215,31 @@ order "o" {
 	expect(t, fmt.Sprint(r.Mounts, r.Resources), "map[first:[fs] second:[fs]] [second first fs]")
 }
 
+func TestRemoveUndoesOnlyWhatWasAdded(t *testing.T) {
+	const imported = `
+resource "LAN" {
+  agent  = "ha:ip"
+  params = { address = "10.0.0.9/24", takeover = "vrrp", vrrp_group = "FW", vrrp_notify_master = "/bin/commit" }
+}`
+	request := Request{Address: "10.0.0.9", Stateless: true, StatelessGiven: true}
+	protected, output := propose(t, request, imported, unit("dns"))
+	expect(t, output, "'ha unprotect dns' undoes this")
+	cfg := parse(t, protected)
+	(&Proposal{Address: "LAN", Service: "dns-clone"}).Attach(cfg)
+	request.Address = "10.0.0.10"
+	protected, _ = propose(t, request, string(config.Format(cfg)), unit("dns"))
+
+	cfg = parse(t, protected)
+	r, err := Remove(cfg, "dns")
+	if err != nil {
+		t.Fatal(err)
+	}
+	expect(t, fmt.Sprint(r.Resources, r.Addresses, r.Notes), "[dns dns-ip] [10.0.0.10]", "LAN stays")
+	if got, want := config.Format(cfg), config.Format(parse(t, imported)); string(got) != string(want) {
+		t.Errorf("it leaves\n%s\nof\n%s", got, want)
+	}
+}
+
 func TestRemove(t *testing.T) {
 	const resources = `
 resource "app" { agent = "systemd:app" }
@@ -231,10 +256,10 @@ location "l" {
 `
 	const onDisk = mount + "group \"g\" { members = [\"fs\", \"app\", \"ip\"] }\n"
 	for more, want := range map[string]string{
-		onDisk: "[app fs ip] leaves 1 and 0",
+		onDisk: "[app fs] leaves 2 and 0",
 		onDisk + "order \"o\" {\nfirst = \"data\"\nthen = \"fs\"\n}": "the order o ties app to data",
 		"":                                      "[app] leaves 2 and 0",
-		`group "g" { members = ["app", "ip"] }`: "[app ip] leaves 1 and 0",
+		`group "g" { members = ["app", "ip"] }`: "[app] leaves 2 and 0",
 		`group "g" { members = ["data", "app", "ip"] }`:                                "the group g ties app to data",
 		"order \"o\" {\nfirst = \"data\"\nthen = \"app\"\n}":                           "the order o ties app to data",
 		"colocation \"c\" {\nresource = \"app\"\nwith = \"data\"\nscore = infinity\n}": "the colocation c ties app to data",

@@ -15,13 +15,14 @@ import (
 type Removal struct {
 	Resources []string // the primitives of the units, and of their virtual IPs and mounts
 	Addresses []string
+	Kept      []string // the virtual IPs that stay without their service
 	Notes     []string // what else the clients lose
 
 	Mounts map[string][]string // the Filesystem resources that each unit needs
 	Fstab  map[string]string   // the line that replaces each of those
 }
 
-// Remove deletes units from cfg, with their virtual IPs, mounts and constraints. It refuses units that
+// Remove deletes units from cfg, with their mounts, constraints and own virtual IPs. It refuses units that
 // are tied to any other resource: the cluster might move their storage away from under them.
 func Remove(cfg *cluster.Config, units ...string) (*Removal, error) {
 	r := &Removal{Mounts: map[string][]string{}, Fstab: map[string]string{}}
@@ -32,10 +33,12 @@ func Remove(cfg *cluster.Config, units ...string) (*Removal, error) {
 	}
 	leaves := func(id string) bool { return slices.Contains(r.Resources, id) }
 	for _, t := range ties(cfg) {
+		t.primitives = slices.DeleteFunc(slices.Clone(t.primitives), func(id string) bool { return slices.Contains(r.Kept, id) })
 		if others := slices.DeleteFunc(slices.Clone(t.primitives), leaves); len(others) > 0 && len(others) < len(t.primitives) {
 			return nil, fmt.Errorf("%s ties %s to %s, which the cluster could stop or move without it; %s", t.name, units[0], others[0], untying(cfg, units, others))
 		}
 	}
+	r.detachKept(cfg)
 	prune.Resources(cfg, func(r *cluster.Resource) bool { return leaves(r.ID) }, units[0])
 	return r, nil
 }
@@ -74,16 +77,7 @@ func (r *Removal) add(cfg *cluster.Config, unit string) error {
 			r.Resources = append(r.Resources, mount)
 		}
 	}
-	for _, ip := range cfg.VirtualIPs() {
-		if agreed.ServiceOf(ip.ID) == service || agreed.ServiceOf(ip.Serves) == service {
-			if r.Resources = append(r.Resources, ip.ID); ip.Address != "" {
-				r.Addresses = append(r.Addresses, ip.Address)
-			}
-			if ip.Claimed || ip.Address == "" {
-				r.Notes = append(r.Notes, "The provider keeps sending the clients to the last holder of "+ip.ID+".")
-			}
-		}
-	}
+	r.addAddresses(cfg, agreed, service)
 	for _, x := range cluster.PathTo(cfg.Resources, id) {
 		if x.HealthPort != 0 {
 			r.Notes = append(r.Notes, fmt.Sprintf("The health port %d closes: first give the load balancer another check.", x.HealthPort))

@@ -134,6 +134,8 @@ func (s *speaker) health(id string) (plugin.Health, traffic.Verdict) {
 	}
 	health, j := s.host.Health(id), s.host.Compare(id, s.config.Resource)
 	switch {
+	case health == plugin.Absent && s.host.Configured(s.config.Resource) && !s.host.Configured(id):
+		return plugin.Healthy, traffic.Passes // the service has left the cluster, and the new parameters follow
 	case health == plugin.Absent:
 	case j.Verdict == traffic.Yields:
 		health = plugin.Unhealthy
