@@ -24,7 +24,7 @@ func (p *conditionReporter) changes(state *cluster.State, m *cluster.Member) []c
 	for id, c := range conditions {
 		reported := m.Condition(id).Migrating
 		switch {
-		case state.Config.FindResource(id) == nil:
+		case state.Config.FindResource(id) == nil, c.NoProcess && !state.Agreed().Stateless(id):
 			delete(conditions, id)
 		case tooSoon && reported != nil && c.Migrating != nil:
 			c.Migrating = reported
@@ -45,6 +45,9 @@ func (r *Runner) Conditions() map[string]cluster.ResourceCondition {
 		if reporter, ok := a.(plugin.Reporter); ok {
 			maps.Copy(all, reporter.Conditions())
 		}
+	}
+	for _, id := range r.systemd.WithoutProcess() {
+		all[id] = cluster.ResourceCondition{NoProcess: true}
 	}
 	for _, id := range r.systemd.Upgrading() {
 		all[id] = cluster.ResourceCondition{Upgrading: true}

@@ -31,6 +31,8 @@ type ResourceCondition struct {
 	VolumeHolders string `json:"volume_holders,omitempty"`
 	// Upgrading: the package manager has stopped the unit. That is no failure, but it serves no client.
 	Upgrading bool `json:"upgrading,omitempty"`
+	// NoProcess: the unit of a stateless resource has no process, and so may be a firewall.
+	NoProcess bool `json:"no_process,omitempty"`
 	// AgentMissing is why the agent of the running resource cannot be executed any more.
 	AgentMissing string `json:"agent_missing,omitempty"`
 }

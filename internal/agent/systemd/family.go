@@ -57,6 +57,9 @@ func (m member) mayRest() bool {
 	return m.isTask() || m.state() == "inactive" && (skipped || onDemand)
 }
 
+// isEmptyWrapper reports whether the unit is a wrapper without a process of its own.
+func (m member) isEmptyWrapper() bool { return m.isWrapper() && !populated(m.text("ControlGroup")) }
+
 // service is a unit, followed by its parts.
 type service []member
 

@@ -40,7 +40,7 @@ func (a *Agent) Inspect(ctx context.Context, name string) (State, error) {
 	s := State{
 		Loaded: m.text("LoadState") == "loaded", Active: units.partlyRuns(), Enabled: m.text("UnitFileState") == "enabled",
 		Command: commandOf(m.properties), StartTimeout: timeoutsOf(m.properties)["start"].Default,
-		ID: m.text("Id"), Wrapper: m.isWrapper() && !populated(m.text("ControlGroup")),
+		ID: m.text("Id"), Wrapper: m.isEmptyWrapper(),
 		Static: slices.Contains([]string{"static", "generated", "transient"}, m.text("UnitFileState")),
 		Parts:  namesOf(units[1:]), Triggers: names(m.properties, "Triggers"),
 	}

@@ -47,6 +47,8 @@ type Agent struct {
 	lifted     map[string]bool      // Use.Lifted, by unit
 	upgrades   map[string]upgrade   // the latest of each resource
 	reloads    map[string]ownReload // the latest of each unit
+
+	withoutProcess map[string]bool // by resource; mu guards it too
 }
 
 // New returns the agent. One that runs no operations needs no options.
@@ -54,7 +56,8 @@ func New(o Options) *Agent {
 	a := &Agent{
 		o: o, connecting: make(chan struct{}, 1),
 		watched: map[string]string{}, endedByJob: map[string]bool{}, lifted: map[string]bool{}, upgrades: map[string]upgrade{},
-		reloads: map[string]ownReload{},
+		withoutProcess: map[string]bool{},
+		reloads:        map[string]ownReload{},
 	}
 	a.life, a.end = context.WithCancel(context.Background())
 	return a
@@ -217,6 +220,7 @@ func (a *Agent) resetFailed(ctx context.Context, unit string) {
 
 func (a *Agent) stop(ctx context.Context, op event.Operation, unit string) event.Result {
 	a.watch(op.Name, nil)
+	a.noteProcesses(op.Resource, nil)
 	a.endUpgrade(op.Resource, unit)
 	s, err := a.withParts(ctx, unit)
 	if err != nil {
@@ -305,6 +309,7 @@ func (a *Agent) foundRunning(ctx context.Context, op event.Operation, s service)
 		_ = a.ensureDropIn(ctx, s[0])
 	}
 	a.watch(op.Name, s)
+	a.noteProcesses(op.Resource, s)
 	s.noteRunningParts()
 	if fault := s.fault(); fault != "" {
 		return event.Result{Code: cluster.CodeDegraded, Reason: fault + "; start or disable it"}

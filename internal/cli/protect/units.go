@@ -7,10 +7,12 @@ import (
 	"path"
 	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/settings"
+	"linuxha/internal/config"
 	"linuxha/internal/view/coverage"
 	"linuxha/internal/view/readiness"
 )
@@ -64,6 +66,12 @@ func (d *draft) checkUnits() error {
 		if !d.Stateless && h.Name != d.holder().Name {
 			return fmt.Errorf("%s runs on %s, but %s on %s; start all units on the same node", d.Unit, d.holder().Name, u.Name, h.Name)
 		}
+		if d.Stateless && lacksProcess(h) {
+			if d.isNew(u) {
+				return d.refuseWithoutProcess(u)
+			}
+			d.p.warn("%s has no process, and a standby stops it; if it is a firewall, run 'ha unprotect %[1]s', and give its check to a virtual IP", u.Name)
+		}
 		for _, part := range h.Parts {
 			if h.Wrapper && d.isNew(u) && d.knows(part) {
 				return fmt.Errorf("%s includes %s; protect only one of the two", u.Name, part)
@@ -73,12 +81,42 @@ func (d *draft) checkUnits() error {
 	if err := d.checkBackEnds(); err != nil {
 		return err
 	}
-	h := d.holder()
-	hasNoProcess := h.Wrapper && h.Parts == nil && len(d.units) == 1
+	hasNoProcess := lacksProcess(d.holder()) && len(d.units) == 1
 	if hasNoProcess && !d.p.Repeats && d.Checks == nil && d.Commands == nil {
 		return fmt.Errorf("%s has no process, so it stays active when the service dies; name the unit that runs the server, or add --check", d.Unit)
 	}
 	return nil
+}
+
+// lacksProcess reports whether an active unit has neither a process nor parts that have one.
+func lacksProcess(h Host) bool { return h.Wrapper && h.Parts == nil }
+
+// refuseWithoutProcess shows how clients can follow a unit that the cluster must never stop.
+func (d *draft) refuseWithoutProcess(u Unit) error {
+	address := cluster.Resource{ID: u.id() + "-ip", Kind: cluster.Primitive, Agent: cluster.VirtualIPAgent}
+	advice := "add a virtual IP with a check"
+	if existing := d.cfg.FindResource(d.addressID); existing != nil {
+		address, advice = *existing, "give "+existing.ID+" a check"
+		address.Checks = slices.Clone(address.Checks)
+	} else {
+		setParam(&address, "address", cmp.Or(d.Address, "ADDRESS"))
+		setParam(&address, cluster.ClaimParam, d.Claim)
+		setParam(&address, "verify", d.Verify)
+		if d.Takeover == VRRP || d.Takeover == "" && d.p.unfenced != nil {
+			setParam(&address, cluster.TakeoverParam, cluster.TakeoverVRRP)
+		}
+	}
+	commands := d.Commands
+	if commands == nil {
+		commands = []string{"systemctl is-active " + settings.QuoteIfNeeded(u.Name)}
+	}
+	for _, command := range commands {
+		address.Checks = append(address.Checks, cluster.Check{Command: command, OnFail: settings.CheckWithdraws})
+	}
+	example := config.Format(&cluster.Config{Resources: []cluster.Resource{address}})
+	return fmt.Errorf("%s has no process, so it cannot be a stateless service: a standby would stop it, and a stopped firewall closes no port.\n"+
+		"If the unit only starts a server, name that server's unit. Otherwise leave it enabled in systemd, and %s in 'ha config edit':\n\n%s",
+		u.Name, advice, strings.TrimSpace(string(example)))
 }
 
 // checkBackEnds refuses a second server in a stateless service. A node serves only while all members

@@ -224,6 +224,8 @@ var table = []kind{
 		meaning: "A spare node could not start a resource, for example because its unit is masked.", action: "Repair that node."},
 	{code: "failed-start", severity: warning, find: findFailedStarts,
 		meaning: "A start has failed on a node. Its fail count has ended, but no repair has shown, so the node is still [unfit](../concepts/fitness.md).", action: "Repair that node, then run `ha resource cleanup`."},
+	{code: "no-process", severity: warning, find: findUnitsWithoutProcess,
+		meaning: "A stateless service is a systemd unit without a process or parts, such as a firewall. A standby stops it, and it does not start before the cluster at boot.", action: "Leave the unit to systemd, and [give the virtual IP a check](../recipes/router.md#3-the-cluster)."},
 	{code: "package-upgrade", severity: warning, delay: failover, find: findPackageUpgrades,
 		meaning: "A systemd unit was stopped while the package manager runs. The cluster leaves it stopped for up to five minutes.", action: "Wait, or put the resource in maintenance if the upgrade needs longer."},
 	{code: "unit-drop-in", severity: warning, flags: shared, onHost: findUnguardedUnits,

@@ -67,6 +67,20 @@ func findPackageUpgrades(f *facts) (out []problem) {
 	return out
 }
 
+// findUnitsWithoutProcess reports the units that 'ha protect' would refuse as stateless services.
+func findUnitsWithoutProcess(f *facts) (out []problem) {
+	f.eachCondition(func(id, _ string, c cluster.ResourceCondition) {
+		isReported := slices.ContainsFunc(out, func(p problem) bool { return p.object == id })
+		if c.NoProcess && !isReported {
+			out = append(out, problem{
+				object: id, resource: id, text: id + " is a stateless service without a process: if it is a firewall, a standby removes its rules",
+				hint: "hand it back with 'ha unprotect " + id + "', enable it on every node, and give its check to a virtual IP; if it only starts a server, protect that server's unit instead",
+			})
+		}
+	})
+	return out
+}
+
 func findUnguardedUnits(h *Host) []problem {
 	return when(h.GuardError != "", problem{
 		text: fmt.Sprintf("%s cannot update the drop-ins of its exclusive units: %s", h.Node, h.GuardError),
