@@ -1,0 +1,59 @@
+package acceptance
+
+import (
+	"testing"
+	"time"
+
+	"linuxha/internal/testbed/lab"
+	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
+)
+
+func TestResolverRecipe(t *testing.T) {
+	tier.Release(t)
+	Need(t, "unbound", "dnsmasq", "bind9-host", "busybox-static")
+	p := vrrpPair{filesLab{labtest.UpWithSystemd(t, lab.Spec{Nodes: 2, Links: 1, Gateway: true}), t}}
+	Follow(t, p.Lab, "resolver.md")
+	const resolves = "host -t A -W 1 resolver.home.arpa 10.77.1.100"
+	servedBy := func(host string) {
+		t.Helper()
+		p.await(host, holdsAddress)
+		p.await(lab.Client, resolves+" && "+resolves+" -T")
+	}
+	p.run(lab.Client, `printf '#!/bin/sh\necho "$1 $dns"\n' >/root/lease; chmod +x /root/lease`)
+	getsLease := func() {
+		t.Helper()
+		p.await(lab.Client, "busybox udhcpc -i link1 -f -n -q -s /root/lease | grep 'bound 10.77.1.100'")
+	}
+	holder := p.settled()
+	servedBy(holder)
+	getsLease()
+
+	t.Log("a host in standby still resolves names")
+	p.run(holder, "ha node standby "+holder)
+	servedBy(peerOf(holder))
+	p.await(holder, "! systemctl is-active unbound && getent ahostsv4 resolver.home.arpa && systemctl is-active dnsmasq")
+	p.run(holder, "ha node online "+holder)
+	holder = p.settled()
+
+	t.Log("the resolver hangs")
+	p.run(holder, "systemctl kill --signal STOP unbound")
+	servedBy(peerOf(holder))
+	p.await(holder, "host -t A -W 1 resolver.home.arpa 127.0.0.1")
+	holder = p.settled()
+
+	t.Log("a power cut")
+	p.must(p.Crash(holder))
+	holder = peerOf(holder)
+	servedBy(holder)
+	getsLease()
+
+	t.Log("the last host loses its gateway")
+	p.must(p.Cut(lab.Cut{Host: holder, Peer: lab.Gateway, Direction: lab.Both}))
+	p.await(holder, "ha status | grep 'no answer from the gateway' && ha status | grep 'without quorum'")
+	labtest.Holds(t, 3*time.Second, "it keeps the address", func() bool {
+		_, err := shell(t.Context(), p.Lab, holder, holdsAddress)
+		return err == nil
+	})
+	servedBy(holder)
+}
