@@ -283,7 +283,7 @@ var table = []kind{
 	{code: "no-default-route", severity: critical, flags: shared | stableText | unready | allServices, onHost: findVanishedRoutes,
 		meaning: "A node has lost the default route on the interface of a virtual IP. No other node is known to have one, and nothing moves.", action: "Restore the route. If it is not needed, set the parameter `gateway` to `none`."},
 	{code: "gateway-down", severity: warning, flags: shared | stableText, onHost: findSilentGateways,
-		meaning: "The gateway of a virtual IP has stopped answering a node, or has never answered one that lacks quorum. No other node is known to reach it, and nothing moves.", action: "Check that router."},
+		meaning: "The gateway of a virtual IP has stopped answering a node; or it has never answered one that lacks quorum, or a holder that [alone can have it](../concepts/vrrp.md#gateways). No other node is known to reach it.", action: "Check that router."},
 	{code: "node-avoided", severity: warning, find: findAvoidedNodes,
 		meaning: "A node [gets no services](../concepts/fencing.md#avoided-nodes) while another can run them.", action: "Fix its disk, or the cause of its fencings."},
 	{code: Detached, severity: warning, find: findDetached,
