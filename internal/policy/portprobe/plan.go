@@ -22,6 +22,7 @@ type Probe struct {
 	Via  netip.Addr // the next hop
 
 	virtual, running bool
+	unmanaged        bool // maintenance hides whether the service runs there
 	incarnation      cluster.Incarnation
 	tenure           int64
 }
@@ -47,7 +48,7 @@ func Probes(s *cluster.State, e *cluster.Endpoint, self string) (probes []Probe)
 		}
 		running, virtual := runs(s, e, m), receives(s, e, m)
 		for _, port := range e.Ports {
-			p := Probe{Node: m.Name, To: netip.AddrPortFrom(own, port), Via: own, running: running, incarnation: m.Incarnation}
+			p := Probe{Node: m.Name, To: netip.AddrPortFrom(own, port), Via: own, running: running, unmanaged: !isManaged(s, e, m), incarnation: m.Incarnation}
 			if probes = append(probes, p); !virtual {
 				continue
 			}

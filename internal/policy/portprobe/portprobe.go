@@ -135,7 +135,11 @@ func runs(s *cluster.State, e *cluster.Endpoint, m *cluster.Member) bool {
 		servesInPart := cluster.ServesInPart(s, m, id) && s.Presence(m, id) != cluster.Absent
 		return !servesInPart && !s.ServesAll(m, []string{id})
 	}
-	return e.HealthPort || e.Managed && !slices.ContainsFunc(e.Served.Parts, isDown) && !s.InMode(m.Name, cluster.HoldMaintenance)
+	return e.HealthPort || isManaged(s, e, m) && !slices.ContainsFunc(e.Served.Parts, isDown)
+}
+
+func isManaged(s *cluster.State, e *cluster.Endpoint, m *cluster.Member) bool {
+	return e.Managed && !s.InMode(m.Name, cluster.HoldMaintenance)
 }
 
 // receives reports whether m is expected to answer at the virtual IP.

@@ -186,6 +186,17 @@ func TestVerdicts(t *testing.T) {
 	}
 }
 
+func TestMaintenanceOpensNoPort(t *testing.T) {
+	w := newWorld(t, "a", "b")
+	w.rounds(2)
+	w.faults["b"] = Reset
+	w.expect(6, "open: open closed!")
+	w.configure(strings.Replace(site, "stateless = true", "stateless = true, maintenance = true", 1))
+	w.expect(6, "pending: open closed")
+	clear(w.faults)
+	w.expect(1, "pending: open open")
+}
+
 func TestNoFalseAlarm(t *testing.T) {
 	for name, host := range map[string]*Host{"crashed": nil, "stopping": {}, "overloaded": {Runs: true, Busy: []uint16{443}}} {
 		t.Log(name)

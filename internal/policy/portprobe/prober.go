@@ -140,7 +140,11 @@ func (t *tally) outcome(p Probe, was outcome) outcome {
 	switch {
 	case !sent: // the state has changed during the round
 		return was
-	case answer == Accepted, answer == Reset && !p.running:
+	case answer == Accepted:
+		return open
+	case was == closed && p.unmanaged: // the service may still run, so a reset may be the firewall's
+		return was
+	case answer == Reset && !p.running:
 		return open
 	case answer == NotSent:
 		return unsent
