@@ -63,6 +63,12 @@ func (c *Client) FreshReadiness(ctx context.Context, pairs bool) (*Readiness, er
 	return c.readiness(ctx, url.Values{"fresh": {"1"}}, pairs)
 }
 
+// SurveyedReadiness is Readiness in which one service has its complete list of what is not verified.
+// It waits for a survey of that service's hosts.
+func (c *Client) SurveyedReadiness(ctx context.Context, service string) (*Readiness, error) {
+	return c.readiness(ctx, url.Values{"survey": {service}}, false)
+}
+
 func (c *Client) readiness(ctx context.Context, query url.Values, pairs bool) (*Readiness, error) {
 	if pairs {
 		query.Set("pairs", "1")

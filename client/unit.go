@@ -49,6 +49,9 @@ type UnitFacts struct {
 	ConfigDirectory  string   `json:"config_directory,omitempty"`  // of a known server
 	CertificateFiles []string `json:"certificate_files,omitempty"` // and keys, which its configuration names
 
+	// Unread is the part of a known server's configuration that Sites does not account for.
+	Unread string `json:"unread,omitempty"`
+
 	Validate     string        `json:"validate,omitempty"` // the command that tests its configuration, if it is a known server
 	ValidateTook time.Duration `json:"validate_took,omitempty"`
 	Invalid      string        `json:"invalid,omitempty"`    // why that test fails

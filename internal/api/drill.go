@@ -30,9 +30,18 @@ func (s *server) drill(w http.ResponseWriter, r *http.Request) {
 		err = s.beginDrill(context.WithoutCancel(r.Context()), before, &plan.Drill) // a client that goes must not leave half of it
 	}
 	if err == nil && q.DryRun {
-		plan.LeftOut = s.Forecaster().LeftOut(r.Context(), &plan.Drill)
+		plan.LeftOut, err = s.leftOut(r.Context(), &plan.Drill)
 	}
 	answerUnless(w, plan, err)
+}
+
+// leftOut returns the texts of what is not verified about the services of a drill.
+func (s *server) leftOut(ctx context.Context, d *cluster.Drill) (texts []string, err error) {
+	entries, err := s.Forecaster().NotVerified(ctx, d)
+	for _, u := range entries {
+		texts = append(texts, u.Text)
+	}
+	return texts, err
 }
 
 // beginDrill commits a drill, and gives it its ID.

@@ -15,21 +15,27 @@ import (
 
 func (s *server) readiness(w http.ResponseWriter, r *http.Request) {
 	pairs := r.FormValue("pairs") == "1"
-	if depthOf(r) == forecast.AskOld {
+	surveyed := r.FormValue("survey")
+	if depthOf(r) == forecast.AskOld && surveyed == "" {
 		answer(w, http.StatusOK, withVerdict(s.Forecaster().Current(r.Context(), pairs), s.Warnings()))
 		return
 	}
-	surveys := s.Forecaster().SurveySites(r.Context(), func(string) bool { return true })
-	result, err := s.Forecaster().Fresh(r.Context(), depthOf(r), pairs)
+	if state, _ := s.State(); surveyed != "" && !isService(state, surveyed) {
+		refuse(w, event.Refuse(cluster.RefusedNotFound, "there is no service %q; 'ha ready' lists them", surveyed))
+		return
+	}
+	wanted := func(service string) bool { return surveyed == "" || service == surveyed }
+	result, err := s.Forecaster().Surveyed(r.Context(), depthOf(r), pairs, wanted)
 	if err != nil {
 		refuse(w, refusalOf("this node", err))
 		return
 	}
-	for i := range result.Services {
-		service := &result.Services[i]
-		service.UncheckedSites, service.SitesUnknown = surveys[service.ID].Unchecked, surveys[service.ID].Unknown
-	}
 	answer(w, http.StatusOK, withVerdict(result, s.Warnings()))
+}
+
+func isService(state *cluster.State, id string) bool {
+	v := state.Agreed().ServiceOf(id)
+	return v != nil && v.ID == id
 }
 
 // withVerdict adds the verdict to a forecast. host are the problems of the daemon's own host.

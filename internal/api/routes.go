@@ -46,7 +46,7 @@ func routes() []route {
 			summary: "The most urgent problem and its fix, or that the cluster is healthy"},
 		{pattern: "GET /v1/readiness", role: cluster.Viewer, class: inquiry, serve: (*server).readiness, out: client.Readiness{}, early: true,
 			summary: "What each failure would do to each service, and for how long",
-			query:   []parameter{{"pairs", "1: include double failures"}, fresh}},
+			query:   []parameter{{"pairs", "1: include double failures"}, fresh, {"survey", "a service: survey its hosts, to complete its list of what is not verified"}}},
 		{pattern: "GET /v1/whatif", role: cluster.Viewer, class: inquiry, serve: (*server).whatIf, out: report.Scenario{},
 			summary: "What stops, moves or waits if these components fail at once",
 			query:   []parameter{{"fail", "node:NAME, network:LINK, cable:NODE:LINK, device:ID or process:ID; may be repeated"}, fresh}},

@@ -77,7 +77,6 @@ The exit code is 1 if the drill is refused or fails.`,
 				return err
 			}
 		}
-		leftOut := plan.LeftOut
 		if plan, err = connect().Drill(ctx, client.DrillRequest{Service: service, Fence: *fence, Watch: *watch, Consent: plan.Consent}); err != nil {
 			return err
 		}
@@ -93,10 +92,6 @@ The exit code is 1 if the drill is refused or fails.`,
 		}
 		fmt.Fprintf(text.out, "%s %s took %s over. It was down for %s; %s was expected.\n", text.good("Passed:"), d.To, d.Service, readiness.Length(d.Outage), readiness.Length(d.Expected))
 		fmt.Fprintln(text.out, "A drill does not compare the data that clients see; check that from a client.")
-		if leftOut != nil {
-			fmt.Fprintln(text.out, "Not tested, for lack of a check:")
-			text.items(leftOut)
-		}
 		if d.Observed {
 			fmt.Fprintf(text.out, "Measured from %s; %s answered before and after.\n", d.Observer, readiness.List(d.Addresses))
 			if d.Observer == d.To {
@@ -114,6 +109,7 @@ The exit code is 1 if the drill is refused or fails.`,
 		if d.Watch == 0 {
 			fmt.Fprintf(text.out, "A node runs an older version of ha, so the drill did not watch whether %s keeps running.\n", d.Service)
 		}
+		text.surveyAndList(ctx, append([]string{d.Service}, d.With...)...)
 		return nil
 	}
 	return cmd

@@ -285,9 +285,12 @@ func (o *proposal) finishProtection(r protect.Request, p *protect.Proposal, unit
 	for _, w := range outcome.Warnings {
 		fmt.Fprintln(o.cmd.ErrOrStderr(), "warning:", w)
 	}
+	out := o.cmd.ErrOrStderr()
 	if !*o.asJSON {
-		fmt.Fprintf(o.cmd.OutOrStdout(), "\n%s\n", p.Success(r, outcome))
+		out = o.cmd.OutOrStdout()
+		fmt.Fprintf(out, "\n%s\n", p.Success(r, outcome))
 	}
+	readyText{out, styleOf(out)}.surveyAndList(o.cmd.Context(), p.Service)
 	return nil
 }
 

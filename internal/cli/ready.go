@@ -11,7 +11,6 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster/report"
 	"linuxha/internal/view/health"
-	"linuxha/internal/view/readiness"
 )
 
 func newReady() *cobra.Command {
@@ -25,8 +24,9 @@ would affect it.
 Times come from the configuration and from the last measured fencing, stop and start. A time with
 "~" is partly estimated; 'ha drill' measures it.
 
-The sites of a web server are listed and requested as by 'ha protect'. Those without a check are
-named, and do not change the exit code.
+A service is verified on a node by a page with status 2xx, your own command, or a database
+transaction. The output lists what is not verified, or is left behind in a failover, each with its
+remedy. For that, it requests the sites of each web server. The list does not change the exit code.
 
 The exit code is 3 if a service is down, unmanaged or in a crash loop, has a stray instance, runs on
 a node whose fencing must be tested again, or would stay down after one failure.`,
@@ -78,7 +78,7 @@ a node whose fencing must be tested again, or would stay down after one failure.
 			if service != "" {
 				*s = s.Only(service)
 			}
-			return end(s, func() { text.scenario(s, service) }, s.Outcome.Lasting())
+			return end(s, func() { text.scenario(s, service) }, report.FirstFailure(s) != nil)
 		}
 		r, err := connect().FreshReadiness(ctx, *pairs || service != "")
 		if err != nil {
@@ -118,15 +118,11 @@ func serviceNamed(ctx context.Context, args []string) (string, error) {
 
 // narrow leaves in r what concerns one service, and asks for the deaths of its processes if they were skipped.
 func narrow(ctx context.Context, r *client.Readiness, service string) error {
-	all := slices.Clone(r.Services)
 	r.Services = slices.DeleteFunc(r.Services, func(s report.Service) bool { return s.ID != service })
 	if len(r.Services) == 0 {
 		return usage("the cluster does not run %s as a service", service)
 	}
 	own := &r.Services[0]
-	if err := addServedSites(ctx, own, all); err != nil {
-		return err
-	}
 	for _, member := range own.Members {
 		death := report.Fault(report.ProcessFault + ":" + member)
 		if r.Skipped == 0 || slices.ContainsFunc(r.Singles, func(s report.Scenario) bool { return s.Faults[0] == death }) {
@@ -136,31 +132,13 @@ func narrow(ctx context.Context, r *client.Readiness, service string) error {
 		if err != nil {
 			return err
 		}
-		r.Singles, own.Ready = append(r.Singles, *s), own.Ready && !s.Only(service).Outcome.Lasting()
+		r.Singles, own.Ready = append(r.Singles, *s), own.Ready && !report.Fails(s.On(service))
 	}
 	for _, list := range []*[]report.Scenario{&r.Singles, &r.Pairs} {
 		for i, s := range *list {
 			(*list)[i] = s.Only(service)
 		}
 		*list = slices.DeleteFunc(*list, func(s report.Scenario) bool { return s.Effects == nil })
-	}
-	return nil
-}
-
-// addServedSites gives a virtual IP the unchecked sites of the service behind it.
-func addServedSites(ctx context.Context, own *report.Service, all []report.Service) error {
-	if readiness.Reservation(all) == "" {
-		return nil
-	}
-	state, err := connect().State(ctx)
-	if err != nil || state.Config.FindResource(own.ID) == nil {
-		return err
-	}
-	served, _ := state.Behind(own.ID)
-	for _, s := range all {
-		if served != nil && s.ID == served.ID {
-			own.UncheckedSites, own.SitesUnknown = s.UncheckedSites, s.SitesUnknown
-		}
 	}
 	return nil
 }

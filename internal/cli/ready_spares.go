@@ -9,7 +9,7 @@ import (
 	"linuxha/internal/policy/fitness"
 )
 
-// spares shows what was verified on each spare node, and what was not. Nodes with the same
+// spares shows what has passed and failed on each spare node. Nodes with the same
 // evidence share a row.
 func (p readyText) spares(services []report.Service) {
 	t, shown, hidden := &table{}, 0, 0
@@ -20,17 +20,17 @@ func (p readyText) spares(services []report.Service) {
 		nodes := map[string][]string{}
 		for _, x := range s.Spares {
 			lines := append([]string{x.Verdict}, x.Faults...)
-			if x.Verified != nil {
-				lines = append(lines, "verified: "+strings.Join(x.Verified, ", "))
+			if x.Requests != nil {
+				lines = append(lines, "verified: "+strings.Join(x.Requests, ", "))
+			}
+			if len(x.Verified) > 0 {
+				lines = append(lines, "passed: "+strings.Join(x.Verified, ", "))
 			}
 			if !x.Claimed.IsZero() {
 				lines = append(lines, "last claim: "+ago(time.Now(), x.Claimed))
 			}
 			for _, name := range x.LacksSlots {
 				lines = append(lines, "lacks slot "+name+", so its consumer could not continue")
-			}
-			for _, text := range x.Unverified {
-				lines = append(lines, "not verified: "+text)
 			}
 			row := strings.Join(lines, "\n")
 			if nodes[row] = append(nodes[row], x.Node); len(nodes[row]) == 1 {

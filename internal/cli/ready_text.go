@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"linuxha/client"
-	"linuxha/internal/cli/protect"
 	"linuxha/internal/cluster/report"
 	"linuxha/internal/view/readiness"
 )
@@ -62,12 +61,14 @@ func expected(e *report.Effect) string {
 // cell says an effect in a few words.
 func (p readyText) cell(e *report.Effect) string {
 	switch {
-	case e == nil, e.Outcome == report.Fewer:
+	case e == nil, e.Outcome == report.Fewer && !e.Unfit:
 		return "unaffected"
 	case e.Outcome == report.Waits:
 		return p.warn("manual recovery")
 	case e.InPart:
 		return p.warn("some sites stop")
+	case e.Unfit:
+		return p.warn("to unfit " + readiness.List(e.To))
 	case e.Outcome == report.Stops:
 		return p.warn("stops")
 	case e.Outcome == report.Moves:
@@ -84,7 +85,9 @@ func (p readyText) overview(r *client.Readiness) {
 	}
 	p.matrix(r)
 	p.doubted(r)
+	p.checkTimes(r.Services)
 	p.spares(r.Services)
+	p.notVerified(report.NotVerified(r.Services))
 	p.reserves(r)
 	if len(r.Pairs) > 0 {
 		t := &table{}
@@ -142,6 +145,19 @@ func (p readyText) matrix(r *client.Readiness) {
 	t.print(p.out)
 	if more := len(r.Services) - len(services); more > 0 {
 		fmt.Fprintf(p.out, "and %d more: ha ready SERVICE, or --json\n", more)
+	}
+}
+
+// checkTimes adds the faults that the matrix has no column for: those that only a health check notices.
+func (p readyText) checkTimes(services []report.Service) {
+	var times []string
+	for _, s := range services {
+		if s.CheckTime > 0 && len(s.On) > 0 && len(times) < mostRows {
+			times = append(times, readiness.Length(s.CheckTime)+" for "+s.ID)
+		}
+	}
+	if times != nil {
+		fmt.Fprintf(p.out, "A fault that only a check notices, such as a dead back end, takes longer: up to %s.\n", readiness.List(times))
 	}
 }
 
@@ -222,10 +238,10 @@ func (p readyText) reserves(r *client.Readiness) {
 func (p readyText) summary(s *report.Scenario) string {
 	var names []string
 	var longest *report.Effect
-	inPart := true
+	inPart, lasting, fails := true, false, report.FirstFailure(s) != nil
 	for i, e := range s.Effects {
-		if e.Outcome.Lasting() == s.Outcome.Lasting() && e.Outcome != report.Fewer {
-			inPart = inPart && e.InPart
+		if report.Fails(&e) == fails && (fails || e.Outcome != report.Fewer) {
+			inPart, lasting = inPart && e.InPart, lasting || e.Outcome.Lasting()
 			if names = append(names, e.Service); e.Worse(longest) {
 				longest = &s.Effects[i]
 			}
@@ -236,27 +252,15 @@ func (p readyText) summary(s *report.Scenario) string {
 		return "all unaffected"
 	case inPart:
 		return p.warn("some sites down until fixed: ") + readiness.List(names)
-	case s.Outcome.Lasting():
+	case lasting:
 		return p.warn("down until fixed: ") + readiness.List(names)
+	case fails:
+		return p.warn("left to an unfit node: ") + readiness.List(names)
 	}
 	return "down for up to " + expected(longest) + ": " + readiness.List(names)
 }
 
 func (p readyText) notes(r *client.Readiness) {
-	var unchecked []string
-	for _, s := range r.Services {
-		unchecked = append(unchecked, s.Unchecked...)
-		if s.UncheckedSites != nil {
-			fmt.Fprintf(p.out, "\nNo check of %s requests these sites, so their failover is not verified. Repeat 'ha protect UNIT' to check up to %d. It adds none for a second address family, or behind a TCP port.\n", s.ID, protect.MostChecks)
-			p.items(s.UncheckedSites)
-		}
-		if s.SitesUnknown != "" {
-			fmt.Fprintf(p.out, "\nIt is unknown whether all sites of %s are checked: %s.\n", s.ID, s.SitesUnknown)
-		}
-	}
-	if unchecked != nil {
-		fmt.Fprintf(p.out, "\nA hang of %s would not be noticed: add a check block (a TCP check is not enough).\n", readiness.List(unchecked))
-	}
 	if slices.ContainsFunc(r.Singles, func(s report.Scenario) bool { return s.Then == readiness.NeedsCarrier }) {
 		fmt.Fprintln(p.out, "\n"+p.faint(strings.Replace(readiness.NeedsCarrier, ". ", ".\n", 1)))
 	}
@@ -269,16 +273,6 @@ func (p readyText) notes(r *client.Readiness) {
 	}
 	if n := r.Skipped + r.SkippedPairs; n > 0 {
 		fmt.Fprintln(p.out, p.faint(fmt.Sprintf("\n%d more cases were skipped because of the cluster's size; --without evaluates any of them.", n)))
-	}
-}
-
-// items prints the first of some, one on each line.
-func (p readyText) items(all []string) {
-	for _, item := range all[:min(len(all), mostRows)] {
-		fmt.Fprintln(p.out, "  "+item)
-	}
-	if more := len(all) - mostRows; more > 0 {
-		fmt.Fprintf(p.out, "  and %d more: ha ready --json\n", more)
 	}
 }
 
@@ -295,6 +289,9 @@ func (p readyText) columns(first string, e *report.Effect) []string {
 	away := "down for " + expected(e)
 	if len(stages) > 1 {
 		away += p.faint(" (" + strings.Join(stages, ", ") + ")")
+	}
+	if e.Unfit {
+		return []string{first, p.cell(e), e.Why}
 	}
 	switch e.Outcome {
 	case report.Fewer:
@@ -349,6 +346,7 @@ func (p readyText) service(r *client.Readiness) {
 		}
 	}
 	p.spares(r.Services)
+	p.notVerified(report.NotVerified(r.Services))
 	alone := map[report.Fault]report.Outcome{}
 	singles, pairs := &table{}, &table{}
 	for _, x := range r.Singles {

@@ -15,6 +15,8 @@ var (
 	validationReport = declareReport("#validate-", validationCodec, noPlan) // it matters only to the next start
 	unpreparedReport = declareReport("#unprepared-", flagCodec, causesPlan) // the node could not start it
 
+	observationsReport = declareReport("#private-#observed-", jsonCodec[Observations](), noPlan)
+
 	conditionReport  = declareReport("#private-#condition-", jsonCodec[ResourceCondition](), noPlan)
 	unrecordedReport = declareReport("#disks-unrecorded-", flagCodec, causesPlan) // ResourceCondition.DisksUnrecorded
 	definitionReport = declareReport("#vm-", jsonCodec[VMDefinition](), causesPlan)

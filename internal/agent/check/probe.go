@@ -16,6 +16,7 @@ import (
 	"path/filepath"
 	"strings"
 	"syscall"
+	"time"
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/settings"
@@ -38,18 +39,19 @@ func (p Prober) probe(ctx context.Context, c cluster.Check, report func(outcome)
 	}
 	ctx, cancel := context.WithTimeout(ctx, c.Timeout)
 	defer cancel()
+	var expires time.Time
 	run := runCommand
 	if c.HTTP != "" {
-		run = get
+		run = func(ctx context.Context, c cluster.Check) (string, error) { return get(ctx, c, &expires) }
 	} else if c.TCP != "" {
 		run = connect
 	}
 	timeoutSymptom := watchServer(ctx, c)
 	switch subject, err := run(ctx, c); {
 	case err == nil:
-		report(outcome{})
+		report(outcome{expires: expires})
 	case errors.Is(err, errEmpty):
-		report(outcome{verdict: empty})
+		report(outcome{verdict: empty, expires: expires})
 	case errors.Is(err, context.DeadlineExceeded) || ctx.Err() != nil:
 		reason := fmt.Sprintf("%s timed out after %s", subject, settings.DurationText(c.Timeout))
 		report(outcome{verdict: failed, reason: reason, symptom: timeoutSymptom()})
@@ -100,7 +102,8 @@ func Lacks(c cluster.Check) (err error) {
 // maxBody is how much of a response is read, in bytes.
 const maxBody = 64 << 10
 
-func get(ctx context.Context, c cluster.Check) (subject string, err error) {
+// get requests a page. It stores the end of the certificate in expires, unless the check ignores that.
+func get(ctx context.Context, c cluster.Check, expires *time.Time) (subject string, err error) {
 	u, err := c.URL()
 	if err != nil {
 		return "the URL", fmt.Errorf("is not valid: %w", err)
@@ -115,6 +118,9 @@ func get(ctx context.Context, c cluster.Check) (subject string, err error) {
 		return subject, err
 	}
 	defer response.Body.Close()
+	if response.TLS != nil && c.Verify != settings.VerifyNone {
+		*expires = response.TLS.PeerCertificates[0].NotAfter
+	}
 	if ok, _ := c.Accepts(response.StatusCode); !ok {
 		return subject, wrongStatus(response.StatusCode)
 	}

@@ -38,9 +38,12 @@ func TestARedirectPassesButServesNoPage(t *testing.T) {
 	s := newSite(t, cluster.Check{}, cluster.Finding{})
 	s.code.Store(http.StatusMovedPermanently)
 	s.want("start", 0, 0)
-	if r := s.Results([]string{"web"}); r.Serves() || r.Suspect() {
-		t.Errorf("%+v", r)
+	if r := s.Results([]string{"web"}); r.Serves() || r.Suspect() || len(s.Observations()) > 0 {
+		t.Errorf("%+v, %v", r, s.Observations())
 	}
+	s.code.Store(http.StatusOK)
+	key := cluster.CheckKey((*s.checks.Load())[0])
+	s.await("a page verifies the service", func() bool { return s.Observations()["web"][key].Verifies })
 }
 
 func TestAPeerHasACheckProbedAtOnce(t *testing.T) {

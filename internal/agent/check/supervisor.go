@@ -249,9 +249,10 @@ func (s *Supervisor) take(ctx context.Context, i *instance, w *watch, o outcome)
 		s.mu.Unlock()
 		return
 	}
-	before, was := w.finding, w.summary()
+	before, was, observed := w.finding, w.summary(), w.observed
 	w.add(time.Now(), o)
 	w.latest = o.reason
+	seesOther := w.observed.Verifies != observed.Verifies || !w.observed.Expires.Equal(observed.Expires)
 	isNews := w.isFalling() || w.summary().Failed != was.Failed
 	after, undecided, failure := w.finding, o.verdict == failed && w.needsDecision(), i.failure(w)
 	s.mu.Unlock()
@@ -261,6 +262,8 @@ func (s *Supervisor) take(ctx context.Context, i *instance, w *watch, o outcome)
 	}
 	if after != before {
 		s.o.Log.Info("a health check has changed", "resource", i.name, "check", cluster.CheckName(w.Check), "state", cmp.Or(after.State, "passing"), "reason", after.Reason)
+	}
+	if after != before || seesOther {
 		s.o.Changed()
 	}
 	if !undecided {

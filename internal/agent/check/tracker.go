@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/policy/fitness"
 	"linuxha/internal/policy/traffic"
 )
@@ -25,7 +26,8 @@ type outcome struct {
 	verdict
 	reason   string
 	symptom  traffic.Symptom
-	answered bool // see Failure
+	answered bool      // see Failure
+	expires  time.Time // see cluster.Observation
 }
 
 // tracker turns the outcomes of one check into a finding, by its rise and fall.
@@ -35,6 +37,7 @@ type tracker struct {
 	passes, fails int  // in a row
 	inherited     bool // the finding is not from this tracker's outcomes
 	recent        traffic.Check
+	observed      cluster.Observation
 	recovery      fitness.Confirmation
 	insists       bool // on_fail is set explicitly
 	// unproven: it has not passed since a start, or not for long if it failed before that.
@@ -50,7 +53,7 @@ type tracker struct {
 
 // newTracker continues from what was last found of an instance.
 func newTracker(c cluster.Check, last cluster.Finding) tracker {
-	recent := traffic.Check{Key: cluster.CheckKey(c), Page: c.RequestsPage()}
+	recent := traffic.Check{Key: cluster.CheckKey(c), Page: settings.RequestsPage(c)}
 	return tracker{Check: c.WithDefaults(), recent: recent, finding: last, inherited: true, insists: c.OnFail != ""}
 }
 
@@ -98,6 +101,8 @@ const quietStart = time.Second
 func (t *tracker) pass(now time.Time, o outcome) {
 	t.recent.Pass(now, t.Rise)
 	t.recent.Empty = o.verdict == empty
+	isRequest := settings.RequestsPage(t.Check) || t.Command != "" || t.Path != ""
+	t.observed = cluster.Observation{Verifies: isRequest && o.verdict != empty, Expires: o.expires}
 	if t.finding.State == cluster.CheckFailed {
 		t.provenAt = now.Add(fitness.CuredAfter)
 	}
@@ -156,7 +161,7 @@ func (t *tracker) pause(now time.Time) time.Duration {
 		return min(secondLook, t.Interval)
 	}
 	if t.isUndecided() {
-		return t.RepeatPause()
+		return settings.RepeatPause(t.Check)
 	}
 	pause := t.Interval - t.lead
 	t.lead = 0

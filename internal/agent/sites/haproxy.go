@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 )
 
 // haproxyText joins the files that the options -f name.
@@ -33,21 +32,19 @@ func readAll(path, pattern string) (texts []string) {
 }
 
 var (
-	haproxyComment = regexp.MustCompile(`#.*`)
-	haproxySection = regexp.MustCompile(`(?m)^\s*(?:frontend|listen|backend|peers|defaults)\s`)
-	haproxyBase    = regexp.MustCompile(`(?m)^\s*crt-base\s+(\S+)`)
-	haproxyBind    = regexp.MustCompile(`(?m)^\s*bind\s+(\S+).*`)
-	haproxyCrt     = regexp.MustCompile(`\scrt\s+(\S+)`)
-	haproxyName    = regexp.MustCompile(`(?i)(?:hdr(?:_dom)?\(host\)|ssl_fc_sni|req[._]ssl_sni)(?:,\S+)?(?: +-i| +-m +(?:str|dom))*((?: +[\w-]+\.[\w.-]+)+)`)
-	haproxyRouting = sync.OnceValue(func() *regexp.Regexp {
-		return regexp.MustCompile(`(?im)^ *(?:acl|use_backend) .*(?:\(host\)|_sni\b|\bbase(?:_\w+)?[ ,]|%\[).*`)
-	})
+	haproxyComment   = regexp.MustCompile(`#.*`)
+	haproxySection   = regexp.MustCompile(`(?m)^\s*(?:frontend|listen|backend|peers|defaults)\s`)
+	haproxyBase      = regexp.MustCompile(`(?m)^\s*crt-base\s+(\S+)`)
+	haproxyBind      = regexp.MustCompile(`(?m)^\s*bind\s+(\S+).*`)
+	haproxyCrt       = regexp.MustCompile(`\scrt\s+(\S+)`)
+	haproxyName      = regexp.MustCompile(`(?i)(?:hdr(?:_dom)?\(host\)|ssl_fc_sni|req[._]ssl_sni)(?:,\S+)?(?: +-i| +-m +(?:str|dom))*((?: +[\w-]+\.[\w.-]+)+)`)
+	haproxyInlineACL = regexp.MustCompile(`\{[^}]*\}`)
 )
 
 // haproxyHosts returns the default site of each frontend, the names that its rules compare with
-// and, if there are none, those of its certificates. For maps and other rules that it cannot read, the
+// and, if there are none, those of its certificates. If any other rule selects a back end, the
 // default site gets the pattern "~", like a regular expression of nginx.
-func haproxyHosts(text string, nodes []string) (hosts []VirtualHost) {
+func haproxyHosts(text string, nodes []string) (r Reading) {
 	text = strings.ReplaceAll(haproxyComment.ReplaceAllString(text, ""), "\t", " ")
 	kinds := append([]string{"global"}, haproxySection.FindAllString(text, -1)...)
 	var defaults string
@@ -61,7 +58,7 @@ func haproxyHosts(text string, nodes []string) (hosts []VirtualHost) {
 		hasStatistics := hasDirective(section, "stats", "monitor-uri", "http-request use-service")
 		rules := haproxyName.FindAllStringSubmatch(section, -1)
 		var patterns []string
-		if slices.ContainsFunc(haproxyRouting().FindAllString(section, -1), func(line string) bool { return !haproxyName.MatchString(line) }) {
+		if !routesOnlyByName(section) {
 			patterns = []string{"~"}
 		}
 		for _, bind := range haproxyBind.FindAllStringSubmatch(section, -1) {
@@ -78,15 +75,48 @@ func haproxyHosts(text string, nodes []string) (hosts []VirtualHost) {
 				}
 			}
 			for _, names := range sites {
-				for _, h := range virtualHosts(strconv.Itoa(i), strings.Split(bind[1], ","), names, nodes) {
+				for _, h := range r.virtualHosts(strconv.Itoa(i), strings.Split(bind[1], ","), names, nodes) {
 					h.forwards = hasServers && !isHTTP
 					h.statistics = hasStatistics && !hasServers
-					hosts = append(hosts, h)
+					r.Hosts = append(r.Hosts, h)
 				}
 			}
 		}
 	}
-	return hosts
+	return r
+}
+
+// routesOnlyByName reports whether each condition that selects a back end in a section compares the
+// host with names that haproxyName finds.
+func routesOnlyByName(section string) bool {
+	comparesName := map[string]bool{"if": true, "unless": true, "or": true, "||": true}
+	var rules []string
+	for line := range strings.Lines(section) {
+		words := strings.Fields(line)
+		switch {
+		case len(words) < 2:
+		case words[0] == "acl":
+			soFar, isDefined := comparesName[words[1]]
+			comparesName[words[1]] = (soFar || !isDefined) && haproxyName.MatchString(line)
+		case words[0] == "use_backend" && strings.Contains(words[1], "%["):
+			return false
+		case words[0] == "use_backend", words[0] == "use-server":
+			rules = append(rules, strings.Join(words[2:], " "))
+		}
+	}
+	for _, rule := range rules {
+		for _, inline := range haproxyInlineACL.FindAllString(rule, -1) {
+			if !haproxyName.MatchString(inline) {
+				return false
+			}
+		}
+		for term := range strings.FieldsSeq(haproxyInlineACL.ReplaceAllString(rule, "")) {
+			if acl := strings.TrimPrefix(term, "!"); acl != "" && !comparesName[acl] {
+				return false
+			}
+		}
+	}
+	return true
 }
 
 // hasDirective reports whether a line begins with the words of one of the directives.

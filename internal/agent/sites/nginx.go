@@ -19,10 +19,10 @@ type nginxReader struct {
 	paths, texts   []string
 	blocks         []string // that are open
 	listens, names []string // of the open server block
-	hosts          []VirtualHost
+	Reading
 }
 
-func nginxHosts(dump string, nodes []string) []VirtualHost {
+func nginxHosts(dump string, nodes []string) Reading {
 	r := nginxReader{nodes: nodes}
 	for _, match := range nginxFile.FindAllStringSubmatch(dump, -1) {
 		r.paths = append(r.paths, match[1])
@@ -31,7 +31,10 @@ func nginxHosts(dump string, nodes []string) []VirtualHost {
 		r.texts = nginxFile.Split(dump, -1)[1:]
 		r.read([]int{0})
 	}
-	return r.hosts
+	if len(r.blocks) > 0 {
+		r.cannotRead("ha cannot find the end of a block in its configuration")
+	}
+	return r.Reading
 }
 
 // read reads the last of some files, each of which includes the next.
@@ -44,8 +47,10 @@ func (r *nginxReader) read(files []int) {
 			continue
 		case token == "{":
 			r.blocks = append(r.blocks, strings.Join(words, " "))
+		case token == "}" && len(r.blocks) == 0:
+			r.cannotRead("ha cannot find the beginning of a block in its configuration")
 		case token == "}":
-			if r.blocks = r.blocks[:max(len(r.blocks)-1, 0)]; inServer {
+			if r.blocks = r.blocks[:len(r.blocks)-1]; inServer {
 				r.endServer()
 			}
 		case token != ";":
@@ -78,6 +83,6 @@ func (r *nginxReader) endServer() {
 	if r.listens == nil {
 		r.listens = []string{"80"}
 	}
-	r.hosts = append(r.hosts, virtualHosts(strconv.Itoa(len(r.hosts)), r.listens, r.names, r.nodes)...)
+	r.Hosts = append(r.Hosts, r.virtualHosts(strconv.Itoa(len(r.Hosts)), r.listens, r.names, r.nodes)...)
 	r.listens, r.names = nil, nil
 }

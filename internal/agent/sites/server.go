@@ -22,7 +22,7 @@ type Server struct {
 	command []string // with the options that select its configuration
 	test    []string // the arguments that test the configuration
 	list    []string // those that also print what read needs
-	read    func(output string, nodes []string) []VirtualHost
+	read    func(output string, nodes []string) Reading
 	text    func(output string) string // of the configuration
 }
 
@@ -41,7 +41,7 @@ func Recognize(c systemd.Command) *Server {
 		return &Server{with("fdDCc"), []string{"-t"}, []string{"-t", "-D", "DUMP_VHOSTS"}, apacheHosts, apacheText}
 	case webserver.HAProxy:
 		text := func(string) string { return haproxyText(options(c.Words[1:], "f")) }
-		read := func(_ string, nodes []string) []VirtualHost { return haproxyHosts(text(""), nodes) }
+		read := func(_ string, nodes []string) Reading { return haproxyHosts(text(""), nodes) }
 		return &Server{with("fC"), []string{"-c"}, []string{"-c"}, read, text}
 	}
 	return nil
@@ -66,14 +66,16 @@ func (s *Server) Validate() string {
 	return settings.QuoteIfNeeded(slices.Concat(s.command, s.test)...)
 }
 
-// VirtualHosts tests the server's configuration, and returns the sites and certificate files in it.
-func (s *Server) VirtualHosts(ctx context.Context, nodes []string) (_ []VirtualHost, certificates []string, _ error) {
+// Read tests the server's configuration, and returns the sites and certificate files in it.
+func (s *Server) Read(ctx context.Context, nodes []string) (Reading, error) {
 	var complaints bytes.Buffer
 	cmd := spawn.Command(ctx, s.command[0], slices.Concat(s.command[1:], s.list)...)
 	cmd.Dir, cmd.Stderr, cmd.WaitDelay = "/", &complaints, time.Second
 	out, err := cmd.Output()
 	if err != nil {
-		return nil, nil, fmt.Errorf("%w: %.400q", err, strings.Join(strings.Fields(complaints.String()), " "))
+		return Reading{}, fmt.Errorf("%w: %.400q", err, strings.Join(strings.Fields(complaints.String()), " "))
 	}
-	return s.read(string(out), nodes), certificateFiles(s.text(string(out))), nil
+	r := s.read(string(out), nodes)
+	r.Certificates = certificateFiles(s.text(string(out)))
+	return r, nil
 }

@@ -26,7 +26,7 @@ server { include /etc/nginx/tls; server_name web1.test web2.test ~^x *.a.test "A
 server { listen 10.0.0.9; listen unix:/run/s; server_name *.b.test; }
 # configuration file /etc/nginx/tls:
 listen 443 ssl; listen [::1]:8443 ssl;
-`, nodes),
+`, nodes).Hosts,
 		"[{* 80 } {* 443 a.test} {* 443 b.test}]": apacheHosts(`VirtualHost configuration:
 *:80                   127.0.1.1 (/etc/apache2/sites-enabled/000-default.conf:1)
 *:443                  is a NameVirtualHost
@@ -34,14 +34,14 @@ listen 443 ssl; listen [::1]:8443 ssl;
          port 443 namevhost a.test (/etc/apache2/s.conf:5)
                  alias www.a.test
          port 443 namevhost b.test (/etc/apache2/s.conf:18)
-`, nodes),
+`, nodes).Hosts,
 		"[{* 80 } {* 443 } {* 80 a.test} {* 443 a.test} {127.0.0.1 8404 }]": haproxyHosts(`frontend a
 	bind *:80,:::443
 	use_backend a if { req.hdr(Host),lower -i a.test } # hdr(host) b.test
 	acl c hdr(host) -f names.txt
 listen stats
 	bind 127.0.0.1:8404
-`, nodes),
+`, nodes).Hosts,
 	} {
 		var found []string
 		for _, h := range hosts {
@@ -54,7 +54,7 @@ listen stats
 }
 
 func TestApacheAliases(t *testing.T) {
-	s := Survey{Hosts: apacheHosts("*:80 is a NameVirtualHost\nport 80 namevhost a.test (/s:5)\nalias WWW.a.test\nwild alias *.b.test\n", nil)}
+	s := Survey{Hosts: apacheHosts("*:80 is a NameVirtualHost\nport 80 namevhost a.test (/s:5)\nalias WWW.a.test\nwild alias *.b.test\n", nil).Hosts}
 	if got := s.aliases(80, "a.test"); got != "*.b.test www.a.test a.test" {
 		t.Error(got)
 	}
@@ -62,15 +62,45 @@ func TestApacheAliases(t *testing.T) {
 
 func TestHAProxyRules(t *testing.T) {
 	for rule, want := range map[string]string{
-		"acl a hdr(host) -i a.test b.test":           "/a.test b.test",
-		"acl a hdr_beg(host) -i shop.":               "~/",
-		"use_backend %[req.hdr(host),map(/h.map)]":   "~/",
-		"http-request set-header X %[req.hdr(host)]": "/",
-		"use_backend api if { path_beg /api }":       "/",
+		"acl a hdr(host) -i a.test b.test\nuse_backend x if a":            "/a.test b.test",
+		"use_backend x if { hdr(host) a.test } || !{ ssl_fc_sni b.test }": "/a.test",
+		"acl a hdr_beg(host) -i shop.\nuse_backend x if a":                "~/",
+		"acl a hdr_beg(host) -i shop.\nredirect scheme https if a":        "/",
+		"acl a var(txn.host) -m str a.test\nuse_backend x if a":           "~/",
+		"acl a path /\nacl a hdr(host) a.test\nuse_backend x unless !a":   "~/a.test",
+		"use_backend %[req.hdr(host),map(/h.map)]":                        "~/",
+		"http-request set-header X %[req.hdr(host)]":                      "/",
+		"use_backend api if { path_beg /api }":                            "~/",
 	} {
-		s := Survey{Hosts: haproxyHosts("frontend f\n\tbind :80\n\t"+rule+"\n", nil)}
+		s := Survey{Hosts: haproxyHosts("frontend f\n\tbind :80\n\t"+rule+"\n", nil).Hosts}
 		if got := s.aliases(80, "") + "/" + s.aliases(80, "a.test"); got != want {
 			t.Errorf("%s: %s, want %s", rule, got, want)
+		}
+	}
+}
+
+func TestAReaderReportsWhatItCannotAccountFor(t *testing.T) {
+	nginx := func(http string) Reading {
+		return nginxHosts("# configuration file /etc/nginx/nginx.conf:\nhttp {\n"+http+"\n}\n", nil)
+	}
+	const site = "server { listen 80; listen unix:/run/s; }"
+	for _, c := range []struct {
+		reading Reading
+		want    string
+	}{
+		{nginx(site), ""},
+		{nginx(site + "log_by_lua_block { local labels = {ngx.var.server_name} }"), "the end of a block"},
+		{nginx(site + "log_by_lua_block { -- }\n }"), "the beginning of a block"},
+		{nginx("server { listen 81; }"), "no site for port 80"},
+		{apacheHosts("VirtualHost configuration:\n", nil), ""},
+		{apacheHosts("*:* is a NameVirtualHost\nport * namevhost a.test (/s:5)\n", nil), `the address "*:*"`},
+		{haproxyHosts("frontend f\nbind :80,/run/s\n", nil), ""},
+		{haproxyHosts("frontend f\nbind :80-89\n", nil), `the address ":80-89"`},
+		{haproxyHosts("frontend f\nbind :81\n", nil), "no site for port 80"},
+	} {
+		listens := []netip.AddrPort{netip.MustParseAddrPort("0.0.0.0:80"), netip.MustParseAddrPort("127.0.0.1:9")}
+		if got := c.reading.Unread(listens); !strings.Contains(got, c.want) || c.want == "" && got != "" {
+			t.Errorf("%+v: %q, want %q", c.reading, got, c.want)
 		}
 	}
 }
@@ -100,7 +130,7 @@ func TestALocalRequestMustSelectTheClientsVirtualHost(t *testing.T) {
 		"*:443 a (/a:1)\n192.0.2.1:443 b (/b:1)\n127.0.0.1:443 b (/b:1)":    "a:" + atVirtual + " b:",
 		"*:443 a (/a:1)\n192.0.2.1:80 b (/b:1)\n127.0.0.1:443 state (/c:1)": "a:",
 	} {
-		s := Survey{Web: true, Virtual: netip.MustParseAddr("192.0.2.1"), Hosts: apacheHosts(dump, nil)}
+		s := Survey{Web: true, Virtual: netip.MustParseAddr("192.0.2.1"), Hosts: apacheHosts(dump, nil).Hosts}
 		s.Listens = []netip.AddrPort{netip.MustParseAddrPort("0.0.0.0:443")}
 		var got []string
 		for _, target := range s.targets() {
@@ -192,7 +222,7 @@ func TestHAProxyPortsWithoutPages(t *testing.T) {
 	} {
 		s := Survey{
 			Web: true, Virtual: netip.MustParseAddr("192.0.2.1"), Listens: []netip.AddrPort{netip.AddrPortFrom(netip.IPv4Unspecified(), port)},
-			Hosts: haproxyHosts(fmt.Sprintf("defaults\nmode http\nlisten a\nbind :%d\n%s\n", port, lines), nil),
+			Hosts: haproxyHosts(fmt.Sprintf("defaults\nmode http\nlisten a\nbind :%d\n%s\n", port, lines), nil).Hosts,
 		}
 		if got := s.Run(t.Context())[0]; fmt.Sprint(got.Status, got.Forwards) != want || got.Check == nil {
 			t.Errorf("%q: %+v, want %s", lines, got, want)

@@ -27,8 +27,11 @@ func (h VirtualHost) hasName(name string) bool {
 }
 
 // virtualHosts returns a site for each address, such as "443", "*:443" or "[::1]:443".
-func virtualHosts(block string, addresses, names, nodes []string) (hosts []VirtualHost) {
+func (r *Reading) virtualHosts(block string, addresses, names, nodes []string) (hosts []VirtualHost) {
 	for _, text := range addresses {
+		if isLocalSocket(text) {
+			continue
+		}
 		host, port := text, "80"
 		if i := strings.LastIndexAny(text, ":]"); i >= 0 && text[i] == ':' {
 			host, port = text[:i], text[i+1:]
@@ -39,11 +42,20 @@ func virtualHosts(block string, addresses, names, nodes []string) (hosts []Virtu
 		if address.IsUnspecified() {
 			address = netip.Addr{}
 		}
-		if n, err := strconv.ParseUint(port, 10, 16); err == nil {
-			hosts = append(hosts, VirtualHost{Address: address, Port: uint16(n), Name: publicName(names, nodes), Aliases: names, Block: block})
+		n, err := strconv.ParseUint(port, 10, 16)
+		if err != nil {
+			r.cannotRead("ha cannot read the address %.60q", text)
+			continue
 		}
+		hosts = append(hosts, VirtualHost{Address: address, Port: uint16(n), Name: publicName(names, nodes), Aliases: names, Block: block})
 	}
 	return hosts
+}
+
+// isLocalSocket reports whether an address of nginx or HAProxy is that of a Unix socket.
+func isLocalSocket(address string) bool {
+	hasPrefix := func(prefix string) bool { return strings.HasPrefix(address, prefix) }
+	return slices.ContainsFunc([]string{"unix:", "unix@", "abns@", "/"}, hasPrefix)
 }
 
 var hostName = regexp.MustCompile(`^[a-z0-9][a-z0-9_.-]*$`)

@@ -94,7 +94,7 @@ func PlanDrill(facts readiness.Facts, q client.DrillRequest) (*client.DrillPlan,
 			plan.Risk += fmt.Sprintf("\nIt has never fenced %s with these settings. To test that without downtime: ha node standby %[1]s; ha fence %[1]s", d.From)
 		}
 	}
-	if loss := model.IfFenced(d.From); loss.On(v.ID) != nil && loss.On(v.ID).Outcome.Lasting() {
+	if loss := model.IfFenced(d.From); report.Fails(loss.On(v.ID)) {
 		plan.Risk = fmt.Sprintf("This tests only a switchover. If %s fails, %s is not recovered: %s.", d.From, v.ID, loss.On(v.ID).Why)
 	} else if id := state.Agreed().BlockOf(v); !q.Fence && state.Spares(d.From, id) {
 		plan.Risk = fmt.Sprintf("This tests a switchover. To test promote_after = %q too, cut the power of %s.", state.Agreed().PromoteAfter(id), d.From)

@@ -82,6 +82,7 @@ func (c *forecast) adopt(v *status.View, services []report.Service) (all bool) {
 	for i := range min(len(services), len(c.Services)) {
 		if is, was := &services[i], &c.Services[i]; is.ID == was.ID && is.State == was.State && slices.Equal(is.On, was.On) {
 			is.Next, is.Ready, is.Worst, is.WorstIf, is.Stuck, is.Spares = was.Next, was.Ready, was.Worst, was.WorstIf, was.Stuck, was.Spares
+			is.NotVerified = was.NotVerified
 		} else {
 			all = false
 		}
@@ -97,6 +98,7 @@ func convert(s *cluster.State, services []client.ServiceStatus) []report.Service
 	for _, x := range services {
 		y := report.Service{ID: x.ID, Kind: x.Kind, Members: x.Members, On: slices.Clip(x.On), Copies: x.Replicas, State: report.Away}
 		y.Unchecked = readiness.Unchecked(&s.Config, x.Members)
+		y.CheckTime = readiness.CheckTime(&s.Config, x.Members)
 		if x.State == client.ServiceDown { // a VRRP address is held even then
 			y.On = nil
 		}
@@ -144,14 +146,16 @@ func (f *Forecaster) Preview(ctx context.Context, next *cluster.State) (*Change,
 	})
 }
 
-// Unable lists the services that would be down or stuck in a state.
+// Unable lists the services that would be down, stuck, or left on an unfit node in a state.
 func (f *Forecaster) Unable(ctx context.Context, next *cluster.State) (down []string, err error) {
 	p, err := f.Preview(ctx, next)
 	if err != nil {
 		return nil, err
 	}
+	change := report.Scenario{Effects: p.Effects}
 	for _, v := range p.After {
-		if v.State == report.Away || v.Stuck != nil {
+		e := change.On(v.ID)
+		if v.State == report.Away || v.Stuck != nil || e != nil && e.Unfit {
 			down = append(down, v.ID)
 		}
 	}

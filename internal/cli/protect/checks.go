@@ -53,48 +53,25 @@ func (d *draft) configureChecks(u Unit, resource *cluster.Resource) error {
 	if addsFirstPage || len(before) == 0 && len(resource.Checks) > 0 {
 		d.describeEffects(u, resource.Checks)
 	}
-	d.describeGaps(v, d.cfg.ChecksOf(resource))
+	d.warnOfGaps(v, d.cfg.ChecksOf(resource))
 	return nil
 }
 
-// describeGaps names the failures that a unit's checks would not notice.
-func (d *draft) describeGaps(v survey, checks []cluster.Check) {
+// warnOfGaps names the failures that a unit's checks would not notice, before the user agrees to them.
+func (d *draft) warnOfGaps(v survey, checks []cluster.Check) {
 	if !slices.ContainsFunc(checks, readiness.NoticesHangs) && !IsTrigger(v.unit.Name) {
-		d.p.say("No check notices if %s hangs or returns errors. To add one: ha protect %[1]s --check COMMAND", v.unit.Name)
-		d.p.unchecked = append(d.p.unchecked, "a hang of "+v.unit.Name)
+		d.p.say("No check notices if %s hangs or returns errors. To add one: %s", v.unit.Name, readiness.CheckCommand(v.unit.Name, "COMMAND"))
 	}
 	mayHaveSites := v.unit.isWebServer() || d.Stateless && coverage.ServesPages(checks)
-	if !mayHaveSites {
+	sites := coverage.Unchecked(v.all, checks)
+	if !mayHaveSites || d.Checks != nil || sites == nil {
 		return
 	}
-	if d.Checks != nil {
-		d.p.unchecked = append(d.p.unchecked, coverage.Mismatched(v.all, checks)...)
-	} else if sites := coverage.Unchecked(v.all, checks); sites != nil {
-		advice := "a check needs a site that works, and that is the same at the loopback address and the virtual IP"
-		if len(checks) >= MostChecks {
-			advice = fmt.Sprintf("at most %d sites are checked; choose them with --check URL", MostChecks)
-		}
-		d.p.warn("not checked: %s\n  %s", readiness.List(sites), advice)
-		d.p.unchecked = append(d.p.unchecked, sites...)
+	advice := "a check needs a site that works, and that is the same at the loopback address and the virtual IP"
+	if len(checks) >= MostChecks {
+		advice = fmt.Sprintf("a unit gets at most %d checks; choose the sites with --check URL", MostChecks)
 	}
-	d.p.unchecked = append(d.p.unchecked, coverage.Forwarded(v.all, checks)...)
-	d.p.unchecked = append(d.p.unchecked, coverage.UncheckedFamily(checks, d.addresses())...)
-	if why := coverage.Incomplete(v.unit.Active()[0].UnitFacts); why != "" {
-		d.p.unchecked = append(d.p.unchecked, fmt.Sprintf("any further sites of %s (%s)", v.unit.Name, why))
-	} else if d.Checks != nil {
-		d.p.unchecked = append(d.p.unchecked, "other sites, if 'ha ready' lists any")
-	}
-}
-
-// addresses returns the virtual IPs that the service is going to have.
-func (d *draft) addresses() (ips []cluster.VirtualIP) {
-	if service := d.cfg.FindResource(d.Service); service != nil {
-		ips = cluster.VirtualIPsOf(d.cfg, service)
-	}
-	if d.Address != "" {
-		ips = append(ips, cluster.VirtualIP{Address: d.Address})
-	}
-	return ips
+	d.p.warn("not checked: %s\n  %s", readiness.List(sites), advice)
 }
 
 // commandChecks returns the checks for the request's commands, which belong to the first unit.
@@ -174,7 +151,7 @@ func siteCheck(s site) cluster.Check {
 func pageInterval(checks []cluster.Check) time.Duration {
 	var interval time.Duration
 	for _, c := range checks {
-		if c.RequestsPage() {
+		if settings.RequestsPage(c) {
 			interval += time.Second
 		}
 	}
@@ -203,7 +180,7 @@ func addSites(checks []cluster.Check, sites []site, former time.Duration) []clus
 // addRestartCheck gives a unit the one check that may restart it. That is a liveness check or, for a
 // server without pages, the connection to its first port.
 func (r Request) addRestartCheck(unit string, checks []cluster.Check) []cluster.Check {
-	page := slices.IndexFunc(checks, func(c cluster.Check) bool { return isGenerated(c) && c.RequestsPage() })
+	page := slices.IndexFunc(checks, func(c cluster.Check) bool { return isGenerated(c) && settings.RequestsPage(c) })
 	port := slices.IndexFunc(checks, func(c cluster.Check) bool { return isGenerated(c) && c.TCP != "" })
 	switch {
 	case page >= 0 && onlyForwards(unit):

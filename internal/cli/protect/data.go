@@ -13,7 +13,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/settings"
 	"linuxha/internal/config"
-	"linuxha/internal/policy/webserver"
+	"linuxha/internal/view/coverage"
 	"linuxha/internal/view/readiness"
 )
 
@@ -37,15 +37,11 @@ func (d *draft) placeData() error {
 		return d.shareData(signs)
 	case len(signs) == 0 && !d.Stateless && !d.NoData && slices.ContainsFunc(d.units, d.isNew):
 		d.p.say("No data was found on its node's disks. If it keeps any, name the directories with --data.")
-		if d.Service == "" {
-			d.p.unshared = "all its files; no data was found"
-		}
 	case len(signs) == 0, d.Stateless && d.p.Repeats:
 	case !slices.ContainsFunc(d.units, d.lacksDeclaration):
 		d.warnOfUnshared(signs)
 	case d.Stateless, d.NoData, onlyWebServers:
 		d.p.say("Each node keeps its own %s; a failover does not take along what is written there.", quoted(signs))
-		d.p.unshared = quoted(signs)
 	default:
 		return fmt.Errorf("%s seems to keep data in %s, which another node must find after a failover.\n"+
 			"Those are only signs: it may open other files on request, such as mailboxes.\nName each directory with --data DIRECTORY. It must be on one of these:\n%s\nIf a failover may leave those files behind, add --no-data",
@@ -73,7 +69,7 @@ func (d *draft) undeclaredSigns() (signs []string) {
 		}
 		needsNone := data == cluster.NoData && d.Data == nil
 		if !needsNone {
-			signs = append(signs, u.dataSigns()...)
+			signs = append(signs, coverage.DataSigns(u.Active()[0].UnitFacts)...)
 		}
 	}
 	d.cfg.EachPath(func(path []*cluster.Resource) {
@@ -93,15 +89,6 @@ func (d *draft) undeclaredSigns() (signs []string) {
 	return slices.Compact(signs)
 }
 
-// dataSigns leaves out the directories that have only a web server's buffers and sockets.
-func (u Unit) dataSigns() []string {
-	signs := slices.Clone(u.Active()[0].DataSigns)
-	for _, dir := range webserver.BufferDirectories() { // the servers may share a user
-		signs = outside(signs, dir)
-	}
-	return signs
-}
-
 // lacksDeclaration reports whether the configuration is silent about a unit's data.
 func (d *draft) lacksDeclaration(u Unit) bool {
 	return d.isNew(u) || declaredData(d.cfg.FindResource(ResourceOf(d.cfg, u.Name))) == ""
@@ -109,7 +96,6 @@ func (d *draft) lacksDeclaration(u Unit) bool {
 
 func (d *draft) warnOfUnshared(signs []string) {
 	d.p.warn("%s also keeps files in %s, which a failover does not take along; if it needs them, share them and add --data", d.Unit, quoted(signs))
-	d.p.unshared = quoted(signs)
 }
 
 func declaredData(r *cluster.Resource) string { return cluster.Value(r.Meta, settings.Data.Name) }

@@ -33,8 +33,8 @@ func TestData(t *testing.T) {
 		`path = "/srv"`:                             func(*world) {},
 		`error: db seems to keep data in "/srv/db"`: func(w *world) { w.Data = nil },
 		`data = "none"`:                             func(w *world) { w.Data, w.NoData = nil, true },
-		`Left behind in a failover: "/var/lib/x"`:   func(w *world) { w.a.DataSigns = []string{"/var/lib/x"} },
-		"Left behind in a failover: all":            func(w *world) { w.Data, w.a.DataSigns = nil, nil },
+		`also keeps files in "/var/lib/x"`:          func(w *world) { w.a.DataSigns = []string{"/var/lib/x"} },
+		"No data was found on its node":             func(w *world) { w.Data, w.a.DataSigns = nil, nil },
 		`data = "/srv/db !/var/lib/x"`:              func(w *world) { w.a.DataSigns = []string{"/var/lib/x"} },
 		`order "db-group-after-fs"`: func(w *world) {
 			w.running = mount + `resource "ip" {
@@ -133,7 +133,7 @@ func TestTheDataOfAWebApplicationIsNamed(t *testing.T) {
 		u.Hosts[i].DataSigns = []string{"/var/lib/nginx", "/var/lib/wiki"}
 	}
 	_, got := propose(t, Request{Address: "10.0.0.9"}, "", u)
-	expect(t, got, `Left behind in a failover: "/var/lib/wiki".`)
+	expect(t, got, `Each node keeps its own "/var/lib/wiki";`)
 }
 
 func TestAStatelessServiceHasOneServer(t *testing.T) {
@@ -196,7 +196,7 @@ func TestListeners(t *testing.T) {
 	}
 	for _, c := range []struct{ tcp, udp, before, after string }{
 		{"", "127.0.0.1:53", "error: on a: app listens on 127.0.0.1:53", ""},
-		{"", "0.0.0.0:53", "!error:", "UDP is not verified"},
+		{"", "0.0.0.0:53", "!error:", "!53"},
 		{"10.0.0.1:53", "", "!error:", "it listens on 10.0.0.1:53, and not at 10.0.0.9"},
 		{"10.0.0.1:53 10.0.0.9:53", "", "!error:", "!53"},
 		{"0.0.0.0:25 10.0.0.1:26", "", "!error:", "port 26 does not answer"},

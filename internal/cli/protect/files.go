@@ -8,6 +8,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
+	"linuxha/internal/policy/webserver"
 )
 
 const mostNamedFiles = 4
@@ -17,7 +18,7 @@ const mostNamedFiles = 4
 func (p *Proposal) AddFiles(hosts []Host, running *cluster.Config, compare func(dir string) (*client.FilesPlan, error)) {
 	dir, id := hosts[0].ConfigDirectory, p.Resources[0]
 	sets := slices.Clone(running.Files)
-	defer func() { p.warnOfCertificates(hosts[0].CertificateFiles, sets) }()
+	defer func() { p.warnOfCertificates(hosts[0].UnitFacts, sets) }()
 	if dir == "" {
 		p.compareOwnDirectory(hosts[0].ID, sets, compare)
 		return
@@ -63,7 +64,6 @@ func (p *Proposal) compareOwnDirectory(unit string, sets []cluster.FileSet, comp
 	n := plan.Nodes[i]
 	p.warn("files differ between %s and %s: %s; before a failover or drill, make them the same, or share %s if the service writes there",
 		plan.From, n.Node, someFiles(changedPaths(n), n.Omitted), dir)
-	p.unshared = strings.TrimSuffix(quoted([]string{dir})+", "+p.unshared, ", ")
 }
 
 func changedPaths(n client.NodeFiles) (names []string) {
@@ -84,8 +84,14 @@ func (p *Proposal) warnOfDifferences(id, from string, n client.NodeFiles) {
 }
 
 // warnOfCertificates does not add them: their directory may hold the host's other keys, or belong to certbot.
-func (p *Proposal) warnOfCertificates(names []string, sets []cluster.FileSet) {
-	outside := slices.DeleteFunc(slices.Clone(names), func(name string) bool {
+func (p *Proposal) warnOfCertificates(f client.UnitFacts, sets []cluster.FileSet) {
+	usesTLS := slices.ContainsFunc(f.Sites, func(s site) bool { return !s.Expires.IsZero() && !s.Forwards })
+	// Apache names only the files of its virtual hosts, and a macro or an included file may have the rest.
+	isApache := webserver.Named(ShortName(f.ID)).Family == webserver.Apache
+	if isApache && usesTLS && f.CertificateFiles == nil {
+		p.warn("ha has not found the certificate files; unless a files block covers them, a renewed certificate stays on one node")
+	}
+	outside := slices.DeleteFunc(slices.Clone(f.CertificateFiles), func(name string) bool {
 		return slices.ContainsFunc(sets, func(set cluster.FileSet) bool { return set.Covers(name) })
 	})
 	if len(outside) == 0 {

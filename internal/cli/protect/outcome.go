@@ -115,15 +115,8 @@ func (p *Proposal) judge(s *cluster.State) (o Outcome) {
 	switch probed := portprobe.Address(s, p.Address); probed.Verdict {
 	case portprobe.Closed:
 		o.Problem = probed.Text + "; check the firewalls, and that the network lets an address move between hosts; a cloud network needs a working --claim"
-	case portprobe.Unprobed:
-		if ip := s.Config.FindResource(p.Address); ip != nil && s.Config.Param(ip, "address") != "" {
-			o.Warnings = append(o.Warnings, "the virtual IP is not verified: the nodes probe no TCP port there; test it from a client")
-		}
 	case portprobe.Pending:
 		o.Pending = true
-		fallthrough
-	case portprobe.Unverified:
-		o.Warnings = append(o.Warnings, "the virtual IP is not verified: "+probed.Text+"; test it from a client")
 	}
 	if o.Backups == nil {
 		o.Problem = cmp.Or(o.Problem, cmp.Or(unfit...), "the cluster has no other node that could take over; add one with 'ha join'")

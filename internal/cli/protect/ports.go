@@ -68,9 +68,6 @@ func (r Request) JudgeListeners(units []Unit, o *Outcome) {
 			o.Warnings = append(o.Warnings, fmt.Sprintf("port %d does not answer at %s, because it is bound to %v", l.Port(), r.Front(), l.Addr()))
 		}
 	}
-	if slices.ContainsFunc(udp, r.isPublic) {
-		o.Warnings = append(o.Warnings, fmt.Sprintf("UDP is not verified at %s; test it from a client, because a server may reply from its host's own address", r.Front()))
-	}
 }
 
 // checkPorts refuses a unit that would not answer at the virtual IP in the same way on every node.

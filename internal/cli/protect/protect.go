@@ -73,12 +73,10 @@ type Proposal struct {
 	Takeover         Takeover
 	Warnings         []string
 
-	unchecked []string // sites and hangs
-	unshared  string   // the files that a failover leaves behind
-	unserved  bool     // the pages that --check names fail on all nodes, and there is no other
-	unfenced  []string // nodes
-	drilled   string   // the resource whose drill moves all of the service
-	undo      string   // the command that undoes it, if there is one
+	unserved bool     // the pages that --check names fail on all nodes, and there is no other
+	unfenced []string // nodes
+	drilled  string   // the resource whose drill moves all of the service
+	undo     string   // the command that undoes it, if there is one
 }
 
 func (p *Proposal) warn(format string, args ...any) {

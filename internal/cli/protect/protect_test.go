@@ -9,6 +9,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/config"
 )
 
@@ -168,13 +169,26 @@ func TestOnlyAServerThatAnswersNothingIsRestarted(t *testing.T) {
 	for _, stateless := range []bool{true, false} {
 		checks := checksAfter(t, Request{Stateless: stateless}, webServer(page("a.test", 200), page("b.test", 200)))
 		alive := checks[0]
-		if len(checks) != 3 || !alive.Restarts() || alive.RequestsPage() || alive.Verify != "none" {
+		if len(checks) != 3 || !alive.Restarts() || settings.RequestsPage(alive) || alive.Verify != "none" {
 			t.Fatalf("stateless %v: %+v", stateless, checks)
 		}
 		for _, c := range checks[1:] {
 			if c.Restarts() || c.Status != "200-299" || c.Verify != "" || c.Interval != 3*time.Second {
 				t.Errorf("stateless %v: %+v", stateless, c)
 			}
+		}
+	}
+}
+
+// The benchmark's row of six sites uses this interval.
+func TestSixSitesAreCheckedWithinEightSeconds(t *testing.T) {
+	var sites []site
+	for i := range 6 {
+		sites = append(sites, page(fmt.Sprint("n", i), 200))
+	}
+	for _, c := range checksAfter(t, Request{Stateless: true}, webServer(sites...))[1:] {
+		if c.Interval != 7*time.Second || settings.DetectionTime(c) >= 8*time.Second {
+			t.Errorf("%+v takes %v", c, settings.DetectionTime(c))
 		}
 	}
 }

@@ -91,7 +91,7 @@ func (d *draft) describeEffects(u Unit, checks []cluster.Check) {
 	} else {
 		say("%s %s can be restarted if %s.", effect, u.Name, strings.Join(causes, ", or if "))
 	}
-	if d.Stateless && slices.ContainsFunc(checks, cluster.Check.RequestsPage) && causes != nil {
+	if d.Stateless && slices.ContainsFunc(checks, settings.RequestsPage) && len(causes) > 1 {
 		say("It is not restarted while it serves any checked page.")
 	}
 	if timeout := u.Active()[0].StartTimeout; !d.Stateless && !u.isWebServer() {
@@ -112,7 +112,7 @@ func restartCause(c cluster.Check) string {
 		return "a command fails"
 	case c.TCP != "":
 		return "port " + c.TCP + " closes"
-	case c.RequestsPage():
+	case settings.RequestsPage(c):
 		return "a page fails"
 	}
 	return "it stops answering requests"
@@ -148,7 +148,7 @@ func (p *Proposal) Failure(r Request, o Outcome) error {
 	return fmt.Errorf("%s is not protected: %s\n  %s", r.Unit, o.Problem, advice)
 }
 
-// Success describes a good outcome, what it leaves out, and what to do next.
+// Success describes a good outcome, and what to do next.
 func (p *Proposal) Success(r Request, o Outcome) string {
 	var state string
 	var next []string
@@ -171,12 +171,6 @@ func (p *Proposal) Success(r Request, o Outcome) string {
 		next = append(next, fmt.Sprintf("'%s' undoes this", p.undo))
 	}
 	text := fmt.Sprintf("%s is protected: %s.", r.Unit, state)
-	if p.unchecked != nil {
-		text += "\nNot checked: " + readiness.List(p.unchecked) + "."
-	}
-	if p.unshared != "" {
-		text += "\nLeft behind in a failover: " + p.unshared + "."
-	}
 	if next != nil {
 		text += "\n" + strings.Join(next, "; ") + "."
 	}

@@ -118,7 +118,7 @@ func TestSitesInAMapKeepTheirChecks(t *testing.T) {
 	others := page("", 503)
 	others.Aliases = "~"
 	_, got := propose(t, Request{}, of06, webServer(others, page("a.test", 200)))
-	expect(t, got, `host = "b.test"`, "Not checked: any further sites of nginx")
+	expect(t, got, `host = "b.test"`)
 }
 
 func TestACheckThatGetsAnotherSiteCoversNothing(t *testing.T) {
@@ -127,7 +127,7 @@ func TestACheckThatGetsAnotherSiteCoversNothing(t *testing.T) {
 	source.Mismatch = "it returns PHP source code"
 	for _, b := range []site{hidden, source} {
 		after, got := propose(t, Request{}, of06, webServer(page("a.test", 200), b))
-		expect(t, got, "Not checked: "+title(b)+" ("+b.Mismatch+")", "!at most 10")
+		expect(t, got, "not checked: "+title(b)+" ("+b.Mismatch+")", "!at most 10")
 		if after != string(config.Format(parse(t, of06))) {
 			t.Errorf("the checks have changed:\n%s", got)
 		}
@@ -186,16 +186,16 @@ func TestAnImportedAddressGetsItsServer(t *testing.T) {
 	expect(t, got, `gets serves = "nginx-clone"`, "!nginx-ip")
 }
 
-func TestAnUnknownWebServerMayHaveFurtherSites(t *testing.T) {
+func TestAnUnknownWebServerGetsNoValidate(t *testing.T) {
 	u := unit("lighttpd")
 	u.Hosts[0].Sites = []site{page("", 200)}
 	_, got := propose(t, Request{Address: "10.0.0.9", Stateless: true, StatelessGiven: true}, "", u)
-	expect(t, got, "any further sites of lighttpd", "add a validate command")
+	expect(t, got, "add a validate command")
 }
 
-func TestGapsOfAProxyAreNamed(t *testing.T) {
+func TestABrokenSidePortGetsNoCheck(t *testing.T) {
 	feed := site{Port: 7000, Forwards: true, Check: &cluster.Check{TCP: "7000"}}
 	broken := site{Port: 8404, Status: 503, Check: &cluster.Check{HTTP: "http://127.0.0.1:8404/"}}
 	_, got := propose(t, Request{Address: "2001:db8::9"}, of06, webServer(page("a.test", 200), feed, broken))
-	expect(t, got, "503, so no check is added", "the servers behind port 7000", "the pages over IPv6")
+	expect(t, got, "503, so no check is added")
 }

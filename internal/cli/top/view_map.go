@@ -85,7 +85,7 @@ func (m *model) nodeRisks() map[string]report.Effect {
 			continue
 		}
 		for _, e := range s.Effects {
-			if old := risks[e.Service]; !old.Outcome.Lasting() && (e.Outcome.Lasting() || e.Outage >= old.Outage) {
+			if old := risks[e.Service]; !report.Fails(&old) && (report.Fails(&e) || e.Outage >= old.Outage) {
 				risks[e.Service] = e
 			}
 		}

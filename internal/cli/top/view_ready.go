@@ -69,7 +69,7 @@ func (m *model) readyList() list {
 		next := row{s.Text, []line{plain.say(s.Text), then}, listed(services), func() []line {
 			return append([]line{strong.say("If " + s.Text + m.datedForecast())}, consequences(s)...)
 		}}
-		if s.Outcome.Lasting() {
+		if report.FirstFailure(&s) != nil {
 			l.rows = append(l.rows, next)
 		} else {
 			harmless = append(harmless, next)
@@ -84,6 +84,8 @@ func outage(e report.Effect) line {
 	switch {
 	case e.InPart:
 		return warn.say("▲ some sites stop")
+	case e.Unfit:
+		return warn.say("▲ to an unfit node")
 	case e.Outcome.Lasting():
 		return warn.say("▲ stays down")
 	case e.Outage == 0:
@@ -95,13 +97,16 @@ func outage(e report.Effect) line {
 }
 
 func effect(e report.Effect) line {
+	switch {
+	case e.InPart:
+		return warn.sayf("▲ some sites of %s stop", e.Service)
+	case e.Unfit:
+		return warn.sayf("▲ %s is left to %s, which is unfit", e.Service, listed(e.To))
+	}
 	switch e.Outcome {
 	case report.Waits:
 		return warn.sayf("▲ %s stays down until you intervene", e.Service)
 	case report.Stops:
-		if e.InPart {
-			return warn.sayf("▲ some sites of %s stop", e.Service)
-		}
 		return warn.sayf("▲ %s stops", e.Service)
 	case report.Fewer:
 		return plain.sayf("%s keeps running with fewer instances", e.Service)

@@ -54,6 +54,11 @@ type Service struct {
 	Ready bool `json:"ready"`
 	// Problem is a present problem, such as a crash loop, that keeps it from being ready.
 	Problem string `json:"problem,omitempty"`
+	// CheckTime is how long its checks can take to notice a fault that no monitor sees, such as a dead back end.
+	CheckTime time.Duration `json:"check_time,omitempty"`
+	// NotVerified is what no real request has verified, or a failover leaves behind. A report that is
+	// neither fresh nor surveyed lacks the entries for sites, ports and directories.
+	NotVerified []Unverified `json:"not_verified,omitempty"`
 	// Unchecked are the members that have no health check, and whose monitor cannot see a hang.
 	Unchecked []string `json:"unchecked,omitempty"`
 	// UncheckedSites are the sites of its web server that no check requests. Only a fresh report has them.
@@ -74,6 +79,8 @@ type Service struct {
 type NodeFitness struct {
 	Node    string `json:"node"`
 	Verdict string `json:"verdict"` // fit, unverified or unfit
+	// Requests name the pages and commands that pass on the node. Only they verify the service.
+	Requests []string `json:"requests,omitempty"`
 	// Verified has some of: prerequisites, validate, start, checks, ports, data.
 	Verified   []string `json:"verified,omitempty"`
 	Unverified []string `json:"unverified,omitempty"`
@@ -129,9 +136,11 @@ type Effect struct {
 	Outage time.Duration `json:"outage,omitempty"`
 	Guess  bool          `json:"guess,omitempty"` // a stage has never been measured
 	Stages []Stage       `json:"stages,omitempty"`
-	Why    string        `json:"why,omitempty"` // it waits or stops
+	Why    string        `json:"why,omitempty"` // it waits or stops, or what is wrong with an unfit node
 	Mend   *Mend         `json:"mend,omitempty"`
-	// InPart: of a service that stops, only the sites in Why do.
+	// Unfit: the cluster has only unfit nodes left for it, so it may not work there.
+	Unfit bool `json:"unfit,omitempty"`
+	// InPart: the unfit node fails only the sites in Why, and serves the others.
 	InPart bool `json:"in_part,omitempty"`
 }
 
@@ -219,6 +228,19 @@ func (o Outcome) Rank() int {
 // Lasting tells whether the service does not come back by itself.
 func (o Outcome) Lasting() bool { return o == Waits || o == Stops }
 
+// Fails tells whether clients cannot count on a service after an effect, which may be nil.
+func Fails(e *Effect) bool { return e != nil && (e.Outcome.Lasting() || e.Unfit) }
+
+// FirstFailure returns the first effect of a scenario that Fails, or nil.
+func FirstFailure(s *Scenario) *Effect {
+	for i := range s.Effects {
+		if Fails(&s.Effects[i]) {
+			return &s.Effects[i]
+		}
+	}
+	return nil
+}
+
 // Worse tells whether e harms its service more than other, which may be nil.
 func (e *Effect) Worse(other *Effect) bool {
 	switch {
@@ -226,6 +248,8 @@ func (e *Effect) Worse(other *Effect) bool {
 		return true
 	case e.Outcome.Lasting() || other.Outcome.Lasting():
 		return !other.Outcome.Lasting()
+	case e.Unfit != other.Unfit:
+		return e.Unfit
 	case e.Outage != other.Outage:
 		return e.Outage > other.Outage
 	}

@@ -80,11 +80,11 @@ func (c Check) WithDefaults() Check {
 func (c Check) Restarts() bool { return c.OnFail != CheckWithdraws }
 
 // RequestsPage tells whether the check is an HTTP check that needs more than any answer.
-func (c Check) RequestsPage() bool { return c.HTTP != "" && c.Status != AnyStatus }
+func RequestsPage(c Check) bool { return c.HTTP != "" && c.Status != AnyStatus }
 
 // RepeatPause returns the time to the next probe while the check is about to fail or to recover. A
 // network check that restarts nothing does not wait for its interval then, so that it can be long.
-func (c Check) RepeatPause() time.Duration {
+func RepeatPause(c Check) time.Duration {
 	interval := c.WithDefaults().Interval
 	isNetworkCheck := c.HTTP != "" || c.TCP != ""
 	if isNetworkCheck && !c.Restarts() {
@@ -94,9 +94,9 @@ func (c Check) RepeatPause() time.Duration {
 }
 
 // DetectionTime returns how long the check can take to notice a fault that makes its probes fail at once.
-func (c Check) DetectionTime() time.Duration {
+func DetectionTime(c Check) time.Duration {
 	full := c.WithDefaults()
-	return full.Interval + time.Duration(full.Fall-1)*c.RepeatPause()
+	return full.Interval + time.Duration(full.Fall-1)*RepeatPause(c)
 }
 
 // UsesTLS tells whether the check requests an https URL.

@@ -39,6 +39,7 @@ func (sv *Serving) refresh(state *cluster.State, local *event.Local, routine boo
 func (sv *Serving) reportChanges(state *cluster.State, self *cluster.Member) []cluster.Command {
 	return slices.Concat(
 		cluster.SetCheckReports(state, self, sv.comparing.reports()),
+		cluster.SetObservations(state, self, sv.checks.Observations()),
 		sv.validationChanges(self),
 		sv.claimChanges(state, self),
 		sv.balancing.commands(self),

@@ -63,7 +63,7 @@ func (u *Units) Answer(ctx context.Context, by string, q *client.UnitQuestion) (
 }
 
 // surveySites adds the sites of a unit to facts, and the test of its configuration.
-func (u *Units) surveySites(ctx context.Context, q *client.UnitQuestion, s systemd.State, virtual netip.Addr, facts *client.UnitFacts) (err error) {
+func (u *Units) surveySites(ctx context.Context, q *client.UnitQuestion, s systemd.State, virtual netip.Addr, facts *client.UnitFacts) error {
 	survey := sites.Survey{Listens: s.Listens, Virtual: virtual, Web: q.Web}
 	state, _ := u.o.Daemon.State()
 	for _, m := range state.Members {
@@ -83,13 +83,14 @@ func (u *Units) surveySites(ctx context.Context, q *client.UnitQuestion, s syste
 	}
 	if server := sites.Recognize(s.Command); server != nil {
 		began := time.Now()
-		survey.Hosts, facts.CertificateFiles, err = server.VirtualHosts(ctx, survey.Nodes)
+		reading, err := server.Read(ctx, survey.Nodes)
 		if ctx.Err() != nil {
 			return fmt.Errorf("the configuration test of %s timed out, so its result is unknown; check the node's load, disks and DNS, and try again", q.Name)
 		}
 		if err != nil {
 			facts.Invalid = err.Error()
 		}
+		survey.Hosts, facts.CertificateFiles, facts.Unread = reading.Hosts, reading.Certificates, reading.Unread(s.Listens)
 		survey.Web, facts.Validate, facts.ValidateTook = true, server.Validate(), time.Since(began)
 		if s.Command.Omitted != "" {
 			facts.Validate, facts.Invalid, facts.Untestable = "", "", s.Command.Omitted

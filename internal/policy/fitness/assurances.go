@@ -7,47 +7,21 @@ import (
 	"strings"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/policy/portprobe"
 )
 
 // assurances returns what each source that applies has verified on m, unless it has found a fault.
 func (t *Table) assurances(v *cluster.Service, m *cluster.Member) (f Fitness) {
-	add := func(source Source, id, doubt string) {
-		e := Evidence{Source: source, Resource: id, Verdict: Fit, Text: doubt}
-		if doubt != "" {
-			e.Verdict = Unverified
-		}
-		f = append(f, e)
-	}
 	for _, id := range t.parts(v) {
-		r, runs := t.s.Config.FindResource(id), t.runs(m, id)
-		agent, _ := t.s.Config.FenceParams(r)
-		switch {
-		case agent == cluster.VirtualIPAgent && len(t.parts(v)) > 1: // it says nothing of the service
-		case runs:
-			add(Start, id, "")
-		case t.s.Agreed().ServiceOf(id).Kind == cluster.Clone:
-			add(Start, id, id+" does not run there yet")
-		case agent.IsBuiltin() || agent.MayBeUnit():
-			add(Prepare, id, "")
+		agent, _ := t.s.Config.FenceParams(t.s.Config.FindResource(id))
+		isSideAddress := agent == cluster.VirtualIPAgent && len(t.parts(v)) > 1 // its start says nothing of the service
+		if !isSideAddress {
+			f = append(f, t.startAssurances(m, id, agent)...)
 		}
-		switch x := m.Validation(id); {
-		case t.validations[id] != "" && x.State == cluster.ValidationPassed:
-			add(Validate, id, "")
-		case t.validations[id] != "":
-			add(Validate, id, fmt.Sprintf("the configuration of %s (%s)", id, cmp.Or(x.Reason, "validate has not run yet")))
-		case !runs && agent != cluster.VirtualIPAgent && !cluster.IsMountAgent(agent):
-			add(Validate, id, fmt.Sprintf("the configuration of %s (it has no validate)", id))
-		}
-		if runs && len(t.s.Config.ChecksOf(r)) > 0 {
-			add(Check, id, t.sharedFailures(m, id))
-		}
-		if doubt, hasStorage := t.storageDoubt(m, id, agent); hasStorage {
-			add(Copy, id, doubt)
-		}
-		if t.s.Agreed().IsReplicated(id) {
-			add(Copy, id, "")
-		}
+		f = append(f, t.validateAssurances(m, id, agent)...)
+		f = append(f, t.checkAssurances(m, id)...)
+		f = append(f, t.dataAssurances(m, id, agent)...)
 	}
 	for _, id := range t.addresses[v] {
 		switch r := m.Claim(id); {
@@ -55,20 +29,97 @@ func (t *Table) assurances(v *cluster.Service, m *cluster.Member) (f Fitness) {
 		case r.Took > 0 && r.Unverified == "":
 			f = append(f, Evidence{Source: Claim, Resource: id, Verdict: Fit, Proven: r.Claimed})
 		default:
-			add(Claim, id, fmt.Sprintf("the claim of %s (%s)", id, cmp.Or(r.Unverified, "only a takeover or drill tests it")))
+			f = append(f, doubt(Claim, id, t.drill(id), "the claim of %s (%s)", id, cmp.Or(r.Unverified, "only a takeover or drill tests it")))
 		}
 	}
 	if t.hasPorts(v) {
-		switch r := portprobe.Node(t.s, v, m.Name); r.Verdict {
+		switch r, id := portprobe.Node(t.s, v, m.Name), t.front(v); r.Verdict {
 		case portprobe.Open:
-			add(Probe, t.front(v), "")
+			f = append(f, passed(Probe, id))
 		default:
-			add(Probe, t.front(v), fmt.Sprintf("its ports (%s)", cmp.Or(r.Text, "no peer has probed them")))
+			f = append(f, doubt(Probe, id, "test them from a client", "the ports of %s (%s)", id, cmp.Or(r.Text, "no peer has probed them")))
 		}
 	}
 	// A directory is no better verified than the disk below it.
 	doubted := f.only(Copy).Verdict() != Fit
 	return slices.DeleteFunc(f, func(e Evidence) bool { return doubted && e.Source == Copy && e.Verdict == Fit })
+}
+
+func passed(source Source, id string) Evidence {
+	return Evidence{Source: source, Resource: id, Verdict: Fit}
+}
+
+func doubt(source Source, id, remedy, format string, args ...any) Evidence {
+	return Evidence{Source: source, Resource: id, Verdict: Unverified, Text: fmt.Sprintf(format, args...), Remedy: remedy}
+}
+
+// drill returns the command that moves the service of a primitive to another node.
+func (t *Table) drill(id string) string { return "ha drill " + t.s.Agreed().ServiceOf(id).ID }
+
+func (t *Table) startAssurances(m *cluster.Member, id string, agent cluster.Agent) (f Fitness) {
+	v := t.s.Agreed().ServiceOf(id)
+	if t.runs(m, id) {
+		return Fitness{passed(Start, id)}
+	}
+	if v.Kind == cluster.Clone {
+		return Fitness{doubt(Start, id, "ha explain "+v.ID, "whether %s works (it does not run there yet)", id)}
+	}
+	if agent.IsBuiltin() || agent.MayBeUnit() {
+		f = append(f, passed(Prepare, id))
+	}
+	hasServed := !t.s.Facts.Service(v).Served[m.Name].IsZero()
+	if !hasServed && agent != cluster.VirtualIPAgent {
+		f = append(f, doubt(Start, id, t.drill(id), "whether %s works (it has never run there)", v.ID))
+	}
+	return f
+}
+
+func (t *Table) validateAssurances(m *cluster.Member, id string, agent cluster.Agent) Fitness {
+	const text = "the configuration of %s (%s)"
+	switch x := m.Validation(id); {
+	case t.validations[id] != "" && x.State == cluster.ValidationPassed:
+		return Fitness{passed(Validate, id)}
+	case t.validations[id] != "":
+		return Fitness{doubt(Validate, id, t.drill(id), text, id, cmp.Or(x.Reason, "validate has not run yet"))}
+	case !t.runs(m, id) && agent != cluster.VirtualIPAgent && !cluster.IsMountAgent(agent):
+		return Fitness{doubt(Validate, id, "add a validate command with 'ha config edit'", text, id, "it has no validate")}
+	}
+	return nil
+}
+
+func (t *Table) checkAssurances(m *cluster.Member, id string) (f Fitness) {
+	if !t.runs(m, id) {
+		return nil
+	}
+	e := passed(Check, id)
+	for _, c := range cluster.VerifyingChecks(t.s, m, id) {
+		e.Requests = append(e.Requests, cluster.CheckName(c))
+	}
+	if e.Requests != nil {
+		f = append(f, e)
+	}
+	if names := t.sharedFailures(m, id); names != "" {
+		f = append(f, doubt(Check, id, "repair it; see 'ha status'", "%s", names))
+	}
+	return f
+}
+
+func (t *Table) dataAssurances(m *cluster.Member, id string, agent cluster.Agent) Fitness {
+	if t.s.Agreed().IsReplicated(id) {
+		return Fitness{passed(Copy, id)}
+	}
+	text, hasStorage := t.storageDoubt(m, id, agent)
+	remedy := t.drill(id)
+	if agent.Class == "systemd" {
+		remedy = "ha protect " + settings.QuoteIfNeeded(agent.Type) + " --data DIRECTORY"
+	}
+	switch {
+	case !hasStorage:
+		return nil
+	case text != "":
+		return Fitness{doubt(Copy, id, remedy, "%s", text)}
+	}
+	return Fitness{passed(Copy, id)}
 }
 
 // sharedFailures names the checks that fail on m although they are no fault of it, or returns "".

@@ -45,10 +45,12 @@ type Evidence struct {
 	Resource string
 	Verdict  Verdict
 	Text     string // why it is not Fit; it has no secrets
+	Remedy   string // Unverified: the command that would verify it
 
-	Latent bool      // it would keep the primitive from starting, but that runs
-	Failed time.Time // Start: the last failure
-	Proven time.Time // Claim: the last success
+	Latent   bool      // it would keep the primitive from starting, but that runs
+	Failed   time.Time // Start: the last failure
+	Proven   time.Time // Claim: the last success
+	Requests []string  // Check: the names of those that pass with a real request
 	// Advisory: it keeps the service from going to the node, but takes no traffic away.
 	Advisory bool
 }

@@ -3,7 +3,9 @@ package fitness_test
 import (
 	"strings"
 	"testing"
+	"time"
 
+	"linuxha/internal/cluster"
 	"linuxha/internal/policy/fitness"
 	"linuxha/internal/testbed/statetest"
 )
@@ -33,6 +35,9 @@ func TestVerdicts(t *testing.T) {
 		{web + `files "f" {; paths = ["/f"]; resource = "web"; };`, "web", `a #files-f {"missed":true}`, fitness.Unfit, false},
 	} {
 		s := statetest.Web(t, c.config, "a", c.attribute)
+		if c.want == fitness.Fit { // only a node that has run the service can be
+			s.Facts.Services = []*cluster.ServiceFacts{{Name: "web", Served: map[string]time.Time{"b": time.Unix(1, 0)}}}
+		}
 		f := fitness.In(s).Of(s.Agreed().ServiceOf(c.service), c.attribute[:1])
 		if f.Verdict() != c.want || f.Diverts() != c.diverts || (f.Reason() != "") != f.Unfit() {
 			t.Errorf("%s with %s: %s by %+v", c.service, c.attribute, f.Verdict(), f)

@@ -91,7 +91,7 @@ func TestNFSApplication(t *testing.T) {
 	labtest.Shell(t, l, lab.Client, nfsServer)
 	a := followApplication(t, l, "The cluster", "The application", "NFS")
 	holder, spare := a.places()
-	a.until(holder, "ha ready | grep '  verified: .*data'")
+	a.until(holder, "ha ready | grep '  passed: .*data'")
 	a.until(spare, "umount /var/lib/redis")
 	a.until(holder, "! ha ready && ha status | grep '/var/lib/redis is not on shared storage'")
 	a.until(spare, "mount /var/lib/redis")

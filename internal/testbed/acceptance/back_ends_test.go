@@ -36,7 +36,7 @@ func TestAWebServerWithABackEnd(t *testing.T) {
 
 	const vanished = "app.test on port 80 (the server has no such site)"
 	f.run("host1", "rm /etc/nginx/sites-enabled/app; ha files push nginx --yes", "not fully checked ("+vanished)
-	f.run("host1", "ha ready || true", "Not checked: "+vanished)
+	f.run("host1", "ha ready || true", "Not verified:\n  "+vanished)
 	f.run("host1", "ha files rollback nginx --yes", "reloaded nginx, checked")
 
 	f.run("host1", "curl -fsS -H 'Host: app.test' 10.77.1.100", "application")

@@ -50,7 +50,7 @@ group "service" { members = ["data", "app"] }
 END
 		ha plan /root/cluster.d 2>&1 | grep 'data: on host1: .* is already'
 		ha apply --yes /root/cluster.d
-		shows ready '  verified: .*data'`)
+		shows ready '  passed: .*data'`)
 	return on
 }
 

@@ -55,7 +55,7 @@ func newShop(t *testing.T, agent string) shop {
 	s.types("host2", withToken(t, l, pages+"ha join 10.77.1.1 --token TOKEN"))
 	s.deploy("host1", "one")
 	s.runs("one")
-	s.until("host1", "ha ready | grep ' verified:.*ports' | grep -v 'not verified'")
+	s.until("host1", "ha ready | grep ' passed:.*ports'")
 	return s
 }
 

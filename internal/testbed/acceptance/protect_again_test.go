@@ -46,17 +46,17 @@ func protectAgain(t *testing.T, takeover string) {
 	f.run("host1", protect, "is up to date", "is protected")
 
 	f.run("host1", site("b.test")+"ha files push nginx --yes")
-	f.await("host1", "ha ready nginx-ip | grep 'ready. Not checked: http://b.test/'")
-	f.run("host1", "ha ready", "node. Not checked: http://b.test/")
+	f.await("host1", "ha ready nginx-ip | grep '^  http://b.test/ (no check'")
+	f.run("host1", "ha ready", "Not verified:\n  http://b.test/", "remedy: ha protect nginx --check http://b.test/PAGE")
 
 	f.run("host2", "ha protect nginx --address fd77::100 --yes --check http://a.test/", "same node as 10.77.1.100", "serves fd77::100")
 	const holders = "curl -sS -m 2 10.77.1.100 [fd77::100]"
 	holder := f.run("host1", holders+` | grep -E '^(host.)\1$'`)
-	f.run("host1", "ha drill nginx-ip --yes --watch 1s", "Passed", "lack of a check:\n  http://b.test/")
+	f.run("host1", "ha drill nginx-ip --yes --watch 1s", "Passed", "Not verified:\n  http://b.test/")
 	f.await("host1", holders+` | grep -E '^(host.)\1$' | grep -v `+strings.TrimSpace(holder))
 
 	f.run("host2", "ha protect nginx --yes", "http://b.test/ returns 200")
-	if out := f.run("host1", "ha config show; ha ready", `"7s"`); !strings.Contains(out, "Not checked: the pages over IPv6.") {
+	if out := f.run("host1", "ha config show; ha ready", `"7s"`); !strings.Contains(out, "Not verified:\n  the pages over IPv6\n") {
 		t.Error("a site is still unchecked")
 	}
 	f.run("host1", "ha ready nginx-ip2 --without network:1 || true", "stops")
@@ -94,7 +94,7 @@ func TestProtectCompletesAService(t *testing.T) {
 
 	f.run("host1", protect+"worker --no-data", "is protected")
 	f.run("host1", "ha unprotect shop worker job.timer --yes", "no [Install] section")
-	f.run("host1", protect+"--no-data", "worker.service stops with app", "Not checked: a hang of app")
+	f.run("host1", protect+"--no-data", "worker.service stops with app", "whether shop works, and not only runs")
 	f.run("host1", protect+"worker --data /var/lib/app --check 'curl -sf --noproxy * localhost:9000/row'", "is protected")
 	f.run("host1", protect+"worker --data /var/lib/app", "is up to date")
 	f.run("host2", processes, before)
@@ -115,7 +115,8 @@ func TestProtectAtAnImportedAddress(t *testing.T) {
 	}' >>/root/c.hcl; ha node standby host2; ha apply --yes /root/c.hcl`)
 	f.await("host1", "grep MASTER /run/states")
 	f.run("host1", "rm /run/states; ha node online host2; ha wait")
-	f.run("host1", "ha protect nginx --address 10.77.1.100 --yes", "is protected", `Left behind in a failover: "/var/lib/wiki"`)
+	f.run("host1", "ha protect nginx --address 10.77.1.100 --yes", "is protected", `what nginx saves in "/var/lib/wiki"`)
+	f.run("host2", "ha ready", `what nginx saves in "/var/lib/wiki"`)
 	f.run("host1", "ha config show | grep 'serves.*nginx-clone'; ! cat /run/states")
 }
 
@@ -139,7 +140,7 @@ func TestProtectAServiceWhoseSocketIsPartOfIt(t *testing.T) {
 		printf '[Unit]\nPartOf=app.service\n[Socket]\nListenStream=/run/app.sock\n' >app.socket`)
 	f.run("host1", "echo p1 >/etc/app/printers; systemctl start app.socket")
 	f.startApplication("host1")
-	f.run("host1", "ha protect app --address 10.77.1.100 --no-data --yes", `"/etc/app/printers"`, `"/etc/app", "/var/lib/app".`)
+	f.run("host1", "ha protect app --address 10.77.1.100 --no-data --yes", `"/etc/app/printers"`, `keeps its own "/var/lib/app"`)
 	f.run("host1", "ha resource restart app; ha resource stop app; ha wait; ha resource start app; ha wait")
 	f.run("host1", "systemctl is-active app.socket; ! ha events | grep failed")
 

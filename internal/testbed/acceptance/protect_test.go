@@ -71,7 +71,13 @@ func TestProtectHTTPS(t *testing.T) {
 		if holds(spare) {
 			holder, spare = spare, holder
 		}
-		run(spare, issue+",DNS:b.test; systemctl reload "+unit)
+		if out := run("host1", "ha ready"); strings.Contains(out, "Not verified") {
+			t.Errorf("an ordinary configuration of %s has gaps:\n%s", unit, out)
+		}
+		run(spare, issue+",DNS:b.test -days 13; systemctl reload "+unit)
+		labtest.Eventually(t, patience, "the new certificate's end is announced", func() bool {
+			return strings.Contains(run("host1", "ha status"), "the certificate of b.test on "+spare+" expires on")
+		})
 		run(holder, issue+"; systemctl reload "+unit)
 		labtest.Eventually(t, patience, "the address moves to the "+unit+" whose new certificate has both names", func() bool { return holds(spare) && !holds(holder) })
 
@@ -94,7 +100,7 @@ func TestProtectHTTPS(t *testing.T) {
 	}{
 		{"10.77.1.101", "meta l4proto 112", []string{"hold the virtual IP at once", "exit 3"}},
 		{"10.77.1.102", "ip daddr 10.77.1.102", []string{"of 10.77.1.102 do not answer", "exit 3"}},
-		{"10.77.1.103", "iif != lo tcp dport { 80, 443 }", []string{"the virtual IP is not verified", "is protected"}},
+		{"10.77.1.103", "iif != lo tcp dport { 80, 443 }", []string{"the ports of nginx-ip (ports 80, 443", "is protected"}},
 	} {
 		both("nft 'flush chain inet f i; add rule inet f i " + c.dropped + " drop'")
 		run("host1", "ha protect nginx --address "+c.address+" --takeover vrrp --yes 2>&1 || echo exit $?", c.want...)

@@ -58,7 +58,7 @@ func TestAnUnhealthyServiceMovesAndRecovers(t *testing.T) {
 	must(t, l.Form(t.Context(), "normal"))
 	must(t, l.Apply(t.Context(), l.BaseConfig("normal")+lab.ServiceConfig(lab.ProcessServer)))
 	first := lab.ServedBy(awaitWhole(t, l))
-	wantOutput(t, l, "ready", "A hang of site-web would not be noticed")
+	wantOutput(t, l, "ready", "whether site-web works, and not only runs")
 
 	server := serverPID(t, l, first)
 	breakOn(t, l, first)

@@ -1,5 +1,5 @@
-// Package coverage compares the sites that a survey has found on a web server with its health
-// checks. 'ha protect' adds the checks that are missing; 'ha ready' and 'ha drill' name them.
+// Package coverage compares what a survey has found at a unit, such as the sites of a web server, with
+// its health checks. 'ha protect' adds the checks that are missing, and the rest is listed as not verified.
 package coverage
 
 import (
@@ -15,6 +15,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/policy/webserver"
 )
 
@@ -49,9 +50,9 @@ func Incomplete(f client.UnitFacts) string {
 	case !ListsSites(f):
 		return "ha cannot read its configuration"
 	case slices.ContainsFunc(f.Sites, func(s client.Site) bool { return s.Name == "" && HasPattern(s) }):
-		return "it selects sites by a pattern or a map"
+		return "it selects them by a pattern, a map or another condition"
 	}
-	return ""
+	return f.Unread
 }
 
 // Title names a site.
@@ -122,7 +123,7 @@ func matchesWildcard(s client.Site, name string) bool {
 // Requested returns the index of the site that answers a check, or -1 if that is unknown. named is
 // false if the site answers only because none has the check's name.
 func Requested(c cluster.Check, sites []client.Site) (index int, named bool) {
-	if !c.RequestsPage() {
+	if !settings.RequestsPage(c) {
 		return -1, false
 	}
 	port, name := Port(c), Name(c)
@@ -171,7 +172,7 @@ func LacksSite(c cluster.Check, checks []cluster.Check, all []client.Site) bool 
 	ownPort := slices.ContainsFunc(all, func(s client.Site) bool { return s.Port == Port(c) })
 	canTell := IsLocal(c) && ownPort && !hasPattern
 	i, named := Requested(c, all)
-	if !canTell || named || Name(c) == "" || !c.RequestsPage() {
+	if !canTell || named || Name(c) == "" || !settings.RequestsPage(c) {
 		return false
 	}
 	// The default server may be the site that the check means, unless it has a check of its own.
@@ -214,18 +215,23 @@ func HasPort(checks []cluster.Check, port uint16) bool {
 	return slices.ContainsFunc(checks, func(c cluster.Check) bool { return Port(c) == port })
 }
 
-// Unchecked names the sites whose failure no check would notice.
+// Unchecked names the sites that no check requests.
 func Unchecked(sites []client.Site, checks []cluster.Check) (titles []string) {
 	for i, s := range sites {
-		otherProtocol := s.Status == 0 && s.Name == "" && s.Port != 80 && s.Port != 443
-		switch {
-		case Covers(checks, sites, i), IsCatchAll(s, sites), LeadsToHTTPS(s, sites):
-		case otherProtocol && HasPort(checks, s.Port):
-		default:
+		if isUnchecked(sites, i, checks) {
 			titles = append(titles, Explained(s))
 		}
 	}
 	return titles
+}
+
+func isUnchecked(sites []client.Site, index int, checks []cluster.Check) bool {
+	s := sites[index]
+	otherProtocol := s.Status == 0 && s.Name == "" && s.Port != 80 && s.Port != 443
+	if otherProtocol && HasPort(checks, s.Port) {
+		return false
+	}
+	return !Covers(checks, sites, index) && !IsCatchAll(s, sites) && !LeadsToHTTPS(s, sites)
 }
 
 // Forwarded names the servers behind the ports that have only a TCP check. A proxy accepts a connection

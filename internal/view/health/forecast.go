@@ -122,7 +122,7 @@ func foreseeFailedDrills(f *facts, _ *Forecast) (out []problem) {
 	return out
 }
 
-func atRisk(x report.Service) bool { return x.Worst != nil && x.Worst.Outcome.Lasting() }
+func atRisk(x report.Service) bool { return report.Fails(x.Worst) }
 
 func risk(x report.Service, when string) problem {
 	h := &headline{before: "If " + x.WorstIf.Text() + " " + when + ", ", one: "stays", many: "stay", after: " down.", detail: x.Worst.Why, fix: x.Worst.Mend}
@@ -131,6 +131,8 @@ func risk(x report.Service, when string) problem {
 		h.after = " down until you intervene."
 	case x.Worst.InPart:
 		h.one, h.many, h.after = "serves", "serve", " only some sites."
+	case x.Worst.Unfit:
+		h.one, h.many, h.after = "is", "are", " left to "+readiness.List(x.Worst.To)+", which is unfit."
 	}
 	return problem{resource: x.ID, headline: h}
 }

@@ -176,6 +176,8 @@ var table = []kind{
 		meaning: "A [health check](../concepts/checks.md) fails. While a clone still serves other sites, each failing site is one problem for all nodes. A warning without an alert while a start waits for the first pass.", action: "Check the service's log on that node."},
 	{code: Overloaded, severity: critical, flags: unready, find: findOverload,
 		meaning: "The failure of a [health check](../concepts/checks.md) has followed the traffic to another node, so its cause is load. It moves and restarts nothing.", action: "Add workers, or reduce the load. If the cause is not load, run `ha resource probe`."},
+	{code: "certificate-expires", severity: warning, find: findExpiringCertificates,
+		meaning: "A [health check](../concepts/checks.md) sees a certificate that expires within 14 days.", action: "Renew it, and reload the server on every node."},
 	{code: "validate-failed", severity: warning, flags: unready, find: findInvalidConfigurations,
 		meaning: "A resource's [`validate` command](../concepts/fitness.md#validate) fails on a node, so it would not start there.", action: "Run that command on the node, and correct the service's configuration."},
 	{code: "files-missed", severity: warning, delay: failover, flags: unready, find: findMissedPushes,

@@ -83,7 +83,8 @@ func worseThanEach(both, a, b *report.Scenario) bool {
 	}
 	return len(without(without(both.Lost, a.Lost...), b.Lost...)) > 0 ||
 		slices.ContainsFunc(both.Effects, func(e report.Effect) bool {
-			return e.Outcome.Rank() > alone[e.Service] && alone[e.Service] < report.Waits.Rank()
+			isNewlyUnfit := e.Unfit && !report.Fails(a.On(e.Service)) && !report.Fails(b.On(e.Service))
+			return isNewlyUnfit || e.Outcome.Rank() > alone[e.Service] && alone[e.Service] < report.Waits.Rank()
 		})
 }
 
@@ -111,7 +112,8 @@ func (m *Model) judge(r *report.Report) {
 	for i := range r.Services {
 		s := &r.Services[i]
 		s.Spares = m.spares(s)
-		s.Ready = s.State == report.Serving && (s.Worst == nil || !s.Worst.Outcome.Lasting())
+		report.AddUnverified(s, m.unverified(s)...)
+		s.Ready = s.State == report.Serving && !report.Fails(s.Worst)
 		if s.Worst != nil && s.Worst.Mend == mendFencing && !shielded[s.WorstIf] {
 			shielded[s.WorstIf] = true
 			m.shield(s, r.Fencing)
@@ -151,11 +153,11 @@ func (m *Model) spare(r *report.Report) report.Spare {
 	var needed []string
 	for _, x := range r.Singles {
 		kind, node, _ := x.Faults[0].Split()
-		if kind != report.NodeFault || !x.Outcome.Lasting() {
+		if kind != report.NodeFault || report.FirstFailure(&x) == nil {
 			continue
 		}
 		effects := m.recover(&damage{survivors: without(m.present, node), lost: []loss{{node: node}}}).effects()
-		if slices.ContainsFunc(effects, func(e report.Effect) bool { return e.Outcome == report.Stops }) {
+		if slices.ContainsFunc(effects, func(e report.Effect) bool { return e.Outcome == report.Stops || e.Unfit }) {
 			needed = append(needed, node)
 		}
 	}

@@ -7,7 +7,6 @@ import (
 	"linuxha/internal/cluster/replication"
 	"linuxha/internal/cluster/report"
 	"linuxha/internal/cluster/settings"
-	"linuxha/internal/policy/fitness"
 )
 
 // loseDatabases applies the replication rules, which the scheduler sees only as today's scores: a
@@ -33,8 +32,6 @@ func (r *recovery) loseDatabases() {
 			}
 		} else if len(left) > 0 && len(left) <= context.SynchronousMin {
 			why = "commits would wait, because fewer replicas are left than synchronous_min"
-		} else if !slices.Contains(r.survivors, primary) {
-			why = r.m.onlyUnfitCopies(id, left)
 		}
 		if f := r.fates[v]; why != "" && f != nil && f.waits == "" {
 			f.waits = why
@@ -72,8 +69,8 @@ func (r *recovery) crashPrimary(at Place) {
 	}
 }
 
-// addCopyFacts adds what only the reports of a database's copies show about a spare.
-func (m *Model) addCopyFacts(spare *report.NodeFitness, v *cluster.Service) {
+// addLostSlots adds the replication slots that a spare of a database lacks.
+func (m *Model) addLostSlots(spare *report.NodeFitness, v *cluster.Service) {
 	id := v.Parts[0]
 	if !m.agreed.IsReplicated(id) || slices.Contains(m.State.ReplicationContext(id).NeverPrimary, spare.Node) {
 		return
@@ -81,13 +78,6 @@ func (m *Model) addCopyFacts(spare *report.NodeFitness, v *cluster.Service) {
 	primary := m.copyReport(id, m.State.Replicated(id).Primary.Node)
 	for _, slot := range replication.LostSlots(primary, m.copyReport(id, spare.Node)) {
 		spare.LacksSlots = append(spare.LacksSlots, slot.Name)
-	}
-	if primary.Archive == nil {
-		return
-	}
-	spare.Unverified = append(spare.Unverified, "whether it can archive WAL")
-	if spare.Verdict == string(fitness.Fit) {
-		spare.Verdict = string(fitness.Unverified)
 	}
 }
 
@@ -100,18 +90,6 @@ func (m *Model) copyReport(id, node string) replication.Report {
 	return replication.Report{}
 }
 
-// onlyUnfitCopies names a fault if none of the copies on some nodes could serve.
-func (m *Model) onlyUnfitCopies(id string, nodes []string) (why string) {
-	for _, node := range nodes {
-		fault := m.State.OwnCopyFault(m.State.Member(node), id)
-		if fault == "" {
-			return ""
-		}
-		why = node + " is unfit: " + fault
-	}
-	return why
-}
-
 // joinDatabases gives a database and the address of its primary the same outage, because clients
 // need both.
 func (m *Model) joinDatabases(s *report.Scenario) {
@@ -121,12 +99,12 @@ func (m *Model) joinDatabases(s *report.Scenario) {
 			continue
 		}
 		switch own, its := s.On(db.ID), s.On(address.ID); {
-		case own != nil && (own.Outcome.Lasting() || address.Kind != cluster.Group && outlasts(own, its)):
+		case own != nil && (report.Fails(own) || address.Kind != cluster.Group && outlasts(own, its)):
 			if on, _ := m.Serving(address); len(on) > 0 {
 				share(s, *own, db, address)
 			}
 		case its == nil, address.Kind == cluster.Group: // a group can fail without its address
-		case its.Outcome.Lasting(), own != nil && own.Outcome == its.Outcome && its.Outage > own.Outage:
+		case report.Fails(its), own != nil && own.Outcome == its.Outcome && its.Outage > own.Outage:
 			share(s, *its, db, address)
 		}
 	}
@@ -137,7 +115,7 @@ func outlasts(e, other *report.Effect) bool {
 	if other == nil {
 		return e.Outage > 0
 	}
-	return !other.Outcome.Lasting() && e.Outage > other.Outage
+	return !report.Fails(other) && e.Outage > other.Outage
 }
 
 // share replaces the effects of a scenario on some services by e.

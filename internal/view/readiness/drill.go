@@ -49,7 +49,7 @@ func (m *Model) Drill(v *cluster.Service, fence bool) (d cluster.Drill, effects,
 			own = e
 		}
 	}
-	if own == nil || own.Outcome.Lasting() {
+	if own == nil || report.Fails(own) {
 		return d, nil, nil, hopeless("if "+s.Text, own)
 	}
 	d = cluster.Drill{Service: v.ID, Fence: fence, From: on[0], To: own.To[0]}
@@ -63,8 +63,8 @@ func (m *Model) Drill(v *cluster.Service, fence bool) (d cluster.Drill, effects,
 		s, afterwards = report.Scenario{Effects: moved.Pending}, moved.withMoves(m.State.Moves).Pending
 		sum(&s)
 	}
-	if s.Outcome.Lasting() {
-		return d, nil, nil, hopeless("after it", &s.Effects[0])
+	if failing := report.FirstFailure(&s); failing != nil {
+		return d, nil, nil, hopeless("after it", failing)
 	}
 	if own = s.On(v.ID); own == nil || own.Outcome != report.Moves {
 		return d, nil, nil, fmt.Errorf("a constraint keeps it on %s while that node is up (ha explain %s); use --fence", d.From, v.ID)
@@ -134,6 +134,9 @@ func hopeless(when string, e *report.Effect) error {
 		return errors.New("the daemon of its node is not running")
 	}
 	text := fmt.Sprintf("%s, %s stays down: %s", when, e.Service, e.Why)
+	if e.Unfit {
+		text = fmt.Sprintf("%s, %s may not work: %s", when, e.Service, e.Why)
+	}
 	if e.Mend != nil {
 		text += "; try: " + e.Mend.Command
 	}

@@ -3,7 +3,6 @@ package readiness
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 
 	"linuxha/internal/cluster"
@@ -12,30 +11,71 @@ import (
 	"linuxha/internal/policy/fitness"
 )
 
-// settleWithoutUnfitSpares is settle, and adds the unfit spares to Unable. Unless a standby forces the
-// service there, it does so afterwards: a move that the cluster makes anyway is still shown.
-func (m *Model) settleWithoutUnfitSpares() {
-	lacks := m.Unable
-	m.Unable = map[Place]string{}
-	maps.Copy(m.Unable, lacks)
-	var later []fitness.Spare
+// findUnfit records the nodes that the cluster would use for a service only as a last resort. The
+// scheduler decides whether it does, and markUnfit then adds the reason to the effect.
+func (m *Model) findUnfit() {
+	m.unfit = map[Place]string{}
+	note := func(service, node, why string) {
+		at := Place{service, node}
+		m.unfit[at] = cmp.Or(m.unfit[at], why)
+	}
 	for _, x := range append(m.fitness.UnfitSpares(), m.behindDeadLinks()...) {
-		switch at := (Place{x.Resource, x.Node}); {
-		case x.Obstacle() == fitness.Unprepared: // the nodes' own answers are newer
-		case m.Redefined[x.Resource] || m.Unable[at] != "":
-		case slices.ContainsFunc(m.State.ActiveOn(m.State.Config.FindResource(x.Resource)), m.State.Standby):
-			m.Unable[at] = x.Text
-		default:
-			later = append(later, x)
+		// The nodes' own answers about prerequisites are newer than the state.
+		if x.Obstacle() != fitness.Unprepared && !m.Redefined[x.Resource] {
+			note(m.agreed.ServiceOf(x.Resource).ID, x.Node, x.Text)
 		}
 	}
-	m.settle()
-	m.distrustCopies()
-	for _, x := range later {
-		if at := (Place{x.Resource, x.Node}); m.up[at] == cluster.Absent && m.Unable[at] == "" {
-			m.Unable[at] = x.Text
-			m.config.Locations = append(m.config.Locations, ban(unable, at))
+	for _, v := range m.agreed.Services() {
+		for _, node := range m.unhealthySpares(v) {
+			note(v.ID, node, m.activeFaults(v, node)[0].Text)
 		}
+	}
+	for _, id := range m.agreed.Replicated() {
+		for _, node := range m.present {
+			if !m.State.IsPrimary(id, node) {
+				note(m.agreed.ServiceOf(id).ID, node, m.State.OwnCopyFault(m.State.Member(node), id))
+			}
+		}
+	}
+}
+
+// unhealthySpares returns the nodes whose instance of a stateless service is unfit, if another one is fit.
+func (m *Model) unhealthySpares(v *cluster.Service) []string {
+	if !v.Stateless || v.VRRP {
+		return nil
+	}
+	failing := slices.DeleteFunc(slices.Clone(m.present), func(node string) bool { return m.activeFaults(v, node) == nil })
+	if len(without(m.instances(v, m.up), failing...)) == 0 {
+		return nil
+	}
+	return failing
+}
+
+// whyUnfit returns what is wrong with a node for a service, or for one that its clients reach only
+// through that node. It returns "" for a fit node.
+func (m *Model) whyUnfit(v *cluster.Service, node string) string {
+	why := m.unfit[Place{v.ID, node}]
+	if _, balanced := m.State.Behind(v.ID); balanced {
+		return why
+	}
+	for _, served := range m.needs(v) {
+		why = cmp.Or(why, m.unfit[Place{served.ID, node}])
+	}
+	return why
+}
+
+// markUnfit completes an effect that leaves its service only on unfit nodes.
+func (m *Model) markUnfit(e *report.Effect) {
+	v := m.agreed.ServiceOf(e.Service)
+	isFit := func(node string) bool { return m.whyUnfit(v, node) == "" }
+	if e.Outcome.Lasting() || len(e.To) == 0 || slices.ContainsFunc(e.To, isFit) {
+		return
+	}
+	node := e.To[0]
+	e.Unfit, e.Why = true, node+" is unfit: "+m.whyUnfit(v, node)
+	e.InPart = m.fitness.FailsOnlySomeSites(node, m.activeFaults(v, node))
+	if e.InPart {
+		e.Why += "; its other sites are served"
 	}
 }
 
@@ -111,31 +151,39 @@ func (m *Model) activeFaults(v *cluster.Service, node string) (faults fitness.Fi
 // the unfit ones.
 const mostSpares = 2000
 
-// spares returns the fitness of the nodes that may take over a service.
+func (m *Model) isLarge() bool { return len(m.agreed.Services())*len(m.present) > mostSpares }
+
+// candidates returns the nodes that run a service, or may take it over.
+func (m *Model) candidates(v *cluster.Service) []string {
+	return slices.DeleteFunc(slices.Clone(m.present), func(node string) bool {
+		return m.State.IsWitness(m.State.Member(node)) || m.State.Vacates(node, v.Parts[0])
+	})
+}
+
+// spares returns what has passed and failed on the nodes that may take over a service.
+// report.AddUnverified adds the rest.
 func (m *Model) spares(s *report.Service) (all []report.NodeFitness) {
 	v, evidence := m.agreed.ServiceOf(s.ID), m.fitness.Of
-	large := len(m.agreed.Services())*len(m.present) > mostSpares
-	if large {
+	if m.isLarge() {
 		evidence = m.fitness.Faults
 	}
-	for _, node := range without(m.present, s.On...) {
+	for _, node := range without(m.candidates(v), s.On...) {
 		f := m.withAnswers(evidence(v, node), v, node)
-		if large && !f.Unfit() || m.State.IsWitness(m.State.Member(node)) || m.State.Vacates(node, v.Parts[0]) {
+		if m.isLarge() && !f.Unfit() {
 			continue
 		}
 		x := report.NodeFitness{Node: node, Verdict: string(f.Verdict())}
 		for _, e := range f {
+			x.Requests = append(x.Requests, e.Requests...)
 			switch source := string(e.Source); {
 			case e.Verdict == fitness.Unfit:
 				x.Faults = append(x.Faults, e.Text)
-			case e.Verdict == fitness.Unverified:
-				x.Unverified = append(x.Unverified, e.Text)
-			case !slices.Contains(x.Verified, source) && !f.Refutes(e):
+			case e.Verdict == fitness.Fit && !slices.Contains(x.Verified, source) && !f.Refutes(e):
 				x.Claimed = cmp.Or(x.Claimed, e.Proven)
 				x.Verified = append(x.Verified, source)
 			}
 		}
-		m.addCopyFacts(&x, v)
+		m.addLostSlots(&x, v)
 		all = append(all, x)
 	}
 	return all
@@ -147,7 +195,7 @@ func (m *Model) withAnswers(f fitness.Fitness, v *cluster.Service, node string) 
 		return e.Obstacle() == fitness.Unprepared && m.Unable[Place{e.Resource, node}] == ""
 	})
 	for _, id := range v.Parts {
-		if why := m.Unable[Place{id, node}]; why != "" && !f.Unfit() {
+		if why := cmp.Or(m.Unable[Place{id, node}], m.unfit[Place{v.ID, node}]); why != "" && !f.Unfit() {
 			f = append(f, fitness.MissingPrerequisite(id, why))
 		}
 	}

@@ -2,11 +2,13 @@ package readiness
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/report"
 )
 
 func TestASpareWhoseStartHasFailedIsNotCountedOn(t *testing.T) {
@@ -14,7 +16,7 @@ func TestASpareWhoseStartHasFailedIsNotCountedOn(t *testing.T) {
 		nodes        int
 		failed, want string
 	}{
-		{2, "n2", "n2 cannot run web: the start of web has failed there"},
+		{2, "n2", "n2 is unfit: the start of web has failed there"},
 		{3, "n2", "moves [n3]"},
 		{3, "n3", "moves [n2]"},
 		{2, "n1", "moves [n2]"}, // it has started there since
@@ -25,6 +27,15 @@ func TestASpareWhoseStartHasFailedIsNotCountedOn(t *testing.T) {
 		if s := New(f).WhatIf("node:n1"); !strings.Contains(fmt.Sprint(s.On("web")), c.want) {
 			t.Errorf("%+v: got %v", c, s.On("web"))
 		}
+	}
+}
+
+func TestTheForecastShowsAMoveToTheLastResort(t *testing.T) {
+	f := started(factsOf(t, 2, power+web+`files "site" {; paths = ["/srv/site"]; resource = "web"; };`))
+	f.State = f.State.WithAttributes([]cluster.AttributeChange{{Node: "n2", Name: "#files-site", Value: `{"missed":true}`}})
+	s := assess(New(f), false).Services[0]
+	if e := s.Worst; s.Ready || e.Outcome != "moves" || !e.Unfit || !strings.HasPrefix(e.Why, "n2 is unfit: ") {
+		t.Errorf("ready %v, if %s: %+v", s.Ready, s.WorstIf, e)
 	}
 }
 
@@ -44,7 +55,7 @@ func TestPendingMovesToASpareWhoseStartHasFailed(t *testing.T) {
 	if got := pending(func(s *cluster.State) {
 		m := s.Member("n1")
 		m.Attributes = append(m.Attributes, cluster.NVPair{Name: "standby", Value: "true"})
-	}); !strings.Contains(got, "n2 cannot run web") {
+	}); !strings.Contains(got, "n2 is unfit") {
 		t.Errorf("a standby: %s", got)
 	}
 }
@@ -66,7 +77,7 @@ func TestASpareThatMayNotReachTheClientsIsNotCountedOn(t *testing.T) {
 		fault func(*Facts)
 		want  string
 	}{
-		{2, loseGateway("n2"), "n2 cannot run web: it has lost the clients' network"},
+		{2, loseGateway("n2"), "n2 is unfit: it has lost the clients' network"},
 		{3, loseGateway("n2"), "moves [n3]"},
 		{2, loseGateway("n1", "n2"), "moves [n2]"},
 		{2, loseLink(1), "link 1 is down between the nodes"},
@@ -83,8 +94,8 @@ func TestASpareThatMayNotReachTheClientsIsNotCountedOn(t *testing.T) {
 func TestASpareThatIsSilentOnAllLinksIsNotBlamedForOne(t *testing.T) {
 	f := started(factsOf(t, 2, power+`resource "web" {; agent = "ha:ip"; params = { address = "10.0.1.100/24" }; };`+prefers))
 	f.Deaf = map[Path]bool{{"n1", "n2", 1}: true, {"n1", "n2", 2}: true}
-	if unable := New(f).Unable; len(unable) > 0 {
-		t.Error(unable)
+	if unfit := New(f).unfit; len(unfit) > 0 {
+		t.Error(unfit)
 	}
 }
 
@@ -98,25 +109,60 @@ func TestASpareThatFailsOneSiteServesTheOthers(t *testing.T) {
 			f.State = f.State.WithAttributes([]cluster.AttributeChange{*c.Attribute})
 		}
 		s := New(f).WhatIf("node:n1")
-		if e := s.On("web"); e == nil || !e.Outcome.Lasting() || e.InPart != serves {
+		if e := s.On("web"); !report.Fails(e) || e.InPart != serves || e.Outcome.Lasting() == serves {
 			t.Errorf("serves %v: %+v", serves, e)
 		}
 	}
 }
 
 func TestTheReportSaysWhatWasVerifiedOnEachSpare(t *testing.T) {
-	f := started(factsOf(t, 4, power+`resource "web" {; agent = "systemd:web"; validate = "web -t"; meta = { data = "none" }; };`+prefers))
-	for node, result := range map[string]string{"n2": "failed web exited with 1", "n3": "passed"} {
+	const web = `resource "web" {; agent = "systemd:web"; validate = "web -t"; meta = { data = "none" }; check { command = "ping-web" }; };`
+	f := started(factsOf(t, 5, power+web+prefers))
+	for node, result := range map[string]string{"n2": "failed web exited with 1", "n3": "passed", "n5": "passed"} {
 		f.State = f.State.WithAttributes([]cluster.AttributeChange{{Node: node, Name: "#validate-web", Value: result}})
 	}
-	const want = "[{n2 unfit [prerequisites] [] [validate fails for web: web exited with 1]} {n3 fit [prerequisites validate] [] []} " +
-		"{n4 unverified [prerequisites] [the configuration of web (validate has not run yet)] []}]"
+	f.State.Facts.Services = []*cluster.ServiceFacts{{Name: "web", Served: map[string]time.Time{"n2": f.Now, "n3": f.Now, "n4": f.Now}}}
+	want := []string{
+		"{n2 unfit [prerequisites] [] [validate fails for web: web exited with 1]}",
+		"{n3 fit [prerequisites validate] [] []}",
+		"{n4 unverified [prerequisites] [the configuration of web (validate has not run yet)] []}",
+		"{n5 unverified [prerequisites validate] [whether web works (it has never run there)] []}",
+	}
 	s := assess(New(f), false).Services[0]
 	var got []string
 	for _, x := range s.Spares {
 		got = append(got, fmt.Sprintf("{%s %s %v %v %v}", x.Node, x.Verdict, x.Verified, x.Unverified, x.Faults))
 	}
-	if fmt.Sprint(got) != want || s.Next != "n3" {
-		t.Errorf("next is %s, of %v", s.Next, s.Spares)
+	if !slices.Equal(got, want) || s.Next != "n3" {
+		t.Errorf("next is %s, of %q", s.Next, got)
+	}
+}
+
+func TestOnlyARealRequestVerifies(t *testing.T) {
+	for _, c := range []struct {
+		check    string
+		verifies bool
+		want     string
+	}{
+		{`http = "/shop"`, true, "[/shop] []"},
+		{`http = "/shop"`, false, "[] [whether nginx works (no check gets a page with status 2xx)]"},
+		{`tcp = 80`, false, "[] [whether nginx works, and not only runs (no check sends it a request)]"},
+	} {
+		nginx := `{; agent = "systemd:nginx"; check { ` + c.check + ` }; }`
+		f := started(factsOf(t, 2, strings.Replace(vrrp, `{ agent = "systemd:nginx" }`, nginx, 1)))
+		key := cluster.CheckKey(f.State.Config.FindResource("nginx").Checks[0])
+		seen := map[string]cluster.Observations{"nginx": {key: {Verifies: c.verifies}}}
+		for _, node := range []string{"n1", "n2"} {
+			for _, command := range cluster.SetObservations(f.State, f.State.Member(node), seen) {
+				f.State = f.State.WithAttributes([]cluster.AttributeChange{*command.Attribute})
+			}
+		}
+		services := assess(New(f), false).Services
+		address := services[slices.IndexFunc(services, func(s report.Service) bool { return s.ID == "web" })]
+		spare := address.Spares[0]
+		spare.Unverified = slices.DeleteFunc(spare.Unverified, func(text string) bool { return strings.HasPrefix(text, "the ports of") })
+		if got := fmt.Sprint(spare.Requests, spare.Unverified); got != c.want {
+			t.Errorf("%+v: %s", c, got)
+		}
 	}
 }

@@ -19,7 +19,7 @@ func (r *recovery) explain(v *cluster.Service, f *fate) report.Effect {
 	maintained := MendLeftAlone(r.m.State, v, on)
 	failing := r.m.unhealthy(v, r.survivors...)
 	if failing != "" && v.Stateless && len(r.lost) > 0 { // it waits for no fencing
-		return r.unhealthyEffect(v, failing)
+		return report.Effect{Service: v.ID, Outcome: report.Stops, Why: failing}
 	}
 	if e.Why != "" {
 		if e.Mend == nil && maintained != nil {
@@ -40,7 +40,7 @@ func (r *recovery) explain(v *cluster.Service, f *fate) report.Effect {
 		e.Outcome, e.Why = report.Stops, fmt.Sprintf("clients reach %s by link %d, which is then down on every node", part, cut[0].link)
 		return e
 	case reason == nil && failing != "":
-		return r.unhealthyEffect(v, failing)
+		return report.Effect{Service: v.ID, Outcome: report.Stops, Why: failing}
 	case reason != nil && reason.Decision == cluster.DecisionStopped:
 		e.Why = part + " is stopped: " + reason.Why
 	case reason != nil:
@@ -55,7 +55,7 @@ func (r *recovery) explain(v *cluster.Service, f *fate) report.Effect {
 	e.Outcome, e.Mend = report.Stops, mendPlace(r.m.State, v, r.survivors)
 	for _, node := range r.survivors {
 		for _, part := range v.Parts {
-			if lacks := r.m.Unable[Place{part, node}]; lacks != "" {
+			if lacks := cmp.Or(r.m.Unable[Place{part, node}], r.m.unfit[Place{v.ID, node}]); lacks != "" {
 				e.Why, e.Mend = fmt.Sprintf("%s cannot run %s: %s", node, part, lacks), nil
 			}
 		}
@@ -156,23 +156,11 @@ func (m *Model) shield(s *report.Service, paths []report.FencePath) {
 			continue
 		}
 		moved := report.Scenario{Effects: m.moving(cluster.Move{Resource: s.ID, Node: p.Node}).Pending}
-		if sum(&moved); moved.On(s.ID) != nil && moved.Outcome == report.Moves {
+		if sum(&moved); moved.On(s.ID) != nil && moved.Outcome == report.Moves && report.FirstFailure(&moved) == nil {
 			worst := *s.Worst
 			worst.Mend = mendByMove(s.ID, p.Node)
 			s.Worst = &worst
 			return
 		}
 	}
-}
-
-// unhealthyEffect is that of a service whose survivors are all unfit. They take over nonetheless.
-func (r *recovery) unhealthyEffect(v *cluster.Service, why string) report.Effect {
-	e := report.Effect{Service: v.ID, Outcome: report.Stops, Why: why}
-	e.InPart = slices.ContainsFunc(r.survivors, func(node string) bool {
-		return r.m.fitness.FailsOnlySomeSites(node, r.m.activeFaults(v, node))
-	})
-	if e.InPart {
-		e.Why += "; its other sites are served"
-	}
-	return e
 }

@@ -57,6 +57,7 @@ type Model struct {
 	survey  *scheduler.Survey
 	present []string // nodes that take part
 	up      map[Place]cluster.Presence
+	unfit   map[Place]string // by service: why a node is only the last resort
 
 	ways       map[string][]way // to fence each node
 	addresses  []address
@@ -98,7 +99,9 @@ func New(f Facts) *Model {
 	m.findAddresses()
 	m.links = m.networks()
 	m.broken = m.brokenCables()
-	m.settleWithoutUnfitSpares()
+	m.findUnfit()
+	m.settle()
+	m.distrustCopies()
 	return m
 }
 
@@ -151,20 +154,7 @@ func (m *Model) where(v *cluster.Service, up map[Place]cluster.Presence) (on, co
 	if v.VRRP {
 		return m.holder(v, up), nil
 	}
-	on, copies = v.Where(m.State.Members, presenceIn(up))
-	if v.Stateless {
-		on = without(on, m.unhealthySpares(v)...)
-	}
-	return on, copies
-}
-
-// unhealthySpares returns the nodes whose instance of a service is unfit, if another one is fit.
-func (m *Model) unhealthySpares(v *cluster.Service) []string {
-	failing := slices.DeleteFunc(slices.Clone(m.present), func(node string) bool { return m.unhealthy(v, node) == "" })
-	if len(failing) == 0 || len(without(m.instances(v, m.up), failing...)) == 0 {
-		return nil
-	}
-	return failing
+	return v.Where(m.State.Members, presenceIn(up))
 }
 
 func presenceIn(up map[Place]cluster.Presence) func(*cluster.Member, string) cluster.Presence {

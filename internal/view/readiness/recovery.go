@@ -243,6 +243,7 @@ func (r *recovery) effects() (out []report.Effect) {
 		case len(without(on, to...)) == 0:
 			continue
 		}
+		r.m.markUnfit(&e)
 		out = append(out, e)
 	}
 	return out

@@ -244,6 +244,9 @@ func (m *Model) standStill(s *report.Scenario, f *failure, alive []string, polic
 			s.Effects = append(s.Effects, report.Effect{Service: v.ID, Outcome: report.Fewer, To: to})
 		}
 	}
+	for i := range s.Effects {
+		m.markUnfit(&s.Effects[i])
+	}
 }
 
 // kill adds the processes that die: of a clone the instance behind a VRRP address, or else the first that serves.

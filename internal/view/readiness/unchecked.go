@@ -3,21 +3,19 @@ package readiness
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/cluster/report"
+	"linuxha/internal/cluster/settings"
 )
 
 // NoticesHangs is false for a TCP check, because the kernel also accepts connections for a hung process.
 func NoticesHangs(c cluster.Check) bool { return c.TCP == "" }
 
-// Reservation returns the sentences that follow a good verdict, each with a space before it.
+// Reservation returns the sentence that follows a good verdict, with a space before it, or "".
 func Reservation(services []report.Service) string {
-	return uncheckedSites(services) + lostSlots(services)
-}
-
-func lostSlots(services []report.Service) string {
 	var slots []string
 	for _, s := range services {
 		for _, spare := range s.Spares {
@@ -33,18 +31,20 @@ func lostSlots(services []report.Service) string {
 	return " A failover can lose " + List(slices.Compact(slots)) + "."
 }
 
-func uncheckedSites(services []report.Service) string {
-	var sites []string
-	for _, s := range services {
-		sites = append(sites, s.UncheckedSites...)
-		if s.SitesUnknown != "" {
-			sites = append(sites, "any further sites of "+s.ID)
+// CheckTime returns how long the slowest check of some primitives can take to notice a fault.
+func CheckTime(cfg *cluster.Config, primitives []string) (longest time.Duration) {
+	for _, id := range primitives {
+		r := cfg.FindResource(id)
+		if r == nil {
+			continue
+		}
+		for _, c := range cfg.ChecksOf(r) {
+			if c.Status != settings.AnyStatus { // a liveness check notices no fault that the pages miss
+				longest = max(longest, settings.DetectionTime(c))
+			}
 		}
 	}
-	if sites == nil {
-		return ""
-	}
-	return " Not checked: " + List(sites) + "."
+	return longest
 }
 
 // Unchecked returns the primitives that have no check for hangs, and whose monitor is known to pass

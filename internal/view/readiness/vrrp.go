@@ -25,6 +25,10 @@ func (m *Model) holder(v *cluster.Service, up map[Place]cluster.Presence) []stri
 	}
 	left := slices.Clone(fit)
 	fit = slices.DeleteFunc(fit, func(node string) bool { return m.cutOff(v, node, left) != "" })
+	isUnfit := func(node string) bool { return m.whyUnfit(v, node) != "" }
+	if better := slices.DeleteFunc(slices.Clone(fit), isUnfit); len(better) > 0 {
+		fit = better
+	}
 	if i := slices.IndexFunc(fit, func(node string) bool { return slices.Contains(m.Holders[v.ID], node) }); i >= 0 {
 		return fit[i : i+1]
 	}

@@ -231,13 +231,20 @@ export interface Service {
   on?: string[];
   next?: string;
   spares?: NodeFitness[];
+  not_verified?: Unverified[];
+}
+
+export interface Unverified {
+  text: string;
+  nodes?: string[];
+  remedy: string;
 }
 
 export interface NodeFitness {
   node: string;
   verdict: string;
+  requests?: string[];
   verified?: string[];
-  unverified?: string[];
   faults?: string[];
 }
 
@@ -251,6 +258,7 @@ export interface Effect {
   outcome: string;
   outage?: number;
   why?: string;
+  unfit?: boolean;
 }
 
 export interface Quorum {

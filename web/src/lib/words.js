@@ -29,13 +29,14 @@ export const placeWords = {
   unknown: 'may still run',
 };
 
-/** A service does not come back by itself from such an effect. */
-export const lasting = (effect) => effect?.outcome === 'waits' || effect?.outcome === 'stops';
+/** After such an effect, a service does not come back by itself, or only on an unfit node. */
+export const lasting = (effect) => effect?.outcome === 'waits' || effect?.outcome === 'stops' || !!effect?.unfit;
 
 const harm = (effect) => (lasting(effect) ? Number.MAX_VALUE : (effect.outage ?? 0));
 export const worstFirst = (a, b) => harm(b) - harm(a);
 
 export function outage(effect) {
+  if (effect?.unfit) return effect.in_part ? 'some sites stop' : `to unfit ${list(effect.to)}`;
   if (lasting(effect)) return effect.outcome === 'waits' ? 'manual recovery' : 'no recovery';
   return effect?.outage ? (effect.guess ? '≈ ' : '') + span(effect.outage) : '0 s';
 }

@@ -12,8 +12,8 @@
   import Reasons from './Reasons.svelte';
   import Replication from './Replication.svelte';
   import ServiceOrders from './ServiceOrders.svelte';
-  import Spares from './Spares.svelte';
   import Traffic from './Traffic.svelte';
+  import Verification from './Verification.svelte';
 
   let { service } = $props();
   const cluster = useCluster();
@@ -34,7 +34,7 @@
 <Traffic {service} />
 {#if service.database}<Replication database={service.database} />{/if}
 <Failures resource={service.id} failures={service.failures} />
-<Spares spares={cluster.report?.services.find((s) => s.id === service.id)?.spares} />
+<Verification id={service.id} />
 <Reasons {service} />
 <Availability {service} />
 {#if threats?.length}

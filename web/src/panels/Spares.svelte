@@ -1,4 +1,4 @@
-<!-- What was verified on each node that may take a service over, and what was not. -->
+<!-- What has passed and failed on each node that may take a service over. -->
 <script lang="ts">
   import type { NodeFitness } from '../lib/api.ts';
   import Mark from '../parts/Mark.svelte';
@@ -11,14 +11,14 @@
   <section>
     <h2>Spare nodes</h2>
     <ul class="rows">
-      {#each spares as { node, verdict, verified, unverified = [], faults = [] }}
+      {#each spares as { node, verdict, requests, verified, faults = [] }}
         <li>
           <Mark is={marks[verdict] ?? 'unknown'} />
           <span class="grow">
             {node}
             {#each faults as fault}<small class="warn">{fault}</small>{/each}
-            {#if verified}<small>Verified: {verified.join(', ')}</small>{/if}
-            {#each unverified as text}<small>Not verified: {text}</small>{/each}
+            {#if requests}<small>Verified: {requests.join(', ')}</small>{/if}
+            {#if verified}<small>Passed: {verified.join(', ')}</small>{/if}
           </span>
           <b class:warn={verdict === 'unfit'}>{verdict}</b>
         </li>

@@ -12,6 +12,12 @@
 
   const cluster = useCluster();
 
+  /** @param {import('../lib/api.ts').Effect} effect */
+  function fate(effect) {
+    if (effect.unfit) return 'would be left to an unfit node';
+    return effect.outcome === 'stops' ? 'would stop' : 'would not be recovered';
+  }
+
   function mayReboot(node) {
     const scenario = cluster.scenario(`node:${node.name}`);
     const runs = cluster.services.filter((s) => s.places.get(node.name)).map((s) => s.id);
@@ -19,12 +25,7 @@
     if (node.state !== 'online') return ['off', `It is ${nodeState(node).text}.`, node.reason];
     if (!scenario || cluster.readiness.behind) return ['off', 'Not known now.'];
     if (!scenario.quorate) return ['warn', 'No: quorum needs its vote.', scenario.then];
-    if (stuck.length)
-      return [
-        'warn',
-        `Not yet: ${list(stuck.map((e) => e.service))} ${stuck[0].outcome === 'stops' ? 'would stop' : 'would not be recovered'}.`,
-        stuck[0].why,
-      ];
+    if (stuck.length) return ['warn', `Not yet: ${list(stuck.map((e) => e.service))} ${fate(stuck[0])}.`, stuck[0].why];
     if (runs.length) return ['next', 'Put it in standby first.', `It runs ${list(runs)}.`];
     return ['ok', 'Yes: it runs no service.', scenario.then];
   }

@@ -1,0 +1,45 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"linuxha/internal/cluster/report"
+)
+
+// notVerified prints the list of what is not verified, or is left behind in a failover.
+func (p readyText) notVerified(entries []report.Unverified) {
+	if len(entries) == 0 {
+		return
+	}
+	fmt.Fprintln(p.out, "\n"+p.bold("Not verified:"))
+	for _, u := range entries[:min(len(entries), mostRows)] {
+		where := ""
+		if u.Nodes != nil {
+			where = "on " + someNodes(u.Nodes) + ": "
+		}
+		fmt.Fprintf(p.out, "  %s%s\n    %s %s\n", where, u.Text, p.faint("remedy:"), u.Remedy)
+	}
+	if more := len(entries) - mostRows; more > 0 {
+		fmt.Fprintf(p.out, "  and %d more: ha ready SERVICE, or --json\n", more)
+	}
+}
+
+// surveyAndList prints that list for some services, after a command that has changed them.
+func (p readyText) surveyAndList(ctx context.Context, services ...string) {
+	var surveyed []report.Service
+	for _, id := range services {
+		r, err := connect().SurveyedReadiness(ctx, id)
+		if err == nil && r.Unknown != "" {
+			err = errors.New(r.Unknown)
+		}
+		if err != nil {
+			fmt.Fprintf(p.out, "\nIt is unknown what is not verified (%v); run 'ha ready' later.\n", err)
+			return
+		}
+		surveyed = append(surveyed, slices.DeleteFunc(r.Services, func(s report.Service) bool { return s.ID != id })...)
+	}
+	p.notVerified(report.NotVerified(surveyed))
+}

@@ -1,0 +1,109 @@
+package readiness
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/report"
+	"linuxha/internal/cluster/settings"
+	"linuxha/internal/policy/fitness"
+)
+
+// This file has the entries of a service's list of what is not verified that follow from the state.
+// Package coverage has those that need a survey of the hosts.
+
+// unverified returns them for a service, and for the one behind its address.
+func (m *Model) unverified(s *report.Service) (all []report.Unverified) {
+	if s.State == report.Stopped {
+		return nil
+	}
+	v := m.agreed.ServiceOf(s.ID)
+	parts := v.Parts
+	if served := m.served(v); served != nil && served != v {
+		parts = slices.Concat(served.Parts, parts)
+	}
+	for _, id := range parts {
+		all = append(all, m.unverifiedPart(id)...)
+	}
+	if m.isLarge() {
+		return all
+	}
+	return append(all, m.unverifiedNodes(v)...)
+}
+
+// unverifiedPart returns the entries of a primitive that apply to all nodes.
+func (m *Model) unverifiedPart(id string) (all []report.Unverified) {
+	add := func(remedy, format string) {
+		all = append(all, report.Unverified{Text: fmt.Sprintf(format, id), Remedy: remedy})
+	}
+	cfg := &m.State.Config
+	agent, _ := cfg.FenceParams(cfg.FindResource(id))
+	addCheck := "add a check with 'ha config edit'"
+	if agent.Class == "systemd" {
+		addCheck = CheckCommand(agent.Type, "URL_OR_COMMAND")
+	}
+	switch {
+	case Unchecked(cfg, []string{id}) != nil:
+		add(addCheck, "whether %s works, and not only runs (no check sends it a request)")
+	case m.verifiesOnlyPorts(id):
+		add(addCheck, "whether %s works (no check gets a page with status 2xx)")
+	}
+	if agent.Provider == "linbit" {
+		add("monitor the latency of that disk", "a hang of the disk below %s (it causes no failover)")
+	}
+	if m.agreed.IsReplicated(id) && m.copyReport(id, m.State.Replicated(id).Primary.Node).Archive != nil {
+		add("ha drill "+m.agreed.ServiceOf(id).ID, "whether the replicas of %s can archive WAL (only a primary tests that)")
+	}
+	return all
+}
+
+// CheckCommand returns the command that gives a unit a further check.
+func CheckCommand(unit, check string) string {
+	return "ha protect " + settings.QuoteIfNeeded(strings.TrimSuffix(unit, ".service")) + " --check " + check
+}
+
+// verifiesOnlyPorts reports whether the HTTP checks of a primitive pass somewhere, but none with a page.
+func (m *Model) verifiesOnlyPorts(id string) bool {
+	s := m.State
+	checks := s.Config.ChecksOf(s.Config.FindResource(id))
+	hasHTTP := slices.ContainsFunc(checks, func(c cluster.Check) bool { return c.HTTP != "" })
+	if !hasHTTP || s.FormatInUse() < cluster.FormatObservations {
+		return false
+	}
+	passes := false
+	for _, node := range m.present {
+		n := s.Member(node)
+		if cluster.VerifyingChecks(s, n, id) != nil {
+			return false
+		}
+		passes = passes || s.Presence(n, id) != cluster.Absent && !s.Finding(n, id).Withdrawn()
+	}
+	return passes
+}
+
+// unverifiedNodes returns the doubts of package fitness, each with the nodes that have it.
+func (m *Model) unverifiedNodes(v *cluster.Service) (all []report.Unverified) {
+	nodes := m.candidates(v)
+	for _, node := range nodes {
+		for _, e := range m.fitness.Of(v, node) {
+			if e.Verdict != fitness.Unverified {
+				continue
+			}
+			i := slices.IndexFunc(all, func(u report.Unverified) bool { return u.Text == e.Text })
+			if i < 0 {
+				i, all = len(all), append(all, report.Unverified{Text: e.Text, Remedy: e.Remedy})
+			}
+			if !slices.Contains(all[i].Nodes, node) {
+				all[i].Nodes = append(all[i].Nodes, node)
+			}
+		}
+	}
+	for i := range all {
+		if len(all[i].Nodes) == len(nodes) {
+			all[i].Nodes = nil
+		}
+	}
+	return all
+}
