@@ -34,6 +34,9 @@ func webServers() []Contender {
 	bmc.runs = 4 // each waits for the device and a boot
 	tuned := row("vrrp-tuned", "adverts every 10ms", speakers{nginx: v4, params: fmt.Sprintf("vrrp_interval = %q\nvrrp_priority = \"250 host2=225\"", tunedAdvert)}, tunedAdvert, faults[:1])
 
+	sites := row("vrrp-sites", "six sites, checked as by 'ha protect'", sixSites{speakers{nginx: v4}}, siteInterval, []fault{deadBackEnd})
+	sites.goals = map[string]time.Duration{deadBackEnd.key: 8 * time.Second}
+
 	peerRow := func(name, against string, advert time.Duration, faults []fault, runs int) Contender {
 		c := row(name, fmt.Sprintf("adverts every %v", advert), keepalivedNginx{nginx: v4, advert: advert}, advert, faults)
 		c.Against, c.packages, c.programs, c.runs = against, []string{"keepalived"}, "keepalived*", runs
@@ -41,7 +44,7 @@ func webServers() []Contender {
 	}
 	// Stopped first, because its child removes the address when it sees its parent die.
 	faults = webFaults("pkill -STOP -x keepalived", "pkill -STOP -x keepalived; pkill -KILL -nx keepalived; pkill -KILL -x keepalived")
-	return []Contender{standard, ipv6, bmc, tuned,
+	return []Contender{standard, ipv6, bmc, tuned, sites,
 		peerRow("keepalived-nginx", standard.Name, time.Second, faults, 4), peerRow("keepalived-nginx-tuned", tuned.Name, tunedAdvert, faults[:1], MinRuns)}
 }
 
