@@ -34,7 +34,7 @@ func certificates(t *testing.T) map[string]string {
 	}
 	key, err := x509.MarshalPKCS8PrivateKey(keys["site"])
 	must(t, err)
-	intermediate, leaf := issue("intermediate", "root", year), issue("site", "intermediate", year, appHost, filesHost, shopHost)
+	intermediate, leaf := issue("intermediate", "root", year), issue("site", "intermediate", year, appHost, filesHost, shopHost, loginHost, mutualHost)
 	return map[string]string{
 		"ca.pem":         issue("root", "root", year),
 		"key.pem":        encode("PRIVATE KEY", key),

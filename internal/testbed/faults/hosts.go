@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
 )
@@ -142,6 +143,9 @@ func (h hosts) configuredTimeout() time.Duration {
 	longest := time.Second
 	config := labtest.Output(h.t, h.lab, h.nodes[0], "ha", "config", "show")
 	for _, match := range regexp.MustCompile(`\bcheck {[^}]*\btimeout *= "(.*?)"`).FindAllStringSubmatch(config, -1) {
+		if h.service.Stateless && strings.Contains(match[0], settings.AnyStatus) {
+			continue // the pages show a fault, and the liveness check only restarts the server
+		}
 		timeout, err := time.ParseDuration(match[1])
 		if err != nil {
 			h.t.Fatal(err)

@@ -78,6 +78,9 @@ func (r record) lag() time.Duration { return statusLag + r.checkTimeout }
 
 func (r record) unreportedOutage() string {
 	for _, check := range r.checks {
+		if r.listed && check.at <= max(r.held, r.undone) {
+			continue
+		}
 		if check.at >= r.moved && check.at < r.moved+r.lag() { // the fault is new to that node's checks
 			continue
 		}

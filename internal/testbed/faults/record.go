@@ -20,6 +20,7 @@ type record struct {
 	lost         string   // what an audit of the data has found
 	comparisons  []comparison
 	unstable     string // how the row's Stability was exceeded
+	listed       bool   // the broken part is named as not verified
 	// besideDeadHost: the cluster cannot become ready for a further failure.
 	besideDeadHost bool
 

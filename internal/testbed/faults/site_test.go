@@ -96,11 +96,13 @@ systemctl start backend $PHP nginx
 curl --noproxy '*' -fsS --retry 20 --retry-delay 1 --retry-connrefused http://127.0.0.1:9000/
 `
 
-const protectSite = `
+func protectUnit(unit string) string {
+	return `
 case $TAKEOVER in
-haproxy) ha protect nginx --health-port ` + faults.HealthPortNumber + ` --yes ;;
-*) ha protect nginx --address $ADDRESS --takeover $TAKEOVER --yes ;;
+haproxy) ha protect ` + unit + ` --health-port ` + faults.HealthPortNumber + ` --yes ;;
+*) ha protect ` + unit + ` --address $ADDRESS --takeover $TAKEOVER --yes ;;
 esac`
+}
 
 // backend is the application. It needs its page, and room for a session file.
 func backend(w http.ResponseWriter, r *http.Request) {
@@ -117,7 +119,10 @@ func backend(w http.ResponseWriter, r *http.Request) {
 	w.Write(page)
 }
 
-func site(t *testing.T) faults.Service {
+func site(t *testing.T) faults.Service { return siteWith(t, certificates(t)) }
+
+// siteWith takes the result of certificates.
+func siteWith(t *testing.T, files map[string]string) faults.Service {
 	if err := lab.CheckSystemd(); err != nil {
 		t.Skip(err)
 	}
@@ -132,7 +137,7 @@ func site(t *testing.T) faults.Service {
 	}
 	self, err := os.Executable()
 	must(t, err)
-	files, roots := certificates(t), x509.NewCertPool()
+	roots := x509.NewCertPool()
 	roots.AppendCertsFromPEM([]byte(files["ca.pem"]))
 	return faults.Service{
 		Nodes: 2, Interval: 500 * time.Millisecond, Stateless: true, BalancedPort: 443,
@@ -143,7 +148,7 @@ func site(t *testing.T) faults.Service {
 			}
 			return "ln -s " + labtest.Share(t, l, self) + " /usr/local/bin/backend" + installSite
 		},
-		Protect: protectSite,
+		Protect: protectUnit("nginx"),
 		Requests: map[string]faults.Request{
 			"front page": get(roots, "https://"+appHost+"/", "front"),
 			"download":   get(roots, "https://"+filesHost+"/download", "download"),
@@ -153,9 +158,9 @@ func site(t *testing.T) faults.Service {
 }
 
 // get requests a page, and verifies its content.
-func get(roots *x509.CertPool, url, want string) faults.Request {
+func get(roots *x509.CertPool, url, want string, own ...tls.Certificate) faults.Request {
 	return func(ctx context.Context, dial faults.Dial, _ int) error {
-		page, err := fetch(ctx, dial, roots, url)
+		page, err := fetch(ctx, dial, roots, url, own...)
 		if err == nil && page != want {
 			return fmt.Errorf("another page: %.20q", page)
 		}
@@ -169,17 +174,21 @@ func servingNode(ctx context.Context, dial faults.Dial) (string, error) {
 }
 
 // fetch requests a page on a new connection. Without roots it accepts any certificate.
-func fetch(ctx context.Context, dial faults.Dial, roots *x509.CertPool, url string) (string, error) {
+func fetch(ctx context.Context, dial faults.Dial, roots *x509.CertPool, url string, own ...tls.Certificate) (string, error) {
 	config := &tls.Config{RootCAs: roots, InsecureSkipVerify: roots == nil, CurvePreferences: []tls.CurveID{tls.X25519}}
-	conn, err := dial(443)
-	if err != nil {
-		return "", err
-	}
-	defer conn.Close()
+	config.Certificates = own
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
 	if err != nil {
 		return "", err
 	}
+	if password, has := request.URL.User.Password(); has {
+		request.SetBasicAuth(request.URL.User.Username(), password)
+	}
+	conn, err := dial(map[string]uint16{"http": 80, "https": 443}[request.URL.Scheme])
+	if err != nil {
+		return "", err
+	}
+	defer conn.Close()
 	transport := http.Transport{
 		TLSClientConfig: config, DisableKeepAlives: true,
 		DialContext: func(context.Context, string, string) (net.Conn, error) { return conn, nil },

@@ -73,7 +73,7 @@ func (o *observer) watchStability(limits *Stability) (stop func()) {
 	var moves []string
 	var firstMove time.Duration
 	answered := false
-	stopAsking := o.repeat(requestTimeout, func(ctx context.Context) {
+	stopAsking := o.repeat(loadTimeout, func(ctx context.Context) {
 		node, err := limits.Server(ctx, o.toCluster)
 		if err != nil {
 			return

@@ -5,6 +5,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -99,6 +100,9 @@ type Row struct {
 	Spoils bool
 	// NeedsFirstHost: the scripts use files that only the first node has, so that one must serve.
 	NeedsFirstHost bool
+	// Listed names the broken part. If 'ha ready' has it in its list of what is not verified, neither a
+	// check nor a failover is expected to cope with the fault.
+	Listed string
 	// Limit lists the rules that the product is known to break. The row fails if it keeps them.
 	Limit []Rule
 }
@@ -228,12 +232,24 @@ func (o *observer) strike(row Row, targets []target) (ready bool) {
 		o.t.Errorf("no other node served the client within %v", limit)
 	}
 	ready = o.ask("ready", &o.readies) > 0
+	o.listed = row.Listed != "" && o.lists(row.Listed)
+	ready = ready && !o.listed
 	o.collect()
 	o.held = o.end
 	if harmless := o.referenceWorks(); harmless != row.Harmless {
 		o.t.Errorf("the row is wrong: it has Harmless: %v, but the reference host shows %v", row.Harmless, harmless)
 	}
 	return ready
+}
+
+// lists reports whether the last 'ha ready' of each node has a text in its list of what is not verified.
+func (o *observer) lists(text string) bool {
+	lacksText := func(r report) bool {
+		_, list, _ := strings.Cut(r.text, "\nNot verified:\n")
+		list, _, _ = strings.Cut(list, "\n\n")
+		return !strings.Contains(list, text)
+	}
+	return !slices.ContainsFunc(o.readies[len(o.readies)-len(o.nodes):], lacksText)
 }
 
 // undo repairs the fault, and reports whether the cluster has become ready again.

@@ -31,6 +31,8 @@ const (
 	rotateLogs   = "logrotate --force /etc/logrotate.d/nginx"
 	openFirewall = "nft delete table inet firewall"
 	restoreRoute = "ip route replace default via $ROUTER"
+	// The last node beside a dead host has no peer that could notice a firewall.
+	noProber = "no other node can probe"
 	// A download in progress makes a stop of nginx take five seconds.
 	download = "systemd-run --quiet curl -ks --limit-rate 20k -o /dev/null -H 'Host: " + filesHost + "' https://127.0.0.1/large\n"
 )
@@ -235,12 +237,12 @@ var webFaults = []faults.Row{
 		Undo:   openFirewall,
 	},
 	{
-		Name: "port-closed", On: everywhere, With: anyTakeover, Touches: "firewall",
+		Name: "port-closed", On: everywhere, With: anyTakeover, Touches: "firewall", Listed: noProber,
 		Do:   drop("iif != lo tcp dport 443"),
 		Undo: openFirewall,
 	},
 	{
-		Name: "address-filtered", On: all, With: both, FollowsTraffic: true,
+		Name: "address-filtered", On: all, With: both, FollowsTraffic: true, Listed: noProber,
 		Do:   drop("iif != lo ip daddr $ADDRESS"),
 		Undo: openFirewall,
 	},

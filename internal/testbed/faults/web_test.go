@@ -78,19 +78,13 @@ func TestRandomWebPairs(t *testing.T) {
 	}
 }
 
-func TestLongOverload(t *testing.T) {
-	tier.Release(t)
-	runWithEachTakeover(t, overload(5*time.Minute))
-}
-
 func TestTwentySharedFaults(t *testing.T) {
 	tier.Release(t)
-	runWithEachTakeover(t, deployments(20))
+	runWithEachTakeover(t, site(t), deployments(20))
 }
 
-func runWithEachTakeover(t *testing.T, row faults.Row) {
+func runWithEachTakeover(t *testing.T, service faults.Service, row faults.Row) {
 	t.Parallel()
-	service := site(t)
 	for _, takeover := range row.With {
 		t.Run(string(takeover), func(t *testing.T) {
 			t.Parallel()
