@@ -135,7 +135,11 @@ func (db database) surveyStep(role replication.Role, changed map[string]string, 
 	if role == replication.Primary || role == replication.Replica {
 		ctx, cancel := context.WithTimeout(context.Background(), inspectPatience)
 		defer cancel()
-		v.survey.Step(ctx, survey.Server{Ask: db.ask, Connect: db.connectIn, Exists: db.Dir.Exists, Primary: role == replication.Primary, Changed: changed}, now)
+		server := survey.Server{
+			Ask: db.ask, Connect: db.connectIn, Exists: db.Dir.Exists, Load: db.loadLibraries,
+			Primary: role == replication.Primary, Changed: changed,
+		}
+		v.survey.Step(ctx, server, now)
 	}
 	db.publishSurvey()
 	// A write that fails is repeated in the next step.

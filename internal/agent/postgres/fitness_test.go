@@ -1,6 +1,7 @@
 package postgres
 
 import (
+	"bytes"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -10,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"linuxha/internal/agent/postgres/conf"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/replication"
 	"linuxha/internal/testbed/tier"
@@ -91,6 +93,44 @@ func TestSurveyFindsWhatAHostLacks(t *testing.T) {
 	clock.await(b, true, replication.CannotServe, "unmounted")
 	f.must(os.Remove(link))
 	clock.await(b, false, replication.CannotServe, "")
+}
+
+func TestALibraryThatCannotBeLoadedMakesACopyUnfit(t *testing.T) {
+	tier.CI(t)
+	f, clock := newFixture(t), &surveyClock{}
+	a := f.lonePrimary()
+	dir := a.agent.instance(resource).state().Dir
+	a.execIn("postgres", "create extension citext schema public", "create extension pg_trgm schema public")
+	good, err := os.ReadFile(a.sql("select setting || '/citext.so' from pg_config() where name = 'PKGLIBDIR'"))
+	f.must(err)
+	file := dir.Aside() + "/own.so"
+	lacksDependency := bytes.Replace(good, []byte("libc.so.6"), []byte("libX.so.6"), 1)
+	f.must(dir.Write(file, lacksDependency))
+	a.execIn("postgres", "update pg_proc set probin = '"+file+"' where proname = 'citext_eq'")
+	clock.await(a, true, replication.CannotServe, "libX.so.6")
+	f.must(dir.Write(file, good))
+	clock.await(a, false, replication.CannotServe, "")
+}
+
+func TestARefusedLoginOfARewindIsReported(t *testing.T) {
+	tier.Release(t)
+	f := newCluster(t)
+	reports := func(want bool) {
+		t.Helper()
+		db, err := f.b.agent.instance(resource).database(f.Context(), f.b.op("start"))
+		f.must(err)
+		f.until(fmt.Sprint("the refusal is reported: ", want), func() bool {
+			db.ports.mu.Lock()
+			db.ports.login.next = time.Unix(1, 0)
+			db.tryOriginLogin("a")
+			db.ports.mu.Unlock()
+			return f.b.hasFinding(replication.CannotRecover, `a refuses the login that a rewind or rebuild needs: could not access file "absent"`) == want
+		})
+	}
+	f.a.sql("alter role " + conf.ReplicationRole + " set session_preload_libraries = absent")
+	reports(true)
+	f.a.sql("alter role " + conf.ReplicationRole + " reset all")
+	reports(false)
 }
 
 func TestAnotherCollationVersionNeedsAReindex(t *testing.T) {

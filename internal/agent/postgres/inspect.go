@@ -41,6 +41,8 @@ type observations struct {
 	readOnly     bool
 	awaitsReplay bool
 
+	transactionIDs transactionIDs
+
 	stalledAt    replication.Position
 	stalledSince time.Time
 	stranded     struct {

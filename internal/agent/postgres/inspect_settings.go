@@ -42,10 +42,16 @@ func (db database) inspectSettings(ctx context.Context, s *session.Session, repo
 	report.AwaitsReplay = seen.awaitsReplay
 	report.RestartDue, report.Problem = seen.restartDue, cmp.Or(report.Problem, seen.problem)
 	report.Settings = db.audited.ownSettings()
-	if report.Role == replication.Primary && seen.readOnly {
-		report.NoWrites = "default_transaction_read_only is on"
+	if report.Role != replication.Primary {
+		return nil
 	}
-	return nil
+	if seen.readOnly {
+		report.NoWrites = "default_transaction_read_only is on"
+		return nil
+	}
+	var err error
+	report.NoWrites, err = db.refusesTransactionIDs(ctx, s)
+	return err
 }
 
 // defaultOf returns an expression for the value that a setting has for all clients. The agent's own session overrides it.

@@ -67,3 +67,49 @@ func (db database) checkOrigin(ctx context.Context, s *session.Session, order re
 	}
 	return err
 }
+
+// originLogin is what the last logins to a replica's source have shown.
+type originLogin struct {
+	next     time.Time
+	refusals int // in a row
+}
+
+// tryOriginLogin reports if the source refuses the login of a rewind or rebuild. Streaming logs in to
+// no database, so it works despite a login trigger, for example. The caller holds the mutex of ports.
+func (db database) tryOriginLogin(source string) {
+	const topic = "origin login"
+	login := &db.ports.login
+	if source == "" {
+		*login = originLogin{}
+		db.findings.set(topic)
+		return
+	}
+	if login.next.IsZero() { // a new replica has just logged in, or has more urgent work
+		login.next = time.Now().Add(glanceInterval)
+	}
+	if time.Now().Before(login.next) {
+		return
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), portPatience)
+	defer cancel()
+	s, err := db.connectTo(ctx, source)
+	login.next = time.Now().Add(portInterval)
+	if err == nil {
+		s.Close()
+		login.refusals = 0
+		db.findings.set(topic)
+		return
+	}
+	if !session.Refused(err) || session.Full(err) || session.Interrupted(err) {
+		return
+	}
+	login.next = time.Now().Add(glanceInterval)
+	// The primary repairs the cluster's role by itself, so one refusal shows nothing.
+	if login.refusals++; login.refusals > 1 {
+		db.findings.set(topic, replication.Finding{
+			Kind: replication.CannotRecover,
+			Text: fmt.Sprintf("%s refuses the login that a rewind or rebuild needs: %.200s", source, session.Reason(err)),
+			Hint: "let the role " + conf.ReplicationRole + " log in to the database " + usualDatabase,
+		})
+	}
+}

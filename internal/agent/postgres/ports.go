@@ -22,6 +22,7 @@ const (
 type ports struct {
 	mu    sync.Mutex // held during the probes
 	peers map[string]port
+	login originLogin
 }
 
 type port struct {
@@ -60,6 +61,7 @@ func (db database) probePorts(own replication.Report, peers map[string]replicati
 	}
 	db.ports.peers = probed
 	db.findings.set("ports", found...)
+	db.tryOriginLogin(own.Source)
 }
 
 // isStopped reports whether the log shows that a peer's server has ended, or is meant to. The peer's own

@@ -93,7 +93,7 @@ type Report struct {
 	Problem string `json:"problem,omitempty"`
 	// Stalled is true if a commit has waited for replicas for some seconds. Only status uses it.
 	Stalled bool `json:"stalled,omitempty"`
-	// NoWrites names the setting by which a primary refuses writes.
+	// NoWrites is why a primary refuses writes.
 	NoWrites string `json:"no_writes,omitempty"`
 	// Full is true if a disk of the copy has no room.
 	Full bool `json:"full,omitempty"`

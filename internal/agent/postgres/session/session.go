@@ -169,6 +169,7 @@ const (
 	cannotConnectNow   = "57P03"
 	unauthorized       = "28000"
 	databaseDropped    = "57P04"
+	limitExceeded      = "54000"
 	undefinedFile      = "58P01"
 )
 
@@ -196,6 +197,9 @@ func Full(err error) bool { return hasCode(err, tooManyConnections) }
 
 // NoDatabase reports whether the database of a connection is missing or takes no connections.
 func NoDatabase(err error) bool { return hasCode(err, unknownDatabase, wrongState) }
+
+// LimitExceeded reports whether the server has reached a built-in limit, such as that of transaction IDs.
+func LimitExceeded(err error) bool { return hasCode(err, limitExceeded) }
 
 // Interrupted reports whether a working server has ended this one session.
 func Interrupted(err error) bool { return hasCode(err, terminated, databaseDropped) }

@@ -40,7 +40,7 @@ func (v *Survey) Findings(peers []replication.Faults) map[replication.FindingKin
 	}
 	for _, d := range v.newestFirst() {
 		where := fmt.Sprintf(" (found in database %q)", d.Name)
-		for _, why := range d.Lacks {
+		for _, why := range slices.Concat(d.Lacks, d.Unloadable) {
 			add(replication.CannotServe, provideHint+where, "%s", why)
 		}
 		for _, name := range d.Libraries {

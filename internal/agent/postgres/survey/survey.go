@@ -35,7 +35,9 @@ type Server struct {
 	Ask     func(context.Context, func(*session.Session) error) error
 	Connect func(ctx context.Context, database string) (*session.Session, error)
 	// Exists is false if the server cannot read a file. A path may be relative to the data directory.
-	Exists  func(path string) bool
+	Exists func(path string) bool
+	// Load loads some libraries in a process of their own. why is set if the host is at fault.
+	Load    func(ctx context.Context, files []string) (allLoaded bool, why string, err error)
 	Primary bool
 	// Changed is the primary's [Survey.Changed].
 	Changed map[string]string
@@ -48,14 +50,16 @@ type Survey struct {
 	Tablespaces []string             `json:"-"`
 	Databases   map[uint64]*database `json:"databases,omitempty"` // by OID
 
-	listed bool
-	steps  int
+	listed  bool
+	steps   int
+	loading loading
 }
 
 type database struct {
 	Name       string     `json:"name"`
-	Lacks      []string   `json:"lacks,omitempty"`     // what keeps it from being served, apart from libraries
-	Libraries  []string   `json:"libraries,omitempty"` // that are missing
+	Lacks      []string   `json:"lacks,omitempty"`      // what keeps it from being served, apart from libraries
+	Libraries  []string   `json:"libraries,omitempty"`  // that are missing
+	Unloadable []string   `json:"unloadable,omitempty"` // why the server cannot load others
 	Mismatches []mismatch `json:"mismatches,omitempty"`
 	Damage     *damage    `json:"damage,omitempty"`
 	Heard      []damage   `json:"heard,omitempty"` // from other copies, and not verified yet
@@ -70,7 +74,7 @@ type database struct {
 }
 
 func (d *database) faulty() bool {
-	return len(d.Lacks)+len(d.Libraries)+len(d.Mismatches)+len(d.Heard) > 0 || d.Damage != nil
+	return len(d.Lacks)+len(d.Libraries)+len(d.Unloadable)+len(d.Mismatches)+len(d.Heard) > 0 || d.Damage != nil
 }
 
 // Step visits the most urgent database, or the one that has waited longest. A fault stays until a
@@ -100,7 +104,7 @@ func (v *Survey) Step(ctx context.Context, server Server, now time.Time) {
 			break
 		}
 	}
-	v.findLibraries(server.Exists)
+	v.findLibraries(ctx, server, now)
 	for _, d := range v.Databases {
 		if server.Primary && len(d.Mismatches) > 0 && d.needs.digest != "" {
 			d.Damage = &damage{d.Mismatches, slices.Max(append([]uint64{0}, d.needs.indexes...))}
@@ -138,29 +142,6 @@ func (v *Survey) oldest(due func(*database) bool) (first *database) {
 		}
 	}
 	return first
-}
-
-// findLibraries looks for the files that the last visits have named, which needs no session. Loading
-// them would be a better test, but a faulty one would crash the server.
-func (v *Survey) findLibraries(exists func(string) bool) {
-	found := map[string]bool{}
-	once := func(path string) bool {
-		if _, known := found[path]; !known {
-			found[path] = exists(path)
-		}
-		return found[path]
-	}
-	for _, d := range v.Databases {
-		if d.needs.digest == "" {
-			continue
-		}
-		d.Libraries = nil
-		for _, l := range d.needs.libraries {
-			if !slices.ContainsFunc(l.paths, once) {
-				d.Libraries = append(d.Libraries, l.name)
-			}
-		}
-	}
 }
 
 // Changed returns a digest of the needs of each database in which these have changed lately. Only a
