@@ -266,6 +266,10 @@ var situations = []situation{
 		w.claim(cluster.ClaimReport{Delivered: true, RouteFailure: `cannot add the route "default via 192.0.2.1"`})
 	},
 		grade: warning, problems: "route-failed", alerts: "route-failed", site: "ok here", primary: true, unready: true},
+	{name: "the holder is silent on a link", cause: func(w *world) {
+		w.host.SilentHolders = []health.SilentHolder{{Resource: "a", Address: "10.0.1.1", Interface: "eth1"}}
+		w.report(w.hostFacts())
+	}, grade: critical, problems: "link-silent", alerts: "link-silent", site: "degraded here", primary: true, unready: true},
 	{name: "a node cannot balance", cause: func(w *world) { w.balance(cluster.Backend{State: cluster.BackendBroken, Reason: "no nft"}) },
 		grade: warning, problems: "balancer-broken", alerts: "balancer-broken", site: "ok here", primary: true},
 	{name: "a balancer's nodes do not reach each other", cause: func(w *world) { w.balance(cluster.Backend{State: cluster.BackendServing, Unreached: "gamma"}) },

@@ -147,6 +147,33 @@ func TestAnIsolatedSpeakerKeepsTheAddressAndDoesNotClaim(t *testing.T) {
 	w.expect("stop", address, cluster.CodeOK)
 }
 
+// A speaker learns that its service was removed before it gets the parameters without serves.
+func TestASpeakerOutlastsTheRemovalOfItsService(t *testing.T) {
+	const address = "10.9.0.100/24"
+	w, _ := speakingWorld(t, false)
+	w.agent.Close()
+	o := w.agent.o
+	var asked atomic.Int32
+	o.Host.Health = func(id string) plugin.Health {
+		if id == "web" {
+			asked.Add(1)
+			return plugin.Absent
+		}
+		return plugin.Healthy
+	}
+	w.begin(o)
+	daemon := o.Host.Daemon.(*plugintest.Node)
+	vip, web := cluster.Resource{ID: "vip", Kind: cluster.Primitive}, cluster.Resource{ID: "web", Kind: cluster.Primitive}
+	daemon.Configure(cluster.Config{Resources: []cluster.Resource{vip, web}})
+	w.expect("start", address, cluster.CodeOK, append([]cluster.NVPair{{Name: "serves", Value: "web"}}, vrrpParams...)...)
+	if w.until("more turns than an election takes", func() bool { return asked.Load() > 10 }); w.has(address) {
+		t.Error("it holds the address without its service")
+	}
+	daemon.Configure(cluster.Config{Resources: []cluster.Resource{vip}})
+	w.until("the address", func() bool { return w.has(address) })
+	w.expect("stop", address, cluster.CodeOK)
+}
+
 func TestASpeakerLeavesTheHostsOwnAddress(t *testing.T) {
 	const own = "10.9.0.1/24"
 	w, _ := speakingWorld(t, true)

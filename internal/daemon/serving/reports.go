@@ -59,5 +59,6 @@ func (sv *Serving) WithOwnFindings(state *cluster.State, local *event.Local) *cl
 func (sv *Serving) AddHostFacts(h *health.Host) {
 	h.OwnAddresses = sv.ownAddresses(&h.State.Config)
 	h.SilentGateways = sv.silentGateways(h.Local != nil && h.Local.Quorate)
+	h.SilentHolders = sv.silentHolders()
 	h.Unrouted = sv.unroutedLikePeers()
 }

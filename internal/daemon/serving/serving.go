@@ -58,6 +58,7 @@ type Serving struct {
 	balancing    *balancing
 	tickler      *tickle.Tickler
 	gateways     survey.Gateways
+	holders      survey.Holders
 	lostGateways atomic.Pointer[map[string]string] // those that other nodes reach, by target; nil at first
 }
 
@@ -87,7 +88,7 @@ func (sv *Serving) Connect(runner *agent.Runner, beforeProbes func(context.Conte
 func (sv *Serving) Duties() plugin.Duties {
 	return plugin.Duties{
 		Tasks:    []plugin.Task{sv.followChecks, sv.followClaims, sv.tickler.Run, sv.announceAfterSurvivors, sv.balancing.keep},
-		Detached: []plugin.Task{sv.watchGateways, sv.probePeers, sv.comparing.keepAsking},
+		Detached: []plugin.Task{sv.watchGateways, sv.watchHolders, sv.probePeers, sv.comparing.keepAsking},
 		Refresh:  sv.refresh,
 		Collect:  sv.reportChanges,
 		Servers:  map[string]plugin.Server{stream.ProtocolReach: sv.serveReach, stream.ProtocolClients: sv.serveClients},

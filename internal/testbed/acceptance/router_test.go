@@ -73,9 +73,6 @@ func TestRouterRecipe(t *testing.T) {
 	}
 	downloads()
 
-	t.Log("a standby keeps the firewall")
-	failsOver(running("ha node standby HOST"), running("nft list chain inet filter input; test -z \"$(ip route show default)\"; ha node online HOST"))
-
 	t.Log("a power cut")
 	failsOver(func(host string) { p.must(p.Crash(host)) }, func(host string) {
 		p.must(p.Start(host))
@@ -83,7 +80,10 @@ func TestRouterRecipe(t *testing.T) {
 		p.run(host, "sysctl --load /etc/sysctl.d/router.conf") // a lab host does not do that at boot
 	})
 
-	t.Log("a silent outside link, after which the host that has rebooted carries the download")
+	t.Log("a standby keeps the firewall, and the host that has rebooted carries the download")
+	failsOver(running("ha node standby HOST"), running("nft list chain inet filter input; test -z \"$(ip route show default)\"; ha node online HOST"))
+
+	t.Log("a silent outside link, after which a former holder carries the download")
 	failsOver(func(host string) { p.must(p.Cut(lab.Cut{Host: host, Link: 2, Direction: lab.Both})) }, func(string) { p.must(p.Heal("")) })
 
 	t.Log("the holder restores what a restart of its network removes")
@@ -98,6 +98,15 @@ func TestRouterRecipe(t *testing.T) {
 	p.await("host1", "ha status | grep 'no answer from the gateway 192.0.2.1, and knows no node that does'")
 	p.await(lab.Client, "ping -c 1 -W 1 10.77.1.100")
 	p.must(p.Heal(""))
+	holder = p.settled()
+
+	t.Log("a silent inside link needs the administrator")
+	p.must(p.Cut(lab.Cut{Host: holder, Link: 1, Direction: lab.Both}))
+	p.await("host1", "ha status | grep 'gateway is held by host1 and host2 at once'")
+	p.run("host1", "ha node standby "+holder)
+	p.await(lab.Client, routed)
+	p.must(p.Heal(""))
+	p.run("host1", "ha node online "+holder)
 	holder = p.settled()
 
 	t.Log("the holder loses its rules")
@@ -133,6 +142,28 @@ ha apply --yes /root/c.hcl 2>&1`, "is in no network of this host")
 
 	p.run("host1", "ip address add 192.0.2.2/29 dev link2; ha resource cleanup gateway")
 	p.await("host1", holdsAddress+" && ip route show default | grep -q 192.0.2.1")
+	p.settled()
+}
+
+func TestASilentLinkWithoutAGatewayIsReported(t *testing.T) {
+	tier.Release(t)
+	p := vrrpPair{filesLab{labtest.UpWithSystemd(t, lab.Spec{Nodes: 2, Links: 2}), t}}
+	p.run("host1", "ha init --name router --link 10.77.1.1")
+	p.run("host2", "ha join 10.77.1.1 --token TOKEN")
+	p.run("host1", `cat >/root/c.hcl <<END
+cluster "router" { fencing = false }
+resource "gateway" {
+  agent  = "ha:ip"
+  params = { address = "10.77.1.100/24", takeover = "vrrp", vrrp_addresses = "10.77.2.100/24" }
+}
+END
+ha apply --yes /root/c.hcl`)
+	holder := p.settled()
+	p.await(holder, "ip neighbor show dev link2 | grep -q 10.77.2.") // the backup has asked
+	p.must(p.Cut(lab.Cut{Host: holder, Link: 2, Direction: lab.Both}))
+	p.await(holder, "ha status | grep '"+peerOf(holder)+" gets no answer from the virtual IP 10.77.2.100 on link2'")
+	p.run(holder, holdsAddress)
+	p.must(p.Heal(""))
 	p.settled()
 }
 

@@ -43,7 +43,8 @@ type Host struct {
 	Strays         []Stray
 	Managers       Managers
 	SilentGateways []string // of virtual IPs: lost here, and reached by no other node
-	Unrouted       bool     // the default route of a virtual IP has vanished, and no other node has one
+	SilentHolders  []SilentHolder
+	Unrouted       bool // the default route of a virtual IP has vanished, and no other node has one
 	CannotStart    []Obstacle
 	PlanningError  string // of a recent run of the scheduler
 }
@@ -82,6 +83,9 @@ type BlackHole struct {
 
 // OwnAddress is a virtual IP that belongs to the host.
 type OwnAddress struct{ Resource, Address, Why string }
+
+// SilentHolder is a virtual IP on another node that has stopped answering on an interface of this host.
+type SilentHolder struct{ Resource, Address, Interface string }
 
 // Stray is a resource that is active although the cluster has not started it.
 type Stray struct {

@@ -39,6 +39,18 @@ func findVanishedRoutes(h *Host) []problem {
 	return when(h.Unrouted, vanishedRoute(h.Node, "it cannot answer clients in other networks, and knows no node that can"))
 }
 
+func findSilentHolders(h *Host) []problem {
+	var found, ids []string
+	for _, x := range h.SilentHolders {
+		found, ids = append(found, x.Address+" on "+x.Interface), append(ids, x.Resource)
+	}
+	return when(found != nil, problem{
+		resources: ids,
+		text:      fmt.Sprintf("%s gets no answer from the virtual IP %s, although another node holds it", h.Node, firstFew(found)),
+		hint:      "check the cable, switch port and VLAN of both nodes; if the holder's link is the dead one, put it in standby",
+	})
+}
+
 // findLinksDown reports links that do not work between this node and others that it still reaches.
 // Nothing moves for that, though clients may use the same cable.
 func findLinksDown(f *facts) (out []problem) {

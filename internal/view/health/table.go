@@ -284,6 +284,8 @@ var table = []kind{
 		meaning: "A node gets no answer from the [gateway of a virtual IP](../concepts/resources.md#virtual-ip), although another node did; or it has lost its default route while another node had one.", action: "Check its routes, cable, switch port and firewall."},
 	{code: "no-default-route", severity: critical, flags: shared | stableText | unready | allServices, onHost: findVanishedRoutes,
 		meaning: "A node has lost the default route on the interface of a virtual IP. No other node is known to have one, and nothing moves.", action: "Restore the route. If it is not needed, set the parameter `gateway` to `none`."},
+	{code: "link-silent", severity: critical, flags: shared | stableText | unready, onHost: findSilentHolders,
+		meaning: "A VRRP backup no longer gets an ARP or NDP answer from the holder, on an [interface without advertisements](../concepts/vrrp.md#gateways). Nothing moves.", action: "Check that link on both nodes. If the holder's is dead, put it in standby."},
 	{code: "gateway-down", severity: warning, flags: shared | stableText, onHost: findSilentGateways,
 		meaning: "The gateway of a virtual IP has stopped answering a node; or it has never answered one that lacks quorum, or a holder that [alone can have it](../concepts/vrrp.md#gateways). No other node is known to reach it.", action: "Check that router."},
 	{code: "node-avoided", severity: warning, find: findAvoidedNodes,
