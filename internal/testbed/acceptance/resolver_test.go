@@ -28,7 +28,7 @@ func TestResolverRecipe(t *testing.T) {
 	holder := p.settled()
 	servedBy(holder)
 	getsLease()
-	p.run("host1", "ha protect unbound --stateless --dry-run; ha ready")
+	p.run("host1", "ha ready", "UDP port 53 of unbound")
 
 	t.Log("a host in standby still resolves names")
 	p.run(holder, "ha node standby "+holder)
