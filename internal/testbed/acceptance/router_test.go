@@ -30,6 +30,18 @@ func (p vrrpPair) settled() string {
 	return "host1"
 }
 
+func (p vrrpPair) form() {
+	p.run("host1", "ha init --name router --link 10.77.1.1")
+	p.run("host2", "ha join 10.77.1.1 --token TOKEN")
+}
+
+// apply configures these resources, and requires texts in the command's output.
+func (p vrrpPair) apply(resources string, want ...string) {
+	p.t.Helper()
+	p.must(p.WriteFile(p.t.Context(), "host1", "/root/cluster.hcl", "cluster \"router\" { fencing = false }\n"+resources))
+	p.run("host1", "ha apply --yes /root/cluster.hcl", want...)
+}
+
 // upRouters returns routers that have yet to be set up, between the client and the provider.
 func upRouters(t *testing.T) vrrpPair {
 	Need(t, "nftables", "conntrackd", "conntrack", "socat", "iputils-ping")
@@ -118,17 +130,12 @@ func TestRouterRecipe(t *testing.T) {
 func TestARouterThatCannotAddItsRouteYields(t *testing.T) {
 	tier.Release(t)
 	p := upRouters(t)
-	p.run("host1", "ha init --name router --link 10.77.1.1")
-	p.run("host2", "ha join 10.77.1.1 --token TOKEN")
+	p.form()
 	p.run("host2", "ip address add 192.0.2.3/29 dev link2")
-	p.run("host1", `cat >/root/c.hcl <<END
-cluster "router" { fencing = false }
-resource "gateway" {
+	p.apply(`resource "gateway" {
   agent  = "ha:ip"
   params = { address = "10.77.1.100/24", takeover = "vrrp", vrrp_preempt = true, routes = "default via 192.0.2.1" }
-}
-END
-ha apply --yes /root/c.hcl 2>&1`, "is in no network of this host")
+}`, "is in no network of this host")
 	p.await("host1", `ha status | grep 'host1 has given up gateway, because it cannot add the route "default via 192.0.2.1"'`)
 	p.await("host2", holdsAddress+" && ip route show default | grep -q 192.0.2.1")
 	p.run("host1", "! ha node standby --if-safe host2", "no node could run gateway")
@@ -148,16 +155,11 @@ ha apply --yes /root/c.hcl 2>&1`, "is in no network of this host")
 func TestASilentLinkWithoutAGatewayIsReported(t *testing.T) {
 	tier.Release(t)
 	p := vrrpPair{filesLab{labtest.UpWithSystemd(t, lab.Spec{Nodes: 2, Links: 2}), t}}
-	p.run("host1", "ha init --name router --link 10.77.1.1")
-	p.run("host2", "ha join 10.77.1.1 --token TOKEN")
-	p.run("host1", `cat >/root/c.hcl <<END
-cluster "router" { fencing = false }
-resource "gateway" {
+	p.form()
+	p.apply(`resource "gateway" {
   agent  = "ha:ip"
   params = { address = "10.77.1.100/24", takeover = "vrrp", vrrp_addresses = "10.77.2.100/24" }
-}
-END
-ha apply --yes /root/c.hcl`)
+}`)
 	holder := p.settled()
 	p.await(holder, "ip neighbor show dev link2 | grep -q 10.77.2.") // the backup has asked
 	p.must(p.Cut(lab.Cut{Host: holder, Link: 2, Direction: lab.Both}))
@@ -175,23 +177,18 @@ func TestAFirewallIsNoStatelessService(t *testing.T) {
 	for _, host := range p.Nodes() {
 		p.run(host, "systemctl enable --now --quiet nftables")
 	}
-	p.run("host1", "ha init --name router --link 10.77.1.1")
-	p.run("host2", "ha join 10.77.1.1 --token TOKEN")
+	p.form()
 	p.run("host1", "! ha protect nftables --stateless --address 10.77.1.100 --takeover vrrp --check true --yes 2>&1", "has no process", `resource "nftables-ip"`)
 
-	p.run("host1", `cat >/root/c.hcl <<END
-cluster "router" { fencing = false }
-resource "nftables" { agent = "systemd:nftables" }
+	p.apply(`resource "nftables" { agent = "systemd:nftables" }
 clone "firewalls" {
   resource = "nftables"
   meta     = { stateless = true }
 }
 resource "LAN" {
   agent  = "ha:ip"
-  params = { address = "10.77.1.100/24", takeover = "vrrp", serves = "firewalls", vrrp_notify = "sh -c 'echo \$2 >>/run/states'" }
-}
-END
-ha apply --yes /root/c.hcl`)
+  params = { address = "10.77.1.100/24", takeover = "vrrp", serves = "firewalls", vrrp_notify = "sh -c 'echo $2 >>/run/states'" }
+}`)
 	p.await("host1", "ha status | grep 'nftables is a stateless service without a process' && "+hasOneBackup+" && { ! "+holdsAddress+" || grep MASTER /run/states; }")
 	p.await("host2", "! "+holdsAddress+" || grep MASTER /run/states")
 	states := func() string { return p.run("host1", "cat /run/states") + p.run("host2", "cat /run/states") }
