@@ -14,6 +14,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cli/protect"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/config"
 	"linuxha/internal/view/readiness"
 )
@@ -201,12 +202,12 @@ func (h *handover) printBootSteps(out io.Writer, fstab map[string]string) {
 			fmt.Fprintln(out, "A disk on iSCSI also needs the option _netdev.")
 		}
 		if units != nil {
-			fmt.Fprintln(out, "Then run there: systemctl enable", strings.Join(units, " "))
+			fmt.Fprintln(out, "Then run there: systemctl enable", settings.QuoteIfNeeded(units...))
 		}
 	}
 	if len(h.mounts) > 0 && h.triggers != nil {
 		fmt.Fprintln(out, "Other units could start the service without its data. On each host that does not mount that at boot, run:")
-		fmt.Fprintln(out, "  systemctl disable --now", strings.Join(h.triggers, " "))
+		fmt.Fprintln(out, "  systemctl disable --now", settings.QuoteIfNeeded(h.triggers...))
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/config"
 	"linuxha/internal/config/prune"
 )
@@ -53,7 +54,7 @@ func untying(cfg *cluster.Config, units, others []string) string {
 		}
 		all = append(all, ShortName(agent.Type))
 	}
-	return "to hand back all of them: ha unprotect " + strings.Join(all, " ")
+	return "to hand back all of them: ha unprotect " + settings.QuoteIfNeeded(all...)
 }
 
 func (r *Removal) add(cfg *cluster.Config, unit string) error {
