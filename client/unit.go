@@ -95,8 +95,10 @@ type DataPath struct {
 	Resource   string   `json:"resource,omitempty"`    // the primitive that mounts it, if the cluster does
 	SharedWith []string `json:"shared_with,omitempty"` // the nodes that have proved that Source is the same disk there
 	// Obstacles keep the cluster from managing the disk: a failed proof, a second mount or an automatic
-	// fstab line. Each names its node and the remedy.
+	// mount. Each names its node and the remedy.
 	Obstacles []string `json:"obstacles,omitempty"`
+
+	HostNamed []string `json:"host_named,omitempty"` // paths in it that contain the name of this host
 }
 
 // Site is a port or virtual host of a unit, and how it has answered a request from its own node.

@@ -75,7 +75,7 @@ func (r *Runner) noteResult(op event.Operation, result event.Result) {
 	case (op.Action == "reload" || op.Action == "reload-agent") && ok:
 		r.amend(op, func(rec *record) {
 			changed := *rec.Operation
-			changed.Params, changed.OpDigest = op.Params, op.OpDigest
+			changed.Agent, changed.Params, changed.OpDigest = op.Agent, op.Params, op.OpDigest
 			rec.Operation = &changed
 		})
 	case result.Status != cluster.StatusDone:

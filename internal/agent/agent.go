@@ -125,7 +125,6 @@ func New(o Options) (*Runner, error) {
 		r.Close()
 		return nil, fmt.Errorf("prepare to run agents: %w", err)
 	}
-	r.storage = r.newInspector()
 	if gone {
 		if err := r.findLeft(); err != nil {
 			r.Close()
@@ -160,6 +159,7 @@ func (r *Runner) open(gone bool) (err error) {
 	if o.Checks != nil {
 		o.Checks.FollowUpgrades(r.upgrading)
 	}
+	r.storage = r.newInspector()
 	return r.openBuiltins()
 }
 

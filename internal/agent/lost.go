@@ -105,7 +105,7 @@ func (r *Runner) findLeft() error {
 // adoptService hands a process to its agent, and records the resource as found by a probe: its
 // parameters are not known. An agent is asked before those that it builds on.
 func (r *Runner) adoptService(l spawn.Left) error {
-	for _, entry := range slices.Backward(registry) {
+	for _, entry := range slices.Backward(r.registry()) {
 		adopter, ok := r.builtins[entry.Agent].(plugin.Adopter)
 		if !ok {
 			continue

@@ -14,18 +14,23 @@ import (
 	"linuxha/internal/cluster/builtin"
 )
 
-// registry connects each built-in agent's description to its implementation. An agent comes
-// after those that it builds on.
-var registry = []struct {
+// registration connects a built-in agent's description to its implementation.
+type registration struct {
 	*builtin.Description
 	open func(plugin.Host) (plugin.Agent, error)
-}{
-	{builtin.IP, ip.Open},
-	{builtin.Process, process.Open},
-	{builtin.Web, web.Open},
-	{builtin.Container, container.Open},
-	{builtin.Postgres, postgres.Open},
-	{builtin.VM, vm.Open},
+}
+
+// registry lists the built-in agents. An agent comes after those that it builds on.
+func (r *Runner) registry() []registration {
+	return []registration{
+		{builtin.IP, ip.Open},
+		{builtin.Process, process.Open},
+		{builtin.Web, web.Open},
+		{builtin.Container, container.Open},
+		{builtin.Postgres, postgres.Open},
+		{builtin.VM, vm.Open},
+		{builtin.Mount, r.storage.OpenAgent},
+	}
 }
 
 func (r *Runner) newHost() plugin.Host {
@@ -58,7 +63,7 @@ func (r *Runner) openBuiltins() error {
 	}
 	host := r.host
 	host.Active = active
-	for _, entry := range registry {
+	for _, entry := range r.registry() {
 		a, err := entry.open(host)
 		if err != nil {
 			return fmt.Errorf("%s: %w", entry.Agent, err)
@@ -74,7 +79,7 @@ func (r *Runner) Builtin(name cluster.Agent) plugin.Agent { return r.builtins[na
 // Features returns the parts of the runner that have work outside of operations.
 func (r *Runner) Features() []plugin.Feature {
 	features := []plugin.Feature{&conditionReporter{runner: r}}
-	for _, entry := range registry {
+	for _, entry := range r.registry() {
 		if feature, ok := r.builtins[entry.Agent].(plugin.Feature); ok {
 			features = append(features, feature)
 		}

@@ -199,6 +199,11 @@ func (o *proposal) protect(r protect.Request, names []string) error {
 	if err := surveyUnits(ctx, r, units); err != nil {
 		return unchanged(err)
 	}
+	state, err := connect().State(ctx)
+	if err != nil {
+		return unchanged(err)
+	}
+	r.Format = state.FormatInUse()
 	p, err := protect.Propose(r, units, edited)
 	if err != nil {
 		return unchanged(err)

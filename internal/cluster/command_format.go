@@ -31,6 +31,8 @@ const (
 var configRequirements = []requirement{
 	since(FormatRoutes, "some node runs an older version of ha, whose virtual IPs have no routes: upgrade it first").
 		whenConfig(usesRoutes),
+	since(FormatMountAgent, "some node runs an older version of ha, which has no ha:mount: upgrade it first").
+		whenConfig(usesMountAgent),
 	since(FormatParking, upgradeFirst).when(parksCluster),
 	since(FormatFilesReload, "some node runs an older version of ha, whose files blocks have no option reload: upgrade it first").
 		whenConfig(usesFilesReload),

@@ -97,4 +97,5 @@ const (
 	FormatPrimaryCrashes = 19 // a database records the crashes of its primaries, which may then restart in place
 	FormatRoutes         = 19 // virtual IPs have routes, and a cleanup forgives one that could not be added
 	FormatObservations   = 19 // nodes report which checks get a page, and when certificates expire
+	FormatMountAgent     = 19 // ha:mount
 )

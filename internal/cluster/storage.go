@@ -20,16 +20,34 @@ type StorageReport struct {
 	Stray string `json:"stray,omitempty"`
 	// Fstab is the mount point of a line in /etc/fstab that mounts that disk automatically.
 	Fstab string `json:"fstab,omitempty"`
+	// MountUnit is a systemd unit that does so, and MountUnitSource the file from which that is generated, if any.
+	MountUnit       string `json:"mount_unit,omitempty"`
+	MountUnitSource string `json:"mount_unit_source,omitempty"`
 
 	// On the node that runs the primitive:
 	Full      []string `json:"full,omitempty"`       // mount points
 	ReadOnly  []string `json:"read_only,omitempty"`  // mount points that are meant to be writable
 	Unshared  []string `json:"unshared,omitempty"`   // declared data directories that no other node has
 	LocalData []string `json:"local_data,omitempty"` // undeclared ones
+	HostNamed []string `json:"host_named,omitempty"` // paths in its data that contain this host's name
+	Openers   []string `json:"openers,omitempty"`    // processes that would keep the provider of its disk from stopping
 
 	// On a spare. If it could not use the storage, it reports the primitive as unprepared instead.
 	Verified   bool   `json:"verified,omitempty"`
 	Unverified string `json:"unverified,omitempty"` // the reason
+}
+
+// AutomaticMountRemedy tells how to end the automatic mount of a report.
+func AutomaticMountRemedy(r StorageReport) string {
+	switch {
+	case r.Fstab != "":
+		return "remove that line, or give it the option noauto and no x-systemd option that starts it; then run 'systemctl daemon-reload'"
+	case r.MountUnitSource != "":
+		return "remove it from " + r.MountUnitSource + ", and run 'systemctl daemon-reload'"
+	case strings.HasSuffix(r.MountUnit, ".automount"):
+		return "run there: systemctl disable --now " + settings.QuoteIfNeeded(r.MountUnit)
+	}
+	return "remove any dependency of other units on it, and run there: systemctl disable " + settings.QuoteIfNeeded(r.MountUnit)
 }
 
 // StorageOn returns what m has reported of a primitive's storage.
@@ -61,11 +79,6 @@ func MountedOn(s *State, id string) (nodes []string) {
 		}
 	}
 	return nodes
-}
-
-// IsMountAgent reports whether an agent mounts a file system.
-func IsMountAgent(a Agent) bool {
-	return a.Class == "ocf" && a.Type == "Filesystem" || a.MayBeUnit() && strings.HasSuffix(a.Type, ".mount")
 }
 
 // InspectsStorage reports whether a primitive's files, if it has any, must follow it to another node.

@@ -52,7 +52,7 @@ func (c *Change) guardStop(x fitness.Stop, override string) error {
 	case fitness.DataStaysBehind: // the usual overrides would lose it
 		return unchanged(cluster.RefusedConflict, "%s; stop the service and move that data to the shared storage, "+
 			`or if it is dispensable, list it as "!DIRECTORY" in the meta attribute data`, all.Reason())
-	case fitness.SpareFailed:
+	case fitness.SpareFailed, fitness.DiskHeld:
 		return unchanged(cluster.RefusedConflict, "%s%s", all.Reason(), override)
 	}
 	return unchanged(cluster.RefusedUnsafe, "%s; see 'ha status', and run 'ha wait' if a start is pending%s", all.Reason(), override)

@@ -18,7 +18,7 @@ const (
 	drbdMajor = 147
 )
 
-// deviceTags are the ways in which fstab and the Filesystem agent name a link in /dev/disk.
+// deviceTags are the ways in which fstab and the agents name a link in /dev/disk.
 var deviceTags = map[string]string{
 	"UUID=": "uuid", "-U": "uuid", "--uuid": "uuid", "LABEL=": "label", "-L": "label", "--label": "label",
 	"PARTUUID=": "partuuid", "PARTLABEL=": "partlabel", "ID=": "id",
@@ -53,33 +53,66 @@ func missingDevice(source string) string {
 	return "there is no block device " + source + "; attach the disk, or run 'udevadm trigger' if it was formatted since"
 }
 
-// isClaimed reports whether the kernel has reserved a device, as it does until a file system on it has shut down.
-func isClaimed(source string) bool {
-	file, err := os.OpenFile(devicePath(source), os.O_RDONLY|os.O_EXCL, 0)
-	if err == nil {
-		file.Close()
+// isClaimed reports whether the device cannot be opened exclusively, as until a file system on it has
+// shut down. source may have ceased to be its name.
+func (d device) isClaimed(source string) bool {
+	for _, name := range []string{source, "/dev/block/" + d.String()} {
+		if deviceOf(name) != d {
+			continue
+		}
+		file, err := os.OpenFile(devicePath(name), os.O_RDONLY|os.O_EXCL, 0)
+		if err == nil {
+			file.Close()
+			return false
+		}
+		if errors.Is(err, unix.EBUSY) {
+			return true
+		}
 	}
-	return errors.Is(err, unix.EBUSY)
+	return d.hasLiveFileSystem()
+}
+
+func (d device) String() string {
+	return fmt.Sprintf("%d:%d", unix.Major(uint64(d)), unix.Minor(uint64(d)))
+}
+
+// is reports whether a file is the device itself, under any name.
+func (d device) is(file unix.Statx_t) bool {
+	return file.Mode&unix.S_IFMT == unix.S_IFBLK && device(unix.Mkdev(file.Rdev_major, file.Rdev_minor)) == d
 }
 
 // hasLiveFileSystem reports whether ext4, XFS or Btrfs still runs on the device, even if no mount shows it.
 func (d device) hasLiveFileSystem() bool {
-	link, err := os.Readlink(fmt.Sprintf("/sys/dev/block/%d:%d", unix.Major(uint64(d)), unix.Minor(uint64(d))))
+	link, err := os.Readlink("/sys/dev/block/" + d.String())
 	return err == nil && slices.ContainsFunc([]string{"ext4", "xfs", "btrfs/*/devices"}, func(directory string) bool {
 		found, _ := filepath.Glob(filepath.Join("/sys/fs", directory, filepath.Base(link)))
 		return found != nil
 	})
 }
 
+// isVirtual reports whether the kernel builds the device from others, as for DRBD, LVM and md. Unlike a
+// real disk, such a device cannot be taken away while it is open.
+func (d device) isVirtual() bool {
+	link, _ := os.Readlink("/sys/dev/block/" + d.String()) // a device that is gone blocks nothing
+	return strings.Contains(link, "/virtual/block/")
+}
+
 // backs reports whether m is a mount of the device, or of a part of it.
 func (d device) backs(m *mountinfo.Info) bool {
-	if d == 0 || m == nil {
-		return false
+	return d != 0 && deviceBehind(m) == d
+}
+
+// deviceBehind returns 0 if there is no mount, or if that has no block device.
+func deviceBehind(m *mountinfo.Info) device {
+	switch {
+	case m == nil:
+		return 0
+	case m.FSType == "btrfs": // its mounts have numbers of their own
+		return deviceOf(m.Source)
+	case m.Major == 0:
+		return 0
 	}
-	if m.FSType == "btrfs" { // its mounts have numbers of their own
-		return deviceOf(m.Source) == d
-	}
-	return device(unix.Mkdev(uint32(m.Major), uint32(m.Minor))) == d
+	return device(unix.Mkdev(uint32(m.Major), uint32(m.Minor)))
 }
 
 // isDRBD reports whether opening the device could fail, or get in the way of a promotion.

@@ -1,12 +1,14 @@
 package storage
 
 import (
+	"context"
 	"log/slog"
 	"strings"
 	"testing"
 
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/agent/plugin/plugintest"
+	"linuxha/internal/agent/systemd"
 	"linuxha/internal/cluster"
 )
 
@@ -21,8 +23,9 @@ func TestASpareNoticesAMissingDiskByItself(t *testing.T) {
 		{ID: disk.Resource, Kind: cluster.Primitive, Agent: disk.Agent, Params: []cluster.AttrSet{{Pairs: disk.Params}}},
 	}})
 	inspector := New(Host{
-		Host:    plugin.Host{Node: "here", Daemon: daemon, Log: slog.New(slog.DiscardHandler)},
-		Manages: func(cluster.AgentUse) bool { return false },
+		Host:       plugin.Host{Node: "here", Daemon: daemon, Log: slog.New(slog.DiscardHandler)},
+		Manages:    func(cluster.AgentUse) bool { return false },
+		MountUnits: func(context.Context) ([]systemd.MountUnit, error) { return nil, nil },
 	})
 	t.Cleanup(inspector.Close)
 	plugintest.Run(t, inspector)

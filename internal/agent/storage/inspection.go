@@ -20,9 +20,12 @@ type task struct {
 	Mounts []Mount // all of the cluster's
 	Record cluster.StorageRecord
 	Unit   systemd.Footprint
+	// MountUnits are those of the host, if the primitive has a disk.
+	MountUnits []systemd.MountUnit
 
-	Identify bool // on the holder: find what to record
-	FindData bool // on the holder: look for undeclared data
+	Identify    bool // on the holder: find what to record
+	FindData    bool // on the holder: look for undeclared data
+	FindOpeners bool // on the holder: look for processes that have the device open
 }
 
 // findings are the result of a task.
@@ -79,7 +82,7 @@ func (in *inspection) compare(key, name, identity string) {
 func (in *inspection) asHolder() {
 	identities := map[string]string{}
 	if in.Mount != nil && in.table.at(in.Mount.Directory) != nil {
-		in.checkWritable(in.Mount.Directory, hasOption(in.Mount.Options, "ro"))
+		in.checkWritable(in.Mount.Directory, cluster.HasMountOption(in.Mount.Options, "ro"))
 		if in.found.Mounted = in.hasDisk(); in.found.Mounted && in.Identify {
 			identity, err := readIdentity(in.diskInUse())
 			if err != nil {
@@ -88,7 +91,7 @@ func (in *inspection) asHolder() {
 			identities[""] = identity
 		}
 	}
-	in.checkFstab()
+	in.checkAutomaticMounts()
 	for _, path := range in.Data {
 		identity := in.dataIdentity(resolve(path))
 		identities[path] = cmp.Or(identity, in.Record.FileSystems[path])
@@ -104,18 +107,24 @@ func (in *inspection) asHolder() {
 	}
 	if in.FindData {
 		in.found.LocalData = in.localData()
+		in.found.HostNamed = hostNamed(in.Data, in.Unit.PIDs)
+	}
+	if in.FindOpeners && in.found.Mounted {
+		if c := in.claimOn(deviceBehind(in.table.at(in.Mount.Directory))); c.MustClose {
+			in.found.Openers = describeProcesses(openersOf(c.Disk))
+		}
 	}
 }
 
 // asProposed inspects a mount that is not configured yet.
 func (in *inspection) asProposed() {
 	in.found.Mounted = in.table.at(in.Mount.Directory) != nil
-	in.checkFstab()
+	in.checkAutomaticMounts()
 }
 
-func (in *inspection) checkFstab() {
+func (in *inspection) checkAutomaticMounts() {
 	if in.hasDisk() {
-		in.found.Fstab = automaticMount(readFstab(), *in.Mount, in.Record.FileSystems[""])
+		findAutomaticMount(&in.found.StorageReport, *in.Mount, in.Record.FileSystems[""], in.MountUnits)
 	}
 }
 
@@ -124,7 +133,7 @@ func (in *inspection) checkWritable(path string, mayBeReadOnly bool) {
 	var fs unix.Statfs_t
 	switch {
 	case unix.Statfs(path, &fs) != nil: // the monitor or a check reports it
-	case fs.Flags&unix.ST_RDONLY != 0 || hasOption(m.VFSOptions, "emergency_ro", "shutdown"):
+	case fs.Flags&unix.ST_RDONLY != 0 || cluster.HasMountOption(m.VFSOptions, "emergency_ro", "shutdown"):
 		if !mayBeReadOnly && !slices.Contains([]string{"iso9660", "squashfs", "erofs"}, m.FSType) {
 			in.found.ReadOnly = append(in.found.ReadOnly, m.Mountpoint)
 		}
@@ -225,7 +234,7 @@ func (in *inspection) checkSpareDisk() {
 	if in.found.Foreign || in.Banned && disk == 0 {
 		return // its mounts are this host's own business
 	}
-	in.checkFstab()
+	in.checkAutomaticMounts()
 	if in.found.Stray = whereMounted(disk, in.table); in.found.Stray != "" {
 		return
 	}

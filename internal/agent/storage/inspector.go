@@ -28,6 +28,7 @@ const (
 type Host struct {
 	plugin.Host
 	Footprint   func(ctx context.Context, unit string) (systemd.Footprint, error)
+	MountUnits  func(context.Context) ([]systemd.MountUnit, error)
 	Manages     func(cluster.AgentUse) bool // the cluster has started or found it here
 	IsWebServer func(systemd.Command) bool
 }
@@ -37,7 +38,8 @@ type Inspector struct {
 	host    Host
 	workers pool
 	layout  atomic.Pointer[layout]
-	starts  atomic.Uint64
+	objects atomic.Uint64
+	units   atomic.Pointer[[]systemd.MountUnit] // systemd's last answer
 
 	// turn is held during a routine inspection, which would keep a file system busy during its stop.
 	turn sync.Mutex
@@ -55,6 +57,7 @@ type watch struct {
 	held                  bool
 	revision              uint64
 	since, read, searched time.Time
+	openers               openerSearch
 }
 
 // New returns an Inspector, which starts no process until there is something to inspect.
@@ -106,12 +109,15 @@ func (i *Inspector) refresh(ctx context.Context, id string, maxAge time.Duration
 	if held != w.held || w.revision != state.Revision {
 		w = watch{held: held, revision: state.Revision, since: time.Now()}
 	}
-	ctx, cancel := context.WithTimeout(ctx, inspectionTime)
-	defer cancel()
 	due := time.Since(w.read) >= maxAge
 	if due {
 		w.read = time.Now()
 	}
+	if t.hasDisk() {
+		t.MountUnits = i.mountUnits(ctx, due)
+	}
+	ctx, cancel := context.WithTimeout(ctx, inspectionTime)
+	defer cancel()
 	switch {
 	case w.held:
 		t.Identify = due && t.usesStorage()
@@ -148,6 +154,7 @@ func (i *Inspector) inspectHeld(ctx context.Context, t task, w *watch) {
 	if ctx.Err() != nil || t.Mount == nil && t.Data == nil && !t.Identify && !t.FindData {
 		return
 	}
+	t.FindOpeners = t.Identify && w.openers.isDue()
 	found, err := holderJob.run(ctx, &i.workers, t.Resource, t)
 	if err != nil {
 		return
@@ -156,8 +163,12 @@ func (i *Inspector) inspectHeld(ctx context.Context, t task, w *watch) {
 		found.Record = w.Record
 	}
 	if !t.FindData {
-		found.LocalData = w.LocalData
+		found.LocalData, found.HostNamed = w.LocalData, w.HostNamed
 	}
+	if t.FindOpeners {
+		w.openers.note(found.Openers)
+	}
+	found.Openers = w.openers.lasting
 	w.findings = found
 }
 
@@ -219,11 +230,12 @@ func (i *Inspector) prepareProposed(ctx context.Context, use cluster.AgentUse) (
 	if !use.New || s.Mount == nil {
 		return nil
 	}
+	t := task{subject: s, MountUnits: i.mountUnits(ctx, true)}
 	ctx, cancel := context.WithTimeout(ctx, inspectionTime)
 	defer cancel()
-	found, _ := proposedJob.run(ctx, &i.workers, use.Resource, task{subject: s})
-	if found.Fstab != "" {
-		problems = append(problems, cluster.AgentProblem{Resource: use.Resource, Text: fstabObstacle(found.Fstab), Remark: true})
+	found, _ := proposedJob.run(ctx, &i.workers, use.Resource, t)
+	if why := automaticObstacle(found.StorageReport); why != "" {
+		problems = append(problems, cluster.AgentProblem{Resource: use.Resource, Text: why, Remark: true})
 	}
 	if found.Mounted && !use.Agent.MayBeUnit() { // a unit gets such a remark from its own agent
 		problems = append(problems, cluster.AgentProblem{

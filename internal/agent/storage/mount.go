@@ -1,5 +1,6 @@
-// Package storage inspects the mounts and data directories of a node, whichever agent manages them.
-// It never formats, copies or re-owns anything. All I/O runs in a worker process, because it may hang.
+// Package storage inspects the mounts and data directories of a node, whichever agent manages them,
+// and has the agent ha:mount. It never formats, copies or re-owns anything. All I/O runs in a worker
+// process, because it may hang.
 package storage
 
 import (
@@ -18,19 +19,15 @@ type Mount struct {
 	Resource, Device, Directory, Type, Options string
 	// Force: its stop may end the processes that use it.
 	Force bool
+	// Builtin: its agent is ha:mount.
+	Builtin bool
+	// Unit is the mount unit that is its agent, if any.
+	Unit string
 }
 
 // isDisk reports whether it is a whole block device that only one host may mount at a time.
 func (m Mount) isDisk() bool {
-	partial := hasOption(m.Options, "bind", "rbind", "loop", "subvol", "subvolid")
-	return devicePath(m.Device) != "" && !partial && !hasOption(m.Options, "ro") && !isNetwork(m.Type) && m.Type != "none"
-}
-
-func hasOption(options string, names ...string) bool {
-	return slices.ContainsFunc(strings.Split(options, ","), func(option string) bool {
-		name, _, _ := strings.Cut(option, "=")
-		return slices.Contains(names, name)
-	})
+	return devicePath(m.Device) != "" && cluster.WritesWholeDisk(m.Options) && !isNetwork(m.Type) && m.Type != "none"
 }
 
 var networkTypes = []string{

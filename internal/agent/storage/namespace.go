@@ -15,9 +15,18 @@ import (
 
 // namespace is a mount namespace of this host.
 type namespace struct {
+	id     string
 	file   string // by which to enter it; "" for the daemon's own
 	pids   []int
 	mounts mountTable
+}
+
+// isSandbox reports whether the namespace is neither the daemon's nor that of the host's init.
+func (n *namespace) isSandbox() bool { return n.file != "" && !slices.Contains(n.pids, 1) }
+
+// hasPrivateCopy reports whether the namespace has a mount of a device that the host's unmounts do not reach.
+func (n *namespace) hasPrivateCopy(d device) bool {
+	return slices.ContainsFunc(n.mounts, func(m *mountinfo.Info) bool { return d.backs(m) && !strings.Contains(m.Optional, "master:") })
 }
 
 func processes() (pids []int) {
@@ -48,7 +57,7 @@ func namespacesWith(d device, own mountTable) []*namespace {
 	byID := map[string]*namespace{ownID: all[0]}
 	find := func(id, file string) *namespace {
 		if byID[id] == nil {
-			byID[id] = &namespace{file: file}
+			byID[id] = &namespace{id: id, file: file}
 			byID[id].readMounts()
 			all = append(all, byID[id])
 		}

@@ -43,8 +43,8 @@ func (i *Inspector) Around(ctx context.Context, op event.Operation, run func() e
 	switch {
 	case op.Action == "start":
 		return i.start(ctx, state, t, former, run)
-	case t.hasDisk():
-		return i.stop(ctx, t, run)
+	case t.hasDisk() && !t.Mount.Builtin:
+		return i.stopAndRelease(ctx, t, run)
 	}
 	return run()
 }
@@ -138,12 +138,15 @@ func (i *Inspector) awaitStrays(ctx context.Context, t task) (node string) {
 	}
 }
 
+// uniqueObject lets a job run beside the same job of another caller.
+func (i *Inspector) uniqueObject() string { return fmt.Sprint(i.objects.Add(1)) }
+
 func (i *Inspector) verify(ctx context.Context, state *cluster.State, t task) findings {
 	if t.Data == nil && t.Record.FileSystems[""] == "" {
 		return findings{}
 	}
 	// Several resources may verify one mount at once. The fail count limits the starts that hang.
-	found, err := startJob.run(ctx, &i.workers, fmt.Sprint(i.starts.Add(1)), t)
+	found, err := startJob.run(ctx, &i.workers, i.uniqueObject(), t)
 	if err != nil {
 		found.Obstacle = fmt.Sprintf("cannot verify the storage of %s: %v", t.Resource, err)
 	}

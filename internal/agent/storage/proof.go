@@ -12,6 +12,8 @@ import (
 	"golang.org/x/sys/unix"
 
 	"linuxha/client"
+	"linuxha/internal/agent/systemd"
+	"linuxha/internal/cluster"
 )
 
 // The disks of cloned hosts have equal UUIDs. So a disk counts as shared only if the other node reads
@@ -33,7 +35,12 @@ func (i *Inspector) Prove(ctx context.Context, p *client.DataPath, peers []strin
 	object := func(node string, why any) { p.Obstacles = append(p.Obstacles, fmt.Sprintf("on %s, %v", node, why)) }
 	var own pool // its worker keeps the file
 	defer own.close()
-	o, err := offerJob.run(ctx, &own, "", *p)
+	units, err := i.host.MountUnits(ctx)
+	if err != nil {
+		object(i.host.Node, err)
+		return
+	}
+	o, err := offerJob.run(ctx, &own, "", withUnits[client.DataPath]{*p, units})
 	if err != nil {
 		object(i.host.Node, fmt.Errorf("cannot test whether %s is shared: %w", p.Source, err))
 		return
@@ -51,23 +58,34 @@ func (i *Inspector) Prove(ctx context.Context, p *client.DataPath, peers []strin
 			object(node, why)
 		}
 	}
-	if o.Fstab != "" && p.SharedWith != nil { // a local partition needs its line
-		object(i.host.Node, fstabObstacle(o.Fstab))
+	if o.AutomaticMount != "" && p.SharedWith != nil { // a local partition needs its mount
+		object(i.host.Node, o.AutomaticMount)
 	}
 }
 
 // Answer is the peer's side of Prove.
 func (i *Inspector) Answer(ctx context.Context, q client.DiskQuestion) (*client.DiskAnswer, error) {
-	return answerJob.run(ctx, &i.workers, q.Device, q)
+	units, err := i.host.MountUnits(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return answerJob.run(ctx, &i.workers, q.Device, withUnits[client.DiskQuestion]{q, units})
+}
+
+// withUnits gives a worker the host's mount units, because only the daemon is connected to systemd.
+type withUnits[T any] struct {
+	Subject T
+	Units   []systemd.MountUnit
 }
 
 type offer struct {
-	Question client.DiskQuestion
-	Fstab    string
+	Question       client.DiskQuestion
+	AutomaticMount string // the obstacle, if there is one
 }
 
 // writeOffer leaves its file open. That has no name, so it disappears with the worker, also in a crash.
-func writeOffer(p client.DataPath) (o offer, err error) {
+func writeOffer(in withUnits[client.DataPath]) (o offer, err error) {
+	p := in.Subject
 	switch {
 	case deviceOf(p.Source).isDRBD():
 		return o, errors.New("it is a DRBD device; configure DRBD and its file system as resources first")
@@ -83,7 +101,7 @@ func writeOffer(p client.DataPath) (o offer, err error) {
 	if _, err := unix.Write(fd, block); err != nil {
 		return o, fmt.Errorf("write to %s: %w", p.MountPoint, err)
 	}
-	if hasOption(p.Options, "data") { // with data=journal, this moves the block from the journal to its place
+	if cluster.HasMountOption(p.Options, "data") { // with data=journal, this moves the block from the journal to its place
 		const fibmap = 1
 		_, _ = unix.IoctlGetInt(fd, fibmap)
 	}
@@ -94,7 +112,7 @@ func writeOffer(p client.DataPath) (o offer, err error) {
 	if found, err := findsOffer(o.Question); !found { // or the peers would get the blame
 		return o, errors.Join(errors.New("a synced file cannot be read back from the device"), err)
 	}
-	o.Fstab = automaticMountOf(o.Question)
+	o.AutomaticMount = automaticMountOf(o.Question, in.Units)
 	return o, nil
 }
 
@@ -120,13 +138,15 @@ func findsOffer(q client.DiskQuestion) (bool, error) {
 	return err == nil && digest(block) == q.Digest, err
 }
 
-func automaticMountOf(q client.DiskQuestion) string {
+func automaticMountOf(q client.DiskQuestion, units []systemd.MountUnit) string {
 	identity, _ := readIdentity(devicePath(q.Device)) // the other ways to name it still match
-	return automaticMount(readFstab(), Mount{Device: q.Device, Directory: q.MountPoint}, identity)
+	var found cluster.StorageReport
+	findAutomaticMount(&found, Mount{Device: q.Device, Directory: q.MountPoint}, identity, units)
+	return automaticObstacle(found)
 }
 
-func answerOffer(q client.DiskQuestion) (*client.DiskAnswer, error) {
-	a := &client.DiskAnswer{}
+func answerOffer(in withUnits[client.DiskQuestion]) (*client.DiskAnswer, error) {
+	q, a := in.Subject, &client.DiskAnswer{}
 	object := func(format string, args ...any) (*client.DiskAnswer, error) {
 		a.Obstacles = append(a.Obstacles, fmt.Sprintf(format, args...))
 		return a, nil
@@ -148,8 +168,8 @@ func answerOffer(q client.DiskQuestion) (*client.DiskAnswer, error) {
 	if !a.Shared {
 		return object("%s is another disk, because it lacks a block that was just written; attach the same disk, without caching", q.Device)
 	}
-	if at := automaticMountOf(q); at != "" {
-		object("%s", fstabObstacle(at))
+	if why := automaticMountOf(q, in.Units); why != "" {
+		object("%s", why)
 	}
 	if where := whereMounted(disk, table); where != "" {
 		return object("%s is mounted too, at %s; unmount it on all nodes, and check it with fsck", q.Device, where)

@@ -2,9 +2,9 @@ package storage
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -17,28 +17,35 @@ import (
 	"linuxha/internal/host/cadence"
 )
 
-// An agent unmounts a disk only in its own namespace. A copy in another one keeps the file system
-// alive, as does an open file after a lazy unmount. The next node's mount would then corrupt it.
+// An unmount acts in one namespace. A copy of the mount in another one keeps the file system alive,
+// as does an open file after a lazy unmount. The next node's mount would then corrupt it.
 
 const (
 	releasePause = 200 * time.Millisecond
 	// killAfter is how long a process has between SIGTERM and SIGKILL.
 	killAfter = 3 * time.Second
-	// lastResort is when a namespace is ended whose copy nothing uses, but that cannot be unmounted.
+	// lastResort is how long after the last user a namespace is ended whose copy cannot be unmounted.
 	lastResort = killAfter + time.Second
-	// flushTime bounds the wait for a file system that shuts down. Something else may have claimed its device.
-	flushTime = 10 * time.Second
 )
+
+// systemDirectories are never released.
+var systemDirectories = []string{"/", "/usr", "/var"}
 
 var (
 	ownDiskJob = newJob("own-disk", findOwnDisk)
-	holdersJob = newJob("holders", findHolders)
 	evictJob   = newJob("evict", evict)
-	claimedJob = newJob("claimed", func(source string) (bool, error) { return isClaimed(source), nil })
+	holdersJob = newJob("holders", func(c claim) (holders, error) {
+		table, err := readMounts()
+		return findHolders(c, table), err
+	})
 )
 
-// stop runs the stop of an exclusive disk, and succeeds only once no namespace has that mounted.
-func (i *Inspector) stop(ctx context.Context, t task, run func() event.Result) event.Result {
+func (t task) claimOn(disk device) claim {
+	return claim{Disk: disk, Name: t.Mount.Device, MustClose: t.Provided && disk.isVirtual()}
+}
+
+// stopAndRelease runs the stop of another agent than ha:mount, and then ends what that has left.
+func (i *Inspector) stopAndRelease(ctx context.Context, t task, run func() event.Result) event.Result {
 	limited, cancel := context.WithTimeout(ctx, inspectionTime)
 	disk, err := ownDiskJob.run(limited, &i.workers, t.Resource, t)
 	cancel()
@@ -46,70 +53,92 @@ func (i *Inspector) stop(ctx context.Context, t task, run func() event.Result) e
 	if err != nil || disk == 0 {
 		return result
 	}
-	if result = i.release(ctx, t, disk, result); succeeded(result) {
-		i.awaitFlush(ctx, t)
+	limited, cancel = context.WithTimeout(ctx, inspectionTime)
+	found, err := holdersJob.run(limited, &i.workers, t.Resource, t.claimOn(disk))
+	cancel()
+	if err != nil || !found.any() {
+		return result // an inspection that cannot tell never fails a stop
+	}
+	if !succeeded(result) {
+		result.Reason = strings.TrimSuffix(found.describe(t.Mount.Device)+": "+result.Reason, ": ")
+		return result
+	}
+	if err := i.release(ctx, t, disk); err != nil {
+		return event.Result{Code: cluster.CodeError, Reason: err.Error()}
 	}
 	return result
 }
 
-// release ends the mounts that the agent's stop has left, and amends its result.
-func (i *Inspector) release(ctx context.Context, t task, disk device, result event.Result) event.Result {
-	found, err := i.holders(ctx, t, disk)
-	if err != nil || found.Where == "" {
-		return result // an inspection that cannot tell never fails a stop
-	}
-	if !succeeded(result) {
-		result.Reason = strings.TrimSuffix(found.describe(t.Mount)+": "+result.Reason, ": ")
-		return result
-	}
-	i.host.Log.Warn("unmount the remaining copies of a file system", "resource", t.Resource, "found", found.describe(t.Mount))
-	for e, began := (eviction{Disk: disk}), time.Now(); ; {
-		if signalled, err := evictJob.run(ctx, &i.workers, t.Resource, e); err == nil {
-			if signalled != nil {
-				i.host.Log.Warn("end the processes that keep a file system mounted", "resource", t.Resource, "processes", signalled)
-			}
-			if now, err := i.holders(ctx, t, disk); err == nil {
-				found = now
-			}
+// release unmounts a disk in all namespaces, and ends its users if it may. It returns once the disk
+// can be opened exclusively, and so has had its last write, or when ctx ends.
+func (i *Inspector) release(ctx context.Context, t task, disk device) error {
+	e := eviction{claim: t.claimOn(disk)}
+	failure := fmt.Errorf("cannot unmount %s: %w", t.Mount.Device, errHangs)
+	var began time.Time    // after the first attempt, which may have had much to write
+	var lastUsed time.Time // when a process last had the disk in use
+	for {
+		outcome, err := evictJob.run(ctx, &i.workers, t.Resource, e)
+		if outcome.Signalled != nil {
+			i.host.Log.Warn("end the processes that keep a file system mounted", "resource", t.Resource, "processes", outcome.Signalled)
 		}
-		if found.Where == "" {
-			return result
+		switch {
+		case err == nil && !outcome.Left.any():
+			return nil
+		case err == nil:
+			e.Sandboxes, failure = outcome.Sandboxes, errors.New(outcome.Left.describe(t.Mount.Device))
+		case err != errHangs:
+			failure = fmt.Errorf("cannot unmount %s: %w", t.Mount.Device, err)
+		}
+		if began.IsZero() {
+			began = time.Now()
+			i.host.Log.Warn("a disk is not released yet", "resource", t.Resource, "found", failure)
+		}
+		if lastUsed.IsZero() || outcome.HasUsers {
+			lastUsed = time.Now()
 		}
 		if !cadence.Sleep(ctx, releasePause) {
-			return event.Result{Code: cluster.CodeError, Reason: found.describe(t.Mount)}
+			return failure
 		}
-		if waited := time.Since(began); t.Mount.Force {
-			e.ToUsers, e.ToNamespaces = signalAfter(waited), signalAfter(waited-lastResort)
+		if t.Mount.Force {
+			e.ToUsers, e.ToSandboxes = signalAfter(time.Since(began)), signalAfter(time.Since(lastUsed)-lastResort)
 		}
 	}
 }
 
-// awaitFlush waits for the last writes. If the exit of a process ends a mount, they follow after the kernel
-// has ceased to show it.
-func (i *Inspector) awaitFlush(ctx context.Context, t task) {
-	ctx, cancel := context.WithTimeout(ctx, flushTime)
-	defer cancel()
-	err := cadence.Poll(ctx, func() (bool, error) {
-		claimed, err := claimedJob.run(ctx, &i.workers, t.Resource, t.Mount.Device)
-		return !claimed, err
-	})
-	if err != nil {
-		i.host.Log.Warn("cannot tell whether an unmounted disk is still in use", "resource", t.Resource, "error", err)
+// mountedDisk returns the resource's disk if that is mounted on its directory, or 0. A disk that has lost
+// its name since the start is still the resource's: overlooking it would let another node mount it too.
+func mountedDisk(t task, table mountTable) device {
+	m := table.at(t.Mount.Directory)
+	disk, named := deviceBehind(m), deviceOf(t.Mount.Device)
+	holdsSystem := func(directory string) bool { return disk.backs(table.at(directory)) }
+	switch {
+	case disk == 0 || slices.ContainsFunc(systemDirectories, holdsSystem):
+		return 0
+	case disk == named:
+		return disk
+	case m.Root != "/": // a bind mount
+		return 0
+	case deviceOf(m.Source) != disk: // without the name under which it was mounted, it cannot be read
+		return disk
 	}
-}
-
-func (i *Inspector) holders(ctx context.Context, t task, disk device) (holders, error) {
-	ctx, cancel := context.WithTimeout(ctx, inspectionTime)
-	defer cancel()
-	return holdersJob.run(ctx, &i.workers, t.Resource, disk)
+	identity, err := readIdentity(m.Source)
+	recorded := t.Record.FileSystems[""]
+	mayBeOwn := err != nil || recorded == "" && named == 0
+	if mayBeOwn || recorded != "" && identity == recorded {
+		return disk
+	}
+	return 0
 }
 
 // findOwnDisk returns the device that a stop has to release, or 0. The configured name alone is not
 // enough: on this host, it may stand for a disk that has nothing to do with the resource.
 func findOwnDisk(t task) (device, error) {
 	table, err := readMounts()
+	if disk := mountedDisk(t, table); disk != 0 && t.Mount.Builtin {
+		return disk, nil
+	}
 	disk, directory := deviceOf(t.Mount.Device), resolve(t.Mount.Directory)
-	needed := []string{"/", "/usr", "/var"}
+	needed := slices.Clone(systemDirectories)
 	for _, other := range t.Mounts {
 		needed = append(needed, other.Directory)
 	}
@@ -135,74 +164,22 @@ func findOwnDisk(t task) (device, error) {
 	return 0, err
 }
 
-// holders are what keeps a disk mounted.
-type holders struct {
-	Where string
-	Users []string
-}
-
-func (h holders) describe(m *Mount) string {
-	text := fmt.Sprintf("%s is still mounted at %s", m.Device, h.Where)
-	if h.Users != nil {
-		text += ", and in use by " + strings.Join(h.Users, ", ")
-	}
-	return text
-}
-
-func findHolders(disk device) (h holders, err error) {
-	table, err := readMounts()
-	if h.Where = whereMounted(disk, table); h.Where == "" && disk.hasLiveFileSystem() {
-		h.Where = "a hidden place, as after a lazy unmount"
-	}
-	if h.Where == "" {
-		return h, err
-	}
-	h.Users = describeProcesses(usersOf(disk, namespacesWith(disk, table)))
-	return h, nil
-}
-
-// describeProcesses names the first few.
-func describeProcesses(pids []int) (names []string) {
-	const most = 3
-	for _, pid := range pids[:min(len(pids), most)] {
-		names = append(names, describeProcess(pid))
-	}
-	return names
-}
-
-// usersOf returns the processes that have a file or directory of a disk open or mapped.
-func usersOf(disk device, namespaces []*namespace) []int {
-	mountIDs := map[uint64]bool{}
-	for _, n := range namespaces {
-		for _, m := range n.mounts {
-			mountIDs[uint64(m.ID)] = disk.backs(m)
-		}
-	}
-	onDisk := func(link string) bool {
-		stat, err := statCached(link)
-		return err == nil && (device(unix.Mkdev(stat.Dev_major, stat.Dev_minor)) == disk || mountIDs[stat.Mnt_id])
-	}
-	return slices.DeleteFunc(processes(), func(pid int) bool {
-		open, _ := filepath.Glob(procFile(pid, "fd/*"))
-		mapped, _ := filepath.Glob(procFile(pid, "map_files/*"))
-		directories := []string{procFile(pid, "cwd"), procFile(pid, "root")}
-		return !slices.ContainsFunc(slices.Concat(directories, open, mapped), onDisk)
-	})
-}
-
-// statCached does not wait for the server of a network file system. Mnt_id is 0 before Linux 5.8.
-func statCached(path string) (stat unix.Statx_t, err error) {
-	err = unix.Statx(unix.AT_FDCWD, path, unix.AT_STATX_DONT_SYNC, unix.STATX_MNT_ID, &stat)
-	return stat, err
-}
-
 // eviction is one attempt to unmount a disk everywhere. A signal of 0 is none.
 type eviction struct {
-	Disk    device
+	claim
 	ToUsers unix.Signal
-	// ToNamespaces is for all processes of a namespace whose copy stays although the disk has no user. A user
-	// namespace locks the mounts that it inherits, so the only other way to end those is to fence the host.
-	ToNamespaces unix.Signal
+	// ToSandboxes is for all processes of the namespaces that may still have a copy, although the disk has no
+	// user. A user namespace locks the mounts that it inherits, and a unit's sandbox covers a second copy
+	// that no path leads to. The only other way to end those is to fence the host.
+	ToSandboxes unix.Signal
+	Sandboxes   []string // the IDs of the namespaces in which earlier attempts have seen a private copy
+}
+
+type evictionOutcome struct {
+	Left      holders
+	HasUsers  bool
+	Signalled []string
+	Sandboxes []string
 }
 
 func signalAfter(waited time.Duration) unix.Signal {
@@ -215,26 +192,55 @@ func signalAfter(waited time.Duration) unix.Signal {
 	return unix.SIGKILL
 }
 
-func evict(e eviction) (signalled []string, err error) {
+func evict(e eviction) (outcome evictionOutcome, err error) {
 	table, err := readMounts()
+	if err != nil {
+		return outcome, err
+	}
 	namespaces := namespacesWith(e.Disk, table)
-	users := usersOf(e.Disk, namespaces)
+	outcome.Sandboxes = e.Sandboxes
 	for _, n := range namespaces {
+		if n.isSandbox() && n.hasPrivateCopy(e.Disk) && !slices.Contains(outcome.Sandboxes, n.id) {
+			outcome.Sandboxes = append(outcome.Sandboxes, n.id)
+		}
 		for _, m := range slices.Backward(n.mounts) {
 			if e.Disk.backs(m) {
 				n.enter(func() { n.unmount(m) })
 			}
 		}
 	}
-	if len(users) > 0 {
-		return send(e.ToUsers, users), err
+	if table, err = readMounts(); err != nil {
+		return outcome, err
 	}
-	for _, n := range namespacesWith(e.Disk, table) {
-		if isSandbox := n.file != "" && !slices.Contains(n.pids, 1); isSandbox {
-			signalled = append(signalled, send(e.ToNamespaces, n.pids)...)
+	if outcome.Left = findHolders(e.claim, table); !outcome.Left.any() {
+		return outcome, nil
+	}
+	namespaces = namespacesWith(e.Disk, table)
+	if users := e.users(namespaces); len(users) > 0 {
+		outcome.HasUsers, outcome.Signalled = true, send(e.ToUsers, users)
+		return outcome, nil
+	}
+	suspects := suspectedProcesses(namespaces, outcome.Sandboxes)
+	outcome.Left.Users = describeProcesses(suspects)
+	outcome.Signalled = send(e.ToSandboxes, suspects)
+	return outcome, nil
+}
+
+// suspectedProcesses returns those of the sandboxes that still show a copy. If no namespace does, the
+// copy is hidden, and it returns those of the sandboxes that have shown a private one.
+func suspectedProcesses(showing []*namespace, former []string) (pids []int) {
+	for _, n := range showing {
+		if n.isSandbox() {
+			pids = append(pids, n.pids...)
 		}
 	}
-	return signalled, err
+	if len(showing) > 0 {
+		return pids
+	}
+	return slices.DeleteFunc(processes(), func(pid int) bool {
+		id, _ := os.Readlink(procFile(pid, "ns/mnt")) // the process may have ended
+		return !slices.Contains(former, id)
+	})
 }
 
 func send(signal unix.Signal, pids []int) (signalled []string) {

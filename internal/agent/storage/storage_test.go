@@ -5,11 +5,15 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"linuxha/internal/agent/systemd"
+	"linuxha/internal/cluster"
 )
 
 func must(t *testing.T, err error) {
@@ -22,18 +26,72 @@ func must(t *testing.T, err error) {
 func TestAutomaticMount(t *testing.T) {
 	m := Mount{Device: "-L data", Directory: "/srv/my data/"}
 	for line, want := range map[string]string{
-		`LABEL="data" /a ext4`:                          "/a",
-		"/dev/disk/by-label/data /a ext4 nofail 0 0":    "/a",
-		"UUID=12 /a ext4 defaults":                      "/a",
-		`/dev/other /srv/my\040data xfs defaults`:       "/srv/my data",
-		"LABEL=data /a ext4 noauto,x-systemd.automount": "/a",
-		"LABEL=data /a ext4 noauto_da_alloc":            "/a",
-		"LABEL=data /a ext4 rw,noauto":                  "",
-		"#LABEL=data /a ext4 defaults":                  "",
-		"UUID=13 /srv ext4 defaults":                    "",
+		`LABEL="data" /a ext4`:                                            "/a",
+		"/dev/disk/by-label/data /a ext4 nofail 0 0":                      "/a",
+		"UUID=12 /a ext4 defaults":                                        "/a",
+		`/dev/other /srv/my\040data xfs defaults`:                         "/srv/my data",
+		"LABEL=data /a ext4 noauto,x-systemd.automount":                   "/a",
+		"LABEL=data /a ext4 noauto_da_alloc":                              "/a",
+		"LABEL=data /a ext4 rw,noauto":                                    "",
+		"LABEL=data /a ext4 noauto,x-systemd.wanted-by=multi-user.target": "/a",
+		"#LABEL=data /a ext4 defaults":                                    "",
+		"UUID=13 /srv ext4 defaults":                                      "",
 	} {
-		if got := automaticMount("\n"+line, m, "UUID=12"); got != want {
+		if got := automaticLine("\n"+line, m, "UUID=12"); got != want {
 			t.Errorf("%s: got %q, want %q", line, got, want)
+		}
+	}
+}
+
+func TestAUnitThatWouldMountTheDiskIsGuardedOrReported(t *testing.T) {
+	own := systemd.MountUnit{Name: "srv-data.mount", What: "/dev/other", Where: "/srv/data", HasFile: true}
+	other := systemd.MountUnit{Name: "mnt.mount", What: "/dev/disk/by-uuid/12", Where: "/mnt", HasFile: true}
+	unrelated := systemd.MountUnit{Name: "home.mount", What: "/dev/other", Where: "/home", HasFile: true}
+	for _, c := range []struct {
+		unit                 systemd.MountUnit
+		startedBy, automount string
+		want                 string
+	}{
+		{own, "", "", ""},
+		{own, "backup.service", "", ""}, // it has a guard
+		{own, "multi-user.target", "", "srv-data.mount"},
+		{own, "", "srv-data.automount", "srv-data.automount"},
+		{other, "", "", ""},
+		{other, "backup.service", "", "mnt.mount"},
+		{other, "", "mnt.automount", "mnt.automount"},
+		{unrelated, "local-fs.target", "", ""},
+	} {
+		if c.unit.Automount = c.automount; c.startedBy != "" {
+			c.unit.StartedBy = []string{c.startedBy}
+		}
+		if got, _ := automaticUnit([]systemd.MountUnit{c.unit}, Mount{Device: "/dev/a", Directory: "/srv/data"}, "UUID=12"); got != c.want {
+			t.Errorf("%+v: got %q", c, got)
+		}
+	}
+}
+
+func TestPathsThatAreNamedAfterTheHost(t *testing.T) {
+	root := t.TempDir()
+	for _, directory := range []string{"mnesia/rabbit@Db1/db1", "db10", "mydb1"} {
+		must(t, os.MkdirAll(filepath.Join(root, directory), 0o755))
+	}
+	open := []string{root + "/db1-bin.000001", root + "/table", "/elsewhere/db1"}
+	want := []string{root + "/mnesia/rabbit@Db1", root + "/db1-bin.000001"}
+	if got := namedAfter("db1.example.org", []string{root}, open); !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestParametersOfTheMountAgent(t *testing.T) {
+	for _, bad := range []cluster.NVPair{
+		{Name: "device"}, {Name: "device", Value: "filer:/a"}, {Name: "directory", Value: "srv"}, {Name: "directory", Value: "/var/"},
+		{Name: "fstype", Value: "gfs2"}, {Name: "options", Value: "noatime,ro"}, {Name: "force_unmount", Value: "safe"},
+	} {
+		good := []cluster.NVPair{{Name: "device", Value: "UUID=12"}, {Name: "directory", Value: "/srv"}, {Name: "fstype", Value: "xfs"}}
+		must(t, checkMountParams(good))
+		params := append(slices.DeleteFunc(good, func(p cluster.NVPair) bool { return p.Name == bad.Name }), bad)
+		if err := checkMountParams(params); err == nil || !strings.Contains(err.Error(), "parameter "+bad.Name) {
+			t.Errorf("%+v: got %v", bad, err)
 		}
 	}
 }

@@ -65,11 +65,12 @@ func (i *Inspector) mountOf(ctx context.Context, id string, agent cluster.Agent,
 	m := &Mount{
 		Resource: id, Device: param(params, "device"), Directory: param(params, "directory"),
 		Type: param(params, "fstype"), Options: param(params, "options"),
-		Force: force == "" || force == "safe" || force == "move" || settings.IsTrue(force),
+		Force:   force == "" || force == "safe" || force == "move" || settings.IsTrue(force),
+		Builtin: agent == cluster.MountAgent,
 	}
 	if agent.MayBeUnit() {
 		u := i.footprint(ctx, agent)
-		m = &Mount{Resource: id, Device: u.What, Directory: u.Where, Type: u.Type, Options: u.Options}
+		m = &Mount{Resource: id, Device: u.What, Directory: u.Where, Type: u.Type, Options: u.Options, Unit: agent.Type}
 	}
 	if !filepath.IsAbs(m.Directory) {
 		return nil

@@ -38,7 +38,11 @@ func survey(t task) (client.UnitFacts, error) {
 		facts.Accounts[u.Username] = u.Uid + ":" + u.Gid
 	}
 	for _, path := range t.Data {
-		facts.Data = append(facts.Data, locate(path, t.Mounts))
+		p := locate(path, t.Mounts)
+		if p.Problem == "" && t.Unit.PIDs != nil {
+			p.HostNamed = hostNamed([]string{path}, t.Unit.PIDs)
+		}
+		facts.Data = append(facts.Data, p)
 	}
 	return facts, nil
 }
@@ -82,7 +86,7 @@ func locate(path string, mounts []Mount) client.DataPath {
 func chosenOptions(m *mountinfo.Info) string {
 	defaults := []string{"rw", "relatime", "seclabel", "data=ordered", "attr2", "inode64", "logbufs=8", "logbsize=32k", "noquota"}
 	options := slices.DeleteFunc(strings.Split(m.Options+","+m.VFSOptions, ","), func(option string) bool {
-		return slices.Contains(defaults, option) || hasOption(option, "stripe", "sunit", "swidth")
+		return slices.Contains(defaults, option) || cluster.HasMountOption(option, "stripe", "sunit", "swidth")
 	})
 	return strings.Join(options, ",")
 }

@@ -8,8 +8,6 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/coreos/go-systemd/v22/unit"
-
 	"linuxha/internal/host/atomicfile"
 )
 
@@ -27,19 +25,7 @@ type Use struct {
 	Exclusive bool
 	Lifted    bool // it is in maintenance or unmanaged, so the administrator may start it
 	Unmanaged bool // the cluster does not start it
-	Bypassed  bool // it is the mount unit of a directory that an OCF agent mounts without systemd
-}
-
-// MountUnit returns the name of a directory's mount unit.
-func MountUnit(directory string) string {
-	return unit.UnitNamePathEscape(filepath.Clean(directory)) + ".mount"
-}
-
-// mountsOnDemand reports whether a mount unit starts for any unit that needs its directory, as with the
-// option noauto in fstab. A mount at boot is reported instead, because it may be this host's own disk.
-func (m member) mountsOnDemand() bool {
-	isTarget := func(name string) bool { return filepath.Ext(name) == ".target" }
-	return m.text("FragmentPath") != "" && !slices.ContainsFunc(names(m.properties, "RequiredBy", "WantedBy"), isTarget)
+	Bypassed  bool // it is the mount unit of a directory that an agent mounts without systemd
 }
 
 // Guard gives the exclusive units their guards, and deletes all others. It also brings the drop-ins
@@ -83,7 +69,7 @@ func (a *Agent) prepareGuards(ctx context.Context, uses []Use) (map[string]strin
 		if err != nil {
 			return nil, err
 		}
-		if use.Bypassed && !s[0].mountsOnDemand() {
+		if use.Bypassed && !mountUnitOf(s[0]).CanBeGuarded() {
 			continue
 		}
 		family := []member(s)

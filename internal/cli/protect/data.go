@@ -6,7 +6,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"time"
 	"unicode"
 
 	"linuxha/client"
@@ -14,7 +13,6 @@ import (
 	"linuxha/internal/cluster/settings"
 	"linuxha/internal/config"
 	"linuxha/internal/view/coverage"
-	"linuxha/internal/view/readiness"
 )
 
 // MostData bounds the directories of one command.
@@ -25,11 +23,9 @@ const waysToShare = `  - a shared disk, which is mounted on this node only;
   - a file system that the cluster mounts, for example on DRBD.
 The manual's page "Protecting an application with data" shows each.`
 
-// mountTime allows for the replay of a journal, and for writing out the page cache.
-const mountTime = 2 * time.Minute
-
 // placeData finds out how the data reaches the other nodes, and refuses a service whose data would not.
 func (d *draft) placeData() error {
+	d.convertMounts()
 	signs := d.undeclaredSigns()
 	onlyWebServers := !slices.ContainsFunc(d.units, func(u Unit) bool { return !u.isWebServer() })
 	switch {
@@ -110,6 +106,7 @@ func (d *draft) shareData(signs []string) error {
 		if err := d.shareDirectory(i); err != nil {
 			return fmt.Errorf("--data %s: %w", data.Path, err)
 		}
+		d.warnOfHostNames(data)
 		signs = outside(signs, data.MountPoint)
 	}
 	if len(signs) > 0 {
@@ -205,27 +202,13 @@ func (d *draft) dependsOn(other *cluster.Resource) bool {
 	return service != nil && slices.ContainsFunc(d.cfg.Colocations, with) && slices.ContainsFunc(d.cfg.Orders, after)
 }
 
-func (d *draft) adoptDisk(data client.DataPath) {
-	if slices.ContainsFunc(d.mounts, func(m cluster.Resource) bool { return directoryOf(m) == data.MountPoint }) {
+// warnOfHostNames names the paths that another node would spell differently, and so not find.
+func (d *draft) warnOfHostNames(data client.DataPath) {
+	if data.HostNamed == nil {
 		return
 	}
-	d.mounts = append(d.mounts, cluster.Resource{
-		ID:    d.freeID("-data"),
-		Kind:  cluster.Primitive,
-		Agent: cluster.Agent{Class: "ocf", Provider: "heartbeat", Type: "Filesystem"},
-		Params: attributes([]cluster.NVPair{
-			{Name: "device", Value: data.Source},
-			{Name: "directory", Value: data.MountPoint},
-			{Name: "fstype", Value: data.FSType},
-			{Name: "options", Value: data.Options},
-			{Name: "fast_stop", Value: "yes"}, // otherwise one shell in the directory costs half the timeout
-		}...),
-		Meta:       attributes(retry),
-		Checks:     []cluster.Check{{Path: data.MountPoint}},
-		Operations: []cluster.Operation{operation("start", "", mountTime), operation("stop", "", mountTime), operation("monitor", "10s", 40*time.Second)},
-	})
-	d.p.say("%s is on %s, which is verified to be the same disk on %s.", data.Path, data.Source, readiness.List(data.SharedWith))
-	d.p.say("It stays mounted. From now on only the cluster may mount it; a move kills all processes that use %s.", data.MountPoint)
+	d.p.warn("the name of the host %s is part of %s; after a failover, %s may look under the other host's name, and start without its data. Give it a name that is the same on all nodes",
+		d.holder().Name, quoted(data.HostNamed), d.Unit)
 }
 
 // compareAccounts refuses nodes on which the files would belong to another user.

@@ -30,6 +30,10 @@ func TestData(t *testing.T) {
 		`members = ["db-data", "db", "db-ip"]`:      func(*world) {},
 		`data = "/srv/db"`:                          func(*world) {},
 		"!also keeps":                               func(*world) {},
+		`agent = "ha:mount"`:                        func(*world) {},
+		`fast_stop = "yes"`:                         func(w *world) { w.Format = cluster.FormatMountAgent - 1 },
+		`agent = "ocf:heartbeat:Filesystem"`:        func(w *world) { w.here.FSType = "ext2" },
+		`the host a is part of "/srv/db/rabbit@a"`:  func(w *world) { w.here.HostNamed = []string{"/srv/db/rabbit@a"} },
 		`path = "/srv"`:                             func(*world) {},
 		`error: db seems to keep data in "/srv/db"`: func(w *world) { w.Data = nil },
 		`data = "none"`:                             func(w *world) { w.Data, w.NoData = nil, true },
@@ -70,7 +74,7 @@ group "g" { members = ["fs", "ip"] }`
 		`members = ["x-data", "x", "x-ip"]`:            func(w *world) { w.running = `resource "x" { agent = "systemd:db" }` },
 	} {
 		u := unit("db")
-		w := &world{Request: Request{Address: "10.0.0.9", Data: []string{"/srv/db"}}, a: &u.Hosts[0], b: &u.Hosts[1]}
+		w := &world{Request: Request{Address: "10.0.0.9", Data: []string{"/srv/db"}, Format: cluster.Format}, a: &u.Hosts[0], b: &u.Hosts[1]}
 		w.a.DataSigns = w.Data
 		w.a.Data = []client.DataPath{{Path: "/srv/db", Resolved: "/srv/db", MountPoint: "/srv", Source: "/dev/sdb", FSType: "ext4", Disk: true, SharedWith: []string{"b"}}}
 		w.b.Data = []client.DataPath{{Path: "/srv/db", Resolved: "/srv/db", MountPoint: "/"}}
@@ -79,6 +83,39 @@ group "g" { members = ["fs", "ip"] }`
 		_, got := propose(t, w.Request, w.running, u)
 		expect(t, got, want)
 	}
+}
+
+func TestARepeatedCommandConvertsOnlyItsOwnMount(t *testing.T) {
+	const service = `
+resource "db" { agent = "systemd:db" }
+group "g" { members = ["fs", "db"] }`
+	u := unit("db")
+	u.Hosts[0].Serves = []string{"g"}
+	for extra, converts := range map[string]bool{
+		`, fast_stop = "yes"`:                      true,
+		`, fast_stop = "yes", options = "noatime"`: true,
+		``: false,
+		`, fast_stop = "yes", run_fsck = "force"`: false,
+		`, fast_stop = "yes", options = "ro"`:     false,
+	} {
+		running := strings.Replace(mount, `"ext4"`, `"ext4"`+extra, 1) + service
+		after, _ := propose(t, Request{Format: cluster.Format}, running, u)
+		if got := strings.Contains(after, "ha:mount") && !strings.Contains(after, "fast_stop"); got != converts {
+			t.Errorf("with %q, converted is %t:\n%s", extra, got, after)
+		}
+		if after, _ = propose(t, Request{Format: cluster.FormatMountAgent - 1}, running, u); strings.Contains(after, "ha:mount") {
+			t.Errorf("with %q, it is converted beside an older node", extra)
+		}
+	}
+}
+
+func TestTheAdviceToHandBackAMountUnitSurvivesAShell(t *testing.T) {
+	cfg := parse(t, `
+resource "disk" { agent = "systemd:srv-my\\x2ddata.mount" }
+resource "db" { agent = "systemd:db" }
+group "g" { members = ["disk", "db"] }`)
+	_, err := Remove(cfg, "db")
+	expect(t, err.Error(), `ha unprotect db 'srv-my\x2ddata.mount'`)
 }
 
 func TestAServiceOfSeveralUnits(t *testing.T) {

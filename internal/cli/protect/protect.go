@@ -36,6 +36,7 @@ type Request struct {
 	Data           []string // directories
 	NoData         bool
 	Now            time.Time
+	Format         int // that the cluster has in use
 
 	// Complete sets these from the configuration.
 	Service      string // the top-level resource to update; "": a new one

@@ -19,7 +19,7 @@ type Removal struct {
 	Kept      []string // the virtual IPs that stay without their service
 	Notes     []string // what else the clients lose
 
-	Mounts map[string][]string // the Filesystem resources that each unit needs
+	Mounts map[string][]string // the mount resources that each unit needs
 	Fstab  map[string]string   // the line that replaces each of those
 }
 
@@ -94,7 +94,7 @@ func (r *Removal) addMounts(cfg *cluster.Config, unit string, members []string) 
 		if member == nil || slices.Contains(r.Mounts[unit], id) {
 			continue
 		}
-		if agent, _ := cfg.FenceParams(member); cluster.IsMountAgent(agent) && !agent.MayBeUnit() {
+		if agent, _ := cfg.FenceParams(member); cluster.MountsDirectly(agent) {
 			r.Mounts[unit] = append(r.Mounts[unit], id)
 			r.Fstab[id] = fstabLine(cfg, member)
 		}

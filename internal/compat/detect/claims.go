@@ -43,12 +43,16 @@ func claimsOf(u cluster.AgentUse) (claims []claim) {
 
 // directoryParams name the parameter with an agent's data, by the agent's type.
 var directoryParams = map[string]string{
-	"postgres": "data", "pgsql": "pgdata", "pgsqlms": "pgdata", "mysql": "datadir", "mariadb": "datadir", "galera": "datadir", "Filesystem": "directory",
+	"postgres": "data", "pgsql": "pgdata", "pgsqlms": "pgdata", "mysql": "datadir", "mariadb": "datadir", "galera": "datadir",
 }
 
 // dataDirectories returns a path, or patterns for the defaults of a postgres block.
 func dataDirectories(u cluster.AgentUse) []string {
-	if dir := param(u, directoryParams[u.Agent.Type]); dir != "" {
+	name := directoryParams[u.Agent.Type]
+	if cluster.MountsDirectly(u.Agent) {
+		name = "directory"
+	}
+	if dir := param(u, name); dir != "" {
 		return []string{dir}
 	}
 	if u.Agent != cluster.PostgresAgent {

@@ -100,9 +100,9 @@ func unitUses(s *cluster.State, self cluster.Incarnation, now time.Time, unitOf 
 	for _, u := range config.Uses(&permanent) {
 		unit := unitOf(u.Agent)
 		directory := cluster.Value([]cluster.AttrSet{{Pairs: u.Params}}, "directory")
-		bypassed := unit == "" && cluster.IsMountAgent(u.Agent) && filepath.IsAbs(directory) && cluster.InspectsStorage(s, u.Resource)
+		bypassed := cluster.MountsDirectly(u.Agent) && filepath.IsAbs(directory) && cluster.InspectsStorage(s, u.Resource)
 		if bypassed {
-			unit = systemd.MountUnit(directory)
+			unit = systemd.MountUnitName(directory)
 		}
 		if unit == "" || !u.MayRun(self.Node) {
 			continue

@@ -49,6 +49,7 @@ type Ground int
 
 const (
 	DataStaysBehind Ground = iota // no other node has the data that it has written
+	DiskHeld                      // a foreign process would keep its disk from being released
 	Busy                          // another workflow has the service
 	WouldNotStart                 // the restarted instance would stay down
 	SpareFailed                   // the other instance has failed, and does not return by itself
@@ -99,6 +100,7 @@ func (t *Table) MayStop(x Stop) (all Objections) {
 				continue
 			}
 			object(DataStaysBehind, id, d.dataStaysBehind(id))
+			object(DiskHeld, id, d.diskIsHeld(id))
 			object(Busy, id, d.otherWorkflow(v))
 			object(SpareFailed, id, d.failedSpare(v, id))
 			object(NoReplacement, id, d.lastInstance(v, id))

@@ -18,17 +18,30 @@ func (t *Table) storageDoubt(m *cluster.Member, id string, agent cluster.Agent) 
 	isMount := cluster.IsMountAgent(agent)
 	shares := isMount || cluster.DataDirectories(t.s, id) != nil
 	r, left := cluster.StorageOn(m, id), cluster.LeftBehind(t.s, id)
+	hostNamed := t.hostNamedData(id)
 	switch {
 	case shares && !r.Verified && m.IsUnprepared(id):
 		return "", false // that fault has the reason
 	case shares && !r.Verified:
 		return fmt.Sprintf("the storage of %s (%s)", id, cmp.Or(r.Unverified, "it has not been inspected")), true
+	case hostNamed != nil:
+		return fmt.Sprintf("whether %s finds its data on another host (the host's name is part of %s)", id, strings.Join(hostNamed, ", ")), true
 	case left != nil && !isMount:
 		return fmt.Sprintf("whether %s can do without %s, which a failover leaves behind", id, strings.Join(left, ", ")), true
 	case !shares && agent.MayBeUnit() && !t.hasMount(t.s.Agreed().ServiceOf(id)):
 		return fmt.Sprintf("the data of %s (none is declared; use --data or --no-data with 'ha protect')", id), true
 	}
 	return "", shares
+}
+
+// hostNamedData returns the paths in a primitive's data that contain the name of the node that runs it.
+func (t *Table) hostNamedData(id string) (paths []string) {
+	for _, node := range t.s.Facts.Service(t.s.Agreed().ServiceOf(id)).On {
+		if m := t.s.Member(node); m != nil {
+			paths = append(paths, cluster.StorageOn(m, id).HostNamed...)
+		}
+	}
+	return paths
 }
 
 func (t *Table) hasMount(v *cluster.Service) bool {
@@ -53,6 +66,19 @@ func (d departure) dataStaysBehind(id string) string {
 		return ""
 	}
 	return fmt.Sprintf("the data of %s in %s is only on %s, and would stay behind", id, strings.Join(unshared, ", "), d.Node)
+}
+
+// diskIsHeld finds a mount whose provider could not follow it without the end of a foreign process.
+func (d departure) diskIsHeld(id string) string {
+	m := d.s.Member(d.Node)
+	if m == nil || d.Purpose.restarts() || !cluster.InspectsStorage(d.s, id) {
+		return ""
+	}
+	openers := cluster.StorageOn(m, id).Openers
+	if openers == nil {
+		return ""
+	}
+	return fmt.Sprintf("the device of %s on %s is held open by %s, and could not be released; make that close it", id, d.Node, strings.Join(openers, ", "))
 }
 
 // isPathCheck reports whether the failure is that of a path check, which a full disk never causes.

@@ -61,6 +61,7 @@ func NodeStatus(s *cluster.State, m *cluster.Member) cluster.NodeStatus {
 	st := cluster.NodeStatus{ID: m.Name, Name: m.Name, Detached: m.Detached, History: blockedHistory(s, withOrphans(s, m, withoutPastMigrations(withRetriedStarts(s, m.KnownHistory()))))}
 	st.History = withoutBypassed(s, m, st.History)
 	st.History = blockRemovedWithoutAgent(st.History)
+	st.History = withConvertedMounts(s, st.History)
 	st.MustProbe = m.MustProbe
 	if n := s.Config.FindNode(m.Name); n != nil && n.ID != "" {
 		st.ID = n.ID

@@ -8,8 +8,11 @@ import (
 	"linuxha/internal/testbed/tier"
 )
 
-const byFilesystem = `agent = "ocf:heartbeat:Filesystem"
-  params = { device = "/dev/shared", directory = "/srv/data", fstype = "ext4" }`
+const (
+	mountParams  = `params = { device = "/dev/shared", directory = "/srv/data", fstype = "ext4" }`
+	byMountAgent = `agent = "ha:mount"` + "\n" + mountParams
+	byFilesystem = `agent = "ocf:heartbeat:Filesystem"` + "\n" + mountParams
+)
 
 // mountFunctions precede the scripts of these tests. A sandbox has a private copy of the mount.
 const mountFunctions = `trap 'echo "failed: $BASH_COMMAND"' ERR
@@ -56,7 +59,7 @@ END
 
 func TestSharedDiskIsReleasedAndRecognized(t *testing.T) {
 	tier.CI(t)
-	on := handWritten(t, byFilesystem)
+	on := handWritten(t, byMountAgent)
 	on("host1", `sandbox idle /; sandbox busy /srv/data
 		ha resource move --wait 1m service host2
 		released
@@ -74,9 +77,54 @@ func TestSharedDiskIsReleasedAndRecognized(t *testing.T) {
 		test -e /srv/data/rows`)
 }
 
-func TestSharedDiskInAUserNamespace(t *testing.T) {
+func TestSharedDiskWithTheFilesystemAgent(t *testing.T) {
 	tier.Release(t)
 	on := handWritten(t, byFilesystem)
+	on("host1", `sandbox busy /srv/data
+		ha resource move --wait 1m service host2
+		released`)
+}
+
+// The Filesystem agent takes the mounts of /dev/shared2 for bind mounts of /dev/shared.
+func TestSharedDiskBesideOneWithALongerName(t *testing.T) {
+	tier.Release(t)
+	on := handWritten(t, byMountAgent)
+	on("host1", `ln /dev/local /dev/shared2; mkfs.ext4 -q /dev/shared2; mount /dev/shared2 /mnt
+		systemd-run -q -u neighbour -p Type=exec --working-directory /mnt sleep infinity
+		ha resource move --wait 1m service host2
+		released
+		mountpoint /mnt
+		systemctl is-active neighbour`)
+}
+
+// A disk that has lost its name is still mounted, and must be released before another node mounts it.
+func TestSharedDiskThatHasLostItsName(t *testing.T) {
+	tier.Release(t)
+	on := handWritten(t, byMountAgent)
+	on("host1", `mv /dev/shared /dev/gone
+		pid=$(systemctl show -P MainPID app)
+		ha resource probe data; ha wait
+		test $pid = $(systemctl show -P MainPID app)
+		ha resource move --wait 1m service host2
+		released`)
+}
+
+// systemd puts the root of a unit's sandbox on top of a copy of all mounts. With private propagation, as
+// on lab hosts, that copy outlasts the unmount, and no mount table shows it.
+func TestSharedDiskWithAHiddenCopy(t *testing.T) {
+	tier.Release(t)
+	on := handWritten(t, byMountAgent)
+	on("host1", `systemd-run -q -u hider -p Type=exec -p ProtectSystem=strict sleep infinity
+		systemd-run -q -u bystander -p Type=exec sleep infinity
+		ha resource move --wait 1m service host2
+		journalctl -u ha | grep 'keep a file system mounted.*sleep'
+		python3 -c 'import os; os.open("/dev/shared", os.O_RDONLY | os.O_EXCL)'
+		systemctl is-active bystander`)
+}
+
+func TestSharedDiskInAUserNamespace(t *testing.T) {
+	tier.Release(t)
+	on := handWritten(t, byMountAgent)
 	on("host1", `sandbox idle /; sandbox locked / --map-root-user
 		ha resource move --wait 1m service host2
 		released
@@ -86,7 +134,7 @@ func TestSharedDiskInAUserNamespace(t *testing.T) {
 
 func TestSharedDiskAfterALazyUnmount(t *testing.T) {
 	tier.Release(t)
-	on := handWritten(t, byFilesystem)
+	on := handWritten(t, byMountAgent)
 	on("host1", `systemd-run -q -u backup -p Type=exec --working-directory /srv/data sleep infinity
 		umount --lazy /srv/data
 		ha node standby host1
@@ -104,7 +152,7 @@ func TestSharedDiskWithAMountUnit(t *testing.T) {
 
 func TestSharedDiskLeftMounted(t *testing.T) {
 	tier.Release(t)
-	on := handWritten(t, byFilesystem)
+	on := handWritten(t, byMountAgent)
 	on("host2", `ha resource stop service; ha wait
 		mount /dev/shared /mnt
 		shows status "outside the cluster's control"
@@ -115,7 +163,7 @@ func TestSharedDiskLeftMounted(t *testing.T) {
 
 func TestSharedDiskFoundTwiceByAProbe(t *testing.T) {
 	tier.Release(t)
-	on := handWritten(t, byFilesystem)
+	on := handWritten(t, byMountAgent)
 	on("host2", `mount -o ro,noload /dev/shared /srv/data
 		ha resource probe data; ha wait
 		shows check 'may be damaged'
@@ -125,7 +173,7 @@ func TestSharedDiskFoundTwiceByAProbe(t *testing.T) {
 
 func TestSharedDiskBesideLocalData(t *testing.T) {
 	tier.Release(t)
-	on := handWritten(t, byFilesystem)
+	on := handWritten(t, byMountAgent)
 	on("host1", `ha `+labtest.Check+`
 		date >/var/lib/app/state
 		shows check 'app writes files in /var/lib/app on host1'

@@ -37,10 +37,16 @@ func TestSharedDiskIsAdoptedAndHandedBack(t *testing.T) {
 	f.run("host1", "mv /dev/real /dev/shared; ! "+protectData, "on host2, /etc/fstab mounts")
 	f.run("host2", ": >/etc/fstab")
 
+	f.run("host1", `printf '[Mount]\nWhat=/dev/shared\nWhere=/var/lib/app\n[Install]\nWantedBy=multi-user.target\n' >/etc/systemd/system/var-lib-app.mount
+		systemctl enable var-lib-app.mount; ! `+protectData, "on host1, var-lib-app.mount mounts the disk", "systemctl disable var-lib-app.mount")
+	f.run("host1", "systemctl disable var-lib-app.mount")
+
 	// The unit does not name the owner of its files.
 	f.run("host2", "useradd -r -u 777 clerk; chown clerk /var/lib/app/row")
 	f.run("host1", "! "+protectData, "is not protected", "user clerk does not exist")
-	f.run("host1", "useradd -r -u 777 clerk; "+protectData, "is protected")
+	f.run("host2", "mkdir -p /var/lib/app/db/app@host2")
+	f.run("host1", "useradd -r -u 777 clerk; "+protectData, "is protected", `host2 is part of "/var/lib/app/db/app@host2"`)
+	f.await("host1", "ha ready | grep 'finds its data on another host .*/db/app@host2'")
 
 	f.run("host1", "ha unprotect app --yes", "/dev/shared /var/lib/app ext4 defaults 0 0", "systemctl enable app")
 	f.run("host2", readRow+"; "+invocation+"; ! systemctl is-enabled app", running)
@@ -50,6 +56,25 @@ func TestSharedDiskIsAdoptedAndHandedBack(t *testing.T) {
 	f.run("host1", protectData, "'ha unprotect app' undoes this")
 	f.run("host1", "ha apply --yes --allow-removal /root/c.hcl; ha wait")
 	f.run("host2", "! mountpoint /var/lib/app")
+}
+
+// The configuration is that of an earlier release's 'ha protect'.
+func TestSharedDiskIsConvertedWithoutARestart(t *testing.T) {
+	tier.CI(t)
+	on := handWritten(t, strings.Replace(byFilesystem, `"ext4"`, `"ext4", fast_stop = "yes"`, 1))
+	on("host1", `running() { systemctl show -P InvocationID app; findmnt -no ID /srv/data; }
+		running >/root/before
+		ha protect app --data /srv/data --yes
+		ha config show | grep ha:mount
+		running | diff /root/before -
+		systemctl restart ha; ha wait
+		running | diff /root/before -
+		test -z "$(ha events | grep 'data st.*ed on')"`)
+	for _, host := range []string{"host1", "host2"} {
+		on(host, "rm /usr/lib/ocf/resource.d/heartbeat/Filesystem")
+	}
+	on("host1", `ha resource move --wait 1m service host2
+		released`)
 }
 
 func TestSharedDiskWithAMountUnitIsHandedBack(t *testing.T) {

@@ -87,6 +87,13 @@ var applicationFaults = []faults.Row{
 		Undo: "sed -i s/defaults/noauto/ /etc/fstab",
 	},
 	{
+		Name: "mount-unit-enabled", On: onSpare, Harmless: true,
+		Do: `printf "[Mount]\nWhat=$DISK\nWhere=/backup\n[Install]\nWantedBy=multi-user.target\n" >/etc/systemd/system/backup.mount
+			systemctl enable backup.mount`,
+		Then: `shows "backup.mount on $SPARE mounts the disk"`,
+		Undo: "systemctl disable backup.mount",
+	},
+	{
 		Name: "mounted-for-a-backup", On: onSpare, Harmless: true,
 		Do:   "! $CLUSTERED || mount -o ro,noload $DISK /mnt",
 		Then: "shows 'control, at /mnt'; shows 'may be damaged'",

@@ -19,7 +19,7 @@ import (
 
 func TestApplicationFaults(t *testing.T) {
 	tier.Release(t)
-	labtest.NeedPrograms(t, "python3", "fuser", "mkfs.ext4", "/usr/lib/ocf/resource.d/heartbeat/Filesystem")
+	labtest.NeedPrograms(t, "python3", "mkfs.ext4")
 	for _, row := range applicationFaults {
 		for _, place := range row.On {
 			t.Run(fmt.Sprintf("%s.%s", row.Name, place), func(t *testing.T) {

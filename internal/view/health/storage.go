@@ -61,9 +61,22 @@ func findDoubleMounts(f *facts) (out []problem) {
 
 func findAutomaticMounts(f *facts) []problem {
 	return f.eachStorage(func(id, node string, r cluster.StorageReport) []problem {
-		return when(r.Fstab != "", problem{
-			text: fmt.Sprintf("/etc/fstab on %s mounts %s automatically, even while %s runs on another node", node, r.Fstab, id),
-			hint: "remove that line, or give it the option noauto and no automount",
+		p := problem{hint: cluster.AutomaticMountRemedy(r)}
+		switch {
+		case r.Fstab != "":
+			p.text = fmt.Sprintf("/etc/fstab on %s mounts %s automatically, even while %s runs on another node", node, r.Fstab, id)
+		case r.MountUnit != "":
+			p.text = fmt.Sprintf("%s on %s mounts the disk of %s automatically, even while that runs on another node", r.MountUnit, node, id)
+		}
+		return when(p.text != "", p)
+	})
+}
+
+func findDiskOpeners(f *facts) []problem {
+	return f.eachStorage(func(id, node string, r cluster.StorageReport) []problem {
+		return when(r.Openers != nil, problem{
+			text: fmt.Sprintf("the device of %s on %s is held open by %s", id, node, readiness.List(r.Openers)),
+			hint: "make it close the device, as with a blacklist for multipathd; planned moves are refused, and any other stop ends it",
 		})
 	})
 }

@@ -1,0 +1,38 @@
+package builtin
+
+import (
+	"strings"
+	"time"
+
+	"linuxha/internal/cluster"
+)
+
+// Mount describes ha:mount.
+var Mount = declare(Description{
+	Capabilities: Capabilities{Takes: 100 * time.Millisecond},
+	AgentMetadata: cluster.AgentMetadata{
+		Agent:   cluster.MountAgent,
+		Version: "1.1",
+		Short:   "A disk that one node at a time mounts",
+		Long: "Mounts a block device for writing. A stop unmounts that device, by its number, in all mount namespaces, and succeeds " +
+			"once it can be opened exclusively. The agent never formats or repairs a disk. It takes over the mount of a running " +
+			"ocf:heartbeat:Filesystem resource without a restart, if the parameters stay the same; remove only fast_stop.",
+		Parameters: []cluster.AgentParameter{
+			{Name: "device", Type: "string", Required: true, Short: "Block device, as a path below /dev, UUID=... or LABEL=...",
+				Long: "Use a name that means the same disk on all nodes, and after a reboot. A start waits up to 10 seconds for it."},
+			{Name: "directory", Type: "string", Required: true, Short: "Mount point; a start creates it if it is missing"},
+			{Name: "fstype", Type: "string", Required: true, Short: "Type of the file system: " + strings.Join(cluster.MountTypes, ", ")},
+			{Name: "options", Type: "string", Short: "Options for mount(8), separated by commas",
+				Long: "For ro, bind and loop, use a mount unit or ocf:heartbeat:Filesystem."},
+			{Name: "force_unmount", Type: "boolean", Default: "true", Short: "A stop ends the processes that still use the disk",
+				Long: "They get SIGTERM, and SIGKILL after 3 seconds. Otherwise the stop fails, which normally fences the node."},
+		},
+		Actions: []cluster.AdvisedAction{
+			{Name: "start", Timeout: 2 * time.Minute},
+			{Name: "stop", Timeout: 2 * time.Minute},
+			{Name: "monitor", Timeout: 40 * time.Second, Interval: 10 * time.Second},
+			{Name: "validate-all", Timeout: 20 * time.Second},
+			{Name: "meta-data", Timeout: 5 * time.Second},
+		},
+	},
+})
