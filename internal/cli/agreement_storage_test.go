@@ -32,6 +32,13 @@ clone "mirror" {
 	}
 }
 
+func drbdReports(r cluster.DRBDReport) func(*world) {
+	return func(w *world) {
+		mirror("", "10000")(w)
+		w.applyAll(cluster.SetDRBDReports(w.state, w.state.Member("beta"), map[string]cluster.DRBDReport{"r0": r}))
+	}
+}
+
 var storageSituations = []situation{
 	{name: "a spare has the disk mounted", cause: storageOn("beta", cluster.StorageReport{Stray: "/mnt"}),
 		grade: critical, problems: "stray-mount", alerts: "stray-mount", site: "degraded here", primary: true, unready: true},
@@ -56,6 +63,10 @@ var storageSituations = []situation{
 		grade: warning, problems: "single-copy", alerts: "single-copy", site: "ok here", primary: true, unready: true},
 	{name: "DRBD's replica is disconnected", pair: true, cause: mirror("", "1000"),
 		grade: warning, problems: "single-copy", alerts: "single-copy", site: "ok here", primary: true, unready: true},
+	{name: "DRBD has no fencing policy", pair: true, cause: drbdReports(cluster.DRBDReport{NoPolicy: true}),
+		grade: critical, problems: "drbd-fencing", alerts: "drbd-fencing", site: "ok here", primary: true, unready: true},
+	{name: "DRBD's handler lacks a tool", pair: true, cause: drbdReports(cluster.DRBDReport{HandlerFault: "it needs cibadmin"}),
+		grade: warning, problems: "drbd-handler", alerts: "drbd-handler", site: "ok here", primary: true, unready: true},
 	{name: "an agent rules out its only replica", pair: true, cause: func(w *world) { w.attribute("beta", "master-pg", "-INFINITY") },
 		grade: warning, problems: "single-copy", alerts: "single-copy", site: "ok here", primary: true, unready: true},
 }

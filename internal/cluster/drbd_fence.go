@@ -7,6 +7,8 @@ import (
 	"linuxha/internal/cluster/settings"
 )
 
+const drbdFencePrefix = "drbd-fence-by-"
+
 // mostRemovedDRBDFences bounds State.RemovedDRBDFences.
 const mostRemovedDRBDFences = 200
 
@@ -17,7 +19,7 @@ type DRBDFence struct {
 }
 
 // IsDRBDFence reports whether DRBD's fence-peer handler made a constraint.
-func IsDRBDFence(l Location) bool { return strings.HasPrefix(l.ID, "drbd-fence-by-") }
+func IsDRBDFence(l Location) bool { return strings.HasPrefix(l.ID, drbdFencePrefix) }
 
 // DRBDFenceOf returns such a constraint of c, with the data that it protects.
 func DRBDFenceOf(c *Config, l Location) DRBDFence {

@@ -22,6 +22,7 @@ var (
 	definitionReport = declareReport("#vm-", jsonCodec[VMDefinition](), causesPlan)
 
 	storageReport = declareReport("#private-#storage-", jsonCodec[StorageReport](), noPlan)
+	drbdReport    = declareReport("#private-#drbd-", jsonCodec[DRBDReport](), noPlan)
 
 	copyFaultReport = declareReport("#copy-", jsonCodec[replication.Faults](), causesPlan)
 	copyLagReport   = declareReport("#lag-", textCodec, causesPlan)

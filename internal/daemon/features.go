@@ -13,6 +13,7 @@ import (
 	"linuxha/internal/api/healthport"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/daemon/drbd"
 	"linuxha/internal/daemon/files"
 	"linuxha/internal/daemon/serving"
 	"linuxha/internal/daemon/units"
@@ -61,7 +62,7 @@ func (l *life) openFeatures() []plugin.Feature {
 		EndStandby: func(ctx context.Context, by string) { d.request(ctx, event.Request{EndStandby: true, By: by}) },
 	}
 	l.serving.Connect(l.runner, workflows.CheckDrillTarget)
-	return append([]plugin.Feature{l.serving, d.files, l.units, workflows}, l.runner.Features()...)
+	return append([]plugin.Feature{l.serving, d.files, l.units, workflows, drbd.New(l.node(), d.log)}, l.runner.Features()...)
 }
 
 func (l *life) containers() *container.Agent {

@@ -1,6 +1,7 @@
 package fitness
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -65,7 +66,7 @@ func fault(source Source, id, format string, args ...any) Evidence {
 // copyFault returns what is wrong with m's copy of a primitive, if that is replicated.
 func (t *Table) copyFault(m *cluster.Member, id string) string {
 	if !t.s.Agreed().IsReplicated(id) {
-		return t.UnusableCopy(m, id)
+		return cmp.Or(t.UnusableCopy(m, id), t.handlerFault(m, id))
 	}
 	if why := t.s.OwnCopyFault(m, id); why != "" {
 		return "could not serve: " + why

@@ -113,6 +113,24 @@ func (t *Table) UnusableCopy(m *cluster.Member, id string) string {
 	return ""
 }
 
+// UnfitReplica returns what is wrong with a node's unpromoted copy of a service that its agent replicates, or "".
+func (t *Table) UnfitReplica(v *cluster.Service, node string) string {
+	isDatabase := slices.ContainsFunc(v.Parts, t.s.Agreed().IsReplicated)
+	if !v.Promotable || isDatabase || slices.Contains(t.s.Facts.Service(v).On, node) {
+		return ""
+	}
+	return t.Faults(v, node).only(Copy).Reason()
+}
+
+// handlerFault returns why DRBD would refuse to promote the copy on m after the primary's crash, or "".
+func (t *Table) handlerFault(m *cluster.Member, id string) string {
+	why := cluster.DRBDOn(m, id).HandlerFault
+	if why == "" || t.s.Presence(m, id) == cluster.Primary {
+		return ""
+	}
+	return "could not be promoted without its peer: " + why
+}
+
 // drbdScores returns what DRBD's agent gives to an up-to-date disk, and to one that also knows all its peers.
 func (t *Table) drbdScores(id string) (upToDate, connected int, isDRBD bool) {
 	r := t.s.Config.FindResource(id)
@@ -121,7 +139,7 @@ func (t *Table) drbdScores(id string) (upToDate, connected int, isDRBD bool) {
 	if scores := strings.Fields(t.s.Config.Param(r, "adjust_master_score")); len(scores) == 4 {
 		upToDate, connected = settings.ScoreOr(scores[2], upToDate), settings.ScoreOr(scores[3], connected)
 	}
-	return upToDate, connected, agent.Provider == "linbit" && agent.Type == "drbd"
+	return upToDate, connected, cluster.IsDRBDAgent(agent)
 }
 
 func (t *Table) hasTwoCopies(v *cluster.Service) bool {

@@ -174,12 +174,17 @@ func findUnpromoted(f *facts) (out []problem) {
 			}
 			scores = append(scores, cmp.Or(score, "none")+" on "+i.Node)
 		}
-		out = append(out, problem{
+		x := problem{
 			object: p.Service, resource: p.ID, fix: explain(p.Service),
 			text: fmt.Sprintf("no instance of %s is promoted: %s (promotion scores: %s)", p.ID, why, strings.Join(scores, ", ")),
 			hint: "the agent may need several monitors to choose; if this persists: ha explain " + p.Service +
 				"; the agent's own reasons are in its node attributes (/run/ha/sbin/crm_mon -1A) and in the system log of each node",
-		})
+		}
+		if fence, owner := f.awaitedDRBDCopy(p.Service); owner != "" {
+			x.text = fmt.Sprintf("no instance of %s is promoted: only %s has the newest data", p.ID, owner)
+			x.hint = fmt.Sprintf(`start %s; to lose its last writes instead: cibadmin --delete --xml-text '<rsc_location id="%s"/>'`, owner, fence)
+		}
+		out = append(out, x)
 	}
 	return out
 }

@@ -7,7 +7,6 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/report"
-	"linuxha/internal/cluster/settings"
 	"linuxha/internal/policy/fitness"
 )
 
@@ -28,6 +27,11 @@ func (m *Model) findUnfit() {
 	for _, v := range m.agreed.Services() {
 		for _, node := range m.unhealthySpares(v) {
 			note(v.ID, node, m.activeFaults(v, node)[0].Text)
+		}
+		for _, node := range m.present {
+			if why := m.fitness.UnfitReplica(v, node); why != "" {
+				note(v.ID, node, why)
+			}
 		}
 	}
 	for _, id := range m.agreed.Replicated() {
@@ -76,24 +80,6 @@ func (m *Model) markUnfit(e *report.Effect) {
 	e.InPart = m.fitness.FailsOnlySomeSites(node, m.activeFaults(v, node))
 	if e.InPart {
 		e.Why += "; its other sites are served"
-	}
-}
-
-// distrustCopies keeps a forecast from promoting a replica whose score is only that of a last resort.
-func (m *Model) distrustCopies() {
-	for _, v := range m.agreed.Services() {
-		for i := 0; v.Promotable && i < len(m.State.Members); i++ {
-			n := &m.State.Members[i]
-			for _, id := range v.Parts {
-				at := Place{id, n.Name}
-				if why := m.fitness.UnusableCopy(n, id); why != "" && m.up[at] == cluster.Present {
-					m.Unable[at] = "its copy " + why
-					never := ban(unable, Place{v.ID, n.Name})
-					never.Role = settings.RolePromoted.String()
-					m.config.Locations = append(m.config.Locations, never)
-				}
-			}
-		}
 	}
 }
 

@@ -101,7 +101,6 @@ func New(f Facts) *Model {
 	m.broken = m.brokenCables()
 	m.findUnfit()
 	m.settle()
-	m.distrustCopies()
 	return m
 }
 
