@@ -113,11 +113,13 @@ func (t *Table) dataAssurances(m *cluster.Member, id string, agent cluster.Agent
 	if agent.Class == "systemd" {
 		remedy = "ha protect " + settings.QuoteIfNeeded(agent.Type) + " --data DIRECTORY"
 	}
-	switch {
+	switch named := t.hostNameDoubts(id); {
 	case !hasStorage:
 		return nil
 	case text != "":
-		return Fitness{doubt(Copy, id, remedy, "%s", text)}
+		return append(named, doubt(Copy, id, remedy, "%s", text))
+	case named != nil:
+		return named
 	}
 	return Fitness{passed(Copy, id)}
 }

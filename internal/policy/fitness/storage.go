@@ -18,14 +18,11 @@ func (t *Table) storageDoubt(m *cluster.Member, id string, agent cluster.Agent) 
 	isMount := cluster.IsMountAgent(agent)
 	shares := isMount || cluster.DataDirectories(t.s, id) != nil
 	r, left := cluster.StorageOn(m, id), cluster.LeftBehind(t.s, id)
-	hostNamed := t.hostNamedData(id)
 	switch {
 	case shares && !r.Verified && m.IsUnprepared(id):
 		return "", false // that fault has the reason
 	case shares && !r.Verified:
 		return fmt.Sprintf("the storage of %s (%s)", id, cmp.Or(r.Unverified, "it has not been inspected")), true
-	case hostNamed != nil:
-		return fmt.Sprintf("whether %s finds its data on another host (the host's name is part of %s)", id, strings.Join(hostNamed, ", ")), true
 	case left != nil && !isMount:
 		return fmt.Sprintf("whether %s can do without %s, which a failover leaves behind", id, strings.Join(left, ", ")), true
 	case !shares && agent.MayBeUnit() && !t.hasMount(t.s.Agreed().ServiceOf(id)):
@@ -34,14 +31,19 @@ func (t *Table) storageDoubt(m *cluster.Member, id string, agent cluster.Agent) 
 	return "", shares
 }
 
-// hostNamedData returns the paths in a primitive's data that contain the name of the node that runs it.
-func (t *Table) hostNamedData(id string) (paths []string) {
+// hostNameDoubts returns one for each path in a primitive's data that contains the name of the node that serves.
+func (t *Table) hostNameDoubts(id string) (f Fitness) {
+	const remedy = "give the service a name that is the same on all nodes, and remove that path"
 	for _, node := range t.s.Facts.Service(t.s.Agreed().ServiceOf(id)).On {
-		if m := t.s.Member(node); m != nil {
-			paths = append(paths, cluster.StorageOn(m, id).HostNamed...)
+		m := t.s.Member(node)
+		if m == nil {
+			continue
+		}
+		for _, path := range cluster.StorageOn(m, id).HostNamed {
+			f = append(f, doubt(Copy, id, remedy, "whether %s finds its data on another host (%s is named after %s)", id, path, node))
 		}
 	}
-	return paths
+	return f
 }
 
 func (t *Table) hasMount(v *cluster.Service) bool {
