@@ -30,18 +30,21 @@ func (s *server) drill(w http.ResponseWriter, r *http.Request) {
 		err = s.beginDrill(context.WithoutCancel(r.Context()), before, &plan.Drill) // a client that goes must not leave half of it
 	}
 	if err == nil && q.DryRun {
-		plan.LeftOut, err = s.leftOut(r.Context(), &plan.Drill)
+		plan.LeftOut = s.leftOut(r.Context(), &plan.Drill)
 	}
 	answerUnless(w, plan, err)
 }
 
 // leftOut returns the texts of what is not verified about the services of a drill.
-func (s *server) leftOut(ctx context.Context, d *cluster.Drill) (texts []string, err error) {
+func (s *server) leftOut(ctx context.Context, d *cluster.Drill) (texts []string) {
 	entries, err := s.Forecaster().NotVerified(ctx, d)
+	if err != nil {
+		return []string{"unknown: " + err.Error()}
+	}
 	for _, u := range entries {
 		texts = append(texts, u.Text)
 	}
-	return texts, err
+	return texts
 }
 
 // beginDrill commits a drill, and gives it its ID.

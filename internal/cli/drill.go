@@ -70,6 +70,7 @@ The exit code is 1 if the drill is refused or fails.`,
 			text = readyText{out: cmd.ErrOrStderr()}
 		}
 		if text.drillPlan(ctx, plan); *dryRun {
+			text.surveyAndList(ctx, append([]string{plan.Drill.Service}, plan.Drill.With...)...)
 			return nil
 		}
 		if !*yes {

@@ -22,6 +22,9 @@ func Observed(m *Member, id string, c Check) Observation {
 	return observationsReport.Get(m, id)[CheckKey(c)]
 }
 
+// HasObservations reports whether any check of a primitive has passed on m, other than a TCP check.
+func HasObservations(m *Member, id string) bool { return observationsReport.Has(m, id) }
+
 // SetObservations returns the commands after which m has reported these, by primitive, and no others.
 func SetObservations(s *State, m *Member, all map[string]Observations) []Command {
 	if s.FormatInUse() < FormatObservations {

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"linuxha/internal/cluster/settings"
 )
 
 // A rolling restart takes the instances of a clone through the steps of a restart one at a time,
@@ -16,13 +18,23 @@ func (s *State) SettleTime(parts []string, limit time.Duration) time.Duration {
 	for _, id := range parts {
 		if r := s.Config.FindResource(id); r != nil {
 			for _, c := range s.Config.ChecksOf(r) {
-				if c = c.WithDefaults(); c.Path == "" {
-					longest = max(longest, time.Duration(c.Fall)*c.Interval+c.Timeout)
+				// A liveness check takes long to fail, and the pages beside it fail first.
+				isLiveness := settings.IsLiveness(c) && s.FormatInUse() >= FormatObservations
+				if c = c.WithDefaults(); c.Path == "" && !isLiveness {
+					longest = max(longest, s.failTime(c))
 				}
 			}
 		}
 	}
 	return min(longest, limit)
+}
+
+// failTime is how long a check can take to fail, if its last probe times out.
+func (s *State) failTime(c Check) time.Duration {
+	if s.FormatInUse() < FormatObservations {
+		return time.Duration(c.Fall)*c.Interval + c.Timeout
+	}
+	return settings.DetectionTime(c) + c.Timeout
 }
 
 // RollingOrder returns the nodes of a clone in the order of a rolling restart, with the instances

@@ -34,27 +34,6 @@ func (s *Supervisor) Reports() map[string]cluster.CheckReport {
 	return reports
 }
 
-// Observations returns what the checks of the active instances have seen, by resource.
-func (s *Supervisor) Observations() map[string]cluster.Observations {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	all := map[string]cluster.Observations{}
-	for resource, instances := range s.instances {
-		seen := cluster.Observations{}
-		for _, name := range slices.Sorted(maps.Keys(instances)) {
-			for _, w := range instances[name].watches {
-				if w.observed != (cluster.Observation{}) {
-					seen[w.recent.Key] = w.observed
-				}
-			}
-		}
-		if len(seen) > 0 {
-			all[resource] = seen
-		}
-	}
-	return all
-}
-
 // Results returns those of a service with these primitives, for the comparison with other nodes.
 func (s *Supervisor) Results(parts []string) traffic.Results {
 	s.mu.Lock()

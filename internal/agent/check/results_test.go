@@ -36,14 +36,19 @@ func TestAStartDoesNotWaitForACheckThatFailsEverywhere(t *testing.T) {
 
 func TestARedirectPassesButServesNoPage(t *testing.T) {
 	s := newSite(t, cluster.Check{}, cluster.Finding{})
+	key := cluster.CheckKey((*s.checks.Load())[0])
 	s.code.Store(http.StatusMovedPermanently)
 	s.want("start", 0, 0)
-	if r := s.Results([]string{"web"}); r.Serves() || r.Suspect() || len(s.Observations()) > 0 {
+	if r := s.Results([]string{"web"}); r.Serves() || !r.Answers() || r.Suspect() || s.Observations()["web"][key].Verifies {
 		t.Errorf("%+v, %v", r, s.Observations())
 	}
 	s.code.Store(http.StatusOK)
-	key := cluster.CheckKey((*s.checks.Load())[0])
 	s.await("a page verifies the service", func() bool { return s.Observations()["web"][key].Verifies })
+	s.paused.Store(true)
+	s.Refresh()
+	if !s.Observations()["web"][key].Verifies {
+		t.Error("maintenance has erased the observation")
+	}
 }
 
 func TestAPeerHasACheckProbedAtOnce(t *testing.T) {

@@ -13,6 +13,7 @@ import (
 
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/core/event"
 	"linuxha/internal/host/cadence"
 	"linuxha/internal/policy/fitness"
@@ -58,13 +59,14 @@ type instance struct {
 	busy             bool // an operation is changing it
 	paused           bool // by maintenance: only the checks that fail are probed
 	watches          map[cluster.Check]*watch
-	last             findings        // stand while nothing watches it
-	suspended        []traffic.Check // likewise
-	probed           time.Time       // its last probe operation
-	ended            time.Time       // its last operation other than a monitor
-	interrupt        func()          // ends the recurring monitor in progress
-	exit             string          // how its process has ended since the last operation began
-	backoff          time.Duration   // the least duration of its next start that fails by an exit
+	last             findings             // stand while nothing watches it
+	suspended        []traffic.Check      // likewise
+	observed         cluster.Observations // stand while it is active, also in maintenance
+	probed           time.Time            // its last probe operation
+	ended            time.Time            // its last operation other than a monitor
+	interrupt        func()               // ends the recurring monitor in progress
+	exit             string               // how its process has ended since the last operation began
+	backoff          time.Duration        // the least duration of its next start that fails by an exit
 }
 
 // watch is one check of one instance.
@@ -154,7 +156,7 @@ func (i *instance) failure(w *watch) fitness.Failure {
 		Check:    w.recent.Key,
 		Futile:   w.isFutile(time.Now()),
 		Insists:  w.insists,
-		Serves:   i.results().Serves(),
+		Answers:  i.results().Answers(),
 	}
 }
 
@@ -177,6 +179,7 @@ func (s *Supervisor) reconcile(i *instance, configured cluster.NodeChecks, start
 		checks = nil
 	}
 	runs := i.active && !i.busy && !s.closed
+	i.forgetObservations(configured.Checks)
 	if !runs && len(checks) > 0 {
 		i.last, i.suspended = found, i.results().Checks
 	}
@@ -191,7 +194,7 @@ func (s *Supervisor) reconcile(i *instance, configured cluster.NodeChecks, start
 			w := &watch{tracker: newTracker(c, i.last.of(cluster.CheckKey(c))), retry: make(chan struct{}, 1)}
 			w.lead = w.Interval * time.Duration(n) / time.Duration(len(checks))
 			if startLimit > 0 {
-				w.start(time.Now(), startLimit)
+				w.start(time.Now(), startTime(c, checks, startLimit))
 			}
 			ctx, cancel := context.WithCancel(context.Background())
 			i.watches[c], w.cancel = w, cancel
@@ -202,6 +205,16 @@ func (s *Supervisor) reconcile(i *instance, configured cluster.NodeChecks, start
 	if runs || len(checks) == 0 {
 		i.last, i.suspended = nil, nil
 	}
+}
+
+// startTime returns how long a check has to pass after a start. One that cannot fail the start gets only its
+// usual time. Beside a liveness check a page gets the whole limit, because a server answers before it serves.
+func startTime(c cluster.Check, all []cluster.Check, limit time.Duration) time.Duration {
+	if c.Restarts() || settings.RequestsPage(c) && slices.ContainsFunc(all, settings.IsLiveness) {
+		return limit
+	}
+	c = c.WithDefaults()
+	return time.Duration(c.Fall) * c.Interval
 }
 
 // run repeats a check until ctx ends. One probe that hangs delays the next.
@@ -249,10 +262,13 @@ func (s *Supervisor) take(ctx context.Context, i *instance, w *watch, o outcome)
 		s.mu.Unlock()
 		return
 	}
-	before, was, observed := w.finding, w.summary(), w.observed
+	before, was := w.finding, w.summary()
+	if w.starting && !w.Restarts() && w.latest != "" && s.o.FailsEverywhere(i.resource, w.recent.Key) {
+		w.grace = time.Now() // the start is not why it fails
+	}
 	w.add(time.Now(), o)
 	w.latest = o.reason
-	seesOther := w.observed.Verifies != observed.Verifies || !w.observed.Expires.Equal(observed.Expires)
+	seesOther := o.verdict <= warned && i.observe(w, o)
 	isNews := w.isFalling() || w.summary().Failed != was.Failed
 	after, undecided, failure := w.finding, o.verdict == failed && w.needsDecision(), i.failure(w)
 	s.mu.Unlock()

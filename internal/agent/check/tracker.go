@@ -37,7 +37,6 @@ type tracker struct {
 	passes, fails int  // in a row
 	inherited     bool // the finding is not from this tracker's outcomes
 	recent        traffic.Check
-	observed      cluster.Observation
 	recovery      fitness.Confirmation
 	insists       bool // on_fail is set explicitly
 	// unproven: it has not passed since a start, or not for long if it failed before that.
@@ -57,11 +56,8 @@ func newTracker(c cluster.Check, last cluster.Finding) tracker {
 	return tracker{Check: c.WithDefaults(), recent: recent, finding: last, inherited: true, insists: c.OnFail != ""}
 }
 
-// start expects a first pass within limit. A check that cannot fail the start gets only its usual time.
+// start expects a first pass within limit.
 func (t *tracker) start(now time.Time, limit time.Duration) {
-	if !t.Restarts() {
-		limit = time.Duration(t.Fall) * t.Interval
-	}
 	t.starting, t.unproven, t.began, t.grace = true, true, now, now.Add(limit)
 }
 
@@ -101,8 +97,6 @@ const quietStart = time.Second
 func (t *tracker) pass(now time.Time, o outcome) {
 	t.recent.Pass(now, t.Rise)
 	t.recent.Empty = o.verdict == empty
-	isRequest := settings.RequestsPage(t.Check) || t.Command != "" || t.Path != ""
-	t.observed = cluster.Observation{Verifies: isRequest && o.verdict != empty, Expires: o.expires}
 	if t.finding.State == cluster.CheckFailed {
 		t.provenAt = now.Add(fitness.CuredAfter)
 	}

@@ -14,7 +14,7 @@ func TestTracker(t *testing.T) {
 	unhealthy := cluster.Finding{State: cluster.CheckFailed, Reason: "earlier"}
 	for _, c := range []struct {
 		name, outcomes, want string
-		check                cluster.Check
+		check, beside        cluster.Check
 		last                 cluster.Finding
 		start                time.Duration
 	}{
@@ -23,6 +23,7 @@ func TestTracker(t *testing.T) {
 		{name: "a slow start", start: time.Minute, outcomes: "-----+--", want: "?ssss..."},
 		{name: "a start that is given up on", start: 2 * time.Second, outcomes: "-----", want: "?suuR"},
 		{name: "withdraw does not get the start's time", check: cluster.Check{OnFail: "withdraw"}, start: time.Minute, outcomes: "----", want: "?ssu"},
+		{name: "a page beside a liveness check does", check: cluster.Check{HTTP: "/", OnFail: "withdraw"}, beside: cluster.Check{HTTP: "/", Status: "100-599"}, start: time.Minute, outcomes: "-----+", want: "?ssss."},
 		{name: "a restart", last: unhealthy, start: time.Minute, outcomes: "----+", want: "uuuu."},
 		{name: "a new daemon counts for itself", last: unhealthy, outcomes: "--++", want: "uuu."},
 		{name: "a disk error", check: cluster.Check{Path: "/"}, outcomes: "w+-", want: "w.R"},
@@ -33,7 +34,7 @@ func TestTracker(t *testing.T) {
 		now, got := time.Unix(1, 0), ""
 		x := newTracker(c.check, c.last)
 		if c.start > 0 {
-			x.start(now, c.start)
+			x.start(now, startTime(c.check, []cluster.Check{c.check, c.beside}, c.start))
 		}
 		for _, o := range c.outcomes {
 			x.add(now, outcome{verdict: map[rune]verdict{'w': warned, 'l': slow, 's': stalled, '-': failed}[o], reason: "why"})

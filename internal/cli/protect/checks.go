@@ -49,7 +49,9 @@ func (d *draft) configureChecks(u Unit, resource *cluster.Resource) error {
 		d.p.say("The new health checks of %s get these answers now:", u.Name)
 		d.describeSites(slices.Concat(changed, sites), commands)
 	}
-	d.p.unserved = d.p.unserved || len(sites) > 0 && !slices.ContainsFunc(v.usable, coverage.Answers) && failsEverywhere(sites[0])
+	if addsFirstPage && failsEverywhere(sites[0]) && !slices.ContainsFunc(v.usable, coverage.Answers) {
+		d.p.unserved = true
+	}
 	if addsFirstPage || len(before) == 0 && len(resource.Checks) > 0 {
 		d.describeEffects(u, resource.Checks)
 	}

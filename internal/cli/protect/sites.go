@@ -36,7 +36,10 @@ func isPage(s site) bool { return s.Status/100 == 2 || s.Status == 401 || s.Stat
 
 // failsEverywhere reports whether the server of a --check URL runs, but gets nothing from its back
 // ends. Those may need the virtual IP before they can start, as a new Kubernetes cluster does.
-func failsEverywhere(s site) bool { return s.Path != "" && s.Check != nil && !coverage.Answers(s) }
+func failsEverywhere(s site) bool {
+	hasPageCheck := s.Check != nil && s.Check.HTTP != ""
+	return s.Path != "" && hasPageCheck && !coverage.Answers(s)
+}
 
 // survey returns the sites of a unit, or why they cannot be checked.
 func (d *draft) survey(u Unit) (v survey, err error) {

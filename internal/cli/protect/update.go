@@ -47,10 +47,14 @@ func (d *draft) updateChecks(v survey, checks []cluster.Check) (kept []cluster.C
 	for _, c := range checks {
 		i, named := coverage.Requested(c, v.all)
 		frontPage := isGenerated(c) && pathOf(c) == "/"
-		obsolete := d.Checks == nil && coverage.ListsSites(v.unit.Hosts[0].UnitFacts) && coverage.LacksSite(c, checks, v.all)
+		asPage := c
+		asPage.Status = pageStatus
+		obsolete := d.Checks == nil && coverage.ListsSites(v.unit.Hosts[0].UnitFacts) && coverage.LacksSite(asPage, checks, v.all)
 		switch {
 		case isGenerated(c) && v.lacksPort(c):
 			d.p.say("%s no longer listens on port %d, so that check is removed.", v.unit.Name, coverage.Port(c))
+			continue
+		case obsolete && isGenerated(c) && settings.IsLiveness(c): // another site gets a new one
 			continue
 		case obsolete && frontPage:
 			d.p.say("%s no longer has the site %s on port %d, so its check is removed.", v.unit.Name, coverage.Name(c), coverage.Port(c))

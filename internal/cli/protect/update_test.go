@@ -103,6 +103,12 @@ func TestANewSiteDoesNotRaiseTheRateOfRequests(t *testing.T) {
 	expect(t, after, `"a.test" interval = "3s"`, `"b.test" interval = "3s"`)
 }
 
+func TestTheLivenessCheckLeavesWithItsSite(t *testing.T) {
+	running, _ := propose(t, Request{Address: "10.0.0.9"}, "", webServer(page("a.test", 200), page("b.test", 200)))
+	after, _ := propose(t, Request{}, running, webServer(page("b.test", 200)))
+	expect(t, after, `status = "100-599" host = "b.test"`, "!a.test")
+}
+
 func TestACheckFollowsItsFrontPage(t *testing.T) {
 	running, _ := propose(t, Request{}, of06, webServer(page("a.test", 200), page("c.test", 404)))
 	expect(t, running, "200-399, 404")

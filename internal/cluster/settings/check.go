@@ -79,8 +79,11 @@ func (c Check) WithDefaults() Check {
 // Restarts tells whether a failure counts as a failed monitor.
 func (c Check) Restarts() bool { return c.OnFail != CheckWithdraws }
 
+// IsLiveness tells whether a check passes with any HTTP answer.
+func IsLiveness(c Check) bool { return c.Status == AnyStatus }
+
 // RequestsPage tells whether the check is an HTTP check that needs more than any answer.
-func RequestsPage(c Check) bool { return c.HTTP != "" && c.Status != AnyStatus }
+func RequestsPage(c Check) bool { return c.HTTP != "" && !IsLiveness(c) }
 
 // RepeatPause returns the time to the next probe while the check is about to fail or to recover. A
 // network check that restarts nothing does not wait for its interval then, so that it can be long.

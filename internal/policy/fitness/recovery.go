@@ -19,8 +19,8 @@ type Failure struct {
 	Futile bool
 	// Insists: the check itself sets on_fail = "restart".
 	Insists bool
-	// Serves: the instance still passes another check with a page.
-	Serves bool
+	// Answers: the instance still passes another page check.
+	Answers bool
 	// Starting: the start has timed out, and fails unless the instance is left running.
 	Starting bool
 }
@@ -73,8 +73,8 @@ func DecideRecovery(x Situation) Decision {
 		return Decision{Leave: "its disk is full"}
 	case x.Starting && !x.State.Agreed().RetriesStart(x.Resource): // its dependents must not start
 		return Decision{}
-	case x.Serves && v.IsPlainClone() && !x.Insists && !x.hasFollowers(v):
-		return Decision{Leave: "it still serves other pages"}
+	case x.Answers && (v.Stateless || coordinated) && !x.Insists && !x.hasFollowers(v):
+		return Decision{Leave: "it still passes other page checks"}
 	case x.Invalid && (!spare || withdrawalSuffices):
 		return Decision{Leave: "validate fails, so it would not start again"}
 	case !coordinated:

@@ -29,6 +29,7 @@ type Comparison struct {
 	relieved failures // that have ended here, from the loss of the traffic
 	load     failures
 	moves    moves
+	kept     time.Time // when it last had traffic, and no reason to yield that
 }
 
 // Surroundings is what the replicated state and the heartbeats add to the results.

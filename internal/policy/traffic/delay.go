@@ -53,7 +53,6 @@ func (c *Comparison) isDelayed(x Check) bool {
 	}
 	last := slices.MaxFunc(all, time.Time.Compare)
 	delay := min(time.Duration(len(all))*delayStep, MaxDelay)
-	// The failure that has caused the last move must not bring the traffic back.
-	isNew := x.began.After(last)
-	return isNew && c.own.Taken.Sub(last) < delay
+	// The delay must not bring the traffic back to the node that it has just left.
+	return c.kept.After(last) && c.own.Taken.Sub(last) < delay
 }

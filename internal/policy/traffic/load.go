@@ -75,7 +75,7 @@ func (c *Comparison) followRelief() {
 		*r = relief{lost: now, suffers: map[string]failure{}}
 		c.noteMove()
 	case !yields && !is(Unknown) && c.own.HasTraffic:
-		r.held = now
+		r.held, c.kept = now, now
 	}
 	if r.lost.IsZero() || r.lost.Before(c.own.Started) {
 		r.lost = time.Time{}

@@ -44,8 +44,7 @@ type Check struct {
 	// Passes are the last two since any failure, oldest first.
 	Passes []time.Time `json:"passes,omitempty"`
 
-	passes, unlike int       // in a row: passes, and failures with another symptom
-	began          time.Time // the first failed probe since the check was last healthy
+	passes, unlike int // in a row: passes, and failures with another symptom
 }
 
 // Pass records a probe. Only the rise-th in a row shows anything to a peer.
@@ -53,7 +52,6 @@ func (c *Check) Pass(at time.Time, rise int) {
 	c.Failing, c.FirstFail, c.LastFail = false, time.Time{}, time.Time{}
 	c.passes++
 	if c.passes >= rise {
-		c.began = time.Time{}
 		newest := c.Passes[max(len(c.Passes)-1, 0):]
 		c.Passes = append(slices.Clone(newest), at)
 	}
@@ -67,9 +65,6 @@ func (c *Check) Fail(at time.Time, symptom Symptom, fall int) {
 	}
 	if !c.Failing {
 		c.Failing, c.FirstFail = true, at
-	}
-	if c.began.IsZero() {
-		c.began = at
 	}
 	c.LastFail, c.Passes, c.passes = at, nil, 0
 }
@@ -106,11 +101,15 @@ func (r Results) Suspect() bool { return slices.ContainsFunc(r.Checks, Check.sus
 
 // Serves reports whether an HTTP check passes with a real page.
 func (r Results) Serves() bool {
-	serves := func(c Check) bool {
-		unanswered := c.Failing && c.Symptom.isSilent()
-		return c.Page && !c.Empty && !c.Failed && !unanswered
-	}
-	return r.Runs && slices.ContainsFunc(r.Checks, serves)
+	return r.Runs && slices.ContainsFunc(r.Checks, func(c Check) bool { return c.isAnswered() && !c.Empty })
+}
+
+// Answers is Serves, but also counts a check that passes by a redirect or an expected error.
+func (r Results) Answers() bool { return r.Runs && slices.ContainsFunc(r.Checks, Check.isAnswered) }
+
+func (c Check) isAnswered() bool {
+	isTurningSilent := c.Failing && c.Symptom.isSilent()
+	return c.Page && !c.Failed && !isTurningSilent
 }
 
 // Silent reports whether no check gets any answer. If there are HTTP checks only those count,

@@ -38,6 +38,15 @@ http {
 }
 `
 
+const livenessCheck = `  check {
+    http     = "/ha-alive%00"
+    status   = "100-599"
+    interval = "5s"
+    timeout  = "30s"
+    fall     = 2
+  }
+`
+
 // sixSites is speakers in front of several sites, with the checks that 'ha protect' writes for them.
 type sixSites struct{ speakers }
 
@@ -61,7 +70,7 @@ func (s sixSites) install(ctx context.Context, l *lab.Lab) error {
     on_fail  = "withdraw"
   }
 `
-	resource := fmt.Sprintf("  agent = \"ha:process\"\n  params = { command = %q }\n", lab.NginxCommand)
+	resource := fmt.Sprintf("  agent = \"ha:process\"\n  params = { command = %q }\n", lab.NginxCommand) + livenessCheck
 	further := ""
 	for n := 1; n <= siteCount; n++ {
 		resource += fmt.Sprintf(check, n, siteInterval)

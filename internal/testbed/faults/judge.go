@@ -81,7 +81,7 @@ func (r record) unreportedOutage() string {
 		if r.listed && check.at <= max(r.held, r.undone) {
 			continue
 		}
-		if check.at >= r.moved && check.at < r.moved+r.lag() { // the fault is new to that node's checks
+		if slices.ContainsFunc(r.moved, func(at time.Duration) bool { return check.returned >= at && check.at < at+r.lag() }) { // the fault is new to that node's checks
 			continue
 		}
 		for _, samples := range r.requests {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"flag"
 	"fmt"
+	"math"
 	"os/exec"
 	"testing"
 	"time"
@@ -25,7 +26,8 @@ func TestLongOverload(t *testing.T) {
 func TestLongOverloadWithStatus(t *testing.T) {
 	tier.Release(t)
 	t.Parallel()
-	for status, moves := range map[int]int{429: 2, 503: 1 + int(*overloadTime/traffic.MaxDelay)} {
+	periods := math.Ceil(float64(*overloadTime) / float64(traffic.MaxDelay))
+	for status, moves := range map[int]int{429: 2, 503: 1 + int(periods)} {
 		row := overload(*overloadTime)
 		row.Stability.Moves = moves
 		row.Load.Clients = 30 // a refusal takes no time, so fewer would leave a worker free

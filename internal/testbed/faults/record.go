@@ -24,10 +24,10 @@ type record struct {
 	// besideDeadHost: the cluster cannot become ready for a further failure.
 	besideDeadHost bool
 
-	held    time.Duration // until then the fault was left alone
-	moved   time.Duration // when load first reached another node; 0: it did not
-	undone  time.Duration // when the undo had completed; 0: there was none
-	crashed time.Duration // when the serving node lost power; 0: it did not
+	held    time.Duration   // until then the fault was left alone
+	moved   []time.Duration // when load reached another node
+	undone  time.Duration   // when the undo had completed; 0: there was none
+	crashed time.Duration   // when the serving node lost power; 0: it did not
 	end     time.Duration
 }
 

@@ -1,7 +1,6 @@
 package faults
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -71,7 +70,7 @@ func (o *observer) watchStability(limits *Stability) (stop func()) {
 		allowed *= 2 // HAProxy returns by itself to its preferred node, once that has recovered
 	}
 	var moves []string
-	var firstMove time.Duration
+	var times []time.Duration
 	answered := false
 	stopAsking := o.repeat(loadTimeout, func(ctx context.Context) {
 		node, err := limits.Server(ctx, o.toCluster)
@@ -79,14 +78,14 @@ func (o *observer) watchStability(limits *Stability) (stop func()) {
 			return
 		}
 		if node != last {
-			firstMove = cmp.Or(firstMove, o.now())
+			times = append(times, o.now())
 			moves = append(moves, fmt.Sprintf("to %s at %.0f s", node, o.now().Seconds()))
 		}
 		last, answered = node, true
 	})
 	return func() {
 		stopAsking()
-		o.moved = firstMove
+		o.moved = times
 		o.t.Logf("%d moves %q", len(moves), moves)
 		switch {
 		case !answered:

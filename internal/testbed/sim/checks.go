@@ -144,7 +144,7 @@ func (h *Host) decideRecovery(c *siteCheck) bool {
 		Failure: fitness.Failure{Resource: siteName, Check: first.Key, Futile: c.started > 0 && w.now-c.started < fitness.RetryAfter},
 		State:   h.daemon.state, Now: h.clocks().Wall, Node: h.name, Quorate: local.Quorate, Unwritable: local.Unwritable, Holders: h.view().Holders,
 	}
-	x.Serves = h.checkResults().Serves()
+	x.Answers = h.checkResults().Answers()
 	if comparison := h.compare(); comparison != nil {
 		x.Reprieve = comparison.Reprieve(first.Key)
 	}

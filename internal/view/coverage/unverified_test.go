@@ -43,6 +43,15 @@ func TestOnlyAPageVerifiesASite(t *testing.T) {
 	expectEntries(t, u.UnverifiedSites())
 }
 
+func TestADefaultSiteWithALoginIsNoCatchAll(t *testing.T) {
+	named, other := cluster.Check{HTTP: "/", Host: "shop"}, cluster.Check{HTTP: "/"}
+	for status, want := range map[int][]string{404: nil, 401: {"it returns 401"}} {
+		u := Unit{Name: "nginx", Checks: []cluster.Check{named, other}}
+		u.Facts.Sites = []client.Site{{Port: 80, Name: "shop", URL: "http://shop/", Status: 200, Check: &named}, {Port: 80, Status: status, Check: &other}}
+		expectEntries(t, u.UnverifiedSites(), want...)
+	}
+}
+
 func TestTheGapsOfAProxy(t *testing.T) {
 	page := cluster.Check{HTTP: "/"}
 	u := Unit{Name: "haproxy", Checks: []cluster.Check{page, {TCP: "7000"}}, Addresses: []cluster.VirtualIP{{Address: "2001:db8::9"}}}

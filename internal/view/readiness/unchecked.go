@@ -39,7 +39,7 @@ func CheckTime(cfg *cluster.Config, primitives []string) (longest time.Duration)
 			continue
 		}
 		for _, c := range cfg.ChecksOf(r) {
-			if c.Status != settings.AnyStatus { // a liveness check notices no fault that the pages miss
+			if !settings.IsLiveness(c) { // a liveness check notices no fault that the pages miss
 				longest = max(longest, settings.DetectionTime(c))
 			}
 		}

@@ -51,10 +51,10 @@ func (m *Model) unverifiedPart(id string) (all []report.Unverified) {
 		add(addCheck, "whether %s works (no check gets a page with status 2xx)")
 	}
 	if agent.Provider == "linbit" {
-		add("monitor the latency of that disk", "a hang of the disk below %s (it causes no failover)")
+		add("monitor the latency of that disk; this entry stays", "a hang of the disk below %s (it causes no failover)")
 	}
 	if m.agreed.IsReplicated(id) && m.copyReport(id, m.State.Replicated(id).Primary.Node).Archive != nil {
-		add("ha drill "+m.agreed.ServiceOf(id).ID, "whether the replicas of %s can archive WAL (only a primary tests that)")
+		add("test the archive command on each replica; this entry stays", "whether the replicas of %s can archive WAL (only a primary tests that)")
 	}
 	return all
 }
@@ -67,18 +67,13 @@ func CheckCommand(unit, check string) string {
 // verifiesOnlyPorts reports whether the HTTP checks of a primitive pass somewhere, but none with a page.
 func (m *Model) verifiesOnlyPorts(id string) bool {
 	s := m.State
-	checks := s.Config.ChecksOf(s.Config.FindResource(id))
-	hasHTTP := slices.ContainsFunc(checks, func(c cluster.Check) bool { return c.HTTP != "" })
-	if !hasHTTP || s.FormatInUse() < cluster.FormatObservations {
-		return false
-	}
 	passes := false
 	for _, node := range m.present {
 		n := s.Member(node)
 		if cluster.VerifyingChecks(s, n, id) != nil {
 			return false
 		}
-		passes = passes || s.Presence(n, id) != cluster.Absent && !s.Finding(n, id).Withdrawn()
+		passes = passes || cluster.HasObservations(n, id) && !s.Finding(n, id).Withdrawn()
 	}
 	return passes
 }

@@ -14,11 +14,15 @@ const (
 	failedLoadRest = 10 * time.Second
 )
 
+// loadPatience allows for one process for each library, which a step's own deadline may not.
+const loadPatience = time.Minute
+
 // loading is the last attempt to load the libraries that the databases need.
 type loading struct {
 	files    []string
 	time     time.Time
 	failures map[string]string // by file
+	retry    time.Time         // after an attempt without a result, the next one waits until then
 }
 
 // findLibraries looks for the libraries that the last visits have named, and has them loaded.
@@ -68,8 +72,14 @@ func (l *loading) renew(ctx context.Context, server Server, files []string, now 
 	if slices.Equal(files, l.files) && now.Sub(l.time) < rest {
 		return true
 	}
+	if now.Before(l.retry) {
+		return false
+	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), loadPatience)
+	defer cancel()
 	failures, err := load(ctx, server, files)
 	if err != nil {
+		l.retry = now.Add(loadRest)
 		return false
 	}
 	*l = loading{files: files, time: now, failures: failures}
