@@ -84,8 +84,11 @@ func MountedOn(s *State, id string) (nodes []string) {
 // InspectsStorage reports whether a primitive's files, if it has any, must follow it to another node.
 func InspectsStorage(s *State, id string) bool {
 	r := s.Agreed().resources[id]
-	return r.service != nil && r.service.Kind != Clone && r.Unique && r.data != NoData
+	return r.service != nil && r.service.Kind != Clone && r.Unique && !DeclaresNoData(s, id)
 }
+
+// DeclaresNoData reports whether the configuration lets a failover leave a primitive's files behind.
+func DeclaresNoData(s *State, id string) bool { return s.Agreed().resources[id].data == NoData }
 
 // DataDirectories returns those in a primitive's meta attribute data. Only services inherit them from
 // a group, because its other members may be the ones that provide them.

@@ -10,7 +10,6 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/report"
-	"linuxha/internal/policy/fitness"
 	"linuxha/internal/view/coverage"
 )
 
@@ -28,7 +27,7 @@ func (f *Forecaster) Surveyed(ctx context.Context, how Depth, pairs bool, wanted
 		s := &r.Services[i]
 		found := surveys[withUnits(r.View.State, s.ID)]
 		report.AddUnverified(s, found.entries...)
-		report.Refute(s, string(fitness.Probe), found.unbound)
+		report.RefutePorts(s, found.unbound)
 		s.UncheckedSites, s.SitesUnknown = found.sites, found.unknown
 	}
 	return r, nil
@@ -92,7 +91,8 @@ func (f *Forecaster) surveyUnit(ctx context.Context, state *cluster.State, s rep
 		}
 		q = &client.UnitQuestion{Name: agent.Type}
 	}
-	q.FindData = isStateless // the nodes inspect the data of other units all the time
+	// The nodes inspect the data of exclusive units all the time.
+	q.FindData = isStateless && !cluster.DeclaresNoData(state, id)
 	facts := f.askUnit(ctx, node, *q)
 	if facts == nil || !facts.Active {
 		why := "the survey on " + node + " failed or timed out"

@@ -229,7 +229,7 @@ func (d *draft) compareAccounts() error {
 
 // declareData records the request's directories in a unit's resource, in addition to those that it has.
 func (d *draft) declareData(unit *cluster.Resource) {
-	if d.Stateless || d.Data == nil && !d.NoData {
+	if d.Data == nil && !d.NoData {
 		return
 	}
 	dirs := strings.Fields(declaredData(unit))

@@ -41,12 +41,12 @@ func (x *NodeFitness) doubt(u Unverified) {
 	}
 }
 
-// Refute removes a word from NodeFitness.Verified of some spares. Like AddUnverified, it changes no shared slice.
-func Refute(s *Service, source string, nodes []string) {
+// RefutePorts removes "ports" from NodeFitness.Verified of some spares. Like AddUnverified, it changes no shared slice.
+func RefutePorts(s *Service, nodes []string) {
 	s.Spares = slices.Clone(s.Spares)
 	for i := range s.Spares {
 		if x := &s.Spares[i]; slices.Contains(nodes, x.Node) {
-			x.Verified = slices.DeleteFunc(slices.Clone(x.Verified), func(word string) bool { return word == source })
+			x.Verified = slices.DeleteFunc(slices.Clone(x.Verified), func(word string) bool { return word == "ports" })
 		}
 	}
 }

@@ -116,7 +116,8 @@ func TestProtectAtAnImportedAddress(t *testing.T) {
 	f.await("host1", "grep MASTER /run/states")
 	f.run("host1", "rm /run/states; ha node online host2; ha wait")
 	f.run("host1", "ha protect nginx --address 10.77.1.100 --yes", "is protected", `what nginx saves in "/var/lib/wiki"`)
-	f.run("host2", "ha ready", `what nginx saves in "/var/lib/wiki"`)
+	f.run("host2", "ha ready", `what nginx saves in "/var/lib/wiki"`, "ha protect nginx --no-data")
+	f.run("host2", "ha protect nginx --no-data --yes; ! ha ready | grep 'Not verified'")
 	f.run("host1", "ha config show | grep 'serves.*nginx-clone'; ! cat /run/states")
 }
 

@@ -136,7 +136,8 @@ func (u Unit) LeftBehind(sets []cluster.FileSet) (all []report.Unverified) {
 	for _, dir := range DataSigns(u.Facts) {
 		if !slices.ContainsFunc(sets, func(set cluster.FileSet) bool { return set.Covers(dir) }) {
 			text := fmt.Sprintf("what %s saves in %q, which a failover leaves behind", u.Name, dir)
-			all = append(all, entries("put it on shared storage, or add a files block with 'ha config edit'", text)...)
+			remedy := "put it on shared storage; if each node can have its own: ha protect " + settings.QuoteIfNeeded(u.Name) + " --no-data"
+			all = append(all, entries(remedy, text)...)
 		}
 	}
 	return all
