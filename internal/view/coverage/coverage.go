@@ -5,7 +5,6 @@ package coverage
 import (
 	"cmp"
 	"fmt"
-	"net/http"
 	"net/netip"
 	"net/url"
 	"path"
@@ -78,7 +77,7 @@ func Answers(s client.Site) bool { return s.Status > 0 && s.Status < 500 }
 // IsCatchAll reports whether s is a default server that only turns unknown names away, or is one of
 // the named sites.
 func IsCatchAll(s client.Site, all []client.Site) bool {
-	hasLogin := s.Status == http.StatusUnauthorized
+	hasLogin := s.Status == 401
 	return s.Path == "" && s.Name == "" && !hasLogin && slices.ContainsFunc(all, func(o client.Site) bool {
 		return o.Port == s.Port && o.Name != "" && Answers(o) && (s.Status/100 != 2 || o.URL == s.URL)
 	})

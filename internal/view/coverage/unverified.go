@@ -2,7 +2,6 @@ package coverage
 
 import (
 	"fmt"
-	"net/http"
 	"net/netip"
 	"net/url"
 	"slices"
@@ -61,7 +60,7 @@ func (u Unit) portOnly(index int) []report.Unverified {
 		return nil
 	}
 	text := fmt.Sprintf("%s (it returns %d, which verifies only the port)", Title(s), s.Status)
-	if s.Status == http.StatusBadRequest { // it needs a client certificate, so it has no public page
+	if s.Status == 400 { // it needs a client certificate, so it has no public page
 		return entries(readiness.CheckCommand(u.Name, "URL_OF_ITS_BACK_END")+"; this entry stays", text)
 	}
 	return entries(readiness.CheckCommand(u.Name, pageOf(s)), text)
