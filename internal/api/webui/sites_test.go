@@ -11,11 +11,12 @@ import (
 	"linuxha/internal/testbed/tier"
 )
 
-// A site returns 503 while /run/NAME.down exists.
-const threeSites = `rm -f /etc/nginx/sites-enabled/*
+// The first three sites return 503 while /run/NAME.down exists.
+const fourSites = `rm -f /etc/nginx/sites-enabled/*
 for site in shop blog static; do
 	echo "server { listen 80; server_name $site.test; if (-f /run/$site.down) { return 503; } return 200 ok; }" >>/etc/nginx/sites-enabled/all
 done
+echo 'server { listen 80; server_name crm.test; auth_basic staff; auth_basic_user_file users; }' >>/etc/nginx/sites-enabled/all
 systemctl enable --quiet --now nginx`
 
 // With -artifacts, the test keeps a screenshot of each state.
@@ -38,7 +39,7 @@ func TestTheScreensNameTheSiteThatFails(t *testing.T) {
 			t.Errorf("%s: want %q, and no word of a dead server", command, pattern)
 		}
 	}
-	onBoth(threeSites)
+	onBoth(fourSites)
 	invitation := v.ha("host1", "init", "--name", "web", "--link", lab.Address(1, 1).String())
 	labtest.Shell(t, l, "host2", regexp.MustCompile(`ha join .*`).FindString(invitation))
 	v.ha("host1", "protect", "nginx", "--address", "10.77.1.100", "--takeover", "vrrp", "--yes")
@@ -47,6 +48,10 @@ func TestTheScreensNameTheSiteThatFails(t *testing.T) {
 	v.sees("main", "Services 1 of 1 ")
 	v.sees("tr", "blog.test passing passing")
 	v.screenshot("healthy")
+	v.show("now?about=service:nginx-ip")
+	v.sees("aside", `Verified: shop.test, blog.test, static.test .*unverified Not verified http://crm.test/ \(it returns 401.*Remedy: ha protect`)
+	v.screenshot("not-verified")
+	v.show("now")
 
 	onBoth("touch /run/blog.down")
 	v.sees(".health", "Degraded blog.test fails on all nodes")
