@@ -13,7 +13,7 @@
     <ul class="rows">
       {#each spares as { node, verdict, requests, verified, faults = [] }}
         <li>
-          <Mark is={marks[verdict] ?? 'unknown'} />
+          <Mark is={marks[verdict] ?? 'dot'} />
           <span class="grow">
             {node}
             {#each faults as fault}<small class="warn">{fault}</small>{/each}
