@@ -65,6 +65,8 @@ var storageSituations = []situation{
 		grade: warning, problems: "single-copy", alerts: "single-copy", site: "ok here", primary: true, unready: true},
 	{name: "DRBD has no fencing policy", pair: true, cause: drbdReports(cluster.DRBDReport{NoPolicy: true}),
 		grade: critical, problems: "drbd-fencing", alerts: "drbd-fencing", site: "ok here", primary: true, unready: true},
+	{name: "DRBD's policy lets writes continue", pair: true, cause: drbdReports(cluster.DRBDReport{KeepsWriting: true}),
+		grade: warning, problems: "drbd-fencing", alerts: "drbd-fencing", site: "ok here", primary: true, unready: true},
 	{name: "DRBD's handler lacks a tool", pair: true, cause: drbdReports(cluster.DRBDReport{HandlerFault: "it needs cibadmin"}),
 		grade: warning, problems: "drbd-handler", alerts: "drbd-handler", site: "ok here", primary: true, unready: true},
 	{name: "an agent rules out its only replica", pair: true, cause: func(w *world) { w.attribute("beta", "master-pg", "-INFINITY") },

@@ -60,6 +60,7 @@ func DRBDFenceOwner(l Location) string {
 // DRBDReport is what a node has found wrong with DRBD's own settings for a mirror.
 type DRBDReport struct {
 	NoPolicy     bool   `json:"no_policy,omitempty"`     // its option fencing is dont-care
+	KeepsWriting bool   `json:"keeps_writing,omitempty"` // it is resource-only, so no write waits for the handler
 	HandlerFault string `json:"handler_fault,omitempty"` // why its fence-peer handler would fail
 }
 

@@ -58,6 +58,7 @@ func Validate(cfg *cluster.Config) []Problem {
 	v.access()
 	v.stateless()
 	v.vms()
+	v.mounts()
 	return append(v.problems, OnCondition(cfg)...)
 }
 

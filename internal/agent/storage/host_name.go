@@ -27,7 +27,7 @@ func namedAfter(host string, data, open []string) (paths []string) {
 	for _, root := range data {
 		root = resolve(root)
 		inside := slices.DeleteFunc(slices.Clone(open), func(file string) bool { return !cluster.PathWithin(file, root) })
-		for _, path := range slices.Concat(directoriesIn(root), inside) {
+		for _, path := range slices.Concat(directoriesIn(root)[1:], inside) { // the root is the same on all nodes
 			covered := slices.ContainsFunc(paths, func(outer string) bool { return cluster.PathWithin(printable(path), outer) })
 			if len(paths) < most && !covered && isNamed(filepath.Base(path)) {
 				paths = append(paths, printable(path))

@@ -23,6 +23,7 @@ type task struct {
 	// MountUnits are those of the host, if the primitive has a disk.
 	MountUnits []systemd.MountUnit
 
+	Granted     bool // the cluster has started the primitive on this node, or is about to
 	Identify    bool // on the holder: find what to record
 	FindData    bool // on the holder: look for undeclared data
 	FindOpeners bool // on the holder: look for processes that have the device open

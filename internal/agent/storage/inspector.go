@@ -156,6 +156,9 @@ func (i *Inspector) inspectHeld(ctx context.Context, t task, w *watch) {
 	}
 	t.FindOpeners = t.Identify && w.openers.isDue()
 	found, err := holderJob.run(ctx, &i.workers, t.Resource, t)
+	if err != nil && t.FindOpeners {
+		w.openers.note(nil) // a search that takes too long must not spoil the next inspection too
+	}
 	if err != nil {
 		return
 	}

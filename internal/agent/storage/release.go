@@ -41,7 +41,7 @@ var (
 )
 
 func (t task) claimOn(disk device) claim {
-	return claim{Disk: disk, Name: t.Mount.Device, MustClose: t.Provided && disk.isVirtual()}
+	return claim{Disk: disk, Name: t.Mount.Device, MustClose: t.Provided && t.Mount.Force && disk.isVirtual()}
 }
 
 // stopAndRelease runs the stop of another agent than ha:mount, and then ends what that has left.
@@ -53,14 +53,12 @@ func (i *Inspector) stopAndRelease(ctx context.Context, t task, run func() event
 	if err != nil || disk == 0 {
 		return result
 	}
-	limited, cancel = context.WithTimeout(ctx, inspectionTime)
-	found, err := holdersJob.run(limited, &i.workers, t.Resource, t.claimOn(disk))
-	cancel()
-	if err != nil || !found.any() {
-		return result // an inspection that cannot tell never fails a stop
-	}
 	if !succeeded(result) {
-		result.Reason = strings.TrimSuffix(found.describe(t.Mount.Device)+": "+result.Reason, ": ")
+		limited, cancel = context.WithTimeout(ctx, inspectionTime)
+		defer cancel()
+		if found, err := holdersJob.run(limited, &i.workers, t.Resource, t.claimOn(disk)); err == nil && found.any() {
+			result.Reason = strings.TrimSuffix(found.describe(t.Mount.Device)+": "+result.Reason, ": ")
+		}
 		return result
 	}
 	if err := i.release(ctx, t, disk); err != nil {
@@ -123,7 +121,8 @@ func mountedDisk(t task, table mountTable) device {
 	}
 	identity, err := readIdentity(m.Source)
 	recorded := t.Record.FileSystems[""]
-	mayBeOwn := err != nil || recorded == "" && named == 0
+	// Without the name and a record, only this node's own start can tell that the disk is the resource's.
+	mayBeOwn := err != nil || recorded == "" && named == 0 && t.Granted
 	if mayBeOwn || recorded != "" && identity == recorded {
 		return disk
 	}
@@ -156,7 +155,9 @@ func findOwnDisk(t task) (device, error) {
 			return disk, nil
 		}
 	}
-	if len(copies) > 0 || disk.hasLiveFileSystem() {
+	// A mount that an earlier daemon has begun claims the device before any table shows it.
+	mayBeMounting := t.Mount.Builtin && disk != 0 && disk.isClaimed(t.Mount.Device)
+	if len(copies) > 0 || disk.hasLiveFileSystem() || mayBeMounting {
 		if id, _ := readIdentity(devicePath(t.Mount.Device)); id != "" && id == t.Record.FileSystems[""] {
 			return disk, nil
 		}
@@ -227,7 +228,8 @@ func evict(e eviction) (outcome evictionOutcome, err error) {
 }
 
 // suspectedProcesses returns those of the sandboxes that still show a copy. If no namespace does, the
-// copy is hidden, and it returns those of the sandboxes that have shown a private one.
+// copy is hidden, and it returns those of one sandbox that has shown a private one. The others are ended
+// only if that does not release the disk.
 func suspectedProcesses(showing []*namespace, former []string) (pids []int) {
 	for _, n := range showing {
 		if n.isSandbox() {
@@ -237,10 +239,17 @@ func suspectedProcesses(showing []*namespace, former []string) (pids []int) {
 	if len(showing) > 0 {
 		return pids
 	}
-	return slices.DeleteFunc(processes(), func(pid int) bool {
+	byNamespace := map[string][]int{}
+	for _, pid := range processes() {
 		id, _ := os.Readlink(procFile(pid, "ns/mnt")) // the process may have ended
-		return !slices.Contains(former, id)
-	})
+		byNamespace[id] = append(byNamespace[id], pid)
+	}
+	for _, id := range former {
+		if byNamespace[id] != nil {
+			return byNamespace[id]
+		}
+	}
+	return nil
 }
 
 func send(signal unix.Signal, pids []int) (signalled []string) {

@@ -80,6 +80,9 @@ func TestPathsThatAreNamedAfterTheHost(t *testing.T) {
 	if got := namedAfter("db1.example.org", []string{root}, open); !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
+	if got := namedAfter("db10", []string{root + "/db10"}, nil); got != nil {
+		t.Errorf("a declared directory counts: %q", got)
+	}
 }
 
 func TestParametersOfTheMountAgent(t *testing.T) {

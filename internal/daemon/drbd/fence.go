@@ -83,8 +83,10 @@ func (w *Watcher) updateFence(ctx context.Context, m cluster.DRBDMirror) error {
 		return err
 	}
 	switch next := nextStep(state, local.Node, m, now); next {
-	case place, lift:
+	case place:
 		return w.daemon.Commit(ctx, fenceCommand(next, state, local.Node, m))
+	case lift:
+		return w.lift(ctx, state, local.Node, m)
 	case resume:
 		return w.resume(ctx, local.Node, m, now)
 	}
@@ -104,6 +106,21 @@ func fenceCommand(next step, state *cluster.State, node string, m cluster.DRBDMi
 		change.Note = fmt.Sprintf("both copies of %s are up to date again", m.Clone)
 	}
 	return cluster.Command{Config: change}
+}
+
+// lift removes the constraint while no handler runs. If the link broke again meanwhile, a handler would
+// find the constraint still in place, and let the writes continue without it.
+func (w *Watcher) lift(ctx context.Context, state *cluster.State, node string, m cluster.DRBDMirror) error {
+	lock, err := lockHandlers(lockDirectory, m.Name)
+	if err != nil {
+		return err
+	}
+	defer lock.Close()
+	now, err := readStatus(ctx, m.Name)
+	if err != nil || nextStep(state, node, m, now) != lift {
+		return err
+	}
+	return w.daemon.Commit(ctx, fenceCommand(lift, state, node, m))
 }
 
 // resume first commits an event. The state after that shows whether the constraint is still in force.

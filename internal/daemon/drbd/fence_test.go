@@ -2,6 +2,7 @@ package drbd
 
 import (
 	"fmt"
+	"os/exec"
 	"slices"
 	"testing"
 	"time"
@@ -80,6 +81,21 @@ func TestNextStep(t *testing.T) {
 		if got := nextStep(state, "a", m, c.now); got != c.want {
 			t.Errorf("%s: got step %d, want %d", name, got, c.want)
 		}
+	}
+}
+
+func TestNoConstraintIsLiftedWhileAHandlerRuns(t *testing.T) {
+	directory := t.TempDir()
+	lock, err := lockHandlers(directory, "r0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	handler := func() error { return exec.Command("flock", "--nonblock", directory+"/fence.r0", "true").Run() }
+	if _, again := lockHandlers(directory, "r0"); again == nil || handler() == nil {
+		t.Error("the lock excludes nothing")
+	}
+	if lock.Close(); handler() != nil {
+		t.Error("the lock outlasts its file")
 	}
 }
 

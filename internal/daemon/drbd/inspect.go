@@ -19,7 +19,10 @@ const inspectionPause = 10 * time.Second
 // handlerPath is the PATH with which the kernel starts a handler.
 var handlerPath = []string{"/sbin", "/usr/sbin", "/bin", "/usr/bin"}
 
-var lacksPolicy = regexp.MustCompile(`(?m)^\s*fencing\s+dont-care;`).MatchString
+var (
+	lacksPolicy  = regexp.MustCompile(`(?m)^\s*fencing\s+dont-care;`).MatchString
+	keepsWriting = regexp.MustCompile(`(?m)^\s*fencing\s+resource-only;`).MatchString
+)
 
 func (w *Watcher) collect(state *cluster.State, self *cluster.Member) []cluster.Command {
 	reports := w.reports.Load()
@@ -59,7 +62,7 @@ func inspect(ctx context.Context, mirrors []cluster.DRBDMirror) (map[string]clus
 		if lacksPolicy(settings) {
 			reports[m.Resource] = cluster.DRBDReport{NoPolicy: true}
 		} else {
-			reports[m.Resource] = cluster.DRBDReport{HandlerFault: handlerFault(ctx, m)}
+			reports[m.Resource] = cluster.DRBDReport{KeepsWriting: keepsWriting(settings), HandlerFault: handlerFault(ctx, m)}
 		}
 	}
 	return reports, nil

@@ -33,7 +33,7 @@ func (t *Table) storageDoubt(m *cluster.Member, id string, agent cluster.Agent) 
 
 // hostNameDoubts returns one for each path in a primitive's data that contains the name of the node that serves.
 func (t *Table) hostNameDoubts(id string) (f Fitness) {
-	const remedy = "give the service a name that is the same on all nodes, and remove that path"
+	const remedy = "give the service a name that is the same on all nodes, and move its data to that name"
 	for _, node := range t.s.Facts.Service(t.s.Agreed().ServiceOf(id)).On {
 		m := t.s.Member(node)
 		if m == nil {

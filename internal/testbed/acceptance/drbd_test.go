@@ -67,7 +67,7 @@ func TestDRBDWithoutAFencingPolicy(t *testing.T) {
 	labtest.Holds(t, 30*time.Second, "the stale copy is not promoted", func() bool { return !m.isPrimary(t.Context(), "host2") })
 
 	// The commands of the status and the recipe accept the loss, and end the split brain.
-	m.on("host2", `eval "$(ha status | grep -o 'cibadmin --delete.*')"
+	m.on("host2", `eval "$(ha status | grep -o '/run/ha/sbin/cibadmin --delete.*')"
 		eventually 'mountpoint -q /srv/data'
 		test ! -e /srv/data/file
 		date >/srv/data/later; sync -f /srv/data`)

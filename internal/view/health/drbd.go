@@ -9,17 +9,30 @@ import (
 
 func findUnfencedDRBD(f *facts) (out []problem) {
 	for _, mirror := range cluster.DRBDMirrors(f.State) {
-		var nodes []string
+		var without, weak []string
 		for i := range f.State.Members {
-			if m := &f.State.Members[i]; cluster.DRBDOn(m, mirror.Resource).NoPolicy {
-				nodes = append(nodes, m.Name)
+			m := &f.State.Members[i]
+			if r := cluster.DRBDOn(m, mirror.Resource); r.NoPolicy {
+				without = append(without, m.Name)
+			} else if r.KeepsWriting {
+				weak = append(weak, m.Name)
 			}
 		}
-		out = append(out, when(nodes != nil, problem{
+		p := problem{
 			object: mirror.Clone, resource: mirror.Resource, resources: f.State.Config.Dependents()(mirror.Resource),
-			text: fmt.Sprintf("DRBD has no fencing policy for %s on %s, so a failover can lose confirmed writes", mirror.Clone, readiness.List(nodes)),
 			hint: "set 'fencing resource-and-stonith' and the handlers, as in the manual's DRBD recipe, and run 'drbdadm adjust' on both nodes",
-		})...)
+		}
+		switch {
+		case without != nil:
+			p.text = fmt.Sprintf("DRBD has no fencing policy for %s on %s, so a failover can lose confirmed writes", mirror.Clone, readiness.List(without))
+		case weak != nil:
+			p.severity = warning
+			p.text = fmt.Sprintf("DRBD's fencing policy for %s on %s is resource-only, so a primary that is partitioned confirms writes that a failover loses",
+				mirror.Clone, readiness.List(weak))
+		default:
+			continue
+		}
+		out = append(out, p)
 	}
 	return out
 }

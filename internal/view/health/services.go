@@ -182,7 +182,7 @@ func findUnpromoted(f *facts) (out []problem) {
 		}
 		if fence, owner := f.awaitedDRBDCopy(p.Service); owner != "" {
 			x.text = fmt.Sprintf("no instance of %s is promoted: only %s has the newest data", p.ID, owner)
-			x.hint = fmt.Sprintf(`start %s; to lose its last writes instead: cibadmin --delete --xml-text '<rsc_location id="%s"/>'`, owner, fence)
+			x.hint = fmt.Sprintf(`start %s; to lose its last writes instead: /run/ha/sbin/cibadmin --delete --xml-text '<rsc_location id="%s"/>'`, owner, fence)
 		}
 		out = append(out, x)
 	}

@@ -62,7 +62,7 @@ func Unchecked(cfg *cluster.Config, primitives []string) (out []string) {
 		case agent.MayBeUnit() && slices.ContainsFunc([]string{".socket", ".timer", ".path"}, hasType): // it has no process
 		case agent.MayBeUnit(), agent.Class == "lsb", agent == builtin.Web.Agent,
 			agent == builtin.Process.Agent && cfg.Param(r, "ready_command") == "",
-			cluster.MountsDirectly(agent) && !slices.ContainsFunc(r.Operations, deep):
+			agent == cluster.MountAgent, cluster.MountsDirectly(agent) && !slices.ContainsFunc(r.Operations, deep):
 			out = append(out, id)
 		}
 	}

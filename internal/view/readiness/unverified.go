@@ -50,7 +50,7 @@ func (m *Model) unverifiedPart(id string) (all []report.Unverified) {
 	case m.verifiesOnlyPorts(id):
 		add(addCheck, "whether %s works (no check gets a page with status 2xx)")
 	}
-	if agent.Provider == "linbit" {
+	if cluster.IsDRBDAgent(agent) {
 		add("monitor the latency of that disk; this entry stays", "a hang of the disk below %s (it causes no failover)")
 	}
 	if m.agreed.IsReplicated(id) && m.copyReport(id, m.State.Replicated(id).Primary.Node).Archive != nil {
