@@ -56,7 +56,7 @@ func placesBesideDeadHost(s Service, row Row) []Place {
 	if s.leavesSpare() {
 		return row.On
 	}
-	if slices.Equal(row.On, []Place{Spare}) || strings.Contains(row.Then, "$SPARE") {
+	if slices.Equal(row.On, []Place{Spare}) || row.NeedsSpare || strings.Contains(row.Then, "$SPARE") {
 		return nil
 	}
 	return []Place{Serving} // which is all that is left

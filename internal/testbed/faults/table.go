@@ -100,6 +100,8 @@ type Row struct {
 	Spoils bool
 	// NeedsFirstHost: the scripts use files that only the first node has, so that one must serve.
 	NeedsFirstHost bool
+	// NeedsSpare: Then would interrupt an unclustered host too, but the reference host does not get it.
+	NeedsSpare bool
 	// Listed names the broken part. If 'ha ready' has it in its list of what is not verified, neither a
 	// check nor a failover is expected to cope with the fault.
 	Listed string

@@ -100,7 +100,7 @@ var webFaults = []faults.Row{
 			grep 'worker does not keep running' /root/out`,
 	},
 	{
-		Name: "release-starts-slowly", On: all, With: vrrp, Harmless: true,
+		Name: "release-starts-slowly", On: all, With: vrrp, Harmless: true, NeedsSpare: true,
 		Prepare: `echo true >/srv/release
 			sed -i 's|^ExecStart=\(.*\)|ExecStart=sh -c ". /srv/release; exec \1"|' /etc/systemd/system/backend.service
 			systemctl daemon-reload`,
