@@ -269,7 +269,10 @@ location "l" {
 }
 `
 	const onDisk = mount + "group \"g\" { members = [\"fs\", \"app\", \"ip\"] }\n"
+	const behindAddress = "group \"g\" { members = [\"ip\", \"app\"] }\n"
 	for more, want := range map[string]string{
+		behindAddress + "order \"o\" {\nfirst = \"data\"\nthen = \"ip\"\n}":                           "the order o ties app to data",
+		behindAddress + "colocation \"c\" {\nresource = \"ip\"\nwith = \"data\"\nscore = infinity\n}": "the colocation c ties app to data",
 		onDisk: "[app fs] leaves 2 and 0",
 		onDisk + "order \"o\" {\nfirst = \"data\"\nthen = \"fs\"\n}": "the order o ties app to data",
 		"":                                      "[app] leaves 2 and 0",

@@ -33,9 +33,10 @@ func Remove(cfg *cluster.Config, units ...string) (*Removal, error) {
 		}
 	}
 	leaves := func(id string) bool { return slices.Contains(r.Resources, id) }
+	// An address that stays counts too, because the unit may be tied to its storage only through it.
+	isOfService := func(id string) bool { return leaves(id) || slices.Contains(r.Kept, id) }
 	for _, t := range ties(cfg) {
-		t.primitives = slices.DeleteFunc(slices.Clone(t.primitives), func(id string) bool { return slices.Contains(r.Kept, id) })
-		if others := slices.DeleteFunc(slices.Clone(t.primitives), leaves); len(others) > 0 && len(others) < len(t.primitives) {
+		if others := slices.DeleteFunc(slices.Clone(t.primitives), isOfService); len(others) > 0 && len(others) < len(t.primitives) {
 			return nil, fmt.Errorf("%s ties %s to %s, which the cluster could stop or move without it; %s", t.name, units[0], others[0], untying(cfg, units, others))
 		}
 	}
