@@ -70,7 +70,7 @@ func (d *draft) checkUnits() error {
 			if d.isNew(u) {
 				return d.refuseWithoutProcess(u)
 			}
-			d.p.warn("%s has no process, and a standby stops it; if it is a firewall, run 'ha unprotect %[1]s', and give its check to a virtual IP", u.Name)
+			d.p.warn("%s has no process, and a standby stops it; %s", u.Name, readiness.HandBackFirewall(u.Name))
 		}
 		for _, part := range h.Parts {
 			if h.Wrapper && d.isNew(u) && d.knows(part) {

@@ -1,6 +1,7 @@
 package protect
 
 import (
+	"regexp"
 	"strings"
 	"testing"
 )
@@ -23,7 +24,11 @@ func TestAStatelessUnitNeedsAProcess(t *testing.T) {
 	expect(t, got, "give LAN a check", `resource "LAN"`, "nft list chain")
 
 	_, got = propose(t, r, stored, firewall)
-	expect(t, got, "!error", "nftables has no process, and a standby stops it")
+	expect(t, got, "!error", "nftables has no process, and a standby stops it", "delete the parameter serves there; then run 'ha unprotect nftables'")
+	edited := parse(t, regexp.MustCompile(`serves *= "[^"]*",?`).ReplaceAllString(stored, ""))
+	if _, err := Remove(edited, "nftables"); err != nil || edited.FindResource("nftables-ip") == nil {
+		t.Errorf("the advised steps do not keep the address: %v", err)
+	}
 
 	firewall.Hosts[0].Parts = []string{"worker.service"}
 	_, got = propose(t, r, "", firewall)

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/view/readiness"
 )
 
 // findFailedStarts reports those that have outlasted their fail count, which is a problem of its own.
@@ -74,7 +75,7 @@ func findUnitsWithoutProcess(f *facts) (out []problem) {
 		if c.NoProcess && !isReported {
 			out = append(out, problem{
 				object: id, resource: id, text: id + " is a stateless service without a process: if it is a firewall, a standby removes its rules",
-				hint: "hand it back with 'ha unprotect " + id + "', enable it on every node, and give its check to a virtual IP; if it only starts a server, protect that server's unit instead",
+				hint: readiness.HandBackFirewall(id) + "; if it only starts a server, protect that server's unit instead",
 			})
 		}
 	})

@@ -102,3 +102,10 @@ func (m *Model) unverifiedNodes(v *cluster.Service) (all []report.Unverified) {
 	}
 	return all
 }
+
+// HandBackFirewall returns the steps that leave a stateless unit to systemd. The address is detached
+// first, because 'ha unprotect' would remove one that 'ha protect' has added.
+func HandBackFirewall(unit string) string {
+	return "if it is a firewall, first use 'ha config edit' to move its check to its virtual IP and to delete the parameter serves there; " +
+		"then run 'ha unprotect " + settings.QuoteIfNeeded(unit) + "', and enable it on every node"
+}
