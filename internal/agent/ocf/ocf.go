@@ -111,11 +111,8 @@ func meta(h Host, op event.Operation) []cluster.NVPair {
 // meant for the daemon alone.
 func managed(pair string) bool {
 	name, _, _ := strings.Cut(pair, "=")
-	switch name {
-	case "NOTIFY_SOCKET", "WATCHDOG_USEC", "WATCHDOG_PID", "LISTEN_FDS", "LISTEN_PID", "LISTEN_FDNAMES", "INVOCATION_ID", "JOURNAL_STREAM", "MAINPID", "MANAGERPID":
-		return true
-	}
-	return strings.HasPrefix(name, "OCF_") && name != "OCF_TRACE_RA" && name != "OCF_TRACE_FILE"
+	isOfManager := strings.HasPrefix(name, "OCF_") && name != "OCF_TRACE_RA" && name != "OCF_TRACE_FILE"
+	return isOfManager || spawn.IsForDaemon(pair)
 }
 
 // Output splits what an agent printed into its last exit reason, which need not begin a

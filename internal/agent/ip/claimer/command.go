@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"slices"
 	"strings"
 
 	"linuxha/internal/agent/plugin"
@@ -35,7 +36,8 @@ func execute(ctx context.Context, c claim.Config, command claim.Command, node, r
 	tail := &spawn.Tail{Limit: maxOutput}
 	root, _ := spawn.LookUpAccount("root", "") // for HOME, where providers' tools keep their credentials
 	// The daemon's environment may name the proxy through which the provider is reached.
-	env := append(os.Environ(), "HA_ADDRESS="+c.Address, "HA_NODE="+node, "HA_RESOURCE="+resource)
+	env := slices.DeleteFunc(os.Environ(), spawn.IsForDaemon)
+	env = append(env, "HA_ADDRESS="+c.Address, "HA_NODE="+node, "HA_RESOURCE="+resource)
 	err := spawn.Run(ctx, spawn.Job{
 		Args: wordsOf(c, command), Env: append(env, root.Environment...), Dir: "/",
 		Stdout: tail, Stderr: tail, Tethered: true,

@@ -31,7 +31,8 @@ func TestExecute(t *testing.T) {
 func TestACommandHasTheDaemonsEnvironment(t *testing.T) {
 	t.Setenv("HTTPS_PROXY", "http://proxy.test:3128")
 	t.Setenv("HA_NODE", "another")
-	c := claim.Config{Claim: `sh -c 'test "$HTTPS_PROXY $HA_NODE" = "http://proxy.test:3128 alpha"'`, Timeout: time.Minute}
+	t.Setenv("JOURNAL_STREAM", "8:1") // it is meant for the daemon alone
+	c := claim.Config{Claim: `sh -c 'test "$HTTPS_PROXY $HA_NODE$JOURNAL_STREAM" = "http://proxy.test:3128 alpha"'`, Timeout: time.Minute}
 	if got, output := execute(t.Context(), c, claim.Claim, "alpha", "ip"); got.Error != "" {
 		t.Errorf("%+v, with the output %q", got, output)
 	}
