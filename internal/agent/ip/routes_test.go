@@ -84,6 +84,29 @@ func TestRoutesFollowAnAddress(t *testing.T) {
 	}
 }
 
+func TestAStopLeavesTheRoutesOfAnotherAddress(t *testing.T) {
+	const address, route = "10.9.0.100/24", "default via 10.9.0.2"
+	w := newWorld(t)
+	for _, staying := range []string{route, route + " dev eth0", route + " metric 10"} {
+		other := func(action string) {
+			op := event.Operation{Name: "other", Action: action, Params: withRoutes(staying, withAddress("10.9.0.101/24").Params...)}
+			if result := w.agent.Run(t.Context(), op); result.Code != cluster.CodeOK {
+				t.Fatalf("%s with %s: %+v", action, staying, result)
+			}
+		}
+		other("start")
+		want := w.virtualRoutes()
+		w.expect("start", address, cluster.CodeOK, withRoutes(route)...)
+		w.expect("stop", address, cluster.CodeOK, withRoutes(route)...)
+		if got := w.virtualRoutes(); got != want {
+			t.Errorf("a stop leaves %q of %q", got, want)
+		}
+		if other("stop"); w.virtualRoutes() != "" {
+			t.Errorf("the last stop leaves %q", w.virtualRoutes())
+		}
+	}
+}
+
 func TestARouteThatCannotBeAdded(t *testing.T) {
 	const address = "192.0.2.2/30"
 	w := newWorld(t)
