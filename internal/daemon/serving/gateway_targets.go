@@ -34,7 +34,7 @@ func (sv *Serving) gatewayTargets(cfg *cluster.Config) map[string]survey.Target 
 		}
 		routes, _ := iproute.Parse(cfg.Param(cfg.FindResource(ip.ID), cluster.RoutesParam)) // the agent reports an error
 		targetAt := func(place survey.Address) survey.Target {
-			serves := func(r iproute.Route) bool { return r.IsDefault() && r.To.Addr().Is4() == place.IP.Is4() }
+			serves := func(r iproute.Route) bool { return r.IsDefaultFor(place.IP) }
 			return survey.Target{Address: place, VRRP: ip.VRRP, BringsRoute: slices.ContainsFunc(routes, serves)}
 		}
 		for _, place := range slices.Backward(sv.furtherPlaces(cfg, ip, first.IP, routes)) { // the first on an interface counts
@@ -51,16 +51,22 @@ func (sv *Serving) gatewayTargets(cfg *cluster.Config) map[string]survey.Target 
 
 // furtherPlaces returns the interfaces of a virtual IP's other addresses and routes, and those that its
 // speaker needs. Each has an address that shows the family.
-func (sv *Serving) furtherPlaces(cfg *cluster.Config, ip cluster.VirtualIP, address netip.Addr, routes []iproute.Route) (places []survey.Address) {
-	for _, c := range companionsOf(cfg, ip) {
-		places = append(places, sv.placeOf(c.Addr, cmp.Or(c.Link, ip.Link)))
-	}
+func (sv *Serving) furtherPlaces(cfg *cluster.Config, ip cluster.VirtualIP, address netip.Addr, routes []iproute.Route) []survey.Address {
+	places := sv.companionPlaces(cfg, ip)
 	for _, r := range routes {
 		places = append(places, survey.Address{IP: r.To.Addr(), Interface: r.Link})
 	}
 	r := cfg.FindResource(ip.ID)
 	for name := range strings.FieldsSeq(cfg.Param(r, "vrrp_link") + " " + cfg.Param(r, "vrrp_track_links")) {
 		places = append(places, survey.Address{IP: address, Interface: name})
+	}
+	return places
+}
+
+// companionPlaces returns the addresses that move with a virtual IP, each with its interface.
+func (sv *Serving) companionPlaces(cfg *cluster.Config, ip cluster.VirtualIP) (places []survey.Address) {
+	for _, c := range companionsOf(cfg, ip) {
+		places = append(places, sv.placeOf(c.Addr, cmp.Or(c.Link, ip.Link)))
 	}
 	return places
 }

@@ -39,17 +39,14 @@ func (sv *Serving) watchHolders(ctx context.Context) {
 func (sv *Serving) unadvertisedPlaces(cfg *cluster.Config, local *event.Local) (places []survey.Held) {
 	for _, ip := range cfg.VirtualIPs() {
 		prefix, err := cluster.ParseAddress(ip.Address)
-		if err != nil || !ip.VRRP || ip.Claimed || ip.Gateway == "none" || !isHeldByPeer(local, ip.ID) {
+		if err != nil || !ip.VRRP || ip.Claimed || ip.Gateway == "none" || !sv.isBackup(local, ip.ID) {
 			continue
 		}
-		companions, advertising := companionsOf(cfg, ip), cfg.Param(cfg.FindResource(ip.ID), "vrrp_link")
+		companions, advertising := sv.companionPlaces(cfg, ip), cfg.Param(cfg.FindResource(ip.ID), "vrrp_link")
 		if len(companions) == 0 && advertising == "" {
 			continue
 		}
-		all := []survey.Address{sv.placeOf(prefix.Addr(), ip.Link)}
-		for _, c := range companions {
-			all = append(all, sv.placeOf(c.Addr, cmp.Or(c.Link, ip.Link)))
-		}
+		all := append([]survey.Address{sv.placeOf(prefix.Addr(), ip.Link)}, companions...)
 		covered := map[string]bool{cmp.Or(advertising, all[0].Interface): true}
 		for _, place := range all {
 			if !covered[place.Interface] {
@@ -61,8 +58,12 @@ func (sv *Serving) unadvertisedPlaces(cfg *cluster.Config, local *event.Local) (
 	return places
 }
 
-// isHeldByPeer reports whether another node holds a VRRP address, and this one does not.
-func isHeldByPeer(local *event.Local, id string) bool {
+// isBackup reports whether another node holds a VRRP address, while this node's speaker runs and has its
+// links. In standby the cables may be moved, and a missing link is a problem of its own.
+func (sv *Serving) isBackup(local *event.Local, id string) bool {
+	if sv.checks.Health(id) == plugin.Absent || slices.Contains(local.Holds, heartbeat.NoLinkFor(id)) {
+		return false
+	}
 	address := heartbeat.AddressOf(id)
 	holds := func(p event.PeerView) bool { return p.Heard && slices.Contains(p.Holds, address) }
 	return !slices.Contains(local.Holds, address) && slices.ContainsFunc(local.Peers, holds)

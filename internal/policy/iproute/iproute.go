@@ -17,6 +17,9 @@ import (
 // MaxRoutes bounds the routes of one virtual IP, because the holder looks at each of them every second.
 const MaxRoutes = 256
 
+// mainTable is the kernel's number for the table "main".
+const mainTable = 254
+
 // Type is what the kernel does with the packets of a route.
 type Type string
 
@@ -42,6 +45,13 @@ type Route struct {
 
 // IsDefault reports whether a route leads to all addresses of its family.
 func (r Route) IsDefault() bool { return r.To.Bits() == 0 }
+
+// IsDefaultFor reports whether a route can stand in for the host's default route of an address's family.
+// One in another table cannot, because it applies only to the packets that a rule selects.
+func (r Route) IsDefaultFor(address netip.Addr) bool {
+	isInMainTable := r.Table == 0 || r.Table == mainTable
+	return r.IsDefault() && r.Type == Forward && isInMainTable && r.To.Addr().Is4() == address.Is4()
+}
 
 // String returns the route as ParseWords reads it.
 func (r Route) String() string {

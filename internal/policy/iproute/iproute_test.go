@@ -2,6 +2,7 @@ package iproute
 
 import (
 	"fmt"
+	"net/netip"
 	"slices"
 	"strings"
 	"testing"
@@ -68,4 +69,20 @@ func FuzzParse(f *testing.F) {
 			t.Errorf("%q is written as %q, which is read as %v (%v)", text, Format(routes), again, err)
 		}
 	})
+}
+
+func TestWhichRouteStandsInForTheHostsDefault(t *testing.T) {
+	for text, want := range map[string]bool{
+		"default via 192.0.2.1":           true,
+		"default dev ppp0 table 254":      true,
+		"default via 192.0.2.1 table 100": false,
+		"blackhole default metric 9999":   false,
+		"default via 2001:db8::1":         false,
+		"10.0.0.0/8 via 192.0.2.1":        false,
+	} {
+		routes, err := Parse(text)
+		if err != nil || routes[0].IsDefaultFor(netip.MustParseAddr("192.0.2.2")) != want {
+			t.Errorf("%s: want %t; error: %v", text, want, err)
+		}
+	}
 }
