@@ -67,7 +67,7 @@ type Options struct {
 	Health      func(id string) plugin.Health
 	Compare     func(id, address string) traffic.Judgement
 	Restarting  func() bool
-	GatewayLost func(id string) bool
+	GatewayLost func(id string) (lost, holderOnly bool)
 	Secrets     func(purpose string) [][32]byte
 	Granted     func(event.Operation) bool
 
@@ -200,7 +200,7 @@ func (o *Options) complete() error {
 		o.Restarting = func() bool { return false }
 	}
 	if o.GatewayLost == nil {
-		o.GatewayLost = func(string) bool { return false }
+		o.GatewayLost = func(string) (bool, bool) { return false, false }
 	}
 	if o.Log == nil {
 		o.Log = slog.Default()

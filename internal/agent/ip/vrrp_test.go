@@ -41,7 +41,7 @@ func speakingWorld(t *testing.T, lost bool) (w *world, holds *atomic.Bool) {
 		Compare:     func(string, string) traffic.Judgement { return traffic.Judgement{} },
 		Restarting:  func() bool { return false },
 		Health:      func(string) plugin.Health { return plugin.Healthy },
-		GatewayLost: func(string) bool { return false },
+		GatewayLost: func(string) (bool, bool) { return false, false },
 	}
 	w.begin(o)
 	return w, holds
@@ -124,7 +124,7 @@ func TestAnIsolatedSpeakerKeepsTheAddressAndDoesNotClaim(t *testing.T) {
 	w.agent.Close()
 	var lost atomic.Bool
 	o := w.agent.o
-	o.Host.GatewayLost = func(string) bool { return lost.Load() }
+	o.Host.GatewayLost = func(string) (bool, bool) { return lost.Load(), false }
 	w.begin(o)
 	calls := filepath.Join(t.TempDir(), "calls")
 	pids := func() []string {

@@ -85,7 +85,8 @@ type Host struct {
 	// Restarting tells whether another daemon follows this one at once.
 	Restarting func() bool
 	// GatewayLost tells whether a virtual IP has lost the gateway or the default route of one of its interfaces.
-	GatewayLost func(id string) bool
+	// holderOnly is set if the host has that gateway only while it holds the address.
+	GatewayLost func(id string) (lost, holderOnly bool)
 	// Secrets returns what all nodes derive for a purpose from each cluster key in use, that of the
 	// active key first. A rotation of the keys changes them. It is nil outside a daemon.
 	Secrets func(purpose string) [][32]byte

@@ -107,8 +107,8 @@ func (sv *Serving) confirmLostGateways(ctx context.Context, relocated bool) {
 	for _, id := range sv.gateways.Unrouted() {
 		lost[id] = cluster.NoRoute
 	}
-	for id, address := range sv.gateways.Lost() {
-		lost[id] = address.String()
+	for id, g := range sv.gateways.Lost() {
+		lost[id] = g.Address.String()
 	}
 	confirmed, open := map[string]string{}, reachQuestion{}
 	for id, what := range lost {
@@ -151,31 +151,31 @@ func (sv *Serving) silentGateways(quorate bool) (gateways []string) {
 		}
 	}
 	confirmed := sv.lostGateways.Load()
-	for id, address := range sv.gateways.Lost() {
+	for id, g := range sv.gateways.Lost() {
 		if confirmed != nil && (*confirmed)[id] == "" {
-			gateways = append(gateways, address.String())
+			gateways = append(gateways, g.Address.String())
 		}
 	}
 	slices.Sort(gateways)
 	return slices.Compact(gateways)
 }
 
-// GatewayLost tells a VRRP speaker to give way: on one of its interfaces, the gateway has stopped
-// answering, or a default route is missing that another node has.
-func (sv *Serving) GatewayLost(id string) bool {
-	for name := range sv.gateways.Lost() {
+// GatewayLost tells a VRRP speaker to give way: on one of its interfaces, the gateway is lost, or a
+// default route is missing that another node has. holderOnly is set if a backup cannot test that gateway.
+func (sv *Serving) GatewayLost(id string) (lost, holderOnly bool) {
+	for name, g := range sv.gateways.Lost() {
 		if resourceOfTarget(name) == id {
-			return true
+			lost, holderOnly = true, holderOnly || g.HolderOnly
 		}
 	}
 	if confirmed := sv.lostGateways.Load(); confirmed != nil {
 		for name, what := range *confirmed {
 			if what == cluster.NoRoute && resourceOfTarget(name) == id {
-				return true
+				lost = true
 			}
 		}
 	}
-	return false
+	return lost, holderOnly
 }
 
 // unroutedLikePeers reports whether a default route has vanished that no other node has confirmed.

@@ -11,12 +11,16 @@ const (
 	steadyAfter = 3 * time.Second
 )
 
-// Record is the history of the probes of one gateway. One that has never answered is never lost:
-// it may just ignore pings.
+// Record is the history of the probes of one gateway. One that has never answered may just ignore
+// pings, so it is lost only if the record comes from Expected.
 type Record struct {
 	since, last time.Time // the first and the last of the answers in a row
 	misses      int
+	patience    int // the probes within which the first answer is due; 0: it need not come
 }
+
+// Expected returns the record of a gateway that is lost unless it first answers within the limit.
+func Expected(limit time.Duration) Record { return Record{patience: int(limit / Interval)} }
 
 // Add records a probe.
 func (r *Record) Add(now time.Time, answered bool) {
@@ -30,8 +34,13 @@ func (r *Record) Add(now time.Time, answered bool) {
 	}
 }
 
-// Lost tells whether the gateway used to answer, and no longer does.
-func (r Record) Lost() bool { return r.Known() && r.Silent() }
+// Lost tells whether the gateway no longer answers, or its first answer is overdue.
+func (r Record) Lost() bool {
+	if r.Known() {
+		return r.Silent()
+	}
+	return r.patience > 0 && r.misses >= r.patience
+}
 
 // Silent tells whether the last probes got no answer.
 func (r Record) Silent() bool { return r.misses >= lostAfter }

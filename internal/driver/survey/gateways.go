@@ -16,12 +16,19 @@ import (
 	"linuxha/internal/driver/neighbor"
 )
 
+// A new holder waits for the first answer of a gateway that only a holder has. The wait doubles with
+// each tenure that ends without an answer, so that an outage of the gateway itself causes few moves.
+const (
+	firstPatience = 10 * time.Second
+	maxDoublings  = 5
+)
+
 // Target is an interface of a virtual IP, whose gateway is watched.
 type Target struct {
 	Address
 	Gateway     netip.Addr // invalid: the default gateway of its interface
 	VRRP        bool
-	BringsRoute bool // the virtual IP has a default route, so the host needs none of its own
+	BringsRoute bool // the virtual IP gives its holder a default route, so the host needs none of its own
 	WasLost     bool // this node has reported that it alone has lost the gateway
 	WasUnrouted bool // and that the cause is a vanished route
 }
@@ -35,11 +42,12 @@ type Gateways struct {
 	targets map[string]Target
 	of      map[string]gateway.Gateway // by target
 	records map[gateway.Gateway]gateway.Record
-	routes  map[string]route      // by target
-	hops    map[netip.Addr]string // as Rerouted last saw them
-	flags   map[string]uint32     // likewise, of the interfaces without a route
-	lacking []string              // see NeverRouted
-	failing bool                  // the last attempt to probe has ended in an error
+	givenUp map[gateway.Gateway]int // the tenures that have ended without an answer, since the last one
+	routes  map[string]route        // by target
+	hops    map[netip.Addr]string   // as Rerouted last saw them
+	flags   map[string]uint32       // likewise, of the interfaces without a route
+	lacking []string                // see NeverRouted
+	failing bool                    // the last attempt to probe has ended in an error
 }
 
 // Locate finds the gateways of these targets, by name. virtual has all virtual IPs with their networks.
@@ -63,10 +71,10 @@ func (g *Gateways) Locate(targets map[string]Target, virtual []netip.Prefix) err
 		if err != nil {
 			return err
 		}
+		defaults = networks.judgeAll(defaults)
 		for id, t := range targets {
 			device := named(t.Interface, interfaces)
 			u := uplinkOf(t.IP, device, defaults)
-			u.gateway = networks.judge(u.gateway)
 			was := g.routes[id]
 			if g.routes == nil && t.WasUnrouted { // by an earlier daemon
 				was = route{device: t.Interface, state: vanished}
@@ -94,12 +102,33 @@ func (g *Gateways) Locate(targets map[string]Target, virtual []netip.Prefix) err
 		}
 		if r, known := g.records[x]; found && !known && t.WasLost && !t.WasUnrouted && g.of == nil {
 			records[x] = gateway.Lost(time.Now())
+		} else if found && !known && x.HolderOnly {
+			records[x] = gateway.Expected(firstPatience << min(g.givenUp[x], maxDoublings))
 		} else if found && !records[x].Lost() {
 			records[x] = r
 		}
 	}
+	g.countGivenUp(records)
 	g.targets, g.of, g.records, g.routes, g.lacking = targets, of, records, routes, lacking
 	return nil
+}
+
+// countGivenUp counts the lost gateways that have gone with their address, and so have no next record.
+func (g *Gateways) countGivenUp(next map[gateway.Gateway]gateway.Record) {
+	if g.givenUp == nil {
+		g.givenUp = map[gateway.Gateway]int{}
+	}
+	for x, r := range g.records {
+		if _, stays := next[x]; stays || !x.HolderOnly {
+			continue
+		}
+		if r.Known() {
+			delete(g.givenUp, x)
+		}
+		if r.Lost() {
+			g.givenUp[x]++
+		}
+	}
 }
 
 // staysLost reports whether a target keeps the gateway that it has lost, although its route is gone.
@@ -117,51 +146,63 @@ func (g *Gateways) Probe(ctx context.Context) (missed bool) {
 	var probes sync.WaitGroup
 	for x, before := range records {
 		probes.Go(func() {
-			answered, err := probe(ctx, x, before)
+			presence, err := probe(ctx, x, x.HolderOnly || before.Known())
 			g.mu.Lock()
 			defer g.mu.Unlock()
 			if err != nil && !g.failing {
 				g.Log.Warn("cannot probe the gateway of a virtual IP", "error", err)
 			}
-			if g.failing = err != nil; err == nil {
-				r := before
-				r.Add(time.Now(), answered)
-				g.records[x], missed = r, missed || !answered && before.Known()
+			g.failing = err != nil
+			// Without ARP, as on PPP, a gateway that ignores pings cannot be told from a dead one.
+			provesNothing := presence == neighbor.Unknown && x.HolderOnly && !before.Known()
+			if g.failing || provesNothing {
+				return
 			}
+			r, answered := before, presence == neighbor.Present
+			r.Add(time.Now(), answered)
+			g.records[x], missed = r, missed || !answered && before.Known()
 		})
 	}
 	probes.Wait()
 	return missed
 }
 
-// probe pings a gateway. Before that makes or leaves it lost, it also asks by ARP or neighbor
-// discovery: a busy router drops pings first, and a firewall may begin to filter them. It does the
-// same for a holder's gateway that has never answered, because that one is reported too.
-func probe(ctx context.Context, x gateway.Gateway, r gateway.Record) (bool, error) {
+// probe pings a gateway. If silence would count against it, a late reply is followed by a question by
+// ARP or neighbor discovery, because routers drop pings when they are busy, or always. The result is
+// Unknown if only the ping was tried, and got no reply.
+func probe(ctx context.Context, x gateway.Gateway, silenceCounts bool) (neighbor.Presence, error) {
 	const limit = gateway.Interval * 9 / 10
-	isMissed := func() bool { return r.Lost() || x.HolderOnly && r.Silent() }
-	wait := limit
-	if isMissed() { // both questions must fit into the interval, for the sake of the other gateways
-		wait /= 2
-	}
-	ping, cancel := context.WithTimeout(ctx, wait)
+	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	answered, err := x.Ping(ping)
-	if r.Add(time.Now(), answered); err != nil || !isMissed() {
-		return answered, err
+	asked := make(chan neighbor.Presence, 1)
+	if silenceCounts {
+		late := time.AfterFunc(limit/2, func() {
+			presence, _ := neighbor.Find(ctx, x.Interface, []netip.Addr{x.Address}, limit/2)
+			asked <- presence
+		})
+		defer late.Stop()
+	} else {
+		asked <- neighbor.Unknown
 	}
-	presence, _ := neighbor.Find(ctx, x.Interface, []netip.Addr{x.Address}, limit/2)
-	return presence == neighbor.Present, nil
+	ping, cancelPing := context.WithTimeout(ctx, limit)
+	defer cancelPing()
+	switch answered, err := x.Ping(ping); {
+	case err != nil:
+		return neighbor.Unknown, err
+	case answered:
+		return neighbor.Present, nil
+	}
+	return <-asked, nil
 }
 
 // Lost returns the gateways that are lost, by target.
-func (g *Gateways) Lost() map[string]netip.Addr {
+func (g *Gateways) Lost() map[string]gateway.Gateway {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	lost := map[string]netip.Addr{}
+	lost := map[string]gateway.Gateway{}
 	for id, x := range g.of {
 		if g.records[x].Lost() {
-			lost[id] = x.Address
+			lost[id] = x
 		}
 	}
 	return lost

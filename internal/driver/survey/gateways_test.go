@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"linuxha/internal/driver/gateway"
 	"linuxha/internal/driver/nettest"
 )
 
@@ -27,7 +28,7 @@ func TestALostGatewayDoesNotStayLost(t *testing.T) {
 			if err := g.Locate(map[string]Target{"ip": target}, nil); err != nil {
 				t.Fatal(err)
 			}
-			if g.Probe(t.Context()); g.Lost()["ip"].IsValid() == lost {
+			if g.Probe(t.Context()); g.Lost()["ip"].Address.IsValid() == lost {
 				return
 			}
 		}
@@ -36,11 +37,7 @@ func TestALostGatewayDoesNotStayLost(t *testing.T) {
 	expect("it answers", false)
 	router.Run("ip address flush dev front")
 	expect("it is silent", true)
-	router.Do(func() {
-		if err := os.WriteFile("/proc/sys/net/ipv4/icmp_echo_ignore_all", []byte("1"), 0); err != nil {
-			t.Error(err)
-		}
-	})
+	ignorePings(t, router)
 	router.Run("ip address add 10.1.0.1/24 dev front")
 	expect("it is back, but ignores pings", false)
 
@@ -121,6 +118,95 @@ func TestABackupIsNotJudgedByTheHoldersGateway(t *testing.T) {
 		nettest.Run(t, c.giveUp...)
 		if locate(); g.Any() {
 			t.Errorf("%s: the backup watches %+v and %+v", name, g.of, g.routes)
+		}
+	}
+}
+
+func ignorePings(t *testing.T, router *nettest.Host) {
+	router.Do(func() {
+		if err := os.WriteFile("/proc/sys/net/ipv4/icmp_echo_ignore_all", []byte("1"), 0); err != nil {
+			t.Error(err)
+		}
+	})
+}
+
+// holderOf returns the gateways of a host with the virtual IP 192.0.2.2 on wan, after some commands.
+func holderOf(t *testing.T, g *Gateways, commands ...string) *Gateways {
+	t.Helper()
+	nettest.Run(t, commands...)
+	virtual := netip.MustParsePrefix("192.0.2.2/29")
+	target := Target{Address: Address{virtual.Addr(), "wan"}, VRRP: true, BringsRoute: true}
+	if err := g.Locate(map[string]Target{"ip": target}, []netip.Prefix{virtual}); err != nil {
+		t.Fatal(err)
+	}
+	return g
+}
+
+func TestANewHolderExpectsAnAnswer(t *testing.T) {
+	if !nettest.Isolated(t) {
+		return
+	}
+	router := nettest.NewHost(t)
+	router.Connect("wan")
+	nettest.Run(t, "ip address add 192.0.2.2/29 dev wan")
+	g := &Gateways{Log: slog.Default()}
+	// A tenure returns how long a gateway may be silent from the start. Only its first probe is real.
+	tenure := func() (patience time.Duration) {
+		holderOf(t, g, "ip route add default via 192.0.2.1 proto 104").Probe(t.Context())
+		x := g.of["ip"]
+		r := g.records[x]
+		for patience = gateway.Interval; !r.Lost() && patience < time.Hour; patience += gateway.Interval {
+			r.Add(time.Now(), false)
+		}
+		g.records[x] = r
+		if !g.Lost()["ip"].HolderOnly || len(holderOf(t, g, "ip route del default").Lost()) > 0 {
+			t.Fatalf("the holder has not lost its gateway, or the backup has: %+v", r)
+		}
+		return patience
+	}
+	for _, seconds := range []time.Duration{10, 20, 40, 80, 160, 320, 320} {
+		if got := tenure(); got != seconds*time.Second {
+			t.Errorf("it waits %v, want %v", got, seconds*time.Second)
+		}
+	}
+	router.Run("ip address add 192.0.2.1/29 dev wan")
+	tenure()
+	router.Run("ip address flush dev wan")
+	if got := tenure(); got != 2*firstPatience {
+		t.Errorf("after one loss of a gateway that had answered, it waits %v", got)
+	}
+}
+
+func TestAHoldersGatewayThatIgnoresPings(t *testing.T) {
+	if !nettest.Isolated(t) {
+		return
+	}
+	router := nettest.NewHost(t)
+	router.Connect("wan")
+	router.Run("ip address add 192.0.2.1/29 dev wan", "ip address add 198.51.100.1/32 dev wan")
+	ignorePings(t, router)
+	nettest.Run(t, "ip address add 192.0.2.2/29 dev wan")
+	for _, via := range []string{"192.0.2.1", "198.51.100.1 dev wan onlink"} {
+		g := holderOf(t, &Gateways{Log: slog.Default()}, "ip route replace default proto 104 via "+via)
+		for range 5 {
+			if missed := g.Probe(t.Context()); missed || g.NeverAnswered() != nil {
+				t.Fatalf("via %s: a probe counts as missed: %+v", via, g.records)
+			}
+		}
+	}
+}
+
+func TestTheHostsOwnGatewayComesFirst(t *testing.T) {
+	if !nettest.Isolated(t) {
+		return
+	}
+	nettest.NewHost(t).Connect("wan")
+	g := holderOf(t, &Gateways{Log: slog.Default()}, "ip address add 192.0.2.3/29 dev wan", "ip route add default via 192.0.2.1 metric 100")
+	own := g.of["ip"]
+	g.records[own] = gateway.Lost(time.Now())
+	for _, command := range []string{"ip route add default via 192.0.2.1 proto 104", "ip route del default proto 104"} {
+		if lost := holderOf(t, g, command).Lost(); lost["ip"] != own || own.HolderOnly {
+			t.Errorf("%s: it has lost %+v, want %+v", command, lost, own)
 		}
 	}
 }

@@ -47,3 +47,18 @@ func (n networks) judge(g gateway.Gateway) gateway.Gateway {
 	g.HolderOnly = true
 	return g
 }
+
+// judgeAll returns the judged gateways, those of the host itself first. Every node can test these, and
+// so can confirm what another finds.
+func (n networks) judgeAll(gateways []gateway.Gateway) []gateway.Gateway {
+	var own, holders []gateway.Gateway
+	for _, g := range gateways {
+		switch g = n.judge(g); {
+		case g.HolderOnly:
+			holders = append(holders, g)
+		case g.Address.IsValid():
+			own = append(own, g)
+		}
+	}
+	return append(own, holders...)
+}

@@ -134,7 +134,7 @@ func TestFitness(t *testing.T) {
 		{"unhealthy=fault", healthy, unhealthy, false, true, vrrp.Unfit},
 		{"unhealthy=fault", healthy, unhealthy, true, false, vrrp.Unfit},
 		{"unhealthy=fault", healthy, healthy, true, false, vrrp.Degraded},
-		{"", healthy, healthy, true, true, vrrp.Unfit},
+		{"", healthy, healthy, true, true, vrrp.Degraded},
 	} {
 		config, _ := parse("10.0.0.100", c.params)
 		config.serves = "web"
@@ -145,7 +145,7 @@ func TestFitness(t *testing.T) {
 		s := speaker{addresses: claimable{}, config: config, members: plugin.Members(daemon), host: plugin.Host{
 			Compare:     func(string, string) traffic.Judgement { return traffic.Judgement{} },
 			Health:      func(id string) plugin.Health { return map[string]plugin.Health{"web": c.service, "site": c.own}[id] },
-			GatewayLost: func(string) bool { return c.noGateway },
+			GatewayLost: func(string) (bool, bool) { return c.noGateway, false },
 			Daemon:      daemon,
 		}}
 		if got, why := s.fitness(); got != c.want {
@@ -175,7 +175,7 @@ func TestFitnessOfAServiceThatFailsACheck(t *testing.T) {
 		s := speaker{addresses: claimable{}, config: config, route: route{to: config.peers}, host: plugin.Host{
 			Health:      func(string) plugin.Health { return plugin.Unhealthy },
 			Compare:     func(string, string) traffic.Judgement { return c.Judgement },
-			GatewayLost: func(string) bool { return false },
+			GatewayLost: func(string) (bool, bool) { return false, false },
 		}}
 		if got, why := s.fitness(); got != c.want {
 			t.Errorf("%+v: got %d, %s", c, got, why)

@@ -49,6 +49,7 @@ func (e *election) turn() {
 	for _, s := range e.speakers {
 		fitness, noLink = min(fitness, s.assess()), noLink || s.problem != nil
 	}
+	e.restrainPreemption()
 	if e.leaving {
 		fitness = vrrp.Unfit
 	}
@@ -71,6 +72,17 @@ func (e *election) turn() {
 		s.publish(e.group.State(), fitness, noLink)
 	}
 	e.speakers[0].timer.Set(clock.Mono() + min(e.group.Next()-now, healthPoll))
+}
+
+// restrainPreemption keeps a healthy holder from losing the addresses to a link that may be dead. It
+// applies to the whole group, because the speaker on that link may not hear the holder.
+func (e *election) restrainPreemption() {
+	if !slices.ContainsFunc(e.speakers, func(s *speaker) bool { return s.suspectLink }) {
+		return
+	}
+	for _, s := range e.speakers {
+		s.router.Preempt = false
+	}
 }
 
 // join adds a speaker. One that is holding has kept its addresses through a restart of the daemon.

@@ -48,6 +48,7 @@ type speaker struct {
 	problem      error           // why this host cannot hold the addresses
 	routeFailure string          // why it could not add a route when it last held them
 	isolated     bool            // it reaches neither the gateway nor another node
+	suspectLink  bool            // its last tenure ended with a lost gateway that only a holder can test
 	guarded      bool            // the addresses may be present, so the gate follows the election
 	grace        time.Duration   // until then a restarted daemon may not have probed the service
 	resumed      bool            // it holds the addresses through a pause, and so is fit during the grace
@@ -102,7 +103,10 @@ func (s *speaker) fitness() (vrrp.Fitness, string) {
 	if min(service, own) == plugin.Healthy {
 		s.grace = 0
 	}
-	noGateway := s.host.GatewayLost(s.config.Resource)
+	noGateway, holderOnly := s.host.GatewayLost(s.config.Resource)
+	if s.router.HoldsUntil() != 0 {
+		s.suspectLink = holderOnly
+	}
 	s.isolated = noGateway && s.reachable() == 0
 	switch {
 	case s.problem != nil:
