@@ -28,7 +28,7 @@ func TestResolverRecipe(t *testing.T) {
 	holder := p.settled()
 	servedBy(holder)
 	getsLease()
-	p.run("host1", "ha ready", "UDP port 53 of unbound")
+	p.run("host1", "ha ready | sed -n '/^Not verified/,$p'", "UDP port 53 of unbound")
 
 	t.Log("a host in standby still resolves names")
 	p.run(holder, "ha node standby "+holder)
@@ -52,9 +52,22 @@ func TestResolverRecipe(t *testing.T) {
 	t.Log("the last host loses its gateway")
 	p.must(p.Cut(lab.Cut{Host: holder, Peer: lab.Gateway, Direction: lab.Both}))
 	p.await(holder, "ha status | grep 'no answer from the gateway' && ha status | grep 'without quorum'")
-	labtest.Holds(t, 3*time.Second, "it keeps the address", func() bool {
-		_, err := shell(t.Context(), p.Lab, holder, holdsAddress)
-		return err == nil
-	})
+	p.holds(holder, 3*time.Second, holdsAddress)
 	servedBy(holder)
+}
+
+// With bind-interfaces, dnsmasq listens on the addresses that the host has at its start.
+func TestASpareThatHasNotBoundTheAddressIsNotVerified(t *testing.T) {
+	tier.Release(t)
+	Need(t, "dnsmasq")
+	p := vrrpPair{filesLab{labtest.UpWithSystemd(t, lab.Spec{Nodes: 2, Links: 1}), t}}
+	for _, host := range p.Nodes() {
+		p.run(host, "echo bind-interfaces >/etc/dnsmasq.d/bind.conf; systemctl restart dnsmasq")
+	}
+	p.form()
+	p.run("host1", "! ha protect dnsmasq --stateless --no-data --address 10.77.1.100 --takeover vrrp --yes 2>&1", "not at 10.77.1.100")
+	holder := p.holder()
+	p.run(holder, "systemctl restart dnsmasq")
+	p.await(holder, "ha ready | sed -n '/^Not verified/,$p' | grep 'port 53 at 10.77.1.100' | grep "+peerOf(holder))
+	t.Log(p.run(holder, "ha ready; true"))
 }

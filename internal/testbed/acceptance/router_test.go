@@ -3,6 +3,7 @@ package acceptance
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
@@ -11,6 +12,8 @@ import (
 
 // provider is the host outside the routers. Behind it is a server that sends numbered lines.
 const provider = "host3"
+
+var routers = []string{"host1", "host2"}
 
 // vrrpPair is host1 and host2, which share the lab's service address.
 type vrrpPair struct{ filesLab }
@@ -24,10 +27,23 @@ const hasOneBackup = "ha status | grep -q 'backup: host.$'"
 func (p vrrpPair) settled() string {
 	p.t.Helper()
 	p.await("host1", filesSettled+" && "+hasOneBackup)
+	return p.holder()
+}
+
+func (p vrrpPair) holder() string {
 	if _, err := shell(p.t.Context(), p.Lab, "host1", holdsAddress); err != nil {
 		return "host2"
 	}
 	return "host1"
+}
+
+// holds requires a command to keep succeeding for a while.
+func (p vrrpPair) holds(host string, period time.Duration, command string) {
+	p.t.Helper()
+	labtest.Holds(p.t, period, host+": "+command, func() bool {
+		_, err := shell(p.t.Context(), p.Lab, host, command)
+		return err == nil
+	})
 }
 
 func (p vrrpPair) form() {
@@ -46,12 +62,12 @@ func (p vrrpPair) apply(resources string, want ...string) {
 func upRouters(t *testing.T) vrrpPair {
 	Need(t, "nftables", "conntrackd", "conntrack", "socat", "iputils-ping")
 	p := vrrpPair{filesLab{labtest.UpWithSystemd(t, lab.Spec{Nodes: 3, Links: 3}), t}}
-	p.run(provider, `ip link set link1 down; ip link set link3 down; ip address flush dev link2
+	p.run(provider, `ip link set link1 down; ip link set link3 down; ip address flush dev link2 scope global
 		ip address add 192.0.2.1/30 dev link2; ip address add 198.51.100.1/32 dev lo
 		systemd-run --quiet socat TCP-LISTEN:80,fork,reuseaddr 'SYSTEM:while seq 1000; do sleep 0.02; done'`)
 	p.run(lab.Client, "ip route replace default via 10.77.1.100")
-	for _, host := range []string{"host1", "host2"} {
-		p.run(host, "ip address flush dev link2")
+	for _, host := range routers {
+		p.run(host, "ip address flush dev link2 scope global")
 	}
 	return p
 }
@@ -112,6 +128,18 @@ func TestRouterRecipe(t *testing.T) {
 	p.must(p.Heal(""))
 	holder = p.settled()
 
+	t.Log("without a carrier on both, nobody has the inside address")
+	for _, host := range routers {
+		p.run(host, "ip link set link2 down")
+	}
+	for _, host := range routers {
+		p.await(host, "! "+holdsAddress)
+	}
+	for _, host := range routers {
+		p.run(host, "ip link set link2 up")
+	}
+	holder = p.settled()
+
 	t.Log("a silent inside link needs the administrator")
 	p.must(p.Cut(lab.Cut{Host: holder, Link: 1, Direction: lab.Both}))
 	p.await("host1", "ha status | grep 'gateway is held by host1 and host2 at once'")
@@ -123,6 +151,39 @@ func TestRouterRecipe(t *testing.T) {
 
 	t.Log("the holder loses its rules")
 	p.run(holder, "systemctl stop nftables")
+	p.await(peerOf(holder), holdsAddress)
+	p.await(lab.Client, routed)
+}
+
+// TestRouterRecipeWithIPv6 follows the recipe's last section.
+func TestRouterRecipeWithIPv6(t *testing.T) {
+	tier.Release(t)
+	p := upRouters(t)
+	Follow(t, p.Lab, "router.md")
+	p.run(provider, "ip address add 2001:db8::1/64 dev link2 nodad; ip route add 2001:db8:1::/64 via 2001:db8::2")
+	p.run(lab.Client, "ip address add 2001:db8:1::9/64 dev link1 nodad; ip -6 route replace default via 2001:db8:1::1")
+	for _, host := range routers {
+		p.run(host, "sysctl net.ipv6.conf.all.forwarding=1")
+	}
+	p.apply(`resource "gateway" {
+  agent  = "ha:ip"
+  params = { address = "10.77.1.100/24", takeover = "vrrp", vrrp_group = "router" }
+}
+resource "gateway6" {
+  agent = "ha:ip"
+  params = {
+    address        = "2001:db8:1::1/64"
+    link           = "link1"
+    takeover       = "vrrp"
+    vrrp_group     = "router"
+    vrrp_addresses = "2001:db8::2/64@link2"
+    routes         = "default via 2001:db8::1 dev link2"
+  }
+}`)
+	const routed = "ping -c 1 -W 1 2001:db8::1"
+	holder := p.settled()
+	p.await(lab.Client, routed)
+	p.run(holder, "ha node standby "+holder)
 	p.await(peerOf(holder), holdsAddress)
 	p.await(lab.Client, routed)
 }
@@ -152,6 +213,49 @@ func TestARouterThatCannotAddItsRouteYields(t *testing.T) {
 	p.settled()
 }
 
+// TestAPreemptingRouterAvoidsADeadLink has one instance for each side, as an import of keepalived's files does.
+func TestAPreemptingRouterAvoidsADeadLink(t *testing.T) {
+	tier.Release(t)
+	p := upRouters(t)
+	p.run("host1", "ip address add 10.77.2.1/24 dev link2") // for the outside's advertisements
+	p.run("host2", "ip address add 10.77.2.2/24 dev link2")
+	p.form()
+	const common = `takeover = "vrrp", vrrp_group = "FW", vrrp_preempt = true, vrrp_priority = "host1=150 host2=100"`
+	p.apply(`resource "LAN" {
+  agent  = "ha:ip"
+  params = { address = "10.77.1.100/24", ` + common + ` }
+}
+resource "WAN" {
+  agent  = "ha:ip"
+  params = { address = "192.0.2.2/30", link = "link2", vrrp_id = 62, routes = "default via 192.0.2.1 dev link2", ` + common + ` }
+}`)
+	const routes = holdsAddress + " && ping -c 1 -W 1 198.51.100.1"
+	staysOnHost2 := func() {
+		t.Helper()
+		p.await("host2", routes)
+		p.holds("host2", 5*time.Second, holdsAddress)
+	}
+	p.settled()
+	p.await("host1", routes)
+
+	t.Log("the preferred host's outside link goes silent")
+	p.must(p.Cut(lab.Cut{Host: "host1", Link: 2, Direction: lab.Both}))
+	staysOnHost2()
+
+	t.Log("a gap at the provider moves the addresses to the dead link, but not for good")
+	p.must(p.Cut(lab.Cut{Host: provider, Link: 2, Direction: lab.Both}))
+	p.await("host1", holdsAddress)
+	p.must(p.Heal(provider))
+	p.run("host1", "! ping -c 1 -W 1 192.0.2.1")
+	staysOnHost2()
+
+	t.Log("after the repair, a standby lets it preempt again")
+	p.must(p.Heal(""))
+	p.run("host1", "ha node standby host1; ha node online host1")
+	p.await("host1", routes)
+	p.settled()
+}
+
 func TestASilentLinkWithoutAGatewayIsReported(t *testing.T) {
 	tier.Release(t)
 	p := vrrpPair{filesLab{labtest.UpWithSystemd(t, lab.Spec{Nodes: 2, Links: 2}), t}}
@@ -165,8 +269,22 @@ func TestASilentLinkWithoutAGatewayIsReported(t *testing.T) {
 	p.must(p.Cut(lab.Cut{Host: holder, Link: 2, Direction: lab.Both}))
 	p.await(holder, "ha status | grep '"+peerOf(holder)+" gets no answer from the virtual IP 10.77.2.100 on link2'")
 	p.run(holder, holdsAddress)
+
+	t.Log("a backup without its link has another problem")
+	const isQuiet = "! ha status | grep 'gets no answer'"
+	backup := peerOf(holder)
+	p.run(backup, "ip link set link2 down")
+	p.await(backup, isQuiet)
+	p.run(backup, "ip link set link2 up")
 	p.must(p.Heal(""))
+	p.run(holder, "ip neighbor flush dev link2")
 	p.settled()
+
+	t.Log("the cables of a node in standby may be moved")
+	p.await(holder, "ip neighbor show dev link2 | grep -q 10.77.2.")
+	p.run(holder, "ha node standby "+backup)
+	p.must(p.Cut(lab.Cut{Host: backup, Link: 2, Direction: lab.Both}))
+	p.holds(backup, 12*time.Second, isQuiet)
 }
 
 // TestAFirewallIsNoStatelessService also hands back a unit that was stored as one.
