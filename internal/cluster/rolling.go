@@ -17,10 +17,12 @@ func (s *State) SettleTime(parts []string, limit time.Duration) time.Duration {
 	longest := time.Second // the first result of the checks can reach the log later than that of the start
 	for _, id := range parts {
 		if r := s.Config.FindResource(id); r != nil {
-			for _, c := range s.Config.ChecksOf(r) {
-				// A liveness check takes long to fail, and the pages beside it fail first.
-				isLiveness := settings.IsLiveness(c) && s.FormatInUse() >= FormatObservations
-				if c = c.WithDefaults(); c.Path == "" && !isLiveness {
+			checks := s.Config.ChecksOf(r)
+			// A liveness check takes long to fail, and the pages beside it fail first.
+			hasPages := s.FormatInUse() >= FormatObservations && slices.ContainsFunc(checks, settings.RequestsPage)
+			for _, c := range checks {
+				isRedundant := hasPages && settings.IsLiveness(c)
+				if c = c.WithDefaults(); c.Path == "" && !isRedundant {
 					longest = max(longest, s.failTime(c))
 				}
 			}

@@ -40,9 +40,10 @@ func (i *instance) observe(w *watch, o outcome) (differs bool) {
 	return !known || last.Verifies != seen.Verifies || !last.Expires.Equal(seen.Expires)
 }
 
-// forgetObservations drops those of a stopped instance, and of the checks that are no longer configured.
+// forgetObservations drops those of a stopped instance, and of the checks that no longer apply to it.
 func (i *instance) forgetObservations(checks []cluster.Check) {
 	maps.DeleteFunc(i.observed, func(key string, _ cluster.Observation) bool {
-		return !i.active || !slices.ContainsFunc(checks, func(c cluster.Check) bool { return cluster.CheckKey(c) == key })
+		applies := func(c cluster.Check) bool { return c.AppliesTo(i.promoted) && cluster.CheckKey(c) == key }
+		return !i.active || !slices.ContainsFunc(checks, applies)
 	})
 }

@@ -52,7 +52,8 @@ func (a mountAgent) Run(ctx context.Context, op event.Operation) event.Result {
 	state := a.host.State()
 	t, _ := a.layoutOf(ctx, state).task(state, op.Resource)
 	t.Mount = a.mountOf(ctx, op.Resource, op.Agent, op.Params)
-	t.Granted = slices.ContainsFunc(state.Grants, func(g cluster.Grant) bool { return g.Resource == op.Resource && g.HeldBy(a.host.Node) })
+	isOwnGrant := func(g cluster.Grant) bool { return g.Resource == op.Resource && g.HeldBy(a.host.Node) }
+	t.Started = op.Action != "start" && slices.ContainsFunc(state.Grants, isOwnGrant)
 
 	// Stops and monitors need only the directory. Without one, nothing can have been mounted.
 	switch {

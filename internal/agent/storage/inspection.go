@@ -23,7 +23,7 @@ type task struct {
 	// MountUnits are those of the host, if the primitive has a disk.
 	MountUnits []systemd.MountUnit
 
-	Granted     bool // the cluster has started the primitive on this node, or is about to
+	Started     bool // the cluster has started the primitive on this node
 	Identify    bool // on the holder: find what to record
 	FindData    bool // on the holder: look for undeclared data
 	FindOpeners bool // on the holder: look for processes that have the device open
@@ -111,8 +111,8 @@ func (in *inspection) asHolder() {
 		in.found.HostNamed = hostNamed(in.Data, in.Unit.PIDs)
 	}
 	if in.FindOpeners && in.found.Mounted {
-		if c := in.claimOn(deviceBehind(in.table.at(in.Mount.Directory))); c.MustClose {
-			in.found.Openers = describeProcesses(openersOf(c.Disk))
+		if disk := deviceBehind(in.table.at(in.Mount.Directory)); in.hasProvider(disk) {
+			in.found.Openers = describeProcesses(openersOf(disk))
 		}
 	}
 }

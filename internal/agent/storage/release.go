@@ -41,8 +41,11 @@ var (
 )
 
 func (t task) claimOn(disk device) claim {
-	return claim{Disk: disk, Name: t.Mount.Device, MustClose: t.Provided && t.Mount.Force && disk.isVirtual()}
+	return claim{Disk: disk, Name: t.Mount.Device, MustClose: t.Mount.Force && t.hasProvider(disk)}
 }
+
+// hasProvider reports whether an earlier resource may have built a device, and so needs it closed to stop.
+func (t task) hasProvider(disk device) bool { return t.Provided && disk.isVirtual() }
 
 // stopAndRelease runs the stop of another agent than ha:mount, and then ends what that has left.
 func (i *Inspector) stopAndRelease(ctx context.Context, t task, run func() event.Result) event.Result {
@@ -122,7 +125,7 @@ func mountedDisk(t task, table mountTable) device {
 	identity, err := readIdentity(m.Source)
 	recorded := t.Record.FileSystems[""]
 	// Without the name and a record, only this node's own start can tell that the disk is the resource's.
-	mayBeOwn := err != nil || recorded == "" && named == 0 && t.Granted
+	mayBeOwn := err != nil || recorded == "" && named == 0 && t.Started
 	if mayBeOwn || recorded != "" && identity == recorded {
 		return disk
 	}
@@ -155,14 +158,22 @@ func findOwnDisk(t task) (device, error) {
 			return disk, nil
 		}
 	}
-	// A mount that an earlier daemon has begun claims the device before any table shows it.
-	mayBeMounting := t.Mount.Builtin && disk != 0 && disk.isClaimed(t.Mount.Device)
-	if len(copies) > 0 || disk.hasLiveFileSystem() || mayBeMounting {
+	if len(copies) > 0 || disk.hasLiveFileSystem() || t.Mount.Builtin && isBeingMounted(disk, t.Mount.Device) {
 		if id, _ := readIdentity(devicePath(t.Mount.Device)); id != "" && id == t.Record.FileSystems[""] {
 			return disk, nil
 		}
 	}
 	return 0, err
+}
+
+// isBeingMounted reports whether a device is claimed, but neither by another device nor by a process. A
+// mount that an earlier daemon has begun does that before any table shows it.
+func isBeingMounted(disk device, name string) bool {
+	if disk == 0 || !disk.isClaimed(name) {
+		return false
+	}
+	stacked, _ := os.ReadDir("/sys/dev/block/" + disk.String() + "/holders") // without it, none is known
+	return len(stacked) == 0 && len(openersOf(disk)) == 0
 }
 
 // eviction is one attempt to unmount a disk everywhere. A signal of 0 is none.
@@ -224,6 +235,9 @@ func evict(e eviction) (outcome evictionOutcome, err error) {
 	suspects := suspectedProcesses(namespaces, outcome.Sandboxes)
 	outcome.Left.Users = describeProcesses(suspects)
 	outcome.Signalled = send(e.ToSandboxes, suspects)
+	if e.ToSandboxes == unix.SIGKILL && len(outcome.Sandboxes) > 1 { // a sandbox that survives must not shield the next
+		outcome.Sandboxes = append(slices.Clone(outcome.Sandboxes[1:]), outcome.Sandboxes[0])
+	}
 	return outcome, nil
 }
 

@@ -120,7 +120,17 @@ func (w *Watcher) lift(ctx context.Context, state *cluster.State, node string, m
 	if err != nil || nextStep(state, node, m, now) != lift {
 		return err
 	}
-	return w.daemon.Commit(ctx, fenceCommand(lift, state, node, m))
+	// A change that has timed out may still be committed, until another one has replaced its revision.
+	for next := lift; ; {
+		err := w.daemon.Commit(ctx, fenceCommand(next, state, node, m))
+		if current, _ := w.daemon.State(); err == nil || current.Revision != state.Revision {
+			return err
+		}
+		if !cadence.Sleep(ctx, plugin.ReportPause) {
+			return err
+		}
+		next = place
+	}
 }
 
 // resume first commits an event. The state after that shows whether the constraint is still in force.

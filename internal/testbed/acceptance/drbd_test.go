@@ -74,9 +74,9 @@ func TestDRBDWithoutAFencingPolicy(t *testing.T) {
 	m.must(m.lab.Heal(""))
 	m.must(m.lab.Start("host1"))
 	m.on("host1", `eventually 'dmesg | grep Split-Brain'
-		drbdadm disconnect r0
+		drbdadm disconnect r0 || true
 		drbdadm connect --discard-my-data r0`)
-	m.on("host2", "drbdadm disconnect r0; drbdadm connect r0")
+	m.on("host2", "drbdadm disconnect r0 || true; drbdadm connect r0")
 	if primary := m.awaitRedundancy(); primary != "host2" {
 		t.Errorf("%s is the primary", primary)
 	}
