@@ -238,7 +238,11 @@ func (o *observer) strike(row Row, targets []target) (ready bool) {
 	ready = ready && !o.listed
 	o.collect()
 	o.held = o.end
-	if harmless := o.referenceWorks(); harmless != row.Harmless {
+	harmless := o.referenceWorks()
+	if row.Load.Clients > 0 { // an overloaded server still answers a request now and then
+		harmless = o.always(begun, o.end, referenceServed)
+	}
+	if harmless != row.Harmless {
 		o.t.Errorf("the row is wrong: it has Harmless: %v, but the reference host shows %v", row.Harmless, harmless)
 	}
 	return ready
