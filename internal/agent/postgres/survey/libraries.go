@@ -91,13 +91,14 @@ func load(ctx context.Context, server Server, files []string) (map[string]string
 	if len(files) == 0 {
 		return nil, nil
 	}
-	allLoaded, why, err := server.Load(ctx, files)
+	allLoaded, _, err := server.Load(ctx, files)
 	if err != nil || allLoaded {
 		return nil, err
 	}
 	failures := map[string]string{}
 	for _, file := range files {
-		if _, why, err = server.Load(ctx, []string{file}); err != nil {
+		_, why, err := server.Load(ctx, []string{file})
+		if err != nil {
 			return nil, err
 		}
 		if why != "" {
