@@ -106,6 +106,7 @@ type fault struct {
 	inPlace   bool          // the service may come back on the same host
 	holders   bool          // it measures how many hosts answer ARP or NDP at once, not the outage
 	runs      int           // 0: as many as of the contender's other faults
+	period    time.Duration // of the check that finds the fault; 0: the contender's period
 	rest      time.Duration // before it, at least
 	act       func(ctx context.Context, t *trial, host string) error
 }
@@ -179,7 +180,7 @@ func (t *trial) run(ctx context.Context) (err error) {
 		runs, offset := cmp.Or(t.options.Runs, f.runs, t.runs), rand.Float64()
 		for run := range runs {
 			// Without the delay each fault would come at the same moment between two heartbeats.
-			delay := f.rest + time.Duration((float64(run)+offset)/float64(runs)*float64(t.period))
+			delay := f.rest + time.Duration((float64(run)+offset)/float64(runs)*float64(cmp.Or(f.period, t.period)))
 			outage, err := t.round(ctx, f, run%2 == 0, delay)
 			if err != nil {
 				return fmt.Errorf("%s, run %d: %w", f.name, run+1, err)

@@ -56,17 +56,18 @@ func webFaults(freeze, kill string) []fault {
 			return err
 		}
 	}
+	const checkInterval = time.Second
 	faults := []fault{
 		{key: "crash", name: "host crash, served again", act: allFaults()[0].act},
 		{key: "frozen", name: "daemon frozen, answering at once", holders: true, act: run(freeze)},
 		{key: "killed", name: "daemon killed, answering at once", holders: true, act: run(kill)},
-		{key: "hang", name: "nginx hangs, served again", act: run("pkill -STOP -x nginx")},
-		{key: "500", name: "nginx returns 500, served again", act: run("touch /run/broken")},
+		{key: "hang", name: "nginx hangs, served again", period: checkInterval, act: run("pkill -STOP -x nginx")},
+		{key: "500", name: "nginx returns 500, served again", period: checkInterval, act: run("touch /run/broken")},
 	}
 	for i := range faults {
 		faults[i].fatal, faults[i].rest = true, 2*time.Second // the backup's checks have passed by then
-		if i > 0 {
-			faults[i].runs = 3 // the result is a count, or far from its goal
+		if faults[i].holders {
+			faults[i].runs = 3 // The result is a count, which does not depend on the moment of the fault.
 		}
 	}
 	return faults
