@@ -71,6 +71,19 @@ func TestOverloadMovesOnceAndRestartsNothing(t *testing.T) {
 	})
 }
 
+// The blog is the one page that answers under load. Without it, no passing page prevents a restart.
+func TestOverloadRestartsNothingWhenNoPagePasses(t *testing.T) {
+	playAdministered(t, func(s *stage) {
+		s.breakBlogEverywhere()
+		stops := s.siteStops()
+		_, spare := s.holderAndSpare()
+		s.common.overloaded = true
+		s.await(8, "the address moves", spare.holdsAddress)
+		s.never(120, "the site is restarted", func() bool { return len(*stops) > 0 })
+		s.common.overloaded = false
+	})
+}
+
 func TestAFailedClaimRanksBelowAFailedPage(t *testing.T) {
 	for _, fenced := range []bool{false, true} {
 		world := shape(2)
