@@ -263,7 +263,8 @@ func (s *Supervisor) take(ctx context.Context, i *instance, w *watch, o outcome)
 		return
 	}
 	before, was := w.finding, w.summary()
-	if w.starting && !w.Restarts() && w.latest != "" && s.o.FailsEverywhere(i.resource, w.recent.Key) {
+	withdrawsDuringStart := w.starting && !w.Restarts() && w.latest != ""
+	if withdrawsDuringStart && s.o.FailsEverywhere(i.resource, w.recent.Key) {
 		w.grace = time.Now() // the start is not why it fails
 	}
 	w.add(time.Now(), o)

@@ -57,7 +57,8 @@ func (c claim) users(namespaces []*namespace) []int {
 			mountIDs[uint64(m.ID)] = c.Disk.backs(m)
 		}
 	}
-	countsOpeners := c.MustClose || len(namespaces) == 0 && !c.Disk.hasLiveFileSystem() && c.Disk.isClaimed(c.Name)
+	hasFileSystem := len(namespaces) > 0 || c.Disk.hasLiveFileSystem()
+	countsOpeners := c.MustClose || !hasFileSystem && c.Disk.isClaimed(c.Name)
 	return processesWith(func(file unix.Statx_t) bool {
 		onDisk := device(unix.Mkdev(file.Dev_major, file.Dev_minor)) == c.Disk || mountIDs[file.Mnt_id]
 		return onDisk || countsOpeners && c.Disk.is(file)

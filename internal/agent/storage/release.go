@@ -136,8 +136,10 @@ func mountedDisk(t task, table mountTable) device {
 // enough: on this host, it may stand for a disk that has nothing to do with the resource.
 func findOwnDisk(t task) (device, error) {
 	table, err := readMounts()
-	if disk := mountedDisk(t, table); disk != 0 && t.Mount.Builtin {
-		return disk, nil
+	if t.Mount.Builtin {
+		if disk := mountedDisk(t, table); disk != 0 {
+			return disk, nil
+		}
 	}
 	disk, directory := deviceOf(t.Mount.Device), resolve(t.Mount.Directory)
 	needed := slices.Clone(systemDirectories)
@@ -158,7 +160,8 @@ func findOwnDisk(t task) (device, error) {
 			return disk, nil
 		}
 	}
-	if len(copies) > 0 || disk.hasLiveFileSystem() || t.Mount.Builtin && isBeingMounted(disk, t.Mount.Device) {
+	isMounted := len(copies) > 0 || disk.hasLiveFileSystem()
+	if isMounted || t.Mount.Builtin && isBeingMounted(disk, t.Mount.Device) {
 		if id, _ := readIdentity(devicePath(t.Mount.Device)); id != "" && id == t.Record.FileSystems[""] {
 			return disk, nil
 		}

@@ -155,7 +155,8 @@ func (f *Forecaster) Unable(ctx context.Context, next *cluster.State) (down []st
 	change := report.Scenario{Effects: p.Effects}
 	for _, v := range p.After {
 		e := change.On(v.ID)
-		if v.State == report.Away || v.Stuck != nil || e != nil && e.Unfit {
+		isLeftOnUnfitNode := e != nil && e.Unfit
+		if v.State == report.Away || v.Stuck != nil || isLeftOnUnfitNode {
 			down = append(down, v.ID)
 		}
 	}
