@@ -16,6 +16,18 @@ type Companion struct {
 	Link, Label string
 }
 
+// CompanionsOf returns the valid addresses that move with a virtual IP.
+func CompanionsOf(cfg *Config, ip VirtualIP) (all []Companion) {
+	for _, param := range CompanionParams {
+		for word := range strings.FieldsSeq(cfg.Param(cfg.FindResource(ip.ID), param)) {
+			if c, err := ParseCompanion(word); err == nil {
+				all = append(all, c)
+			}
+		}
+	}
+	return all
+}
+
 // ParseCompanion reads ADDRESS[/BITS][@LINK[:LABEL]].
 func ParseCompanion(word string) (Companion, error) {
 	address, label, placed := strings.Cut(word, "@")

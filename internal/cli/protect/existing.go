@@ -138,12 +138,9 @@ func (r Request) usingAddresses(ips []cluster.VirtualIP, cfg *cluster.Config) (R
 
 // isAddressOf reports whether a virtual IP has the request's address, or moves it with its own.
 func (r Request) isAddressOf(cfg *cluster.Config, ip cluster.VirtualIP) bool {
-	words := []string{ip.Address}
-	for _, param := range cluster.CompanionParams {
-		words = append(words, strings.Fields(cfg.Param(cfg.FindResource(ip.ID), param))...)
+	addresses := cluster.CompanionsOf(cfg, ip)
+	if own, err := cluster.ParseCompanion(ip.Address); err == nil {
+		addresses = append(addresses, own)
 	}
-	return r.Address != "" && slices.ContainsFunc(words, func(word string) bool {
-		c, err := cluster.ParseCompanion(word)
-		return err == nil && c.Addr == r.virtual()
-	})
+	return r.Address != "" && slices.ContainsFunc(addresses, func(c cluster.Companion) bool { return c.Addr == r.virtual() })
 }

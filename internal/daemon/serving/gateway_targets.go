@@ -65,7 +65,7 @@ func (sv *Serving) furtherPlaces(cfg *cluster.Config, ip cluster.VirtualIP, addr
 
 // companionPlaces returns the addresses that move with a virtual IP, each with its interface.
 func (sv *Serving) companionPlaces(cfg *cluster.Config, ip cluster.VirtualIP) (places []survey.Address) {
-	for _, c := range companionsOf(cfg, ip) {
+	for _, c := range cluster.CompanionsOf(cfg, ip) {
 		places = append(places, sv.placeOf(c.Addr, cmp.Or(c.Link, ip.Link)))
 	}
 	return places
@@ -76,18 +76,6 @@ func (sv *Serving) placeOf(address netip.Addr, configured string) survey.Address
 	return survey.Address{IP: address, Interface: name}
 }
 
-// companionsOf returns the addresses that move with a virtual IP.
-func companionsOf(cfg *cluster.Config, ip cluster.VirtualIP) (all []cluster.Companion) {
-	for _, param := range cluster.CompanionParams {
-		for word := range strings.FieldsSeq(cfg.Param(cfg.FindResource(ip.ID), param)) {
-			if c, err := cluster.ParseCompanion(word); err == nil {
-				all = append(all, c)
-			}
-		}
-	}
-	return all
-}
-
 // virtualNetworks returns every virtual address with the network that it gives its holder, if any.
 func virtualNetworks(cfg *cluster.Config) (all []netip.Prefix) {
 	for _, ip := range cfg.VirtualIPs() {
@@ -95,7 +83,7 @@ func virtualNetworks(cfg *cluster.Config) (all []netip.Prefix) {
 		if err != nil {
 			continue
 		}
-		for _, c := range append(companionsOf(cfg, ip), cluster.Companion{Addr: prefix.Addr(), Bits: prefix.Bits()}) {
+		for _, c := range append(cluster.CompanionsOf(cfg, ip), cluster.Companion{Addr: prefix.Addr(), Bits: prefix.Bits()}) {
 			if ip.Claimed {
 				c.Bits = c.Addr.BitLen()
 			}
