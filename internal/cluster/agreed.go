@@ -19,6 +19,9 @@ type Agreed struct {
 	services  []*Service
 	stateless int // how many of them are
 
+	named   []*NamedService
+	namedOf map[*Service]*NamedService
+
 	replicated, vms []string // ids of primitives
 	claimed         []string
 	placedAddresses []VirtualIP
@@ -141,6 +144,7 @@ func agree(c *Config, format int) *Agreed {
 	a.findHealthEndpoints()
 	a.findBlocks()
 	a.findClaims()
+	a.findNamedServices()
 	return a.Agreed
 }
 
