@@ -11,6 +11,8 @@ import (
 type Alerts struct {
 	Recipients []AlertRecipient `json:"recipients"`
 	Troubles   []*Notice        `json:"troubles"` // that were told of and are not resolved
+	// Services are the last states that the recipients of "services" know.
+	Services []*Notice `json:"services,omitempty"`
 }
 
 // AlertRecipient is one recipient of one alert.

@@ -44,13 +44,33 @@ type Origin struct {
 
 // Timeline returns what happened between two moments. With the same one twice it tells where everything was then.
 func (c *Client) Timeline(ctx context.Context, from, to time.Time) (*Timeline, error) {
-	query := url.Values{"from": {from.Format(time.RFC3339Nano)}, "to": {to.Format(time.RFC3339Nano)}}
+	return c.timeline(ctx, from, to, url.Values{})
+}
+
+// NamedTimeline is Timeline with each NamedService in place of its resources.
+func (c *Client) NamedTimeline(ctx context.Context, from, to time.Time) (*Timeline, error) {
+	return c.timeline(ctx, from, to, url.Values{"named": {"1"}})
+}
+
+func (c *Client) timeline(ctx context.Context, from, to time.Time, query url.Values) (*Timeline, error) {
+	query.Set("from", from.Format(time.RFC3339Nano))
+	query.Set("to", to.Format(time.RFC3339Nano))
 	var t Timeline
 	return &t, c.get(ctx, "/v1/timeline?"+query.Encode(), &t)
 }
 
 // Availability returns how much each service has served since a moment.
 func (c *Client) Availability(ctx context.Context, from time.Time) (out []Availability, err error) {
-	err = c.get(ctx, "/v1/availability?from="+url.QueryEscape(from.Format(time.RFC3339Nano)), &out)
+	return c.availability(ctx, from, url.Values{})
+}
+
+// NamedAvailability is Availability with each NamedService in place of its resources.
+func (c *Client) NamedAvailability(ctx context.Context, from time.Time) ([]Availability, error) {
+	return c.availability(ctx, from, url.Values{"named": {"1"}})
+}
+
+func (c *Client) availability(ctx context.Context, from time.Time, query url.Values) (out []Availability, err error) {
+	query.Set("from", from.Format(time.RFC3339Nano))
+	err = c.get(ctx, "/v1/availability?"+query.Encode(), &out)
 	return out, err
 }

@@ -14,7 +14,8 @@ type Health struct {
 // Verdict answers "must I do something now?". It is the most urgent trouble, or says that there is none.
 type Verdict struct {
 	Trouble
-	Others []Trouble `json:"others,omitempty"` // the more urgent first; the problems of the status are among them
+	Headline string    `json:"headline,omitempty"` // as in Status
+	Others   []Trouble `json:"others,omitempty"`   // the more urgent first; the problems of the status are among them
 }
 
 // Trouble is one line of a verdict.
@@ -50,6 +51,8 @@ type Readiness struct {
 	Verdict Verdict `json:"verdict"` // always of the present state
 	// Stale: the cluster is changing, and the scenarios are those of an earlier state. Ask again in a second.
 	Stale bool `json:"stale,omitempty"`
+	// Remarks name omissions that no failover depends on, such as a missing alert recipient.
+	Remarks []Trouble `json:"remarks,omitempty"`
 	Report
 }
 

@@ -24,6 +24,11 @@ type Status struct {
 	Level    Level     `json:"level,omitempty"`
 	Problems []Warning `json:"problems,omitempty"`
 
+	// Headline says what clients get, and whether an administrator is needed. NamedServices has that
+	// for each service. Daemons up to version 0.7 send neither.
+	Headline      string         `json:"headline,omitempty"`
+	NamedServices []NamedService `json:"named_services,omitempty"`
+
 	Nodes     []Node          `json:"nodes"`
 	Resources []Resource      `json:"resources"`
 	Services  []ServiceStatus `json:"services,omitempty"` // absent from daemons up to 0.5
@@ -175,6 +180,9 @@ type ServiceStatus struct {
 	Unmanaged bool         `json:"unmanaged,omitempty"` // or in maintenance: it is not recovered, and State may be outdated
 	Unserved  string       `json:"unserved,omitempty"`  // why the clients of its virtual IP are not served, although that runs
 	Serves    string       `json:"serves,omitempty"`    // of a virtual IP: the service behind it
+
+	Name   string `json:"name,omitempty"`    // of the NamedService to which it belongs
+	AtRisk string `json:"at_risk,omitempty"` // the reason, if that service is at risk
 
 	On             []string `json:"on,omitempty"`              // nodes where it runs; of a promotable clone, the primaries
 	Replicas       []string `json:"replicas,omitempty"`        // nodes with an unpromoted instance

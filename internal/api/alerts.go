@@ -27,7 +27,9 @@ func (s *server) metrics(w http.ResponseWriter, r *http.Request) { s.ServeMetric
 
 func (s *server) alerts(w http.ResponseWriter, _ *http.Request) {
 	state, _ := s.State()
-	answer(w, http.StatusOK, client.Alerts{Recipients: status.Recipients(state, time.Now()), Troubles: append([]*cluster.Notice{}, state.Outbox.Open...)})
+	answer(w, http.StatusOK, client.Alerts{
+		Recipients: status.Recipients(state, time.Now()), Troubles: append([]*cluster.Notice{}, state.Outbox.Open...), Services: state.Outbox.Services,
+	})
 }
 
 func (s *server) testAlert(w http.ResponseWriter, r *http.Request) {

@@ -13,6 +13,10 @@ import (
 // AvailabilityWindow is over how long availability is told unless somebody says otherwise.
 const AvailabilityWindow = 30 * 24 * time.Hour
 
+var byName = parameter{"named", "1: merge each service with its virtual IPs, and call it by its name"}
+
+func wantsNames(r *http.Request) bool { return r.FormValue(byName.name) == "1" }
+
 // period reads the moments that a request for the past names; it answers and returns false if
 // that fails. Without them it is the given time until now.
 func period(w http.ResponseWriter, r *http.Request, state *cluster.State, now time.Time, length time.Duration) (from, to time.Time, ok bool) {
@@ -44,15 +48,23 @@ func period(w http.ResponseWriter, r *http.Request, state *cluster.State, now ti
 func (s *server) timeline(w http.ResponseWriter, r *http.Request) {
 	state, _ := s.State()
 	now := time.Now().UTC()
+	read := timeline.Read
+	if wantsNames(r) {
+		read = timeline.ReadNamed
+	}
 	if from, to, ok := period(w, r, state, now, 24*time.Hour); ok {
-		answer(w, http.StatusOK, timeline.Read(state, from, to, now, s.View().AsOf))
+		answer(w, http.StatusOK, read(state, from, to, now, s.View().AsOf))
 	}
 }
 
 func (s *server) availability(w http.ResponseWriter, r *http.Request) {
 	state, _ := s.State()
 	now := time.Now().UTC()
+	read := timeline.Availabilities
+	if wantsNames(r) {
+		read = timeline.NamedAvailabilities
+	}
 	if from, _, ok := period(w, r, state, now, AvailabilityWindow); ok {
-		answer(w, http.StatusOK, timeline.Availabilities(state, from, now, s.View().AsOf))
+		answer(w, http.StatusOK, read(state, from, now, s.View().AsOf))
 	}
 }

@@ -11,13 +11,14 @@ import (
 	"linuxha/internal/core/event"
 	"linuxha/internal/view/health"
 	"linuxha/internal/view/readiness"
+	"linuxha/internal/view/status"
 )
 
 func (s *server) readiness(w http.ResponseWriter, r *http.Request) {
 	pairs := r.FormValue("pairs") == "1"
 	surveyed := r.FormValue("survey")
 	if depthOf(r) == forecast.AskOld && surveyed == "" {
-		answer(w, http.StatusOK, withVerdict(s.Forecaster().Current(r.Context(), pairs), s.Warnings()))
+		s.answerReadiness(w, r, s.Forecaster().Current(r.Context(), pairs))
 		return
 	}
 	if state, _ := s.State(); surveyed != "" && !isService(state, surveyed) {
@@ -30,7 +31,15 @@ func (s *server) readiness(w http.ResponseWriter, r *http.Request) {
 		refuse(w, refusalOf("this node", err))
 		return
 	}
-	answer(w, http.StatusOK, withVerdict(result, s.Warnings()))
+	s.answerReadiness(w, r, result)
+}
+
+func (s *server) answerReadiness(w http.ResponseWriter, r *http.Request, result *forecast.Result) {
+	readiness := withVerdict(result, s.Warnings())
+	if wantsNames(r) {
+		readiness.Report = report.ByName(readiness.Report)
+	}
+	answer(w, http.StatusOK, readiness)
 }
 
 func isService(state *cluster.State, id string) bool {
@@ -45,7 +54,7 @@ func withVerdict(r *forecast.Result, host []client.Warning) *client.Readiness {
 	if !health.IsProblem(verdict.Trouble) {
 		verdict.Text += readiness.Reservation(r.Services)
 	}
-	return &client.Readiness{Report: judged.Readiness(r.Report), Stale: r.Stale, Verdict: verdict}
+	return &client.Readiness{Report: judged.Readiness(r.Report), Stale: r.Stale, Verdict: verdict, Remarks: judged.Remarks()}
 }
 
 // depthOf says how much a request has asked anew. A viewer has no fence device called.
@@ -94,5 +103,8 @@ func (s *server) whatIf(w http.ResponseWriter, r *http.Request) {
 		}
 	}
 	v, err := s.Forecaster().WhatIf(r.Context(), depthOf(r), faults)
+	if err == nil && wantsNames(r) {
+		v.Effects = report.EffectsByName(v.Effects, status.Names(&s.View().Status))
+	}
 	answerUnless(w, v, err)
 }

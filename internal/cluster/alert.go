@@ -49,8 +49,11 @@ func (c *Config) usesAlertServices() bool {
 	})
 }
 
+// TopicServices selects one message for each change of a service's state or node.
+const TopicServices = "services"
+
 // AlertTopics are what an alert can select.
-var AlertTopics = []string{"troubles", "failures", "fencing", "nodes", "resources", "attributes"}
+var AlertTopics = []string{TopicServices, "troubles", "failures", "fencing", "nodes", "resources", "attributes"}
 
 // BuiltIn tells whether the daemon sends the messages itself.
 func (a *Alert) BuiltIn() bool { return strings.HasPrefix(a.Path, "ha:") }
@@ -73,6 +76,8 @@ func (a *Alert) Selects(n *Notice) bool {
 	switch n.Kind {
 	case NoticeTrouble, NoticeResolved:
 		return has("troubles")
+	case NoticeService:
+		return has(TopicServices)
 	case NoticeFencing:
 		return has("fencing")
 	case NoticeNode:

@@ -21,6 +21,8 @@ func (a *applier) outbox(c *OutboxChange) *Rejection {
 			a.notify(o.Open[i].Resolved(cmp.Or(c.Resolved.Time, a.time)))
 			o.Open = slices.Delete(slices.Clone(o.Open), i, i+1)
 		}
+	case c.Service != nil:
+		a.serviceNews(c.Service)
 	case c.Begin != nil:
 		d := a.delivery(c.Begin.ID)
 		if d == nil || d.Through != c.Begin.Through || d.Sender != c.Begin.Replaces {
@@ -67,6 +69,9 @@ func (a *applier) trimOutbox() []Destination {
 	if !a.s.Alerting() {
 		*o = Outbox{Last: o.Last}
 		return nil
+	}
+	if !selectsServices(&a.s.Config) {
+		o.Services = nil
 	}
 	destinations := a.s.Config.Destinations()
 	deliveries := make([]Delivery, len(destinations))

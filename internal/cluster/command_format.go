@@ -22,6 +22,7 @@ const (
 	noPostgres         = "some node runs an older version of ha, which has no built-in PostgreSQL: upgrade it first"
 	noRepairs          = "some node runs an older version of ha: upgrade it first, or confirm the repair by renaming the device"
 	noRestarts         = "some node runs an older version of ha, so the cluster cannot complete a restart by itself: upgrade it, or use 'ha resource restart'"
+	noServiceNews      = `some node runs an older version of ha, whose alerts cannot select "services": upgrade it first`
 	noTicketAttributes = "some node has an older version of ha, which keeps no attributes of tickets: update it"
 	noTiebreaker       = "some node runs an older version of ha, which has no tie-breaker: upgrade it first"
 )
@@ -29,6 +30,7 @@ const (
 // configRequirements are the formats that a change of the configuration may need. The newest come
 // first, which saves searching the configuration for the features of older formats.
 var configRequirements = []requirement{
+	since(FormatServiceNews, noServiceNews).whenConfig(selectsServices),
 	since(FormatRoutes, "some node runs an older version of ha, whose virtual IPs have no routes: upgrade it first").
 		whenConfig(usesRoutes),
 	since(FormatMountAgent, "some node runs an older version of ha, which has no ha:mount: upgrade it first").
@@ -65,8 +67,9 @@ var configRequirements = []requirement{
 	since(FormatDeadlines, noDeadlines).when(setsDeadline),
 }
 
-func parksCluster(c *Command) bool { return c.Config.Park }
-func setsDeadline(c *Command) bool { return c.Config.Deadline != nil || c.Config.Trial != nil }
+func hasServiceNews(c *Command) bool { return c.Outbox.Service != nil }
+func parksCluster(c *Command) bool   { return c.Config.Park }
+func setsDeadline(c *Command) bool   { return c.Config.Deadline != nil || c.Config.Trial != nil }
 
 func usesHealthPort(c *Config) bool { return len(c.HealthPorts()) > 0 }
 func usesFiles(c *Config) bool      { return len(c.Files) > 0 }

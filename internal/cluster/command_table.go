@@ -96,6 +96,7 @@ var commandTable = []commandKind{
 	// Events and alerts.
 	declareCommand(func(c *Command) *Event { return c.Event }, (*applier).recordEvent, anyRequest),
 	declareCommand(func(c *Command) *OutboxChange { return c.Outbox }, (*applier).outbox, anyRequest,
+		since(FormatServiceNews, noServiceNews).when(hasServiceNews),
 		since(FormatAlerts, noAlerts)),
 }
 

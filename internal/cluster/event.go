@@ -11,7 +11,7 @@ import (
 type Event struct {
 	Number   uint64            `json:"number"`
 	Time     time.Time         `json:"time"`
-	Kind     string            `json:"kind"`     // node, fencing, resource, quorum, config, transition, alarm
+	Kind     string            `json:"kind"`     // node, fencing, service, resource, quorum, config, transition, alarm
 	Severity string            `json:"severity"` // info, warning, error
 	Node     string            `json:"node,omitempty"`
 	Resource string            `json:"resource,omitempty"`

@@ -152,6 +152,7 @@ func (t *tracker) locate(v *Service, ended bool) {
 	}
 	switch was := t.s.Facts.Service(v); {
 	case len(p.on) > 0 && !(slices.Equal(p.on, was.On) && slices.Equal(p.replicas, was.Replicas)):
+		t.recordMove(v, was, p.on)
 		t.edit(v).enter(v, ServiceServing, t.time, p.on, p.replicas)
 	case len(p.on) == 0 && ended && was.Serving():
 		t.edit(v).enter(v, ServiceDown, t.time, nil, nil)

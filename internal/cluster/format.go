@@ -98,4 +98,5 @@ const (
 	FormatRoutes         = 19 // virtual IPs have routes, and a cleanup forgives one that could not be added
 	FormatObservations   = 19 // nodes report which checks get a page, and when certificates expire
 	FormatMountAgent     = 19 // ha:mount
+	FormatServiceNews    = 19 // alerts can select services, and each move of a service is an event
 )

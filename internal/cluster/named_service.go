@@ -6,7 +6,7 @@ import (
 )
 
 // NamedService is a service as its user knows it: one top-level resource together with the virtual
-// IPs in front of it. Screens, alerts and commands use it. No decision of the cluster does.
+// IPs in front of it. Screens, events, alerts and commands use it. No decision of the cluster does.
 type NamedService struct {
 	// Name is the ID of Main or of a resource in it, so it is unique.
 	Name      string
@@ -17,6 +17,15 @@ type NamedService struct {
 // Resources returns Main, followed by the addresses.
 func (n *NamedService) Resources() []*Service {
 	return append([]*Service{n.Main}, n.Addresses...)
+}
+
+// Front returns the resource whose node is that of the service: clients reach a clone at its first
+// address, and any other resource where it runs or is promoted.
+func (n *NamedService) Front() *Service {
+	if n.Main.IsPlainClone() && len(n.Addresses) > 0 {
+		return n.Addresses[0]
+	}
+	return n.Main
 }
 
 // NamedServices returns the services in the order of the configuration.

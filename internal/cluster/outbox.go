@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"slices"
 	"time"
 )
@@ -12,6 +13,7 @@ type Outbox struct {
 	Notices    []*Notice  `json:"notices,omitempty"` // that somebody waits for, oldest first
 	Open       []*Notice  `json:"open,omitempty"`    // troubles that are not resolved
 	Deliveries []Delivery `json:"deliveries,omitempty"`
+	Services   []*Notice  `json:"services,omitempty"` // the last one of each service (format 19)
 }
 
 // OutboxLimit is how many notices wait at most; then the oldest are dropped.
@@ -27,6 +29,7 @@ const (
 	NoticeFencing   NoticeKind = "fencing"
 	NoticeResource  NoticeKind = "resource"
 	NoticeAttribute NoticeKind = "attribute"
+	NoticeService   NoticeKind = "service" // lasts until the next one of that service
 )
 
 // Notice is one thing that recipients are told. It never changes once it has a number.
@@ -41,12 +44,43 @@ type Notice struct {
 	Summary  string     `json:"summary"`
 	Hint     string     `json:"hint,omitempty"`
 
-	// Of a resolved trouble: the number and the time of the notice that began it.
+	// Of a trouble that is resolved, or sent again with another remedy: the number and the time of the notice that began it.
 	Resolves uint64    `json:"resolves,omitempty"`
 	Since    time.Time `json:"since,omitzero"`
 
+	// SeenFrom names the node that has sent it without quorum. Other nodes may see something else.
+	SeenFrom string `json:"seen_from,omitempty"`
+
+	// Of a service, which Object names (format 19).
+	State       string    `json:"state,omitempty"` // up, at-risk, down, stopped
+	On          []string  `json:"on,omitempty"`    // the nodes at which its clients arrive
+	NeedsAction bool      `json:"needs_action,omitempty"`
+	Replaces    *Replaced `json:"replaces,omitempty"`
+
 	// Details are named as the variables of Pacemaker's alert agents, without CRM_alert_.
 	Details map[string]string `json:"details,omitempty"`
+}
+
+// Replaced identifies the previous notice of a service.
+type Replaced struct {
+	Time     time.Time `json:"time"`
+	State    string    `json:"state"`
+	Severity string    `json:"severity"`
+	SeenFrom string    `json:"seen_from,omitempty"`
+}
+
+// Replacing returns how the successor of a service's notice refers to it.
+func Replacing(n *Notice) *Replaced {
+	return &Replaced{Time: n.Time, State: n.State, Severity: n.Severity, SeenFrom: n.SeenFrom}
+}
+
+// Repeating returns the notice that gives an open trouble the text and the remedy of a later one. The
+// severity stays, because it is a part of the alert's identity in Alertmanager.
+func Repeating(open, later *Notice) *Notice {
+	n := *open
+	n.Since = cmp.Or(open.Since, open.Time)
+	n.Time, n.Summary, n.Hint, n.SeenFrom = later.Time, later.Summary, later.Hint, later.SeenFrom
+	return &n
 }
 
 // Same tells whether two notices are about one trouble.
@@ -54,7 +88,7 @@ func (n *Notice) Same(o *Notice) bool { return n.Code == o.Code && n.Object == o
 
 // Resolved returns the notice that ends the trouble n.
 func (n Notice) Resolved(now time.Time) Notice {
-	n.Kind, n.Resolves, n.Since, n.Time, n.Hint = NoticeResolved, n.Number, n.Time, now, ""
+	n.Kind, n.Resolves, n.Since, n.Time, n.Hint = NoticeResolved, n.Number, cmp.Or(n.Since, n.Time), now, ""
 	return n
 }
 
@@ -68,12 +102,20 @@ type Delivery struct {
 	Dropped uint64      `json:"dropped,omitempty"` // notices that it will never get
 }
 
-// OutboxChange is one of: a trouble begins or is resolved, or a delivery begins or ends.
+// OutboxChange is one of: a trouble begins or is resolved, a service changes, or a delivery begins or ends.
 type OutboxChange struct {
 	Trouble  *Notice        `json:"trouble,omitempty"`
 	Resolved *Notice        `json:"resolved,omitempty"`
 	Begin    *DeliveryBegin `json:"begin,omitempty"`
 	End      *DeliveryEnd   `json:"end,omitempty"`
+	Service  *ServiceNews   `json:"service,omitempty"`
+}
+
+// ServiceNews is the next notice of a service (format 19).
+type ServiceNews struct {
+	Notice  Notice `json:"notice"`
+	Quiet   bool   `json:"quiet,omitempty"`   // it is only recorded, as the state with which later ones are compared
+	Removed bool   `json:"removed,omitempty"` // it is only sent
 }
 
 // DeliveryBegin makes Sender the one who sends what follows Through. It is refused unless

@@ -26,6 +26,9 @@ type Ban struct {
 	Constraint, Resource, Node string // Constraint is the id of its rule, if it has one
 	Role                       string // Promoted, or "" for all
 	Score                      int
+
+	Location string // the id of the constraint itself
+	Absolute bool   // no other score can outweigh it
 }
 
 // SurveyedNode is the state of one node.
@@ -123,6 +126,7 @@ func Look(config *cluster.Config, status *cluster.Status, now time.Time) *Survey
 		for _, s := range slices.Backward(l.Scores) {
 			if s.Score < 0 {
 				ban := Ban{Constraint: cmp.Or(l.Rule, l.ID), Resource: l.Resource.ID, Node: s.Node.Name, Score: int(s.Score)}
+				ban.Location, ban.Absolute = l.ID, s.Score == -model.Infinity
 				if l.Role == settings.RolePromoted {
 					ban.Role = l.Role.String()
 				}

@@ -96,7 +96,7 @@ func Services(v *status.View) []report.Service { return convert(v.State, v.Servi
 func convert(s *cluster.State, services []client.ServiceStatus) []report.Service {
 	out := []report.Service{}
 	for _, x := range services {
-		y := report.Service{ID: x.ID, Kind: x.Kind, Members: x.Members, On: slices.Clip(x.On), Copies: x.Replicas, State: report.Away}
+		y := report.Service{ID: x.ID, Name: cluster.ServiceName(s, x.ID), Kind: x.Kind, Members: x.Members, On: slices.Clip(x.On), Copies: x.Replicas, State: report.Away}
 		y.Unchecked = readiness.Unchecked(&s.Config, x.Members)
 		y.CheckTime = readiness.CheckTime(&s.Config, x.Members)
 		if x.State == client.ServiceDown { // a VRRP address is held even then

@@ -89,6 +89,19 @@ func (s *scrape) health() {
 	}
 }
 
+func (s *scrape) services() {
+	var (
+		state       = s.gauge("ha_service_state", "1 for the state of a service with its virtual IPs: up, at-risk, down or stopped.", "name", "state")
+		needsAction = s.gauge("ha_service_needs_action", "Whether a service is down, wholly or in part, and the cluster is not recovering it.", "name")
+	)
+	for _, x := range s.status.NamedServices {
+		for _, possible := range []client.ClientState{client.StateUp, client.StateAtRisk, client.StateDown, client.StateStopped} {
+			state(truth(x.State == possible), x.Name, string(possible))
+		}
+		needsAction(truth(x.NeedsAction), x.Name)
+	}
+}
+
 func (s *scrape) nodes() {
 	var (
 		state  = s.gauge("ha_node_state", "1 for the state of a node: online, pending, unclean or offline.", "node", "state")

@@ -67,6 +67,7 @@ func (c *collector) Collect(out chan<- prometheus.Metric) {
 	s.cluster()
 	s.tiebreaker()
 	s.health()
+	s.services()
 	s.nodes()
 	s.resources()
 	s.site()

@@ -43,8 +43,9 @@ type Report struct {
 // a promotable clone when one is promoted.
 type Service struct {
 	ID      string   `json:"id"`
-	Kind    string   `json:"kind"`    // primitive, group, clone, promotable
-	Members []string `json:"members"` // its primitives
+	Name    string   `json:"name,omitempty"` // under which users know it, together with its virtual IPs
+	Kind    string   `json:"kind"`           // primitive, group, clone, promotable
+	Members []string `json:"members"`        // its primitives
 	State   State    `json:"state"`
 	On      []string `json:"on,omitempty"`     // nodes where it serves
 	Copies  []string `json:"copies,omitempty"` // nodes of instances that are not promoted

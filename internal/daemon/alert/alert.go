@@ -2,8 +2,8 @@
 // webhook, chat, PagerDuty, Alertmanager, or a script that was written for Pacemaker.
 //
 // What is to be told waits in the replicated cluster.Outbox. The leader adds the troubles
-// that it sees, sends what waits, and commits how far it has come. Only the loss of quorum,
-// and an outage of stateless services during it, take another way, since nothing can be committed then.
+// and the states of services that it sees, sends what waits, and commits how far it has come. A node
+// without quorum cannot commit, so it sends what it sees directly.
 package alert
 
 import (
@@ -47,8 +47,7 @@ func (d *Dispatcher) Run(ctx context.Context) {
 	var working sync.WaitGroup
 	defer working.Wait()
 	var troubles tracker
-	var quorum quorumWatch
-	var outages outageWatch
+	var own localWatch
 	couriers, told := map[string]*courier{}, d.recall()
 	for {
 		select {
@@ -62,8 +61,7 @@ func (d *Dispatcher) Run(ctx context.Context) {
 		if changes := troubles.look(state, local, now); len(changes) > 0 {
 			d.commit(ctx, changes...) // else the next look finds them again
 		}
-		lost := quorum.look(state, local, now)
-		down := outages.look(state, local, lost != nil, now)
+		news := own.look(state, local, now)
 		if !state.Alerting() {
 			continue
 		}
@@ -74,7 +72,7 @@ func (d *Dispatcher) Run(ctx context.Context) {
 			if c := couriers[to.ID]; c.busy.TryLock() {
 				working.Go(func() {
 					defer c.busy.Unlock()
-					for ctx.Err() == nil && c.step(sending, lost, down, time.Now()) {
+					for ctx.Err() == nil && c.step(sending, news, time.Now()) {
 					}
 				})
 			}

@@ -121,7 +121,7 @@ func (w *world) answer(status int) {
 // run lets a courier do what is due, and compares the codes of all that has arrived.
 func (w *world) run(t *testing.T, c *courier, want ...string) {
 	t.Helper()
-	for c.step(t.Context(), nil, outage{}, w.now) {
+	for c.step(t.Context(), localNews{}, w.now) {
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -135,7 +135,7 @@ func TestLeaderChangesDuringADelivery(t *testing.T) {
 	a, b := w.courier("a"), w.courier("b")
 	w.raise("one", "two", "one")
 	w.run(t, b)
-	a.step(t.Context(), nil, outage{}, w.now)
+	a.step(t.Context(), localNews{}, w.now)
 	w.leader = "b"
 	w.run(t, b, "one")
 	w.run(t, a, "one")
@@ -158,7 +158,7 @@ func TestStaleLeaderSendsNothing(t *testing.T) {
 func TestSenderDiesBeforeItCommits(t *testing.T) {
 	w := newWorld(t)
 	w.raise("one")
-	w.courier("a").step(t.Context(), nil, outage{}, w.now)
+	w.courier("a").step(t.Context(), localNews{}, w.now)
 	w.leader, w.state.Members[0].State = "b", cluster.NodeFenced
 	if w.run(t, w.courier("b"), "one", "one"); w.got[0].ID != w.got[1].ID {
 		t.Errorf("the copy cannot be recognized: %+v", w.got)
@@ -244,6 +244,12 @@ func TestScriptThatFailsOrHangs(t *testing.T) {
 	}
 }
 
+// noQuorum is what the node a has to report when it lacks quorum.
+func noQuorum() localNews {
+	n := &cluster.Notice{Kind: cluster.NoticeTrouble, Code: "no-quorum", SeenFrom: "a"}
+	return localNews{isComplete: true, present: []subject{subjectOf(n)}, troubles: []*cluster.Notice{n}}
+}
+
 func TestOpenAlertsAreRepeatedWithoutQuorum(t *testing.T) {
 	var body []byte
 	server := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { body, _ = io.ReadAll(r.Body) }))
@@ -252,9 +258,9 @@ func TestOpenAlertsAreRepeatedWithoutQuorum(t *testing.T) {
 	w.state.Config.Alerts[0].Path, w.state.Config.Alerts[0].Recipients[0].Value = cluster.Alertmanager, server.URL
 	w.raise("service-down")
 	w.leader = ""
-	a, lost := w.courier("a"), &cluster.Notice{Kind: cluster.NoticeTrouble, Code: "no-quorum"}
+	a, lost := w.courier("a"), noQuorum()
 	for range 2 {
-		a.step(t.Context(), lost, outage{}, w.now)
+		a.step(t.Context(), lost, w.now)
 	}
 	if server.Close(); !bytes.Contains(body, []byte("ha-no-quorum")) || !bytes.Contains(body, []byte("ha-service-down")) {
 		t.Errorf("Alertmanager gets %s", body)
@@ -263,20 +269,20 @@ func TestOpenAlertsAreRepeatedWithoutQuorum(t *testing.T) {
 
 func TestTheLossOfQuorumOutlastsTheDaemon(t *testing.T) {
 	w := newWorld(t)
-	lost := &cluster.Notice{Kind: cluster.NoticeTrouble, Code: "no-quorum"}
+	lost := noQuorum()
 	for _, step := range []struct { // each by a new daemon
 		what, leader string
-		lost         *cluster.Notice
+		lost         localNews
 		messages     int
 	}{
 		{"the loss", "", lost, 1},
-		{"before the alert's delay is over again", "", nil, 1},
+		{"before the alert's delay is over again", "", localNews{}, 1},
 		{"after it", "", lost, 1},
-		{"quorum is back", "b", nil, 2},
-		{"later", "b", nil, 2},
+		{"quorum is back", "b", localNews{}, 2},
+		{"later", "b", localNews{}, 2},
 	} {
 		w.leader = step.leader
-		if w.courier("a").step(t.Context(), step.lost, outage{}, w.now); len(w.got) != step.messages {
+		if w.courier("a").step(t.Context(), step.lost, w.now); len(w.got) != step.messages {
 			t.Fatalf("%s: %+v", step.what, w.got)
 		}
 	}
@@ -308,7 +314,7 @@ func TestACrashLoopIsOneProblem(t *testing.T) {
 			if changes := tracked.look(state, local, w.now); len(changes) > 0 {
 				a.commit(t.Context(), changes...)
 			}
-			for a.step(t.Context(), nil, outage{}, w.now) {
+			for a.step(t.Context(), localNews{}, w.now) {
 			}
 		}
 	}
@@ -375,35 +381,35 @@ func TestAnOutageWithoutQuorumIsReported(t *testing.T) {
 	}}
 	w.state = w.state.WithConfig(cfg)
 	running := []cluster.ResourceHistory{{ID: "app", Operations: []cluster.HistoryEntry{{Operation: "start", CallID: 1}}}}
-	var watch outageWatch
+	var watch localWatch
 	for _, step := range []struct {
 		what           string
 		runs, restarts bool
 		seconds, sent  int
 	}{
-		{"it serves", true, false, 20, 0},
-		{"a restart", false, false, 5, 0},
-		{"it serves again", true, false, 5, 0},
-		{"an outage", false, false, 12, 1},
-		{"a new daemon", false, true, 12, 1},
-		{"the recovery", true, false, 5, 2},
+		{"it serves without quorum", true, false, 20, 1},
+		{"a restart", false, false, 5, 1},
+		{"it serves again", true, false, 5, 1},
+		{"an outage", false, false, 12, 2},
+		{"a new daemon", false, true, 12, 2},
+		{"the recovery", true, false, 5, 3},
 	} {
 		local := &event.Local{Node: "a", Contact: time.Minute, Own: []cluster.ResourceHistory{}}
 		if step.runs {
 			local.Own = running
 		}
 		if step.restarts {
-			watch = outageWatch{}
+			watch = localWatch{}
 		}
 		for range step.seconds {
 			w.now = w.now.Add(time.Second)
-			w.courier("a").step(t.Context(), nil, watch.look(w.state, local, true, w.now), w.now)
+			w.courier("a").step(t.Context(), watch.look(w.state, local, w.now), w.now)
 		}
 		if len(w.got) != step.sent {
 			t.Fatalf("%s: %+v", step.what, w.got)
 		}
 	}
-	if w.got[0].Code != "service-down" || w.got[1].Kind != cluster.NoticeResolved {
+	if w.got[1].Code != "service-down" || w.got[2].Kind != cluster.NoticeResolved {
 		t.Errorf("%+v", w.got)
 	}
 }

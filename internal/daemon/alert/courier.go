@@ -35,9 +35,8 @@ type courier struct {
 	repeated time.Time
 }
 
-// step does the next thing that is due, and tells whether more may be. Lost is the loss
-// of quorum that this node has to tell of, or nil, and down the outage during it.
-func (c *courier) step(ctx context.Context, lost *cluster.Notice, down outage, now time.Time) bool {
+// step does the next thing that is due, and tells whether more may be.
+func (c *courier) step(ctx context.Context, news localNews, now time.Time) bool {
 	state, local := c.Node.State()
 	if c.outcome != nil && local.Quorate {
 		if !c.commit(ctx, cluster.OutboxChange{End: c.outcome}) {
@@ -51,45 +50,40 @@ func (c *courier) step(ctx context.Context, lost *cluster.Notice, down outage, n
 	if i < 0 || now.Before(c.retry) && state.Revision == c.revision {
 		return false
 	}
-	to, quorum := all[i], c.told.of(c.id)
-	outageKey := c.id + " " + health.ServiceDown
-	outage := c.told.of(outageKey)
-	switch {
-	case outage != nil && down.over:
-		resolved := outage.Resolved(now)
-		if over, _ := c.try(ctx, state, to, now, &resolved); over {
-			c.told.set(outageKey, nil)
+	to := all[i]
+	switch own := c.nextLocal(state, local, to, news, now); {
+	case own != nil:
+		over, _ := c.try(ctx, state, to, now, own)
+		if over {
+			c.told.record(c.id, own)
 		}
-	case quorum != nil && local.Quorate:
-		resolved := quorum.Resolved(now)
-		if over, _ := c.try(ctx, state, to, now, &resolved); over {
-			c.told.set(c.id, nil)
-		}
-	case quorum == nil && lost != nil && !local.Quorate && to.Alert.Selects(lost):
-		if over, _ := c.try(ctx, state, to, now, lost); over {
-			c.told.set(c.id, lost)
-		}
-	case outage == nil && down.notice != nil && !local.Quorate && to.Alert.Selects(down.notice):
-		if over, _ := c.try(ctx, state, to, now, down.notice); over {
-			c.told.set(outageKey, down.notice)
-		}
+		return over
 	case leads(local) && len(state.Outbox.Waiting(to)) > 0:
 		return c.deliver(ctx, state, to, local.Incarnation, now)
 	case to.Alert.Path == cluster.Alertmanager && now.Sub(c.repeated) >= repeatPause:
-		open := state.Outbox.Open
-		if outage != nil {
-			open = append([]*cluster.Notice{outage}, open...)
-		}
-		if quorum != nil { // nothing shows that the others have ended, and Alertmanager would report them as resolved
-			open = append([]*cluster.Notice{quorum}, open...)
-		} else if !leads(local) {
-			return false
-		}
-		if c.repeated = now; len(open) > 0 && to.Alert.Selects(open[0]) {
-			c.try(ctx, state, to, now, open...)
-		}
+		c.repeatOpen(ctx, state, leads(local), to, now)
 	}
 	return false
+}
+
+// repeatOpen keeps the open alerts alive in Alertmanager. A node without quorum repeats the leader's
+// too: nothing shows that they have ended, and Alertmanager would report them as resolved.
+func (c *courier) repeatOpen(ctx context.Context, state *cluster.State, isLeader bool, to cluster.Destination, now time.Time) {
+	own := c.told.of(c.id)
+	if own == nil && !isLeader {
+		return
+	}
+	var open []*cluster.Notice
+	for _, n := range slices.Concat(own, state.Outbox.Open, state.Outbox.Services) {
+		if to.Alert.Selects(n) && (n.Kind != cluster.NoticeService || isOpen(n)) {
+			repeated := *n
+			repeated.Replaces = nil
+			open = append(open, &repeated)
+		}
+	}
+	if c.repeated = now; open != nil {
+		c.try(ctx, state, to, now, open...)
+	}
 }
 
 // deliver sends the next message from the outbox, after it is committed that this node does.

@@ -26,9 +26,10 @@ const (
 // message is a notice on its way, and the body of a webhook.
 type message struct {
 	ID      string `json:"id"`                // the same whoever sends it, and however often
-	Trouble string `json:"trouble,omitempty"` // of a resolved one: the id of the message that began it
+	Trouble string `json:"trouble,omitempty"` // of a resolved or repeated one: the id of the message that began it
 	Cluster string `json:"cluster"`
-	Text    string `json:"text"` // the member that chat services show
+	Service string `json:"service,omitempty"` // the name of the service that Object belongs to
+	Text    string `json:"text"`              // the member that chat services show
 	cluster.Notice
 	Messages []message `json:"messages,omitempty"` // of a digest
 }
@@ -55,10 +56,26 @@ func compose(name string, notices ...*cluster.Notice) message {
 	}
 	word := m.Severity
 	if m.Kind == cluster.NoticeResolved {
-		word, m.Trouble = "resolved", id(m.Resolves, m.Since)
+		word = "resolved"
+	}
+	if m.Kind == cluster.NoticeResolved || !m.Since.IsZero() {
+		m.Trouble = id(m.Resolves, m.Since)
 	}
 	m.ID, m.Text = id(m.Number, m.Time), oneLine(fmt.Sprintf("[%s] %s: %s", name, strings.ToUpper(word), m.Summary))
 	return m
+}
+
+// nameServices fills in the service of a message, and of those in a digest.
+func (m *message) nameServices(state *cluster.State) {
+	resource, _, _ := strings.Cut(m.Object, "@") // the object of a database's copy is NAME@NODE
+	if m.Kind == cluster.NoticeService {
+		m.Service = m.Object
+	} else if named := cluster.NamedServiceOf(state, resource); named != nil && m.Object != m.Node {
+		m.Service = named.Name
+	}
+	for i := range m.Messages {
+		m.Messages[i].nameServices(state)
+	}
 }
 
 // parts returns the messages of a digest, or m itself.
@@ -95,6 +112,7 @@ func (d *Dispatcher) send(ctx context.Context, state *cluster.State, to cluster.
 	// A mailbox or a chat is trusted no more than a viewer.
 	notices = redact.Copy(redact.New(d.Node.AgentMetadata, &state.Config, state.Members), notices)
 	m, recipient := compose(state.Config.Name, notices...), to.Recipient.Value
+	m.nameServices(state)
 	switch to.Alert.Path {
 	case cluster.AlertMail:
 		err = sendMail(ctx, recipient, params, m)

@@ -2,6 +2,7 @@ package alert
 
 import (
 	"slices"
+	"sync"
 	"time"
 
 	"linuxha/internal/cluster"
@@ -13,42 +14,63 @@ import (
 // subject is what makes a trouble the same one while its text changes.
 type subject struct{ code, object string }
 
-// tracker compares the troubles that the leader sees with those that are open in the outbox.
+func subjectOf(n *cluster.Notice) subject { return subject{n.Code, n.Object} }
+
+// tracker compares what the leader sees with what is open in the outbox.
 type tracker struct {
-	differs map[subject]time.Time // since when
-	looked  time.Time
-	views   status.Cache
+	differs  map[subject]time.Time // since when
+	services serviceWatch
+	looked   time.Time
+	views    status.Cache
 }
+
+// lookPause is the least time between two looks, because a status of many resources is not cheap.
+const lookPause = time.Second
 
 // look returns what has differed for long enough.
 func (t *tracker) look(s *cluster.State, l *event.Local, now time.Time) (changes []cluster.OutboxChange) {
-	wanted := slices.ContainsFunc(s.Config.Alerts, func(a cluster.Alert) bool { return a.Selects(&cluster.Notice{Kind: cluster.NoticeTrouble}) })
 	if !leads(l) || !s.Alerting() || s.Stop != nil {
-		t.differs = nil
+		t.differs, t.services = nil, serviceWatch{}
 		return nil
 	}
-	if now.Sub(t.looked) < time.Second { // a status of many resources is not cheap
+	if now.Sub(t.looked) < lookPause {
 		return nil
 	}
+	t.looked = now
+	report := sync.OnceValue(func() *health.Report { return health.ForAlerts(t.views.Of(s, l, now)) })
+	var alerts []health.Alert
+	if slices.ContainsFunc(s.Config.Alerts, selectsTroubles) {
+		alerts = report().Alerts()
+	}
+	changes = t.troubleNews(s, alerts, now)
+	if !cluster.SelectsServices(s) {
+		t.services = serviceWatch{}
+		return changes
+	}
+	states := t.services.look(s, report().Services(), "", now)
+	return append(changes, serviceNews(&s.Outbox, states, now)...)
+}
+
+func selectsTroubles(a cluster.Alert) bool {
+	return a.Selects(&cluster.Notice{Kind: cluster.NoticeTrouble})
+}
+
+func (t *tracker) troubleNews(s *cluster.State, alerts []health.Alert, now time.Time) (changes []cluster.OutboxChange) {
 	before := t.differs
-	t.differs, t.looked = map[subject]time.Time{}, now
+	t.differs = map[subject]time.Time{}
 	since := func(n *cluster.Notice) time.Time {
-		key := subject{n.Code, n.Object}
+		key := subjectOf(n)
 		if t.differs[key] = before[key]; before[key].IsZero() {
 			t.differs[key] = now
 		}
 		return t.differs[key]
 	}
-	var alerts []health.Alert
-	if wanted {
-		alerts = health.Alerts(t.views.Of(s, l, now))
-	}
 	open, present := map[subject]*cluster.Notice{}, map[subject]bool{}
 	for _, n := range s.Outbox.Open {
-		open[subject{n.Code, n.Object}] = n
+		open[subjectOf(n)] = n
 	}
 	for _, a := range alerts {
-		key := subject{a.Code, a.Object}
+		key := subjectOf(a.Notice)
 		present[key] = true
 		escalates := open[key] != nil && a.Escalates(open[key])
 		if open[key] != nil && !escalates {
@@ -63,75 +85,9 @@ func (t *tracker) look(s *cluster.State, l *event.Local, now time.Time) (changes
 		changes = append(changes, cluster.OutboxChange{Trouble: a.Notice})
 	}
 	for _, n := range s.Outbox.Open {
-		if !present[subject{n.Code, n.Object}] && now.Sub(since(n)) >= health.Settle {
+		if !present[subjectOf(n)] && now.Sub(since(n)) >= health.Settle {
 			changes = append(changes, cluster.OutboxChange{Resolved: &cluster.Notice{Code: n.Code, Object: n.Object, Time: since(n)}})
 		}
 	}
 	return changes
-}
-
-// quorumWatch notices that this node's partition has no quorum. Of the nodes that hear each
-// other, the one with the first name tells of it.
-type quorumWatch struct {
-	since time.Time
-	lost  *cluster.Notice
-	views status.Cache
-}
-
-// tellsFirst tells whether a peer goes before this node. In a large cluster voters go before
-// satellites, who do not hear each other.
-func tellsFirst(s *cluster.State, l *event.Local, peer string) bool {
-	if satellite := l.OnlyVoters(s.Member(l.Node)); satellite != l.OnlyVoters(s.Member(peer)) {
-		return satellite
-	}
-	return peer < l.Node
-}
-
-// look returns the same notice for as long as the loss lasts, else nil.
-func (q *quorumWatch) look(s *cluster.State, l *event.Local, now time.Time) *cluster.Notice {
-	switch {
-	case l.Quorate:
-		*q = quorumWatch{}
-	case q.since.IsZero() || s.Stop != nil || !s.Alerting():
-		q.since = now
-	case q.lost == nil && !slices.ContainsFunc(l.Peers, func(p event.PeerView) bool { return p.Reachable && tellsFirst(s, l, p.Node) }):
-		if a, lost := health.QuorumAlert(q.views.Of(s, l, now)); lost && now.Sub(q.since) >= a.Delay {
-			a.Time, q.lost = q.since, a.Notice
-		}
-	}
-	return q.lost
-}
-
-// outageWatch notices that stateless services are down while there is no quorum.
-type outageWatch struct {
-	down    bool
-	changed time.Time // when down last did
-	notice  *cluster.Notice
-	views   status.Cache
-}
-
-// outage is the result of an outageWatch. While that is not sure yet, it has neither field.
-type outage struct {
-	notice *cluster.Notice
-	over   bool
-}
-
-// look reports an outage only on the node that reports the loss of quorum.
-func (o *outageWatch) look(s *cluster.State, l *event.Local, reports bool, now time.Time) outage {
-	if l.Quorate || !s.Agreed().HasStateless() {
-		*o = outageWatch{}
-		return outage{over: l.Quorate} // the leader reports what is still down
-	}
-	a, down := health.OutageAlert(o.views.Of(s, l, now))
-	if down != o.down || o.changed.IsZero() {
-		o.down, o.changed = down, now
-	}
-	switch lasted := now.Sub(o.changed); {
-	case !down && lasted >= health.Settle:
-		o.notice = nil
-		return outage{over: true}
-	case down && reports && o.notice == nil && lasted >= a.Delay:
-		a.Time, o.notice = o.changed, a.Notice
-	}
-	return outage{notice: o.notice}
 }

@@ -3,6 +3,7 @@ package health
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"linuxha/internal/cluster"
@@ -20,10 +21,15 @@ func (a Alert) Escalates(open *cluster.Notice) bool {
 	return a.Severity == critical.word() && open.Severity == warning.word()
 }
 
+// ForAlerts judges a status for the recipients of alerts. Of its own host a node takes only what it
+// has reported, or alerts would change with the leader.
+func ForAlerts(v *status.View) *Report {
+	return Of(v, reported(v.State, func(node string) bool { return node == v.Node }))
+}
+
 // Alerts returns the problems that are to be open in the outbox, one for each code and object.
-func Alerts(v *status.View) (out []Alert) {
-	// Of its own host a node takes only what it has reported, or alerts would change with the leader.
-	r := Of(v, reported(v.State, func(node string) bool { return node == v.Node }))
+func (r *Report) Alerts() (out []Alert) {
+	v := r.facts.View
 	index := map[[2]string]int{}
 	add := func(a Alert) {
 		key := [2]string{a.Code, a.Object}
@@ -56,32 +62,40 @@ func Alerts(v *status.View) (out []Alert) {
 	return out
 }
 
-// QuorumAlert returns the alert of a node without quorum, which cannot use the outbox.
-func QuorumAlert(v *status.View) (a Alert, lost bool) {
-	f, k := &facts{View: v}, kindOf(NoQuorum)
-	if v.Quorate || !f.allows(k) {
-		return a, false
+// AlertsWithoutQuorum returns the problems that a node without quorum sends itself. It leaves out those
+// that recipients already have from the leader.
+func (r *Report) AlertsWithoutQuorum() (out []Alert) {
+	f := r.facts
+	if f.Quorate || !f.allows(kindOf(NoQuorum)) {
+		return nil
 	}
-	return Alert{&cluster.Notice{
-		Kind: cluster.NoticeTrouble, Code: k.code, Object: v.Node, Node: v.Node, Severity: k.severity.word(), Summary: v.Node + " has no quorum" + f.impendingStop(), Hint: f.quorumHint(),
-	}, k.delay}, true
+	out = append(out, f.alertOfNode(NoQuorum, []problem{{text: f.Node + " has no quorum" + f.impendingStop(), hint: f.quorumHint()}}))
+	if down := slices.Concat(f.downWithoutQuorum(), findNoHolder(f)); down != nil {
+		out = append(out, f.alertOfNode(ServiceDown, down))
+	}
+	for _, a := range r.Alerts() {
+		isCovered := a.Code == NoQuorum || a.Code == noHolder || a.Code == ServiceDown && f.Primitive(a.Object) != nil
+		if !isCovered && !slices.ContainsFunc(f.State.Outbox.Open, a.Same) {
+			out = append(out, a)
+		}
+	}
+	for _, a := range out {
+		a.SeenFrom = f.Node
+		a.Summary += ". " + mayBeServing
+	}
+	return out
 }
 
-// OutageAlert returns the alert of a node without quorum about its stateless services that are down.
-func OutageAlert(v *status.View) (a Alert, down bool) {
-	f, k := &facts{View: v}, kindOf(ServiceDown)
-	if v.Quorate || !f.allows(k) {
-		return a, false
+// alertOfNode makes one alert of some problems, with this node as its object.
+func (f *facts) alertOfNode(code string, found []problem) Alert {
+	var texts []string
+	for _, p := range found {
+		texts = append(texts, p.text)
 	}
-	found := slices.Concat(f.downWithoutQuorum(), findNoHolder(f))
-	if found == nil {
-		return a, false
-	}
-	n := &cluster.Notice{Kind: cluster.NoticeTrouble, Code: k.code, Object: v.Node, Node: v.Node, Severity: k.severity.word(), Summary: found[0].text, Hint: found[0].hint}
-	for _, p := range found[1:] {
-		n.Summary += "; " + p.text
-	}
-	return Alert{n, k.delay}, true
+	k := kindOf(code)
+	return Alert{&cluster.Notice{
+		Kind: cluster.NoticeTrouble, Code: code, Object: f.Node, Node: f.Node, Severity: k.severity.word(), Summary: strings.Join(texts, "; "), Hint: found[0].hint,
+	}, k.delay}
 }
 
 // alerts reports whether a problem of this kind and of a severity causes an alert.

@@ -101,7 +101,16 @@ func (c *causes) explain(service string) *headline {
 	default:
 		h.detail, h.unexplained = record.Now().Why, true
 	}
+	h.recovering = h.fix == nil && c.isUnderWay(service)
 	return h
+}
+
+// isUnderWay reports whether the cluster is taking a step that is to end the outage of a service.
+func (c *causes) isUnderWay(service string) bool {
+	if d := c.Database(service); d != nil && d.State != client.DatabaseUnknown {
+		return d.State == client.DatabasePromoting || d.State == client.DatabaseCreating
+	}
+	return c.held[service] != "" || c.stopping[service] != nil || c.starting[service] != "" || c.State.Restarting(service)
 }
 
 // startingText joins a primitive and the nodes that have its grant.

@@ -30,8 +30,8 @@ func (f *Forecast) allWell(level client.Level) client.Trouble {
 	var longest report.Service
 	var stopping []string
 	for _, x := range f.Services {
-		if x.State == report.Stopping {
-			stopping = append(stopping, x.ID)
+		if x.State == report.Stopping && !slices.Contains(stopping, x.Name) {
+			stopping = append(stopping, x.Name)
 		}
 		if x.State == report.Serving {
 			serving++
@@ -55,14 +55,14 @@ func (f *Forecast) allWell(level client.Level) client.Trouble {
 			t.Text = "The services are running. The cluster tolerates the failure of any one node."
 		}
 		if e := longest.Worst; e != nil {
-			t.Detail = fmt.Sprintf("The longest downtime would be that of %s if %s: about %s", longest.ID, longest.WorstIf.Text(), readiness.Length(e.Outage))
+			t.Detail = fmt.Sprintf("The longest downtime would be that of %s if %s: about %s", longest.Name, longest.WorstIf.Text(), readiness.Length(e.Outage))
 			if e.Guess {
 				t.Detail += ", partly estimated"
 			}
 			t.Detail += "."
 		}
 		if i := slices.IndexFunc(f.Singles, func(s report.Scenario) bool { return s.Outcome.Lasting() }); i >= 0 {
-			t.Detail += fmt.Sprintf(" Single point of failure: %s stays down if %s.", f.Singles[i].Effects[0].Service, f.Singles[i].Text)
+			t.Detail += fmt.Sprintf(" Single point of failure: %s stays down if %s.", report.NameOf(f.Services, f.Singles[i].Effects[0].Service), f.Singles[i].Text)
 		}
 	}
 	return t
@@ -98,7 +98,7 @@ func foreseeRisks(known *facts, f *Forecast) (out []problem) {
 	}
 	for _, x := range f.Services {
 		if f.Applies && x.State == report.Serving && x.Stuck == nil && atRisk(x) {
-			out = append(out, risk(x, "now"))
+			out = append(out, singleFailureOf(x, "now"))
 		}
 	}
 	return out
@@ -124,7 +124,7 @@ func foreseeFailedDrills(f *facts, _ *Forecast) (out []problem) {
 
 func atRisk(x report.Service) bool { return report.Fails(x.Worst) }
 
-func risk(x report.Service, when string) problem {
+func singleFailureOf(x report.Service, when string) problem {
 	h := &headline{before: "If " + x.WorstIf.Text() + " " + when + ", ", one: "stays", many: "stay", after: " down.", detail: x.Worst.Why, fix: x.Worst.Mend}
 	switch {
 	case x.Worst.Outcome == report.Waits:
@@ -134,7 +134,7 @@ func risk(x report.Service, when string) problem {
 	case x.Worst.Unfit:
 		h.one, h.many, h.after = "is", "are", " left to "+readiness.List(x.Worst.To)+", which is unfit."
 	}
-	return problem{resource: x.ID, headline: h}
+	return problem{resource: x.ID, name: x.Name, headline: h}
 }
 
 // Risks lists the services that a change would leave down, or newly put at risk.
@@ -146,10 +146,10 @@ func Risks(before, after []report.Service) []client.Trouble {
 	var down, risks []problem
 	for _, x := range after {
 		if x.State == report.Away {
-			down = append(down, problem{resource: x.ID, headline: &headline{one: "is", many: "are", after: " down afterwards."}})
+			down = append(down, problem{resource: x.ID, name: x.Name, headline: &headline{one: "is", many: "are", after: " down afterwards."}})
 		}
 		if atRisk(x) && !known[x.ID] {
-			risks = append(risks, risk(x, "afterwards"))
+			risks = append(risks, singleFailureOf(x, "afterwards"))
 		}
 	}
 	return troubles(append(kindOf(ServiceDown).own(down), kindOf(singleFailure).own(risks)...))

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"linuxha/client"
+	"linuxha/internal/cluster"
 	"linuxha/internal/view/status"
 )
 
@@ -87,20 +88,23 @@ type problem struct {
 	severity   severity // 0: that of the kind
 	object     string
 	resource   string            // any part of the service that it concerns
+	name       string            // of that service, in a verdict
 	resources  []string          // in place of resource, for a problem of a host
 	reasons    map[string]string // for the first mostListed of resources
 	text, hint string
 	fix        *client.Mend
-	checkCode  string    // replaces the kind's alias in 'ha check'
-	siteDown   bool      // its alert comes with one of ServiceDown, because its own may be open already
-	headline   *headline // replaces text and hint in the verdict
+	checkCode  string     // replaces the kind's alias in 'ha check'
+	siteDown   bool       // its alert comes with one of ServiceDown, because its own may be open already
+	headline   *headline  // replaces text and hint in the verdict
+	cause      *diagnosis // replaces them in the state of its service
 }
 
 // facts are the input of the functions that find problems.
 type facts struct {
 	*status.View
-	host        []client.Warning
-	knownCauses *causes // nil until a problem needs them
+	host          []client.Warning
+	knownCauses   *causes    // nil until a problem needs them
+	knownServices []*service // likewise
 }
 
 // active reports whether the cluster is expected to run its services. Otherwise the lack of quorum,
@@ -122,8 +126,9 @@ type Report struct {
 	Level    client.Level
 	Problems []client.Warning // the most urgent first
 
-	facts    *facts
-	problems []problem
+	facts     *facts
+	problems  []problem
+	byService map[*cluster.NamedService][]problem // nil until problemsOf needs it
 }
 
 // Of judges a status. host is what OfHost has found on the answering node.
@@ -212,9 +217,18 @@ func (r *Report) Status() *client.Status {
 			s.Warnings = append(s.Warnings, w)
 		}
 	}
+	s.NamedServices = r.Services()
+	s.Headline = r.facts.headlineOf(s.NamedServices)
+	risks := map[string]string{}
+	for _, x := range s.NamedServices {
+		if x.State == client.StateAtRisk {
+			risks[x.Name] = x.Reason
+		}
+	}
 	s.Services = slices.Clone(s.Services)
 	for i := range s.Services {
 		x := &s.Services[i]
+		x.AtRisk = risks[x.Name]
 		if x.Level = cmp.Or(worst[x.ID], client.LevelOK); !r.facts.Current() && x.Level == client.LevelOK {
 			x.Level = client.LevelUnknown // most of its problems are not looked for
 		}

@@ -222,7 +222,7 @@ func findFailedFencings(f *facts) []problem {
 	return f.eachNode(func(m *cluster.Member, _ *client.Node) []problem {
 		failed := func(x *cluster.Fencing) string { return fmt.Sprintf("fencing %s failed: %s", m.Name, x.Error) }
 		if call != nil && call.Target.Node == m.Name {
-			return []problem{{text: failed(call), hint: "check the device; if you have verified that " + m.Name + " is off, run: ha quorum force"}}
+			return []problem{{text: failed(call), hint: forceAfterFailedFencing(m.Name)}}
 		}
 		x := lastFailedFencing(f.State, m)
 		if stillDue := m.State == cluster.NodeLost || fencing.Escalates(f.State, m); x == nil || !stillDue {
@@ -230,6 +230,10 @@ func findFailedFencings(f *facts) []problem {
 		}
 		return []problem{{text: failed(x), hint: fmt.Sprintf("check the device; if you have verified that %[1]s is off, run: ha fence confirm %[1]s", m.Name), fix: f.confirmation(m)}}
 	})
+}
+
+func forceAfterFailedFencing(node string) string {
+	return "check the device; if you have verified that " + node + " is off, run: ha quorum force"
 }
 
 // lastFailedFencing returns the newest failed fencing of a member's incarnation, or nil.

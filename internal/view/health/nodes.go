@@ -162,13 +162,7 @@ func (f *facts) places() (p places) {
 			p.missing = append(p.missing, n.Name+" is being rebooted")
 			p.remedies = append(p.remedies, "wait for the rolling reboot")
 		case n.State != "online" && !status.RestartsAsUsual(n):
-			remedy := "start " + n.Name
-			if n.Reachable {
-				remedy = "wait until " + n.Name + " has joined"
-			} else if f.mayBeUp(m) && m.Reason != cluster.HasLeft && m.Reason != cluster.StoppedWithAll {
-				remedy = "reconnect or start " + n.Name
-			}
-			p.missing, p.remedies = append(p.missing, n.Name+" is "+n.State), append(p.remedies, remedy)
+			p.missing, p.remedies = append(p.missing, n.Name+" is "+status.NodeWord(n)), append(p.remedies, f.toBringBack(n))
 			p.joining = p.joining || m.State == cluster.NodeJoining && n.Reachable && !n.Standby && f.Time.Sub(m.Since).Abs() <= event.UsualRestart
 			failed := m.State == cluster.NodeLost || f.unplannedOff(m) != ""
 			p.unplanned = p.unplanned || failed && !f.State.Standby(n.Name) // else it was no spare anyway
@@ -189,6 +183,19 @@ func (f *facts) places() (p places) {
 		p.missing, p.remedies, p.fix = append(p.missing, node+" is in maintenance"), append(p.remedies, fix.Command), cmp.Or(p.fix, fix)
 	}
 	return p
+}
+
+// toBringBack says what makes a node that is not online join.
+func (f *facts) toBringBack(n *client.Node) string {
+	m := f.State.Member(n.Name)
+	wasShutDown := m.Reason == cluster.HasLeft || m.Reason == cluster.StoppedWithAll
+	switch {
+	case n.Reachable:
+		return "wait until " + n.Name + " has joined"
+	case n.State == "unclean" || f.mayBeUp(m) && !wasShutDown:
+		return "reconnect or start " + n.Name
+	}
+	return "start " + n.Name
 }
 
 func (p places) problem(text string) problem {
@@ -298,7 +305,7 @@ func findDetached(f *facts) []problem {
 
 func findOffline(f *facts) []problem {
 	return f.eachNode(func(m *cluster.Member, n *client.Node) []problem {
-		text := n.Name + " is " + n.State
+		text := n.Name + " is " + status.NodeWord(n)
 		if n.Restarting {
 			text += ": its daemon is restarting"
 		}

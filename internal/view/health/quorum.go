@@ -114,12 +114,19 @@ func (f *facts) withoutQuorumFor() time.Duration {
 func (f *facts) givenUp() (names []string) {
 	for _, x := range f.Services {
 		v := f.State.Agreed().ServiceOf(x.ID)
-		gated := slices.Contains(f.Local.ClosedGates, f.State.Agreed().BlockOf(v))
-		if !v.VRRP && slices.Contains(f.State.Facts.Service(v).On, f.Node) && (gated || !slices.Contains(x.On, f.Node)) {
-			names = append(names, x.ID)
+		servedHere := !v.VRRP && slices.Contains(f.State.Facts.Service(v).On, f.Node)
+		servesHere := slices.Contains(x.On, f.Node) && !f.gateIsClosed(x.ID)
+		if servedHere && !servesHere && !slices.Contains(names, x.Name) {
+			names = append(names, x.Name)
 		}
 	}
 	return names
+}
+
+// gateIsClosed reports whether this node has cut the database of a resource off from the network.
+func (f *facts) gateIsClosed(id string) bool {
+	agreed := f.State.Agreed()
+	return slices.Contains(f.Local.ClosedGates, agreed.BlockOf(agreed.ServiceOf(id)))
 }
 
 func (f *facts) quorumHint() string {

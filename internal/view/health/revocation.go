@@ -15,8 +15,6 @@ func (f *facts) lostWithoutFencing(m *cluster.Member, n *client.Node) (p problem
 	switch {
 	case f.isIdleWitness(m):
 		p = problem{severity: warning, text: "the witness " + m.Name + " is lost: no service waits for its fencing"}
-	case n.Bypassed && n.Revoked != nil:
-		p = problem{severity: warning, text: fmt.Sprintf("%s is lost, and %s revoked from it: no service waits for its fencing", m.Name, subject(n.Revoked, "was", "were"))}
 	case n.Bypassed:
 		p = problem{severity: warning, text: m.Name + " is lost: no service waits for its fencing"}
 	case f.Quorate && f.State.Revocations(m.Name) != nil && f.State.HoldsOnlyRevocable(m):
@@ -60,7 +58,7 @@ func (c *causes) mayAwaitLost(service string) bool {
 func findRevokedServers(f *facts) []problem {
 	return f.eachNode(func(m *cluster.Member, n *client.Node) []problem {
 		return when(n.Revoked != nil && n.State == "online" && f.Quorate, problem{
-			resources: n.Revoked, text: fmt.Sprintf("%s revoked from %s, whose server is cut off from the network and has not stopped yet", subject(n.Revoked, "was", "were"), m.Name),
+			resources: n.Revoked, text: fmt.Sprintf("the former server of %s on %s is cut off from the network, and has not stopped yet", readiness.List(n.Revoked), m.Name),
 			hint: "it becomes a replica once it has stopped; if this lasts, check the disks of " + m.Name + ", or reboot it",
 		})
 	})

@@ -78,7 +78,7 @@ func failsOnlyChecks(p status.Primitive) bool {
 func findMisplacedAddresses(f *facts) (out []problem) {
 	for _, x := range f.Misplaced {
 		p := problem{object: x.Address, resource: x.Address, hint: "to see why: ha explain " + x.Address, fix: explain(x.Address),
-			text: fmt.Sprintf("%s is on %s, where %s is not ready to serve its clients", x.Address, x.Node, x.Clone)}
+			text: fmt.Sprintf("%s is on %s, where %s is not ready to serve its clients", x.Address, x.Node, cluster.ServiceName(f.State, x.Clone))}
 		if f.Service(x.Address).Unmanaged || f.Service(x.Clone).Unmanaged {
 			p.severity = warning
 		}

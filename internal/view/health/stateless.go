@@ -35,7 +35,8 @@ func findNoHolder(f *facts) (out []problem) {
 		}
 		x.hint = fmt.Sprintf("on %s, check the link, the health checks and the service behind the address, and whether another VRRP router holds it", readiness.List(slices.Concat(p.Backups, p.Unfit)))
 		if served, _ := f.State.Behind(p.ID); served != nil && len(f.Service(served.ID).On) == 0 {
-			x.hint = "it returns as soon as " + served.ID + " works on a node; after a repair, 'ha resource cleanup " + served.ID + "' retries at once"
+			name := cluster.ServiceName(f.State, served.ID)
+			x.hint = "it returns as soon as " + name + " works on a node; after a repair, 'ha resource cleanup " + name + "' retries at once"
 		}
 		if asking := f.Local.AwaitingForce; asking != nil {
 			x.severity, x.hint = warning, readiness.List(asking)+" may hold it: see 'ha status' there"
@@ -101,7 +102,10 @@ func (f *facts) withoutQuorum() problem {
 	var here, addresses []string
 	for _, x := range f.Services {
 		if slices.Contains(x.On, f.Node) && x.State != client.ServiceDown {
-			if here = append(here, x.ID); f.State.Agreed().ServiceOf(x.ID).VRRP {
+			if !slices.Contains(here, x.Name) {
+				here = append(here, x.Name)
+			}
+			if f.State.Agreed().ServiceOf(x.ID).VRRP {
 				addresses = append(addresses, x.ID)
 			}
 		}
@@ -126,7 +130,7 @@ func (f *facts) downWithoutQuorum() (out []problem) {
 		if !p.Wanted || p.Up() || f.elects(p) || !f.State.Agreed().Stateless(p.ID) {
 			continue
 		}
-		why, hint := "does not run", "see 'journalctl -u ha' on "+f.Node
+		why, hint, startsSoon := "does not run", "see 'journalctl -u ha' on "+f.Node, false
 		finding := f.State.Finding(f.State.Member(f.Node), p.ID)
 		switch i := slices.IndexFunc(p.On, func(i client.Instance) bool { return i.Node == f.Node }); {
 		case f.Member(f.Node).Standby:
@@ -137,8 +141,12 @@ func (f *facts) downWithoutQuorum() (out []problem) {
 			why, hint = "has failed", "check the service's log on "+f.Node
 		case f.mayAwaitPeers():
 			why, hint = "has not started yet", fmt.Sprintf("after a boot, %s waits up to %v for the other nodes, and then starts it by itself", f.Node, f.bootWait())
+			startsSoon = true
 		}
-		out = append(out, problem{object: p.ID, resource: p.ID, text: fmt.Sprintf("%s is down: it %s on %s, and no other node is known to run it", p.ID, why, f.Node), hint: hint})
+		out = append(out, problem{
+			object: p.ID, resource: p.ID, text: fmt.Sprintf("%s is down: it %s on %s, and no other node is known to run it", p.ID, why, f.Node), hint: hint,
+			cause: &diagnosis{reason: fmt.Sprintf("%s %s on %s", p.ID, why, f.Node), remedy: hint, needsAction: !startsSoon},
+		})
 	}
 	return out
 }

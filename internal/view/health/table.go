@@ -12,7 +12,8 @@ const (
 	NoState     = "no-state"
 	NoQuorum    = "no-quorum"
 	ServiceDown = "service-down"
-	Away        = "away" // ServiceDown in the verdict
+	Away        = "away"        // ServiceDown in the verdict
+	NotRunning  = "not-running" // ServiceDown among the warnings, and in 'ha check'
 	Blocked     = "blocked"
 	CrashLoop   = "crash-loop"
 	Detached    = "detached"
@@ -29,6 +30,7 @@ const (
 	cannotStart   = "cannot-start"
 	lastNode      = "last-node"
 	noPlace       = "no-place"
+	noHolder      = "no-holder"
 	maintenance   = "maintenance"
 	instanceFails = "resource"
 	singleFailure = "at-risk"
@@ -39,6 +41,8 @@ const (
 	Settle = 3 * time.Second
 	// failover is the delay of problems that every failover causes for a moment.
 	failover = 10 * time.Second
+	// QuorumDelay is for how long a node lacks quorum before it sends anything itself.
+	QuorumDelay = failover
 )
 
 // kindOf returns the row of a code, nil if there is none.
@@ -128,9 +132,9 @@ var table = []kind{
 
 	// Services.
 	{code: ServiceDown, severity: outage, delay: failover, flags: quietWarning, find: findServicesDown,
-		aliases: aliases{warnings: "not-running", check: "not-running", verdict: Away},
+		aliases: aliases{warnings: NotRunning, check: NotRunning, verdict: Away},
 		meaning: "A resource should run and no instance works, or a promotable clone has no primary. Without quorum, only stateless resources are judged. A warning without an alert during a planned start, stop, move or restart. If it has failed, `ha check` reports `resource`.", action: diagnose},
-	{code: "no-holder", severity: outage, flags: quietWarning, find: findNoHolder,
+	{code: noHolder, severity: outage, flags: quietWarning, find: findNoHolder,
 		meaning: "Speakers run for a VRRP address, but no reachable node holds it. A warning if the address is unmanaged or the cluster is in maintenance, and for four intervals plus 5 s after a speaker has started, stopped or resigned.", action: "Check the links, the checks, and the clone that the address serves."},
 	{code: "address-unserved", severity: outage, delay: failover, flags: quietWarning, find: findMisplacedAddresses,
 		meaning: "A virtual IP is on a node where the clone that it serves is starting or has failed, while another instance works. A warning if either is unmanaged.", action: "If it lasts, see what keeps the address there with `ha explain`."},
@@ -162,6 +166,8 @@ var table = []kind{
 		meaning: "A node gets a share of a [balancer](../concepts/balancer.md), but no server listens on a balanced port there.", action: "Make the server listen on the virtual IP or on all addresses, or remove the port from `balance`."},
 	{code: "awaits-members", severity: warning, find: findAwaitingMembers,
 		meaning: "A resource is [no longer stateless](../concepts/resources.md#stateless-clones), and cannot start until every node has applied that change.", action: "Bring the missing node back, or remove it."},
+	{code: "no-spare", severity: warning, delay: failover, find: findLostSpares,
+		meaning: "A service has lost its last fit spare, although another node is online. It is not raised for a service that is configured without a spare, or by a rolling reboot.", action: "Fix the cause that it names. `ha ready SERVICE` shows each node."},
 	{code: "cut-off", severity: outage, foresee: foreseeCutOff,
 		meaning: "A service runs on a node whose link to the clients is down.", action: "Repair the link, or move the service."},
 	{code: singleFailure, severity: warning, foresee: foreseeRisks,

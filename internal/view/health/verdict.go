@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"linuxha/client"
+	"linuxha/internal/cluster"
 	"linuxha/internal/view/readiness"
 )
 
@@ -15,6 +16,12 @@ type headline struct {
 	detail                   string
 	fix                      *client.Mend
 	unexplained              bool // the forecast may know the reason
+	recovering               bool // the cluster is ending the outage by itself
+}
+
+// progress words how far a recovery is.
+func (h *headline) progress() string {
+	return cmp.Or(h.detail, "it is"+strings.TrimSuffix(h.after, "."))
 }
 
 // omitCause shortens a detail of the form "effect: cause" if another line prints the same cause.
@@ -27,10 +34,7 @@ func (h *headline) omitCause(others []problem) {
 
 // subject joins names with the verb that fits their number.
 func subject(names []string, one, many string) string {
-	if len(names) > 1 {
-		return readiness.List(names) + " " + many
-	}
-	return readiness.List(names) + " " + one
+	return readiness.List(names) + " " + byNumber(names, one, many)
 }
 
 // Verdict lists the problems of the report and of a forecast, the most urgent first. Unless one of
@@ -63,11 +67,20 @@ func (r *Report) Verdict(forecast *Forecast) client.Verdict {
 		all = slices.Concat(urgent, others, foreseen) // a planned outage matters more than a risk
 		slices.SortStableFunc(all, moreUrgent)
 	}
-	lines := troubles(all)
+	lines := troubles(r.facts.withNames(all))
 	if len(lines) == 0 {
 		lines = append(lines, forecast.allWell(r.Level))
 	}
-	return client.Verdict{Trouble: lines[0], Others: append(lines[1:], troubles(minors)...)}
+	minors = r.facts.withNames(minors)
+	return client.Verdict{Trouble: lines[0], Headline: r.facts.headlineOf(r.Services()), Others: append(lines[1:], troubles(minors)...)}
+}
+
+// withNames gives each problem the name of its service.
+func (f *facts) withNames(problems []problem) []problem {
+	for i := range problems {
+		problems[i].name = cluster.ServiceName(f.State, problems[i].resource)
+	}
+	return problems
 }
 
 // mostReasons is how many lines have a reason of their own. Further services share a line.
@@ -78,6 +91,7 @@ func troubles(problems []problem) (lines []client.Trouble) {
 	type group struct {
 		line     int
 		services []string
+		has      map[string]bool
 	}
 	groups := map[headline]*group{}
 	for _, p := range problems {
@@ -96,11 +110,11 @@ func troubles(problems []problem) (lines []client.Trouble) {
 		}
 		if groups[key] == nil {
 			line.Object, line.Detail, line.Mend = p.resource, h.detail, h.fix
-			groups[key], lines = &group{line: len(lines)}, append(lines, line)
+			groups[key], lines = &group{line: len(lines), has: map[string]bool{}}, append(lines, line)
 		}
 		g := groups[key]
-		if n := len(g.services); n == 0 || g.services[n-1] != p.resource { // the parts of a service follow each other
-			g.services = append(g.services, p.resource)
+		if name := cmp.Or(p.name, p.resource); !g.has[name] {
+			g.has[name], g.services = true, append(g.services, name)
 		}
 		lines[g.line].Text = h.before + subject(g.services, h.one, h.many) + h.after
 	}

@@ -18,6 +18,15 @@ func (v *View) Service(id string) *client.ServiceStatus {
 	return nil
 }
 
+// Names returns the name of the service of each top-level resource.
+func Names(s *client.Status) map[string]string {
+	names := map[string]string{}
+	for _, x := range s.Services {
+		names[x.ID] = x.Name
+	}
+	return names
+}
+
 // ServicesIf returns the services as they would be if each ran, without a failure, on the nodes
 // that where returns. Forecasts use it.
 func (v *View) ServicesIf(where func(*cluster.Service) (on, replicas []string)) (out []client.ServiceStatus) {
@@ -62,6 +71,7 @@ func (v *View) services() (out []client.ServiceStatus) {
 		case len(x.On) == 0 && x.Wanted && service.Stateless && len(unseen) > 0:
 			x.State, x.MaybeOn = client.ServiceUnknown, slices.Compact(slices.Sorted(slices.Values(slices.Concat(x.MaybeOn, unseen))))
 		}
+		x.Name = cluster.ServiceName(s, service.ID)
 		out = append(out, x)
 	}
 	return out

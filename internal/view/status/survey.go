@@ -1,6 +1,7 @@
 package status
 
 import (
+	"slices"
 	"time"
 
 	"linuxha/internal/cluster"
@@ -19,6 +20,7 @@ type survey struct {
 	promoted             map[place]bool  // by the instance's name in histories
 	barred               map[place]bool  // likewise: the fail count has reached the threshold
 	dangling             map[place]bool  // likewise: a migration lacks only its final stop, which maintenance can defer
+	banned               map[place]bool  // by the top-level resource: a configured location keeps it from serving there
 	cloneMax             map[string]int
 
 	from, until time.Time // until is zero if no time rule is due
@@ -72,7 +74,45 @@ func newSurvey(s *cluster.State, now time.Time) *survey {
 			v.cloneMax[r.ID] = r.Instances
 		}
 	}
+	v.banned = configuredBans(s, seen.Bans)
 	return v
+}
+
+// configuredBans leaves out the bans that the cluster adds itself, as for a move or an unfit node.
+func configuredBans(s *cluster.State, bans []scheduler.Ban) map[place]bool {
+	configured := map[string]bool{}
+	for _, l := range s.Config.Locations {
+		configured[l.ID] = true
+	}
+	banned := map[place]bool{}
+	for _, b := range bans {
+		service := s.Agreed().ServiceOf(b.Resource)
+		if service != nil && configured[b.Location] && b.Absolute {
+			banned[place{service.ID, b.Node}] = true
+		}
+	}
+	return banned
+}
+
+// Banned reports whether a location constraint keeps a service from serving on a node.
+func (v *View) Banned(service *cluster.Service, node string) bool {
+	return v.survey.banned[place{service.ID, node}]
+}
+
+// Barred reports whether fail counts keep a part of a service off a node.
+func (v *View) Barred(service *cluster.Service, node string) bool {
+	return slices.ContainsFunc(service.Parts, func(id string) bool { return v.survey.barred[place{id, node}] })
+}
+
+// RunsEverywhere reports whether a clone has an instance for each node that is no witness.
+func (v *View) RunsEverywhere(clone *cluster.Service) bool {
+	hosts := 0
+	for i := range v.Nodes {
+		if !v.Nodes[i].Witness {
+			hosts++
+		}
+	}
+	return v.survey.cloneMax[clone.ID] >= hosts
 }
 
 func (v *survey) validAt(now time.Time) bool {

@@ -16,7 +16,7 @@ func (v *View) markUnservedAddresses() {
 	if v.Current() {
 		for _, x := range v.State.MisplacedAddresses(func(s *cluster.Service) []string { return v.Service(s.ID).On }) {
 			if v.Service(x.Address).Wanted && len(v.Service(x.Clone).On) > 0 { // otherwise the problem is the clone's
-				v.Primitive(x.Address).Unserved = x.Clone + " is not ready on " + x.Node
+				v.Primitive(x.Address).Unserved = v.Service(x.Clone).Name + " is not ready on " + x.Node
 				v.Misplaced = append(v.Misplaced, x)
 			}
 		}
@@ -53,9 +53,9 @@ func (v *View) faultBehind(ip cluster.VirtualIP, served *client.ServiceStatus) (
 	switch d := v.Database(served.ID); {
 	case d != nil && served.State == client.ServiceDown:
 		writes := v.Primitive(d.Resource).Writes
-		return served.ID + " takes no commits", writes != replication.WritesWork && !writes.Halts()
+		return served.Name + " takes no commits", writes != replication.WritesWork && !writes.Halts()
 	case ip.VRRP && v.failsBehindHolders(ip, served):
-		return served.ID + " is unhealthy on " + strings.Join(v.Service(ip.ID).On, ", "), false
+		return served.Name + " is unhealthy on " + strings.Join(v.Service(ip.ID).On, ", "), false
 	case !ip.VRRP && v.Current() && len(served.On) == 0:
 		missing := served.Wanted && !served.Unmanaged
 		if p := v.Primitive(ip.Serves); p != nil { // a member can work, or be managed, without the rest of its group

@@ -11,21 +11,27 @@ import (
 // of the configuration. One that has never served is left out. asOf is since when the
 // answering node has had no quorum, or zero.
 func Availabilities(s *cluster.State, from, now, asOf time.Time) []Availability {
-	drills := map[string]*cluster.Drill{}
-	for _, d := range s.Chronicle.Drills {
-		if d.Result != "" {
-			drills[d.Service] = &d
-		}
-	}
+	drills := lastDrills(s, func(id string) string { return id })
 	out := []Availability{}
 	for _, v := range s.Agreed().Services() {
-		if r := s.Chronicle.Service(v); r.Now().State == cluster.SpanServing || r.Now().Away() {
+		if r := s.Chronicle.Service(v); isConfigured(r) {
 			a := serviceAvailability(s, v, observed(s, r, asOf), from, now)
 			a.LastDrill = drills[v.ID]
 			out = append(out, a)
 		}
 	}
 	return out
+}
+
+// lastDrills returns the newest drill that has ended, by the key of its resource.
+func lastDrills(s *cluster.State, key func(id string) string) map[string]*cluster.Drill {
+	drills := map[string]*cluster.Drill{}
+	for _, d := range s.Chronicle.Drills {
+		if d.Result != "" {
+			drills[key(d.Service)] = &d
+		}
+	}
+	return drills
 }
 
 // serviceAvailability allows for the outages of v that a lack of quorum may have hidden.

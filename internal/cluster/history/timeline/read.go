@@ -10,12 +10,16 @@ import (
 // Read returns what happened between from and to. What is still open has lasted until now.
 // asOf is as for Availabilities.
 func Read(s *cluster.State, from, to, now, asOf time.Time) *Timeline {
-	c := &s.Chronicle
-	t := &Timeline{From: from, To: to, Outages: []Outage{}, Failovers: []Failover{}, Orders: []Order{}, Drills: []cluster.Drill{}}
 	var services []*cluster.Record
-	for _, r := range c.Services {
+	for _, r := range s.Chronicle.Services {
 		services = append(services, observed(s, r, asOf))
 	}
+	return read(s, services, from, to, now, asOf)
+}
+
+func read(s *cluster.State, services []*cluster.Record, from, to, now, asOf time.Time) *Timeline {
+	c := &s.Chronicle
+	t := &Timeline{From: from, To: to, Outages: []Outage{}, Failovers: []Failover{}, Orders: []Order{}, Drills: []cluster.Drill{}}
 	t.Nodes, t.Services = t.lanes(c.Nodes), t.lanes(services)
 	caused := map[string][]Outage{}
 	for _, r := range services {

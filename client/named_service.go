@@ -1,0 +1,34 @@
+package client
+
+// NamedService is a service as its user named it: a resource together with its virtual IPs.
+type NamedService struct {
+	Name string `json:"name"`
+	// Resources are its entries in Status.Services: the main one, and then its virtual IPs.
+	Resources []string    `json:"resources"`
+	State     ClientState `json:"state"`
+	On        []string    `json:"on,omitempty"`        // the nodes at which its clients arrive
+	Addresses []string    `json:"addresses,omitempty"` // its virtual IPs
+
+	// Summary is a sentence with the state and its reason.
+	Summary string `json:"summary"`
+	// Reason says why it is at risk or down, or what of a stopped one still runs. Remedy is what an administrator can do about that.
+	Reason string `json:"reason,omitempty"`
+	Remedy string `json:"remedy,omitempty"`
+	Fix    *Mend  `json:"fix,omitempty"` // the command of Remedy, if there is a single one
+	// NeedsAction is set if it is down, wholly or in part, and the cluster is not recovering it.
+	NeedsAction bool `json:"needs_action,omitempty"`
+	// Partial is set if it serves only some of its sites. It is at risk then.
+	Partial bool `json:"partial,omitempty"`
+}
+
+// ClientState is what the clients of a service get. A node without quorum can only report what it
+// sees itself: other nodes may be serving what it calls down.
+type ClientState string
+
+const (
+	StateUp ClientState = "up"
+	// StateAtRisk is a service that is served, but has no fit spare, or would stop at the loss of one more node.
+	StateAtRisk  ClientState = "at-risk"
+	StateDown    ClientState = "down"
+	StateStopped ClientState = "stopped" // on request
+)

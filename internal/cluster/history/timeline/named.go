@@ -1,0 +1,111 @@
+package timeline
+
+import (
+	"slices"
+	"time"
+
+	"linuxha/internal/cluster"
+)
+
+// The history has a record for each top-level resource. A named service is down while any of its
+// resources is, so that one interruption counts as one outage.
+
+// namedRecord returns the record of a named service, or nil if it has never served. It begins with
+// that of the resource at which clients arrive, which also provides the sums of older outages.
+func namedRecord(s *cluster.State, n *cluster.NamedService, asOf time.Time) *cluster.Record {
+	var records []*cluster.Record
+	for _, v := range slices.Concat(n.Addresses, []*cluster.Service{n.Main}) {
+		isUnusedAddress := v != n.Main && v.Stopped && !n.Main.Stopped
+		if r := s.Chronicle.Service(v); isConfigured(r) && !isUnusedAddress {
+			records = append(records, observed(s, r, asOf))
+		}
+	}
+	if records == nil {
+		return nil
+	}
+	whole := *records[0]
+	for _, other := range records[1:] {
+		whole = *withHalts(&whole, &cluster.Record{Spans: other.Spans})
+	}
+	whole.Name, whole.Spans = n.Name, joinedOutages(whole.Spans)
+	return &whole
+}
+
+func isConfigured(r *cluster.Record) bool {
+	return r.Now().State == cluster.SpanServing || r.Now().Away()
+}
+
+// shortestService is for how long a service must have worked between two outages. The resources of
+// a service report their recovery one after the other, and its clients gain nothing meanwhile.
+const shortestService = 500 * time.Millisecond
+
+// joinedOutages makes one outage of those that follow each other. A planned one that is followed by a
+// failure stays apart, because the two count differently.
+func joinedOutages(spans []Span) (out []Span) {
+	for _, s := range spans {
+		previous := len(out) - 1
+		if previous > 0 && out[previous].State == cluster.SpanServing && s.From.Sub(out[previous].From) < shortestService {
+			previous--
+		}
+		if previous < 0 || !s.Away() || out[previous].State != s.State {
+			s.OutageBegan = time.Time{} // that refers to another record
+			out = append(out, s)
+			continue
+		}
+		out = out[:previous+1]
+		if out[previous].Cause == "" && s.Cause != "" { // the loss of a node explains more than its effects
+			out[previous].Cause, out[previous].Why = s.Cause, s.Why
+		}
+	}
+	return out
+}
+
+// ReadNamed is Read with one lane, and one list of outages, for each named service.
+func ReadNamed(s *cluster.State, from, to, now, asOf time.Time) *Timeline {
+	var records []*cluster.Record
+	for _, n := range cluster.NamedServices(s) {
+		if r := namedRecord(s, n, asOf); r != nil {
+			records = append(records, r)
+		}
+	}
+	for _, r := range s.Chronicle.Services {
+		if !isConfigured(r) {
+			records = append(records, r)
+		}
+	}
+	t := read(s, records, from, to, now, asOf)
+	for i := range t.Sites {
+		t.Sites[i].Service = cluster.ServiceName(s, t.Sites[i].Service)
+	}
+	for i := range t.SiteOutages {
+		t.SiteOutages[i].Service = cluster.ServiceName(s, t.SiteOutages[i].Service)
+	}
+	return t
+}
+
+// NamedAvailabilities is Availabilities for the named services.
+func NamedAvailabilities(s *cluster.State, from, now, asOf time.Time) []Availability {
+	drills := lastDrills(s, func(id string) string { return cluster.ServiceName(s, id) })
+	out := []Availability{}
+	for _, n := range cluster.NamedServices(s) {
+		if r := namedRecord(s, n, asOf); r != nil {
+			a := serviceAvailability(s, n.Front(), r, from, now)
+			a.LastDrill = drills[n.Name]
+			out = append(out, a)
+		}
+	}
+	return out
+}
+
+// LastOutage returns the newest outage of a named service if that has ended, and otherwise nil.
+func LastOutage(s *cluster.State, n *cluster.NamedService) *Outage {
+	r := namedRecord(s, n, time.Time{})
+	if r == nil {
+		return nil
+	}
+	all := outages(r, time.Time{})
+	if len(all) == 0 || all[len(all)-1].Open {
+		return nil
+	}
+	return &all[len(all)-1]
+}

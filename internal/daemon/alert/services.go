@@ -1,0 +1,120 @@
+package alert
+
+import (
+	"fmt"
+	"time"
+
+	"linuxha/client"
+	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/history/timeline"
+	"linuxha/internal/view/health"
+)
+
+const (
+	// longestFlapping is after how long a service is reported although its state keeps changing.
+	longestFlapping = 30 * time.Second
+	// mostNews limits the size of one log entry. The next look finds the rest.
+	mostNews = 100
+)
+
+// serviceWatch follows the states of the services, and knows which of them have settled.
+type serviceWatch struct {
+	states map[string]serviceState // by name
+
+	outages   map[string]*timeline.Outage // by name
+	outagesOf *cluster.State
+}
+
+// serviceState is the state of one service, and for how long it has had that.
+type serviceState struct {
+	health.ServiceAlert
+	since     time.Time
+	unsettled time.Time // since when it has not kept any state for long enough; zero if it has
+}
+
+// isDue reports whether the state may be sent.
+func (x serviceState) isDue(now time.Time) bool {
+	return x.unsettled.IsZero() || now.Sub(x.unsettled) >= longestFlapping
+}
+
+// fingerprint differs between two states of which recipients would learn something.
+func fingerprint(a health.ServiceAlert) string {
+	var outageEnded time.Time
+	if a.Outage != nil {
+		outageEnded = a.Outage.Began.Add(a.Outage.Took)
+	}
+	remedy := ""
+	if a.SeenFrom != "" {
+		remedy = a.Remedy
+	}
+	return fmt.Sprint(a.State, a.On, a.NeedsAction, outageEnded.UnixNano(), remedy)
+}
+
+// look returns the states, in the order of the configuration. seenFrom names this node if it has no quorum.
+func (w *serviceWatch) look(s *cluster.State, services []client.NamedService, seenFrom string, now time.Time) (all []serviceState) {
+	w.readOutages(s)
+	before := w.states
+	w.states = map[string]serviceState{}
+	for _, service := range services {
+		x := before[service.Name]
+		alert := health.ServiceAlert{NamedService: service, Outage: w.outages[service.Name], SeenFrom: seenFrom}
+		if fingerprint(alert) != fingerprint(x.ServiceAlert) {
+			x.since = now
+			if x.isDue(now) {
+				x.unsettled = now
+			}
+		}
+		x.ServiceAlert = alert
+		if now.Sub(x.since) >= alert.Delay() {
+			x.unsettled = time.Time{}
+		}
+		w.states[service.Name] = x
+		all = append(all, x)
+	}
+	return all
+}
+
+func (w *serviceWatch) readOutages(s *cluster.State) {
+	if w.outagesOf == s {
+		return
+	}
+	w.outagesOf, w.outages = s, map[string]*timeline.Outage{}
+	for _, n := range cluster.NamedServices(s) {
+		w.outages[n.Name] = timeline.LastOutage(s, n)
+	}
+}
+
+// serviceNews compares the states that the leader sees with those that the recipients know.
+func serviceNews(outbox *cluster.Outbox, states []serviceState, now time.Time) (changes []cluster.OutboxChange) {
+	known := map[string]*cluster.Notice{}
+	for _, n := range outbox.Services {
+		known[n.Object] = n
+	}
+	add := func(news cluster.ServiceNews) { changes = append(changes, cluster.OutboxChange{Service: &news}) }
+	for _, x := range states {
+		last := known[x.Name]
+		delete(known, x.Name)
+		isFirstStart := last == nil && x.State == client.StateDown && !x.NeedsAction
+		if isFirstStart || !x.isDue(now) || last != nil && !x.IsNews(last) {
+			continue
+		}
+		// Recipients hear of a new service only if something is wrong with it.
+		notice := x.Notice(last, x.since)
+		add(cluster.ServiceNews{Notice: *notice, Quiet: last == nil && !isOpen(notice)})
+	}
+	for _, last := range outbox.Services {
+		if known[last.Object] != nil {
+			add(cluster.ServiceNews{Notice: *health.RemovedService(last, now), Removed: true})
+		}
+	}
+	return changes[:min(len(changes), mostNews)]
+}
+
+// isOpen reports whether the notice of a service keeps an alert open in PagerDuty and Alertmanager.
+func isOpen(n *cluster.Notice) bool { return n.Severity != "info" }
+
+// endsReplaced reports whether the notice of a service ends an open alert other than its own.
+func endsReplaced(n *cluster.Notice) bool {
+	r := n.Replaces
+	return r != nil && r.Severity != "info" && (r.Severity != n.Severity || r.SeenFrom != n.SeenFrom)
+}

@@ -1,0 +1,108 @@
+package health
+
+import (
+	"slices"
+	"strings"
+
+	"linuxha/client"
+	"linuxha/internal/view/readiness"
+)
+
+// sentence words the state of one service, or of several that share it. current is false on a node
+// that does not follow the cluster's decisions.
+func sentence(names []string, x client.NamedService, current bool) string {
+	who := subject(names, "is", "are")
+	switch {
+	case x.State == client.StateStopped && x.Reason != "":
+		return who + " stopped, as requested: " + x.Reason + "."
+	case x.State == client.StateStopped:
+		return who + " stopped, as requested."
+	case x.State == client.StateUp:
+		return who + " up on " + readiness.List(x.On) + "."
+	case x.Partial:
+		return subject(names, "serves", "serve") + " only some sites, and " + needOfAction(names) + ": " + x.Reason + "."
+	case x.State == client.StateAtRisk:
+		return who + " at risk, because " + x.Reason + "."
+	}
+	text := who + " down"
+	if !current {
+		text += " as far as this node knows"
+	}
+	if x.NeedsAction {
+		return text + ", and " + needOfAction(names) + ": " + x.Reason + "."
+	}
+	return text + ", and the cluster is recovering " + byNumber(names, "it", "them") + ": " + x.Reason + "."
+}
+
+func needOfAction(names []string) string { return byNumber(names, "needs", "need") + " you" }
+
+func byNumber(names []string, one, many string) string {
+	if len(names) > 1 {
+		return many
+	}
+	return one
+}
+
+// mayBeServing ends what a node without quorum says about services.
+const mayBeServing = "Other nodes may be serving."
+
+// headlineOf says what clients get, and whether an administrator is needed.
+func (f *facts) headlineOf(services []client.NamedService) string {
+	if len(f.State.Members) == 0 {
+		return "This node does not know the state of the services."
+	}
+	var down, atRisk, stopped []client.NamedService
+	for _, x := range services {
+		switch {
+		case x.State == client.StateDown || x.Partial:
+			down = append(down, x)
+		case x.State == client.StateAtRisk:
+			atRisk = append(atRisk, x)
+		case x.State == client.StateStopped:
+			stopped = append(stopped, x)
+		}
+	}
+	served := len(services) - len(down) - len(stopped)
+	sentences := slices.Concat(f.sentences(down), f.sentences(stopped))
+	switch {
+	case len(services) == 0:
+		return "No service is configured."
+	case served == len(services):
+		sentences = append(sentences, "All services are up.")
+	case served > 0:
+		sentences = append(sentences, "All other services are up.")
+	}
+	sentences = append(sentences, f.sentences(atRisk)...)
+	if !f.Current() && down != nil {
+		sentences = append(sentences, mayBeServing)
+	}
+	return strings.Join(sentences, " ")
+}
+
+// mostSentences is how many reasons a headline gives for one state.
+const mostSentences = 3
+
+// sentences makes one sentence of the services that have the same state for the same reason.
+func (f *facts) sentences(services []client.NamedService) (out []string) {
+	rest := slices.Clone(services)
+	for len(rest) > 0 && len(out) < mostSentences {
+		first := rest[0]
+		var names []string
+		rest = slices.DeleteFunc(rest, func(x client.NamedService) bool {
+			isAlike := x.State == first.State && x.Reason == first.Reason && x.NeedsAction == first.NeedsAction
+			if isAlike {
+				names = append(names, x.Name)
+			}
+			return isAlike
+		})
+		out = append(out, sentence(names, first, f.Current()))
+	}
+	if len(rest) == 0 {
+		return out
+	}
+	var names []string
+	for _, x := range rest {
+		names = append(names, x.Name)
+	}
+	return append(out, subject(names, "is", "are")+" affected too.")
+}

@@ -1,0 +1,236 @@
+package health
+
+import (
+	"cmp"
+	"slices"
+
+	"linuxha/client"
+	"linuxha/internal/cluster"
+	"linuxha/internal/view/readiness"
+	"linuxha/internal/view/status"
+)
+
+// This file gives each service one of four states (rule 10 of the manual's overview).
+
+// service is a named service with the status of its resources.
+type service struct {
+	*cluster.NamedService
+	main      *client.ServiceStatus
+	addresses []*client.ServiceStatus // those that are meant to run
+
+	risk *risk // nil unless it is served, and at risk
+}
+
+// services returns the named services. Their risks are assessed once, for the problems and the states.
+func (f *facts) services() []*service {
+	if f.knownServices != nil || len(f.Services) == 0 {
+		return f.knownServices
+	}
+	byID := map[string]*client.ServiceStatus{}
+	for i := range f.Services {
+		byID[f.Services[i].ID] = &f.Services[i]
+	}
+	spares := newSpareFinder(f, byID)
+	for _, n := range cluster.NamedServices(f.State) {
+		s := &service{NamedService: n, main: byID[n.Main.ID]}
+		for _, address := range n.Addresses {
+			if x := byID[address.ID]; x.Wanted {
+				s.addresses = append(s.addresses, x)
+			}
+		}
+		if !f.isStopped(s) && f.firstUnserved(s) == nil {
+			s.risk = spares.assess(s)
+		}
+		f.knownServices = append(f.knownServices, s)
+	}
+	return f.knownServices
+}
+
+// wanted returns the resources that the clients of a service need.
+func (s *service) wanted() []*client.ServiceStatus {
+	return append([]*client.ServiceStatus{s.main}, s.addresses...)
+}
+
+// servingNodes returns the nodes at which clients arrive.
+func (s *service) servingNodes() []string {
+	if s.Front() != s.Main && len(s.addresses) > 0 {
+		return s.addresses[0].On
+	}
+	return s.main.On
+}
+
+// isStopped reports whether an administrator has stopped a service, or all of its addresses.
+func (f *facts) isStopped(s *service) bool {
+	heldOutside := func(v *cluster.Service) bool { return v.VRRP && f.Primitive(v.ID).HeldOutside }
+	isLeftRunning := s.main.Unmanaged && len(s.main.On) > 0
+	if isLeftRunning || slices.ContainsFunc(s.Resources(), heldOutside) {
+		return false
+	}
+	return !s.main.Wanted || len(s.Addresses) > 0 && len(s.addresses) == 0
+}
+
+// whatStillRuns qualifies the state of a stopped service, or returns "".
+func (s *service) whatStillRuns() string {
+	switch {
+	case s.main.Wanted:
+		return "only its virtual IP is stopped"
+	case s.main.State == client.ServiceStopping || len(s.main.On) > 0:
+		return "its stop has not ended yet"
+	}
+	return ""
+}
+
+// firstUnserved returns the first resource of a service that is of no use to clients, or nil.
+func (f *facts) firstUnserved(s *service) *client.ServiceStatus {
+	for _, x := range s.wanted() {
+		isCutOff := !f.Quorate && f.gateIsClosed(x.ID)
+		if x.Wanted && (len(x.On) == 0 || x.State == client.ServiceDown || isCutOff) {
+			return x
+		}
+	}
+	return nil
+}
+
+// Services returns the state of each service.
+func (r *Report) Services() []client.NamedService {
+	f := r.facts
+	addresses := addressesByService(f.Primitives)
+	var all []client.NamedService
+	for _, s := range f.services() {
+		x := client.NamedService{Name: s.Name}
+		for _, v := range s.Resources() {
+			x.Resources = append(x.Resources, v.ID)
+			x.Addresses = append(x.Addresses, addresses[v.ID]...)
+		}
+		switch unserved := f.firstUnserved(s); {
+		case f.isStopped(s):
+			x.State, x.Reason = client.StateStopped, s.whatStillRuns()
+		case unserved != nil:
+			x.State = client.StateDown
+			r.explainOutage(s, unserved).fill(&x)
+		case s.risk != nil:
+			x.State, x.On = client.StateAtRisk, s.servingNodes()
+			s.risk.fill(&x)
+		default:
+			x.State, x.On = client.StateUp, s.servingNodes()
+		}
+		if cause, found := r.failingSite(s); found && x.On != nil {
+			x.State, x.Partial = client.StateAtRisk, true
+			cause.fill(&x)
+		}
+		x.Summary = sentence([]string{x.Name}, x, f.Current())
+		all = append(all, x)
+	}
+	return all
+}
+
+func addressesByService(primitives []status.Primitive) map[string][]string {
+	addresses := map[string][]string{}
+	for _, p := range primitives {
+		if p.Address != "" {
+			addresses[p.Service] = append(addresses[p.Service], p.Address)
+		}
+	}
+	return addresses
+}
+
+// diagnosis is why a service is not up, and what ends that.
+type diagnosis struct {
+	reason, remedy string
+	fix            *client.Mend
+	needsAction    bool
+}
+
+func (d diagnosis) fill(x *client.NamedService) {
+	x.Reason, x.Remedy, x.Fix, x.NeedsAction = d.reason, d.remedy, d.fix, d.needsAction
+	if x.Remedy == "" && d.fix != nil {
+		x.Remedy = "run: " + d.fix.Command
+	}
+}
+
+func (p *problem) diagnosis() diagnosis {
+	if p.cause != nil {
+		return *p.cause
+	}
+	return diagnosis{reason: p.text, remedy: p.hint, fix: p.fix, needsAction: p.severity >= critical}
+}
+
+// problemsOf returns the problems of a service's resources, the most urgent first.
+func (r *Report) problemsOf(s *service) []problem {
+	if r.byService == nil {
+		r.byService = map[*cluster.NamedService][]problem{}
+		for _, p := range r.problems {
+			if n := cluster.NamedServiceOf(r.facts.State, p.resource); n != nil {
+				r.byService[n] = append(r.byService[n], p)
+			}
+		}
+	}
+	return r.byService[s.NamedService]
+}
+
+// failingSite returns the problem of a site that works on no node, while its server serves others.
+func (r *Report) failingSite(s *service) (cause diagnosis, found bool) {
+	for _, p := range r.problemsOf(s) {
+		if p.siteDown {
+			return p.diagnosis(), true
+		}
+	}
+	return cause, false
+}
+
+// explainOutage returns why a service is down. unserved is the first of its resources that is.
+func (r *Report) explainOutage(s *service, unserved *client.ServiceStatus) diagnosis {
+	f, problems := r.facts, r.problemsOf(s)
+	if !f.Current() && (!unserved.Stateless || problems == nil) {
+		return f.lackOfQuorum()
+	}
+	d := diagnosis{reason: cmp.Or(unserved.Unserved, unserved.ID+" does not run"), fix: explain(s.Name), needsAction: true}
+	if p := mostTelling(problems); p != nil {
+		d = p.diagnosis()
+	}
+	if !f.Current() {
+		return d
+	}
+	// The grants and the failed operations show best whether a recovery is under way.
+	switch h := f.causes().of(unserved.ID); {
+	case h.recovering:
+		return diagnosis{reason: h.progress()}
+	case h.fix != nil:
+		return diagnosis{reason: h.detail, fix: h.fix, needsAction: true}
+	}
+	return d
+}
+
+// mostTelling returns the most urgent problem that names a cause, or else one that only says that a
+// resource is down. It returns nil if there is neither.
+func mostTelling(problems []problem) *problem {
+	isSymptom := func(p problem) bool { return p.code == ServiceDown || p.code == noHolder }
+	isCause := func(p problem) bool { return !isSymptom(p) && (p.severity >= critical || p.kind.severity == outage) }
+	for _, wanted := range []func(problem) bool{isCause, isSymptom} {
+		if i := slices.IndexFunc(problems, wanted); i >= 0 {
+			return &problems[i]
+		}
+	}
+	return nil
+}
+
+// lackOfQuorum explains a service on a node that does not follow the cluster's decisions.
+func (f *facts) lackOfQuorum() diagnosis {
+	if f.Quorate {
+		return diagnosis{reason: "the state disk of " + f.Node + " is stalled", remedy: "run 'ha status' on another node", needsAction: true}
+	}
+	reason := f.Node + " has no quorum"
+	_, missing := f.Voters()
+	if missing != nil {
+		reason += " without " + readiness.List(missing)
+	}
+	switch call := f.failedCall(); {
+	case call != nil:
+		return diagnosis{reason: reason + ", and could not fence it: " + call.Error, remedy: forceAfterFailedFencing(call.Target.Node), needsAction: true}
+	case f.Local.Suspect != "":
+		return diagnosis{reason: reason + ", and is about to fence it"}
+	case f.awaitedRestart() != "" || f.HearsMajority() && f.Local.Forked == "" && len(f.Local.Awaited) == 0:
+		return diagnosis{reason: f.Node + " is regaining quorum"}
+	}
+	return diagnosis{reason: reason, remedy: f.quorumHint(), needsAction: true}
+}

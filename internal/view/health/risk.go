@@ -1,0 +1,278 @@
+package health
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"linuxha/client"
+	"linuxha/internal/cluster"
+	"linuxha/internal/policy/fitness"
+	"linuxha/internal/view/readiness"
+	"linuxha/internal/view/status"
+)
+
+// risk is why a service that is served has no fit spare, or would stop at the loss of one more node.
+// It comes from fitness and the voters. Only the forecast also knows of capacities and of resources
+// that exclude each other, but that is too costly for every status.
+type risk struct {
+	diagnosis
+	// lostSpare is set if the configuration gives it a spare, but none is fit.
+	lostSpare bool
+}
+
+// spareFinder assesses the services of one status.
+type spareFinder struct {
+	*facts
+	byID    map[string]*client.ServiceStatus
+	fitness *fitness.Table
+	// needs are the resources on whose node a resource must run, by a mandatory colocation.
+	needs  map[*cluster.Service][]*cluster.Service
+	quorum *diagnosis // why the loss of one more voter would end quorum, or nil
+}
+
+func newSpareFinder(f *facts, byID map[string]*client.ServiceStatus) *spareFinder {
+	s := &spareFinder{facts: f, byID: byID, fitness: fitness.In(f.State), needs: map[*cluster.Service][]*cluster.Service{}, quorum: f.quorumRisk()}
+	agreed := f.State.Agreed()
+	for _, c := range f.State.Config.Colocations {
+		v, with := agreed.ServiceOf(c.Resource), agreed.ServiceOf(c.With)
+		if c.Score == cluster.Infinity && c.NodeAttribute == "" && byID[f.serviceOf(c.With)] != nil {
+			s.needs[v] = append(s.needs[v], with)
+		}
+	}
+	return s
+}
+
+// assess returns the risk of a service that is served, or nil if there is none.
+func (f *spareFinder) assess(s *service) *risk {
+	isExclusive := slices.ContainsFunc(s.wanted(), func(x *client.ServiceStatus) bool { return !x.Stateless })
+	if isExclusive && !f.Current() {
+		d := f.lackOfQuorum()
+		d.needsAction = false // it is still served
+		return &risk{diagnosis: d}
+	}
+	for _, x := range s.wanted() {
+		if x.Unmanaged {
+			fix := readiness.MendLeftAlone(f.State, f.State.Agreed().ServiceOf(x.ID), x.On)
+			return &risk{diagnosis: diagnosis{reason: "it is unmanaged or in maintenance", fix: fix}}
+		}
+	}
+	if r := f.lackOfSpare(s); r != nil || !isExclusive {
+		return r
+	}
+	if d := cmp.Or(f.quorum, f.fencingRisk(s), f.commitRisk(s)); d != nil {
+		return &risk{diagnosis: *d}
+	}
+	return nil
+}
+
+// lackOfSpare returns nil if a service would still have a fit node after the loss of any one.
+func (f *spareFinder) lackOfSpare(s *service) *risk {
+	serving := s.servingNodes()
+	resources := f.withNeeds(s)
+	var fit []string
+	var obstacles []diagnosis
+	lostSpare := false
+	for i := range f.Nodes {
+		node := &f.Nodes[i]
+		isSoleServer := len(serving) == 1 && serving[0] == node.Name
+		if isSoleServer || !f.isCandidate(resources, node) {
+			continue
+		}
+		if obstacle := f.obstacle(resources, node); obstacle != nil {
+			obstacles = append(obstacles, *obstacle)
+			lostSpare = lostSpare || !f.outForReboot(node.Name)
+			continue
+		}
+		if fit = append(fit, node.Name); len(serving) == 1 || len(fit) > 1 {
+			return nil
+		}
+	}
+	if obstacles == nil {
+		return &risk{diagnosis: diagnosis{reason: "no other node may run it"}}
+	}
+	return &risk{diagnosis: joinDiagnoses(obstacles), lostSpare: lostSpare}
+}
+
+// withNeeds returns the resources that have to work on a node that takes a service over.
+func (f *spareFinder) withNeeds(s *service) (all []*cluster.Service) {
+	for _, x := range s.wanted() {
+		all = append(all, f.State.Agreed().ServiceOf(x.ID))
+	}
+	for i := 0; i < len(all); i++ {
+		for _, needed := range f.needs[all[i]] {
+			if !slices.Contains(all, needed) {
+				all = append(all, needed)
+			}
+		}
+	}
+	return all
+}
+
+// isCandidate reports whether the configuration lets a node run some resources.
+func (f *spareFinder) isCandidate(resources []*cluster.Service, node *client.Node) bool {
+	isBanned := func(v *cluster.Service) bool { return f.Banned(v, node.Name) }
+	return !node.Witness && !slices.ContainsFunc(resources, isBanned)
+}
+
+// obstacle returns why a node could not take some resources over now, or nil.
+func (f *spareFinder) obstacle(resources []*cluster.Service, node *client.Node) *diagnosis {
+	if d := f.absence(node); d != nil {
+		return d
+	}
+	for _, v := range resources {
+		if why := f.whyUnfit(v, node.Name); why != "" {
+			name := cluster.ServiceName(f.State, v.ID)
+			return &diagnosis{reason: node.Name + " is unfit: " + why, fix: command("ha ready " + name)}
+		}
+		if f.Barred(v, node.Name) {
+			return &diagnosis{reason: "its failures keep it off " + node.Name, fix: cleanup(v.ID)}
+		}
+	}
+	return nil
+}
+
+// whyUnfit returns what keeps a resource from working on an online node, or "".
+func (f *spareFinder) whyUnfit(v *cluster.Service, node string) string {
+	if why := f.fitness.Faults(v, node).Reason(); why != "" {
+		return why
+	}
+	x := f.byID[v.ID]
+	runsThere := slices.Contains(x.On, node) || slices.Contains(x.Replicas, node)
+	switch {
+	case v.VRRP && !runsThere && !slices.Contains(f.Primitive(v.ID).Backups, node):
+		return "it cannot take over " + v.ID
+	case v.Kind == cluster.Clone && !runsThere && (v.Promotable || f.RunsEverywhere(v)):
+		return cluster.ServiceName(f.State, v.ID) + " does not run there"
+	}
+	return ""
+}
+
+// absence returns why the cluster starts nothing on a node, or nil.
+func (f *facts) absence(node *client.Node) *diagnosis {
+	switch {
+	case status.Usable(node):
+		return nil
+	case f.outForReboot(node.Name):
+		return &diagnosis{reason: node.Name + " is being rebooted"}
+	case node.State != "online" && !status.RestartsAsUsual(node):
+		return &diagnosis{reason: node.Name + " is " + status.NodeWord(node), remedy: f.toBringBack(node)}
+	case node.Standby:
+		standby := f.standby(node.Name)
+		return &diagnosis{reason: standby.text, fix: standby.fix}
+	}
+	return &diagnosis{reason: node.Name + " is in maintenance", fix: readiness.MendHold(cluster.Hold{Kind: cluster.HoldMaintenance, Node: node.Name})}
+}
+
+// mostObstacles is how many nodes the reason of a risk names.
+const mostObstacles = 3
+
+// joinDiagnoses names several obstacles, and the remedy of the first that has one.
+func joinDiagnoses(all []diagnosis) (joined diagnosis) {
+	var reasons []string
+	for _, d := range all {
+		reasons = append(reasons, d.reason)
+		if joined.remedy == "" && joined.fix == nil {
+			joined = d
+		}
+	}
+	if len(reasons) > mostObstacles {
+		reasons = append(reasons[:mostObstacles], "no other node is fit")
+	}
+	joined.reason = strings.Join(reasons, ", and ")
+	return joined
+}
+
+// quorumRisk returns why the loss of one more voter would end quorum, or nil.
+func (f *facts) quorumRisk() *diagnosis {
+	voters, silent := f.Voters()
+	silent = slices.DeleteFunc(silent, func(node string) bool { return status.RestartsAsUsual(f.Member(node)) })
+	if cluster.IsMajority(len(voters)-len(silent)-1, len(voters)) {
+		return nil
+	}
+	if len(voters) == 2 && len(silent) == 0 && f.outlasts(voters[0], voters[1]) && f.outlasts(voters[1], voters[0]) {
+		return nil
+	}
+	var absent []diagnosis
+	for i := range f.Nodes {
+		node := &f.Nodes[i]
+		if node.State != "online" && !node.NoVote && !status.RestartsAsUsual(node) {
+			absent = append(absent, *f.absence(node))
+		}
+	}
+	if absent == nil {
+		return &diagnosis{reason: "the loss of one voter would end quorum", fix: command("ha ready")}
+	}
+	return new(joinDiagnoses(absent))
+}
+
+// outlasts reports whether one of two voters could continue without the other.
+func (f *facts) outlasts(survivor, lost string) bool {
+	return f.CannotTake(survivor) == "" || f.hasFenceDevice(lost)
+}
+
+func (f *facts) hasFenceDevice(node string) bool {
+	works := func(d client.Device) bool {
+		covers := slices.Contains(d.Fences, node) || slices.Contains(d.Maybe, node)
+		return covers && !slices.Contains([]string{"fails", "unsafe", "lies"}, d.State)
+	}
+	return f.State.Agreed().Fencing && slices.ContainsFunc(f.Devices, works)
+}
+
+// fencingRisk returns the node of an exclusive service whose loss would need an administrator, or nil.
+func (f *facts) fencingRisk(s *service) *diagnosis {
+	block := f.State.Agreed().BlockOf(s.Main)
+	for _, node := range s.servingNodes() {
+		needsFencing := block == "" || f.State.NeedsFencing(block, node) != ""
+		canBeFenced := f.hasFenceDevice(node) || readiness.CountsOnWatchdog(f.State, f.State.Member(node))
+		if needsFencing && !canBeFenced {
+			return &diagnosis{reason: node + " cannot be fenced", fix: command("ha ready")}
+		}
+	}
+	return nil
+}
+
+// commitRisk returns why a database would take no commits after the loss of one more copy, or nil.
+func (f *facts) commitRisk(s *service) *diagnosis {
+	d := f.Database(s.Main.ID)
+	if d == nil {
+		return nil
+	}
+	streaming := 0
+	var missing []diagnosis
+	for _, c := range d.Copies {
+		switch absence := f.absence(f.Member(c.Node)); {
+		case c.State == client.CopyPrimary:
+		case c.State == client.CopyStreaming:
+			streaming++
+		case absence != nil:
+			missing = append(missing, *absence)
+		default:
+			missing = append(missing, diagnosis{reason: "its replica on " + c.Node + " does not stream", fix: command("ha status")})
+		}
+	}
+	switch {
+	case d.Protected && streaming > f.State.ReplicationContext(d.Resource).SynchronousMin:
+		return nil
+	case missing != nil:
+		return new(joinDiagnoses(missing))
+	case d.Protected:
+		return &diagnosis{reason: "synchronous_min needs every replica"}
+	}
+	return &diagnosis{reason: "no replica is known to have every commit", fix: command("ha ready " + s.Name)}
+}
+
+// findLostSpares leaves a cluster with a single usable node to last-node, which covers all services.
+func findLostSpares(f *facts) (out []problem) {
+	if !f.active() || len(f.places().usable) < 2 {
+		return nil
+	}
+	for _, s := range f.services() {
+		if s.risk != nil && s.risk.lostSpare {
+			var x client.NamedService
+			s.risk.fill(&x)
+			out = append(out, problem{object: s.Name, resource: s.Main.ID, text: s.Name + " has no spare, because " + x.Reason, hint: x.Remedy, fix: x.Fix})
+		}
+	}
+	return out
+}
