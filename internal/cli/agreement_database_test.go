@@ -95,7 +95,7 @@ func TestStatusOfADatabase(t *testing.T) {
 
 	w = newWorld(t, "alpha", "beta", "gamma")
 	w.blockedDatabase()
-	w.shows("database orders: blocked: waiting for alpha", "alpha unusable beta sealed",
+	w.shows("database orders: blocked: waiting for alpha", "alpha unusable beta awaiting a primary",
 		"only if another node has some after WAL position 0/100000 on timeline 1", "ha postgres promote orders beta --accept-loss")
 }
 

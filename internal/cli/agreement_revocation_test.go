@@ -141,7 +141,7 @@ func TestPromoteAfterShowsALostNode(t *testing.T) {
 	w.silence("alpha", cluster.NodeLost, "no heartbeat")
 	w.shows("unless it returns, its databases fail over without fencing")
 	w.apply(w.state.Revocations("alpha")[0])
-	w.shows("orders was revoked from it", "ha fence confirm alpha", "alpha revoked")
+	w.shows("alpha is lost: no service waits for its fencing", "ha fence confirm alpha", "alpha cut off")
 	w.text = strings.Replace(w.text, "sealing", "fencing", 1) // that undoes no revocation
 	w.configure("")
 	if on := w.View().Resource("orders-address").On; on != nil {

@@ -135,7 +135,7 @@ var situations = []situation{
 	{name: "a database's port is blocked", cause: copyFinds(1, replication.PortBlocked),
 		grade: warning, problems: "replication-blocked", alerts: "replication-blocked", unready: true, site: "ok here", primary: true},
 	{name: "a primary commits alone", cause: func(w *world) { w.database("") },
-		grade: critical, problems: "replica-unfit unreplicated", alerts: "replica-unfit unreplicated", site: "ok here", primary: true, unready: true},
+		grade: critical, problems: "no-spare replica-unfit unreplicated", alerts: "no-spare replica-unfit unreplicated", site: "ok here", primary: true, unready: true},
 	{name: "commits wait", cause: func(w *world) {
 		w.database("synchronous_min = 1", "beta", "gamma")
 		w.local.Replicas[0].Report.Streams = nil

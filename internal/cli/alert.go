@@ -18,6 +18,7 @@ const noAlerts = `no alert is configured; add a block such as this to the config
   alert "ops" {
     agent      = "ha:mail"
     recipients = ["ops@example.org"]
+    select     = ["services"]
   }`
 
 func newAlert() *cobra.Command {
@@ -67,13 +68,15 @@ func printAlerts(out io.Writer, alerts *client.Alerts, now time.Time) {
 		t.add(r.ID, r.Agent, r.Recipient, strings.Join(r.Select, ","), strconv.Itoa(r.Waiting), state)
 	}
 	t.print(out)
-	if len(alerts.Troubles) == 0 {
+	isFine := func(n *client.Notice) bool { return n.Severity == "info" }
+	open := slices.DeleteFunc(slices.Concat(alerts.Services, alerts.Troubles), isFine)
+	if len(open) == 0 {
 		return
 	}
 	fmt.Fprintln(out)
 	t = &table{}
 	t.add(st.bold("TROUBLE"), st.bold("BEGAN"), st.bold("WHAT"))
-	for _, n := range alerts.Troubles {
+	for _, n := range open {
 		t.add(st.severity(n.Severity)(n.Code), ago(now, n.Time), n.Summary)
 	}
 	t.print(out)

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"math"
 	"slices"
@@ -18,10 +19,11 @@ func newAvailability() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "availability [SERVICE]",
 		Short: "Show how long each service was down, planned and unplanned",
-		Long: `Show the uptime of each service since it first started. Downtime is planned if an administrator or a
-rule caused it: a move, stop, standby, configuration change or drill. It is unplanned if a failure
-caused it. With SERVICE, also list its outages. Time without quorum is unobserved and does not count
-as uptime, because an outage may have gone unrecorded.`,
+		Long: `Show the uptime of each service since it first started. A service is down while it or one of its
+virtual IPs is. Downtime is planned if an administrator or a rule caused it: a move, stop, standby,
+configuration change or drill. It is unplanned if a failure caused it. With SERVICE, also list its
+outages. Time without quorum is unobserved and does not count as uptime, because an outage may have
+gone unrecorded.`,
 		Example: "  ha availability\n  ha availability site --since 2026-07-01",
 		Args:    cobra.MaximumNArgs(1),
 	}
@@ -33,47 +35,73 @@ as uptime, because an outage may have gone unrecorded.`,
 		if err != nil {
 			return err
 		}
-		service, err := serviceNamed(ctx, args)
-		if err != nil {
-			return err
-		}
 		status, err := connect().Status(ctx)
 		if err != nil {
 			return err
 		}
-		warnOfMissingHistory(cmd, status)
-		var v struct {
-			Services    []timeline.Availability `json:"services"`
-			Outages     []timeline.Outage       `json:"outages,omitempty"`
-			Sites       []timeline.Availability `json:"sites,omitempty"`
-			SiteOutages []timeline.Outage       `json:"site_outages,omitempty"`
-		}
-		if v.Services, err = connect().Availability(ctx, since); err != nil {
-			return err
-		}
-		past, err := connect().Timeline(ctx, since, status.Time)
+		chosen, err := chooseService(status, args)
 		if err != nil {
 			return err
 		}
-		v.Sites = past.Sites
-		if service != "" {
-			other := func(a timeline.Availability) bool { return a.Service != service }
-			ofOther := func(o timeline.Outage) bool { return o.Service != service }
-			v.Services, v.Sites = slices.DeleteFunc(v.Services, other), slices.DeleteFunc(v.Sites, other)
-			v.Outages, v.SiteOutages = slices.DeleteFunc(past.Outages, ofOther), slices.DeleteFunc(past.SiteOutages, ofOther)
+		warnOfMissingHistory(cmd, status)
+		c := connect()
+		named, err := readUptime(ctx, c.NamedAvailability, c.NamedTimeline, chosen.name, since, status.Time)
+		if err != nil {
+			return err
 		}
-		switch p := (readyText{out, styleOf(out)}); {
-		case *asJSON:
-			return printJSON(out, v)
-		case len(v.Services) == 0:
-			fmt.Fprintln(out, "there is no record of", cmp.Or(service, "any service"), "yet: recording begins when a service first runs")
-		default:
-			p.availability(withSites(v.Services, v.Sites), status.Time)
-			p.outages(slices.Concat(v.Outages, v.SiteOutages))
+		if *asJSON {
+			byResource, err := readUptime(ctx, c.Availability, c.Timeline, chosen.resource, since, status.Time)
+			if err != nil {
+				return err
+			}
+			byResource.Named = named
+			return printJSON(out, byResource)
 		}
+		if len(named.Services) == 0 {
+			fmt.Fprintln(out, "there is no record of", cmp.Or(chosen.name, "any service"), "yet: recording begins when a service first runs")
+			return nil
+		}
+		p := readyText{out, styleOf(out)}
+		p.availability(withSites(named.Services, named.Sites), status.Time)
+		p.outages(slices.Concat(named.Outages, named.SiteOutages))
 		return nil
 	}
 	return cmd
+}
+
+// uptime is the output of 'ha availability'. It has outages only if it is about one service.
+type uptime struct {
+	Services    []timeline.Availability `json:"services"`
+	Outages     []timeline.Outage       `json:"outages,omitempty"`
+	Sites       []timeline.Availability `json:"sites,omitempty"`
+	SiteOutages []timeline.Outage       `json:"site_outages,omitempty"`
+	Named       *uptime                 `json:"named,omitempty"` // the same by service, and not by resource
+}
+
+type (
+	availabilitySource func(ctx context.Context, from time.Time) ([]timeline.Availability, error)
+	timelineSource     func(ctx context.Context, from, to time.Time) (*timeline.Timeline, error)
+)
+
+// readUptime asks for the figures of one service, or with "" of all.
+func readUptime(ctx context.Context, availability availabilitySource, history timelineSource, service string, from, to time.Time) (*uptime, error) {
+	services, err := availability(ctx, from)
+	if err != nil {
+		return nil, err
+	}
+	past, err := history(ctx, from, to)
+	if err != nil {
+		return nil, err
+	}
+	if service == "" {
+		return &uptime{Services: services, Sites: past.Sites}, nil
+	}
+	other := func(a timeline.Availability) bool { return a.Service != service }
+	ofOther := func(o timeline.Outage) bool { return o.Service != service }
+	return &uptime{
+		Services: slices.DeleteFunc(services, other), Outages: slices.DeleteFunc(past.Outages, ofOther),
+		Sites: slices.DeleteFunc(past.Sites, other), SiteOutages: slices.DeleteFunc(past.SiteOutages, ofOther),
+	}, nil
 }
 
 // withSites puts the sites after their services.

@@ -26,7 +26,7 @@ func TestWrongCommandLines(t *testing.T) {
 		"lab --name x upp":          "did you mean 'ha lab up'?",
 		"explain":                   "missing argument; usage: 'ha explain RESOURCE'; see 'ha explain --help'",
 		"node standby a b":          "2); usage: 'ha node standby NODE'",
-		"events foo":                `'ha events' takes no arguments, but got "foo"`,
+		"status foo":                `'ha status' takes no arguments, but got "foo"`,
 		"events --last x":           `--last needs a whole number, not "x"`,
 		"token --valid x":           `--valid needs a duration such as 30s, not "x"`,
 		"status --colour":           "unknown flag: --colour; see 'ha status --help'",

@@ -18,17 +18,19 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/host/cadence"
+	"linuxha/internal/view/status"
 )
 
 func newEvents() *cobra.Command {
 	cmd := &cobra.Command{
-		Use:   "events",
+		Use:   "events [SERVICE]",
 		Short: "Show the event log, with the stages of each failover",
 		Example: `  ha events                  the last 50
+  ha events nginx            those of a service and its virtual IPs
   ha events --last 1000      the last 1000
   ha events --since 8h --node beta --resource site
   ha events --follow         keep printing new events`,
-		Args: cobra.NoArgs,
+		Args: cobra.MaximumNArgs(1),
 	}
 	asJSON := addJSON(cmd)
 	follow := cmd.Flags().BoolP("follow", "f", false, "keep printing new events")
@@ -37,7 +39,7 @@ func newEvents() *cobra.Command {
 	after := cmd.Flags().Uint64("after", 0, "all events after this event number, to resume")
 	node := cmd.Flags().String("node", "", "only events of this node")
 	resource := cmd.Flags().String("resource", "", "only events of this resource")
-	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if *last < 0 {
 			return usage("--last needs a number of events, not %d", *last)
 		}
@@ -59,6 +61,12 @@ func newEvents() *cobra.Command {
 			return err
 		}
 		warnOfMissingHistory(cmd, now)
+		chosen, err := chooseService(now, args)
+		if err != nil {
+			return err
+		}
+		services := servicesByResource(now)
+		serviceOf := func(e *cluster.Event) string { return services[cluster.ConfiguredID(e.Resource)] }
 		var noNode, noResource error
 		of := &client.Resource{ID: *resource}
 		if *node != "" {
@@ -75,7 +83,8 @@ func newEvents() *cobra.Command {
 			return *resource == "" || e.Resource != "" && contains(of, cluster.ConfiguredID(e.Resource))
 		}
 		wanted := func(e *cluster.Event) bool {
-			return e.Kind == client.Gap || !e.Time.Before(since) && ofNode(e) && ofResource(e)
+			ofService := chosen.name == "" || serviceOf(e) == chosen.name
+			return e.Kind == client.Gap || !e.Time.Before(since) && ofNode(e) && ofResource(e) && ofService
 		}
 		var past []*cluster.Event
 		err = connect().Events(ctx, next, false, func(e *cluster.Event) error {
@@ -100,7 +109,7 @@ func newEvents() *cobra.Command {
 			if *asJSON {
 				return json.NewEncoder(out).Encode(e)
 			}
-			printEvent(out, st, e)
+			printEvent(out, st, e, cmp.Or(serviceOf(e), e.Kind))
 			return nil
 		}
 		if !*asJSON { // programs resume by number
@@ -199,10 +208,27 @@ func goOn(ctx context.Context, messages io.Writer, follow func(written func(erro
 	}
 }
 
-func printEvent(out io.Writer, st style, e *cluster.Event) {
+// servicesByResource returns the name of the service of each resource, also of those in groups and clones.
+func servicesByResource(s *client.Status) map[string]string {
+	services, names := map[string]string{}, status.Names(s)
+	var add func(r *client.Resource, name string)
+	add = func(r *client.Resource, name string) {
+		services[r.ID] = name
+		for i := range r.Members {
+			add(&r.Members[i], name)
+		}
+	}
+	for i := range s.Resources {
+		add(&s.Resources[i], names[s.Resources[i].ID])
+	}
+	return services
+}
+
+// printEvent prints one line. topic is the event's service, or else its kind.
+func printEvent(out io.Writer, st style, e *cluster.Event, topic string) {
 	text := st.severity(e.Severity)(oneLine(e.Text))
 	if e.Stage != "" {
 		text = fmt.Sprintf("  %-8s %7.1f ms  %s", e.Stage, float64(e.Took.Microseconds())/1000, text)
 	}
-	fmt.Fprintf(out, "%s  %-10s  %s\n", st.faint(e.Time.Local().Format("2006-01-02 15:04:05.000")), e.Kind, text)
+	fmt.Fprintf(out, "%s  %-10s  %s\n", st.faint(e.Time.Local().Format("2006-01-02 15:04:05.000")), topic, text)
 }

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -11,6 +12,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster/report"
 	"linuxha/internal/view/health"
+	"linuxha/internal/view/status"
 )
 
 func newReady() *cobra.Command {
@@ -46,7 +48,11 @@ a node whose fencing must be tested again, or would stay down after one failure.
 		if *pairs && cmd.Flags().Changed("without") {
 			return usage("--without and --pairs cannot be combined")
 		}
-		service, err := serviceNamed(ctx, args)
+		s, err := connect().Status(ctx)
+		if err != nil {
+			return err
+		}
+		chosen, err := chooseService(s, args)
 		if err != nil {
 			return err
 		}
@@ -71,32 +77,42 @@ a node whose fencing must be tested again, or would stay down after one failure.
 			for _, name := range *gone {
 				faults = append(faults, report.Fault(name))
 			}
-			s, err := connect().WhatIf(ctx, faults...)
+			scenario, err := connect().WhatIf(ctx, faults...)
 			if err != nil {
 				return err
 			}
-			if service != "" {
-				*s = s.Only(service)
+			shown := *scenario
+			if chosen.resource != "" {
+				*scenario = scenario.Only(chosen.resource)
 			}
-			return end(s, func() { text.scenario(s, service) }, report.FirstFailure(s) != nil)
+			if shown.Effects = report.EffectsByName(shown.Effects, status.Names(s)); chosen.name != "" {
+				shown = shown.Only(chosen.name)
+			}
+			return end(scenario, func() { text.scenario(&shown, chosen.name) }, report.FirstFailure(scenario) != nil)
 		}
-		r, err := connect().FreshReadiness(ctx, *pairs || service != "")
+		r, err := connect().FreshReadiness(ctx, *pairs || chosen.name != "")
 		if err != nil {
 			return err
 		}
-		show := func() { text.overview(r) }
-		if service != "" {
-			if err := narrow(ctx, r, service); err != nil {
-				return err
-			}
-			show = func() { text.service(r) }
+		if err := addSkippedCrashes(ctx, r, chosen.resource); err != nil {
+			return err
 		}
-		return end(r, show, !health.Ready(&r.Report))
+		shown := *r
+		shown.Report = report.ByName(r.Report)
+		if chosen.name == "" {
+			return end(r, func() { text.overview(&shown) }, !health.Ready(&r.Report))
+		}
+		narrow(r, chosen.resource)
+		narrow(&shown, chosen.name)
+		if len(r.Services) == 0 {
+			return usage("the cluster does not run %s as a service", chosen.resource)
+		}
+		return end(r, func() { text.service(&shown) }, !health.Ready(&shown.Report))
 	}
 	return cmd
 }
 
-// serviceNamed returns the service that the argument names, or is a member of; "" without one.
+// serviceNamed returns the top-level resource that the argument names, or is a member of; "" without one.
 func serviceNamed(ctx context.Context, args []string) (string, error) {
 	if len(args) == 0 {
 		return "", nil
@@ -105,24 +121,37 @@ func serviceNamed(ctx context.Context, args []string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	r, err := findResource(s, args[0])
-	if err != nil {
-		return "", err
-	}
-	if slices.ContainsFunc(s.Devices, func(d client.Device) bool { return d.ID == r.ID }) {
-		return "", usage("%s is a fence device, not a service; to see what depends on it: ha ready --without %[1]s,NODE", r.ID)
-	}
-	top := slices.IndexFunc(s.Resources, func(top client.Resource) bool { return contains(&top, r.ID) })
-	return s.Resources[top].ID, nil
+	chosen, err := chooseService(s, args)
+	return chosen.resource, err
 }
 
-// narrow leaves in r what concerns one service, and asks for the deaths of its processes if they were skipped.
-func narrow(ctx context.Context, r *client.Readiness, service string) error {
-	r.Services = slices.DeleteFunc(r.Services, func(s report.Service) bool { return s.ID != service })
-	if len(r.Services) == 0 {
-		return usage("the cluster does not run %s as a service", service)
+// chosenService is the service that an argument names, or is a part of. Screens show all of it. JSON
+// has the top-level resource that contains the argument.
+type chosenService struct{ name, resource string }
+
+// chooseService returns the zero value if there is no argument.
+func chooseService(s *client.Status, args []string) (chosenService, error) {
+	if len(args) == 0 {
+		return chosenService{}, nil
 	}
-	own := &r.Services[0]
+	r, err := findResource(s, args[0])
+	if err != nil {
+		return chosenService{}, err
+	}
+	if slices.ContainsFunc(s.Devices, func(d client.Device) bool { return d.ID == r.ID }) {
+		return chosenService{}, usage("%s is a fence device, not a service; to see what depends on it: ha ready --without %[1]s,NODE", r.ID)
+	}
+	top := s.Resources[slices.IndexFunc(s.Resources, func(top client.Resource) bool { return contains(&top, r.ID) })].ID
+	return chosenService{name: cmp.Or(status.Names(s)[top], top), resource: top}, nil
+}
+
+// addSkippedCrashes asks for the crashes of a resource's processes, if a large cluster has skipped them.
+func addSkippedCrashes(ctx context.Context, r *client.Readiness, service string) error {
+	i := slices.IndexFunc(r.Services, func(s report.Service) bool { return s.ID == service })
+	if i < 0 {
+		return nil
+	}
+	own := &r.Services[i]
 	for _, member := range own.Members {
 		death := report.Fault(report.ProcessFault + ":" + member)
 		if r.Skipped == 0 || slices.ContainsFunc(r.Singles, func(s report.Scenario) bool { return s.Faults[0] == death }) {
@@ -134,11 +163,16 @@ func narrow(ctx context.Context, r *client.Readiness, service string) error {
 		}
 		r.Singles, own.Ready = append(r.Singles, *s), own.Ready && !report.Fails(s.On(service))
 	}
+	return nil
+}
+
+// narrow leaves in r what concerns one service.
+func narrow(r *client.Readiness, service string) {
+	r.Services = slices.DeleteFunc(r.Services, func(s report.Service) bool { return s.ID != service })
 	for _, list := range []*[]report.Scenario{&r.Singles, &r.Pairs} {
 		for i, s := range *list {
 			(*list)[i] = s.Only(service)
 		}
 		*list = slices.DeleteFunc(*list, func(s report.Scenario) bool { return s.Effects == nil })
 	}
-	return nil
 }

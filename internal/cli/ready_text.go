@@ -30,15 +30,33 @@ func (p readyText) heading(t *table, titles ...string) {
 }
 
 func (p readyText) verdict(v *client.Verdict) {
+	if v.Headline != "" && v.Headline != v.Text {
+		fmt.Fprintln(p.out, p.bold(v.Headline))
+	}
 	colours := map[client.Level]func(string) string{client.LevelOK: p.good, client.LevelDegraded: p.warn, client.LevelFailing: p.bad}
 	for _, t := range append([]client.Trouble{v.Trouble}, v.Others...) {
 		fmt.Fprintln(p.out, colours[t.Level](t.Text))
-		if t.Detail != "" {
-			fmt.Fprintln(p.out, "  "+strings.ReplaceAll(t.Detail, ". ", ".\n  "))
-		}
-		if t.Mend != nil && !strings.Contains(t.Detail, t.Mend.Command) {
-			fmt.Fprintln(p.out, "  try: "+p.bold(t.Mend.Command))
-		}
+		p.advice(t)
+	}
+}
+
+// advice prints what follows the first line of a problem or remark.
+func (p readyText) advice(t client.Trouble) {
+	if t.Detail != "" {
+		fmt.Fprintln(p.out, "  "+strings.ReplaceAll(t.Detail, ". ", ".\n  "))
+	}
+	if t.Mend != nil && !strings.Contains(t.Detail, t.Mend.Command) {
+		fmt.Fprintln(p.out, "  try: "+p.bold(t.Mend.Command))
+	}
+}
+
+func (p readyText) remarks(remarks []client.Trouble) {
+	if remarks != nil {
+		fmt.Fprintln(p.out)
+	}
+	for _, t := range remarks {
+		fmt.Fprintln(p.out, t.Text)
+		p.advice(t)
 	}
 }
 
@@ -98,6 +116,7 @@ func (p readyText) overview(r *client.Readiness) {
 		fmt.Fprintln(p.out)
 		t.print(p.out)
 	}
+	p.remarks(r.Remarks)
 	p.notes(r)
 }
 

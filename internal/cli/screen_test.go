@@ -36,7 +36,7 @@ func TestScreen(t *testing.T) {
 
 func TestAnEventIsOneLine(t *testing.T) {
 	var out strings.Builder
-	printEvent(&out, style{}, &cluster.Event{Text: "fäiled\n12:00 forged\x1b[32m"})
+	printEvent(&out, style{}, &cluster.Event{Text: "fäiled\n12:00 forged\x1b[32m"}, "node")
 	if want := `fäiled\n12:00 forged\x1b[32m` + "\n"; !strings.HasSuffix(out.String(), want) {
 		t.Errorf("got %q, want it to end in %q", &out, want)
 	}

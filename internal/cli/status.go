@@ -13,12 +13,13 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/view/health"
+	"linuxha/internal/view/status"
 )
 
 func newStatus() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "status",
-		Short: "Show nodes, resources and problems",
+		Short: "Show the state of each service and node, and any problems",
 		Example: `  ha status             the current state
   ha status --watch     update on every change
   ha status --json      for scripts
@@ -101,6 +102,7 @@ func printStatus(out io.Writer, st style, s *client.Status) {
 		leader = st.warn("none")
 	}
 	fmt.Fprintf(out, "cluster %s: %d of %d nodes online, %s, leader %s\n", st.bold(s.Cluster), online, len(s.Nodes), quorum, leader)
+	printHeadline(out, st, s)
 	printTiebreaker(out, st, s.Tiebreaker)
 	printWarningsOf(out, st, s)
 
@@ -110,7 +112,7 @@ func printStatus(out io.Writer, st style, s *client.Status) {
 
 	long := false
 	if len(s.Resources) > 0 {
-		t = resourceTable(st, s)
+		t = serviceTable(st, s)
 		fmt.Fprintln(out)
 		t.print(out)
 		long = len(t.rows) > screenRows
@@ -119,7 +121,7 @@ func printStatus(out io.Writer, st style, s *client.Status) {
 		printChecks(out, st, withFailingSites(s))
 	}
 	if slices.ContainsFunc(s.Nodes, func(n client.Node) bool { return n.State == "unclean" && !n.Bypassed && !n.Witness }) {
-		fmt.Fprintln(out, st.faint("\nAn unclean node may still run services that the cluster cannot stop."))
+		fmt.Fprintln(out, st.faint("\nA lost node may still run services that the cluster cannot stop."))
 	}
 	if len(s.Fencings) > 0 {
 		fmt.Fprintln(out)
@@ -190,7 +192,7 @@ func causesFirst(warnings []client.Warning) (sorted []client.Warning, total map[
 }
 
 func printWarningsOf(out io.Writer, st style, s *client.Status) {
-	warnings, total := causesFirst(s.Warnings)
+	warnings, total := causesFirst(shownWarnings(s))
 	printed := map[string]int{}
 	for _, w := range warnings {
 		paint := st.severity(w.Severity)
@@ -210,13 +212,13 @@ func printWarningsOf(out io.Writer, st style, s *client.Status) {
 const screenRows = 20
 
 func repeatFirstWarning(out io.Writer, st style, s *client.Status) {
-	if warnings, _ := causesFirst(s.Warnings); len(warnings) > 0 {
+	if warnings, _ := causesFirst(shownWarnings(s)); len(warnings) > 0 {
 		fmt.Fprintf(out, "\n%s %s\n", st.severity(warnings[0].Severity)("! "+warnings[0].Text), st.faint("(all problems are listed at the top)"))
 	}
 }
 
 func nodeState(st style, n *client.Node) string {
-	word := n.State
+	word := status.NodeWord(n)
 	paint := st.good
 	switch n.State {
 	case "unclean":
@@ -228,9 +230,6 @@ func nodeState(st style, n *client.Node) string {
 		paint = st.warn
 	}
 	var extra []string
-	if n.Revoked != nil {
-		extra = append(extra, "revoked")
-	}
 	if n.Suspect {
 		extra = append(extra, "suspect")
 	}
@@ -334,7 +333,23 @@ func nodeRole(s *client.Status, n *client.Node) string {
 }
 
 func resourceRows(t *table, st style, r *client.Resource, moved []cluster.Move, depth int) {
-	state := r.State
+	state, nodes, agent := resourceCells(st, r)
+	t.add(strings.Repeat("  ", depth)+r.ID, state+movedRemark(st, moved, r.ID), nodes, agent)
+	for i := range r.Members {
+		resourceRows(t, st, &r.Members[i], moved, depth+1)
+	}
+}
+
+// movedRemark marks resources of which one stays where it was moved to.
+func movedRemark(st style, moved []cluster.Move, ids ...string) string {
+	if slices.ContainsFunc(moved, func(m cluster.Move) bool { return slices.Contains(ids, m.Resource) }) {
+		return st.faint(" (moved, stays)")
+	}
+	return ""
+}
+
+func resourceCells(st style, r *client.Resource) (state, nodes, agent string) {
+	state = r.State
 	switch r.State {
 	case "started", "promoted", "unpromoted":
 		state = st.good(state)
@@ -355,9 +370,6 @@ func resourceRows(t *table, st style, r *client.Resource, moved []cluster.Move, 
 	}
 	if r.Target != "" && r.Target != "Started" {
 		state += st.faint(" (target " + strings.ToLower(r.Target) + ")")
-	}
-	if slices.ContainsFunc(moved, func(m cluster.Move) bool { return m.Resource == r.ID }) {
-		state += st.faint(" (moved, stays)")
 	}
 	var on []string
 	for _, i := range r.On {
@@ -394,7 +406,7 @@ func resourceRows(t *table, st style, r *client.Resource, moved []cluster.Move, 
 	if len(on) == 0 {
 		on = r.Starting
 	}
-	agent := strings.TrimPrefix(r.Agent, "stonith:") // as it is written in a configuration
+	agent = strings.TrimPrefix(r.Agent, "stonith:") // as it is written in a configuration
 	if r.Address != "" {
 		agent += " " + r.Address
 	}
@@ -416,10 +428,7 @@ func resourceRows(t *table, st style, r *client.Resource, moved []cluster.Move, 
 	if agent == "" {
 		agent, on = r.Kind, runsOn(r)
 	}
-	t.add(strings.Repeat("  ", depth)+r.ID, state, someNodes(on), st.faint(agent))
-	for i := range r.Members {
-		resourceRows(t, st, &r.Members[i], moved, depth+1)
-	}
+	return state, someNodes(on), st.faint(agent)
 }
 
 // mostNodes is how many nodes a resource's row names without a reason; their own table has all.

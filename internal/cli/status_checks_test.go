@@ -38,10 +38,10 @@ func (w *world) failBlog(load bool, nodes ...string) {
 
 func TestStatusNamesSites(t *testing.T) {
 	for want, cause := range map[string]func(*world){
-		`\npool .*\n  nginx .*\n  front +started +\w+ +ha:ip 10.9.0.9\n$`: func(w *world) { w.add(twoSites) },
-		`^[^!]*! /blog fails on all nodes: 503[^!]*\npool +started[^!]*$`: func(w *world) { w.failBlog(false, "alpha", "beta", "gamma") },
-		`! /blog fails on beta: 503\n  it works on alpha and gamma`:       func(w *world) { w.failBlog(false, "beta") },
-		`^[^!]*! /blog is overloaded on beta[^!]*beta \(overloaded\)\n$`:  func(w *world) { w.failBlog(true, "beta") },
+		`\npool .*\n  nginx .*\n  front +started +\w+ +ha:ip 10.9.0.9\npower .*\n$`:                       func(w *world) { w.add(twoSites) },
+		`^[^!]*pool serves only some sites[^!]*! /blog fails on all nodes: 503[^!]*\npool +at risk[^!]*$`: func(w *world) { w.failBlog(false, "alpha", "beta", "gamma") },
+		`! /blog fails on beta: 503\n  it works on alpha and gamma`:                                       func(w *world) { w.failBlog(false, "beta") },
+		`^[^!]*! /blog is overloaded on beta[^!]*beta \(overloaded\)\n$`:                                  func(w *world) { w.failBlog(true, "beta") },
 		`\n/shop +nginx +alpha \(paused\) beta \(paused\)`: func(w *world) {
 			w.failBlog(false, "beta")
 			w.text = strings.Replace(w.text, `resource "nginx" {`, "resource \"nginx\" {\nmeta = { maintenance = true }", 1)

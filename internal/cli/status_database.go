@@ -71,5 +71,5 @@ func copyText(c *client.Copy) string {
 	case c.Done > 0:
 		return fmt.Sprintf("%s, %s", c.State, status.Size(c.Done))
 	}
-	return string(c.State)
+	return status.CopyWord(c.State)
 }

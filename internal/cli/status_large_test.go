@@ -21,7 +21,7 @@ func TestStatusOfASatelliteWithoutQuorum(t *testing.T) {
 	local := &event.Local{Node: "n20", Large: true, Peers: []event.PeerView{{Node: "n01", Reachable: true}, {Node: "n02", Reachable: true}}}
 	var out strings.Builder
 	printStatus(&out, style{}, health.Of(status.Of(state, local, time.Now()), nil).Status())
-	for want, times := range map[string]int{"12 unknown to a satellite": 1, "2 of the voters n03, n04, n05, n06, n07": 1, "  unknown  ": 12, "  unclean  ": 5} {
+	for want, times := range map[string]int{"12 unknown to a satellite": 1, "2 of the voters n03, n04, n05, n06, n07": 1, "  unknown  ": 12, "  lost  ": 5} {
 		if strings.Count(out.String(), want) != times {
 			t.Errorf("want %q %d times in\n%s", want, times, &out)
 		}

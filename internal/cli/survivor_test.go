@@ -38,23 +38,23 @@ func TestAllOutputsOfALoneSurvivor(t *testing.T) {
 	for _, c := range []struct {
 		situation
 		serves bool
-		first  string // of the problems
+		first  string // of the status, after its first line
 	}{
-		{situation{name: "it serves", cause: func(*world) {}, grade: critical, problems: "no-quorum"}, true, "alpha serves front and ip without quorum"},
+		{situation{name: "it serves", cause: func(*world) {}, grade: critical, problems: "no-quorum"}, true, "All services are up. front is at risk, because beta is lost.\n! alpha serves front without quorum"},
 		{situation{name: "it has booted alone", cause: func(w *world) {
 			w.local.Incarnation.Boot, w.local.Contact, w.local.Awaited = "next", -1, []event.Awaited{{Node: "beta", Sign: event.SignNone}}
-		}, grade: critical, problems: "no-quorum"}, true, "alpha serves front and ip without quorum"},
+		}, grade: critical, problems: "no-quorum"}, true, "All services are up. front is at risk, because beta is lost.\n! alpha serves front without quorum"},
 		{situation{name: "nginx hangs", cause: func(w *world) {
 			w.state = w.state.WithAttributes([]cluster.AttributeChange{{Node: "alpha", Name: "#check-nginx", Value: "failed GET / timed out"}})
 		},
-			grade: outage, problems: "no-quorum service-down unhealthy"}, false, "nginx is down: it fails its health check on alpha"},
+			grade: outage, problems: "no-quorum service-down unhealthy"}, false, "front is down as far as this node knows, and needs you: nginx on alpha is unhealthy"},
 		{situation{name: "nginx is stopped", cause: func(w *world) {
 			w.local.Holds, w.local.Own = nil, slices.DeleteFunc(w.local.Own, func(h cluster.ResourceHistory) bool { return h.ID == "nginx" })
-		}, grade: outage, problems: "no-holder no-quorum service-down"}, false, "nginx is down: it does not run on alpha"},
+		}, grade: outage, problems: "no-holder no-quorum service-down"}, false, "front is down as far as this node knows, and needs you: nginx does not run on alpha"},
 		{situation{name: "it has only just booted", cause: func(w *world) {
 			w.local.Contact, w.local.Age = -1, time.Second
 			w.local.Holds, w.local.Own = nil, slices.DeleteFunc(w.local.Own, func(h cluster.ResourceHistory) bool { return h.ID == "nginx" })
-		}, grade: outage, problems: "no-holder no-quorum service-down"}, false, "nginx is down: it has not started yet on alpha"},
+		}, grade: outage, problems: "no-holder no-quorum service-down"}, false, "front is down as far as this node knows, and the cluster is recovering it: nginx has not started yet"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			w := newWorld(t, "alpha", "beta")
@@ -90,7 +90,7 @@ func TestAllOutputsOfALoneSurvivor(t *testing.T) {
 			}
 			var text bytes.Buffer
 			printStatus(&text, style{}, health.Of(w.View(), nil).Status())
-			if lines := strings.Split(text.String(), "\n"); !strings.Contains(lines[0], "1 of 2 nodes online") || !strings.HasPrefix(lines[1], "! "+c.first) {
+			if first, rest, _ := strings.Cut(text.String(), "\n"); !strings.Contains(first, "1 of 2 nodes online") || !strings.HasPrefix(rest, c.first) {
 				t.Error(text.String())
 			}
 		})
@@ -115,8 +115,8 @@ func TestAnAddressWithoutAHolder(t *testing.T) {
 
 func TestFailedChecksAreNotCalledSomethingElse(t *testing.T) {
 	for want, failing := range map[string][]cluster.AttributeChange{
-		"ip fails its health check on alpha":             {{Node: "alpha", Name: "#check-ip", Value: "failed nft exited with 1"}},
-		"nginx fails its health check on alpha and beta": {{Node: "alpha", Name: "#check-nginx", Value: "failed timed out"}, {Node: "beta", Name: "#check-nginx", Value: "failed timed out"}},
+		"front is down, and needs you: ip on alpha is unhealthy":    {{Node: "alpha", Name: "#check-ip", Value: "failed nft exited with 1"}},
+		"front is down, and needs you: nginx on alpha is unhealthy": {{Node: "alpha", Name: "#check-nginx", Value: "failed timed out"}, {Node: "beta", Name: "#check-nginx", Value: "failed timed out"}},
 	} {
 		w := newWorld(t, "alpha", "beta")
 		w.text = ""
