@@ -1,5 +1,5 @@
-// Package golden compares a public interface with a file that lists its entries, one on each line.
-// Such a file may only grow.
+// Package golden compares results with files: a public interface with the list of its entries, which
+// may only grow, and decisions with a table of cases.
 package golden
 
 import (

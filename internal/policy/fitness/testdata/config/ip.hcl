@@ -1,0 +1,4 @@
+resource "ip" {
+  agent  = "ha:ip"
+  params = { address = "10.0.0.9", serves = "site" }
+}

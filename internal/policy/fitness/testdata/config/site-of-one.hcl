@@ -1,0 +1,4 @@
+clone "site" {
+  resource = "web"
+  meta     = { stateless = true, clone_max = 1 }
+}

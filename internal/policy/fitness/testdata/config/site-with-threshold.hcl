@@ -1,0 +1,4 @@
+clone "site" {
+  resource = "web"
+  meta     = { stateless = true, migration_threshold = 2 }
+}

@@ -1,0 +1,3 @@
+clone "site" {
+  resource = "web"
+}

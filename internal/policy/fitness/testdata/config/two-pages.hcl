@@ -1,0 +1,6 @@
+resource "web" {
+  agent    = "systemd:web"
+  validate = "web -t"
+  check { http = "/shop" }
+  check { http = "/blog" }
+}

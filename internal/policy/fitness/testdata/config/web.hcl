@@ -1,0 +1,5 @@
+resource "web" {
+  agent    = "systemd:web"
+  validate = "web -t"
+  check { http = "/" }
+}
