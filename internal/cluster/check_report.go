@@ -162,11 +162,6 @@ func ServesInPart(s *State, m *Member, id string) bool {
 	return ReportedChecks(s, m, id).Serves && s.Agreed().ServiceOf(id).IsPlainClone()
 }
 
-// DownByChecks reports whether the checks of a primitive have failed on m, and it serves no page there.
-func DownByChecks(s *State, m *Member, id string) bool {
-	return s.Finding(m, id).State == CheckFailed && !ServesInPart(s, m, id)
-}
-
 // PassesElsewhere reports whether the check with a key passes on any running instance but that of a node.
 func PassesElsewhere(s *State, node, id, key string) bool {
 	return slices.ContainsFunc(s.Members, func(m Member) bool {

@@ -249,7 +249,7 @@ func (t *tracker) attributeChanged(c *AttributeChange) {
 	}
 	t.claimChanged(m, c)
 	if id, is := OfChecks(t.s, c); is {
-		t.locate(t.s.Agreed().ServiceOf(id), DownByChecks(t.s, m, id))
+		t.locate(t.s.Agreed().ServiceOf(id), InstanceOn(t.s, m, id).DownByChecks())
 		t.drillTargetChecked(m, id)
 	}
 	if id, is := c.OfCondition(); is {

@@ -96,11 +96,12 @@ func (s *State) ailingFirst(nodes, parts []string) []string {
 	return append(ailing, healthy...)
 }
 
-// ServesAll reports whether all these primitives run on m, pass their checks, and have their data.
-// A check that fails everywhere does not count: see OwnFinding.
+// ServesAll reports whether all these primitives serve on m, pass their checks, and have their data.
+// Unlike Instance.Healthy it looks at other nodes, because a check that fails everywhere does not
+// count: see OwnFinding.
 func (s *State) ServesAll(m *Member, parts []string) bool {
 	return !slices.ContainsFunc(parts, func(id string) bool {
-		return OwnFinding(s, m, id).Withdrawn() || s.Presence(m, id) == Absent || !s.inSync(m.Name, id)
+		return !InstanceOn(s, m, id).Serves() || OwnFinding(s, m, id).Withdrawn() || !s.inSync(m.Name, id)
 	})
 }
 

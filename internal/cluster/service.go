@@ -1,9 +1,6 @@
 package cluster
 
 import (
-	"slices"
-	"strings"
-
 	"linuxha/internal/cluster/settings"
 )
 
@@ -101,49 +98,11 @@ func (v *Service) Where(members []Member, presence func(m *Member, part string) 
 // Serving returns where a service serves now, and where it has instances that are not promoted.
 func (s *State) Serving(v *Service) (on, copies []string) { return v.Where(s.Members, s.Presence) }
 
-// Presence tells how far a primitive is up on a member. While its history is erased and the
-// probe has not answered, it is taken to be what it was granted.
-func (s *State) Presence(m *Member, id string) Presence {
-	if p := s.recordedPresence(m, id); p != Absent && !s.Frozen(id) { // last, because it visits every member
-		return p
-	}
-	return Absent
-}
+// Presence tells how far a primitive is up on a member. It puts InstanceOn on a scale, on which the
+// parts of a service can be compared.
+func (s *State) Presence(m *Member, id string) Presence { return InstanceOn(s, m, id).presence() }
 
-func (s *State) recordedPresence(m *Member, id string) Presence {
-	if m.State == NodeLost || m.Revoked(id) || DownByChecks(s, m, id) {
-		return Absent
-	}
-	if i := slices.IndexFunc(m.Unsure, func(name string) bool { return matchesResource(name, id) }); i >= 0 {
-		if f := s.Facts.Service(s.Agreed().ServiceOf(id)); f.Name != "" && !f.Serving() {
-			return Absent // a cleanup mends nothing by itself
-		}
-		if slices.ContainsFunc(s.Grants, func(g Grant) bool { return g.Resource == id && g.Role == GrantPromoted && g.HeldBy(m.Name) }) {
-			return Primary
-		}
-		return Present
-	}
-	best := m.HistoryOf(id).presence()
-	if v := s.Agreed().ServiceOf(id); v == nil || v.Kind != Clone {
-		return best
-	}
-	numbered := id + ":"
-	i, _ := slices.BinarySearchFunc(m.History, numbered, func(h ResourceHistory, id string) int { return compareText(h.ID, id) })
-	for ; i < len(m.History) && strings.HasPrefix(m.History[i].ID, numbered); i++ {
-		best = max(best, m.History[i].presence())
-	}
-	return best
-}
-
-func (h *ResourceHistory) presence() Presence {
-	switch {
-	case h == nil || !h.Active() || h.Newest().Failed():
-		return Absent
-	case h.promoted():
-		return Primary
-	}
-	return Present
-}
+func (h *ResourceHistory) presence() Presence { return Instance{}.withHistory(h).presence() }
 
 // Newest returns the last result, nil if there is none.
 func (h *ResourceHistory) Newest() (newest *HistoryEntry) {

@@ -39,7 +39,7 @@ func (s *State) LostPeers(m *Member, id string) bool { return s.IsolatedBy(m, id
 // FailsBehind reports whether the service behind a virtual IP fails a check on m, and serves no page there.
 func (s *State) FailsBehind(m *Member, id string) bool {
 	served, _ := s.Behind(id)
-	fails := func(part string) bool { return s.Finding(m, part).Withdrawn() && !ServesInPart(s, m, part) }
+	fails := func(part string) bool { return InstanceOn(s, m, part).PassesNoPage() }
 	return served != nil && slices.ContainsFunc(served.Parts, fails)
 }
 

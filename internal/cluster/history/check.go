@@ -14,7 +14,7 @@ func (c *recorder) finding(x *cluster.AttributeChange) {
 		return
 	}
 	var outage *cluster.Span
-	if cluster.DownByChecks(c.s, m, id) {
+	if cluster.InstanceOn(c.s, m, id).DownByChecks() {
 		outage = c.unhealthy(id, m)
 	}
 	c.update(c.s.Agreed().ServiceOf(id), outage)
@@ -46,7 +46,7 @@ func (c *recorder) failedCheck(v *cluster.Service) *cluster.Span {
 	for i := 0; v != nil && i < len(c.s.Members); i++ {
 		m := &c.s.Members[i]
 		for _, id := range v.Parts {
-			if cluster.DownByChecks(c.s, m, id) && m.State == cluster.NodeOnline && !c.s.Vacates(m.Name, id) {
+			if cluster.InstanceOn(c.s, m, id).DownByChecks() && m.State == cluster.NodeOnline && !c.s.Vacates(m.Name, id) {
 				return c.unhealthy(id, m)
 			}
 		}
