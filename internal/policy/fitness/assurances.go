@@ -58,7 +58,7 @@ func (t *Table) drill(id string) string { return "ha drill " + t.s.Agreed().Serv
 
 func (t *Table) startAssurances(m *cluster.Member, id string, agent cluster.Agent) (f Fitness) {
 	v := t.s.Agreed().ServiceOf(id)
-	if t.runs(m, id) {
+	if cluster.InstanceOn(t.s, m, id).Serves() {
 		return Fitness{passed(Start, id)}
 	}
 	if v.Kind == cluster.Clone {
@@ -81,14 +81,14 @@ func (t *Table) validateAssurances(m *cluster.Member, id string, agent cluster.A
 		return Fitness{passed(Validate, id)}
 	case t.validations[id] != "":
 		return Fitness{doubt(Validate, id, t.drill(id), text, id, cmp.Or(x.Reason, "validate has not run yet"))}
-	case !t.runs(m, id) && agent != cluster.VirtualIPAgent && !cluster.IsMountAgent(agent):
+	case !cluster.InstanceOn(t.s, m, id).Serves() && agent != cluster.VirtualIPAgent && !cluster.IsMountAgent(agent):
 		return Fitness{doubt(Validate, id, "add a validate command with 'ha config edit'", text, id, "it has no validate")}
 	}
 	return nil
 }
 
 func (t *Table) checkAssurances(m *cluster.Member, id string) (f Fitness) {
-	if !t.runs(m, id) {
+	if !cluster.InstanceOn(t.s, m, id).Serves() {
 		return nil
 	}
 	e := passed(Check, id)

@@ -64,7 +64,7 @@ func (d departure) isPrimary(id string) bool {
 // endsServing reports whether the node serves the clients that need all of some primitives, and the
 // stop ends that.
 func (d departure) endsServing(ids []string) bool {
-	idle := func(id string) bool { return d.servesNothing(id, d.Node) }
+	idle := func(id string) bool { return !d.hasClients(id, d.Node) }
 	return slices.ContainsFunc(ids, d.leaves) && !slices.ContainsFunc(ids, idle)
 }
 
@@ -115,22 +115,35 @@ func (d departure) replacedOnOneOf(nodes []string, ids ...string) bool {
 
 // replacedOn reports whether primitives work on a node, stay there, and are no worse than those that stop.
 func (d departure) replacedOn(node string, ids ...string) bool {
+	m := d.s.Member(node)
+	if m == nil {
+		return false
+	}
 	for _, id := range ids {
-		stays := slices.Contains(d.after.placed[id], node) && !slices.Contains(d.before.stopped[id], node)
-		if !stays || !d.works(id, node) && !d.failsNoWorse(id, node) || d.isWorse(id, node) {
+		plansKeepIt := slices.Contains(d.after.placed[id], node) && !slices.Contains(d.before.stopped[id], node)
+		if !plansKeepIt || !d.staysUp(m, id) {
+			return false
+		}
+		isReady := d.s.ServesAll(m, []string{id}) || d.failsNoWorse(id, m)
+		if !isReady || d.isWorse(id, node) {
 			return false
 		}
 	}
 	return true
 }
 
-// failsNoWorse reports whether a primitive fails checks on a node, and yet replaces the one that stops.
-func (d departure) failsNoWorse(id, node string) bool {
-	if !d.failsOnlyChecks(id, d.Node) || !d.failsOnlyChecks(id, node) || d.s.StopIsPlanned(node, id) {
+// failsNoWorse reports whether a primitive fails checks both on the departing node and on another one,
+// and the other instance still replaces the one that stops.
+func (d departure) failsNoWorse(id string, other *cluster.Member) bool {
+	own := d.s.Member(d.Node)
+	if own == nil {
+		return false
+	}
+	if !cluster.InstanceOn(d.s, own, id).FailsChecks() || !cluster.InstanceOn(d.s, other, id).FailsChecks() {
 		return false
 	}
 	v := d.s.Agreed().ServiceOf(id)
-	return traffic.Replaces(d.standing(v, d.s.Member(node)), d.standing(v, d.s.Member(d.Node)))
+	return traffic.Replaces(d.standing(v, other), d.standing(v, own))
 }
 
 // isWorse ignores a fault that both nodes have, because the stop may be its repair.

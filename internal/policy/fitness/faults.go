@@ -96,21 +96,19 @@ func (t *Table) startFaults(m *cluster.Member, id string) (f Fitness) {
 		f = append(f, e)
 	}
 	for i := range f {
-		f[i].Latent = t.runs(m, id)
+		f[i].Latent = cluster.InstanceOn(t.s, m, id).Serves()
 	}
 	return f
 }
-
-func (t *Table) runs(m *cluster.Member, id string) bool { return t.s.Presence(m, id) != cluster.Absent }
 
 // failedStart reports whether a start has failed on m, and the service has not worked there since.
 // For clones, and in older formats, only the fail count shows that.
 func (t *Table) failedStart(m *cluster.Member, id string) (at time.Time, failed bool) {
 	if at, failed := cluster.FailedStart(m, id); failed {
-		return at, !t.runs(m, id)
+		return at, !cluster.InstanceOn(t.s, m, id).Serves()
 	}
 	counter := cluster.Counter{Instance: id, Operation: "start"}
-	if !cluster.HasFailCount(m, counter) || t.runs(m, id) {
+	if !cluster.HasFailCount(m, counter) || cluster.InstanceOn(t.s, m, id).Serves() {
 		return at, false
 	}
 	at = m.LastFailure(counter)

@@ -64,13 +64,13 @@ func (t *Table) FilesBehind(id, node string) bool {
 func (t *Table) isSpare(m *cluster.Member, id string) bool {
 	v := t.s.Agreed().ServiceOf(id)
 	if v == nil || v.Kind != cluster.Clone {
-		return !t.runs(m, id)
+		return !cluster.InstanceOn(t.s, m, id).Serves()
 	}
 	return !slices.ContainsFunc(t.addresses[v], func(ip string) bool {
 		if own := t.s.Agreed().ServiceOf(ip); own != nil && own.VRRP {
 			return m.HoldsAddress(ip)
 		}
-		return t.runs(m, ip)
+		return cluster.InstanceOn(t.s, m, ip).Serves()
 	})
 }
 
@@ -79,7 +79,7 @@ func (t *Table) filesFault(id, node string) Evidence {
 	gap := t.files[place{id, node}]
 	e := fault(Files, id, "%s", gap.text)
 	e.Advisory = gap.deleted || !slices.ContainsFunc(t.s.Members, func(m cluster.Member) bool {
-		return m.State == cluster.NodeOnline && !t.FilesBehind(id, m.Name) && t.runs(&m, id) && !t.s.Finding(&m, id).Withdrawn() &&
+		return m.State == cluster.NodeOnline && !t.FilesBehind(id, m.Name) && cluster.InstanceOn(t.s, &m, id).Healthy() &&
 			portprobe.Node(t.s, t.s.Agreed().ServiceOf(id), m.Name).Verdict != portprobe.Closed
 	})
 	return e

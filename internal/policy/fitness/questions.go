@@ -11,8 +11,16 @@ import (
 
 // Serves reports whether a node's instance of a service works, is meant to stay, and has no known fault.
 func (t *Table) Serves(v *cluster.Service, node string) bool {
-	fails := func(id string) bool { return !t.works(id, node) }
-	return v != nil && !slices.ContainsFunc(v.Parts, fails) && !t.Faults(v, node).Unfit()
+	m := t.s.Member(node)
+	if v == nil || m == nil {
+		return false
+	}
+	for _, id := range v.Parts {
+		if !t.staysUp(m, id) {
+			return false
+		}
+	}
+	return t.s.ServesAll(m, v.Parts) && !t.Faults(v, node).Unfit()
 }
 
 // ServesBesides reports whether any other node Serves.
@@ -20,26 +28,27 @@ func (t *Table) ServesBesides(v *cluster.Service, node string) bool {
 	return slices.ContainsFunc(t.s.Members, func(m cluster.Member) bool { return m.Name != node && t.Serves(v, m.Name) })
 }
 
-// works reports whether a primitive is known to run on a node and to pass its checks, and is meant to stay.
-func (t *Table) works(id, node string) bool {
-	m := t.s.Member(node)
-	if m == nil || m.State != cluster.NodeOnline || t.s.StopIsPlanned(node, id) {
+// staysUp reports whether a decision about another node may count on the instance on m, as far as its
+// operations go. A presumed instance is not enough, because the probe may find it stopped.
+func (t *Table) staysUp(m *cluster.Member, id string) bool {
+	if m.State != cluster.NodeOnline || t.s.StopIsPlanned(m.Name, id) {
 		return false
 	}
-	return t.s.ServesAll(m, []string{id}) && slices.Contains(t.s.ActiveOn(t.s.Config.FindResource(id)), node)
+	return cluster.InstanceOn(t.s, m, id).Phase == cluster.InstanceStarted
 }
 
-// servesNothing reports whether a primitive is shown to have no clients on a node. That is not the
-// opposite of Serves: an instance that fails a check keeps its clients unless another one is better.
-func (t *Table) servesNothing(id, node string) bool {
+// hasClients reports whether the stop of a primitive on a node may interrupt clients. That is less than
+// Serves: an instance that fails a check keeps its clients unless another one is better.
+func (t *Table) hasClients(id, node string) bool {
 	m, v := t.s.Member(node), t.s.Agreed().ServiceOf(id)
-	switch {
-	case m == nil, t.Faults(v, node).only(Gateway, Probe).Diverts():
-		return true
-	case isStarted(m, id) && t.s.Finding(m, id).Withdrawn():
-		return t.isSuperseded(v, m)
+	if m == nil || t.Faults(v, node).only(Gateway, Probe).Diverts() {
+		return false
 	}
-	return !t.runs(m, id)
+	instance := cluster.InstanceOn(t.s, m, id)
+	if !instance.Runs() {
+		return false
+	}
+	return instance.Healthy() || !t.isSuperseded(v, m)
 }
 
 // isSuperseded reports whether a node that Serves is better than m, and has its clients.
@@ -50,26 +59,12 @@ func (t *Table) isSuperseded(v *cluster.Service, m *cluster.Member) bool {
 	return t.ServesBesides(v, m.Name)
 }
 
-// failsOnlyChecks reports whether a primitive runs on an online node, and is unhealthy there. It may
-// still serve the sites of its other checks.
-func (t *Table) failsOnlyChecks(id, node string) bool {
-	m := t.s.Member(node)
-	return m != nil && m.State == cluster.NodeOnline && t.s.Finding(m, id).State == cluster.CheckFailed && isStarted(m, id)
-}
-
 // FailsOnlySomeSites reports whether a node has these faults, and still serves a page.
 func (t *Table) FailsOnlySomeSites(node string, faults Fitness) bool {
 	endsAll := func(e Evidence) bool {
-		return e.Source != Check || !cluster.ServesInPart(t.s, t.s.Member(node), e.Resource)
+		return e.Source != Check || !cluster.InstanceOn(t.s, t.s.Member(node), e.Resource).InPart
 	}
 	return len(faults) > 0 && !slices.ContainsFunc(faults, endsAll)
-}
-
-// isStarted goes by the operations alone, whatever the checks report.
-func isStarted(m *cluster.Member, id string) bool {
-	return slices.ContainsFunc(m.History, func(h cluster.ResourceHistory) bool {
-		return cluster.ConfiguredID(h.ID) == id && h.Active() && !h.Newest().Failed()
-	})
 }
 
 // shareClients reports whether a resource belongs to v, to a virtual IP of v, or to the service behind v.

@@ -62,7 +62,7 @@ func DecideRecovery(x Situation) Decision {
 	for _, m := range others {
 		if cluster.CheckFinding(x.State, m, x.Resource, x.Check).Withdrawn() {
 			failing = append(failing, m)
-		} else if table.works(x.Resource, m.Name) || table.failsOnlyChecks(x.Resource, m.Name) {
+		} else if x.couldServe(table, m) {
 			healthy = true
 		}
 		spare = spare || x.mayTakeOver(m, table.Faults(v, m.Name))
@@ -99,8 +99,20 @@ func DecideRecovery(x Situation) Decision {
 	return Decision{Tentative: x.Unwritable || healthy || failing != nil}
 }
 
+// couldServe reports whether the instance on m, which passes the check in question, could have the
+// clients instead. Its other checks may fail.
+func (x Situation) couldServe(table *Table, m *cluster.Member) bool {
+	if !table.staysUp(m, x.Resource) {
+		return false
+	}
+	return x.State.ServesAll(m, []string{x.Resource}) || cluster.InstanceOn(x.State, m, x.Resource).FailsChecks()
+}
+
 // mayTakeOver reports whether the cluster would try m, and nothing shows now that it would fail there.
 func (x Situation) mayTakeOver(m *cluster.Member, faults Fitness) bool {
+	if x.State.StopIsPlanned(m.Name, x.Resource) {
+		return false
+	}
 	return !faults.only(Prepare, Validate, Check).Unfit() && m.Validation(x.Resource).State != cluster.ValidationExcluded &&
 		m.FailCount(cluster.Counter{Instance: x.Resource, Operation: "start"}) != cluster.Infinity
 }
@@ -128,7 +140,8 @@ func (x Situation) otherNodes() (others []*cluster.Member) {
 // goesFirst reports whether the failing instance on m is restarted before this node's: one that is
 // being restarted already, then one that holds no address, then by name.
 func (x Situation) goesFirst(m *cluster.Member, v *cluster.Service) bool {
-	if mine, its := x.isRestarting(x.State.Member(x.Node)), x.isRestarting(m); mine != its {
+	isRestarting := func(m *cluster.Member) bool { return m != nil && !cluster.InstanceOn(x.State, m, x.Resource).Runs() }
+	if mine, its := isRestarting(x.State.Member(x.Node)), isRestarting(m); mine != its {
 		return its
 	}
 	if mine, its := x.holds(x.Node, v), x.holds(m.Name, v); mine != its {
@@ -136,8 +149,6 @@ func (x Situation) goesFirst(m *cluster.Member, v *cluster.Service) bool {
 	}
 	return m.Name < x.Node
 }
-
-func (x Situation) isRestarting(m *cluster.Member) bool { return m != nil && !isStarted(m, x.Resource) }
 
 // holds reports whether a node has a virtual IP that serves v.
 func (x Situation) holds(node string, v *cluster.Service) bool {

@@ -16,12 +16,13 @@ const maxCompared = 8
 // standing returns how well a node would serve v by the state, at its own address.
 func (t *Table) standing(v *cluster.Service, m *cluster.Member) (x traffic.Standing) {
 	for _, id := range v.Parts {
-		x.Stopped = x.Stopped || !t.isUp(m, id)
+		instance := cluster.InstanceOn(t.s, m, id)
+		x.Stopped = x.Stopped || !instance.Runs()
+		x.Down = x.Down || instance.PassesNoPage()
 		gap, differs := t.files[place{id, m.Name}]
 		x.Outdated = x.Outdated || differs && !gap.deleted // a deployment deletes files host by host
 		x.Newcomer = x.Newcomer || gap.newcomer
 		x.Failing = append(x.Failing, t.failingChecks(m, id)...)
-		x.Down = x.Down || t.s.Finding(m, id).Withdrawn() && !cluster.ServesInPart(t.s, m, id)
 	}
 	x.Closed, x.Pinned = t.closedChecks(v, m)
 	return x
@@ -32,11 +33,6 @@ func (t *Table) asHolder(x traffic.Standing, m *cluster.Member, address string) 
 	x.CutOff = t.s.LostItsClients(m, address) || m.CannotClaim(address)
 	x.Doubtful = m.Claim(address).Unverified != ""
 	return x
-}
-
-// isUp reports whether a primitive runs on m, whatever its checks find.
-func (t *Table) isUp(m *cluster.Member, id string) bool {
-	return t.runs(m, id) || t.failsOnlyChecks(id, m.Name)
 }
 
 func (t *Table) checksOf(id string) []cluster.Check {

@@ -96,7 +96,7 @@ func (t *Table) MayStop(x Stop) (all Objections) {
 				object(WouldNotStart, id, t.Invalid(id, x.Node))
 			}
 			object(UnfitSuccessor, id, d.unfitSuccessor(v, id))
-			if t.servesNothing(id, x.Node) {
+			if !t.hasClients(id, x.Node) {
 				continue
 			}
 			object(DataStaysBehind, id, d.dataStaysBehind(id))

@@ -12,7 +12,7 @@ import (
 
 // storageDoubt returns what a spare has left out of the inspection of a primitive's storage, if it has any.
 func (t *Table) storageDoubt(m *cluster.Member, id string, agent cluster.Agent) (doubt string, hasStorage bool) {
-	if !cluster.InspectsStorage(t.s, id) || t.runs(m, id) {
+	if !cluster.InspectsStorage(t.s, id) || cluster.InstanceOn(t.s, m, id).Serves() {
 		return "", false
 	}
 	isMount := cluster.IsMountAgent(agent)
@@ -93,11 +93,15 @@ func (x Situation) isPathCheck() bool {
 // Without a primary there is no verdict, because agents then rate the copies by other rules.
 func (t *Table) UnusableCopy(m *cluster.Member, id string) string {
 	v := t.s.Agreed().ServiceOf(id)
-	if v == nil || !v.Promotable || t.s.Agreed().IsReplicated(id) || !t.runs(m, id) || !t.s.Facts.Service(v).Serving() {
+	if v == nil || !v.Promotable || t.s.Agreed().IsReplicated(id) {
+		return ""
+	}
+	instance := cluster.InstanceOn(t.s, m, id)
+	if !instance.Serves() || !t.s.Facts.Service(v).Serving() {
 		return ""
 	}
 	text := t.s.PromotionScore(id, m.Name)
-	score, primary := settings.ScoreOr(text, 0), t.s.Presence(m, id) == cluster.Primary
+	score, primary := settings.ScoreOr(text, 0), instance.Promoted
 	upToDate, connected, isDRBD := t.drbdScores(id)
 	fences := func(l cluster.Location) bool { return cluster.IsDRBDFence(l) && l.Resource == v.ID }
 	switch {
