@@ -61,38 +61,11 @@ func (d departure) isPrimary(id string) bool {
 	return m != nil && d.s.Presence(m, id) == cluster.Primary
 }
 
-// endsServing reports whether the node serves the clients that need all of some primitives, and the
-// stop ends that.
-func (d departure) endsServing(ids []string) bool {
-	idle := func(id string) bool { return !d.hasClients(id, d.Node) }
-	return slices.ContainsFunc(ids, d.leaves) && !slices.ContainsFunc(ids, idle)
-}
-
-// awaitsHolder reports whether a turn can wait for a node that is offline, in standby, without its image
-// or between two restarts, and that may have both an address and the service behind it.
-func (d departure) awaitsHolder(address string, served *cluster.Service) bool {
-	return d.Purpose == ToRoll && slices.ContainsFunc(d.s.Members, func(m cluster.Member) bool {
-		absent := m.State != cluster.NodeOnline || d.s.Standby(m.Name) || d.lacksImage(&m, served) || hasFailedPart(&m, served)
-		excluded := d.s.IsWitness(&m) || d.s.Config.Bans(address, m.Name) || d.s.Config.Bans(served.ID, m.Name)
-		return m.Name != d.Node && absent && !excluded
+// hasFailures reports whether any of some primitives has a failed operation or a fail count on m.
+func hasFailures(m *cluster.Member, ids ...string) bool {
+	return slices.ContainsFunc(cluster.FailingOn(m), func(instance string) bool {
+		return slices.Contains(ids, cluster.ConfiguredID(instance))
 	})
-}
-
-func hasFailedPart(m *cluster.Member, v *cluster.Service) bool {
-	return slices.ContainsFunc(cluster.FailingOn(m), func(instance string) bool { return slices.Contains(v.Parts, cluster.ConfiguredID(instance)) })
-}
-
-// lacksImage reports whether a node has yet to get the image of a container in a service.
-func (d departure) lacksImage(m *cluster.Member, v *cluster.Service) bool {
-	return slices.ContainsFunc(d.s.Config.Containers(), func(r *cluster.Resource) bool {
-		return slices.Contains(v.Parts, r.ID) && !m.Image(r.ID, d.s.ImageOn(r, m.Name)).Present
-	})
-}
-
-// movesAlone reports whether a primitive has a single instance, which goes to one of the nodes.
-func (d departure) movesAlone(id string, nodes []string) bool {
-	getsIt := func(node string) bool { return slices.Contains(d.after.placed[id], node) }
-	return len(d.peers(id)) == 0 && slices.ContainsFunc(nodes, getsIt)
 }
 
 // peers lists the other nodes that have an instance, get one without the stop, or are expected to.

@@ -78,40 +78,53 @@ func (all Objections) Concern(id string) bool {
 	return slices.ContainsFunc(all, func(o Objection) bool { return o.Resource == id })
 }
 
+// add appends an objection, unless its text is empty.
+func (all *Objections) add(ground Ground, id, text string) {
+	if text != "" {
+		*all = append(*all, Objection{ground, id, text})
+	}
+}
+
 // MayStop decides every planned stop, when it is due. It returns no objection if the stop is safe.
 // Failovers, recoveries, shutdowns, 'ha resource stop' and plain standbys never wait for it.
-func (t *Table) MayStop(x Stop) (all Objections) {
+func (t *Table) MayStop(x Stop) Objections {
 	d := newDeparture(t, x)
-	object := func(ground Ground, id, text string) {
-		if text != "" {
-			all = append(all, Objection{ground, id, text})
-		}
-	}
+	var all Objections
 	for _, v := range t.s.Agreed().Services() {
 		for _, id := range v.Parts {
-			if !d.leaves(id) {
-				continue
+			if d.leaves(id) {
+				all = append(all, d.objectionsTo(v, id)...)
 			}
-			if x.Purpose.restarts() {
-				object(WouldNotStart, id, t.Invalid(id, x.Node))
-			}
-			object(UnfitSuccessor, id, d.unfitSuccessor(v, id))
-			if !t.hasClients(id, x.Node) {
-				continue
-			}
-			object(DataStaysBehind, id, d.dataStaysBehind(id))
-			object(DiskHeld, id, d.diskIsHeld(id))
-			object(Busy, id, d.otherWorkflow(v))
-			object(SpareFailed, id, d.failedSpare(v, id))
-			object(NoReplacement, id, d.lastInstance(v, id))
 		}
 	}
-	for _, ip := range t.s.Config.VirtualIPs() {
-		if x.Purpose != ToInterrupt {
-			object(NoReplacement, ip.ID, cmp.Or(d.unservedAddress(ip), d.unclaimableAddress(ip)))
+	// A restart with expected downtime also takes the service behind its addresses down.
+	if x.Purpose != ToInterrupt {
+		for _, ip := range t.s.Config.VirtualIPs() {
+			all.add(NoReplacement, ip.ID, cmp.Or(d.unservedAddress(ip), d.unclaimableAddress(ip)))
 		}
 	}
 	slices.SortStableFunc(all, func(a, b Objection) int { return cmp.Compare(a.Ground, b.Ground) })
+	return all
+}
+
+// objectionsTo returns the reasons against the stop of one primitive that leaves the node.
+func (d departure) objectionsTo(v *cluster.Service, id string) Objections {
+	var all Objections
+	if d.Purpose.restarts() {
+		all.add(WouldNotStart, id, d.Invalid(id, d.Node))
+	}
+	all.add(UnfitSuccessor, id, d.unfitSuccessor(v, id))
+
+	// The other rules protect clients. They must not delay the stop of an instance without any,
+	// because that stop may be its repair.
+	if !d.hasClients(id, d.Node) {
+		return all
+	}
+	all.add(DataStaysBehind, id, d.dataStaysBehind(id))
+	all.add(DiskHeld, id, d.diskIsHeld(id))
+	all.add(Busy, id, d.otherWorkflow(v))
+	all.add(SpareFailed, id, d.failedSpare(v, id))
+	all.add(NoReplacement, id, d.lastInstance(v, id))
 	return all
 }
 
@@ -137,10 +150,9 @@ func (d departure) failedSpare(v *cluster.Service, id string) string {
 	if d.Purpose != ToRestart || v != d.Service {
 		return ""
 	}
-	isOwn := func(instance string) bool { return cluster.ConfiguredID(instance) == id }
 	for i := range d.s.Members {
 		m := &d.s.Members[i]
-		if m.Name != d.Node && slices.ContainsFunc(cluster.FailingOn(m), isOwn) {
+		if m.Name != d.Node && hasFailures(m, id) {
 			return fmt.Sprintf("%s has the only instance of %s that serves clients; "+
 				"repair the one on %s first, and run 'ha resource cleanup %[2]s'", d.Node, v.ID, m.Name)
 		}
@@ -156,11 +168,15 @@ func (d departure) lastInstance(v *cluster.Service, id string) string {
 	if !hasInstances || isReplica || d.Purpose == ToInterrupt {
 		return ""
 	}
-	switch peers := d.peers(id); {
-	case d.replacedOnOneOf(peers, id):
-	case len(peers) > 0:
+	peers := d.peers(id)
+	if d.replacedOnOneOf(peers, id) {
+		return ""
+	}
+	if len(peers) > 0 {
 		return fmt.Sprintf("%s works only on %s, and is not ready on %s", id, d.Node, strings.Join(peers, ", "))
-	case d.rolls(id):
+	}
+	// A rolling restart has promised to cause no downtime, even if its other instances are gone by now.
+	if d.rolls(id) {
 		return fmt.Sprintf("%s works only on %s", id, d.Node)
 	}
 	return ""
@@ -177,58 +193,4 @@ func (d departure) unfitSuccessor(v *cluster.Service, id string) string {
 		return ""
 	}
 	return fmt.Sprintf("%s would be left on %s, which is unfit: %s", id, successors[0], d.Faults(v, successors[0]).Reason())
-}
-
-// unservedAddress finds a virtual IP that is left without a node on which the clone behind it works.
-func (d departure) unservedAddress(ip cluster.VirtualIP) string {
-	served, balanced := d.s.Behind(ip.ID)
-	if !served.IsPlainClone() {
-		return ""
-	}
-	needs := append(slices.Clip(served.Parts), ip.ID)
-	if !d.endsServing(needs) {
-		return ""
-	}
-	if !ip.VRRP { // it starts there after the stop
-		needs = served.Parts
-	}
-	holders, peers := d.others(d.after.placed[ip.ID]), d.peers(served.Parts[0])
-	mayRecover := func(node string) bool {
-		return !d.replacedOn(node, served.Parts...) || d.Faults(d.s.Agreed().ServiceOf(ip.ID), node).Unfit()
-	}
-	waitingHelps := len(peers) > 0 && len(holders) > 0 || slices.ContainsFunc(peers, mayRecover)
-	getsShare := func(node string) bool {
-		return d.replacedOn(node, served.Parts...) && !d.s.BalancersSkip(d.s.Member(node), served.ID)
-	}
-	switch {
-	case d.Purpose.restarts() && !waitingHelps && !d.awaitsHolder(ip.ID, served):
-	case len(holders) == 0:
-		return "no other node can hold " + ip.ID
-	case d.movesAlone(served.Parts[0], holders):
-	case !d.replacedOnOneOf(holders, needs...):
-		return fmt.Sprintf("%s would move to %s, which is not ready to serve %s", ip.ID, strings.Join(holders, " or "), served.ID)
-	case balanced && !d.leaves(ip.ID) && !slices.ContainsFunc(peers, getsShare):
-		return fmt.Sprintf("the balancer of %s reaches no other instance of %s", ip.ID, served.ID)
-	}
-	return ""
-}
-
-// unclaimableAddress finds a virtual IP whose next holder may have no access to the provider.
-func (d departure) unclaimableAddress(ip cluster.VirtualIP) string {
-	if !ip.Claimed || d.s.Undelivered(ip.ID, d.Node) {
-		return ""
-	}
-	needs := []string{ip.ID}
-	if served, balanced := d.s.Behind(ip.ID); served != nil && !balanced { // the address follows it
-		needs = append(needs, served.Parts...)
-	}
-	if !d.endsServing(needs) {
-		return ""
-	}
-	for _, node := range d.others(d.after.placed[ip.ID]) {
-		if m := d.s.Member(node); m != nil && m.Claim(ip.ID).Unverified != "" {
-			return fmt.Sprintf("%s would move to %s, which may be unable to claim it (%s)", ip.ID, node, m.Claim(ip.ID).Unverified)
-		}
-	}
-	return ""
 }
