@@ -18,14 +18,7 @@ func (t *Table) Faults(v *cluster.Service, node string) (f Fitness) {
 		return nil
 	}
 	for _, id := range t.parts(v) {
-		if len(m.Attributes) > 0 {
-			f = append(f, t.startFaults(m, id)...)
-			if x := cluster.OwnFinding(t.s, m, id); x.Withdrawn() && t.findingStands(m, id) {
-				e := fault(Check, id, "%s fails its health check: %s", id, x.Reason)
-				e.Advisory = cluster.ReportedChecks(t.s, m, id).Keeps
-				f = append(f, e)
-			}
-		}
+		f = append(f, t.instanceFaults(m, id)...)
 		if t.FilesBehind(id, node) {
 			f = append(f, t.filesFault(id, node))
 		}
@@ -61,6 +54,21 @@ func (t *Table) Faults(v *cluster.Service, node string) (f Fitness) {
 
 func fault(source Source, id, format string, args ...any) Evidence {
 	return Evidence{Source: source, Resource: id, Verdict: Unfit, Text: fmt.Sprintf(format, args...)}
+}
+
+// instanceFaults returns why a primitive would not start on m, or does not pass its checks there.
+func (t *Table) instanceFaults(m *cluster.Member, id string) Fitness {
+	// All these faults are attributes, and most nodes have none.
+	if len(m.Attributes) == 0 {
+		return nil
+	}
+	f := t.startFaults(m, id)
+	if x := cluster.OwnFinding(t.s, m, id); x.Withdrawn() && t.findingStands(m, id) {
+		e := fault(Check, id, "%s fails its health check: %s", id, x.Reason)
+		e.Advisory = cluster.ReportedChecks(t.s, m, id).Keeps
+		f = append(f, e)
+	}
+	return f
 }
 
 // copyFault returns what is wrong with m's copy of a primitive, if that is replicated.

@@ -53,84 +53,156 @@ type Decision struct {
 	Tentative bool
 }
 
-// DecideRecovery applies the rules of docs/concepts/checks.md.
-func DecideRecovery(x Situation) Decision {
-	v, table, others := x.State.Agreed().ServiceOf(x.Resource), In(x.State), x.otherNodes()
-	coordinated := v.IsPlainClone() && !x.Insists && x.State.Config.At(x.Now).RecoversByDefault(x.Resource)
-	var failing []*cluster.Member
-	healthy, spare := false, false
-	for _, m := range others {
-		if cluster.CheckFinding(x.State, m, x.Resource, x.Check).Withdrawn() {
-			failing = append(failing, m)
-		} else if x.couldServe(table, m) {
-			healthy = true
-		}
-		spare = spare || x.mayTakeOver(m, table.Faults(v, m.Name))
-	}
-	withdrawalSuffices := coordinated && healthy && !x.hasFollowers(v)
-	switch {
-	case x.DiskFull && !x.Insists && !x.isPathCheck():
-		return Decision{Leave: "its disk is full"}
-	case x.Starting && !x.State.Agreed().RetriesStart(x.Resource): // its dependents must not start
-		return Decision{}
-	case x.Answers && (v.Stateless || coordinated) && !x.Insists && !x.hasFollowers(v):
-		return Decision{Leave: "it still passes other page checks"}
-	case x.Invalid && (!spare || withdrawalSuffices):
-		return Decision{Leave: "validate fails, so it would not start again"}
-	case !coordinated:
-		return Decision{}
-	case x.Reprieve != "" && !x.hasFollowers(v):
-		return Decision{Leave: x.Reprieve}
-	case x.Futile && !healthy:
-		return Decision{Leave: "a restart has not helped"}
-	case x.Unwritable && x.holds(x.Node, v): // the address would have left for a healthy instance
-		return Decision{Leave: "it still holds the address, so the cause is probably shared"}
-	}
-	for _, m := range others {
-		if !slices.Contains(failing, m) && x.Episodes.open(x.Failure, m.Name, x.Now) && x.Episodes.alike(x.Failure, m.Name, x.Node, x.Now) {
-			return Decision{Leave: fmt.Sprintf("it has only just recovered on %s", m.Name)}
-		}
-	}
-	for _, m := range failing {
-		if x.Episodes.alike(x.Failure, m.Name, x.Node, x.Now) && m.Validation(x.Resource).State != cluster.ValidationFailed && x.goesFirst(m, v) {
-			return Decision{Leave: fmt.Sprintf("it fails on %s too, so the cause is probably shared", m.Name)}
-		}
-	}
-	return Decision{Tentative: x.Unwritable || healthy || failing != nil}
+// recovery has what the rules of DecideRecovery need to know about the service and its other nodes.
+type recovery struct {
+	Situation
+	table   *Table
+	service *cluster.Service
+
+	// failing and passing are the other nodes on which the cluster would recover the resource, by their
+	// result of the check. A node that does not run the resource may be either.
+	failing, passing []*cluster.Member
 }
 
-// couldServe reports whether the instance on m, which passes the check in question, could have the
-// clients instead. Its other checks may fail.
-func (x Situation) couldServe(table *Table, m *cluster.Member) bool {
-	if !table.staysUp(m, x.Resource) {
+func newRecovery(x Situation) recovery {
+	r := recovery{Situation: x, table: In(x.State), service: x.State.Agreed().ServiceOf(x.Resource)}
+	for _, m := range x.otherNodes() {
+		if cluster.CheckFinding(x.State, m, x.Resource, x.Check).Withdrawn() {
+			r.failing = append(r.failing, m)
+		} else {
+			r.passing = append(r.passing, m)
+		}
+	}
+	return r
+}
+
+// DecideRecovery applies the rules of docs/concepts/checks.md.
+func DecideRecovery(x Situation) Decision {
+	r := newRecovery(x)
+	if r.DiskFull && !r.Insists && !r.isPathCheck() {
+		return Decision{Leave: "its disk is full"}
+	}
+	// A start that has timed out must fail, or the dependents of the resource would start.
+	if r.Starting && !r.State.Agreed().RetriesStart(r.Resource) {
+		return Decision{}
+	}
+	if r.Answers && r.keepsOtherPages() {
+		return Decision{Leave: "it still passes other page checks"}
+	}
+	if r.Invalid && !r.mustStopForTakeover() {
+		return Decision{Leave: "validate fails, so it would not start again"}
+	}
+	if !r.isCoordinated() {
+		return Decision{}
+	}
+	if why := r.whyWait(); why != "" {
+		return Decision{Leave: why}
+	}
+	othersMayFail := r.Unwritable || r.worksElsewhere() || len(r.failing) > 0
+	return Decision{Tentative: othersMayFail}
+}
+
+// isCoordinated reports whether the instances take turns to restart. They do in a plain clone, unless
+// the configuration specifies how to recover it.
+func (r recovery) isCoordinated() bool {
+	return r.service.IsPlainClone() && !r.Insists && r.State.Config.At(r.Now).RecoversByDefault(r.Resource)
+}
+
+// keepsOtherPages reports whether the pages that still work count for more than a restart.
+func (r recovery) keepsOtherPages() bool {
+	if r.Insists || r.hasFollowers() {
 		return false
 	}
-	return x.State.ServesAll(m, []string{x.Resource}) || cluster.InstanceOn(x.State, m, x.Resource).FailsChecks()
+	return r.State.Agreed().Stateless(r.Resource) || r.isCoordinated()
+}
+
+// mustStopForTakeover reports whether another node could take over, but only after a stop on this one.
+func (r recovery) mustStopForTakeover() bool {
+	trafficMovesByItself := r.isCoordinated() && r.worksElsewhere() && !r.hasFollowers()
+	if trafficMovesByItself {
+		return false
+	}
+	return slices.ContainsFunc(slices.Concat(r.passing, r.failing), r.mayTakeOver)
+}
+
+// whyWait returns why a coordinated instance is not restarted now, or "".
+func (r recovery) whyWait() string {
+	if r.Reprieve != "" && !r.hasFollowers() {
+		return r.Reprieve
+	}
+	if r.Futile && !r.worksElsewhere() {
+		return "a restart has not helped"
+	}
+	// The other nodes cannot report their results, but the address would have left for a healthy instance.
+	if r.Unwritable && r.holdsAddress(r.Node) {
+		return "it still holds the address, so the cause is probably shared"
+	}
+	for _, m := range r.passing {
+		if r.Episodes.open(r.Failure, m.Name, r.Now) && r.mayShareCause(m) {
+			return fmt.Sprintf("it has only just recovered on %s", m.Name)
+		}
+	}
+	for _, m := range r.failing {
+		// An instance that would not start again is not restarted, so it is no use to wait for it.
+		wouldStart := m.Validation(r.Resource).State != cluster.ValidationFailed
+		if wouldStart && r.mayShareCause(m) && r.goesFirst(m) {
+			return fmt.Sprintf("it fails on %s too, so the cause is probably shared", m.Name)
+		}
+	}
+	return ""
+}
+
+func (r recovery) mayShareCause(m *cluster.Member) bool {
+	return r.Episodes.alike(r.Failure, m.Name, r.Node, r.Now)
+}
+
+// worksElsewhere reports whether another instance passes the check, and stays up. Its other checks may fail.
+func (r recovery) worksElsewhere() bool {
+	return slices.ContainsFunc(r.passing, func(m *cluster.Member) bool {
+		if !r.table.staysUp(m, r.Resource) {
+			return false
+		}
+		return r.State.ServesAll(m, []string{r.Resource}) || cluster.InstanceOn(r.State, m, r.Resource).FailsChecks()
+	})
 }
 
 // mayTakeOver reports whether the cluster would try m, and nothing shows now that it would fail there.
-func (x Situation) mayTakeOver(m *cluster.Member, faults Fitness) bool {
-	if x.State.StopIsPlanned(m.Name, x.Resource) {
+func (r recovery) mayTakeOver(m *cluster.Member) bool {
+	isExcluded := m.Validation(r.Resource).State == cluster.ValidationExcluded
+	isBanned := m.FailCount(cluster.Counter{Instance: r.Resource, Operation: "start"}) == cluster.Infinity
+	if isExcluded || isBanned || r.State.StopIsPlanned(m.Name, r.Resource) {
 		return false
 	}
-	return !faults.only(Prepare, Validate, Check).Unfit() && m.Validation(x.Resource).State != cluster.ValidationExcluded &&
-		m.FailCount(cluster.Counter{Instance: x.Resource, Operation: "start"}) != cluster.Infinity
+	// A failed start that has not led to a ban does not count, because the cluster would try again.
+	for _, id := range r.table.parts(r.service) {
+		if r.table.instanceFaults(m, id).only(Prepare, Validate, Check).Unfit() {
+			return false
+		}
+	}
+	return true
 }
 
-// hasFollowers reports whether resources are colocated with v. They leave only an instance that stops.
-func (x Situation) hasFollowers(v *cluster.Service) bool {
-	names := func(id string) bool { return x.State.Agreed().ServiceOf(id) == v }
-	return slices.ContainsFunc(x.State.Config.Colocations, func(c cluster.Colocation) bool {
-		return names(c.With) || slices.ContainsFunc(c.Sets, func(set cluster.ResourceSet) bool { return slices.ContainsFunc(set.Resources, names) })
+// hasFollowers reports whether resources are colocated with the service. They leave only an instance that stops.
+func (r recovery) hasFollowers() bool {
+	isOwn := func(id string) bool { return r.State.Agreed().ServiceOf(id) == r.service }
+	hasOwn := func(set cluster.ResourceSet) bool { return slices.ContainsFunc(set.Resources, isOwn) }
+	return slices.ContainsFunc(r.State.Config.Colocations, func(c cluster.Colocation) bool {
+		return isOwn(c.With) || slices.ContainsFunc(c.Sets, hasOwn)
 	})
 }
 
 // otherNodes returns the other nodes on which the cluster would recover the resource.
-func (x Situation) otherNodes() (others []*cluster.Member) {
+func (x Situation) otherNodes() []*cluster.Member {
+	// Without quorum, or while no disk accepts a commit, the state's view of other nodes is stale.
+	if !x.Quorate || x.Unwritable {
+		return nil
+	}
 	s := x.State
+	var others []*cluster.Member
 	for i := range s.Members {
 		m := &s.Members[i]
-		if x.Quorate && !x.Unwritable && m.Name != x.Node && m.State == cluster.NodeOnline && !s.IsWitness(m) && !s.Vacates(m.Name, x.Resource) && !s.InMaintenance(m.Incarnation) {
+		isOther := m.Name != x.Node && m.State == cluster.NodeOnline && !s.IsWitness(m)
+		if isOther && !s.Vacates(m.Name, x.Resource) && !s.InMaintenance(m.Incarnation) {
 			others = append(others, m)
 		}
 	}
@@ -139,26 +211,31 @@ func (x Situation) otherNodes() (others []*cluster.Member) {
 
 // goesFirst reports whether the failing instance on m is restarted before this node's: one that is
 // being restarted already, then one that holds no address, then by name.
-func (x Situation) goesFirst(m *cluster.Member, v *cluster.Service) bool {
-	isRestarting := func(m *cluster.Member) bool { return m != nil && !cluster.InstanceOn(x.State, m, x.Resource).Runs() }
-	if mine, its := isRestarting(x.State.Member(x.Node)), isRestarting(m); mine != its {
-		return its
+func (r recovery) goesFirst(m *cluster.Member) bool {
+	self := r.State.Member(r.Node)
+	runsHere := self == nil || cluster.InstanceOn(r.State, self, r.Resource).Runs()
+	runsThere := cluster.InstanceOn(r.State, m, r.Resource).Runs()
+	if runsHere != runsThere {
+		return runsHere
 	}
-	if mine, its := x.holds(x.Node, v), x.holds(m.Name, v); mine != its {
-		return mine
+	holdsHere, holdsThere := r.holdsAddress(r.Node), r.holdsAddress(m.Name)
+	if holdsHere != holdsThere {
+		return holdsHere
 	}
-	return m.Name < x.Node
+	return m.Name < r.Node
 }
 
-// holds reports whether a node has a virtual IP that serves v.
-func (x Situation) holds(node string, v *cluster.Service) bool {
-	s := x.State
+// holdsAddress reports whether a node has a virtual IP that serves the service.
+func (r recovery) holdsAddress(node string) bool {
+	s := r.State
 	return slices.ContainsFunc(s.Config.VirtualIPs(), func(ip cluster.VirtualIP) bool {
-		switch {
-		case ip.Serves != "" && s.Agreed().ServiceOf(ip.Serves) != v: // one without serves may be colocated with it
+		// An address that names no service may still be colocated with this one.
+		servesAnother := ip.Serves != "" && s.Agreed().ServiceOf(ip.Serves) != r.service
+		if servesAnother {
 			return false
-		case ip.VRRP:
-			return slices.Contains(x.Holders(ip.ID), node)
+		}
+		if ip.VRRP {
+			return slices.Contains(r.Holders(ip.ID), node)
 		}
 		return slices.Contains(s.ActiveOn(s.Config.FindResource(ip.ID)), node)
 	})
