@@ -73,8 +73,8 @@ func rolloutStep(s *cluster.State, v *cluster.Service, first string, now time.Ti
 // isRecovering reports whether an instance has just failed. Its stop would cost nothing, but it may
 // be the last one with a version that is known to start.
 func isRecovering(s *cluster.State, v *cluster.Service, node string) bool {
-	return slices.ContainsFunc(s.Member(node).History, func(h cluster.ResourceHistory) bool {
-		return slices.Contains(v.Parts, h.ID) && h.Active() && h.Newest().Failed()
+	return slices.ContainsFunc(v.Parts, func(id string) bool {
+		return cluster.InstanceOn(s, s.Member(node), id).Phase == cluster.InstanceFailed
 	})
 }
 

@@ -22,12 +22,12 @@ func fullDiskBans(s *cluster.State) (bans []cluster.StartBan) {
 func failedOnFullDisk(s *cluster.State, m *cluster.Member) (ids []string) {
 	for _, mount := range cluster.WithStorageReport(m) {
 		report := cluster.StorageOn(m, mount)
-		if !report.Mounted || report.Full == nil || s.Presence(m, mount) == cluster.Absent {
+		if !report.Mounted || report.Full == nil || !cluster.InstanceOn(s, m, mount).Serves() {
 			continue
 		}
 		for _, id := range s.Config.Dependents()(mount) {
 			mustLeave := s.Vacates(m.Name, mount) || s.Vacates(m.Name, id)
-			isDown := s.Presence(m, id) == cluster.Absent && slices.Contains(cluster.FailingOn(m), id)
+			isDown := !cluster.InstanceOn(s, m, id).Serves() && slices.Contains(cluster.FailingOn(m), id)
 			if isDown && !mustLeave && cluster.DiskIsFull(s, m, id) {
 				ids = append(ids, id)
 			}

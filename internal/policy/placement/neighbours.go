@@ -57,11 +57,11 @@ func workingNeighbour(s *cluster.State, id string, target *cluster.Member) strin
 	for i := range s.Members {
 		m := &s.Members[i]
 		leaves := slices.ContainsFunc(parts, func(part string) bool { return m.MayRun(part) && s.Vacates(m.Name, part) })
-		if m == target || m.State != cluster.NodeOnline || leaves || s.Vacates(m.Name, id) || s.Presence(m, id) != cluster.Absent {
+		if m == target || m.State != cluster.NodeOnline || leaves || s.Vacates(m.Name, id) || cluster.InstanceOn(s, m, id).Serves() {
 			continue
 		}
 		for _, part := range parts {
-			if s.Presence(m, part) != cluster.Absent && isApplication(s, part) && !servesNobody(s, m, part, id) {
+			if cluster.InstanceOn(s, m, part).Serves() && isApplication(s, part) && !servesNobody(s, m, part, id) {
 				return part
 			}
 		}
@@ -76,7 +76,7 @@ func servesNobody(s *cluster.State, m *cluster.Member, part, id string) bool {
 		agent, _ := s.Config.FenceParams(s.Config.FindResource(member))
 		return !cluster.IsAddressAgent(agent)
 	})
-	isUp := func(address string) bool { return s.Presence(m, address) != cluster.Absent }
+	isUp := func(address string) bool { return cluster.InstanceOn(s, m, address).Serves() }
 	return slices.Contains(v.Parts, part) && len(addresses) > 0 && !slices.ContainsFunc(addresses, isUp)
 }
 
@@ -156,7 +156,7 @@ func workingMounts(s *cluster.State, m *cluster.Member) (ids []string) {
 	}
 	for i := range m.History {
 		h := &m.History[i]
-		if cluster.IsMountAgent(h.Agent) && s.Exclusive(h.ID) && cluster.IsManaged(s, h.ID) && s.Presence(m, h.ID) != cluster.Absent {
+		if cluster.IsMountAgent(h.Agent) && s.Exclusive(h.ID) && cluster.IsManaged(s, h.ID) && cluster.InstanceOn(s, m, h.ID).Serves() {
 			ids = append(ids, h.ID)
 		}
 	}

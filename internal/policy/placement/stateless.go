@@ -106,7 +106,7 @@ func syncGroupLocations(c *cluster.Config) (repeated []cluster.Location) {
 // stop, for as long as another node can run the whole group.
 func banBrokenSyncGroups(s *cluster.State, c *cluster.Config) {
 	failed := func(m *cluster.Member, id string) bool {
-		return s.Presence(m, id) == cluster.Absent && m.Attribute("fail-count-"+id+"#start_0")+m.Attribute("fail-count-"+id+"#stop_0") != ""
+		return !cluster.InstanceOn(s, m, id).Serves() && m.Attribute("fail-count-"+id+"#start_0")+m.Attribute("fail-count-"+id+"#stop_0") != ""
 	}
 	groups := c.SyncGroups()
 	for _, id := range slices.Sorted(maps.Keys(groups)) {

@@ -72,7 +72,9 @@ func failedStartBan(s *cluster.State, m *cluster.Member, e fitness.Evidence, now
 	case m.HistoryOf(e.Resource).StartedUnhealthy():
 		ban.Cause = cluster.BanUnhealthy
 	case !s.Agreed().StartFailureFatal: // it is retried in place, up to migration_threshold
-		runsElsewhere := slices.ContainsFunc(s.Members, func(other cluster.Member) bool { return s.Presence(&other, e.Resource) != cluster.Absent })
+		runsElsewhere := slices.ContainsFunc(s.Members, func(other cluster.Member) bool {
+			return cluster.InstanceOn(s, &other, e.Resource).Serves()
+		})
 		return ban, recorded && runsElsewhere
 	}
 	ban.Weak = !now.Before(ban.Until)
@@ -99,6 +101,6 @@ func inRetryOrder(bans []cluster.SoftBan) []cluster.SoftBan {
 // mustLeave reports whether a primitive runs on a node that its clients should leave.
 func mustLeave(s *cluster.State, table *fitness.Table, id string) bool {
 	return slices.ContainsFunc(s.Members, func(m cluster.Member) bool {
-		return s.Presence(&m, id) != cluster.Absent && table.Faults(s.Agreed().ServiceOf(id), m.Name).Diverts()
+		return cluster.InstanceOn(s, &m, id).Serves() && table.Faults(s.Agreed().ServiceOf(id), m.Name).Diverts()
 	})
 }

@@ -84,7 +84,7 @@ func preferReadyInstances(s *cluster.State, table *fitness.Table, c *cluster.Con
 	healthy := func(m *cluster.Member) bool { return !table.Yields(served, address, m) }
 	ties := func(m *cluster.Member) bool { return table.Ties(served, address, m) }
 	ready := func(m *cluster.Member) bool { return s.ServesAll(m, served.Parts) || ties(m) }
-	keeps := func(m *cluster.Member) bool { return ties(m) && s.Presence(m, address) != cluster.Absent }
+	keeps := func(m *cluster.Member) bool { return ties(m) && cluster.InstanceOn(s, m, address).Serves() }
 	if slices.ContainsFunc(s.Members, func(m cluster.Member) bool { return keeps(&m) }) {
 		prefer(s, c, address, "no-better-node", tieScore, keeps)
 	}
@@ -105,7 +105,7 @@ func preferReadyInstances(s *cluster.State, table *fitness.Table, c *cluster.Con
 	}
 	// This chooses where the address goes. It is no reason to leave its holder.
 	good := func(m *cluster.Member) bool {
-		return eligible(m) && ready(m) || s.Presence(m, address) != cluster.Absent && !table.Faults(own, m.Name).Diverts()
+		return eligible(m) && ready(m) || cluster.InstanceOn(s, m, address).Serves() && !table.Faults(own, m.Name).Diverts()
 	}
 	// No score outweighs INFINITY, so a preference for a node counts only once its instance is ready.
 	c.Locations = slices.Clone(c.Locations)

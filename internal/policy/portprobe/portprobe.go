@@ -132,7 +132,8 @@ func tenure(s *cluster.State, e *cluster.Endpoint, m *cluster.Member) int64 {
 // runs reports whether the ports are expected to accept connections on m.
 func runs(s *cluster.State, e *cluster.Endpoint, m *cluster.Member) bool {
 	isDown := func(id string) bool {
-		servesInPart := cluster.ServesInPart(s, m, id) && s.Presence(m, id) != cluster.Absent
+		instance := cluster.InstanceOn(s, m, id)
+		servesInPart := instance.Runs() && instance.InPart
 		return !servesInPart && !s.ServesAll(m, []string{id})
 	}
 	return e.HealthPort || isManaged(s, e, m) && !slices.ContainsFunc(e.Served.Parts, isDown)

@@ -87,7 +87,7 @@ func (m *Model) examine(step fencing.Step, barred map[Place]string) string {
 		switch k := slices.IndexFunc(h.Operations, func(e cluster.HistoryEntry) bool { return e.Failed() }); {
 		case m.Unable[at] != "":
 			barred[at] = m.Unable[at]
-		case m.State.Presence(n, id) != cluster.Absent:
+		case cluster.InstanceOn(m.State, n, id).Serves():
 			watched = true
 		case k >= 0:
 			failure = h.Operations[k].Outcome()

@@ -106,7 +106,7 @@ func (r *recovery) obstacle(v *cluster.Service) (part string, reason *cluster.Re
 func mendPlace(s *cluster.State, v *cluster.Service, nodes []string) *report.Mend {
 	for _, node := range nodes {
 		for c := range s.Member(node).FailCounts() {
-			if s.Agreed().ServiceOf(c.Instance) == v && s.Presence(s.Member(node), cluster.ConfiguredID(c.Instance)) == cluster.Absent {
+			if s.Agreed().ServiceOf(c.Instance) == v && !cluster.InstanceOn(s, s.Member(node), cluster.ConfiguredID(c.Instance)).Serves() {
 				return &report.Mend{Command: "ha resource cleanup " + v.ID, Order: "cleanup", Resource: v.ID}
 			}
 		}

@@ -86,7 +86,7 @@ func New(f Facts) *Model {
 		}
 		for j := range n.History {
 			id := cluster.ConfiguredID(n.History[j].ID)
-			if target := s.Member(n.History[j].MigratedTo()); target != nil && s.Presence(target, id) != cluster.Absent {
+			if target := s.Member(n.History[j].MigratedTo()); target != nil && cluster.InstanceOn(s, target, id).Serves() {
 				continue // during maintenance, no stop follows on the source
 			}
 			if n.History[j].Active() {
