@@ -127,7 +127,7 @@ func examine(s *client.Status, ignore []string) checkup {
 		}
 	}
 	for _, r := range primitivesOf(&client.Resource{Members: s.Resources}) {
-		if counts["resources"]++; slices.ContainsFunc(r.On, status.Works) {
+		if counts["resources"]++; slices.ContainsFunc(r.On, func(i client.Instance) bool { return status.Describe(i).Serves() }) {
 			counts["resources_running"]++
 		}
 	}

@@ -250,7 +250,7 @@ func awaitTakeover(ctx context.Context, limit time.Duration, before *client.Stat
 	missing := func(all *client.Resource) (services []string) {
 		for _, p := range all.Members {
 			serves := func(i client.Instance) bool {
-				return status.Works(i) && (!needs[p.ID].promoted || i.Role == "promoted")
+				return status.Describe(i).Serves() && (!needs[p.ID].promoted || i.Role == "promoted")
 			}
 			if !slices.ContainsFunc(p.On, serves) || arriving(&p) {
 				services = append(services, needs[p.ID].service)

@@ -12,7 +12,8 @@ import (
 // planned reports whether a primitive is down only for a start, move or restart that is under way
 // and that no failure has caused. The timeouts of the operations bound how long that lasts.
 func (c *causes) planned(p status.Primitive) bool {
-	if slices.ContainsFunc(p.On, status.Broken) || p.State == "unknown" || c.State.FormatInUse() < cluster.FormatChronicle {
+	isBroken := func(i client.Instance) bool { return status.Describe(i).Broken() }
+	if slices.ContainsFunc(p.On, isBroken) || p.State == "unknown" || c.State.FormatInUse() < cluster.FormatChronicle {
 		return false
 	}
 	neverServed := c.State.Facts.Service(c.State.Agreed().ServiceOf(p.ID)).State == ""
@@ -100,7 +101,7 @@ func (c *causes) mayHoldUp() bool {
 // beingDrained reports whether an instance is about to be stopped because its node is in standby or shuts down.
 func (c *causes) beingDrained(i client.Instance) bool {
 	n := c.Member(i.Node)
-	return !status.Broken(i) && !n.Maintenance && (n.Standby || c.State.Member(i.Node).State == cluster.NodeLeaving)
+	return !status.Describe(i).Broken() && !n.Maintenance && (n.Standby || c.State.Member(i.Node).State == cluster.NodeLeaving)
 }
 
 // successors returns, by service, the services that an ordering constraint starts after it.

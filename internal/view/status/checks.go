@@ -76,7 +76,7 @@ func (d *resourceReader) withoutFinding(p Primitive, node string) (client.Instan
 		return client.Instance{}, ""
 	}
 	switch i := p.On[n]; {
-	case i.Unknown, i.Stopping, i.Failed != "" && i.Failed != client.FailedCheck:
+	case !Describe(i).Runs():
 		return i, client.CheckUnknown
 	case p.Maintenance, d.unmonitored[node]: // only the checks that fail keep running
 		return i, client.CheckPaused

@@ -52,7 +52,7 @@ func (v *View) endingPrimitives() map[place]bool {
 	}
 	for _, p := range v.Primitives {
 		for _, i := range p.On {
-			if Works(i) {
+			if Describe(i).Serves() {
 				delete(primitives, place{p.ID, i.Node})
 			}
 		}

@@ -55,10 +55,8 @@ func (v *View) answersHere(r *client.Resource) bool {
 	if len(r.Members) > 0 {
 		return !slices.ContainsFunc(r.Members, func(m client.Resource) bool { return !v.answersHere(&m) })
 	}
-	failsOnlyChecks := func(i client.Instance) bool {
-		return i.Node == v.Node && i.Failed == client.FailedCheck && !i.Unknown && !i.Stopping
-	}
-	if !slices.ContainsFunc(r.On, failsOnlyChecks) || !v.State.Agreed().ServiceOf(r.ID).IsPlainClone() {
+	failsChecksHere := func(i client.Instance) bool { return i.Node == v.Node && Describe(i).FailsChecks() }
+	if !slices.ContainsFunc(r.On, failsChecksHere) || !v.State.Agreed().ServiceOf(r.ID).IsPlainClone() {
 		return RunsOn(r, v.Node, "")
 	}
 	report := cluster.ReportedChecks(v.State, v.State.Member(v.Node), r.ID)

@@ -33,7 +33,10 @@ type Primitive struct {
 
 // Up reports whether an instance is known to work; a promoted one, if one is wanted.
 func (p Primitive) Up() bool {
-	return slices.ContainsFunc(p.On, func(i client.Instance) bool { return Works(i) && (!p.WantsPrimary || i.Role == "promoted") })
+	return slices.ContainsFunc(p.On, func(i client.Instance) bool {
+		instance := Describe(i)
+		return instance.Serves() && (instance.Promoted || !p.WantsPrimary)
+	})
 }
 
 // CheckedOn returns the members whose findings about p count: those where it is active or starting.
@@ -47,11 +50,23 @@ func (v *View) CheckedOn(p Primitive) []string {
 	return slices.DeleteFunc(nodes, func(node string) bool { m := v.State.Member(node); return m == nil || m.State == cluster.NodeLost })
 }
 
-// Works reports whether an instance is known to serve in its role.
-func Works(i client.Instance) bool { return !Broken(i) && !i.Stopping }
-
-// Broken reports whether an instance has failed as a whole, or may have.
-func Broken(i client.Instance) bool { return i.Unknown || i.Failed != "" && !i.ServesInPart }
+// Describe returns an instance of the status as the value that guards and recovery ask too. The status
+// knows more than the log, such as a stop that is under way. It shows no check that has yet to pass.
+func Describe(i client.Instance) cluster.Instance {
+	described := cluster.Instance{Phase: cluster.InstanceStarted, Promoted: i.Role == "promoted"}
+	switch {
+	case i.Unknown:
+		described.Phase = cluster.InstanceUnknown
+	case i.Failed != "" && i.Failed != client.FailedCheck:
+		described.Phase = cluster.InstanceFailed
+	case i.Stopping:
+		described.Phase = cluster.InstanceStopping
+	}
+	if i.Failed == client.FailedCheck {
+		described.Checks, described.InPart = cluster.CheckFailed, i.ServesInPart
+	}
+	return described
+}
 
 // Resource returns the resource, group or clone called id, or nil.
 func (v *View) Resource(id string) *client.Resource { return Find(v.Resources, id) }
@@ -76,8 +91,9 @@ func RunsOn(r *client.Resource, node, role string) bool {
 		return !slices.ContainsFunc(r.Members, func(m client.Resource) bool { return !RunsOn(&m, node, role) })
 	}
 	return slices.ContainsFunc(r.On, func(i client.Instance) bool {
-		promoted := i.Role == "promoted"
-		return i.Node == node && Works(i) && !i.ServesInPart && (role != "promoted" || promoted) && (role != "unpromoted" || !promoted)
+		instance := Describe(i)
+		hasOtherRole := role == "promoted" && !instance.Promoted || role == "unpromoted" && instance.Promoted
+		return i.Node == node && instance.Healthy() && !hasOtherRole
 	})
 }
 
@@ -170,15 +186,15 @@ func (d *resourceReader) readErased(m *cluster.Member) map[string]bool {
 	presumed := map[string]bool{}
 	for _, name := range m.Unsure {
 		id, h := cluster.ConfiguredID(name), m.HistoryOf(name)
-		presence := d.State.Presence(m, id)
-		if presence == cluster.Absent || d.agreed.ServiceOf(id) == nil || h != nil && h.Active() || d.beingUnfenced(m) {
+		instance := cluster.InstanceOn(d.State, m, id)
+		if !instance.Serves() || d.agreed.ServiceOf(id) == nil || h != nil && h.Active() || d.beingUnfenced(m) {
 			continue
 		}
 		i := client.Instance{Node: m.Name, Role: "started", Unknown: d.uncertain[m.Name]}
 		if d.noteEnding(&i, name) {
 			continue
 		}
-		if presence == cluster.Primary {
+		if instance.Promoted {
 			i.Role = "promoted"
 		}
 		presumed[id], d.on[id] = true, append(d.on[id], i)
@@ -272,7 +288,7 @@ func (d *resourceReader) stateOf(p *Primitive) string {
 			one = "unknown"
 		case i.Failed == "stop":
 			return "blocked"
-		case Broken(i):
+		case Describe(i).Broken():
 			one = "failed"
 		case i.Stopping:
 			stopping, demoting = true, demoting || i.Role == "promoted"

@@ -121,7 +121,7 @@ func describeService(service *cluster.Service, members []Primitive, x client.Ser
 func stopsSome(members []Primitive, unmonitored map[string]bool) bool {
 	for _, p := range members {
 		for _, i := range p.On {
-			if i.Stopping || Works(i) && p.Stopped && p.Managed && !unmonitored[i.Node] {
+			if i.Stopping || Describe(i).Serves() && p.Stopped && p.Managed && !unmonitored[i.Node] {
 				return true
 			}
 		}
@@ -134,7 +134,7 @@ func stopsSome(members []Primitive, unmonitored map[string]bool) bool {
 func (v *View) impaired(x *client.ServiceStatus, members []Primitive) bool {
 	missing := len(x.On)+len(x.Replicas) < v.survey.cloneMax[x.ID]
 	for _, p := range members {
-		if slices.ContainsFunc(p.On, func(i client.Instance) bool { return Broken(i) || i.ServesInPart || i.Degraded || i.Paused }) {
+		if slices.ContainsFunc(p.On, func(i client.Instance) bool { return Describe(i).Broken() || i.ServesInPart || i.Degraded || i.Paused }) {
 			return true
 		}
 		for node := range p.FailCounts {

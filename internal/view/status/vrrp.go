@@ -83,7 +83,7 @@ func (d *resourceReader) describeAddress(p *Primitive) {
 func placeAddress(x *client.ServiceStatus, p Primitive) {
 	x.On, x.MaybeOn = nil, nil
 	for _, i := range p.On {
-		if Works(i) {
+		if Describe(i).Serves() {
 			x.On = append(x.On, i.Node)
 		}
 	}
