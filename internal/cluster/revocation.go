@@ -180,6 +180,7 @@ func (s *State) Spares(node, part string) bool {
 }
 
 // HoldsOnlyRevocable reports whether the cluster has a revocable database, and no service on m needs its fencing.
+// Unlike Bypassed it looks ahead: m need not be lost yet, and nothing need be revoked yet.
 func (s *State) HoldsOnlyRevocable(m *Member) bool {
 	return len(s.Agreed().revocable) > 0 && !slices.ContainsFunc(s.Grants, func(g Grant) bool {
 		v := s.Agreed().ServiceOf(g.Resource)

@@ -42,7 +42,8 @@ func (s *State) HasThirdVote() bool {
 	return voters > 2 || s.Config.Tiebreaker != nil && len(s.Members) == 2
 }
 
-// Bypassed reports whether m is lost, and no service waits for its fencing.
+// Bypassed reports whether m is lost, and no service waits for its fencing. A service also waits if a
+// constraint ties it to one that m may run, so the grants of m are not enough to tell.
 func (s *State) Bypassed(m *Member) bool {
 	if m.State != NodeLost {
 		return false

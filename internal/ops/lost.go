@@ -13,6 +13,7 @@ import (
 // This file has what the guards need to know about lost nodes.
 
 // lostWithExclusives says that a node is lost and may still run exclusive services, or returns "".
+// An instance of a clone may wait for the fencing too, but it keeps no other node from serving.
 func lostWithExclusives(s *cluster.State, m *cluster.Member) string {
 	if m.State != cluster.NodeLost {
 		return ""
