@@ -52,6 +52,9 @@ func (in *instance) check(ctx context.Context, op event.Operation, st state) eve
 			return running
 		}
 		result = resultOf(ctx, err)
+		if ctx.Err() != nil { // the driver's error only says that it was interrupted
+			result.Reason = "the server hangs: it did not answer a new session in time"
+		}
 		if probe := in.probe(ctx); probe.Code != cluster.CodeOK {
 			result = probe
 		} else if !st.Promoted && err != errDisplaced && (err == errNotReady || !st.Dir.Postmaster().Ready) { // recovery has no timeout
