@@ -47,19 +47,37 @@ func (c *recorder) halt(v *cluster.Service, d cluster.Database) (now cluster.Spa
 	if loss := c.lostConfirmation(d.Record.Set()); loss != nil {
 		return *loss, true
 	}
-	if d.Halted == "" {
+	if d.Halted == "" || c.awaitsFirstCommit(v, d) {
 		return cluster.Span{From: c.time, State: cluster.SpanServing}, false
 	}
 	if d.Refuses {
 		return cluster.Span{From: c.time, State: cluster.SpanUnplanned, Why: d.Halted}, true
 	}
-	spans := c.Service(v).Spans
-	switched := len(spans) > 1 && spans[len(spans)-2].State == cluster.SpanPlanned && c.time.Sub(spans[len(spans)-1].From) < reconnectTime
 	drained := slices.ContainsFunc(d.Record.Set().Nodes(), func(node string) bool { return c.s.Standby(node) })
-	if switched || drained || c.restartOf(v) != nil {
+	if c.isInPlannedOutage(v) || drained || c.restartOf(v) != nil {
 		return cluster.Span{From: c.time, State: cluster.SpanPlanned, Why: d.Halted}, false
 	}
 	return cluster.Span{From: c.time, State: cluster.SpanUnplanned, Why: d.Halted}, false
+}
+
+// awaitsFirstCommit reports whether a database has been halted ever since its first start. Its clients
+// have lost nothing yet, so the wait for its first replica is no outage.
+func (c *recorder) awaitsFirstCommit(v *cluster.Service, d cluster.Database) bool {
+	hasJustStarted := c.past.Service(v).Now().State == ""
+	wasHalted := c.before.Database(d.Resource).Halted != ""
+	return c.HaltsOf(v) == nil && !d.Refuses && (hasJustStarted || wasHalted)
+}
+
+// isInPlannedOutage reports whether a planned outage of a database is open, or has only just ended.
+func (c *recorder) isInPlannedOutage(v *cluster.Service) bool {
+	ended := c.time
+	for _, s := range slices.Backward(c.Service(v).Spans) {
+		if s.Away() {
+			return s.State == cluster.SpanPlanned && c.time.Sub(ended) < reconnectTime
+		}
+		ended = s.From
+	}
+	return false
 }
 
 // lostConfirmation returns the halt since the loss of a member without which a set cannot confirm,
