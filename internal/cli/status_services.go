@@ -17,7 +17,7 @@ func printHeadline(out io.Writer, st style, s *client.Status) {
 		return
 	}
 	paint := st.good
-	if hasState(s, client.StateAtRisk) || hasState(s, client.StateStopped) {
+	if hasState(s, client.StateAtRisk) || hasState(s, client.StateStopped) || health.Critical(s.Problems) {
 		paint = st.warn
 	}
 	if hasState(s, client.StateDown) || slices.ContainsFunc(s.NamedServices, func(x client.NamedService) bool { return x.Partial }) {

@@ -47,14 +47,14 @@ func TestAllOutputsOfALoneSurvivor(t *testing.T) {
 		{situation{name: "nginx hangs", cause: func(w *world) {
 			w.state = w.state.WithAttributes([]cluster.AttributeChange{{Node: "alpha", Name: "#check-nginx", Value: "failed GET / timed out"}})
 		},
-			grade: outage, problems: "no-quorum service-down unhealthy"}, false, "front is down as far as this node knows, and needs you: nginx on alpha is unhealthy"},
+			grade: outage, problems: "no-quorum service-down unhealthy"}, false, "front is down as far as alpha knows, and needs you: nginx fails its health check on alpha"},
 		{situation{name: "nginx is stopped", cause: func(w *world) {
 			w.local.Holds, w.local.Own = nil, slices.DeleteFunc(w.local.Own, func(h cluster.ResourceHistory) bool { return h.ID == "nginx" })
-		}, grade: outage, problems: "no-holder no-quorum service-down"}, false, "front is down as far as this node knows, and needs you: nginx does not run on alpha"},
+		}, grade: outage, problems: "no-holder no-quorum service-down"}, false, "front is down as far as alpha knows, and needs you: nginx does not run on alpha"},
 		{situation{name: "it has only just booted", cause: func(w *world) {
 			w.local.Contact, w.local.Age = -1, time.Second
 			w.local.Holds, w.local.Own = nil, slices.DeleteFunc(w.local.Own, func(h cluster.ResourceHistory) bool { return h.ID == "nginx" })
-		}, grade: outage, problems: "no-holder no-quorum service-down"}, false, "front is down as far as this node knows, and the cluster is recovering it: nginx has not started yet"},
+		}, grade: outage, problems: "no-holder no-quorum service-down"}, false, "front is down as far as alpha knows, and the cluster is recovering it: nginx has not started yet"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			w := newWorld(t, "alpha", "beta")
@@ -115,8 +115,8 @@ func TestAnAddressWithoutAHolder(t *testing.T) {
 
 func TestFailedChecksAreNotCalledSomethingElse(t *testing.T) {
 	for want, failing := range map[string][]cluster.AttributeChange{
-		"front is down, and needs you: ip on alpha is unhealthy":    {{Node: "alpha", Name: "#check-ip", Value: "failed nft exited with 1"}},
-		"front is down, and needs you: nginx on alpha is unhealthy": {{Node: "alpha", Name: "#check-nginx", Value: "failed timed out"}, {Node: "beta", Name: "#check-nginx", Value: "failed timed out"}},
+		"needs you: ip fails its health check on alpha: nft exited with 1":     {{Node: "alpha", Name: "#check-ip", Value: "failed nft exited with 1"}},
+		"needs you: nginx fails its health check on alpha and beta: timed out": {{Node: "alpha", Name: "#check-nginx", Value: "failed timed out"}, {Node: "beta", Name: "#check-nginx", Value: "failed timed out"}},
 	} {
 		w := newWorld(t, "alpha", "beta")
 		w.text = ""

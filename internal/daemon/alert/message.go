@@ -14,6 +14,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/settings"
+	"linuxha/internal/view/health"
 	"linuxha/internal/view/redact"
 )
 
@@ -62,7 +63,15 @@ func compose(name string, notices ...*cluster.Notice) message {
 		m.Trouble = id(m.Resolves, m.Since)
 	}
 	m.ID, m.Text = id(m.Number, m.Time), oneLine(fmt.Sprintf("[%s] %s: %s", name, strings.ToUpper(word), m.Summary))
+	if m.SeenFrom != "" && m.Kind != cluster.NoticeResolved {
+		m.Text, m.Summary = withCaveat(m.Text), withCaveat(m.Summary)
+	}
 	return m
+}
+
+// withCaveat completes the text of a node without quorum. It is added last, so that no limit cuts it off.
+func withCaveat(text string) string {
+	return strings.TrimSuffix(text, ".") + ". " + health.MayBeServing
 }
 
 // nameServices fills in the service of a message, and of those in a digest.

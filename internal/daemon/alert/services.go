@@ -1,6 +1,7 @@
 package alert
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -33,9 +34,7 @@ type serviceState struct {
 }
 
 // isDue reports whether the state may be sent.
-func (x serviceState) isDue(now time.Time) bool {
-	return x.unsettled.IsZero() || now.Sub(x.unsettled) >= longestFlapping
-}
+func (x serviceState) isDue() bool { return x.unsettled.IsZero() }
 
 // fingerprint differs between two states of which recipients would learn something.
 func fingerprint(a health.ServiceAlert) string {
@@ -60,12 +59,10 @@ func (w *serviceWatch) look(s *cluster.State, services []client.NamedService, se
 		alert := health.ServiceAlert{NamedService: service, Outage: w.outages[service.Name], SeenFrom: seenFrom}
 		if fingerprint(alert) != fingerprint(x.ServiceAlert) {
 			x.since = now
-			if x.isDue(now) {
-				x.unsettled = now
-			}
+			x.unsettled = cmp.Or(x.unsettled, now)
 		}
 		x.ServiceAlert = alert
-		if now.Sub(x.since) >= alert.Delay() {
+		if now.Sub(x.since) >= alert.Delay() || now.Sub(x.unsettled) >= longestFlapping {
 			x.unsettled = time.Time{}
 		}
 		w.states[service.Name] = x
@@ -95,7 +92,7 @@ func serviceNews(outbox *cluster.Outbox, states []serviceState, now time.Time) (
 		last := known[x.Name]
 		delete(known, x.Name)
 		isFirstStart := last == nil && x.State == client.StateDown && !x.NeedsAction
-		if isFirstStart || !x.isDue(now) || last != nil && !x.IsNews(last) {
+		if isFirstStart || !x.isDue() || last != nil && !x.IsNews(last) {
 			continue
 		}
 		// Recipients hear of a new service only if something is wrong with it.

@@ -1,245 +1,246 @@
 package alert
 
 import (
-	"bytes"
 	"encoding/json"
 	"fmt"
-	"io"
-	"log/slog"
+	"maps"
 	"net/http"
-	"net/http/httptest"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
 	"time"
-	"unicode/utf16"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
 )
 
-// serve makes a mock the only recipient. The mock refuses a request by returning an error.
-func (w *world) serve(t *testing.T, agent string, mock func(r *http.Request, body []byte) error) {
-	w.serveHTTP(t, agent, func(out http.ResponseWriter, r *http.Request) {
-		body, _ := io.ReadAll(r.Body)
-		if err := mock(r, body); err != nil || r.Method != http.MethodPost || r.Header.Get("Content-Type") != "application/json" {
-			t.Errorf("%s refuses %s %.300s: %v", agent, r.Method, body, err)
-			out.WriteHeader(http.StatusBadRequest)
-		}
-	})
+// shop is a world with the stateless service web on both nodes, and a dispatcher on the node a.
+type shop struct {
+	*world
+	t       *testing.T
+	leader  tracker
+	own     localWatch
+	courier *courier
 }
 
-const routingKey = "from /routing/key"
-
-func (w *world) serveHTTP(t *testing.T, agent string, handler http.HandlerFunc) {
-	server := httptest.NewServer(http.HandlerFunc(func(out http.ResponseWriter, r *http.Request) {
-		w.mu.Lock()
-		defer w.mu.Unlock()
-		handler(out, r)
-	}))
-	t.Cleanup(server.Close)
-	w.state.Config.Alerts = []cluster.Alert{{
-		ID: "hook", Path: agent, Recipients: []cluster.Recipient{{Value: server.URL + "/hooks/s3cret?sig=s1gnature"}},
-		Params: []cluster.AttrSet{{Pairs: []cluster.NVPair{{Name: "routing_key", File: "/routing/key"}}}},
+func newShop(t *testing.T, w *world) *shop {
+	w.state.Format = cluster.Format
+	cfg := w.state.Config
+	cfg.Alerts[0].Select = []string{cluster.TopicServices}
+	cfg.Resources = []cluster.Resource{{
+		ID: "web-clone", Kind: cluster.Clone, Meta: []cluster.AttrSet{{Pairs: []cluster.NVPair{{Name: "stateless", Value: "true"}}}},
+		Children: []cluster.Resource{{ID: "web", Kind: cluster.Primitive}},
 	}}
+	w.state = w.state.WithConfig(cfg)
+	w.state.Members[0].Reported, w.state.Members[1].Reported = true, true
+	s := &shop{world: w, t: t, courier: w.courier("a")}
+	s.result("start", 0, "a", "b")
+	s.pass(10)
+	return s
 }
 
-// The mocks return what a reader of the channel sees, and an error for anything that the
-// service would refuse or interpret.
-var chats = map[string]func(*http.Request, []byte) (string, error){
-	cluster.AlertSlack: func(_ *http.Request, body []byte) (string, error) {
-		m := struct {
-			Text   string
-			Mrkdwn bool
-		}{Mrkdwn: true}
-		if err := json.Unmarshal(body, &m); err != nil || m.Text == "" || m.Mrkdwn || strings.ContainsAny(m.Text, "<>") {
-			return "", fmt.Errorf("no text, or markup (%v)", err)
+func (s *shop) result(operation string, rc int, nodes ...string) {
+	for _, node := range nodes {
+		m := s.state.Member(node)
+		entry := cluster.HistoryEntry{Operation: operation, RC: rc, CallID: m.LastCall + 1}
+		change := &cluster.HistoryChange{Incarnation: m.Incarnation, Resource: "web", Entry: entry}
+		if reply := s.Request(s.t.Context(), event.Request{Commands: []cluster.Command{{History: change}}}); reply.Err != nil {
+			s.t.Fatal(reply.Err)
 		}
-		return strings.NewReplacer("&amp;", "&", "&lt;", "<", "&gt;", ">").Replace(m.Text), nil
-	},
-	cluster.AlertDiscord: func(r *http.Request, body []byte) (string, error) {
-		var m struct {
-			Content  string
-			Mentions struct{ Parse []string } `json:"allowed_mentions"`
-		}
-		err := json.Unmarshal(body, &m)
-		escaped := regexp.MustCompile(`\\([^\w\s]|_)`)
-		switch length := len(utf16.Encode([]rune(m.Content))); {
-		case err != nil || length == 0 || length > 2000:
-			return "", fmt.Errorf("content has %d characters (%v)", length, err)
-		case m.Mentions.Parse == nil || len(m.Mentions.Parse) > 0 || strings.ContainsAny(escaped.ReplaceAllString(m.Content, ""), "*_~`|[<@\\"):
-			return "", fmt.Errorf("mentions or markup")
-		case r.FormValue("wait") != "true" || r.FormValue("sig") == "":
-			return "", fmt.Errorf("query %s", r.URL.RawQuery)
-		}
-		return escaped.ReplaceAllString(m.Content, "$1"), nil
-	},
-	cluster.AlertTeams: func(_ *http.Request, body []byte) (string, error) {
-		var m struct {
-			Type        string
-			Attachments []struct {
-				ContentType string
-				Content     struct {
-					Type, Version string
-					Body          []struct {
-						Type    string
-						Inlines []struct{ Type, Text string }
-					}
-				}
-			}
-		}
-		if err := json.Unmarshal(body, &m); err != nil || m.Type != "message" || len(m.Attachments) != 1 || len(body) > 28_000 {
-			return "", fmt.Errorf("no message with one card (%v)", err)
-		}
-		card := m.Attachments[0]
-		if card.ContentType != "application/vnd.microsoft.card.adaptive" || card.Content.Type != "AdaptiveCard" || card.Content.Version < "1.2" {
-			return "", fmt.Errorf("no Adaptive Card with rich text")
-		}
-		var lines []string
-		for _, block := range card.Content.Body {
-			if block.Type != "RichTextBlock" || block.Inlines[0].Type != "TextRun" || strings.Contains(block.Inlines[0].Text, "{{DATE(") {
-				return "", fmt.Errorf("markup")
-			}
-			lines = append(lines, strings.ReplaceAll(block.Inlines[0].Text, "\u200b", ""))
-		}
-		return strings.Join(lines, "\n"), nil
-	},
+	}
 }
 
-func TestChatsShowTextAsItIs(t *testing.T) {
-	const said = "<!channel> @everyone <@1> *a* _b_ `c` ||d|| [e](https://example.org) &lt; \\* \" {{DATE(2026-01-01T00:00:00Z)}}"
-	for agent, mock := range chats {
-		t.Run(agent, func(t *testing.T) {
-			w, shown := newWorld(t), make(chan string, 1)
-			w.serve(t, agent, func(r *http.Request, body []byte) error {
-				text, err := mock(r, body)
-				shown <- text
-				return err
-			})
-			send := func(notices ...*cluster.Notice) string {
-				must(t, w.courier("a").send(t.Context(), w.state, w.state.Config.Destinations()[0], notices...))
-				return <-shown
-			}
-			n := cluster.Notice{Kind: cluster.NoticeTrouble, Severity: "error", Summary: said, Hint: "run\n*it*"}
-			if got := send(&n); got != "[c] ERROR: "+said+"\nrun *it*" {
-				t.Errorf("a problem: %q", got)
-			}
-			if got := send(new(n.Resolved(w.now))); got != "[c] RESOLVED: "+said {
-				t.Errorf("its end: %q", got)
-			}
-			for _, letter := range []string{"x", "*", "&", "😀"} {
-				n.Summary = strings.Repeat(letter, 5000)
-				if got := send(slices.Repeat([]*cluster.Notice{&n}, maxDigest)...); !strings.Contains(got, "200 messages") || !strings.HasSuffix(got, "more; see 'ha events'") {
-					t.Errorf("a digest: %q", got)
+// pass runs the dispatcher's loop for some seconds.
+func (s *shop) pass(seconds int) {
+	for range seconds {
+		s.now = s.now.Add(time.Second)
+		state, local := s.courier.Node.State()
+		if changes := s.leader.look(state, local, s.now); changes != nil {
+			s.courier.commit(s.t.Context(), changes...)
+		}
+		news := s.own.look(state, local, s.now)
+		for s.courier.step(s.t.Context(), news, s.now) {
+		}
+	}
+}
+
+// partition ends the quorum of a, which goes on serving.
+func (s *shop) partition() { s.world.leader = "" }
+func (s *shop) heal()      { s.world.leader = "a" }
+
+func TestOneMessageForEachChangeOfAService(t *testing.T) {
+	for name, c := range map[string]struct {
+		play func(*shop)
+		want string
+	}{
+		"nothing happens": {func(*shop) {}, ""},
+		"the spare fails for a moment": {func(s *shop) {
+			s.result("monitor", 1, "b")
+			s.pass(2)
+			s.result("start", 0, "b")
+		}, ""},
+		"the spare is lost and returns": {func(s *shop) {
+			s.result("monitor", 1, "b")
+			s.pass(60)
+			s.result("start", 0, "b")
+		}, "at-risk up"},
+		"an outage between two looks": {func(s *shop) {
+			s.result("monitor", 1, "a", "b")
+			s.now = s.now.Add(time.Second / 2)
+			s.result("start", 0, "a", "b")
+		}, "up"},
+		"an outage that lasts": {func(s *shop) {
+			s.result("monitor", 1, "a", "b")
+			s.pass(60)
+			s.result("start", 0, "a")
+			s.pass(1)
+			s.result("start", 0, "b")
+		}, "down up"},
+		"a new leader repeats nothing": {func(s *shop) {
+			s.result("monitor", 1, "b")
+			s.pass(10)
+			s.leader = tracker{}
+		}, "at-risk"},
+		"a service that is removed": {func(s *shop) {
+			s.result("monitor", 1, "b")
+			s.pass(10)
+			cfg := s.state.Config
+			cfg.Resources = nil
+			s.state = s.state.WithConfig(cfg)
+		}, "at-risk stopped"},
+		"an election": {func(s *shop) {
+			s.partition()
+			s.pass(5)
+			s.heal()
+		}, ""},
+		"the other host is away for a minute": {func(s *shop) {
+			s.partition()
+			s.pass(60)
+			s.heal()
+		}, "at-risk(a) up"},
+		"the leader reports the end of a partition": {func(s *shop) {
+			s.partition()
+			s.pass(60)
+			s.heal()
+			s.result("monitor", 1, "a", "b")
+		}, "at-risk(a) down"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newShop(t, newWorld(t))
+			c.play(s)
+			s.pass(60)
+			var states []string
+			for _, m := range s.got {
+				if m.Kind != cluster.NoticeService || m.Object != "web" || m.Service != "web" {
+					t.Errorf("%+v", m)
 				}
+				states = append(states, strings.TrimSuffix(m.State+"("+m.SeenFrom+")", "()"))
+			}
+			if got := strings.Join(states, " "); got != c.want {
+				t.Errorf("sent %q, want %q: %+v", got, c.want, s.got)
 			}
 		})
 	}
 }
 
-func TestPagerDutyResolvesWhatItTriggered(t *testing.T) {
-	w, open := newWorld(t), map[string]string{}
-	w.serve(t, cluster.AlertPagerDuty, func(_ *http.Request, body []byte) error {
+func TestAFlappingServiceIsReported(t *testing.T) {
+	s := newShop(t, newWorld(t))
+	for range 30 {
+		s.result("monitor", 1, "a", "b")
+		s.pass(1)
+		s.result("start", 0, "a", "b")
+		s.pass(1)
+	}
+	if n := len(s.got); n < 1 || n > 2 {
+		t.Errorf("%d messages in a minute: %+v", n, s.got)
+	}
+}
+
+// Each mock keeps the severities of the open alerts by their identity.
+var pagers = map[string]func(open map[string]string, body []byte) error{
+	cluster.AlertPagerDuty: func(open map[string]string, body []byte) error {
 		var e struct {
-			Routing string `json:"routing_key"`
 			Action  string `json:"event_action"`
 			Key     string `json:"dedup_key"`
-			Payload struct{ Summary, Source, Severity, Class string }
+			Payload struct{ Severity string }
 		}
 		err := json.Unmarshal(body, &e)
-		switch p := e.Payload; {
-		case err != nil || e.Routing != routingKey || e.Key == "" || len(e.Key) > 255:
-			return fmt.Errorf("invalid keys (%v)", err)
-		case e.Action == "resolve":
+		if e.Action == "resolve" {
 			delete(open, e.Key)
-		case e.Action != "trigger" || p.Summary == "" || len(p.Summary) > 1024 || p.Source == "" || !slices.Contains([]string{"critical", "error", "warning", "info"}, p.Severity):
-			return fmt.Errorf("invalid event")
-		default:
-			open[e.Key] = p.Class
+		} else if open[e.Key] == "" { // a further trigger changes nothing
+			open[e.Key] = e.Payload.Severity
 		}
-		return nil
-	})
-	change := func(kind cluster.NoticeKind, count int) {
-		for i := range count {
-			w.now = w.now.Add(time.Second)
-			n := cluster.Notice{Kind: cluster.NoticeTrouble, Code: fmt.Sprint("p", i), Severity: "error", Summary: strings.Repeat("😀", 400)}
-			c := cluster.OutboxChange{Trouble: &n}
-			if kind == cluster.NoticeResolved {
-				c = cluster.OutboxChange{Resolved: &n}
+		return err
+	},
+	cluster.Alertmanager: func(open map[string]string, body []byte) error {
+		var alerts []postableAlert
+		err := json.Unmarshal(body, &alerts)
+		for _, a := range alerts {
+			identity := fmt.Sprint(a.Labels)
+			if open[identity] = a.Labels["severity"]; a.EndsAt.Before(time.Now().Add(lifetime / 2)) {
+				delete(open, identity)
 			}
-			w.courier("a").commit(t.Context(), c)
 		}
-	}
-	change(cluster.NoticeTrouble, flood+2)
-	if w.run(t, w.courier("a")); len(open) != flood+2 {
-		t.Fatalf("open: %v", open)
-	}
-	change(cluster.NoticeResolved, flood+1)
-	w.leader = "b"
-	if w.run(t, w.courier("b")); len(open) != 1 || !strings.Contains(fmt.Sprint(open), fmt.Sprint(":p", flood+1)) {
-		t.Errorf("open: %v", open)
-	}
+		return err
+	},
 }
 
-func TestRefusalHasTheReasonAndNoSecret(t *testing.T) {
-	const status = "400 Bad Request"
-	for body, want := range map[string]string{
-		"invalid_payload\n":                       status + ": invalid_payload",
-		"cannot POST /hooks/s3cret":               status,
-		"bad signature s1gnature":                 status,
-		`{"errors": ["from \/routing\/key: no"]}`: status,
-		strings.Repeat(" ", 996) + "s3cret":       status,
-	} {
-		w := newWorld(t)
-		w.serveHTTP(t, cluster.AlertPagerDuty, func(out http.ResponseWriter, _ *http.Request) {
-			out.WriteHeader(http.StatusBadRequest)
-			io.WriteString(out, body)
+func TestPagersKeepOneAlertForEachService(t *testing.T) {
+	for agent, mock := range pagers {
+		t.Run(agent, func(t *testing.T) {
+			w, open := newWorld(t), map[string]string{}
+			w.now = w.now.Add(-time.Hour) // the mock's clock is never behind
+			w.serve(t, agent, func(_ *http.Request, body []byte) error { return mock(open, body) })
+			s := newShop(t, w)
+			for _, step := range []struct {
+				what string
+				do   func()
+				want string
+			}{
+				{"the spare fails", func() { s.result("monitor", 1, "b") }, "warning"},
+				{"the other fails too", func() { s.result("monitor", 1, "a") }, "critical"},
+				{"one returns", func() { s.result("start", 0, "a") }, "warning"},
+				{"both serve", func() { s.result("start", 0, "b") }, ""},
+				{"quorum is lost", s.partition, "warning"},
+				{"it returns, and the service fails", func() { s.heal(); s.result("monitor", 1, "a", "b") }, "critical"},
+				{"the repair", func() { s.result("start", 0, "a", "b") }, ""},
+			} {
+				step.do()
+				s.pass(70)
+				if got := strings.Join(slices.Sorted(maps.Values(open)), " "); got != step.want {
+					t.Fatalf("%s: open are %q, want %q", step.what, got, step.want)
+				}
+			}
 		})
-		var log bytes.Buffer
-		c := w.courier("a")
-		c.Log = slog.New(slog.NewTextHandler(&log, nil))
-		w.raise("one")
-		w.run(t, c)
-		if got := w.state.Outbox.Delivery(c.id).Error; !strings.HasSuffix(got, want) || !strings.HasSuffix(log.String(), want+"\"\n") {
-			t.Errorf("%q: status %q, log %q", body, got, &log)
-		}
 	}
 }
 
-func TestAClosedChannelGivesItsReason(t *testing.T) {
+func TestAProblemIsRepeatedWithItsNewRemedy(t *testing.T) {
 	w := newWorld(t)
-	w.serveHTTP(t, cluster.AlertSlack, func(out http.ResponseWriter, _ *http.Request) {
-		http.Error(out, "channel_is_archived", http.StatusGone)
-	})
-	c := w.courier("a")
-	w.raise("one")
-	w.run(t, c)
-	if d := w.state.Outbox.Delivery(c.id); !strings.HasSuffix(d.Error, "410 Gone: channel_is_archived") || d.Dropped != 0 {
-		t.Errorf("%+v", d)
-	}
-}
-
-func TestServicesWaitForAllNodes(t *testing.T) {
-	for _, agent := range []string{cluster.AlertSlack, cluster.AlertTeams, cluster.AlertDiscord, cluster.AlertPagerDuty} {
-		change := cluster.Command{Config: &cluster.ConfigChange{Config: cluster.Config{Alerts: []cluster.Alert{{Path: agent}}}}}
-		older, current := cluster.State{Format: cluster.FormatAlertServices - 1}, cluster.State{Format: cluster.Format}
-		if older.TooNew(&change) == nil || current.TooNew(&change) != nil {
-			t.Errorf("%s: %v before the format, %v with it", agent, older.TooNew(&change), current.TooNew(&change))
+	w.state.Format, w.leader = cluster.Format, ""
+	w.state.Members[0].Voter, w.state.Members[1].Voter = true, true
+	failed := cluster.Fencing{Target: w.state.Members[1].Incarnation, Result: cluster.FencingFailed, Attempts: 1, Error: "no route to the BMC"}
+	a := w.courier("a")
+	var watch localWatch
+	for _, calls := range [][]cluster.Fencing{nil, {failed}} {
+		local := &event.Local{Node: "a", Contact: time.Minute, Suspect: "b", Calls: calls, Peers: []event.PeerView{{Node: "b"}}}
+		for range 20 {
+			w.now = w.now.Add(time.Second)
+			for a.step(t.Context(), watch.look(w.state, local, w.now), w.now) {
+			}
 		}
 	}
-}
-
-func TestRetryAfter(t *testing.T) {
-	for header, want := range map[string]time.Duration{"120": 2 * time.Minute, "86400": maxRetryAfter, "Fri, 31 Dec 2100 23:59:59 GMT": maxRetryAfter, "soon": time.Second} {
-		w := newWorld(t)
-		w.serveHTTP(t, cluster.AlertSlack, func(out http.ResponseWriter, _ *http.Request) {
-			out.Header().Set("Retry-After", header)
-			out.WriteHeader(http.StatusTooManyRequests)
-		})
-		c := w.courier("a")
-		w.raise("one")
-		if w.run(t, c); c.retry.Sub(w.now) != want || w.state.Outbox.Delivery(c.id).Dropped > 0 {
-			t.Errorf("%s: the pause is %s, want %s", header, c.retry.Sub(w.now), want)
-		}
+	sent := func(code string) []message {
+		return slices.DeleteFunc(slices.Clone(w.got), func(m message) bool { return m.Code != code })
+	}
+	quorum := sent("no-quorum")
+	if len(quorum) != 2 || !strings.Contains(quorum[0].Hint, "automatically") || !strings.Contains(quorum[1].Hint, "ha quorum force") || len(sent("fencing-failed")) != 1 {
+		t.Fatalf("%+v", w.got)
+	}
+	w.leader = "a"
+	for a.step(t.Context(), localNews{}, w.now) {
+	}
+	if quorum = sent("no-quorum"); quorum[1].ID == quorum[0].ID || quorum[1].Trouble != quorum[0].ID || quorum[2].Trouble != quorum[0].ID {
+		t.Errorf("the later messages do not refer to the first: %+v", quorum)
 	}
 }

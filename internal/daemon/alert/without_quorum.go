@@ -136,13 +136,13 @@ func (c *courier) nextLocal(s *cluster.State, l *event.Local, to cluster.Destina
 			return cluster.Repeating(sent, n)
 		}
 	}
-	return c.nextLocalService(s, to, news.services, now)
+	return c.nextLocalService(s, to, news.services)
 }
 
-func (c *courier) nextLocalService(s *cluster.State, to cluster.Destination, states []serviceState, now time.Time) *cluster.Notice {
+func (c *courier) nextLocalService(s *cluster.State, to cluster.Destination, states []serviceState) *cluster.Notice {
 	for _, x := range states {
 		n := x.Notice(nil, x.since)
-		if !to.Alert.Selects(n) || !x.isDue(now) {
+		if !to.Alert.Selects(n) || !x.isDue() {
 			continue
 		}
 		if sent := c.told.about(c.id, n); sent != nil {

@@ -81,7 +81,6 @@ func (r *Report) AlertsWithoutQuorum() (out []Alert) {
 	}
 	for _, a := range out {
 		a.SeenFrom = f.Node
-		a.Summary += ". " + mayBeServing
 	}
 	return out
 }

@@ -113,10 +113,31 @@ func findWaitingCommits(f *facts) (out []problem) {
 			case f.Time.Sub(f.State.Database(d.Resource).Closed).Abs() < Settle: // the replicas are connecting to a new primary
 				p.severity = warning
 			}
+			if f.primaryHangs(d) {
+				p.cause = &diagnosis{reason: d.Why + ", and is replaced if its monitor times out"}
+			}
 			out = append(out, p)
 		}
 	}
 	return out
+}
+
+// primaryHangs reports whether a database's server does not answer, for no reason that its monitor would excuse.
+func (f *facts) primaryHangs(d client.Database) bool {
+	report, known := f.primaryReport(d)
+	isSilent := report.Unresponsive || report.Role == replication.Starting
+	isExcused := report.Found(replication.DiskHangs) != nil || report.Found(replication.RefusesAgent) != nil
+	return known && isSilent && !isExcused
+}
+
+// primaryReport returns what the primary of a database has last reported of its copy.
+func (f *facts) primaryReport(d client.Database) (report replication.Report, known bool) {
+	for _, r := range f.Local.Replicas {
+		if r.Node == d.Primary && cluster.ConfiguredID(r.Resource) == d.Resource {
+			return r.Report, true
+		}
+	}
+	return report, false
 }
 
 func findUnreplicated(f *facts) (out []problem) {

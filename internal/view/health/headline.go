@@ -8,9 +8,8 @@ import (
 	"linuxha/internal/view/readiness"
 )
 
-// sentence words the state of one service, or of several that share it. current is false on a node
-// that does not follow the cluster's decisions.
-func sentence(names []string, x client.NamedService, current bool) string {
+// sentence words the state of one service, or of several that share it.
+func (f *facts) sentence(names []string, x client.NamedService) string {
 	who := subject(names, "is", "are")
 	switch {
 	case x.State == client.StateStopped && x.Reason != "":
@@ -25,8 +24,8 @@ func sentence(names []string, x client.NamedService, current bool) string {
 		return who + " at risk, because " + x.Reason + "."
 	}
 	text := who + " down"
-	if !current {
-		text += " as far as this node knows"
+	if !f.Current() {
+		text += " as far as " + f.Node + " knows"
 	}
 	if x.NeedsAction {
 		return text + ", and " + needOfAction(names) + ": " + x.Reason + "."
@@ -43,11 +42,12 @@ func byNumber(names []string, one, many string) string {
 	return one
 }
 
-// mayBeServing ends what a node without quorum says about services.
-const mayBeServing = "Other nodes may be serving."
+// MayBeServing ends what a node without quorum says about services.
+const MayBeServing = "Other nodes may be serving."
 
-// headlineOf says what clients get, and whether an administrator is needed.
-func (f *facts) headlineOf(services []client.NamedService) string {
+// headline says what clients get, and whether an administrator is needed.
+func (r *Report) headline(services []client.NamedService) string {
+	f := r.facts
 	if len(f.State.Members) == 0 {
 		return "This node does not know the state of the services."
 	}
@@ -67,6 +67,8 @@ func (f *facts) headlineOf(services []client.NamedService) string {
 	switch {
 	case len(services) == 0:
 		return "No service is configured."
+	case served == len(services) && atRisk == nil && Critical(r.Problems):
+		return "All services are up, but a problem needs you."
 	case served == len(services):
 		sentences = append(sentences, "All services are up.")
 	case served > 0:
@@ -74,7 +76,7 @@ func (f *facts) headlineOf(services []client.NamedService) string {
 	}
 	sentences = append(sentences, f.sentences(atRisk)...)
 	if !f.Current() && down != nil {
-		sentences = append(sentences, mayBeServing)
+		sentences = append(sentences, MayBeServing)
 	}
 	return strings.Join(sentences, " ")
 }
@@ -95,7 +97,7 @@ func (f *facts) sentences(services []client.NamedService) (out []string) {
 			}
 			return isAlike
 		})
-		out = append(out, sentence(names, first, f.Current()))
+		out = append(out, f.sentence(names, first))
 	}
 	if len(rest) == 0 {
 		return out

@@ -218,7 +218,7 @@ func (r *Report) Status() *client.Status {
 		}
 	}
 	s.NamedServices = r.Services()
-	s.Headline = r.facts.headlineOf(s.NamedServices)
+	s.Headline = r.headline(s.NamedServices)
 	risks := map[string]string{}
 	for _, x := range s.NamedServices {
 		if x.State == client.StateAtRisk {

@@ -118,7 +118,7 @@ func (r *Report) Services() []client.NamedService {
 			x.State, x.Partial = client.StateAtRisk, true
 			cause.fill(&x)
 		}
-		x.Summary = sentence([]string{x.Name}, x, f.Current())
+		x.Summary = f.sentence([]string{x.Name}, x)
 		all = append(all, x)
 	}
 	return all
@@ -152,7 +152,10 @@ func (p *problem) diagnosis() diagnosis {
 	if p.cause != nil {
 		return *p.cause
 	}
-	return diagnosis{reason: p.text, remedy: p.hint, fix: p.fix, needsAction: p.severity >= critical}
+	if p.severity < critical { // it is a step of a recovery, or of a planned change
+		return diagnosis{reason: p.text}
+	}
+	return diagnosis{reason: p.text, remedy: p.hint, fix: p.fix, needsAction: true}
 }
 
 // problemsOf returns the problems of a service's resources, the most urgent first.
@@ -191,6 +194,10 @@ func (r *Report) explainOutage(s *service, unserved *client.ServiceStatus) diagn
 	if !f.Current() {
 		return d
 	}
+	if unserved.Unmanaged {
+		left := f.lackOfManagement(unserved)
+		return diagnosis{reason: d.reason + ", and " + left.reason, fix: left.fix, needsAction: true}
+	}
 	// The grants and the failed operations show best whether a recovery is under way.
 	switch h := f.causes().of(unserved.ID); {
 	case h.recovering:
@@ -205,8 +212,9 @@ func (r *Report) explainOutage(s *service, unserved *client.ServiceStatus) diagn
 // resource is down. It returns nil if there is neither.
 func mostTelling(problems []problem) *problem {
 	isSymptom := func(p problem) bool { return p.code == ServiceDown || p.code == noHolder }
+	isDiagnosed := func(p problem) bool { return p.cause != nil }
 	isCause := func(p problem) bool { return !isSymptom(p) && (p.severity >= critical || p.kind.severity == outage) }
-	for _, wanted := range []func(problem) bool{isCause, isSymptom} {
+	for _, wanted := range []func(problem) bool{isDiagnosed, isCause, isSymptom} {
 		if i := slices.IndexFunc(problems, wanted); i >= 0 {
 			return &problems[i]
 		}
@@ -226,9 +234,9 @@ func (f *facts) lackOfQuorum() diagnosis {
 	}
 	switch call := f.failedCall(); {
 	case call != nil:
-		return diagnosis{reason: reason + ", and could not fence it: " + call.Error, remedy: forceAfterFailedFencing(call.Target.Node), needsAction: true}
+		return diagnosis{reason: reason + ", and could not fence it", remedy: forceAfterFailedFencing(call.Target.Node), needsAction: true}
 	case f.Local.Suspect != "":
-		return diagnosis{reason: reason + ", and is about to fence it"}
+		return diagnosis{reason: reason + ", and fences it"}
 	case f.awaitedRestart() != "" || f.HearsMajority() && f.Local.Forked == "" && len(f.Local.Awaited) == 0:
 		return diagnosis{reason: f.Node + " is regaining quorum"}
 	}

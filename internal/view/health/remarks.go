@@ -5,7 +5,6 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
-	"linuxha/internal/core/event"
 )
 
 // Remarks returns the omissions that are no problems, because no failover depends on them and a site
@@ -38,8 +37,6 @@ func (f *facts) hasAlertRecipient() bool {
 
 // lacksArchive reports whether the primary of a database has reported that it archives no WAL.
 func (f *facts) lacksArchive(d client.Database) bool {
-	return d.State == client.DatabaseServing && slices.ContainsFunc(f.Local.Replicas, func(r event.Replica) bool {
-		isPrimary := r.Node == d.Primary && cluster.ConfiguredID(r.Resource) == d.Resource
-		return isPrimary && r.Report.Archive == nil
-	})
+	report, known := f.primaryReport(d)
+	return d.State == client.DatabaseServing && known && report.Archive == nil
 }

@@ -3,7 +3,6 @@ package health
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
@@ -53,8 +52,7 @@ func (f *spareFinder) assess(s *service) *risk {
 	}
 	for _, x := range s.wanted() {
 		if x.Unmanaged {
-			fix := readiness.MendLeftAlone(f.State, f.State.Agreed().ServiceOf(x.ID), x.On)
-			return &risk{diagnosis: diagnosis{reason: "it is unmanaged or in maintenance", fix: fix}}
+			return &risk{diagnosis: f.lackOfManagement(x)}
 		}
 	}
 	if r := f.lackOfSpare(s); r != nil || !isExclusive {
@@ -66,12 +64,20 @@ func (f *spareFinder) assess(s *service) *risk {
 	return nil
 }
 
+// lackOfManagement explains a resource that the cluster leaves alone.
+func (f *facts) lackOfManagement(x *client.ServiceStatus) diagnosis {
+	if fix := readiness.MendLeftAlone(f.State, f.State.Agreed().ServiceOf(x.ID), x.On); fix != nil {
+		return diagnosis{reason: "nothing is recovered during maintenance", fix: fix}
+	}
+	return diagnosis{reason: "unmanaged resources are not recovered", fix: command("ha explain " + x.Name)}
+}
+
 // lackOfSpare returns nil if a service would still have a fit node after the loss of any one.
 func (f *spareFinder) lackOfSpare(s *service) *risk {
 	serving := s.servingNodes()
 	resources := f.withNeeds(s)
 	var fit []string
-	var obstacles []diagnosis
+	var obstacles []obstacle
 	lostSpare := false
 	for i := range f.Nodes {
 		node := &f.Nodes[i]
@@ -79,8 +85,8 @@ func (f *spareFinder) lackOfSpare(s *service) *risk {
 		if isSoleServer || !f.isCandidate(resources, node) {
 			continue
 		}
-		if obstacle := f.obstacle(resources, node); obstacle != nil {
-			obstacles = append(obstacles, *obstacle)
+		if o := f.obstacleOn(node, resources); o != nil {
+			obstacles = append(obstacles, *o)
 			lostSpare = lostSpare || !f.outForReboot(node.Name)
 			continue
 		}
@@ -91,7 +97,7 @@ func (f *spareFinder) lackOfSpare(s *service) *risk {
 	if obstacles == nil {
 		return &risk{diagnosis: diagnosis{reason: "no other node may run it"}}
 	}
-	return &risk{diagnosis: joinDiagnoses(obstacles), lostSpare: lostSpare}
+	return &risk{diagnosis: joinObstacles(obstacles), lostSpare: lostSpare}
 }
 
 // withNeeds returns the resources that have to work on a node that takes a service over.
@@ -115,18 +121,17 @@ func (f *spareFinder) isCandidate(resources []*cluster.Service, node *client.Nod
 	return !node.Witness && !slices.ContainsFunc(resources, isBanned)
 }
 
-// obstacle returns why a node could not take some resources over now, or nil.
-func (f *spareFinder) obstacle(resources []*cluster.Service, node *client.Node) *diagnosis {
-	if d := f.absence(node); d != nil {
-		return d
+// obstacleOn returns why a node could not take some resources over now, or nil.
+func (f *spareFinder) obstacleOn(node *client.Node, resources []*cluster.Service) *obstacle {
+	if o := f.absence(node); o != nil {
+		return o
 	}
 	for _, v := range resources {
 		if why := f.whyUnfit(v, node.Name); why != "" {
-			name := cluster.ServiceName(f.State, v.ID)
-			return &diagnosis{reason: node.Name + " is unfit: " + why, fix: command("ha ready " + name)}
+			return &obstacle{node: node.Name, state: "unfit: " + why, fix: command("ha ready " + f.byID[v.ID].Name)}
 		}
 		if f.Barred(v, node.Name) {
-			return &diagnosis{reason: "its failures keep it off " + node.Name, fix: cleanup(v.ID)}
+			return &obstacle{node: node.Name, state: "banned by a fail count", fix: cleanup(v.ID)}
 		}
 	}
 	return nil
@@ -148,41 +153,6 @@ func (f *spareFinder) whyUnfit(v *cluster.Service, node string) string {
 	return ""
 }
 
-// absence returns why the cluster starts nothing on a node, or nil.
-func (f *facts) absence(node *client.Node) *diagnosis {
-	switch {
-	case status.Usable(node):
-		return nil
-	case f.outForReboot(node.Name):
-		return &diagnosis{reason: node.Name + " is being rebooted"}
-	case node.State != "online" && !status.RestartsAsUsual(node):
-		return &diagnosis{reason: node.Name + " is " + status.NodeWord(node), remedy: f.toBringBack(node)}
-	case node.Standby:
-		standby := f.standby(node.Name)
-		return &diagnosis{reason: standby.text, fix: standby.fix}
-	}
-	return &diagnosis{reason: node.Name + " is in maintenance", fix: readiness.MendHold(cluster.Hold{Kind: cluster.HoldMaintenance, Node: node.Name})}
-}
-
-// mostObstacles is how many nodes the reason of a risk names.
-const mostObstacles = 3
-
-// joinDiagnoses names several obstacles, and the remedy of the first that has one.
-func joinDiagnoses(all []diagnosis) (joined diagnosis) {
-	var reasons []string
-	for _, d := range all {
-		reasons = append(reasons, d.reason)
-		if joined.remedy == "" && joined.fix == nil {
-			joined = d
-		}
-	}
-	if len(reasons) > mostObstacles {
-		reasons = append(reasons[:mostObstacles], "no other node is fit")
-	}
-	joined.reason = strings.Join(reasons, ", and ")
-	return joined
-}
-
 // quorumRisk returns why the loss of one more voter would end quorum, or nil.
 func (f *facts) quorumRisk() *diagnosis {
 	voters, silent := f.Voters()
@@ -193,7 +163,7 @@ func (f *facts) quorumRisk() *diagnosis {
 	if len(voters) == 2 && len(silent) == 0 && f.outlasts(voters[0], voters[1]) && f.outlasts(voters[1], voters[0]) {
 		return nil
 	}
-	var absent []diagnosis
+	var absent []obstacle
 	for i := range f.Nodes {
 		node := &f.Nodes[i]
 		if node.State != "online" && !node.NoVote && !status.RestartsAsUsual(node) {
@@ -203,7 +173,7 @@ func (f *facts) quorumRisk() *diagnosis {
 	if absent == nil {
 		return &diagnosis{reason: "the loss of one voter would end quorum", fix: command("ha ready")}
 	}
-	return new(joinDiagnoses(absent))
+	return new(joinObstacles(absent))
 }
 
 // outlasts reports whether one of two voters could continue without the other.
@@ -239,7 +209,7 @@ func (f *facts) commitRisk(s *service) *diagnosis {
 		return nil
 	}
 	streaming := 0
-	var missing []diagnosis
+	var missing []obstacle
 	for _, c := range d.Copies {
 		switch absence := f.absence(f.Member(c.Node)); {
 		case c.State == client.CopyPrimary:
@@ -248,14 +218,14 @@ func (f *facts) commitRisk(s *service) *diagnosis {
 		case absence != nil:
 			missing = append(missing, *absence)
 		default:
-			missing = append(missing, diagnosis{reason: "its replica on " + c.Node + " does not stream", fix: command("ha status")})
+			missing = append(missing, obstacle{node: c.Node, state: "not streaming from the primary", fix: command("ha ready " + s.Name)})
 		}
 	}
 	switch {
 	case d.Protected && streaming > f.State.ReplicationContext(d.Resource).SynchronousMin:
 		return nil
 	case missing != nil:
-		return new(joinDiagnoses(missing))
+		return new(joinObstacles(missing))
 	case d.Protected:
 		return &diagnosis{reason: "synchronous_min needs every replica"}
 	}

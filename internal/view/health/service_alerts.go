@@ -3,6 +3,7 @@ package health
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"linuxha/client"
@@ -52,9 +53,6 @@ func (a ServiceAlert) Notice(last *cluster.Notice, since time.Time) *cluster.Not
 		n.Replaces = cluster.Replacing(last)
 		n.Summary += a.changesSince(last)
 	}
-	if a.SeenFrom != "" {
-		n.Summary += " " + a.SeenFrom + " reports this without quorum. " + mayBeServing
-	}
 	return n
 }
 
@@ -80,7 +78,7 @@ func (a ServiceAlert) changesSince(last *cluster.Notice) (text string) {
 		text = " It runs on " + on + "."
 	}
 	if a.endedOutageAfter(last) {
-		text += fmt.Sprintf(" It was down for %s: %s.", readiness.Length(a.Outage.Took), a.Outage.Why)
+		text += fmt.Sprintf(" It was down for %s: %s.", readiness.Length(a.Outage.Took), strings.TrimRight(a.Outage.Why, "."))
 	}
 	return text
 }

@@ -55,6 +55,8 @@ func findServicesDown(f *facts) (out []problem) {
 			x.text, x.checkCode = p.ID+" should be running but is "+p.State+onNodes(p.On), instanceFails
 			if failsOnlyChecks(p) {
 				x.text = p.ID + " fails its health check" + onNodes(p.On)
+				logs := command("ha resource logs " + cluster.ServiceName(f.State, p.ID))
+				x.cause = &diagnosis{reason: x.text + ": " + p.On[0].Unhealthy, fix: logs, needsAction: true}
 			}
 		case "partial":
 			x.checkCode = instanceFails

@@ -21,7 +21,14 @@ type headline struct {
 
 // progress words how far a recovery is.
 func (h *headline) progress() string {
-	return cmp.Or(h.detail, "it is"+strings.TrimSuffix(h.after, "."))
+	step := strings.TrimPrefix(strings.TrimSuffix(h.after, "."), " down, and")
+	switch {
+	case h.detail == "":
+		return "it is" + step
+	case step == " down":
+		return h.detail
+	}
+	return "it is" + step + " (" + h.detail + ")"
 }
 
 // omitCause shortens a detail of the form "effect: cause" if another line prints the same cause.
@@ -72,7 +79,7 @@ func (r *Report) Verdict(forecast *Forecast) client.Verdict {
 		lines = append(lines, forecast.allWell(r.Level))
 	}
 	minors = r.facts.withNames(minors)
-	return client.Verdict{Trouble: lines[0], Headline: r.facts.headlineOf(r.Services()), Others: append(lines[1:], troubles(minors)...)}
+	return client.Verdict{Trouble: lines[0], Headline: r.headline(r.Services()), Others: append(lines[1:], troubles(minors)...)}
 }
 
 // withNames gives each problem the name of its service.

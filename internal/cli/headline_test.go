@@ -1,0 +1,72 @@
+package cli
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"linuxha/client"
+	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/replication"
+	"linuxha/internal/view/health"
+)
+
+// risks are further situations, in which only the spares of a service differ.
+var risks = []situation{
+	{name: "site may run only on alpha", cause: func(w *world) { w.add(keepOff("site", "beta") + keepOff("site", "gamma")) }},
+	{name: "site has one node left, which is in standby", cause: func(w *world) {
+		w.add(keepOff("site", "beta") + `node "gamma" { standby = true }`)
+	}},
+	{name: "site needs db, which has no replica", cause: func(w *world) {
+		w.attribute("beta", "master-pg", "-INFINITY")
+		w.attribute("gamma", "master-pg", "-INFINITY")
+		w.add("colocation \"site-with-db\" {\nresource = \"site\"\nwith = \"db\"\nwith_role = \"promoted\"\nscore = infinity\n}")
+	}},
+	{name: "a database without fencing has lost a replica's host", cause: func(w *world) {
+		*w = *unfencedWorld(w.t, "sealing", "")
+		w.silence("gamma", cluster.NodeLost, "silence")
+	}},
+	{name: "synchronous_min needs both replicas", cause: func(w *world) { w.database("synchronous = 2\nsynchronous_min = 2", "beta", "gamma") }},
+}
+
+func keepOff(resource, node string) string {
+	return fmt.Sprintf("location \"%s-off-%s\" {\nresource = %[1]q\nnode = %[2]q\nscore = -infinity\n}\n", resource, node)
+}
+
+// The file shows what the status says first in each situation, and the next step for each service.
+func TestHeadlines(t *testing.T) {
+	clock := regexp.MustCompile(`\d\d:\d\d:\d\d \w+|within \d+\w*`)
+	var text strings.Builder
+	for _, s := range slices.Concat(situations, tiebreakerSituations, guestSituations, storageSituations, unitSituations, risks) {
+		w := s.build(t)
+		status := health.Of(w.View(), w.Warnings()).Status()
+		fmt.Fprintf(&text, "== %s\n%s\n", s.name, status.Headline)
+		for _, x := range status.NamedServices {
+			if x.Remedy != "" {
+				fmt.Fprintf(&text, "  %s: %s\n", x.Name, x.Remedy)
+			}
+			if x.State == client.StateDown && status.Level == client.LevelOK {
+				t.Errorf("%s: %s is down, and the cluster is healthy", s.name, x.Name)
+			}
+		}
+		text.WriteString("\n")
+	}
+	golden(t, "headlines.txt", clock.ReplaceAllString(text.String(), "TIME"))
+}
+
+func TestRemarks(t *testing.T) {
+	codes := func(w *world) (all []string) {
+		for _, remark := range health.Of(w.View(), nil).Remarks() {
+			all = append(all, remark.Code)
+		}
+		return all
+	}
+	w := newWorld(t, "alpha", "beta", "gamma")
+	w.database("", "beta", "gamma")
+	expectCodes(t, "with a disabled alert", codes(w), "no-archive no-recipient")
+	w.local.Replicas[0].Report.Archive = &replication.Archive{}
+	w.add(`alert "script" { path = "/bin/true" }`)
+	expectCodes(t, "with an archive and a script", codes(w), "")
+}

@@ -1,0 +1,64 @@
+package health
+
+import (
+	"slices"
+	"strings"
+
+	"linuxha/client"
+	"linuxha/internal/cluster"
+	"linuxha/internal/view/readiness"
+	"linuxha/internal/view/status"
+)
+
+// obstacle is why a node is no spare.
+type obstacle struct {
+	node   string
+	state  string // follows "beta is"
+	remedy string
+	fix    *client.Mend
+}
+
+// absence returns why the cluster starts nothing on a node, or nil.
+func (f *facts) absence(node *client.Node) *obstacle {
+	o := &obstacle{node: node.Name}
+	switch {
+	case status.Usable(node):
+		return nil
+	case f.outForReboot(node.Name):
+		o.state = "being rebooted"
+	case node.State != "online" && !status.RestartsAsUsual(node):
+		o.state, o.remedy = status.NodeWord(node), f.toBringBack(node)
+	case node.Standby:
+		o.state, o.fix = "in standby", f.standby(node.Name).fix
+	default:
+		o.state, o.fix = "in maintenance", readiness.MendHold(cluster.Hold{Kind: cluster.HoldMaintenance, Node: node.Name})
+	}
+	return o
+}
+
+// mostObstacles is how many different ones the reason of a risk names.
+const mostObstacles = 3
+
+// joinObstacles names the nodes in each state, and the first remedy.
+func joinObstacles(all []obstacle) (joined diagnosis) {
+	var states []string
+	nodes := map[string][]string{}
+	for _, o := range all {
+		if !slices.Contains(states, o.state) {
+			states = append(states, o.state)
+		}
+		nodes[o.state] = append(nodes[o.state], o.node)
+		if joined.remedy == "" && joined.fix == nil {
+			joined.remedy, joined.fix = o.remedy, o.fix
+		}
+	}
+	var clauses []string
+	for _, state := range states[:min(len(states), mostObstacles)] {
+		clauses = append(clauses, subject(nodes[state], "is", "are")+" "+state)
+	}
+	if len(states) > mostObstacles {
+		clauses = append(clauses, "no other node is fit")
+	}
+	joined.reason = strings.Join(clauses, ", and ")
+	return joined
+}
