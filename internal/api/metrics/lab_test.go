@@ -16,7 +16,9 @@ import (
 
 func TestMain(m *testing.M) { os.Exit(labtest.Run(m)) }
 
-const rules = "../../../contrib/prometheus/rules.yml"
+const contrib = "../../../contrib/prometheus/"
+
+var ruleFiles = []string{"rules", "services"}
 
 func must(t *testing.T, err error) {
 	t.Helper()
@@ -34,9 +36,11 @@ func read(t *testing.T, path string) string {
 func TestRules(t *testing.T) {
 	tier.CI(t)
 	labtest.NeedPrograms(t, "promtool")
-	for _, args := range [][]string{{"check", "rules", "--lint-fatal", rules}, {"test", "rules", "../../../contrib/prometheus/rules_test.yml"}} {
-		if out, err := exec.Command("promtool", args...).CombinedOutput(); err != nil {
-			t.Errorf("promtool %s: %v\n%s", args, err, out)
+	for _, name := range ruleFiles {
+		for _, args := range [][]string{{"check", "rules", "--lint-fatal", contrib + name + ".yml"}, {"test", "rules", contrib + name + "_test.yml"}} {
+			if out, err := exec.Command("promtool", args...).CombinedOutput(); err != nil {
+				t.Errorf("promtool %s: %v\n%s", args, err, out)
+			}
 		}
 	}
 }
@@ -57,7 +61,9 @@ location "first" {
 	_, setup, _ := strings.Cut(manual, "```yaml\n")
 	setup, _, _ = strings.Cut(setup, "```")
 	must(t, l.WriteFile(t.Context(), lab.Client, "/tmp/prometheus.yml", "global: {scrape_interval: 2s, evaluation_interval: 1s}\n"+strings.ReplaceAll(setup, "192.0.2.", "10.77.1.")))
-	must(t, l.WriteFile(t.Context(), lab.Client, "/tmp/rules.yml", read(t, rules)))
+	for _, name := range ruleFiles {
+		must(t, l.WriteFile(t.Context(), lab.Client, "/tmp/"+name+".yml", read(t, contrib+name+".yml")))
+	}
 	must(t, l.WriteFile(t.Context(), lab.Client, "/tmp/authority.crt", labtest.Output(t, l, "host1", "cat", "/etc/ha/authority.crt")))
 	must(t, l.WriteFile(t.Context(), lab.Client, "/tmp/ha.token", labtest.Output(t, l, "host1", "ha", "access", "grant", "prometheus", "--token")))
 	labtest.Serve(t, l, lab.Client, "prometheus", "--config.file=/tmp/prometheus.yml", "--storage.tsdb.path=/tmp/data")
@@ -97,6 +103,7 @@ location "first" {
 	labtest.Output(t, l, "host3", "ha", "node", "standby", "host1")
 	labtest.Output(t, l, "host3", "ha", "node", "standby", "host2")
 	holds(`ALERTS{alertname="HANoSpare"}`)
+	holds(`ALERTS{alertname="HAServiceAtRisk",name="site"}`)
 	holds(`ALERTS{alertname="HANotReady",service="site"}`)
 	holds(`min(ha_service_outages_total{service="site",kind="unplanned"}) >= 1`)
 	var dashboard struct {
