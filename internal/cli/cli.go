@@ -115,7 +115,8 @@ func newRoot(args ...string) *cobra.Command {
 	for _, c := range wanted {
 		root.AddCommand(c.build())
 	}
-	root.Long = root.Short + ".\n\n" + exitCodes
+	acceptYes(root)
+	root.Long = root.Short + ".\n\n" + exitCodes + "\n\n" + yesHelp
 	if len(wanted) > 1 {
 		groupCommands(root)
 		addCompletion(root)
@@ -135,42 +136,15 @@ func alias(cmd *cobra.Command, name string) *cobra.Command {
 	return cmd
 }
 
-// unknownCommand says that there is no such command, and which one may be meant;
-// the library itself prints help for a group of commands, and calls that success.
-func unknownCommand(root *cobra.Command, args []string) error {
-	if len(args) > 0 && strings.HasPrefix(args[0], cobra.ShellCompRequestCmd) {
-		return nil
+// acceptYes adds a hidden --yes to the commands that ask no question, so that a script can always pass it.
+func acceptYes(cmd *cobra.Command) {
+	if cmd.Runnable() && cmd.Flags().Lookup("yes") == nil {
+		cmd.Flags().BoolP("yes", "y", false, "this command asks no question")
+		cmd.Flags().Lookup("yes").Hidden = true
 	}
-	cmd, rest, err := root.Find(args)
-	if err != nil {
-		cmd, rest = root, args
-	} else if cmd.Runnable() {
-		return nil
+	for _, sub := range cmd.Commands() {
+		acceptYes(sub)
 	}
-	cmd.InitDefaultHelpFlag()
-	if cmd.ParseFlags(rest) != nil {
-		return nil // the library says so
-	}
-	if rest = cmd.Flags().Args(); len(rest) == 0 {
-		return nil
-	}
-	var known []string
-	for _, c := range cmd.Commands() {
-		if c.IsAvailableCommand() {
-			known = append(known, c.Name())
-		}
-	}
-	name := rest[0]
-	if name == "status" {
-		return usage("there is no command '%s status'; did you mean 'ha status'?", cmd.CommandPath())
-	}
-	if cmd.Name() == "node" && name == "rename" { // the nearest spelling would end a maintenance
-		return usage("a node cannot be renamed in place: remove it with 'ha node remove', and add it again with 'ha join --node NEW'")
-	}
-	if near := cluster.Nearest(name, known); near != "" {
-		return usage("there is no command '%s %s'; did you mean '%s %s'?", cmd.CommandPath(), name, cmd.CommandPath(), near)
-	}
-	return usage("there is no command '%s %s'; available commands: %s", cmd.CommandPath(), name, strings.Join(known, ", "))
 }
 
 // markUsage makes wrong arguments of every command usage errors.

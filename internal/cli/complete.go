@@ -71,7 +71,7 @@ func candidates(cmd *cobra.Command, args []string, word string) (out []string) {
 	ctx, cancel := context.WithTimeout(cmd.Context(), completionTime)
 	defer cancel()
 	switch word {
-	case "NODE", "RESOURCE", "SERVICE", "NAME", "LINK", "STATE":
+	case "NODE", "RESOURCE", "SERVICE", "DATABASE", "NAME", "WORD", "LINK", "STATE":
 		if s, err := connect().Status(ctx); err == nil {
 			return namesIn(s, args, word)
 		}
@@ -104,7 +104,7 @@ func candidates(cmd *cobra.Command, args []string, word string) (out []string) {
 }
 
 func namesIn(s *client.Status, args []string, word string) []string {
-	var nodes, resources, services, links []string
+	var nodes, resources, services, databases, links []string
 	for _, n := range s.Nodes {
 		nodes = append(nodes, n.Name)
 		for len(links) < len(n.Addresses) {
@@ -119,9 +119,15 @@ func namesIn(s *client.Status, args []string, word string) []string {
 			services = append(services, r.ID)
 		}
 	}
+	for _, d := range s.Databases {
+		databases = append(databases, d.ID)
+	}
 	states := resourceStates
 	if len(args) > 0 && slices.Contains(nodes, args[0]) {
 		states = nodeStates
 	}
-	return map[string][]string{"NODE": nodes, "RESOURCE": resources, "SERVICE": services, "NAME": slices.Concat(resources, nodes), "LINK": links, "STATE": states}[word]
+	return map[string][]string{
+		"NODE": nodes, "RESOURCE": resources, "SERVICE": services, "DATABASE": databases,
+		"NAME": slices.Concat(resources, nodes), "WORD": resources, "LINK": links, "STATE": states,
+	}[word]
 }

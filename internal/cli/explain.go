@@ -19,7 +19,7 @@ func newExplain() *cobra.Command {
 		Short:   "Explain the placement of a resource",
 		Long:    "Show where the scheduler places a resource now, and which constraints and scores decide it.\nFor a failed systemd unit, an admin also sees its last journal lines (not with --json).",
 		Example: "  ha explain site",
-		Args:    cobra.ExactArgs(1), ValidArgsFunction: completeResources,
+		Args:    cobra.ExactArgs(1),
 	}
 	asJSON := addJSON(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {

@@ -67,14 +67,20 @@ func TestExplanations(t *testing.T) {
 func explains(t *testing.T, command string, cause func(*world), want, not string) {
 	w := newWorld(t, "alpha", "beta")
 	cause(w)
+	out, err := w.command(strings.Fields(command)...)
+	if text := strings.Join(strings.Fields(out), " "); !strings.Contains(text, want) || strings.Contains(text, not) {
+		t.Errorf("want %q and not %q (%v):\n%s", want, not, err, out)
+	}
+}
+
+// command runs ha against the world, and returns its standard output and error.
+func (w *world) command(args ...string) (string, error) {
+	w.t.Setenv("HA_ROOT", serveWorld(w.t, api.NewHandler(w)).root)
 	var out bytes.Buffer
-	args := append(strings.Fields(command), "--root", serveWorld(t, api.NewHandler(w)).root)
 	cmd := newRoot(args...)
 	cmd.SetArgs(args)
 	cmd.SetOut(&out)
 	cmd.SetErr(&out)
 	err := cmd.Execute()
-	if text := strings.Join(strings.Fields(out.String()), " "); !strings.Contains(text, want) || strings.Contains(text, not) {
-		t.Errorf("want %q and not %q (%v):\n%s", want, not, err, &out)
-	}
+	return out.String(), err
 }

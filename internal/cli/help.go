@@ -11,6 +11,9 @@ import (
 const exitCodes = `Exit codes: 0 success; 1 failed or refused; 2 invalid command line or input, nothing was changed;
 3 the command succeeded and found a problem. 'ha is' and 'ha check' have their own: see their help.`
 
+// yesHelp is part of the help, because most commands hide that flag.
+const yesHelp = `Every command accepts --yes (-y). Those that would ask for confirmation then do not.`
+
 // sections say under which heading the help lists a command.
 var sections = []struct{ title, commands string }{
 	{"Set up a cluster:", "init join token link import migrate tiebreaker witness daemon"},

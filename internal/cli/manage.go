@@ -11,7 +11,7 @@ import (
 // newManage makes the commands that set whether the cluster acts on a resource.
 func newManage(use, short, done string) *cobra.Command {
 	cmd := &cobra.Command{
-		Use: use + " RESOURCE", Short: short, Example: "  ha resource " + use + " nginx", Args: cobra.ExactArgs(1), ValidArgsFunction: completeResources,
+		Use: use + " RESOURCE", Short: short, Example: "  ha resource " + use + " nginx", Args: cobra.ExactArgs(1),
 	}
 	f := addOrderFlags(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {

@@ -41,7 +41,7 @@ func newRebuild() *cobra.Command {
 does this automatically for a replica that cannot catch up. The rebuild continues if this command is
 interrupted; 'ha status' shows its progress.`,
 		Example: "  ha postgres rebuild db beta",
-		Args:    cobra.ExactArgs(2), ValidArgsFunction: completeMove,
+		Args:    cobra.ExactArgs(2),
 	}
 	f := addOrderFlags(cmd)
 	yes := cmd.Flags().BoolP("yes", "y", false, "do not ask for confirmation")
@@ -68,7 +68,7 @@ func newPromote() *cobra.Command {
 			"that node back: the cluster then continues by itself, without loss. For a switchover, use 'ha postgres switchover'.",
 		Example: `  ha postgres promote db beta --dry-run       what would be lost
   ha postgres promote db beta --accept-loss`,
-		Args: cobra.ExactArgs(2), ValidArgsFunction: completeMove,
+		Args: cobra.ExactArgs(2),
 	}
 	f := addOrderFlags(cmd)
 	accept := cmd.Flags().Bool("accept-loss", false, "accept that acknowledged commits may be lost")

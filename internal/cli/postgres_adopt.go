@@ -23,7 +23,7 @@ its settings before any client can connect.
 The other nodes' data stays untouched until 'ha postgres rebuild'. Until then there is no failover,
 and you can go back by adopting one of those copies.`,
 		Example: "  ha postgres adopt db alpha",
-		Args:    cobra.ExactArgs(2), ValidArgsFunction: completeMove,
+		Args:    cobra.ExactArgs(2),
 	}
 	f := addOrderFlags(cmd)
 	yes := cmd.Flags().BoolP("yes", "y", false, "do not ask for confirmation")

@@ -24,7 +24,7 @@ func newPsql() *cobra.Command {
 			"It waits while the database is being created or promoted. The exit code is that of psql.",
 		Example: `  ha postgres psql db
   ha postgres psql db -- -d app -c 'select count(*) from orders'`,
-		Args: cobra.MinimumNArgs(1), ValidArgsFunction: completeResources,
+		Args: cobra.MinimumNArgs(1),
 	}
 	wait := cmd.Flags().Duration("wait", 2*time.Minute, "how long to wait for a primary; 0: do not wait")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {

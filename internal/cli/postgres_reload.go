@@ -20,7 +20,7 @@ func newReloadDatabase() *cobra.Command {
 whether that took effect. Sessions continue. A change of the postgres block needs no reload.
 It exits with 3 if a server has not taken everything, and with 1 if one could not be reloaded.`,
 		Example: "  ha postgres reload db",
-		Args:    cobra.ExactArgs(1), ValidArgsFunction: completeResources,
+		Args:    cobra.ExactArgs(1),
 	}
 	asJSON := cmd.Flags().Bool("json", false, "print JSON")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {

@@ -57,7 +57,7 @@ func TestHelpIsComplete(t *testing.T) {
 func commandReference() string {
 	var b strings.Builder
 	b.WriteString("# Commands\n\nGenerated from the program's own help by `go test ./internal/cli -run Reference -update`.\n\n" +
-		exitCodes + "\n\nWith `--json` the standard output is JSON alone; progress and errors go to standard error. Later versions add fields, and neither remove\n" +
+		exitCodes + "\n\n" + yesHelp + "\n\nWith `--json` the standard output is JSON alone; progress and errors go to standard error. Later versions add fields, and neither remove\n" +
 		"nor rename any. Times are RFC 3339, durations nanoseconds. `ha completion --help` explains how to set up shell completion.\n\n" +
 		"The commands for [test clusters](../internals/lab.md) are described by `ha lab --help`.\n")
 	var walk func(c *cobra.Command)

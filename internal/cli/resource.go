@@ -41,7 +41,7 @@ eligible. The switchover of a postgres block is refused, before anything stops, 
 a replica that confirms commits.`,
 		Example: `  ha resource move site beta
   ha resource move site`,
-		Args: cobra.RangeArgs(1, 2), ValidArgsFunction: completeMove,
+		Args: cobra.RangeArgs(1, 2),
 	}
 	f := addOrderFlags(cmd)
 	wait := cmd.Flags().Duration("wait", 5*time.Minute, "how long to wait until it has moved; 0: do not wait"+waitsForMigrations)
@@ -213,31 +213,6 @@ func runsOn(r *client.Resource) []string {
 	return out
 }
 
-func completeMove(cmd *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {
-	if len(args) == 1 {
-		return completeNodes(cmd, args, word)
-	}
-	return completeResources(cmd, args, word)
-}
-
-func completeResources(cmd *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
-	if len(args) > 0 {
-		return nil, cobra.ShellCompDirectiveNoFileComp
-	}
-	var names []string
-	var walk func(rs []client.Resource)
-	walk = func(rs []client.Resource) {
-		for i := range rs {
-			names = append(names, rs[i].ID)
-			walk(rs[i].Members)
-		}
-	}
-	if s, err := connect().Status(cmd.Context()); err == nil {
-		walk(s.Resources)
-	}
-	return names, cobra.ShellCompDirectiveNoFileComp
-}
-
 // untouched says why the cluster leaves a resource, or a part of it, as it is; "" if it does not.
 func untouched(r *client.Resource) string {
 	switch {
@@ -260,7 +235,7 @@ func newCleanup() *cobra.Command {
 		Short: "Reset fail counts, so that a resource may run again where it failed",
 		Example: `  ha resource cleanup nginx
   ha resource cleanup --node beta`,
-		Args: cobra.MaximumNArgs(1), ValidArgsFunction: completeResources,
+		Args: cobra.MaximumNArgs(1),
 	}
 	f := addOrderFlags(cmd)
 	node := cmd.Flags().String("node", "", "only on this node")
@@ -293,7 +268,7 @@ func newCleanup() *cobra.Command {
 
 func resourceSwitch(use, role, short string) *cobra.Command {
 	cmd := &cobra.Command{
-		Use: use + " RESOURCE", Short: short, Example: "  ha resource " + use + " nginx", Args: cobra.ExactArgs(1), ValidArgsFunction: completeResources,
+		Use: use + " RESOURCE", Short: short, Example: "  ha resource " + use + " nginx", Args: cobra.ExactArgs(1),
 	}
 	f := addOrderFlags(cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {

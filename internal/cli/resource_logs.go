@@ -28,7 +28,7 @@ func newResourceLogs() *cobra.Command {
 		Example: `  ha resource logs shop
   ha resource logs shop -f
   ha resource logs shop -n 1000 --node beta`,
-		Args: cobra.ExactArgs(1), ValidArgsFunction: completeResources,
+		Args: cobra.ExactArgs(1),
 	}
 	var request client.LogRequest
 	asJSON := addJSON(cmd)

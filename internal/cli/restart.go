@@ -35,7 +35,7 @@ start or health check. The replicas of a postgres block also restart one at a ti
 switchover and the former primary. The first member of a cloned group, or any member of a stateless
 one, is restarted with its whole group. Another member stops on all nodes at once.`,
 		Example: "  ha resource restart nginx",
-		Args:    cobra.ExactArgs(1), ValidArgsFunction: completeResources,
+		Args:    cobra.ExactArgs(1),
 	}
 	f := addOrderFlags(cmd)
 	wait := cmd.Flags().Duration("wait", cluster.RestartLimit, "how long to wait for the stop, and then for the start; 0: do not wait")

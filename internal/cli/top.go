@@ -20,7 +20,6 @@ key changes the cluster.`,
 		Example: `  ha top
   ha top site          only rows that contain site
   ssh -t alpha ha top`,
-		ValidArgsFunction: completeResources,
 		RunE: func(cmd *cobra.Command, words []string) error {
 			if !term.IsTerminal(int(os.Stdin.Fd())) || !term.IsTerminal(int(os.Stdout.Fd())) || os.Getenv("TERM") == "dumb" {
 				return usage("'ha top' needs an interactive terminal (with ssh, use -t); for files and scripts, use 'ha status --watch', optionally with --json")
