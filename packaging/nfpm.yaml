@@ -34,6 +34,7 @@ contents:
 
   # Not for rpm: there sbin is on every PATH, and may be a link to bin.
   - {packager: deb, src: ../sbin/ha, dst: /usr/bin/ha, type: symlink}
+  - {packager: deb, src: usr/share/man/man5/*, dst: /usr/share/man/man5/}
   - {packager: deb, src: usr/share/man/man8/*, dst: /usr/share/man/man8/}
   - {packager: deb, src: usr/share/doc/linux-ha, dst: /usr/share/doc/linux-ha, type: tree}
   - {packager: deb, src: usr/share/zsh/site-functions/*, dst: /usr/share/zsh/vendor-completions/}

@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"linuxha/internal/compat/crm"
+	"linuxha/internal/config"
 	"linuxha/internal/daemon"
 )
 
@@ -48,6 +49,7 @@ func Write(destination, prefix, version string, commands *cobra.Command) error {
 		"share/zsh/site-functions/_ha":            zsh.String(),
 		"share/fish/vendor_completions.d/ha.fish": fish.String(),
 	}
+	files["share/man/man5/"+configurationPage+".5"] = configurationManual(config.Reference(), version)
 	for _, c := range documented(commands) {
 		files["share/man/man8/"+pageName(c)+".8"] = manualPage(c, version)
 	}

@@ -48,6 +48,7 @@ func TestInstallBelowAnotherRoot(t *testing.T) {
 	has(t, run(t, "cat", top+"lib/systemd/system/ha.service"), "\nExecStart=/usr/local/sbin/ha daemon\n")
 	has(t, run(t, "cat", top+"lib/systemd/system/ha-witness.service"), "\nExecStart=/usr/local/sbin/ha witness serve\n")
 	has(t, run(t, "cat", top+"share/man/man8/ha-node-standby.8"), "ha node standby NODE", `\-\-json`)
+	has(t, run(t, "cat", top+"share/man/man5/ha-cluster.hcl.5"), ".SH BLOCKS", `\fBresource_stickiness\fR`)
 	has(t, run(t, top+"bin/ha", "--version"), "ha ")
 	has(t, run(t, top+"libexec/ha/crm_node", "--help"), "crm_node")
 	has(t, run(t, "bash", "-c", `. "$0" && complete -p ha`, top+"share/bash-completion/completions/ha"), "complete ")

@@ -77,6 +77,8 @@ func (p *page) commonToAll() {
 	p.item("/var/lib/ha", "The cluster's state, and a copy of its configuration.")
 	p.item("/run/ha", "The daemon's socket, and its records of running services.")
 	p.item("/usr/share/doc/linux-ha", "The manual. Begin with start/HOWTO.md.")
+	p.section("SEE ALSO")
+	p.prose(configurationPage + "(5)")
 }
 
 func (p *page) section(title string) { fmt.Fprintf(p, ".SH %s\n", title) }
