@@ -172,14 +172,12 @@ func TestExplainNamesTheFaultBehindAnAddress(t *testing.T) {
 	w := newWorld(t, "alpha", "beta")
 	w.database("", "beta")
 	w.local.Replicas[0].Report.Stalled = true
+	if text, err := w.command("explain", "orders-address"); !strings.Contains(text, "orders has its primary on alpha, with the address 10.0.0.9, but takes no commits (") {
+		t.Errorf("%s%v", text, err)
+	}
 	var out bytes.Buffer
 	v := w.View()
-	printReasons(&out, style{}, &v.Status, v.Resource("orders-address"), nil)
-	if want := "orders-address is started on alpha, but its service is down: orders takes no commits\n"; out.String() != want {
-		t.Errorf("got %q, want %q", &out, want)
-	}
 	plan := &cluster.Plan{Reasons: []cluster.Reason{{Instance: "orders-address", Node: "alpha"}}}
-	out.Reset()
 	err := printJSON(&out, status.ReasonsOf(&v.Status, v.Resource("orders-address"), plan))
 	if err != nil || !strings.Contains(out.String(), `"outage": "its service is down: orders takes no commits"`) {
 		t.Errorf("with --json: %s, %v", &out, err)

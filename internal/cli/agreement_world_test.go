@@ -135,9 +135,13 @@ func (w *world) CheckAgents(context.Context, map[string][]cluster.AgentUse) map[
 
 func (w *world) Plan(_ context.Context, _ *cluster.Config) (*cluster.Plan, error) {
 	s, _ := w.State()
+	return w.Foresee(s)
+}
+
+func (w *world) Foresee(s *cluster.State) (*cluster.Plan, error) {
 	input := placement.Status(s, time.Now())
 	input.Quorate = true
-	return scheduler.Schedule(placement.Config(s), input, time.Now(), scheduler.Options{})
+	return scheduler.Schedule(placement.Config(s), input, time.Now(), scheduler.Options{Reasons: true, Scores: true})
 }
 
 func (w *world) Request(_ context.Context, r event.Request) (reply event.Reply) {

@@ -87,6 +87,7 @@ func Main(args []string) int {
 	}
 	if e.Err != nil {
 		fmt.Fprintln(root.ErrOrStderr(), "ha:", err)
+		fmt.Fprint(root.ErrOrStderr(), recoveryAfter(err))
 	}
 	return e.Code
 }

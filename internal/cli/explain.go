@@ -10,20 +10,26 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/view/explain"
 	"linuxha/internal/view/status"
 )
 
 func newExplain() *cobra.Command {
 	cmd := &cobra.Command{
-		Use:     "explain RESOURCE",
-		Short:   "Explain the placement of a resource",
-		Long:    "Show where the scheduler places a resource now, and which constraints and scores decide it.\nFor a failed systemd unit, an admin also sees its last journal lines (not with --json).",
-		Example: "  ha explain site",
+		Use:   "explain RESOURCE",
+		Short: "Explain where a service runs, and why",
+		Long: `Explain where a service runs, why there, and what keeps it from each other node. RESOURCE is the
+service or one of its parts. For a failed systemd unit, an admin also sees its last journal lines.
+
+--scores adds the scheduler's constraints and scores for each instance. --json prints only those.`,
+		Example: "  ha explain nginx\n  ha explain db --scores",
 		Args:    cobra.ExactArgs(1),
 	}
 	asJSON := addJSON(cmd)
+	withScores := cmd.Flags().Bool("scores", false, "also show the scheduler's scores")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		now, err := connect().Status(cmd.Context())
+		ctx, out, st := cmd.Context(), cmd.OutOrStdout(), styleOf(cmd.OutOrStdout())
+		now, err := connect().Status(ctx)
 		if err != nil {
 			return err
 		}
@@ -31,11 +37,11 @@ func newExplain() *cobra.Command {
 		if err != nil {
 			return err
 		}
-		v, err := connect().Config(cmd.Context())
+		v, err := connect().Config(ctx)
 		if err != nil {
 			return err
 		}
-		p, err := connect().Plan(cmd.Context(), &v.Config)
+		p, err := connect().Plan(ctx, &v.Config)
 		if err != nil {
 			return fmt.Errorf("explain %s: %w", r.ID, err)
 		}
@@ -46,28 +52,48 @@ func newExplain() *cobra.Command {
 			}
 		}
 		if *asJSON {
-			return printJSON(cmd.OutOrStdout(), reasons)
+			return printJSON(out, reasons)
 		}
-		printReasons(cmd.OutOrStdout(), styleOf(cmd.OutOrStdout()), now, r, reasons)
+		state, err := connect().State(ctx)
+		if err != nil {
+			return err
+		}
+		state = state.WithConfig(state.Config)
+		printAccount(out, explain.Of(state, now, p.Plan, r))
+		if recovery := recoveryText(explain.RecoveryOf(state, now)); recovery != "" && isDatabase(state, now, r) {
+			fmt.Fprint(out, "\n"+recovery)
+		}
+		if *withScores {
+			printReasons(out, st, reasons)
+		}
+		if n := cluster.NamedServiceOf(state, r.ID); n != nil && n.Name == r.ID {
+			r = cmp.Or(status.Find(now.Resources, n.Main.ID), r) // the failures of all its members
+		}
 		checked := checkedFor(now, r)
-		printChecks(cmd.OutOrStdout(), styleOf(cmd.OutOrStdout()), checked)
-		printTroubles(cmd.OutOrStdout(), styleOf(cmd.OutOrStdout()), append(checkProblems(now, checked), known(now, r)...))
-		printJournals(cmd.Context(), cmd.OutOrStdout(), styleOf(cmd.OutOrStdout()), now, r)
+		printChecks(out, st, checked)
+		if troubles := append(checkProblems(now, checked), known(now, r)...); len(troubles) > 0 {
+			fmt.Fprintln(out)
+			printTroubles(out, st, troubles)
+		}
+		printJournals(ctx, out, st, now, r)
 		return nil
 	}
 	return cmd
 }
 
-func printReasons(out io.Writer, st style, now *client.Status, r *client.Resource, reasons []cluster.Reason) {
-	where := strings.Join(runsOn(r), ", ")
-	switch r.State {
-	case "failed":
-		fmt.Fprintf(out, "%s has failed%s\n", st.bold(r.ID), on(where))
-	case "unknown":
-		fmt.Fprintf(out, "it is unknown whether %s runs on %s\n", st.bold(r.ID), cmp.Or(where, "another node"))
-	default:
-		fmt.Fprintf(out, "%s is %s%s\n", st.bold(r.ID), stateAndNodes(r), outageNote(now, r))
+// isDatabase reports whether r belongs to a postgres block.
+func isDatabase(state *cluster.State, s *client.Status, r *client.Resource) bool {
+	return s.Database(cluster.ServiceName(state, r.ID)) != nil
+}
+
+func printAccount(out io.Writer, a explain.Account) {
+	fmt.Fprintln(out, strings.Join(a.Placement, "\n"))
+	if len(a.OtherNodes) > 0 {
+		fmt.Fprintf(out, "\n%s\n", strings.Join(a.OtherNodes, "\n"))
 	}
+}
+
+func printReasons(out io.Writer, st style, reasons []cluster.Reason) {
 	for _, reason := range reasons {
 		if reason.Node == "" {
 			fmt.Fprintf(out, "\n%s belongs nowhere: %s\n", st.bold(reason.Instance), strings.TrimPrefix(reason.Summary, "stopped: "))

@@ -82,11 +82,16 @@ func newPromote() *cobra.Command {
 		if !*accept {
 			return usage("this command can lose commits, and needs --accept-loss; for a switchover, run 'ha postgres switchover %s %s'", args[0], args[1])
 		}
+		later := laterSteps(cmd.Context(), cmd.CommandPath()+" "+args[0]+" ")
 		a, err := giveConfirmed(cmd, order, *yes, fmt.Sprintf("promote %s on %s?", args[0], args[1]))
 		if err != nil {
 			return err
 		}
-		return awaitCopy(f, order, a, *wait, client.CopyPrimary, nil)
+		if err := awaitCopy(f, order, a, *wait, client.CopyPrimary, nil); err != nil {
+			return err
+		}
+		fmt.Fprint(cmd.ErrOrStderr(), later)
+		return nil
 	}
 	return cmd
 }

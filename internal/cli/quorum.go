@@ -45,6 +45,10 @@ First verify that they are off: check the machines, or disconnect their power. R
 command on the node with the newest log; any other node refuses, and names that one.
 The event log records it with your user name.
 
+A database with a copy on an excluded node then needs 'ha postgres promote --accept-loss',
+and a lower synchronous_min if too few replicas are left. The command lists those steps;
+--dry-run shows them beforehand.
+
 When the excluded nodes return, they discard their logs and rejoin. One that has a
 newer log than this node had keeps it, stays inactive, and reports that. Start them
 only where they can reach this node.
@@ -63,9 +67,10 @@ off until 'ha status' here shows that only this node may continue alone.`,
 		if err != nil {
 			return err
 		}
+		later := laterSteps(cmd.Context(), cmd.CommandPath())
 		if *f.dryRun {
 			warnOfOldRecord(cmd, before)
-			return showForce(f, before.Node)
+			return showForce(f, before.Node, later)
 		}
 		var off []string
 		var lost string
@@ -75,6 +80,7 @@ off until 'ha status' here shows that only this node may continue alone.`,
 			}
 			if len(off) > 0 {
 				warnOfOldRecord(cmd, before)
+				fmt.Fprint(cmd.ErrOrStderr(), later)
 				if err := confirm(cmd, fmt.Sprintf("No response from %s. If any of them is still running, services will run twice and data may be destroyed.\n"+
 					"Lost with them: %s.\nHave you verified that they are off?", strings.Join(off, ", "), lost)); err != nil {
 					return err
@@ -103,6 +109,7 @@ off until 'ha status' here shows that only this node may continue alone.`,
 		}
 		if len(off) > 0 {
 			fmt.Fprintf(cmd.OutOrStdout(), "excluded: %s\nlost with them: %s\nstart the others only where they can reach %s\n", strings.Join(off, ", "), lost, after.Node)
+			fmt.Fprint(cmd.OutOrStdout(), later)
 		}
 		return nil
 	}
@@ -119,7 +126,7 @@ func warnOfOldRecord(cmd *cobra.Command, s *client.Status) {
 }
 
 // showForce prints what forcing quorum on this node would do.
-func showForce(f orderFlags, node string) error {
+func showForce(f orderFlags, node, later string) error {
 	out := f.cmd.OutOrStdout()
 	off, lost, err := connect().ForceQuorum(f.cmd.Context(), whoami(), true)
 	if err != nil {
@@ -131,6 +138,7 @@ func showForce(f orderFlags, node string) error {
 	fmt.Fprintf(out, "%s\n%s would become the only voter\n", dryRunHeading, node)
 	if len(off) > 0 {
 		fmt.Fprintf(out, "excluded, and assumed to be off: %s\nlost with them: %s\n", strings.Join(off, ", "), lost)
+		fmt.Fprint(out, later)
 	}
 	return nil
 }

@@ -117,6 +117,12 @@ type Reason struct {
 	Why      string   `json:"-"`
 }
 
+// LeftAloneSummary begins the Summary of DecisionLeftAlone, which clients do not get as a number.
+const LeftAloneSummary = "left as it is: "
+
+// InstancesPerNode is the Factor.Constraint that keeps a clone from putting more instances on a node.
+const InstancesPerNode = "instances per node"
+
 // Decision is the kind of a placement.
 type Decision int
 

@@ -1,6 +1,7 @@
 package place
 
 import (
+	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/settings"
 	"linuxha/internal/scheduler/model"
 )
@@ -158,7 +159,7 @@ func (rn *Placement) placeInstance(i *model.Resource, prefer *model.Node, perNod
 	for k, s := range i.Allowed {
 		if n := rn.Nodes[k]; s != model.Absent && !canTake(i, n, perNode) {
 			if n.Available() {
-				rn.Note(i, n, instancesPerNode, -model.Infinity)
+				rn.Note(i, n, cluster.InstancesPerNode, -model.Infinity)
 			}
 			i.Allowed[k] = -model.Infinity
 			for _, m := range i.Children {

@@ -59,7 +59,7 @@ func (rn *Placement) reasonFor(r *model.Resource) cluster.Reason {
 	}
 	if !r.Managed || r.Blocked {
 		out.Decision, out.Why = cluster.DecisionLeftAlone, unmanagedWhy(rn, r)
-		out.Summary = "left as it is: " + out.Why
+		out.Summary = cluster.LeftAloneSummary + out.Why
 		return out
 	}
 	stopped := func(why string) { out.Decision, out.Why, out.Summary = cluster.DecisionStopped, why, "stopped: "+why }
@@ -124,9 +124,6 @@ func unmanagedWhy(rn *Placement, r *model.Resource) string {
 	return "it is not managed"
 }
 
-// instancesPerNode is the cause that keeps a clone from putting more instances on a node.
-const instancesPerNode = "instances per node"
-
 // mostObstacles is how many obstacles a summary names; the reasons have all of them.
 const mostObstacles = 3
 
@@ -145,7 +142,7 @@ func (rn *Placement) obstacles(r *model.Resource) string {
 		switch {
 		case why != "" && r.Allowed[i] != model.Absent:
 			add(n.Name + " " + why)
-		case forbidden && f.Cause == instancesPerNode:
+		case forbidden && f.Cause == cluster.InstancesPerNode:
 			add(n.Name + " has an instance already")
 		case forbidden && f.Node == nil:
 			add(forbids(f.Cause))
@@ -169,7 +166,7 @@ var subjects = map[string]string{
 	cluster.BanCrashLoop: "a crash loop", cluster.BanUnprepared: "the problem cannot-start", cluster.BanNoImage: "a missing image", cluster.BanDeclined: "a declined migration",
 	cluster.BanDuplicateGuest: "the problem guest-duplicate", cluster.BanUnrecordedDisks: "the problem guest-disks", cluster.BanFormerName: "an absent node that may run it under its former name",
 	cluster.BanUnfit: "being unfit (see 'ha ready')", "restart backoff": "the restart backoff", "active on several nodes": "being active on several nodes", "removed": "its removal",
-	"utilization": "a lack of capacity", instancesPerNode: "the limit of instances per node",
+	"utilization": "a lack of capacity", cluster.InstancesPerNode: "the limit of instances per node",
 }
 
 func forbids(cause string) string { return cmp.Or(subjects[cause], cause) + " forbids it" }

@@ -115,7 +115,7 @@ clone "db" {
 	a.types("host1", "crm_resource --ban --promoted -r db -N host1")
 	called("demote/1")
 	a.sees("ha status", "no instance of state is promoted")
-	a.sees("ha explain db", "not promoted: cli-ban-db-on-host1 forbids it on host1")
+	a.sees("ha explain db --scores", "not promoted: cli-ban-db-on-host1 forbids it on host1")
 	a.types("host1", "crm_resource --clear -r db")
 	called("promote/1")
 

@@ -93,7 +93,7 @@ func TestDRBDStaleCopy(t *testing.T) {
 	_, err := l.Await(t.Context(), patience, "host1 is fenced", func(s *client.Status) bool { return s.Nodes[0].State == "offline" })
 	must(err)
 	labtest.Holds(t, 30*time.Second, "the stale copy is not promoted", func() bool { return !r.isPrimary(t.Context(), "host2") })
-	said := on("host2", `ha status; ha explain mirror; ha explain data`)
+	said := on("host2", `ha status; ha explain mirror --scores; ha explain data`)
 	if t.Log(said); !strings.Contains(said, "drbd-fence-by-handler") {
 		t.Error("nobody is told which constraint holds the copy back")
 	}

@@ -74,7 +74,7 @@ func TestAnUnhealthyServiceMovesAndRecovers(t *testing.T) {
 
 	breakOn(t, l, first)
 	second := lab.ServedBy(awaitElsewhere(t, l, first))
-	wantOutput(t, l, "explain site-web", "failed check")
+	wantOutput(t, l, "explain site-web", first+" is unfit: the start of site-web has failed there", "test exited with 1")
 
 	breakOn(t, l, l.Nodes()...)
 	await(t, l, "two starts have failed on the last node", func(s *client.Status) bool {

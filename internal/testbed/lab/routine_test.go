@@ -71,7 +71,7 @@ systemctl daemon-reload`)
 		must(t, apply(vip+app))
 		await(t, "it is reported", warns(health.CrashLoop, "app has crashed repeatedly on host2 (3 times"))
 		await(t, "it moves", on("app", "host1"))
-		if out := ha(t, "explain app"); !strings.Contains(out, "decided by crash loop") || !strings.Contains(out, "crashed repeatedly") {
+		if out := ha(t, "explain app"); !strings.Contains(out, "host2 cannot run it, because a crash loop forbids it") || !strings.Contains(out, "crashed repeatedly") {
 			t.Error(out)
 		}
 		ha(t, "node standby host1 --wait 0")

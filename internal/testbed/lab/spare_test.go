@@ -59,7 +59,7 @@ group "site" { members = ["vip", "app"] }
 	shows("check", "app is running on host2 outside the cluster's control, and also on host1", "exit 2")
 	shows("status", "systemctl stop app.service", "host2 could not start app: ExecStartPre of app.service: there is no /usr/sbin/app")
 	shows("ready", "there is no /usr/sbin/app", "exit 3")
-	await("explain app", "-INFINITY  cannot-start", true)
+	await("explain app", "host2 is unfit: ", true)
 	labtest.Shell(t, l, "host2", "systemctl stop app; mv /root/app /usr/sbin; touch /etc/broken")
 	await("status --json", "cannot-start", false)
 	shows("status", "ip address del 10.77.1.100/24 dev link1")
