@@ -63,6 +63,11 @@ type Result struct {
 	From      []string `json:"from,omitempty"`      // where the resource of a move, ban or restart was
 	Rolling   []string `json:"rolling,omitempty"`   // the nodes of a rolling restart or reboot, in its order
 	Down      []string `json:"down,omitempty"`      // services that a standby leaves without a node
+	// Addresses are the virtual IPs that a move takes to another node, if its clone stays where it runs.
+	Addresses []string `json:"addresses,omitempty"`
+	// Interrupts names the services, or their parts, that serve now and that a stop, restart or ban would take
+	// down. Only a preview has it.
+	Interrupts []string `json:"interrupts,omitempty"`
 	// Retried are those of Down that the cluster still tries on a node where their start has failed.
 	Retried []string `json:"retried,omitempty"`
 	// Stranded are the services that are still down when a standby is repeated.

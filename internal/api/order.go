@@ -155,6 +155,8 @@ func (s *server) consequences(ctx context.Context, o client.Order) (*client.Cons
 			at := slices.IndexFunc(p.Before, func(x report.Service) bool { return x.ID == e.Service })
 			v.Effects[i] = client.Effect{Service: e.Service, Outcome: report.Restarts, To: p.Before[at].On}
 		}
+	case c.Elects(): // the speakers that are stopped in next return at once
+		v.Risks = nil
 	case c.Request.Fence != nil: // in next the node is off already, which hides what its loss does to services and quorum
 		err = s.Forecaster().With(ctx, forecast.AskOld, func(facts readiness.Facts) {
 			loss := readiness.New(facts).IfFenced(o.Node)

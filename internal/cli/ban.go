@@ -40,6 +40,9 @@ ready instance, requires --force.`,
 		if r, err := resourceNamed(ctx, order.Resource); err == nil { // otherwise the order is refused
 			guests = followMigrations(cmd, primitivesOf(r))
 		}
+		if *force { // otherwise an outage is refused
+			announceOutage(cmd, order)
+		}
 		a, err := give(ctx, order)
 		if err != nil {
 			return err

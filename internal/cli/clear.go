@@ -10,6 +10,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/view/status"
 )
 
 func newClear() *cobra.Command {
@@ -63,10 +64,29 @@ func newClear() *cobra.Command {
 				fmt.Fprintf(out, "its member %[1]s is still banned from %[2]s: ha resource clear %[1]s\n", h.Resource, h.Node)
 			}
 		}
-		if node == "" && len(constraints) == 0 && !banned {
+		pinned := movedAddresses(s, r.ID)
+		for _, m := range pinned {
+			fmt.Fprintf(out, "its address %[1]s still has to stay on %[2]s: ha resource clear %[1]s\n", m.Resource, m.Node)
+		}
+		if node == "" && len(constraints) == 0 && !banned && len(pinned) == 0 {
 			fmt.Fprintf(out, "%s has nothing to clear%s: it has no ban and no move preference\n", r.ID, on(only))
 		}
 		return nil
 	}
 	return cmd
+}
+
+// movedAddresses returns the completed moves of the virtual IPs that serve a resource.
+func movedAddresses(s *client.Status, id string) []client.Move {
+	var moves []client.Move
+	for _, x := range s.Services {
+		served := status.Find(s.Resources, x.Serves)
+		if served == nil || !contains(served, id) {
+			continue
+		}
+		if i := slices.IndexFunc(s.Moved, func(m client.Move) bool { return m.Resource == x.ID }); i >= 0 {
+			moves = append(moves, s.Moved[i])
+		}
+	}
+	return moves
 }

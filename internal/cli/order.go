@@ -7,11 +7,13 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
 	"linuxha/client"
 	"linuxha/internal/ops"
+	"linuxha/internal/view/readiness"
 )
 
 // orderFlags are the flags of every command that gives an order.
@@ -69,6 +71,9 @@ func printConsequences(out io.Writer, st style, v *client.Consequences) {
 	if len(own) < len(v.Moves) {
 		problems = append(problems, "the cluster has other starts or stops pending, with or without this command; 'ha wait' lists them")
 	}
+	if len(v.Result.Interrupts) > 0 {
+		problems = append(problems, outageText(v.Result))
+	}
 	if down := hopeless(v.Result); len(down) > 0 {
 		problems = append(problems, "no other node can run "+strings.Join(down, ", "))
 	}
@@ -96,6 +101,24 @@ func warnOfSlots(cmd *cobra.Command, r client.Result) {
 	for _, text := range r.SlotWarnings {
 		fmt.Fprintln(cmd.ErrOrStderr(), "warning:", text)
 	}
+}
+
+// announceTime keeps a slow forecast from holding up a stop.
+const announceTime = 5 * time.Second
+
+// announceOutage names the services that an order will take down, before it is given. It asks no
+// question, because scripts run on terminals too.
+func announceOutage(cmd *cobra.Command, o client.Order) {
+	ctx, cancel := context.WithTimeout(cmd.Context(), announceTime)
+	defer cancel()
+	v, err := preview(ctx, o)
+	if err == nil && len(v.Result.Interrupts) > 0 { // the order itself reports an error
+		fmt.Fprintln(cmd.ErrOrStderr(), "warning:", outageText(v.Result))
+	}
+}
+
+func outageText(r client.Result) string {
+	return "this takes " + readiness.List(r.Interrupts) + " down"
 }
 
 // warnOf reports an order that was accepted and has no effect.

@@ -20,9 +20,9 @@ import (
 func newResourceLogs() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "logs RESOURCE",
-		Short: "Show the log of a container, process or systemd unit",
-		Long: "Show the log of a container, process or systemd unit, from the node where it runs or last ran. For a group or clone, show\n" +
-			"the log of each member or instance, with its name and node before each line. This needs the admin role.\n\n" +
+		Short: "Show the log of a service, on all of its nodes",
+		Long: "Show the log of a systemd unit, database, container or process, from the node where it runs or last ran. For a group or\n" +
+			"clone, show the log of each member or instance, with its name and node before each line. This needs the admin role.\n\n" +
 			"Log lines go to standard output, and messages about them to standard error. The exit code is 1 if a log cannot be read.\n" +
 			"--follow continues across log rotation, restarts and failovers, and reports when the resource stops or moves.",
 		Example: `  ha resource logs shop

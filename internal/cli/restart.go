@@ -60,6 +60,7 @@ one, is restarted with its whole group. Another member stops on all nodes at onc
 		if err != nil {
 			return err
 		}
+		announceOutage(cmd, order)
 		limit, stopped := cmp.Or(order.For, cluster.RestartLimit), false
 		var halted error
 		if inCluster {

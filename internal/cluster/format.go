@@ -99,4 +99,5 @@ const (
 	FormatObservations   = 19 // nodes report which checks get a page, and when certificates expire
 	FormatMountAgent     = 19 // ha:mount
 	FormatServiceNews    = 19 // alerts can select services, and each move of a service is an event
+	FormatVRRPMoves      = 19 // a move of a VRRP address stops speakers, and ends with its transition
 )

@@ -28,6 +28,12 @@ func (s *State) IsMoving(m Move, v *Service) bool {
 	return !m.Stays() && s.Agreed().ServiceOf(m.Resource) == v
 }
 
+// MovesSpeakers reports whether m is the move of a VRRP address.
+func MovesSpeakers(s *State, m Move) bool {
+	v := s.Agreed().ServiceOf(m.Resource)
+	return v != nil && v.VRRP
+}
+
 // Same tells whether two are one wish.
 func (m Move) Same(o Move) bool {
 	return m.Resource == o.Resource && m.Node == o.Node && m.Away == o.Away && m.Begun.Equal(o.Begun)
@@ -37,7 +43,8 @@ func (m Move) Same(o Move) bool {
 // itself, the one that stays in its place, or nil if it is over.
 func (m Move) Next(s *State) *Move {
 	r := s.Config.FindResource(m.Resource)
-	if r == nil {
+	// The holder of a VRRP address keeps it by itself, and the speakers that the move has stopped must return.
+	if r == nil || MovesSpeakers(s, m) {
 		return nil
 	}
 	on := s.PromotedOn(r) // of a promotable clone the primary moves

@@ -66,6 +66,12 @@ func (c *Change) Consequences() (*client.Consequences, *cluster.State, error) {
 	if c.Restarts() {
 		asRestarts(v.Moves, c.order.Resource)
 	}
+	if c.operation.interrupts {
+		v.Result.Interrupts = c.interrupted(next, scheduled)
+	}
+	if c.Elects() {
+		v.Moves = c.asElections(v.Moves)
+	}
 	v.Fences = fenced(plan)
 	c.markPending(v)
 	turn := map[string]int{} // of each instance's last action

@@ -65,9 +65,9 @@ func notesLoss(c *Change) error {
 	return nil
 }
 
-// canMove refuses a switchover that could not end with a promotion, and notes why any other move
-// has no effect.
-func canMove(c *Change) error {
+// canMoveResource refuses a switchover that could not end with a promotion, and notes why any other
+// move has no effect.
+func canMoveResource(c *Change) error {
 	id, to := c.database(), c.order.Node
 	if err := leavesNoLostNode(c); err != nil {
 		return err

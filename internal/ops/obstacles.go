@@ -161,6 +161,7 @@ func wouldStart(c *Change) error {
 	}
 	idle := nowhere(plan, c.resource())
 	if len(idle) == 0 {
+		c.Result.Problem = stoppedAddress(next, c.order.Resource)
 		return nil
 	}
 	id := cluster.ConfiguredID(idle[0].Instance)
@@ -173,6 +174,20 @@ func wouldStart(c *Change) error {
 	}
 	c.Result.Problem = fmt.Sprintf("%s will not start (%s); run '%s'", id, idle[0].Summary, fix)
 	return nil
+}
+
+// stoppedAddress warns if id is the name of a service whose virtual IP was stopped separately.
+func stoppedAddress(s *cluster.State, id string) string {
+	n := cluster.NamedServiceOf(s, id)
+	if n == nil || n.Name != id {
+		return ""
+	}
+	for _, v := range n.Addresses {
+		if v.Stopped {
+			return fmt.Sprintf("the virtual IP %s stays stopped; run 'ha resource start %[1]s'", v.ID)
+		}
+	}
+	return ""
 }
 
 // stoppedBefore returns a resource with the target role Stopped that contains a primitive, or

@@ -4,68 +4,11 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
-	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/settings"
 	"linuxha/internal/config"
 )
-
-func move(c *Change) error {
-	s, r, o := c.env.State, c.resource(), &c.order
-	if s.Restarting(r.ID) {
-		return refusal(cluster.RefusedConflict, "a restart is in progress in the service of %s: run 'ha wait', then try again", r.ID)
-	}
-	if s.Config.UsesVRRP(r) {
-		return refusal(cluster.RefusedInvalid, "%s is not moved: VRRP elects its holder; to take it off a node, run 'ha resource ban %[1]s NODE', "+
-			"and 'ha resource clear %[1]s' afterwards; to prefer a node, set vrrp_priority and vrrp_preempt", r.ID)
-	}
-	from := s.PromotedOn(r) // of a promotable clone the primary moves
-	if len(from) == 0 {
-		from = runsOn(s, r)
-	}
-	m := &cluster.Move{Resource: r.ID, Node: o.Node}
-	told := m
-	switch c.Result.From = from; {
-	case slices.Contains(from, o.Node):
-		told = &cluster.Move{Resource: r.ID, Node: o.Node, Away: o.Node} // what applying m makes of it
-	case o.Node != "":
-	case o.Force:
-		return refusal(cluster.RefusedInvalid, "--force needs the node: ha resource move %s NODE --force", r.ID)
-	case len(from) == 1:
-		m.Away = from[0]
-	default:
-		return refusal(cluster.RefusedInvalid, "%s runs on %d nodes; specify where it should go: ha resource move %[1]s NODE", r.ID, len(from))
-	}
-	c.audit = func(*client.Order) string { return moveText(told) }
-	c.replacePreferences()
-	c.replaceMoves()
-	c.add(cluster.Command{Move: m})
-	return nil
-}
-
-// replaceMoves ends the earlier moves of the resources that must move too, which would defeat this one.
-func (c *Change) replaceMoves() {
-	s := c.env.State
-	together := cluster.MovesWith(s, s.Agreed().ServiceOf(c.order.Resource))
-	for _, m := range s.Moves {
-		if m.Stays() && m.Resource != c.order.Resource && slices.Contains(together, s.Agreed().ServiceOf(m.Resource)) {
-			c.add(cluster.Command{MoveDone: &m})
-		}
-	}
-}
-
-// replacePreferences removes what an earlier move by Pacemaker's tools has left, which would defeat
-// this one. Bans stay: a move that fails must not open a node that an administrator has excluded.
-func (c *Change) replacePreferences() {
-	change := editing(c.env.State)
-	c.Result.Constraints = config.ClearPreferences(&change.Config, c.order.Resource)
-	if len(c.Result.Constraints) > 0 {
-		change.Note = "a move replaces " + strings.Join(c.Result.Constraints, ", ")
-		c.add(cluster.Command{Config: change})
-	}
-}
 
 // runsOn lists the nodes where a resource is active, or else those where it is starting.
 func runsOn(s *cluster.State, r *cluster.Resource) []string {

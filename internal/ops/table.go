@@ -27,6 +27,8 @@ type operation struct {
 	// guard looks at the outcome of what build has added. It may refuse, or add to the result.
 	guard   func(*Change) error
 	refuses string // what build and guard refuse, for the reference
+	// interrupts is set if the operation may take a service down without a question.
+	interrupts bool
 	// suppose returns the state that the order leads to. By default its commands are applied.
 	suppose func(*Change) (*cluster.State, error)
 
@@ -42,22 +44,22 @@ func operations() []operation {
 	const admin, operator = cluster.Admin, cluster.Operator
 	return []operation{
 		{name: "move", command: "ha resource move", role: operator, needs: list{resource}, takes: list{node, force},
-			summary: "Move a resource to a node, or away from its node",
-			build:   move, guard: canMove, refuses: "during its restart; to a node that is unfit, or not ready to serve its clients, or during a drill or rolling reboot, unless `force` is set; for a VRRP address; off a lost node that cannot be fenced; without `node`, unless it runs on one node; for a database, unless the target is a replica that confirms commits",
+			summary: "Move a resource to a node, or away from its node; of a clone that runs everywhere, its virtual IPs",
+			build:   move, guard: canMove, refuses: "during its restart; to a node that is unfit, or not ready to serve its clients, or during a drill or rolling reboot, unless `force` is set; for a VRRP address with `vrrp_preempt` or in maintenance, or unless a fit node can take it; off a lost node that cannot be fenced; without `node`, unless it runs on one node; for a database, unless the target is a replica that confirms commits",
 			audit: func(o *client.Order) string { return moveText(&cluster.Move{Resource: o.Resource, Node: o.Node}) }},
 		{name: "ban", command: "ha resource ban", role: operator, needs: list{resource}, takes: list{node, lasts, promoted, force},
 			summary: "Keep a resource, or its promoted role, off a node",
-			build:   ban, guard: keepsANode, refuses: "if no other node can run it, or none is ready to serve its clients, or during its restart, a drill or a rolling reboot, unless `force` is set",
+			build:   ban, interrupts: true, guard: keepsANode, refuses: "if no other node can run it, or none is ready to serve its clients, or during its restart, a drill or a rolling reboot, unless `force` is set",
 			note: says("the ban of RESOURCE from NODE begins")},
 		{name: "clear", command: "ha resource clear", role: operator, needs: list{resource}, takes: list{node}, mayBeGone: node,
 			summary: "End the bans and the move of a resource",
 			build:   clearResource, audit: says("clears the bans and the move of RESOURCE")},
 		{name: "restart", command: "ha resource restart", role: operator, needs: list{resource}, takes: list{lasts},
 			summary: "Stop a resource and its dependents, and start them again", newCommand: &cluster.Command{Restart: &cluster.Restart{}},
-			build: restart, suppose: supposeRestart, guard: canRestart, refuses: "unless it runs and the cluster can stop it; during its drill or a rolling reboot; if `validate` fails; if failures keep a part from starting, or have left one healthy instance that is stateless or behind a virtual IP; while no other instance there is ready; for a database, if a replica has failed, or none runs"},
+			build: restart, interrupts: true, suppose: supposeRestart, guard: canRestart, refuses: "unless it runs and the cluster can stop it; during its drill or a rolling reboot; if `validate` fails; if failures keep a part from starting, or have left one healthy instance that is stateless or behind a virtual IP; while no other instance there is ready; for a database, if a replica has failed, or none runs"},
 		{name: "stop", command: "ha resource stop", role: operator, needs: list{resource},
 			summary: "Stop a resource and keep it stopped",
-			build:   stopResource, note: says("RESOURCE is to be stopped")},
+			build:   stopResource, interrupts: true, note: says("RESOURCE is to be stopped")},
 		{name: "start", command: "ha resource start", role: operator, needs: list{resource},
 			summary: "Let a stopped resource run again, and cancel a restart that is stopping it or waits to",
 			build:   start, guard: wouldStart, note: says("RESOURCE is to be started")},

@@ -29,6 +29,10 @@ resource "app" { agent = "systemd:app" }
 resource "worker" { agent = "systemd:worker" }
 group "site" { members = ["dummy", "app"] }
 clone "workers" { resource = "worker" }
+resource "front" {
+  agent  = "ha:ip"
+  params = { address = "10.0.0.9", serves = "site" }
+}
 `)})
 	if err != nil {
 		t.Fatal(err)
@@ -143,6 +147,7 @@ func TestRefusals(t *testing.T) {
 		"no node":                     {Resource: "app", Node: "other"},
 		"from 0 to 10000":             {Resource: "app", Lines: 10001},
 		"it uses ocf:heartbeat:Dummy": {Resource: "dummy"},
+		"run 'ha resource logs site'": {Resource: "front"},
 		"workers has 33 logs":         {Resource: "workers"},
 	} {
 		if _, no := NewReader(n, r); no == nil || !strings.Contains(no.Text, want) {

@@ -49,6 +49,12 @@ func primitivesOf(s *cluster.State, id string) ([]primitive, *client.Refusal) {
 	if walk(top); found != nil {
 		return found, nil
 	}
+	agent, _ := s.Config.FenceParams(top)
+	if n := cluster.NamedServiceOf(s, id); n != nil && n.Name != id && cluster.IsAddressAgent(agent) {
+		if _, no := primitivesOf(s, n.Name); no == nil {
+			return nil, event.Refuse(cluster.RefusedInvalid, "%s has no log of its own; for that of its service, run 'ha resource logs %s'", id, n.Name)
+		}
+	}
 	var with []string
 	for _, d := range builtin.All() {
 		if d.Logs {

@@ -42,6 +42,8 @@ func materialMoves(old, new *cluster.State) bool {
 	lacks := func(s *cluster.State, m cluster.Move) bool {
 		return !slices.ContainsFunc(s.Moves, func(o cluster.Move) bool { return o.Same(m) || m.Stays() && o.Resource == m.Resource })
 	}
-	return slices.ContainsFunc(new.Moves, func(m cluster.Move) bool { return !m.Stays() && lacks(old, m) }) ||
-		slices.ContainsFunc(old.Moves, func(m cluster.Move) bool { return m.Stays() && lacks(new, m) })
+	requested := func(m cluster.Move) bool { return !m.Stays() && lacks(old, m) }
+	// The end of a VRRP address's move lets its speakers start again.
+	released := func(m cluster.Move) bool { return (m.Stays() || cluster.MovesSpeakers(old, m)) && lacks(new, m) }
+	return slices.ContainsFunc(new.Moves, requested) || slices.ContainsFunc(old.Moves, released)
 }

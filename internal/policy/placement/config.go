@@ -37,6 +37,7 @@ func Config(s *cluster.State) *cluster.Config {
 	}
 	c.Resources = adaptResources(s, c.Resources)
 	banDrilledSpeaker(s, &c)
+	banMovedSpeakers(s, &c)
 	banRevoked(s, &c)
 	deferNewContainers(s, &c)
 	withRestarts(s, &c)

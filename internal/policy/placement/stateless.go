@@ -44,6 +44,7 @@ func adaptStateless(a *cluster.Agreed, c *cluster.Config) {
 func Alone(s *cluster.State, self cluster.Incarnation, now time.Time) (*cluster.Config, *cluster.Status) {
 	bare := *s
 	bare.Restarts, bare.Culprits, bare.Grants, bare.Facts.Drill = nil, nil, nil, nil // only a leader could end them
+	bare.Moves = slices.DeleteFunc(slices.Clone(s.Moves), func(m cluster.Move) bool { return cluster.MovesSpeakers(s, m) })
 	bare.Members = make([]cluster.Member, len(s.Members))
 	for i, m := range s.Members {
 		bare.Members[i] = cluster.Member{Name: m.Name, Witness: m.Witness, State: cluster.NodeOffline}

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"linuxha/client"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
 	"linuxha/internal/testbed/tier"
@@ -163,6 +164,36 @@ func TestVRRP(t *testing.T) {
 	f.logs("host1", "no peer took over|can hold", "can hold")
 	f.heldBy("host1")
 	f.logs("host1", "^restarting|VRRP state", "restarting")
+}
+
+// The bystander's speaker must neither win the election nor stay stopped.
+func TestVRRPMove(t *testing.T) {
+	tier.CI(t)
+	t.Parallel()
+	f := upFront(t, lab.Spec{Nodes: 3, Links: 1}, 3, 1, front4, front6)
+	f.apply(lab.FrontConfig(lab.CheckedServer, front4, "") + lab.VRRPConfig("six", front6, ""))
+	haveBackups := func() {
+		_, err := f.lab.Await(t.Context(), 20*time.Second, "both addresses have two backups", func(s *client.Status) bool {
+			lacksBackup := func(r client.Resource) bool { return r.Takeover != "" && len(r.Backups) != 2 }
+			return len(s.Resources) > 0 && len(s.Moves)+len(s.Moved) == 0 && !slices.ContainsFunc(s.Resources, lacksBackup)
+		})
+		must(t, err)
+	}
+	f.sh("host1", "ha wait --timeout 30s")
+	for _, host := range []string{"host2", "host3", "host1", "host3"} {
+		haveBackups()
+		f.sh("host1", "ha resource move "+lab.FrontClone+" "+host)
+		f.heldBy(host)
+	}
+	haveBackups()
+	f.sh("host1", "ha resource move "+lab.FrontAddress)
+	labtest.Eventually(t, 20*time.Second, "the address leaves host3", func() bool {
+		return slices.Contains([]string{"host1", "host2"}, f.lab.AskServer(t.Context(), front4))
+	})
+	haveBackups()
+	if server := f.lab.AskServer(t.Context(), front6); server != "host3" {
+		t.Errorf("after the move of the other address, %q answers at %v", server, front6)
+	}
 }
 
 // A peer may have announced the address during the stall.
