@@ -79,7 +79,7 @@ func initMain(args []string) int {
 		os.Setenv(name, value)
 	}
 	fmt.Fprintln(control, "ok")
-	if !spec.Systemd {
+	if !spec.Systemd || spec.Kernel != "" { // A chassis leaves systemd to its kernel.
 		return serveHost(spec, control, listener)
 	}
 	if _, err := orders.ReadString('\n'); err == nil { // "go": the links are there

@@ -50,10 +50,18 @@ func runKernelHost(spec initSpec) error {
 	if err := loadSoftdog(); err != nil {
 		return err
 	}
+	if spec.Systemd {
+		return bootSystemd(spec.Name)
+	}
 	// Services expect their directories in /run. Where the machine has no systemd, or
 	// one of its rules fails, the host is still of use.
 	_ = exec.Command("systemd-tmpfiles", "--create", "--prefix=/run").Run()
+	return serveKernelHost(spec.Name, (*initProcess).startDaemon)
+}
 
+// serveKernelHost runs the commands that the chassis passes on, once boot has succeeded.
+// It returns only when that fails.
+func serveKernelHost(name string, boot func(*initProcess) error) error {
 	power, err := net.Listen("unix", defaultPowerSocket)
 	if err != nil {
 		return err
@@ -63,9 +71,9 @@ func runKernelHost(spec initSpec) error {
 	if err != nil {
 		return err
 	}
-	host := &initProcess{name: spec.Name, children: map[int]chan syscall.WaitStatus{}}
+	host := &initProcess{name: name, children: map[int]chan syscall.WaitStatus{}}
 	go host.reap()
-	if err := host.startDaemon(); err != nil {
+	if err := boot(host); err != nil {
 		return err
 	}
 	if err := os.WriteFile(filepath.Join(chassisRun, filepath.Base(chassisBooted)), nil, 0o644); err != nil {

@@ -12,6 +12,7 @@
 package lab
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -47,45 +48,47 @@ const (
 
 // The other names by which the binary is started inside a lab; see Faces.
 const (
-	faceSupervisor   = "ha-lab-power"
-	faceInit         = "ha-lab-init"
-	faceConsole      = "ha-lab-console"
-	faceProbe        = "ha-lab-probe"
-	faceKill         = "ha-lab-kill"
-	faceWriter       = "ha-lab-writer"
-	faceAddressWatch = "ha-lab-address"
-	faceHypervisor   = "ha-lab-hypervisor"
-	faceGuest        = "ha-lab-guest"
-	faceKernelInit   = "ha-lab-boot"
-	faceKernelReset  = "ha-lab-kernel"
-	faceStandIn      = "ha-lab-stand-in"
+	faceSupervisor    = "ha-lab-power"
+	faceInit          = "ha-lab-init"
+	faceConsole       = "ha-lab-console"
+	faceProbe         = "ha-lab-probe"
+	faceKill          = "ha-lab-kill"
+	faceWriter        = "ha-lab-writer"
+	faceAddressWatch  = "ha-lab-address"
+	faceHypervisor    = "ha-lab-hypervisor"
+	faceGuest         = "ha-lab-guest"
+	faceKernelInit    = "ha-lab-boot"
+	faceKernelConsole = "ha-lab-kernel-console"
+	faceKernelReset   = "ha-lab-kernel"
+	faceStandIn       = "ha-lab-stand-in"
 )
 
 // Faces maps the names (argv[0]) under which the binary does the lab's inner
 // work to that work. The functions take all of argv and return the exit code.
 func Faces() map[string]func(args []string) int {
 	return map[string]func([]string) int{
-		faceSupervisor:   superviseMain,
-		faceInit:         initMain,
-		faceConsole:      consoleMain,
-		FenceProgram:     fenceMain,
-		CloudProgram:     cloudMain,
-		faceProbe:        probeMain,
-		ServerProgram:    serverMain,
-		faceHolders:      holdersMain,
-		faceDial:         dialMain,
-		faceKill:         killMain,
-		LedgerProgram:    ledgerMain,
-		faceWriter:       writerMain,
-		faceAddressWatch: addressWatchMain,
-		faceHypervisor:   hypervisorMain,
-		faceGuest:        guestMain,
-		faceKernelInit:   kernelInitMain,
-		faceKernelReset:  kernelResetMain,
-		faceStandIn:      standInMain,
-		faceSpin:         spinMain,
-		faceLeak:         leakMain,
-		faceReaders:      readersMain,
+		faceSupervisor:    superviseMain,
+		faceInit:          initMain,
+		faceConsole:       consoleMain,
+		FenceProgram:      fenceMain,
+		CloudProgram:      cloudMain,
+		faceProbe:         probeMain,
+		ServerProgram:     serverMain,
+		faceHolders:       holdersMain,
+		faceDial:          dialMain,
+		faceKill:          killMain,
+		LedgerProgram:     ledgerMain,
+		faceWriter:        writerMain,
+		faceAddressWatch:  addressWatchMain,
+		faceHypervisor:    hypervisorMain,
+		faceGuest:         guestMain,
+		faceKernelInit:    kernelInitMain,
+		faceKernelConsole: kernelConsoleMain,
+		faceKernelReset:   kernelResetMain,
+		faceStandIn:       standInMain,
+		faceSpin:          spinMain,
+		faceLeak:          leakMain,
+		faceReaders:       readersMain,
 	}
 }
 
@@ -161,10 +164,10 @@ func (s Spec) Validate() error {
 		return fmt.Errorf("%d nodes with watchdogs alone: they need a majority that outlives one node, so three or more, or two and --tiebreaker", s.Nodes)
 	case s.Witness && s.Nodes < 3:
 		return fmt.Errorf("%d nodes, one of them a witness: it decides between two others, so there must be three or more", s.Nodes)
-	case s.Systemd && s.Kernel != "":
-		return errors.New("hosts with a kernel of their own run no systemd: use --kernel or --systemd")
 	case s.KernelClient && s.Kernel == "":
 		return errors.New("--kernel-client needs --kernel")
+	case s.Systemd && s.Kernel != "":
+		return cmp.Or(CheckKernel(s.Kernel), CheckSystemd())
 	case s.Systemd:
 		return CheckSystemd()
 	case s.Kernel != "":

@@ -286,7 +286,7 @@ func (m *mounter) install(spec initSpec, dir hostDirectory) {
 		m.replace("/etc/machine-id", id+"\n")
 		m.replace("/etc/hosts", hosts)
 		if spec.Systemd {
-			m.installSystemd()
+			m.installSystemd(spec.Kernel != "")
 		}
 		if spec.OwnProgram {
 			m.removeMatching("/usr/sbin/ha")

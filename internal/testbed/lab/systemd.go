@@ -53,7 +53,11 @@ func CheckSystemd() error {
 }
 
 // installSystemd makes a fresh installation of the host's view of the machine.
-func (m *mounter) installSystemd() {
+func (m *mounter) installSystemd(ownKernel bool) {
+	kept, masked := bootUnits, maskedUnits
+	if ownKernel {
+		kept, masked = slices.Concat(bootUnits, udevUnits), nil
+	}
 	if units, _ := filepath.EvalSymlinks("/lib/systemd"); units != "/usr/lib/systemd" {
 		// No overlay covers them there: what follows would remove the machine's own files.
 		m.do("install systemd", errors.New("this machine keeps its units outside of /usr"))
@@ -63,9 +67,9 @@ func (m *mounter) installSystemd() {
 		"/lib/systemd/system-shutdown/*", "/etc/fstab", "/var/log/journal/*",
 		"/usr/sbin/policy-rc.d", // it would keep packages from starting and stopping services
 	} {
-		m.removeMatching(pattern, bootUnits...)
+		m.removeMatching(pattern, kept...)
 	}
-	for _, unit := range maskedUnits {
+	for _, unit := range masked {
 		m.link("/etc/systemd/system/"+unit, os.DevNull)
 	}
 	m.makeDirs("/var/log/journal") // so that the journal outlives a boot
@@ -143,13 +147,17 @@ func consoleMain(args []string) int {
 		return 2
 	}
 	syscall.CloseOnExec(initControl)
-	// Until then systemctl would fail. The supervisor bounds the wait.
-	for unix.Access("/run/systemd/private", unix.F_OK) != nil {
-		time.Sleep(10 * time.Millisecond)
-	}
+	awaitSystemd()
 	control := os.NewFile(initControl, "control")
 	fmt.Fprintln(control, "ok")
 	return serveHost(initSpec{hostID: hostID{Name: args[1]}}, control, os.NewFile(initCommands, "commands"))
+}
+
+// awaitSystemd waits until systemctl works. The caller of the lab bounds the wait.
+func awaitSystemd() {
+	for unix.Access("/run/systemd/private", unix.F_OK) != nil {
+		time.Sleep(10 * time.Millisecond)
+	}
 }
 
 // hasSystemd tells whether systemd runs the host; the client has no use for it.
@@ -157,7 +165,8 @@ func (h *host) hasSystemd() bool { return h.lab.spec.Systemd && h.node() }
 
 // signalSystemd stops or continues process 1, which no process of its own host can.
 func (h *host) signalSystemd(signal unix.Signal) error {
-	if !h.hasSystemd() {
+	isChassis := h.lab.spec.kernelOf(h.Name) != ""
+	if !h.hasSystemd() || isChassis {
 		return nil
 	}
 	return unix.PidfdSendSignal(h.running.pidfd, signal, nil, 0)
