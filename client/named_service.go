@@ -15,7 +15,7 @@ type NamedService struct {
 	Reason string `json:"reason,omitempty"`
 	Remedy string `json:"remedy,omitempty"`
 	Fix    *Mend  `json:"fix,omitempty"` // the command of Remedy, if there is a single one
-	// NeedsAction is set if it is down, wholly or in part, and the cluster is not recovering it.
+	// NeedsAction is set if it fails some or all of its clients, and the cluster is not recovering it.
 	NeedsAction bool `json:"needs_action,omitempty"`
 	// Partial is set if it serves only some of its sites. It is at risk then.
 	Partial bool `json:"partial,omitempty"`

@@ -88,7 +88,7 @@ a node whose fencing must be tested again, or would stay down after one failure.
 			if shown.Effects = report.EffectsByName(shown.Effects, status.Names(s)); chosen.name != "" {
 				shown = shown.Only(chosen.name)
 			}
-			return end(scenario, func() { text.scenario(&shown, chosen.name) }, report.FirstFailure(scenario) != nil)
+			return end(scenario, func() { text.scenario(&shown, chosen.name) }, report.FirstFailure(&shown) != nil)
 		}
 		r, err := connect().FreshReadiness(ctx, *pairs || chosen.name != "")
 		if err != nil {

@@ -20,7 +20,7 @@ func printHeadline(out io.Writer, st style, s *client.Status) {
 	if hasState(s, client.StateAtRisk) || hasState(s, client.StateStopped) || health.Critical(s.Problems) {
 		paint = st.warn
 	}
-	if hasState(s, client.StateDown) || slices.ContainsFunc(s.NamedServices, func(x client.NamedService) bool { return x.Partial }) {
+	if hasState(s, client.StateDown) || slices.ContainsFunc(s.NamedServices, func(x client.NamedService) bool { return x.NeedsAction }) {
 		paint = st.bad
 	}
 	fmt.Fprintln(out, paint(s.Headline))

@@ -92,7 +92,7 @@ func (s *scrape) health() {
 func (s *scrape) services() {
 	var (
 		state       = s.gauge("ha_service_state", "1 for the state of a service with its virtual IPs: up, at-risk, down or stopped.", "name", "state")
-		needsAction = s.gauge("ha_service_needs_action", "Whether a service is down, wholly or in part, and the cluster is not recovering it.", "name")
+		needsAction = s.gauge("ha_service_needs_action", "Whether a service fails some or all of its clients, and the cluster is not recovering it.", "name")
 	)
 	for _, x := range s.status.NamedServices {
 		for _, possible := range []client.ClientState{client.StateUp, client.StateAtRisk, client.StateDown, client.StateStopped} {

@@ -60,12 +60,15 @@ func (c *recorder) halt(v *cluster.Service, d cluster.Database) (now cluster.Spa
 	return cluster.Span{From: c.time, State: cluster.SpanUnplanned, Why: d.Halted}, false
 }
 
-// awaitsFirstCommit reports whether a database has been halted ever since its first start. Its clients
-// have lost nothing yet, so the wait for its first replica is no outage.
+// awaitsFirstCommit reports whether a database waits for the first replica that it has ever had. Its
+// clients have lost nothing yet, so that is no outage.
 func (c *recorder) awaitsFirstCommit(v *cluster.Service, d cluster.Database) bool {
-	hasJustStarted := c.past.Service(v).Now().State == ""
-	wasHalted := c.before.Database(d.Resource).Halted != ""
-	return c.HaltsOf(v) == nil && !d.Refuses && (hasJustStarted || wasHalted)
+	hasHadReplica := false
+	for node, known := range d.Record.Copies {
+		hasHadReplica = hasHadReplica || node != d.Record.Primary.Node && !known.Flushed.IsZero()
+	}
+	isSameWait := c.before.Database(d.Resource).Halted != ""
+	return c.HaltsOf(v) == nil && !d.Refuses && (!hasHadReplica || isSameWait)
 }
 
 // isInPlannedOutage reports whether a planned outage of a database is open, or has only just ended.

@@ -61,7 +61,7 @@ func (d *Dispatcher) Run(ctx context.Context) {
 		if changes := troubles.look(state, local, now); len(changes) > 0 {
 			d.commit(ctx, changes...) // else the next look finds them again
 		}
-		news := own.look(state, local, now)
+		news := own.look(state, local, told.hasAny(state), now)
 		if !state.Alerting() {
 			continue
 		}

@@ -32,10 +32,11 @@ func must(t *testing.T, err error) {
 
 // world is two nodes that share one state, and the server of their webhook.
 type world struct {
-	state  *cluster.State
-	leader string // "": there is no quorum
-	now    time.Time
-	notes  []byte
+	state     *cluster.State
+	leader    string // "": there is no quorum
+	removedBy string
+	now       time.Time
+	notes     []byte
 
 	mu     sync.Mutex
 	status int // that the server answers
@@ -73,7 +74,7 @@ type node struct {
 }
 
 func (n node) State() (*cluster.State, *event.Local) {
-	return n.state, &event.Local{Node: n.name, Incarnation: n.state.Member(n.name).Incarnation, Leader: n.leader, Quorate: n.leader != ""}
+	return n.state, &event.Local{Node: n.name, Incarnation: n.state.Member(n.name).Incarnation, Leader: n.leader, Quorate: n.leader != "", Removed: n.removedBy}
 }
 
 func (w *world) Load() (open map[string]*cluster.Notice, err error) {
@@ -403,7 +404,7 @@ func TestAnOutageWithoutQuorumIsReported(t *testing.T) {
 		}
 		for range step.seconds {
 			w.now = w.now.Add(time.Second)
-			w.courier("a").step(t.Context(), watch.look(w.state, local, w.now), w.now)
+			w.courier("a").step(t.Context(), watch.look(w.state, local, false, w.now), w.now)
 		}
 		if len(w.got) != step.sent {
 			t.Fatalf("%s: %+v", step.what, w.got)

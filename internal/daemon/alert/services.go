@@ -2,7 +2,6 @@ package alert
 
 import (
 	"cmp"
-	"fmt"
 	"time"
 
 	"linuxha/client"
@@ -17,6 +16,8 @@ const (
 	// mostNews limits the size of one log entry. The next look finds the rest.
 	mostNews = 100
 )
+
+const wasRemoved = "was removed from the configuration"
 
 // serviceWatch follows the states of the services, and knows which of them have settled.
 type serviceWatch struct {
@@ -33,21 +34,8 @@ type serviceState struct {
 	unsettled time.Time // since when it has not kept any state for long enough; zero if it has
 }
 
-// isDue reports whether the state may be sent.
-func (x serviceState) isDue() bool { return x.unsettled.IsZero() }
-
-// fingerprint differs between two states of which recipients would learn something.
-func fingerprint(a health.ServiceAlert) string {
-	var outageEnded time.Time
-	if a.Outage != nil {
-		outageEnded = a.Outage.Began.Add(a.Outage.Took)
-	}
-	remedy := ""
-	if a.SeenFrom != "" {
-		remedy = a.Remedy
-	}
-	return fmt.Sprint(a.State, a.On, a.NeedsAction, outageEnded.UnixNano(), remedy)
-}
+// hasSettled reports whether the state has lasted for long enough to be sent.
+func (x serviceState) hasSettled() bool { return x.unsettled.IsZero() }
 
 // look returns the states, in the order of the configuration. seenFrom names this node if it has no quorum.
 func (w *serviceWatch) look(s *cluster.State, services []client.NamedService, seenFrom string, now time.Time) (all []serviceState) {
@@ -57,7 +45,8 @@ func (w *serviceWatch) look(s *cluster.State, services []client.NamedService, se
 	for _, service := range services {
 		x := before[service.Name]
 		alert := health.ServiceAlert{NamedService: service, Outage: w.outages[service.Name], SeenFrom: seenFrom}
-		if fingerprint(alert) != fingerprint(x.ServiceAlert) {
+		alert.Spread = cluster.NamedServiceOf(s, service.Name).Front().IsPlainClone()
+		if alert.Key() != x.Key() {
 			x.since = now
 			x.unsettled = cmp.Or(x.unsettled, now)
 		}
@@ -92,7 +81,7 @@ func serviceNews(outbox *cluster.Outbox, states []serviceState, now time.Time) (
 		last := known[x.Name]
 		delete(known, x.Name)
 		isFirstStart := last == nil && x.State == client.StateDown && !x.NeedsAction
-		if isFirstStart || !x.isDue() || last != nil && !x.IsNews(last) {
+		if isFirstStart || !x.hasSettled() || last != nil && !x.IsDue(last, now) {
 			continue
 		}
 		// Recipients hear of a new service only if something is wrong with it.
@@ -101,7 +90,7 @@ func serviceNews(outbox *cluster.Outbox, states []serviceState, now time.Time) (
 	}
 	for _, last := range outbox.Services {
 		if known[last.Object] != nil {
-			add(cluster.ServiceNews{Notice: *health.RemovedService(last, now), Removed: true})
+			add(cluster.ServiceNews{Notice: *health.LastNoticeOf(last, wasRemoved, now), Removed: true})
 		}
 	}
 	return changes[:min(len(changes), mostNews)]

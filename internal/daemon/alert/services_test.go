@@ -58,7 +58,7 @@ func (s *shop) pass(seconds int) {
 		if changes := s.leader.look(state, local, s.now); changes != nil {
 			s.courier.commit(s.t.Context(), changes...)
 		}
-		news := s.own.look(state, local, s.now)
+		news := s.own.look(state, local, s.courier.told.hasAny(state), s.now)
 		for s.courier.step(s.t.Context(), news, s.now) {
 		}
 	}
@@ -118,6 +118,31 @@ func TestOneMessageForEachChangeOfAService(t *testing.T) {
 			s.pass(60)
 			s.heal()
 		}, "at-risk(a) up"},
+		"quorum is lost after the spare": {func(s *shop) {
+			s.result("monitor", 1, "b")
+			s.pass(10)
+			s.partition()
+		}, "at-risk at-risk(a)"},
+		"a clock is behind the end of an outage": {func(s *shop) {
+			s.result("monitor", 1, "a", "b")
+			s.now = s.now.Add(time.Second)
+			s.result("start", 0, "a", "b")
+			s.now, s.leader = s.now.Add(-5*time.Second), tracker{}
+			s.pass(600)
+		}, "up"},
+		"it crashes every six seconds for a minute": {func(s *shop) {
+			for range 10 {
+				s.result("monitor", 1, "a", "b")
+				s.pass(1)
+				s.result("start", 0, "a", "b")
+				s.pass(5)
+			}
+		}, "up up up"},
+		"the node is removed while it has no quorum": {func(s *shop) {
+			s.partition()
+			s.pass(60)
+			s.removedBy = "b"
+		}, "at-risk(a) stopped"},
 		"the leader reports the end of a partition": {func(s *shop) {
 			s.partition()
 			s.pass(60)
@@ -226,7 +251,7 @@ func TestAProblemIsRepeatedWithItsNewRemedy(t *testing.T) {
 		local := &event.Local{Node: "a", Contact: time.Minute, Suspect: "b", Calls: calls, Peers: []event.PeerView{{Node: "b"}}}
 		for range 20 {
 			w.now = w.now.Add(time.Second)
-			for a.step(t.Context(), watch.look(w.state, local, w.now), w.now) {
+			for a.step(t.Context(), watch.look(w.state, local, false, w.now), w.now) {
 			}
 		}
 	}

@@ -30,14 +30,21 @@ func (d *Dispatcher) recall() *told {
 	if err != nil {
 		d.Log.Warn("an earlier no-quorum alert may stay unresolved", "error", err)
 	}
-	if open == nil {
-		open = map[string]*cluster.Notice{}
+	t := &told{notes: d.Notes, log: d.Log, open: map[string]*cluster.Notice{}}
+	for key, n := range open { // version 0.7 has written shorter keys
+		destination, _, _ := strings.Cut(key, " ")
+		t.open[keyOf(destination, subjectOf(n))] = n
 	}
-	return &told{notes: d.Notes, log: d.Log, open: open}
+	return t
 }
 
-func belongsTo(key, destination string) bool {
-	return key == destination || strings.HasPrefix(key, destination+" ")
+func keyOf(destination string, about subject) string {
+	return destination + " " + about.code + " " + about.object
+}
+
+// hasAny reports whether a configured destination has such an alert.
+func (t *told) hasAny(s *cluster.State) bool {
+	return slices.ContainsFunc(s.Config.Destinations(), func(d cluster.Destination) bool { return t.of(d.ID) != nil })
 }
 
 // of returns the alerts of a destination, oldest first.
@@ -45,7 +52,7 @@ func (t *told) of(destination string) (notices []*cluster.Notice) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for _, key := range slices.Sorted(maps.Keys(t.open)) {
-		if belongsTo(key, destination) {
+		if strings.HasPrefix(key, destination+" ") {
 			notices = append(notices, t.open[key])
 		}
 	}
@@ -53,13 +60,11 @@ func (t *told) of(destination string) (notices []*cluster.Notice) {
 	return notices
 }
 
-// about returns the alert of a destination that has the same subject as n, or nil.
-func (t *told) about(destination string, n *cluster.Notice) *cluster.Notice {
-	notices := t.of(destination)
-	if i := slices.IndexFunc(notices, n.Same); i >= 0 {
-		return notices[i]
-	}
-	return nil
+// about returns the alert of a destination on a subject, or nil.
+func (t *told) about(destination string, about subject) *cluster.Notice {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.open[keyOf(destination, about)]
 }
 
 // record notes that n was sent. One that is no longer this node's own view ends its subject.
@@ -68,17 +73,18 @@ func (t *told) record(destination string, n *cluster.Notice) {
 		t.forget(destination, n)
 		return
 	}
-	t.replace(destination, n, n)
+	t.set(keyOf(destination, subjectOf(n)), n)
 }
 
-func (t *told) forget(destination string, n *cluster.Notice) { t.replace(destination, n, nil) }
+func (t *told) forget(destination string, n *cluster.Notice) {
+	t.set(keyOf(destination, subjectOf(n)), nil)
+}
 
-func (t *told) replace(destination string, former, next *cluster.Notice) {
+func (t *told) set(key string, n *cluster.Notice) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	maps.DeleteFunc(t.open, func(key string, n *cluster.Notice) bool { return belongsTo(key, destination) && n.Same(former) })
-	if next != nil {
-		t.open[destination+" "+next.Code+" "+next.Object] = next
+	if t.open[key] = n; n == nil {
+		delete(t.open, key)
 	}
 	if err := t.notes.Save(t.open); err != nil {
 		t.log.Warn("the state of the no-quorum alert will not outlast this daemon", "error", err)

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/history/timeline"
 	"linuxha/internal/core/event"
 	"linuxha/internal/view/health"
 	"linuxha/internal/view/status"
@@ -16,12 +15,13 @@ import (
 
 // localWatch follows the problems and the services while this node has no quorum.
 type localWatch struct {
-	since    time.Time // the loss of quorum
-	problems map[subject]sighting
-	services serviceWatch
-	result   localNews
-	looked   time.Time
-	views    status.Cache
+	isQuorate bool
+	since     time.Time // when that last changed
+	problems  map[subject]sighting
+	services  serviceWatch
+	result    localNews
+	looked    time.Time
+	views     status.Cache
 }
 
 // sighting is a problem that is present, or was so a moment ago.
@@ -34,12 +34,16 @@ type sighting struct {
 
 // localNews is what a node without quorum has to report. It is empty until the lack has lasted.
 type localNews struct {
+	isQuorate  bool
 	isComplete bool // a problem that is missing from present has ended
 	present    []subject
-	// Only one node of a partition has the following.
-	troubles []*cluster.Notice
+	troubles   []*cluster.Notice // only on one node of a partition
+	// services are likewise. With quorum, they are there for as long as this node has open messages of its own.
 	services []serviceState
 }
+
+// mostLocalServices limits the open messages of a node without quorum, because there is no digest for them.
+const mostLocalServices = 20
 
 // tellsFirst tells whether a peer goes before this node. In a large cluster voters go before
 // satellites, who do not hear each other.
@@ -50,19 +54,21 @@ func tellsFirst(s *cluster.State, l *event.Local, peer string) bool {
 	return peer < l.Node
 }
 
-func (w *localWatch) look(s *cluster.State, l *event.Local, now time.Time) localNews {
-	if l.Quorate || s.Stop != nil || !s.Alerting() {
-		*w = localWatch{}
-		return localNews{}
+// look returns the news. hasOpen is whether messages that this node has sent are still open.
+func (w *localWatch) look(s *cluster.State, l *event.Local, hasOpen bool, now time.Time) localNews {
+	isIdle := l.Quorate && !hasOpen || s.Stop != nil || !s.Alerting() || l.Removed != "" || l.Borrowed
+	if isIdle || l.Quorate != w.isQuorate || w.since.IsZero() {
+		*w = localWatch{isQuorate: l.Quorate, since: now}
 	}
-	if w.since.IsZero() {
-		w.since, w.problems = now, map[subject]sighting{}
-	}
-	if now.Sub(w.looked) < lookPause {
+	if isIdle || now.Sub(w.looked) < lookPause {
 		return w.result
 	}
 	w.looked = now
 	report := health.ForAlerts(w.views.Of(s, l, now))
+	if l.Quorate {
+		w.result = localNews{isQuorate: true, services: w.services.look(s, report.Services(), "", now)}
+		return w.result
+	}
 	troubles := w.followProblems(report.AlertsWithoutQuorum(), now)
 	services := w.services.look(s, report.Services(), l.Node, now)
 
@@ -79,6 +85,9 @@ func (w *localWatch) look(s *cluster.State, l *event.Local, now time.Time) local
 
 // followProblems returns the notices of the problems that have lasted. A new remedy has to last too.
 func (w *localWatch) followProblems(alerts []health.Alert, now time.Time) (lasting []*cluster.Notice) {
+	if w.problems == nil {
+		w.problems = map[subject]sighting{}
+	}
 	for _, a := range alerts {
 		key := subjectOf(a.Notice)
 		x, isKnown := w.problems[key]
@@ -114,21 +123,23 @@ func (w *localWatch) followProblems(alerts []health.Alert, now time.Time) (lasti
 func (c *courier) nextLocal(s *cluster.State, l *event.Local, to cluster.Destination, news localNews, now time.Time) *cluster.Notice {
 	// Newest first, so that the loss of quorum is the last problem to end.
 	for _, sent := range slices.Backward(c.told.of(c.id)) {
-		hasEnded := l.Quorate || news.isComplete && !slices.Contains(news.present, subjectOf(sent))
+		hasEnded := l.Quorate || l.Removed != "" || news.isComplete && !slices.Contains(news.present, subjectOf(sent))
 		switch {
 		case sent.Kind == cluster.NoticeTrouble && hasEnded:
 			return new(sent.Resolved(now))
-		case sent.Kind == cluster.NoticeService && l.Quorate:
-			if n := c.handOver(s, l, to, sent, now); n != nil {
+		case sent.Kind == cluster.NoticeService && l.Removed != "":
+			return health.LastNoticeOf(sent, "is no longer reported by "+l.Node+", which was removed from the cluster", now)
+		case sent.Kind == cluster.NoticeService && l.Quorate && news.isQuorate:
+			if n := c.handOver(s, to, sent, news.services, now); n != nil {
 				return n
 			}
 		}
 	}
-	if l.Quorate {
+	if l.Quorate || news.isQuorate {
 		return nil
 	}
 	for _, n := range news.troubles {
-		switch sent := c.told.about(c.id, n); {
+		switch sent := c.told.about(c.id, subjectOf(n)); {
 		case !to.Alert.Selects(n):
 		case sent == nil:
 			return n
@@ -136,24 +147,25 @@ func (c *courier) nextLocal(s *cluster.State, l *event.Local, to cluster.Destina
 			return cluster.Repeating(sent, n)
 		}
 	}
-	return c.nextLocalService(s, to, news.services)
+	if !slices.Contains(to.Alert.Select, cluster.TopicServices) {
+		return nil
+	}
+	return c.nextLocalService(s, news.services, now)
 }
 
-func (c *courier) nextLocalService(s *cluster.State, to cluster.Destination, states []serviceState) *cluster.Notice {
+func (c *courier) nextLocalService(s *cluster.State, states []serviceState, now time.Time) *cluster.Notice {
+	isTrouble := func(n *cluster.Notice) bool { return n.Kind != cluster.NoticeService }
+	hasRoom := len(slices.DeleteFunc(c.told.of(c.id), isTrouble)) < mostLocalServices
 	for _, x := range states {
-		n := x.Notice(nil, x.since)
-		if !to.Alert.Selects(n) || !x.isDue() {
-			continue
+		sent := c.told.about(c.id, subject{string(cluster.NoticeService), x.Name})
+		if x.hasSettled() && sent != nil && x.IsDue(sent, now) {
+			return x.Notice(sent, x.since)
 		}
-		if sent := c.told.about(c.id, n); sent != nil {
-			if x.IsNews(sent) {
-				return x.Notice(sent, x.since)
-			}
+		if !x.hasSettled() || sent != nil || !hasRoom {
 			continue
 		}
 		last := cluster.LastServiceNotice(&s.Outbox, x.Name)
-		if last == nil && isOpen(n) || last != nil && x.IsNews(last) {
-			n = x.Notice(last, x.since)
+		if n := x.Notice(last, x.since); isOpen(n) || last != nil && x.IsNews(last) {
 			n.Replaces = nil // the leader's alert stays open, because other nodes may still have quorum
 			return n
 		}
@@ -163,15 +175,14 @@ func (c *courier) nextLocalService(s *cluster.State, to cluster.Destination, sta
 
 // handOver ends a message of a service that this node has sent without quorum, once the leader's notice
 // is current. It returns the message that does so, or nil if none is due.
-func (c *courier) handOver(s *cluster.State, l *event.Local, to cluster.Destination, sent *cluster.Notice, now time.Time) *cluster.Notice {
-	named := cluster.NamedServiceOf(s, sent.Object)
-	if named == nil || named.Name != sent.Object {
-		return health.RemovedService(sent, now)
+func (c *courier) handOver(s *cluster.State, to cluster.Destination, sent *cluster.Notice, states []serviceState, now time.Time) *cluster.Notice {
+	i := slices.IndexFunc(states, func(x serviceState) bool { return x.Name == sent.Object })
+	if i < 0 {
+		return health.LastNoticeOf(sent, wasRemoved, now)
 	}
-	last := cluster.LastServiceNotice(&s.Outbox, sent.Object)
-	services := health.ForAlerts(status.Of(s, l, now)).Services()
-	current := health.ServiceAlert{NamedService: services[slices.Index(cluster.NamedServices(s), named)], Outage: timeline.LastOutage(s, named)}
-	if last == nil && cluster.SelectsServices(s) || last != nil && current.IsNews(last) {
+	current, last := states[i], cluster.LastServiceNotice(&s.Outbox, sent.Object)
+	leaderIsBehind := last == nil && cluster.SelectsServices(s) || last != nil && current.IsNews(last)
+	if leaderIsBehind || !current.hasSettled() {
 		return nil
 	}
 	leaderHasReported := last != nil && last.Time.After(sent.Time)

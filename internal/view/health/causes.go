@@ -108,7 +108,9 @@ func (c *causes) explain(service string) *headline {
 // isUnderWay reports whether the cluster is taking a step that is to end the outage of a service.
 func (c *causes) isUnderWay(service string) bool {
 	if d := c.Database(service); d != nil && d.State != client.DatabaseUnknown {
-		return d.State == client.DatabasePromoting || d.State == client.DatabaseCreating
+		stored := c.State.Database(d.Resource)
+		keepsFailing := cluster.PromotionKeepsFailing(stored, stored.Record.Primary.Node)
+		return d.State == client.DatabasePromoting && !keepsFailing || d.State == client.DatabaseCreating
 	}
 	return c.held[service] != "" || c.stopping[service] != nil || c.starting[service] != "" || c.State.Restarting(service)
 }

@@ -13,13 +13,15 @@ func (f *facts) sentence(names []string, x client.NamedService) string {
 	who := subject(names, "is", "are")
 	switch {
 	case x.State == client.StateStopped && x.Reason != "":
-		return who + " stopped, as requested: " + x.Reason + "."
+		return who + " stopped: " + x.Reason + "."
 	case x.State == client.StateStopped:
 		return who + " stopped, as requested."
 	case x.State == client.StateUp:
 		return who + " up on " + readiness.List(x.On) + "."
 	case x.Partial:
 		return subject(names, "serves", "serve") + " only some sites, and " + needOfAction(names) + ": " + x.Reason + "."
+	case x.State == client.StateAtRisk && x.NeedsAction:
+		return who + " at risk, and " + needOfAction(names) + ": " + x.Reason + "."
 	case x.State == client.StateAtRisk:
 		return who + " at risk, because " + x.Reason + "."
 	}
@@ -54,7 +56,7 @@ func (r *Report) headline(services []client.NamedService) string {
 	var down, atRisk, stopped []client.NamedService
 	for _, x := range services {
 		switch {
-		case x.State == client.StateDown || x.Partial:
+		case x.State == client.StateDown || x.NeedsAction:
 			down = append(down, x)
 		case x.State == client.StateAtRisk:
 			atRisk = append(atRisk, x)

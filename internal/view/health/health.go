@@ -58,7 +58,7 @@ type kind struct {
 // aliases are the released codes of a problem in the outputs that do not use its own.
 type aliases struct{ warnings, check, verdict, alert string }
 
-type flags uint8
+type flags uint16
 
 const (
 	// tabled: the tables of 'ha status' show it, so it is not among the status's warnings. It is
@@ -76,6 +76,8 @@ const (
 	quietWarning
 	// unready: the service is not ready, because forecasts assume that it runs once and stays up.
 	unready
+	// harmsClients: if it is critical, clients are affected although the service runs.
+	harmsClients
 	// allServices: it concerns every service.
 	allServices
 )
@@ -102,9 +104,10 @@ type problem struct {
 // facts are the input of the functions that find problems.
 type facts struct {
 	*status.View
-	host          []client.Warning
-	knownCauses   *causes    // nil until a problem needs them
-	knownServices []*service // likewise
+	host           []client.Warning
+	knownCauses    *causes                             // nil until a problem needs them
+	knownServices  []*service                          // likewise
+	holdsByService map[*cluster.Service][]cluster.Hold // likewise
 }
 
 // active reports whether the cluster is expected to run its services. Otherwise the lack of quorum,

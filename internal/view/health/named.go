@@ -69,11 +69,13 @@ func (f *facts) isStopped(s *service) bool {
 	return !s.main.Wanted || len(s.Addresses) > 0 && len(s.addresses) == 0
 }
 
-// whatStillRuns qualifies the state of a stopped service, or returns "".
-func (s *service) whatStillRuns() string {
-	switch {
+// qualifyStop returns what is unusual about a stopped service, or "" if it was stopped as a whole on request.
+func (f *facts) qualifyStop(s *service) string {
+	switch ticket := f.Primitive(s.Main.Parts[0]).Ticket; {
 	case s.main.Wanted:
 		return "only its virtual IP is stopped"
+	case ticket != "" && !s.Main.Stopped:
+		return "its ticket " + ticket + " is not granted"
 	case s.main.State == client.ServiceStopping || len(s.main.On) > 0:
 		return "its stop has not ended yet"
 	}
@@ -104,19 +106,21 @@ func (r *Report) Services() []client.NamedService {
 		}
 		switch unserved := f.firstUnserved(s); {
 		case f.isStopped(s):
-			x.State, x.Reason = client.StateStopped, s.whatStillRuns()
+			x.State, x.Reason = client.StateStopped, f.qualifyStop(s)
 		case unserved != nil:
 			x.State = client.StateDown
 			r.explainOutage(s, unserved).fill(&x)
+		case s.main.StoppedMembers != nil:
+			x.State, x.Reason = client.StateStopped, "only "+subject(s.main.StoppedMembers, "is", "are")+" stopped, and its other parts run"
 		case s.risk != nil:
 			x.State, x.On = client.StateAtRisk, s.servingNodes()
 			s.risk.fill(&x)
 		default:
 			x.State, x.On = client.StateUp, s.servingNodes()
 		}
-		if cause, found := r.failingSite(s); found && x.On != nil {
-			x.State, x.Partial = client.StateAtRisk, true
-			cause.fill(&x)
+		if p := r.harmToClients(s); p != nil && x.On != nil {
+			x.State, x.Partial = client.StateAtRisk, p.siteDown
+			p.diagnosis().fill(&x)
 		}
 		x.Summary = f.sentence([]string{x.Name}, x)
 		all = append(all, x)
@@ -171,14 +175,14 @@ func (r *Report) problemsOf(s *service) []problem {
 	return r.byService[s.NamedService]
 }
 
-// failingSite returns the problem of a site that works on no node, while its server serves others.
-func (r *Report) failingSite(s *service) (cause diagnosis, found bool) {
+// harmToClients returns the problem by which a service that runs fails some of its clients, or nil.
+func (r *Report) harmToClients(s *service) *problem {
 	for _, p := range r.problemsOf(s) {
-		if p.siteDown {
-			return p.diagnosis(), true
+		if p.siteDown || p.has(harmsClients) && p.severity >= critical {
+			return &p
 		}
 	}
-	return cause, false
+	return nil
 }
 
 // explainOutage returns why a service is down. unserved is the first of its resources that is.

@@ -36,6 +36,14 @@ func (f *facts) absence(node *client.Node) *obstacle {
 	return o
 }
 
+// bannedBy describes a temporary ban.
+func bannedBy(l *cluster.Location, node string) *obstacle {
+	if hold, isHold := l.Ban(); isHold {
+		return &obstacle{node: node, state: "banned", fix: readiness.MendHold(hold)}
+	}
+	return &obstacle{node: node, state: "excluded until its DRBD copy is current", remedy: "repair the replication, or wait for the resync"}
+}
+
 // mostObstacles is how many different ones the reason of a risk names.
 const mostObstacles = 3
 

@@ -66,10 +66,23 @@ func (f *spareFinder) assess(s *service) *risk {
 
 // lackOfManagement explains a resource that the cluster leaves alone.
 func (f *facts) lackOfManagement(x *client.ServiceStatus) diagnosis {
-	if fix := readiness.MendLeftAlone(f.State, f.State.Agreed().ServiceOf(x.ID), x.On); fix != nil {
+	if fix := f.endOfMaintenance(f.State.Agreed().ServiceOf(x.ID), x.On); fix != nil {
 		return diagnosis{reason: "nothing is recovered during maintenance", fix: fix}
 	}
 	return diagnosis{reason: "unmanaged resources are not recovered", fix: command("ha explain " + x.Name)}
+}
+
+// endOfMaintenance returns what ends the maintenance of a resource, or nil. It indexes the holds, of
+// which there may be one for each resource.
+func (f *facts) endOfMaintenance(v *cluster.Service, nodes []string) *client.Mend {
+	if f.holdsByService == nil {
+		f.holdsByService = map[*cluster.Service][]cluster.Hold{}
+		for _, h := range f.Holds {
+			service := f.State.Agreed().ServiceOf(h.Resource) // nil for the holds of nodes and of the cluster
+			f.holdsByService[service] = append(f.holdsByService[service], h.Hold)
+		}
+	}
+	return readiness.MendLeftAlone(f.State, slices.Concat(f.holdsByService[nil], f.holdsByService[v]), v, nodes)
 }
 
 // lackOfSpare returns nil if a service would still have a fit node after the loss of any one.
@@ -117,7 +130,10 @@ func (f *spareFinder) withNeeds(s *service) (all []*cluster.Service) {
 
 // isCandidate reports whether the configuration lets a node run some resources.
 func (f *spareFinder) isCandidate(resources []*cluster.Service, node *client.Node) bool {
-	isBanned := func(v *cluster.Service) bool { return f.Banned(v, node.Name) }
+	isBanned := func(v *cluster.Service) bool {
+		ban := f.BanOf(v, node.Name)
+		return ban != nil && !status.IsTemporary(ban)
+	}
 	return !node.Witness && !slices.ContainsFunc(resources, isBanned)
 }
 
@@ -127,6 +143,9 @@ func (f *spareFinder) obstacleOn(node *client.Node, resources []*cluster.Service
 		return o
 	}
 	for _, v := range resources {
+		if ban := f.BanOf(v, node.Name); ban != nil {
+			return bannedBy(ban, node.Name)
+		}
 		if why := f.whyUnfit(v, node.Name); why != "" {
 			return &obstacle{node: node.Name, state: "unfit: " + why, fix: command("ha ready " + f.byID[v.ID].Name)}
 		}

@@ -17,7 +17,12 @@ type ServiceAlert struct {
 	client.NamedService
 	Outage   *timeline.Outage // the newest one, if it has ended
 	SeenFrom string           // the node that reports it without quorum, or ""
+	// Spread is set for a clone without an address, whose instances come and go without moving it.
+	Spread bool
 }
+
+// repeatPause is the least time between two messages of which the second is no more urgent, as in a crash loop.
+const repeatPause = 30 * time.Second
 
 // Delay is for how long the state has to last before it is sent. A failover that ends within
 // that time causes only the message of its result.
@@ -28,9 +33,21 @@ func (a ServiceAlert) Delay() time.Duration {
 	return Settle
 }
 
+// Key is the same for two alerts unless IsNews could tell them apart.
+func (a ServiceAlert) Key() string {
+	remedy, nodes := "", a.On
+	if a.SeenFrom != "" {
+		remedy = a.Remedy
+	}
+	if a.Spread {
+		nodes = nil
+	}
+	return fmt.Sprint(a.State, nodes, a.NeedsAction, a.outageEnded().UnixNano(), remedy)
+}
+
 // IsNews reports whether recipients who have got the notice last are to get another one.
 func (a ServiceAlert) IsNews(last *cluster.Notice) bool {
-	if string(a.State) != last.State || !slices.Equal(a.On, last.On) || a.endedOutageAfter(last) {
+	if string(a.State) != last.State || a.hasMoved(last) || a.endedOutageAfter(last) {
 		return true
 	}
 	hasNewRemedy := a.SeenFrom != "" && last.SeenFrom != "" && a.Remedy != last.Hint
@@ -38,13 +55,35 @@ func (a ServiceAlert) IsNews(last *cluster.Notice) bool {
 	return (hasNewRemedy || a.NeedsAction != last.NeedsAction) && !recoveryHasBegun
 }
 
+// IsDue reports whether there is news, and it is time to send it.
+func (a ServiceAlert) IsDue(last *cluster.Notice, now time.Time) bool {
+	isAlike := a.severity() == last.Severity && a.NeedsAction == last.NeedsAction && !a.hasMoved(last)
+	isStopOrStart := (a.State == client.StateStopped) != (last.State == string(client.StateStopped))
+	mustWait := isAlike && !isStopOrStart && now.Sub(last.Time) < repeatPause
+	return a.IsNews(last) && !mustWait
+}
+
+func (a ServiceAlert) hasMoved(last *cluster.Notice) bool {
+	return !a.Spread && len(a.On) > 0 && len(last.On) > 0 && !slices.Equal(a.On, last.On)
+}
+
+func (a ServiceAlert) outageEnded() time.Time {
+	if a.Outage == nil {
+		return time.Time{}
+	}
+	return a.Outage.Began.Add(a.Outage.Took)
+}
+
 func (a ServiceAlert) endedOutageAfter(last *cluster.Notice) bool {
 	isServed := len(a.On) > 0
-	return isServed && a.Outage != nil && a.Outage.Began.Add(a.Outage.Took).After(last.Time)
+	return isServed && a.outageEnded().After(last.Time)
 }
 
 // Notice returns the message that follows last, which may be nil. since is when the state began.
 func (a ServiceAlert) Notice(last *cluster.Notice, since time.Time) *cluster.Notice {
+	if ended := a.outageEnded(); ended.After(since) { // by another node's clock; it must not remain news
+		since = ended
+	}
 	n := &cluster.Notice{
 		Time: since, Kind: cluster.NoticeService, Code: string(cluster.NoticeService), Object: a.Name, Severity: a.severity(),
 		Summary: a.Summary, Hint: a.Remedy, State: string(a.State), On: a.On, NeedsAction: a.NeedsAction, SeenFrom: a.SeenFrom,
@@ -60,7 +99,7 @@ func (a ServiceAlert) severity() string {
 	switch {
 	case a.State == client.StateDown || a.NeedsAction:
 		return critical.word()
-	case a.State == client.StateAtRisk:
+	case a.State == client.StateAtRisk && a.Remedy != "": // the others are configured so, or end by themselves
 		return warning.word()
 	}
 	return "info"
@@ -69,7 +108,7 @@ func (a ServiceAlert) severity() string {
 // changesSince words the move and the outage that recipients do not know of yet.
 func (a ServiceAlert) changesSince(last *cluster.Notice) (text string) {
 	on, former := readiness.List(a.On), readiness.List(last.On)
-	switch hasMoved := on != "" && former != "" && on != former; {
+	switch hasMoved := a.hasMoved(last); {
 	case hasMoved && a.State == client.StateUp:
 		text = " It has moved there from " + former + "."
 	case hasMoved:
@@ -83,8 +122,8 @@ func (a ServiceAlert) changesSince(last *cluster.Notice) (text string) {
 	return text
 }
 
-// RemovedService returns the last notice of a service that is no longer configured.
-func RemovedService(last *cluster.Notice, now time.Time) *cluster.Notice {
-	removed := client.NamedService{Name: last.Object, State: client.StateStopped, Summary: last.Object + " was removed from the configuration."}
-	return ServiceAlert{NamedService: removed}.Notice(last, now)
+// LastNoticeOf ends the messages about a service. why completes a sentence that begins with its name.
+func LastNoticeOf(last *cluster.Notice, why string, now time.Time) *cluster.Notice {
+	gone := client.NamedService{Name: last.Object, State: client.StateStopped, Summary: last.Object + " " + why + "."}
+	return ServiceAlert{NamedService: gone}.Notice(last, now)
 }

@@ -247,7 +247,7 @@ func findUnmanaged(f *facts) (out []problem) {
 				return
 			}
 			on, _ := f.State.Serving(service)
-			p.text, p.checkCode, p.fix = r.ID+" is in maintenance", maintenance, readiness.MendLeftAlone(f.State, service, on)
+			p.text, p.checkCode, p.fix = r.ID+" is in maintenance", maintenance, f.endOfMaintenance(service, on)
 		}
 		if service != nil {
 			p.headline = &headline{one: "is", many: "are", after: " unmanaged, and will not be recovered after a failure.", detail: "the cluster does not manage resources in maintenance either", fix: p.fix}

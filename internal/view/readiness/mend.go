@@ -16,7 +16,7 @@ var mendFencing = &report.Mend{Command: "ha fence devices"}
 func (r *recovery) explain(v *cluster.Service, f *fate) report.Effect {
 	e := report.Effect{Service: v.ID, Outcome: report.Waits, Why: f.waits, Mend: f.mend}
 	on, _ := r.m.Serving(v)
-	maintained := MendLeftAlone(r.m.State, v, on)
+	maintained := MendLeftAlone(r.m.State, r.m.State.Config.Holds(), v, on)
 	failing := r.m.unhealthy(v, r.survivors...)
 	if failing != "" && v.Stateless && len(r.lost) > 0 { // it waits for no fencing
 		return report.Effect{Service: v.ID, Outcome: report.Stops, Why: failing}
@@ -120,8 +120,8 @@ func mendPlace(s *cluster.State, v *cluster.Service, nodes []string) *report.Men
 }
 
 // MendLeftAlone returns what ends the maintenance of a service on one of nodes; nil if it is in none.
-func MendLeftAlone(s *cluster.State, v *cluster.Service, nodes []string) *report.Mend {
-	for _, h := range s.Config.Holds() {
+func MendLeftAlone(s *cluster.State, holds []cluster.Hold, v *cluster.Service, nodes []string) *report.Mend {
+	for _, h := range holds {
 		if h.Kind == cluster.HoldMaintenance && (h.Resource+h.Node == "" || slices.Contains(nodes, h.Node) || s.Agreed().ServiceOf(h.Resource) == v) {
 			return MendHold(h)
 		}

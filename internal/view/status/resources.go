@@ -23,6 +23,7 @@ type Primitive struct {
 	// cluster. That includes the members of a group after such a one.
 	Stopped      bool
 	Wanted       bool               // the cluster is to keep it running
+	Ticket       string             // one that it needs, and that is not granted
 	WantsPrimary bool               // it is to have a promoted instance
 	Writes       replication.Writes // of a database
 	Unserved     string             // why the clients of a running virtual IP get no answer
@@ -251,7 +252,8 @@ func (d *resourceReader) describePrimitive(p Primitive, path []*cluster.Resource
 	serves := slices.ContainsFunc(p.On, func(i client.Instance) bool { return i.Role != "unpromoted" })
 	p.Maintenance = p.Maintenance || serves && !slices.ContainsFunc(p.On, func(i client.Instance) bool { return !d.unmonitored[i.Node] })
 	p.Checks = d.checks(p)
-	mayRun, mayPromote := allowedByTickets(d.State, path)
+	mayRun, mayPromote, ticket := allowedByTickets(d.State, path)
+	p.Ticket = ticket
 	d.stopped = d.stopped || p.Options.Target == settings.RoleStopped || !mayRun
 	p.Stopped = d.stopped
 	if service := d.agreed.ServiceOf(p.ID); service != nil {

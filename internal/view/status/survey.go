@@ -14,13 +14,13 @@ import (
 // survey is what the scheduler reads from attributes and operation histories. Status does not
 // interpret those itself, or it could disagree with the cluster's decisions and with crm_mon.
 type survey struct {
-	standby, maintenance map[string]bool // by node
-	standbyByFailure     map[string]bool // by node: only on_fail keeps it in standby
-	unclean              map[string]bool // by node: a failure there calls for its fencing
-	promoted             map[place]bool  // by the instance's name in histories
-	barred               map[place]bool  // likewise: the fail count has reached the threshold
-	dangling             map[place]bool  // likewise: a migration lacks only its final stop, which maintenance can defer
-	banned               map[place]bool  // by the top-level resource: a configured location keeps it from serving there
+	standby, maintenance map[string]bool             // by node
+	standbyByFailure     map[string]bool             // by node: only on_fail keeps it in standby
+	unclean              map[string]bool             // by node: a failure there calls for its fencing
+	promoted             map[place]bool              // by the instance's name in histories
+	barred               map[place]bool              // likewise: the fail count has reached the threshold
+	dangling             map[place]bool              // likewise: a migration lacks only its final stop, which maintenance can defer
+	banned               map[place]*cluster.Location // by the top-level resource
 	cloneMax             map[string]int
 
 	from, until time.Time // until is zero if no time rule is due
@@ -78,25 +78,35 @@ func newSurvey(s *cluster.State, now time.Time) *survey {
 	return v
 }
 
-// configuredBans leaves out the bans that the cluster adds itself, as for a move or an unfit node.
-func configuredBans(s *cluster.State, bans []scheduler.Ban) map[place]bool {
-	configured := map[string]bool{}
-	for _, l := range s.Config.Locations {
-		configured[l.ID] = true
+// configuredBans leaves out the bans that the cluster adds to a plan, as for a move or an unfit node.
+func configuredBans(s *cluster.State, bans []scheduler.Ban) map[place]*cluster.Location {
+	configured := map[string]*cluster.Location{}
+	for i, l := range s.Config.Locations {
+		configured[l.ID] = &s.Config.Locations[i]
 	}
-	banned := map[place]bool{}
+	banned := map[place]*cluster.Location{}
 	for _, b := range bans {
-		service := s.Agreed().ServiceOf(b.Resource)
-		if service != nil && configured[b.Location] && b.Absolute {
-			banned[place{service.ID, b.Node}] = true
+		service, location := s.Agreed().ServiceOf(b.Resource), configured[b.Location]
+		if service == nil || location == nil || !b.Absolute {
+			continue
+		}
+		if at := (place{service.ID, b.Node}); banned[at] == nil || IsTemporary(banned[at]) {
+			banned[at] = location
 		}
 	}
 	return banned
 }
 
-// Banned reports whether a location constraint keeps a service from serving on a node.
-func (v *View) Banned(service *cluster.Service, node string) bool {
+// BanOf returns the location constraint that keeps a service from serving on a node, or nil. Of
+// several it returns one that is not temporary.
+func (v *View) BanOf(service *cluster.Service, node string) *cluster.Location {
 	return v.survey.banned[place{service.ID, node}]
+}
+
+// IsTemporary reports whether 'ha resource ban' or DRBD's fencing has added a constraint.
+func IsTemporary(l *cluster.Location) bool {
+	_, isHold := l.Ban()
+	return isHold || cluster.IsDRBDFence(*l)
 }
 
 // Barred reports whether fail counts keep a part of a service off a node.
