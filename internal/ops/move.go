@@ -10,6 +10,7 @@ import (
 	"linuxha/internal/cluster/settings"
 	"linuxha/internal/config"
 	"linuxha/internal/policy/fitness"
+	"linuxha/internal/policy/placement"
 )
 
 func move(c *Change) error {
@@ -68,7 +69,7 @@ func (c *Change) addressesToMove() []string {
 		return []string{r.ID}
 	}
 	n := cluster.NamedServiceOf(s, r.ID)
-	if n == nil || !n.Main.IsPlainClone() || r.ID != n.Name && r.ID != n.Main.ID {
+	if n == nil || !n.Main.IsPlainClone() || r.ID != n.Name {
 		return nil
 	}
 	clone := s.Config.At(c.env.Now).Resource([]*cluster.Resource{s.Config.FindResource(n.Main.ID)})
@@ -99,11 +100,17 @@ func placeOf(s *cluster.State, r *cluster.Resource) []string {
 	return runsOn(s, r)
 }
 
-// addMove adds the command of a move. A VRRP address that is on its target already needs none.
+// addMove adds the command of a move. A VRRP address that is on its target already needs none, but
+// an earlier move must not take it away.
 func (c *Change) addMove(m cluster.Move) error {
 	s := c.env.State
 	if cluster.MovesSpeakers(s, m) {
 		if slices.Equal(placeOf(s, s.Config.FindResource(m.Resource)), []string{m.Node}) {
+			for _, earlier := range s.Moves {
+				if earlier.Resource == m.Resource {
+					c.add(cluster.Command{MoveDone: &earlier})
+				}
+			}
 			return nil
 		}
 		if err := c.canElect(m); err != nil {
@@ -128,8 +135,7 @@ func (c *Change) canElect(m cluster.Move) error {
 	var reasons []string
 	for i := range s.Members {
 		node := &s.Members[i]
-		isTarget := node.Name == m.Node || m.Node == "" && node.Name != m.Away && !s.IsWitness(node)
-		if !isTarget {
+		if !placement.IsTarget(s, m, node) {
 			continue
 		}
 		why := ""
@@ -203,6 +209,8 @@ func (c *Change) cannotHold(address *cluster.Service, m *cluster.Member) string 
 		return cluster.ServiceName(s, served.ID) + " does not run on " + m.Name
 	case !runs(address):
 		return m.Name + " takes no part in its election (see 'ha explain " + address.ID + "')"
+	case !placement.CanKeep(s, address, m.Name):
+		return cluster.ServiceName(s, address.ID) + " is about to stop on " + m.Name
 	}
 	return ""
 }
@@ -213,15 +221,25 @@ func canMove(c *Change) error {
 		return canMoveResource(c)
 	}
 	s := c.env.State
-	isScheduled := func(id string) bool { return !s.Config.UsesVRRP(s.Config.FindResource(id)) }
-	if i := slices.IndexFunc(c.Result.Addresses, isScheduled); i >= 0 {
-		c.order.Resource = c.Result.Addresses[i]
-		return canMoveResource(c)
+	for _, id := range c.Result.Addresses {
+		if r := s.Config.FindResource(id); !s.Config.UsesVRRP(r) {
+			if err := c.canMoveAddress(r); err != nil {
+				return err
+			}
+		}
 	}
-	if c.order.Force || c.Result.Unchanged {
+	if c.order.Force || !c.Elects() {
 		return nil
 	}
 	return guardMove(c)
+}
+
+// canMoveAddress guards the move of one of a service's addresses, as if the order had named it.
+func (c *Change) canMoveAddress(r *cluster.Resource) error {
+	named, from := c.order.Resource, c.Result.From
+	defer func() { c.order.Resource, c.Result.From = named, from }()
+	c.order.Resource, c.Result.From = r.ID, placeOf(c.env.State, r)
+	return canMoveResource(c)
 }
 
 // Elects reports whether the order moves a VRRP address. Its next state has stopped speakers, but

@@ -116,3 +116,21 @@ func TestACloneWithFewerInstancesThanNodesMovesItself(t *testing.T) {
 		t.Errorf("%+v, moves %+v", result, w.s.Moves)
 	}
 }
+
+func TestAMoveStopsNoSpeakerForATargetThatLeaves(t *testing.T) {
+	for name, then := range map[string]func(*world){
+		"a standby":           func(w *world) { w.give(client.Order{Do: "standby", Node: "c"}) },
+		"a crash of its site": func(w *world) { w.result("c", "shop", "monitor", cluster.CodeError) },
+		"a move back":         func(w *world) { w.give(client.Order{Do: "move", Resource: "site", Node: "a"}) },
+	} {
+		w := shopTrio(t)
+		w.give(client.Order{Do: "move", Resource: "site", Node: "c"})
+		then(w)
+		if got := w.speakers(); !slices.Contains(got, "a") {
+			t.Errorf("after %s, the plan has speakers on %v", name, got)
+		}
+	}
+	w := shopTrio(t)
+	w.give(client.Order{Do: "ban", Resource: "front", Node: "c"})
+	w.refused(client.Order{Do: "move", Resource: "site", Node: "c", Force: true}, cluster.RefusedConflict, "site is about to stop on c")
+}

@@ -16,8 +16,10 @@ func (e *Engine) endMoves(all bool) {
 			return false
 		}
 		next := m.Next(e.state)
+		// A VRRP address has no backup until its move ends, so that move never waits for another plan.
+		mayWait := !m.Stays() && !cluster.MovesSpeakers(e.state, m)
 		switch {
-		case next == nil && !m.Stays() && (e.walk.pinned || e.walk.half): // the next plan is free to fulfil it
+		case next == nil && mayWait && (e.walk.pinned || e.walk.half): // the next plan is free to fulfil it
 		case next == nil:
 			e.propose(cluster.Command{MoveDone: &m})
 		case !next.Same(m):
