@@ -15,6 +15,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/view/status"
 )
 
 func newResourceLogs() *cobra.Command {
@@ -62,6 +63,7 @@ func newResourceLogs() *cobra.Command {
 		}
 		if request.Node == "" && !*asJSON {
 			p.printFailuresElsewhere(s)
+			p.printOtherParts(s, r)
 		}
 		if p.failed {
 			return &ExitError{Code: ExitFailure}
@@ -69,6 +71,16 @@ func newResourceLogs() *cobra.Command {
 		return nil
 	}
 	return cmd
+}
+
+// printOtherParts names the group of a service if its name also is that of one member, whose log was shown.
+func (p *logPrinter) printOtherParts(s *client.Status, shown *client.Resource) {
+	for _, x := range s.NamedServices {
+		main := status.Find(s.Resources, x.Resources[0])
+		if x.Name == shown.ID && len(primitivesOf(main)) > len(primitivesOf(shown)) {
+			fmt.Fprintln(p.messages, styleOf(p.messages).faint("-- for all parts of "+x.Name+": ha resource logs "+main.ID))
+		}
+	}
 }
 
 // hasSeveralLogs reports whether a resource is a group or clone, or within a clone.

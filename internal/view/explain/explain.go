@@ -368,7 +368,7 @@ func (e *explainer) whyHolder(address *client.Resource, holder string) string {
 	preempts, _ := settings.AgentBool(e.state.Config.Param(e.state.Config.FindResource(address.ID), "vrrp_preempt"))
 	switch {
 	case !slices.ContainsFunc(others, obstacle.isNone):
-		return "no other node is fit to take it"
+		return "the cluster can move it to no other node"
 	case preempts:
 		return "with vrrp_preempt the healthy node with the highest vrrp_priority takes it"
 	}

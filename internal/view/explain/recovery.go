@@ -8,6 +8,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/replication"
 	"linuxha/internal/view/readiness"
+	"linuxha/internal/view/status"
 )
 
 // Step is one command of a recovery that needs an administrator.
@@ -43,11 +44,16 @@ func RecoveryOf(state *cluster.State, s *client.Status) Recovery {
 		r.Steps = append(r.Steps, Step{"ha quorum force", "continues without a majority; services run twice if " + anyOf(r.Missing) + " still runs"})
 	}
 	for _, d := range s.Databases {
-		if v := state.Agreed().ServiceOf(d.Resource); v != nil && !v.Stopped {
+		if needsAction(s, d.ID) {
 			r.Steps = append(r.Steps, databaseSteps(state, s, d, r.Missing)...)
 		}
 	}
 	return r
+}
+
+// needsAction is false while the cluster recovers a resource by itself, when no lossy step must be advised.
+func needsAction(s *client.Status, id string) bool {
+	return slices.ContainsFunc(s.NamedServices, func(x client.NamedService) bool { return x.NeedsAction && slices.Contains(x.Resources, id) })
 }
 
 func databaseSteps(state *cluster.State, s *client.Status, d client.Database, missing []string) []Step {
@@ -62,12 +68,10 @@ func databaseSteps(state *cluster.State, s *client.Status, d client.Database, mi
 		awaited = d.Needs
 	}
 	absent := slices.DeleteFunc(slices.Clone(awaited), func(node string) bool { return !slices.Contains(missing, node) })
-	successor := newestCopy(record, candidates)
-	// Among diverged copies, the amount of WAL does not show which commits matter.
-	mayPromote := record.Loss(successor, context).Refusal == "" && record.Verdict(context).Reason != replication.Diverged
+	successor := successorOf(record, context, candidates, s.Quorate)
 	var steps []Step
 	switch {
-	case len(absent) > 0 && (!s.Quorate || mayPromote):
+	case len(absent) > 0 && successor != "" && (!s.Quorate || d.State == client.DatabaseBlocked):
 		steps = append(steps, Step{
 			fmt.Sprintf("ha postgres promote %s %s --accept-loss", d.ID, successor),
 			fmt.Sprintf("gives %s a primary; commits that only %s has are lost", d.ID, anyOf(absent)),
@@ -84,21 +88,19 @@ func databaseSteps(state *cluster.State, s *client.Status, d client.Database, mi
 	return steps
 }
 
-// newestCopy returns the candidate that is known to have the most WAL.
-func newestCopy(record replication.Record, candidates []string) string {
-	if slices.Contains(candidates, record.Primary.Node) {
-		return record.Primary.Node
+// successorOf returns the node to promote, or "" if none can be advised. Without quorum the record may
+// be outdated, so a choice among several nodes is left to 'ha status' after the first step.
+func successorOf(record replication.Record, context replication.Context, candidates []string, quorate bool) string {
+	switch {
+	case !quorate && len(candidates) == 1:
+		return candidates[0]
+	case !quorate:
+		return "NODE"
+	case record.Verdict(context).Reason == replication.Diverged: // the amount of WAL does not show which commits matter
+		return ""
 	}
-	known := func(node string) uint64 {
-		return max(record.Answers[node].Position.Offset, record.Copies[node].Flushed.Offset)
-	}
-	newest := candidates[0]
-	for _, node := range candidates {
-		if known(node) > known(newest) {
-			newest = node
-		}
-	}
-	return newest
+	node, _ := status.LeastLoss(record, context)
+	return node
 }
 
 func anyOf(nodes []string) string {

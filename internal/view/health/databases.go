@@ -41,7 +41,7 @@ func findBlockedDatabases(f *facts) (out []problem) {
 		reason := record.Verdict(context).Reason
 		if reason == replication.Diverged { // the amount of WAL does not show which commits matter
 			hints = append(hints, "choose the node whose commits to keep, and run: ha postgres promote "+d.ID+" NODE --accept-loss")
-		} else if node, loss := leastLoss(record, context); node != "" {
+		} else if node, loss := status.LeastLoss(record, context); node != "" {
 			hints = append(hints, fmt.Sprintf("to continue without waiting, which %s: ha postgres promote %s %s --accept-loss", status.LossText(loss), d.ID, node))
 		}
 		if hints == nil && reason == replication.CopiesLost {
@@ -81,16 +81,6 @@ func (f *facts) toHearFrom(node string, d client.Database, presence replication.
 		return "the data directory on " + node + " is empty: check its mount, and the options data and version"
 	}
 	return ""
-}
-
-// leastLoss returns the node whose forced promotion would keep the most, or "".
-func leastLoss(r replication.Record, context replication.Context) (best string, least replication.Loss) {
-	for _, node := range context.Nodes {
-		if loss := r.Loss(node, context); loss.Refusal == "" && (best == "" || loss.Known < least.Known) {
-			best, least = node, loss
-		}
-	}
-	return best, least
 }
 
 func findWaitingCommits(f *facts) (out []problem) {

@@ -239,6 +239,8 @@ func (f *facts) lackOfQuorum() diagnosis {
 	switch call := f.failedCall(); {
 	case call != nil:
 		return diagnosis{reason: reason + ", and could not fence it", remedy: forceAfterFailedFencing(call.Target.Node), needsAction: true}
+	case f.isBeingFenced():
+		return diagnosis{reason: "the other nodes are fencing " + f.Node}
 	case f.Local.Suspect != "":
 		return diagnosis{reason: reason + ", and fences it"}
 	case f.awaitedRestart() != "" || f.HearsMajority() && f.Local.Forked == "" && len(f.Local.Awaited) == 0:

@@ -140,7 +140,7 @@ func (f *facts) quorumHint() string {
 		return "the other nodes cannot reach " + f.Node + " at its former address"
 	case f.Local.AwaitingForce != nil:
 		return subject(f.Local.AwaitingForce, "has", "have") + " no usable state; " + forceHint(f.Node, readiness.List(f.Local.AwaitingForce))
-	case self != nil && self.State == cluster.NodeLost && (s.OpenFencing(self.Name) != nil || s.FencingFailed(self)):
+	case f.isBeingFenced():
 		return "the others are fencing it: it rejoins when it has rebooted, or when that fails and it has stopped its services"
 	case f.Local.Suspect != "" && f.failedCall() == nil:
 		return "quorum returns automatically when " + f.Local.Suspect + " is back or has been fenced"
@@ -167,6 +167,12 @@ func (f *facts) quorumHint() string {
 		whom = fmt.Sprintf("%d of the voters %s", needed, strings.Join(missing, ", "))
 	}
 	return "bring back " + whom + "; if that is impossible, see 'ha quorum force --help'"
+}
+
+// isBeingFenced reports whether the log shows that the others are fencing this node, or have tried to.
+func (f *facts) isBeingFenced() bool {
+	self := f.State.Member(f.Node)
+	return self != nil && self.State == cluster.NodeLost && (f.State.OpenFencing(self.Name) != nil || f.State.FencingFailed(self))
 }
 
 // thirdWasOffHint explains why two of three hosts have no quorum after a blackout, or returns "".

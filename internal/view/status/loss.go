@@ -14,6 +14,16 @@ func LossText(l replication.Loss) string {
 	return fmt.Sprintf("loses every commit after WAL position %s (at least %s of WAL)", l.Kept, Size(l.Known))
 }
 
+// LeastLoss returns the node whose forced promotion would keep the most, or "".
+func LeastLoss(r replication.Record, context replication.Context) (best string, least replication.Loss) {
+	for _, node := range context.Nodes {
+		if loss := r.Loss(node, context); loss.Refusal == "" && (best == "" || loss.Known < least.Known) {
+			best, least = node, loss
+		}
+	}
+	return best, least
+}
+
 // Size returns a number of bytes in a unit that suits it.
 func Size(bytes uint64) string {
 	if bytes < 1<<10 {
