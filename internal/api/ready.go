@@ -21,11 +21,16 @@ func (s *server) readiness(w http.ResponseWriter, r *http.Request) {
 		s.answerReadiness(w, r, s.Forecaster().Current(r.Context(), pairs))
 		return
 	}
-	if state, _ := s.State(); surveyed != "" && !isService(state, surveyed) {
+	state, _ := s.State()
+	wanted := func(resource string) bool {
+		isPartOfSurveyed := wantsNames(r) && cluster.ServiceName(state, resource) == surveyed
+		return surveyed == "" || resource == surveyed || isPartOfSurveyed
+	}
+	isWanted := func(v *cluster.Service) bool { return wanted(v.ID) }
+	if surveyed != "" && !slices.ContainsFunc(state.Agreed().Services(), isWanted) {
 		refuse(w, event.Refuse(cluster.RefusedNotFound, "there is no service %q; 'ha ready' lists them", surveyed))
 		return
 	}
-	wanted := func(service string) bool { return surveyed == "" || service == surveyed }
 	result, err := s.Forecaster().Surveyed(r.Context(), depthOf(r), pairs, wanted)
 	if err != nil {
 		refuse(w, refusalOf("this node", err))
@@ -40,11 +45,6 @@ func (s *server) answerReadiness(w http.ResponseWriter, r *http.Request, result 
 		readiness.Report = report.ByName(readiness.Report)
 	}
 	answer(w, http.StatusOK, readiness)
-}
-
-func isService(state *cluster.State, id string) bool {
-	v := state.Agreed().ServiceOf(id)
-	return v != nil && v.ID == id
 }
 
 // withVerdict adds the verdict to a forecast. host are the problems of the daemon's own host.
