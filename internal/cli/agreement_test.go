@@ -218,7 +218,7 @@ func (o outputs) ready(s *situation, problems []client.Warning) client.Verdict {
 	return r.Verdict
 }
 
-// top waits until 'ha top' shows the verdict with the mark of its level.
+// top waits until 'ha top' shows the verdict with the mark of its level, or the headline if a service is down.
 func (o outputs) top(verdict client.Verdict) {
 	o.Setenv("NO_COLOR", "1")
 	o.Setenv("LC_ALL", "C")
@@ -228,6 +228,12 @@ func (o outputs) top(verdict client.Verdict) {
 	go func() { ended <- top.Run(ctx, client.NewClient(client.SocketPath(o.root)), tty, tty, "") }()
 	mark := map[client.Level]string{client.LevelOK: "* ", client.LevelDegraded: "! ", client.LevelFailing: "X "}[verdict.Level]
 	want, styles := mark+verdict.Text[:min(len(verdict.Text), 25)], regexp.MustCompile(`\x1b\[[0-9;]*m`)
+	if verdict.Code == health.Away {
+		want = verdict.Headline[:min(len(verdict.Headline), 25)]
+	}
+	if _, err := terminal.WriteString("6"); err != nil { // the problems, for which the banner may have no room
+		o.Fatal(err)
+	}
 	var screen []byte
 	for buffer := make([]byte, 1<<16); !bytes.Contains(styles.ReplaceAll(screen, nil), []byte(want)); {
 		n, err := terminal.Read(buffer)

@@ -62,6 +62,7 @@ func TestTopThroughAFailover(t *testing.T) {
 	p.on = lab.Client
 	p.write("/tmp/authority.crt", authority)
 	p.tmux("new", "-d", "-x", "80", "-y", "24", "env", "HA_TOKEN="+token, "HA_AUTHORITY=/tmp/authority.crt", "HA_SERVER="+from+",host1,host2,host3", "ha", "top")
+	p.shows("All services are up.")
 	p.shows("→ next")
 	p.shows("site-web on "+from+":", "Enter")
 	p.shows("site moves to", "3")
@@ -69,6 +70,7 @@ func TestTopThroughAFailover(t *testing.T) {
 		t.Fatal(err)
 	}
 	p.shows("2 of 3 nodes online")
+	p.shows("site has moved from "+from, "1")
 	p.shows(from+" is fenced", "5", "/fenced", "Enter")
 	p.tmux("resize-window", "-x", "160", "-y", "40")
 	p.shows("│ The failover from "+from, "/", "C-u", "Enter", "4")

@@ -9,6 +9,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/history/timeline"
+	"linuxha/internal/cluster/report"
 )
 
 const (
@@ -170,6 +171,9 @@ func (f *feed) followReady(ctx context.Context) {
 		if err != nil || ready.Stale {
 			again = time.Second
 		}
+		if err == nil {
+			ready.Report = report.ByName(ready.Report)
+		}
 		return func(m *model) { m.ready.set(ready, index, err) }, again
 	})
 }
@@ -187,8 +191,8 @@ func (f *feed) followPlan(ctx context.Context) {
 
 func (f *feed) followPast(ctx context.Context) {
 	f.follow(ctx, &f.past, func(ctx context.Context, index uint64) (func(*model), time.Duration) {
-		past, err := f.client.Timeline(ctx, time.Now().Add(-pastTime), time.Now().Add(pastTime)) // The clock of the daemon may be ahead.
-		return func(m *model) { m.past.set(past, index, err) }, time.Second                      // Open outages grow.
+		past, err := f.client.NamedTimeline(ctx, time.Now().Add(-pastTime), time.Now().Add(pastTime)) // The clock of the daemon may be ahead.
+		return func(m *model) { m.past.set(past, index, err) }, time.Second                           // Open outages grow.
 	})
 }
 

@@ -14,7 +14,7 @@ const (
 	// wideColumns is the width from which the detail stands beside the list.
 	wideColumns = 130
 	// bannerRows is fixed, so that the list does not jump when the verdict changes.
-	bannerRows = 3
+	bannerRows = 4
 )
 
 // frame returns the whole screen.
@@ -75,7 +75,7 @@ func (m *model) title() line {
 		soft.sayf("%s live from %s", m.now.Format(time.TimeOnly), s.Node))
 }
 
-// banner is the verdict, or says that nothing on the screen is the present.
+// banner is the headline and the verdict, or says that nothing on the screen is the present.
 func (m *model) banner() []line {
 	if !m.live() {
 		why := "The daemon or the connection to it is stalled."
@@ -86,25 +86,40 @@ func (m *model) banner() []line {
 			alarm.say(" NOT LIVE ").and(bad.sayf(" No response for %s. The data below is outdated. Retrying.", m.now.Sub(m.heard).Round(time.Second))),
 			plain.say("  "+why))
 	}
-	all := m.troubles()
+	lines := m.headlineLines()
+	return append(lines, m.verdictLines(bannerRows-len(lines))...)
+}
+
+// verdictLines fills some rows with the most urgent troubles.
+func (m *model) verdictLines(rows int) []line {
+	all := m.furtherTroubles()
+	if rows == 0 || len(all) == 0 {
+		return nil
+	}
 	lines := wrap(m.columns, troubleLines(all[0])...)
-	if first := all[0]; len(lines) > bannerRows && health.IsProblem(first) {
+	if first := all[0]; len(lines) > rows && health.IsProblem(first) {
 		// The command is shown whole or not at all. A confirmation is unsafe without its condition,
 		// which may be cut off.
 		var mend []line
-		if first.Mend != nil && first.Mend.Order != "fence-confirm" && command(first.Mend.Command).width() <= m.columns {
+		isSafeAlone := first.Mend != nil && first.Mend.Order != "fence-confirm"
+		if isSafeAlone && rows > 1 && command(first.Mend.Command).width() <= m.columns {
 			mend = []line{command(first.Mend.Command)}
 		}
 		first.Mend = nil
-		lines = box(m.columns, bannerRows-len(mend), wrap(m.columns, troubleLines(first)...))
-		more, last := soft.say(" (key 6)"), len(lines)-1
-		lines[last] = lines[last].fit(m.columns - more.width()).and(more)
-		return append(lines, mend...)
+		return append(m.shortened(wrap(m.columns, troubleLines(first)...), rows-len(mend)), mend...)
 	}
-	for _, t := range all[1:min(len(all), bannerRows)] {
+	for _, t := range all[1:min(len(all), rows)] {
 		lines = append(lines, levelMark(t.Level).and(plain.say(t.Text)))
 	}
-	return lines[:min(len(lines), bannerRows)]
+	return lines[:min(len(lines), rows)]
+}
+
+// shortened cuts lines to some rows, and names the view that has the rest.
+func (m *model) shortened(lines []line, rows int) []line {
+	lines = box(m.columns, rows, lines)
+	more := soft.say(" (key 6)")
+	lines[rows-1] = lines[rows-1].fit(m.columns - more.width()).and(more)
+	return lines
 }
 
 func (m *model) tabs() line {
@@ -239,7 +254,7 @@ func section(title string, lines []line) []line {
 }
 
 func helpLines() (lines []line) {
-	for text := range strings.SplitSeq(`1 Map       resource placement; Enter shows why, and the effect of a failure
+	for text := range strings.SplitSeq(`1 Map       services and their parts; Enter shows why, and the effect of a failure
 2 Nodes     links and fencing; Enter shows what stops without the node
 3 Ready     each single failure, with the expected downtime
 4 Outages   downtime in the last 30 days; Enter shows the stages of a failover

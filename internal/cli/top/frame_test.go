@@ -38,6 +38,17 @@ func example(text string, resources int) *model {
 	return m
 }
 
+// withServices adds what a daemon of 0.8 reports: a headline, and a service for each resource.
+func withServices(m *model, text string) *model {
+	m.status.Headline = text
+	for _, r := range m.status.Resources {
+		m.status.NamedServices = append(m.status.NamedServices, client.NamedService{
+			Name: r.ID, Resources: []string{r.ID}, State: client.StateDown, Summary: text, Remedy: text, NeedsAction: true, Addresses: []string{text},
+		})
+	}
+	return m
+}
+
 func expect(t *testing.T, m *model, typed, want, not string) {
 	t.Helper()
 	keys, _ := decode(typed)
@@ -53,7 +64,12 @@ func TestFramesFitAndTextStaysText(t *testing.T) {
 	const hostile = "\x1b]0;x\a\x1b[31m\u009b2J\x9b\r\n\u202e日本e\u0301"
 	keys := []key{"1", "2", "3", "4", "5", "6", "\r", "\r", "/", "?", "日", "\x7f", keyEscape, keyEscape, keyDown, keyEnd, keyPageUp}
 	rng := rand.New(rand.NewPCG(1, 1))
-	for _, m := range []*model{example(hostile, 3), example(strings.Repeat(hostile, 30), 40), {present: present{status: &client.Status{}}}} {
+	long := strings.Repeat(hostile, 30)
+	models := []*model{
+		example(hostile, 3), example(long, 40), withServices(example(hostile, 3), hostile), withServices(example(long, 40), long),
+		{present: present{status: &client.Status{}}},
+	}
+	for _, m := range models {
 		for range 600 {
 			m.columns, m.rows = 1+rng.IntN(200), 1+rng.IntN(50)
 			if m.lost = nil; rng.IntN(10) == 0 {

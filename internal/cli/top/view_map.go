@@ -11,11 +11,11 @@ import (
 	"linuxha/internal/cluster/report"
 )
 
-// resourceList is the map: a row for each resource, and a column for each node if they fit.
+// resourceList is the map: a row for each service and each of its parts, and a column for each node if they fit.
 func (m *model) resourceList() list {
 	l := list{empty: soft.say("There are no resources yet: 'ha apply FILE' configures them.")}
 	nodes := m.mapColumns()
-	if l.head = [][]line{headings("RESOURCE", "STATE   ")}; nodes == nil {
+	if l.head = [][]line{headings("SERVICE", "STATE   ")}; nodes == nil {
 		l.head[0] = append(l.head[0], headings("ON", "NEXT")...)
 	} else {
 		l.head = append(l.head, []line{nil, nil}, []line{nil, soft.say("links")})
@@ -29,52 +29,97 @@ func (m *model) resourceList() list {
 	if nodes != nil && m.status.Quorate && m.ready.err == nil && !m.foreseen() {
 		l.head[1] = append(l.head[1], soft.say("(updating)"))
 	}
-	risks, nexts := m.nodeRisks(), map[string]string{}
-	if m.foreseen() {
-		for _, s := range m.report().Services {
-			nexts[s.ID] = s.Next
-		}
+	forecast := m.mapForecast()
+	services, others := m.services()
+	for _, s := range services {
+		l.rows = append(l.rows, m.serviceRows(s, nodes, forecast)...)
 	}
-	var add func(r, service *client.Resource, depth int)
-	add = func(r, service *client.Resource, depth int) {
-		on, risk, next := instances(r), risks[r.ID], nexts[r.ID]
-		cells := []line{blanks(2 * depth).and(plain.say(r.ID)), m.resourceState(r)}
-		if nodes == nil {
-			where := listed(hosts(on))
-			if r.Migration != nil {
-				where = fmt.Sprintf("%s → %s %d %%", r.Migration.Source, r.Migration.Target, r.Migration.Percent())
-			}
-			cells = append(cells, plain.say(where), soft.say(next))
-		}
-		for _, n := range nodes {
-			mark := addressMark(r, n.Name)
-			if r.Migration != nil && r.Migration.Target == n.Name {
-				mark = warn.sayf("… %d %%", r.Migration.Percent())
-			}
-			if mark == nil {
-				mark = placeMark(on, n.Name, next)
-			}
-			cells = append(cells, mark)
-		}
-		if risk.Outcome != "" && m.foreseen() {
-			cells = append(cells, outage(risk))
-		} else if risk.Outcome != "" {
-			cells = append(cells, soft.sayf("(%s)", outage(risk)))
-		}
-		l.rows = append(l.rows, row{r.ID, cells, service.ID + " " + r.Agent + " " + listed(hosts(on)), func() []line { return m.why(r, service.ID) }})
-		if r.Backends != nil {
-			l.rows = append(l.rows, row{r.ID + " backends", backendCells(r, nodes, depth+1), service.ID, func() []line { return m.why(r, service.ID) }})
-		}
-		for i := range r.Members {
-			add(&r.Members[i], service, depth+1)
-		}
-	}
-	all := slices.Clone(m.status.Resources)
-	slices.SortStableFunc(all, func(a, b client.Resource) int { return m.rank(&a) - m.rank(&b) })
-	for i := range all {
-		add(&all[i], &all[i], 0)
+	for _, r := range others {
+		l.rows = append(l.rows, m.resourceRows(r, r.ID, nodes, forecast, 0)...)
 	}
 	return l
+}
+
+// mapForecast is what the map shows of the forecast, by the names of the services.
+type mapForecast struct {
+	next  map[string]string // the node that would take over
+	risks map[string]line
+}
+
+func (m *model) mapForecast() mapForecast {
+	f := mapForecast{next: map[string]string{}, risks: map[string]line{}}
+	for name, risk := range m.nodeRisks() {
+		if f.risks[name] = outage(risk); !m.foreseen() {
+			f.risks[name] = soft.sayf("(%s)", outage(risk))
+		}
+	}
+	if m.foreseen() {
+		for _, s := range m.report().Services {
+			f.next[s.ID] = s.Next
+		}
+	}
+	return f
+}
+
+// resourceRows returns the rows of a resource and of its members. nodes is nil if they have no columns.
+func (m *model) resourceRows(r *client.Resource, service string, nodes []client.Node, forecast mapForecast, depth int) []row {
+	cells := []line{blanks(2 * depth).and(plain.say(r.ID)), m.resourceState(r)}
+	cells = append(cells, m.placeCells(r, nodes, forecast.next[r.ID])...)
+	cells = append(cells, forecast.risks[r.ID])
+	rows := []row{{r.ID, cells, service + " " + r.Agent + " " + listed(m.hosts(r)), func() []line { return m.why(r, service) }}}
+	rows = append(rows, m.backendRows(r, service, nodes, depth+1)...)
+	for i := range r.Members {
+		rows = append(rows, m.resourceRows(&r.Members[i], service, nodes, forecast, depth+1)...)
+	}
+	return rows
+}
+
+func (m *model) backendRows(r *client.Resource, service string, nodes []client.Node, depth int) []row {
+	if r.Backends == nil {
+		return nil
+	}
+	return []row{{r.ID + " backends", backendCells(r, nodes, depth), service, func() []line { return m.why(r, service) }}}
+}
+
+// placeCells show where a resource runs, and where it would go next.
+func (m *model) placeCells(r *client.Resource, nodes []client.Node, next string) (cells []line) {
+	if nodes == nil {
+		where := listed(m.hosts(r))
+		if r.Migration != nil {
+			where = fmt.Sprintf("%s → %s %d %%", r.Migration.Source, r.Migration.Target, r.Migration.Percent())
+		}
+		return []line{plain.say(where), soft.say(next)}
+	}
+	on := m.relevantInstances(r)
+	for _, n := range nodes {
+		mark := addressMark(r, n.Name)
+		if r.Migration != nil && r.Migration.Target == n.Name {
+			mark = warn.sayf("… %d %%", r.Migration.Percent())
+		}
+		if mark == nil {
+			mark = placeMark(on, n.Name, next, m.promotedWord(r))
+		}
+		cells = append(cells, mark)
+	}
+	return cells
+}
+
+// relevantInstances leaves out the stateless instances of a lost node, because the majority does not wait for them.
+func (m *model) relevantInstances(r *client.Resource) []client.Instance {
+	on := instances(r)
+	isUnknown := func(i client.Instance) bool { return i.Unknown }
+	if slices.ContainsFunc(on, isUnknown) && m.status.Quorate && !r.Maintenance && m.stateless(r) {
+		return slices.DeleteFunc(on, isUnknown)
+	}
+	return on
+}
+
+// promotedWord is "primary" for a database, because PostgreSQL's users know no promoted instance.
+func (m *model) promotedWord(r *client.Resource) string {
+	if m.status.Database(r.ID) != nil {
+		return "primary"
+	}
+	return "promoted"
 }
 
 // nodeRisks has for each service the worst that the failure of one node does to it.
@@ -93,10 +138,13 @@ func (m *model) nodeRisks() map[string]report.Effect {
 	return risks
 }
 
+// longList is how many entries the map can have before trouble could hide among them.
+const longList = 5
+
 // rank puts fence devices last, and trouble first in a list so long that it could hide there.
 func (m *model) rank(r *client.Resource) int {
 	switch {
-	case len(m.status.Resources) > 5 && m.troubled(r):
+	case len(m.status.Resources) > longList && m.troubled(r):
 		return 0
 	case strings.HasPrefix(r.Agent, "stonith:"):
 		return 2
@@ -135,6 +183,8 @@ func (m *model) resourceState(r *client.Resource) line {
 		return warn.say("unmanaged")
 	case r.Migration != nil:
 		return warn.say("migrating")
+	case m.status.Database(r.ID) != nil && strings.HasSuffix(r.State, "promoted"): // the marks show the roles
+		return plain.say("started")
 	}
 	return plain.say(r.State)
 }
@@ -154,10 +204,10 @@ func instances(r *client.Resource) []client.Instance {
 	return all
 }
 
-func hosts(on []client.Instance) (names []string) {
-	for _, i := range on {
+func (m *model) hosts(r *client.Resource) (names []string) {
+	for _, i := range m.relevantInstances(r) {
 		if i.Role == "promoted" {
-			i.Node += " (promoted)"
+			i.Node += " (" + m.promotedWord(r) + ")"
 		}
 		if i.ServesInPart {
 			i.Node += " (in part)"
@@ -178,7 +228,7 @@ func hosts(on []client.Instance) (names []string) {
 }
 
 // placeMark says the gravest thing that holds of the instances on a node.
-func placeMark(on []client.Instance, node, next string) line {
+func placeMark(on []client.Instance, node, next, promoted string) line {
 	var roles []string
 	for _, i := range on {
 		switch {
@@ -205,7 +255,7 @@ func placeMark(on []client.Instance, node, next string) line {
 	case slices.Contains(roles, "starting"):
 		return warn.say("… starts")
 	case slices.Contains(roles, "promoted"):
-		return good.say("● ").and(strong.say("promoted"))
+		return good.say("● ").and(strong.say(promoted))
 	case isCopy && node == next:
 		return plain.say("○ next")
 	case isCopy:
@@ -226,25 +276,41 @@ func holds(r *client.Resource, instance string) bool {
 // why says why a resource is where it is, and what failures would do to its service.
 func (m *model) why(r *client.Resource, service string) []line {
 	title := strong.say(r.ID).and(soft.sayf(" (%s) ", cmp.Or(r.Agent, r.Kind)), m.resourceState(r))
-	if on := hosts(instances(r)); on != nil {
+	if on := m.hosts(r); on != nil {
 		title = title.and(plain.say(" on " + listed(on)))
 	}
-	var failures, risks []line
-	for _, f := range m.status.Failures {
-		if holds(r, f.Resource) {
-			failures = append(failures, warn.say("▲ ").and(plain.sayf("%s %s of %s on %s: %s", moment(f.Time, m.now), f.Operation, f.Resource, f.Node, f.Outcome)))
-		}
+	return slices.Concat([]line{title}, m.explanation(service, r), m.eventsOf(func(e *cluster.Event) bool { return holds(r, e.Resource) }))
+}
+
+// explanation has the sections about some resources of a service.
+func (m *model) explanation(service string, resources ...*client.Resource) []line {
+	var checks, backends, failures, reasons, risks []line
+	for _, r := range resources {
+		checks = append(checks, failedChecks(r)...)
+		backends = append(backends, m.backends(r)...)
+		failures = append(failures, m.failures(r)...)
+		reasons = append(reasons, m.reasons(r)...)
 	}
-	if failures != nil {
-		failures = append(failures, command("ha resource cleanup "+r.ID))
-	}
+	reasons = slices.CompactFunc(reasons, slices.Equal) // without quorum or a plan, all resources have the same
 	for _, s := range m.report().Singles {
 		if e := s.On(service); e != nil {
 			risks = append(risks, plain.sayf("If %s: ", s.Text).and(effect(*e)))
 		}
 	}
-	return slices.Concat([]line{title}, section("Health checks", failedChecks(r)), section("Backends", m.backends(r)), section("Failures", failures), section("Why"+m.dated(m.plan.index), m.reasons(r)),
-		section("Failure forecast"+m.datedForecast(), risks), m.eventsOf(func(e *cluster.Event) bool { return holds(r, e.Resource) }))
+	return slices.Concat(section("Health checks", checks), section("Backends", backends), section("Failures", failures),
+		section("Why"+m.dated(m.plan.index), reasons), section("Failure forecast"+m.datedForecast(), risks))
+}
+
+func (m *model) failures(r *client.Resource) (lines []line) {
+	for _, f := range m.status.Failures {
+		if holds(r, f.Resource) {
+			lines = append(lines, warn.say("▲ ").and(plain.sayf("%s %s of %s on %s: %s", moment(f.Time, m.now), f.Operation, f.Resource, f.Node, f.Outcome)))
+		}
+	}
+	if lines != nil {
+		lines = append(lines, command("ha resource cleanup "+r.ID))
+	}
+	return lines
 }
 
 func (m *model) reasons(r *client.Resource) (lines []line) {
@@ -254,7 +320,7 @@ func (m *model) reasons(r *client.Resource) (lines []line) {
 	case !m.status.Quorate:
 		return []line{plain.sayf("%s has no quorum, so it starts nothing, and does not know the state of the other nodes.", m.status.Node)}
 	case r.Takeover != "":
-		return []line{plain.say("VRRP elects its holder by health and priority.")}
+		return []line{plain.sayf("VRRP elects the holder of %s by health and priority.", r.ID)}
 	case m.plan.value == nil || m.plan.value.Plan == nil:
 		return []line{m.plan.missing()}
 	}

@@ -6,6 +6,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/report"
+	"linuxha/internal/view/status"
 )
 
 func (m *model) nodeList() list {
@@ -102,7 +103,7 @@ func (m *model) fencePath(node string) line {
 }
 
 func (m *model) nodeDetail(n client.Node) []line {
-	state := n.State
+	state := status.NodeWord(&n)
 	if !n.Since.IsZero() {
 		state += " since " + moment(n.Since, m.now)
 	}

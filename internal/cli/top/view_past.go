@@ -48,12 +48,15 @@ func (m *model) unrecorded() []line {
 	return []line{bad.say("■ ").and(plain.say("Nothing is recorded without quorum, so later failures and stops are missing here."))}
 }
 
-// lately returns the newest events in so many lines. Many starts and stops in a row take one, or they would hide their cause.
+// lately returns the newest events in so many lines. Many routine ones in a row take one, or they would hide their cause.
 func (m *model) lately(room int) []line {
-	lines := m.unrecorded()
-	for end := len(m.events); end > 0 && len(lines) < room; end-- {
-		cells, run := m.eventCells(&m.events[end-1]), 0
-		for run < end && m.events[end-1-run].Kind == "resource" && m.events[end-1-run].Severity == "info" {
+	lines, events := m.unrecorded(), m.events
+	if m.status.NamedServices != nil { // such a daemon reports each move as one event
+		events = slices.DeleteFunc(slices.Clone(events), isStep)
+	}
+	for end := len(events); end > 0 && len(lines) < room; end-- {
+		cells, run := m.eventCells(withoutChangedBlocks(events[end-1])), 0
+		for run < end && isRoutine(&events[end-1-run]) {
 			run++
 		}
 		if run > 3 {
@@ -63,6 +66,28 @@ func (m *model) lately(room int) []line {
 		lines = append(lines, cells[0].and(blanks(2), cells[1]))
 	}
 	return lines
+}
+
+// isStep reports whether an event is one step of a move or a recovery, such as the start of an instance.
+func isStep(e cluster.Event) bool {
+	if e.Stage == "revoke" {
+		return true
+	}
+	isOperation := slices.Contains([]string{"start", "stop", "promote", "demote"}, e.Details["operation"])
+	return e.Severity == "info" && (isOperation || e.Stage != "")
+}
+
+func isRoutine(e *cluster.Event) bool {
+	return e.Severity == "info" && (e.Kind == "resource" || e.Kind == "service")
+}
+
+// withoutChangedBlocks shortens the event of a change to several blocks. The view Events has its whole text.
+func withoutChangedBlocks(e cluster.Event) *cluster.Event {
+	who, blocks, _ := strings.Cut(e.Text, ": ")
+	if strings.HasPrefix(who, "configuration changed by ") && strings.Contains(blocks, ", ") {
+		e.Text = who
+	}
+	return &e
 }
 
 // latest returns so many of the wanted events at most, the newest first.

@@ -2,6 +2,7 @@ package top
 
 import (
 	"fmt"
+	"slices"
 
 	"linuxha/client"
 	"linuxha/internal/view/health"
@@ -19,6 +20,11 @@ func (m *model) troubles() (all []client.Trouble) {
 	return all
 }
 
+// furtherTroubles leaves out that a service is down, because the headline and its own row report that.
+func (m *model) furtherTroubles() []client.Trouble {
+	return slices.DeleteFunc(m.troubles(), func(t client.Trouble) bool { return t.Code == health.Away && m.isDown(t.Object) })
+}
+
 // belies tells whether the status, which may be newer, shows trouble where the verdict sees none.
 func (m *model) belies(v *client.Verdict) bool {
 	return !health.IsProblem(v.Trouble) && len(m.problems()) > len(v.Others)
@@ -34,8 +40,17 @@ func (m *model) problems() []client.Warning {
 
 func (m *model) troubleList() list {
 	l := list{empty: soft.say("No problems.")}
+	// A service that is down or at risk comes before the problems that cause its state.
+	services, _ := m.services()
+	slices.SortStableFunc(services, moreUrgent)
+	for _, s := range services {
+		if urgency := urgency(s.NamedService); urgency <= lacksSpare {
+			cells := []line{urgencyMark(urgency).and(plain.say(s.Summary))}
+			l.rows = append(l.rows, row{"service " + s.Name, cells, "", func() []line { return stateLines(s.NamedService) }})
+		}
+	}
 	seen := map[string]int{}
-	for _, t := range m.troubles() {
+	for _, t := range m.furtherTroubles() {
 		if !health.IsProblem(t) {
 			continue
 		}
