@@ -64,19 +64,25 @@ func (p *throttle) observedPause() time.Duration {
 	return p.pause
 }
 
-func (v visit) busyNode() {
-	address, err := url.Parse(v.ha("host1", "web"))
+// proxyTo returns a reverse proxy for a node, and the fragment of a URL that signs in there.
+func (v visit) proxyTo(node string) (proxy *httputil.ReverseProxy, fragment string) {
+	address, err := url.Parse(v.ha(node, "web"))
 	must(v.t, err)
-	proxy := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "https", Host: address.Host})
+	proxy = httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "https", Host: address.Host})
 	proxy.ErrorHandler = func(w http.ResponseWriter, _ *http.Request, _ error) { w.WriteHeader(http.StatusBadGateway) }
 	proxy.Transport = &http.Transport{
 		DialContext:     func(ctx context.Context, _, to string) (net.Conn, error) { return v.lab.Dial(ctx, to) },
 		TLSClientConfig: &tls.Config{InsecureSkipVerify: true}, // the lab's own node
 	}
+	return proxy, address.Fragment
+}
+
+func (v visit) busyNode() {
+	proxy, fragment := v.proxyTo("host1")
 	front := &throttle{node: proxy}
 	server := httptest.NewServer(front)
 	defer server.Close()
-	v.open(server.URL + "/#" + address.Fragment)
+	v.open(server.URL + "/#" + fragment)
 	v.sees("header", "live from host1")
 
 	waited := func(what string) {

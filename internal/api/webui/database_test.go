@@ -3,6 +3,7 @@ package webui_test
 import (
 	"os"
 	"path/filepath"
+	"regexp"
 	"testing"
 
 	"github.com/chromedp/chromedp"
@@ -52,7 +53,7 @@ func TestADatabaseInABrowser(t *testing.T) {
 		return err == nil
 	})
 	v.ha(replica, "node", "online", replica)
-	v.sees("aside", "waiting for "+primary+".*"+replica+" sealed")
+	v.sees("aside", "waiting for "+primary+".*"+replica+" awaiting a primary")
 	v.sees("body", "ha postgres promote db "+replica+" --accept-loss")
 	v.screenshot("blocked")
 }
@@ -80,8 +81,12 @@ func TestADatabaseWithoutFencingInABrowser(t *testing.T) {
 	look("healthy", "now?about=service:db", "not needed.*streaming, confirms.*streaming, confirms.*jdbc:postgresql://host1:5433")
 	look("fencing", "safety", "Not needed: databases use promote_after")
 	must(t, l.Crash(primary))
-	look("revoked", "now?about=service:db", "db was revoked from it.*confirms each commit.*"+primary+" revoked")
-	look("map", "map", "lost, revoked")
+	look("revoked", "now?about=service:db", "All services are up. db is at risk, because "+primary+" is lost.*confirms each commit.*"+primary+" cut off")
+	look("first-screen", "now", "db has moved from "+primary)
+	if text := v.eval("() => document.body.innerText"); regexp.MustCompile("clone|unclean|revoked|sealed").MatchString(text) {
+		t.Errorf("the first screen speaks of mechanisms:\n%s", text)
+	}
+	look("map", "map", primary+" lost")
 	look("timeline", "time", "revoke db-server is revoked.*start")
 }
 

@@ -59,6 +59,8 @@ func TestInABrowser(t *testing.T) {
 	}
 	run("sign in and out", visit.signInAndOut)
 	run("facts and forecasts", visit.factsAndForecasts)
+	run("a service and its address", visit.oneName)
+	run("a node of 0.7", visit.olderNode)
 	run("a rollback only for the change at fault", visit.rollbackOffer)
 	run("move a service", visit.move)
 	run("restart a service", visit.restart)
@@ -143,21 +145,23 @@ func (v visit) killMail() {
 func (v visit) factsAndForecasts() {
 	active, _ := v.atRest()
 	v.signIn("host1")
-	v.sees(servicesRow, "^site site-ip, site-web healthy "+active+" 10.77.1.100 0$")
+	v.sees(servicesRow, "^site site-ip, site-web up "+active+" 10.77.1.100 0$")
+	v.sees("h1", `^All services are up\.$`)
+	v.sees("section", "^Not set up No alert has a recipient")
 	v.press("What if something fails?")
 	v.sees(".forecast tbody tr", `^site .*\d (ms|s) moves to host`)
 	v.lacks(".forecast svg.ok") // the mark of what is running
 
 	v.press("Now")
 	v.killMail()
-	v.sees(servicesRow, `^mail ha:process degraded host\d 1 on host\d mail: `)
-	v.sees("h1", "^Degraded$")
+	v.sees(servicesRow, `^mail ha:process up host\d 1 on host\d mail: `)
+	v.sees(".degraded h1", `^All services are up\.$`)
 	v.sees(".forecast", "tolerates the failure of any one node")
 	v.lacks("[aria-label=Risks]")
 	v.press("mail")
 	v.press("Reset fail counts…")
 	v.give("Reset the fail counts of mail")
-	v.sees(servicesRow, `^mail ha:process healthy host\d 0$`)
+	v.sees(servicesRow, `^mail ha:process up host\d 0$`)
 }
 
 func (v visit) rollbackOffer() {
@@ -167,6 +171,7 @@ func (v visit) rollbackOffer() {
 		must(v.t, v.lab.WriteFile(v.t.Context(), node, "/run/mail-is-broken", ""))
 	}
 	v.sees(servicesRow, "^mail ha:process down .*INFINITY.*INFINITY.*INFINITY")
+	v.sees(".failing h1", "^mail is down, and needs you: .* All other services are up")
 	v.sees(".failing button", "^Reset the fail counts of mail")
 	if text := v.eval("() => document.body.innerText"); strings.Contains(text, "Roll") || strings.Contains(text, "rollback") {
 		v.t.Errorf("a rollback of an unrelated change is offered:\n%s", text)
@@ -176,7 +181,7 @@ func (v visit) rollbackOffer() {
 	}
 	v.press("Reset the fail counts of mail…")
 	v.give("Reset the fail counts of mail")
-	v.sees(servicesRow, "^mail ha:process healthy")
+	v.sees(servicesRow, "^mail ha:process up")
 
 	// A further failed start, or a late finding of a spare, would outdate the preview. So the fault
 	// is one that spares cannot foresee.
@@ -189,7 +194,7 @@ func (v visit) rollbackOffer() {
 	v.sees("dialog del", "/run/missing")
 	v.give(strings.TrimSuffix(rollback, "…"))
 	v.ha("host1", "resource", "cleanup", "mail")
-	v.sees(servicesRow, "^mail ha:process healthy")
+	v.sees(servicesRow, "^mail ha:process up")
 }
 
 func (v visit) move() {
@@ -234,10 +239,11 @@ func (v visit) restart() {
 	labtest.Eventually(v.t, patience, "mail has a new process", func() bool { return pids() != before })
 	v.press("Unmanage…")
 	v.give("Unmanage mail")
-	v.sees(servicesRow, "^mail .* unmanaged")
+	v.sees(servicesRow, "^mail ha:process at risk unmanaged")
+	v.sees("h1", "^All services are up. mail is at risk, because .*unmanaged")
 	v.press("Manage…")
 	v.give("Manage mail again")
-	v.sees(servicesRow, "^mail .* healthy")
+	v.sees(servicesRow, "^mail ha:process up")
 }
 
 func (v visit) applyAndRollBack() {
@@ -290,7 +296,7 @@ func (v visit) failOver() {
 	active, other := v.atRest()
 	v.signIn(other)
 	v.ha(other, "config", "unset", "--yes", "--allow-removal", "fence_device.power")
-	v.sees(".degraded", "fence")
+	v.sees(".degraded h1", "^All services are up. .*site.* at risk, because .*fence")
 	must(v.t, v.lab.Crash(active))
 	v.sees(".failing", "site")
 	v.press("Confirm that " + active + " is off…")
@@ -363,7 +369,8 @@ func (v visit) withoutQuorum() {
 	v.signIn("host1")
 	v.sees("header", "root, viewer")
 	v.sees("[role=alert]", "host1 has no quorum")
-	v.sees(servicesRow, "^site .* unknown ")
+	v.sees(servicesRow, "^site .* (down|at risk) ") // host1 may be the node that still serves it
+	v.sees("h1", "host1 has no quorum without host2 and host3")
 	v.sees(".forecast", "No forecast is available")
 	for _, screen := range []string{"whatif", "map?without=node:host2", "safety?about=service:site", "maintenance", "time"} {
 		v.show(screen)
@@ -451,7 +458,7 @@ func TestAThousandResourcesOnASlowLine(t *testing.T) {
 	v.atRest()
 	v.slow.Store(true)
 	v.signIn("host1")
-	v.sees("main", "1001 of 1001 healthy")
+	v.sees("main", "1001 of 1001 up")
 	for _, screen := range []string{"whatif", "map", "time", "now"} {
 		v.show(screen)
 		v.until("() => document.querySelectorAll('*').length < 3000")

@@ -22,7 +22,7 @@ func TestASiteInABrowser(t *testing.T) {
 	server := lab.ProcessServer + "check {\ncommand = \"test ! -e /run/broken\"\non_fail = \"withdraw\"\n}\n"
 	must(t, l.Apply(t.Context(), "cluster \"front\" {}\n"+lab.FrontConfig(server, lab.ServiceTarget.Addr(), lab.BalanceParams)))
 	v.signIn("host2")
-	v.sees("tr", `front .* healthy host1, host2 10.77.1.100 on host\d backup on host\d balances host1 \d+ %, host2 \d+ %`)
+	v.sees("tr", `front .* up host1, host2 10.77.1.100 on host\d backup on host\d balances host1 \d+ %, host2 \d+ %`)
 
 	labtest.Shell(t, l, "host1", "touch /run/broken")
 	v.show("now?about=service:front")
@@ -31,9 +31,9 @@ func TestASiteInABrowser(t *testing.T) {
 	v.sees("aside", "Health checks .* test exited with 1 failing passing")
 
 	must(t, l.Crash("host1"))
-	v.sees(".health", "Degraded host2 serves front and front-ip without quorum")
+	v.sees(".health", "^All services are up. front is at risk, because host1 is lost")
 	labtest.Shell(t, l, "host2", "touch /run/broken")
-	v.sees(".health", "Failing front-web is down")
-	v.sees("tr", "10.77.1.100 down on host2 balances host2 unhealthy")
+	v.sees(".health", "^front is down")
+	v.sees("tr", "^front .* down .* 10.77.1.100 on host2 balances host2 unhealthy")
 	v.sees("aside", "Unobserved")
 }

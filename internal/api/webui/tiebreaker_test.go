@@ -24,7 +24,7 @@ func TestATiebreakerInABrowser(t *testing.T) {
 	v.screenshot("ready")
 
 	must(t, l.Crash(lab.TiebreakerHost))
-	v.sees("body", "Degraded.*tie-breaker")
+	v.sees(".degraded", "tie-breaker")
 	v.screenshot("warning")
 	v.show("safety")
 	v.sees("body", "host1.*cannot use the store.*host2.*cannot use the store")

@@ -16,7 +16,7 @@ import (
 const source = "../../../web/src"
 
 // untypedFiles counts the JavaScript from before svelte-check, which does not check it.
-const untypedFiles = 63
+const untypedFiles = 62
 
 func TestNewSourceIsTyped(t *testing.T) {
 	untyped := 0

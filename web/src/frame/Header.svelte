@@ -7,13 +7,12 @@
   import { clock } from '../lib/format.js';
   import { live } from '../lib/live.svelte.js';
   import { adjust, href, route } from '../lib/route.svelte.js';
-  import { levelMark } from '../lib/words.js';
   import Mark from '../parts/Mark.svelte';
 
   let { screens, screen } = $props();
   const cluster = useCluster();
   const health = $derived(live.stale ? undefined : cluster.health);
-  const mark = $derived(levelMark[health?.level] ?? 'off');
+  const mark = $derived(health?.mark ?? 'off');
   let search = $state();
 
   $effect(() => {
@@ -32,10 +31,10 @@
 </script>
 
 <svelte:window {onkeydown} />
-<svelte:head><title>{live.status.cluster}: {health?.level ?? 'not live'} · {screen.title}</title></svelte:head>
+<svelte:head><title>{live.status.cluster}: {health?.brief ?? 'not live'} · {screen.title}</title></svelte:head>
 
 <header>
-  <b class="cluster clip"><Mark is={mark} size={12} label={health?.level} /> {live.status.cluster}</b>
+  <b class="cluster clip"><Mark is={mark} size={12} label={health?.brief} /> {live.status.cluster}</b>
   <nav aria-label="Screens">
     {#each screens as { id, title }}
       <a href={href({}, id)} aria-current={id === screen.id && 'page'}>{title}</a>
@@ -56,7 +55,7 @@
     {live.stale ? 'not live' : `live from ${live.status.node}`}
   </span>
   <a class="clip person" href={href({ about: 'session' })}>{live.caller.name}, {live.caller.role}</a>
-  <p class="spoken" role="status">{health?.problems[0]?.text ?? health?.level}</p>
+  <p class="spoken" role="status">{health?.headline} {health?.problems[0]?.text}</p>
 </header>
 
 <style>

@@ -10,11 +10,16 @@
 
   const cluster = useCluster();
   const { node, quorate, as_of, trial } = $derived(live.status);
-  const runsHere = $derived(
-    cluster.services
-      .filter((s) => (s.stateless ? s.on.includes(node) && s.health !== 'down' : s.places.get(node)))
-      .map((s) => s.id),
+  const servedHere = $derived(
+    cluster.services.filter((s) => s.on.includes(node) && s.state !== 'down').map((s) => s.name),
   );
+  // A lack of quorum has its own notice.
+  const alarm = $derived.by(() => {
+    const { level, problems } = cluster.health;
+    if (level !== 'failing' || problems[0]?.code === 'no-quorum') return '';
+    const isOutage = cluster.services.some((service) => service.mark === 'bad');
+    return (isOutage && live.status.headline) || problems[0]?.text;
+  });
 
   $effect(() => {
     const timer = desk.given && setTimeout(() => (desk.given = ''), 6000);
@@ -32,13 +37,13 @@
     </p>
   {:else if !quorate}
     <p class="note bad" role="alert">
-      <b>{node} has no quorum, and runs {list(runsHere) || 'no service'}.</b>
+      <b>{node} has no quorum, and serves {list(servedHere) || 'nothing'}.</b>
       It records no events and accepts no requests. Its data about other nodes is
       <span aria-live="off">{as_of ? distance(as_of) : ''}</span> old.
     </p>
   {/if}
-  {#if !live.stale && cluster.health.level === 'failing' && cluster.health.problems[0]?.code !== 'no-quorum' && route.screen !== 'now'}
-    <p class="note bad"><b>{cluster.health.problems[0]?.text}</b> <a href={href({}, 'now')}>See what to do</a></p>
+  {#if !live.stale && alarm && route.screen !== 'now'}
+    <p class="note bad"><b>{alarm}</b> <a href={href({}, 'now')}>See what to do</a></p>
   {/if}
   {#if session.limited}
     <p class="note">

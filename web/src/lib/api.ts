@@ -20,10 +20,12 @@ export interface Status {
   fencing_optional?: boolean;
   revision: number;
   level?: string;
+  headline?: string;
   problems?: Warning[];
   nodes: Node[];
   resources: Resource[];
   services?: ServiceStatus[];
+  named_services?: NamedService[];
   databases?: Database[];
   failures?: Failure[];
   reboot?: Reboot;
@@ -53,7 +55,6 @@ export interface Node {
   name: string;
   state: string;
   bypassed?: boolean;
-  revoked?: string[];
   voter?: boolean;
   reachable: boolean;
   addresses?: string[];
@@ -124,11 +125,22 @@ export interface ServiceStatus {
   stateless?: boolean;
   unmanaged?: boolean;
   unserved?: string;
-  serves?: string;
   on?: string[];
   replicas?: string[];
   maybe_on?: string[];
   stopped_members?: string[];
+}
+
+export interface NamedService {
+  name: string;
+  resources: string[];
+  state: 'up' | 'at-risk' | 'down' | 'stopped';
+  on?: string[];
+  reason?: string;
+  remedy?: string;
+  fix?: Mend;
+  needs_action?: boolean;
+  partial?: boolean;
 }
 
 export interface Database {
@@ -179,11 +191,17 @@ export interface Device {
 
 export interface Event {
   time: string;
+  kind: string;
   severity: string;
   text: string;
+  stage?: string;
+  resource?: string;
+  details?: Record<string, string>;
 }
 
 export interface Warning {
+  code?: string;
+  service?: string;
   level: string;
   text: string;
   hint?: string;
@@ -224,6 +242,10 @@ export interface Report {
   fencing?: FencePath[];
   links?: Network[];
   spare: Spare;
+}
+
+export interface Readiness extends Report {
+  remarks?: Trouble[];
 }
 
 export interface Service {

@@ -1,9 +1,9 @@
-// Joins what the status reports about each service. The daemon decides its health; this only arranges it.
+// Joins what the status reports about each top-level resource. The daemon decides its health; this only arranges it.
 import type { Backend, CheckStatus, Database, Failure, Resource, ServiceStatus, Status } from './api.ts';
 import { list } from './format.js';
 import { levelMark } from './words.js';
 
-export interface ServiceView extends Omit<Resource, 'on'> {
+export interface ResourceView extends Omit<Resource, 'on'> {
   health: string;
   /** The shape and colour of the health: a name that Mark.svelte knows. */
   mark: string;
@@ -12,10 +12,10 @@ export interface ServiceView extends Omit<Resource, 'on'> {
   /** The health and the nodes in one phrase. */
   text: string;
   on: string[];
-  /** The mark on each node that has a part of the service. */
+  /** The mark on each node that has a part of the resource. */
   places: Map<string, string>;
   failures: Failure[];
-  /** The IDs of the service and of everything in it. */
+  /** The IDs of the resource and of everything in it. */
   names: string[];
   primitives: Resource[];
   madeOf: string;
@@ -24,26 +24,22 @@ export interface ServiceView extends Omit<Resource, 'on'> {
   stateless: boolean;
   /** The instances whose health check fails. */
   unhealthy: { node: string; reason: string }[];
-  /** Those of all balanced addresses in the service. */
+  /** Those of all balanced addresses in the resource. */
   backends: Backend[];
   database?: Database;
   unserved?: string;
   /** Those of all its primitives. */
   checks: CheckStatus[];
-  /** Of a virtual IP: the service behind it. */
-  serves?: string;
-  /** The virtual IPs that serve it, once withAddresses has joined them. */
-  addresses: ServiceView[];
 }
 
-/** Returns the word and the mark for a service's state and level. */
+/** Returns the word and the mark for a resource's state and level. */
 function healthOf({ state, level, stateless }: ServiceStatus) {
   // Without quorum, a node still knows whether its stateless services work.
-  if (stateless && level === 'unknown' && state === 'up') return { health: 'serving', mark: 'ok' };
+  if (stateless && level === 'unknown' && state === 'up') return { health: state, mark: 'ok' };
   if (stateless && level === 'unknown' && state === 'degraded') return { health: state, mark: 'warn' };
   if (stateless && state === 'down') return { health: state, mark: 'bad' };
   if (stateless && level === 'failing' && state === 'unknown') return { health: 'down', mark: 'bad' };
-  const health = state === 'up' && level ? (level === 'ok' ? 'healthy' : level) : state;
+  const health = state === 'up' && level && level !== 'ok' ? level : state;
   if (state === 'unknown' || level === 'unknown') return { health, mark: 'unknown' };
   if (level === 'ok')
     return { health, mark: { stopped: 'off', stopping: 'busy', degraded: 'warn', down: 'bad' }[state] ?? 'ok' };
@@ -88,7 +84,7 @@ function withoutNodesOff(service: ServiceStatus, { nodes, quorate }: Status): Se
   return { ...service, maybe_on: rest, state: rest.length ? 'unknown' : 'down' };
 }
 
-export function servicesOf(status: Status): ServiceView[] {
+export function resourcesOf(status: Status): ResourceView[] {
   const resources = new Map(status.resources.flatMap(partsOf).map((resource) => [resource.id, resource]));
   return (status.services ?? servicesFromResources(status)).map((reported) => {
     const service = withoutNodesOff(reported, status);
@@ -102,7 +98,9 @@ export function servicesOf(status: Status): ServiceView[] {
     const places = new Map<string, string>();
     for (const { name } of status.nodes) {
       const place = placeOn(name, service, primitives);
-      if (place) places.set(name, place);
+      // The majority does not wait for a stateless instance on a lost node, so that instance is of no interest.
+      const isIrrelevant = place === 'unknown' && service.stateless && status.quorate;
+      if (place && !isIrrelevant) places.set(name, place);
     }
     const restarting = Boolean(status.restarts?.some((restart) => names.includes(restart.resource)));
     const remarks = restarting ? ['restarting'] : [];
@@ -134,8 +132,6 @@ export function servicesOf(status: Status): ServiceView[] {
       restarting,
       unserved: service.unserved,
       checks: primitives.flatMap((p) => p.checks ?? []),
-      serves: service.serves,
-      addresses: [],
       stateless: Boolean(service.stateless),
       unhealthy: primitives
         .flatMap((p) => p.on ?? [])
@@ -143,22 +139,6 @@ export function servicesOf(status: Status): ServiceView[] {
       backends: primitives.flatMap((p) => p.backends ?? []),
       database: status.databases?.find(({ id }) => id === service.id),
     };
-  });
-}
-
-/** Sorts the services that need attention first. */
-export const urgency = ({ mark }: ServiceView) => ({ bad: 0, unknown: 0, warn: 1 })[mark] ?? 2;
-
-/** Makes one entry of each service and its virtual IPs, with the worst health among them. */
-export function withAddresses(services: ServiceView[]): ServiceView[] {
-  const byServed = Map.groupBy(services, ({ serves }) => serves);
-  return (byServed.get(undefined) ?? []).map((service) => {
-    const addresses = byServed.get(service.id) ?? [];
-    const parts = [service, ...addresses];
-    // An address is down while its service is stopped on purpose, and that is no problem.
-    const { health, mark } = service.mark === 'off' ? service : parts.toSorted((a, b) => urgency(a) - urgency(b))[0];
-    const failures = parts.flatMap((part) => part.failures);
-    return { ...service, addresses, health, mark, failures, names: parts.flatMap((part) => part.names) };
   });
 }
 

@@ -7,7 +7,7 @@ export const levelMark = { ok: 'ok', degraded: 'warn', failing: 'bad' };
 
 export function nodeState(node) {
   if (node.stale || (node.state === 'unclean' && !live.status.quorate)) return { mark: 'unknown', text: 'unreachable' };
-  if (node.bypassed) return { mark: 'warn', text: node.revoked ? 'lost, revoked' : 'lost' };
+  if (node.bypassed) return { mark: 'warn', text: 'lost' };
   if (node.state === 'unclean') return { mark: 'bad', text: node.suspect ? 'suspect' : 'lost' };
   if (node.state === 'offline') return { mark: 'off', text: node.detached ? 'detached' : 'offline' };
   if (node.state === 'pending') return { mark: 'busy', text: node.restarting ? 'daemon restarting' : 'joining' };
@@ -52,4 +52,4 @@ export function faultName(fault) {
   return { network: `link ${name}`, cable: `link ${link} of ${name}`, store: 'the tie-breaker' }[kind] ?? name;
 }
 
-export const whatIf = (faults) => `/v1/whatif?${new URLSearchParams(faults.map((fault) => ['fail', fault]))}`;
+export const whatIf = (faults) => `/v1/whatif?named=1&${new URLSearchParams(faults.map((fault) => ['fail', fault]))}`;

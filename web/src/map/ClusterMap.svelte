@@ -23,7 +23,7 @@
       ...without,
     ]),
   );
-  const nowhere = $derived(cluster.shown.filter((s) => ![...s.places.values()].some(Boolean)));
+  const nowhere = $derived(cluster.shown.filter((s) => s.resources.every((resource) => !resource.places.size)));
   const scenario = new Query(() => without.length && whatIf(without));
 
   function toggle(fault) {
@@ -58,9 +58,9 @@
     <h2>On no node</h2>
     <Some items={nowhere}>
       {#snippet children(services)}<ul class="bar">
-          {#each services as { id, mark, text } (id)}<li class="note">
+          {#each services as { name, mark, text } (name)}<li class="note">
               <Mark is={mark} />
-              <Name kind="service" name={id} /><small>{text}</small>
+              <Name kind="service" {name} /><small>{text}</small>
             </li>{/each}
         </ul>{/snippet}
     </Some>

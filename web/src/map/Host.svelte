@@ -1,7 +1,8 @@
 <!-- A node with what it runs. Each of a few services keeps its line on all nodes, so a move is a step sideways. -->
 <script>
   import { useCluster } from '../lib/cluster.svelte.ts';
-  import { count } from '../lib/format.js';
+  import { count, list } from '../lib/format.js';
+  import { addressesOn, placeOf } from '../lib/services.ts';
   import { lasting, nodeState, outage, placeWords } from '../lib/words.js';
   import Mark from '../parts/Mark.svelte';
   import Name from '../parts/Name.svelte';
@@ -14,18 +15,22 @@
   const effects = $derived(new Map(scenario?.effects?.map((e) => [e.service, e])));
 
   function look(service) {
-    const place = service.places.get(node.name);
-    const effect = effects.get(service.id);
+    const place = placeOf(service, node.name);
+    const effect = effects.get(service.name);
     const arrives = effect?.to?.includes(node.name) && effect.outcome !== 'fewer';
     if (arrives && !lasting(effect)) return { mark: 'next', text: `here after ${outage(effect)}` };
     if (!place) return {};
     if (lasting(effect)) return { mark: 'warn', text: outage(effect) };
-    if (lost || (place === 'ok' && effect?.outcome === 'moves')) return { mark: 'off', text: 'leaves' };
+    const movesAway = service.on.includes(node.name) && effect?.outcome === 'moves';
+    if (lost || movesAway) return { mark: 'off', text: 'leaves' };
     const mark = { unhealthy: 'bad', backup: 'copy', unfit: 'warn' }[place] ?? place;
-    return { mark, text: place === 'ok' ? service.madeOf : placeWords[place] };
+    if (place !== 'ok') return { mark, text: placeWords[place] };
+    const held = list(addressesOn(service, node.name));
+    if (held) return { mark, text: `holds ${held}` };
+    return { mark, text: service.addresses.length ? 'running' : service.madeOf };
   }
 
-  const slots = $derived(cluster.shown.map((service) => ({ id: service.id, ...look(service) })));
+  const slots = $derived(cluster.shown.map((service) => ({ id: service.name, ...look(service) })));
   const here = $derived(slots.filter((slot) => slot.mark));
   const arriving = $derived(here.filter((slot) => slot.mark === 'next').length);
 </script>

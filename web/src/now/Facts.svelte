@@ -7,7 +7,7 @@
 
   const cluster = useCluster();
 
-  /** Summarises states, as "2 of 3 healthy" and "1 down". */
+  /** Summarises states, as "2 of 3 working" and "1 fails". */
   function tally(states: string[], good: string, word = good) {
     const others = Map.groupBy(states, (state) => state);
     const value = states.length ? `${others.get(good)?.length ?? 0} of ${states.length} ${word}` : 'none';
@@ -16,19 +16,11 @@
   }
 
   function services(): Tile {
-    const serves = cluster.stateless && !live.status.quorate;
-    if (serves)
-      return {
-        name: 'Services',
-        screen: 'map',
-        ...tally(
-          cluster.joined.map((s) => (s.on.length && s.mark !== 'bad' ? 'serving' : s.health)),
-          'serving',
-        ),
-      };
-    const good = live.status.level ? 'healthy' : 'started'; // a node of 0.4 reports no health
-    const states = cluster.joined.map((service) => service.health);
-    return { name: 'Services', screen: 'map', ...tally(states, good) };
+    const all = cluster.services;
+    const served = all.filter((service) => service.isServed);
+    const states = all.map((service) => service.state);
+    const value = all.length ? `${served.length} of ${all.length} up` : 'none';
+    return { name: 'Services', screen: 'map', value, note: tally(states, 'up').note };
   }
 
   function quorum(): Tile {

@@ -1,26 +1,27 @@
-<!-- The cluster's health status, and its problems with the most urgent one first. -->
+<!-- What clients get, the next step if an administrator is needed, and the problems with the most urgent first. -->
 <script lang="ts">
   import { useCluster } from '../lib/cluster.svelte.ts';
   import { live } from '../lib/live.svelte.js';
-  import { levelMark } from '../lib/words.js';
   import Fix from '../parts/Fix.svelte';
   import Mark from '../parts/Mark.svelte';
   import Problems from '../parts/Problems.svelte';
+  import Remedy from '../parts/Remedy.svelte';
 
+  const MOST_REMEDIES = 3;
   const cluster = useCluster();
-  const { level, problems } = $derived(cluster.health);
-  const first = $derived(level === 'ok' ? undefined : problems.at(0));
-  const titles: Record<string, string> = { ok: 'Healthy', degraded: 'Degraded', failing: 'Failing' };
+  const { mark, level, headline, needy, problems } = $derived(cluster.health);
+  const first = $derived(level === 'ok' || needy.length ? undefined : problems.at(0));
 </script>
 
 <div class="health {live.stale ? '' : level}" aria-busy={!level}>
-  <Mark is={level && !live.stale ? levelMark[level] : 'off'} size={18} />
+  <Mark is={live.stale ? 'off' : mark} size={18} />
   <div class="grow">
-    <h1>{live.stale ? 'Last known: ' : ''}{level ? titles[level] : 'Loading…'}</h1>
+    <h1>{live.stale ? 'Last known: ' : ''}{headline ?? 'Loading…'}</h1>
+    {#each needy.slice(0, MOST_REMEDIES) as service (service.name)}<Remedy {service} primary />{/each}
     {#if first}
       <div class="bar">
         <p class="grow first"><b>{first.text}</b>{first.hint}</p>
-        {#if first.fix}<Fix fix={first.fix} primary />{/if}
+        {#if first.fix}<Fix fix={first.fix} />{/if}
       </div>
     {/if}
   </div>
@@ -36,6 +37,11 @@
     border-radius: 10px;
     background: var(--shade);
   }
+  /* A headline can have several sentences, and must leave room for the next step on a phone. */
+  h1 {
+    font-size: clamp(16px, 3cqw, 22px);
+    line-height: 1.35;
+  }
   .degraded {
     background: var(--warn-tint);
   }
@@ -48,8 +54,6 @@
   .first {
     flex-basis: 380px;
     margin: 4px 0;
-    font-size: 15px;
-    line-height: 24px;
   }
   .others {
     padding-inline: min(28px, var(--gutter));

@@ -7,7 +7,8 @@
   import Name from '../parts/Name.svelte';
 
   const cluster = useCluster();
-  const running = (node: string) => cluster.joined.filter((s) => /ok|copy/.test(s.places.get(node) ?? '')).length;
+  const running = (node: string) =>
+    cluster.services.filter((s) => /ok|copy/.test(s.main.places.get(node) ?? '')).length;
 </script>
 
 <ul aria-label="Nodes">

@@ -9,14 +9,15 @@
   import Some from '../parts/Some.svelte';
   import Facts from './Facts.svelte';
   import Health from './Health.svelte';
-  import { lately } from './lately.js';
+  import { lately } from './lately.ts';
   import Nodes from './Nodes.svelte';
   import Outlook from './Outlook.svelte';
   import Reboot from './Reboot.svelte';
+  import Remarks from './Remarks.svelte';
   import Services from './Services.svelte';
 
   const cluster = useCluster();
-  const checked = $derived(cluster.joinedShown.filter((s) => s.checks.some((check) => check.results)));
+  const checked = $derived(cluster.shown.filter((s) => s.main.checks.some((check) => check.results)));
   const none = $derived(
     cluster.services.length
       ? 'No service matches the search.'
@@ -31,7 +32,7 @@
     {#if live.status.reboot}<Reboot reboot={live.status.reboot} />{/if}
     <section>
       <h2>Services</h2>
-      <Some items={cluster.joinedShown} first={20} {none}>
+      <Some items={cluster.shown} first={20} {none}>
         {#snippet children(services: ServiceView[])}<Services {services} />{/snippet}
       </Some>
     </section>
@@ -40,7 +41,7 @@
         <h2>Health checks</h2>
         <Some items={checked} first={3}>
           {#snippet children(services: ServiceView[])}
-            {#each services as service (service.id)}<Checks {service} />{/each}
+            {#each services as service (service.name)}<Checks {service} />{/each}
           {/snippet}
         </Some>
       </section>
@@ -50,13 +51,14 @@
       <Nodes />
     </section>
     <Outlook />
+    <Remarks />
   </div>
   <section>
     <header class="bar">
       <h2 class="grow">Recent events</h2>
       <a href={href({}, 'time')}>All events</a>
     </header>
-    <Events events={lately(live.events)} />
+    <Events events={lately(live.events, live.status)} />
   </section>
 </div>
 

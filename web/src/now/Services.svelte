@@ -1,8 +1,9 @@
-<!-- Where each service runs, its health, its virtual IPs and its fail counts. -->
+<!-- Where each service runs, its state, its virtual IPs and its fail counts. -->
 <script lang="ts">
   import { list } from '../lib/format.js';
+  import { backendText, type ResourceView } from '../lib/resources.ts';
   import { route } from '../lib/route.svelte.js';
-  import { backendText, type ServiceView } from '../lib/services.ts';
+  import type { ServiceView } from '../lib/services.ts';
   import Mark from '../parts/Mark.svelte';
   import Name from '../parts/Name.svelte';
 
@@ -20,21 +21,22 @@
     unfit: 'unfit on',
     unknown: 'may run on',
   };
-  const hasAddresses = $derived(services.some((s) => s.addresses.length || s.primitives.some((p) => p.address)));
-  const nodesWith = ({ places }: ServiceView, mark: string) => [...places.keys()].filter((n) => places.get(n) === mark);
+  const hasAddresses = $derived(services.some((s) => s.addresses.length || s.main.primitives.some((p) => p.address)));
+  const nodesWith = ({ places }: ResourceView, mark: string) =>
+    [...places.keys()].filter((n) => places.get(n) === mark);
 </script>
 
-{#snippet nodes(service: ServiceView)}
-  {@const { kind, on } = service}
+{#snippet nodes(resource: ResourceView)}
+  {@const { kind, on, places, backends } = resource}
   {#if on.length}
     {list(on)}{#if kind === 'promotable'}<span class="soft">&nbsp;(primary)</span>{/if}
-  {:else if !service.places.size}<span class="soft">–</span>{/if}
+  {:else if !places.size}<span class="soft">–</span>{/if}
   {#each Object.entries(otherPlaces) as [place, words]}
-    {@const nodes = list(nodesWith(service, place))}
+    {@const nodes = list(nodesWith(resource, place))}
     {#if nodes}<span class="line" class:other={on.length}>{words} {nodes}</span>{/if}
   {/each}
-  {#if service.backends.length}<span class="line other">
-      balances {list(service.backends.map(backendText), 8)}
+  {#if backends.length}<span class="line other">
+      balances {list(backends.map(backendText), 8)}
     </span>{/if}
 {/snippet}
 
@@ -42,29 +44,29 @@
   <thead>
     <tr>
       <th scope="col">Service</th>
-      <th scope="col">Health</th>
+      <th scope="col">State</th>
       <th scope="col">Runs on</th>
       {#if hasAddresses}<th scope="col" class="addresses">Virtual IP</th>{/if}
       <th scope="col">Fail counts</th>
     </tr>
   </thead>
   <tbody>
-    {#each services as service (service.id)}
-      {@const { id, mark, health, remarks, failures } = service}
-      <tr class:picked={route.params.about === `service:${id}`}>
-        <th scope="row"><Name kind="service" name={id} /><small class="clip">{service.madeOf}</small></th>
+    {#each services as service (service.name)}
+      {@const { name, mark, state, main } = service}
+      {@const failures = service.resources.flatMap((resource) => resource.failures)}
+      <tr class:picked={route.params.about === `service:${name}`}>
+        <th scope="row"><Name kind="service" {name} /><small class="clip">{service.madeOf}</small></th>
         <td>
           <Mark is={mark} />
-          <b class={mark}>{health}</b><small>{remarks.join(', ')}</small>
+          <b class={mark}>{state}</b><small>{main.remarks.join(', ')}</small>
         </td>
-        <td> {@render nodes(service)}</td>
+        <td> {@render nodes(main)}</td>
         {#if hasAddresses}
           <td class="addresses">
-            {#each service.primitives as { address }}{#if address}<b class="line">{address}</b>{/if}{/each}
+            {#each main.primitives as { address }}{#if address}<b class="line">{address}</b>{/if}{/each}
             {#each service.addresses as ip (ip.id)}
               <div>
-                <Name kind="service" name={ip.id} label={ip.address} />
-                {#if ip.mark !== 'ok'}<b class={ip.mark}>{ip.health}</b>{/if}
+                <Name kind="address" name={ip.id} label={ip.address} />
                 {#if ip.on.length}on{/if}
                 {@render nodes(ip)}
                 <small>{ip.remarks.join(', ')}</small>

@@ -4,8 +4,8 @@
   import SiteAvailability from './SiteAvailability.svelte';
 
   let { service } = $props();
-  const all = new Query(() => '/v1/availability', { pause: 2000, every: 5000 });
-  const record = $derived(all.data?.find((a) => a.service === service.id));
+  const all = new Query(() => '/v1/availability?named=1', { pause: 2000, every: 5000 });
+  const record = $derived(all.data?.find((a) => a.service === service.name));
   const drill = $derived(record?.last_drill);
   const sum = (downtime) => (downtime.count ? `${count(downtime.count, 'time')}, ${span(downtime.total)}` : 'none');
 </script>
@@ -15,7 +15,7 @@
     <h2>Since {moment(record.from)}</h2>
     <ul class="rows">
       <li><span class="grow">Available</span><b>{record.unobserved ? 'at least ' : ''}{percent(record.ratio)}</b></li>
-      {#if service.checks.length}<SiteAvailability service={service.id} />{/if}
+      {#if service.main.checks.length}<SiteAvailability service={service.name} />{/if}
       <li><span class="grow">Unplanned downtime</span>{sum(record.unplanned)}</li>
       <li><span class="grow">Planned downtime</span>{sum(record.planned)}</li>
       {#if record.unobserved}<li>

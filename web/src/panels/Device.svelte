@@ -2,7 +2,7 @@
   import { list } from '../lib/format.js';
   import { live } from '../lib/live.svelte.js';
   import { href } from '../lib/route.svelte.js';
-  import { failuresOf } from '../lib/services.ts';
+  import { failuresOf } from '../lib/resources.ts';
   import Mark from '../parts/Mark.svelte';
   import Failures from './Failures.svelte';
   import Without from './Without.svelte';

@@ -12,7 +12,7 @@
 
 {#if failures.length}
   <section>
-    <h2>Failures</h2>
+    <h2>Failures of {resource}</h2>
     <Events events={failures.map(asEvent).reverse()} first={4} />
     <Order do="cleanup" {resource} label="Reset fail counts" />
   </section>

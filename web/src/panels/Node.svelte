@@ -2,6 +2,7 @@
   import { useCluster } from '../lib/cluster.svelte.ts';
   import { distance, list } from '../lib/format.js';
   import { live } from '../lib/live.svelte.js';
+  import { placeOf } from '../lib/services.ts';
   import { nodeState } from '../lib/words.js';
   import Events from '../parts/Events.svelte';
   import Mark from '../parts/Mark.svelte';
@@ -16,7 +17,7 @@
   const { mark, text } = $derived(nodeState(node));
   // The daemon sends Go's zero time if it does not know.
   const lasting = $derived(Date.parse(node.since) > 0 ? ` for ${distance(node.since)}` : '');
-  const unknown = $derived(cluster.services.filter((s) => s.places.get(node.name) === 'unknown').map((s) => s.id));
+  const unknown = $derived(cluster.services.filter((s) => placeOf(s, node.name) === 'unknown').map((s) => s.name));
 </script>
 
 <p>

@@ -7,6 +7,7 @@
   import { adjust } from '../lib/route.svelte.js';
   import { faultName } from '../lib/words.js';
   import { desk } from '../orders/orders.svelte.js';
+  import Address from './Address.svelte';
   import Device from './Device.svelte';
   import Hearing from './Hearing.svelte';
   import Node from './Node.svelte';
@@ -17,7 +18,8 @@
   let { about } = $props();
   const cluster = useCluster();
   const [kind, name, link] = $derived(about.split(':'));
-  const service = $derived(kind === 'service' && cluster.service(name));
+  const service = $derived(['service', 'address'].includes(kind) && cluster.service(name));
+  const address = $derived(kind === 'address' && service?.addresses.find((ip) => ip.id === name));
   const node = $derived(kind === 'node' && live.status.nodes.find((n) => n.name === name));
   const device = $derived(kind === 'device' && live.status.devices?.find((d) => d.id === name));
   const beside = new MediaQuery('min-width: 1000px');
@@ -35,11 +37,13 @@
 <svelte:element this={beside.current ? 'aside' : 'main'} class="panel" aria-labelledby="about">
   <header>
     <h1 id="about" class="grow" tabindex="-1" {@attach (heading) => heading.focus()}>
-      {kind === 'session' ? 'Your session' : service?.id || faultName(about)}
+      {kind === 'session' ? 'Your session' : address?.id || service?.name || faultName(about)}
     </h1>
     <button class="quiet" onclick={close}>Close</button>
   </header>
-  {#if service}
+  {#if address}
+    <Address {address} {service} />
+  {:else if service}
     <Service {service} />
   {:else if node}
     <Node {node} />

@@ -5,37 +5,37 @@
   import Answer from '../parts/Answer.svelte';
   import Some from '../parts/Some.svelte';
 
-  let { service } = $props();
+  let { resource } = $props();
   // The scheduler's reasons do not explain an election, or what a node does by itself.
-  const scheduled = $derived(!service.takeover && (live.status.quorate || !service.stateless));
-  const reasons = new Query(() => scheduled && `/v1/resources/${encodeURIComponent(service.id)}/reasons`);
-  const unsure = $derived(list([...service.places.keys()].filter((node) => service.places.get(node) === 'unknown')));
+  const scheduled = $derived(!resource.takeover && (live.status.quorate || !resource.stateless));
+  const reasons = new Query(() => scheduled && `/v1/resources/${encodeURIComponent(resource.id)}/reasons`);
+  const unsure = $derived(list([...resource.places.keys()].filter((node) => resource.places.get(node) === 'unknown')));
   const score = (text) =>
     ({ '-INFINITY': 'ruled out', INFINITY: 'must', '+INFINITY': 'must' })[text] ??
     (/^[1-9]/.test(text) ? `+${text}` : text);
 
   /** The first member of a group decides. That the others may run nowhere but beside it says nothing. */
   function inOrder(reasons) {
-    const rank = (reason) => service.names.indexOf(reason.instance.split(':')[0]);
+    const rank = (reason) => resource.names.indexOf(reason.instance.split(':')[0]);
     return reasons
       .toSorted((a, b) => rank(a) - rank(b))
       .map((reason, i) => {
-        if (service.kind !== 'group' || i === 0 || !reason.node) return reason;
-        const because = reason.because?.filter((factor) => factor.constraint !== `group ${service.id}`);
+        if (resource.kind !== 'group' || i === 0 || !reason.node) return reason;
+        const because = reason.because?.filter((factor) => factor.constraint !== `group ${resource.id}`);
         return { ...reason, because, summary: `on ${reason.node}, with its group` };
       });
   }
 </script>
 
 <section>
-  <h2>{service.on.length ? 'Why is it there?' : 'Why is it not running?'}</h2>
-  {#if service.takeover}
+  <h2>{resource.on.length ? 'Why is it there?' : 'Why is it not running?'}</h2>
+  {#if resource.takeover}
     <p class="note">VRRP elects its holder by health and priority.</p>
-  {:else if !live.status.quorate && service.stateless}
+  {:else if !live.status.quorate && resource.stateless}
     <p class="note">{live.status.node} has no quorum, and runs stateless services by itself.</p>
   {:else if !live.status.quorate}
     <p class="note bad">{live.status.node} has no quorum, so nothing is started.</p>
-  {:else if unsure && !service.on.length && !service.stateless}
+  {:else if unsure && !resource.on.length && !resource.stateless}
     <p class="note bad">It may still run on {unsure}. It starts elsewhere only when that is known to be off.</p>
   {/if}
   {#if scheduled}

@@ -17,6 +17,9 @@
     unknown: 'unknown',
   };
 
+  /** 'ha status' uses the same words. */
+  const words: Record<string, string> = { revoked: 'cut off', sealed: 'awaiting a primary' };
+
   function markOf({ state, problem, findings }: Copy) {
     const mark = state === 'primary' && database.state === 'waiting' ? 'bad' : (marks[state] ?? 'busy');
     return (problem || findings) && mark !== 'bad' ? 'warn' : mark;
@@ -37,11 +40,13 @@
     const detail: Record<string, string> = {
       primary: `timeline ${database.timeline}`,
       streaming: confirms ? 'confirms' : 'does not confirm',
-      sealed: 'receives no WAL until there is a primary',
+      sealed: 'receives no WAL until then',
       revoked: 'rejoins as a replica once its server has stopped',
     };
     const restart = due && `needs a restart for ${due.join(', ')}`;
-    return [state, detail[state], restart, problem, ...findings.map((f) => f.text)].filter(Boolean).join(', ');
+    return [words[state] ?? state, detail[state], restart, problem, ...findings.map((f) => f.text)]
+      .filter(Boolean)
+      .join(', ');
   }
 
   const summary = $derived.by(() => {

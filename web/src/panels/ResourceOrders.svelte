@@ -4,9 +4,9 @@
   import Order from '../orders/Order.svelte';
   import { allowed } from '../orders/orders.svelte.js';
 
-  let { service } = $props();
+  let { target } = $props();
   const cluster = useCluster();
-  const resource = $derived(service.id);
+  const resource = $derived(target.id);
   const { nodes, holds = [], moves = [], moved = [] } = $derived(live.status);
   const held = (kind, node) =>
     holds.some((h) => h.kind === kind && h.resource === resource && (!node || h.node === node));
@@ -15,34 +15,34 @@
     !n.standby &&
     !n.maintenance &&
     !n.witness &&
-    !service.on.includes(n.name) &&
+    !target.on.includes(n.name) &&
     !held('ban', n.name) &&
-    (service.database?.copies.some((copy) => copy.node === n.name && copy.confirms) ?? true);
-  const stopped = $derived([service, ...service.primitives].find((r) => /stopped/i.test(r.target)));
+    (target.database?.copies.some((copy) => copy.node === n.name && copy.confirms) ?? true);
+  const stopped = $derived([target, ...target.primitives].find((r) => /stopped/i.test(r.target)));
 </script>
 
 {#if allowed({ do: 'stop', resource })}
   <section class="bar">
     {#if held('maintenance')}
       <Order do="maintenance-off" {resource} label="End maintenance" />
-    {:else if service.maintenance}
+    {:else if target.maintenance}
       <span class="soft">It is unmanaged until the maintenance ends.</span>
-    {:else if !service.managed}
+    {:else if !target.managed}
       <Order do="manage" {resource} label="Manage" />
     {:else if stopped}
       <Order do="start" resource={stopped.id} primary />
     {:else}
-      {#if service.movable && service.on.length}
+      {#if target.movable && target.on.length}
         {#each nodes.filter(takes) as { name } (name)}<Order
             do="move"
             {resource}
             node={name}
             label="Move to {name}"
           />{/each}
-        {#if service.kind !== 'promotable'}<Order do="ban" {resource} node={service.on[0]} label="Ban" />{/if}
-        {#if cluster.forecast(service)?.next}<Order do="drill" {resource} label="Drill" />{/if}
+        {#if target.kind !== 'promotable'}<Order do="ban" {resource} node={target.on[0]} label="Ban" />{/if}
+        {#if cluster.forecast(cluster.service(resource))?.next}<Order do="drill" {resource} label="Drill" />{/if}
       {/if}
-      {#if service.on.length && !service.restarting}<Order do="restart" {resource} label="Restart" />{/if}
+      {#if target.on.length && !target.restarting}<Order do="restart" {resource} label="Restart" />{/if}
       <Order do="stop" {resource} label="Stop" />
       <Order do="maintenance" {resource} label="Maintenance" />
       <Order do="unmanage" {resource} label="Unmanage" />

@@ -6,36 +6,53 @@
   import Forecast from '../parts/Forecast.svelte';
   import Mark from '../parts/Mark.svelte';
   import Name from '../parts/Name.svelte';
+  import Remedy from '../parts/Remedy.svelte';
   import Some from '../parts/Some.svelte';
   import Availability from './Availability.svelte';
   import Failures from './Failures.svelte';
   import Reasons from './Reasons.svelte';
   import Replication from './Replication.svelte';
-  import ServiceOrders from './ServiceOrders.svelte';
+  import ResourceOrders from './ResourceOrders.svelte';
   import Traffic from './Traffic.svelte';
   import Verification from './Verification.svelte';
 
   let { service } = $props();
   const cluster = useCluster();
+  const main = $derived(service.main);
   const threats = $derived(
     cluster.report?.singles?.flatMap(({ text, effects = [] }) =>
-      effects.filter((e) => e.service === service.id).map((effect) => ({ text, effect })),
+      effects.filter((e) => e.service === service.name).map((effect) => ({ text, effect })),
     ),
   );
 </script>
 
-<p><Mark is={service.mark} /> {service.text}<small>{service.kind}: {service.madeOf}</small></p>
-{#if service.serves}<p>{service.address ?? 'It'} serves <Name kind="service" name={service.serves} /></p>{/if}
-{#each cluster.services.filter((s) => s.serves === service.id) as ip (ip.id)}
-  <p><Mark is={ip.mark} /> <Name kind="service" name={ip.id} label={ip.address} /> {ip.text}</p>
-{/each}
-{#if service.unserved}<p class="bad">Its clients are not served: {service.unserved}.</p>{/if}
-<ServiceOrders {service} />
+<p><Mark is={service.mark} /> {service.text}<small>{service.reason}</small></p>
+{#if service.remedy}<Remedy {service} />{/if}
+<ResourceOrders target={main} />
+<section>
+  <h2>Parts</h2>
+  <ul class="rows">
+    <li>
+      <Mark is={main.mark} /><span class="grow">
+        <b>{main.id}</b>
+        {main.text}<small>{main.kind}: {main.madeOf}</small>
+      </span>
+    </li>
+    {#each service.addresses as ip (ip.id)}
+      <li>
+        <Mark is={ip.mark} /><span class="grow">
+          <Name kind="address" name={ip.id} />
+          {ip.text}<small>{ip.address}</small>
+        </span>
+      </li>
+    {/each}
+  </ul>
+</section>
 <Traffic {service} />
-{#if service.database}<Replication database={service.database} />{/if}
-<Failures resource={service.id} failures={service.failures} />
-<Verification id={service.id} />
-<Reasons {service} />
+{#if main.database}<Replication database={main.database} />{/if}
+{#each service.resources as { id, failures } (id)}<Failures resource={id} {failures} />{/each}
+<Verification name={service.name} />
+<Reasons resource={main} />
 <Availability {service} />
 {#if threats?.length}
   <Forecast>
@@ -60,5 +77,5 @@
 {/if}
 <section>
   <h2>Recent events</h2>
-  <Events events={live.events.filter((e) => service.names.includes(e.resource?.split(':')[0]))} first={4} />
+  <Events events={live.events.filter((e) => service.ids.includes(e.resource?.split(':')[0]))} first={4} />
 </section>

@@ -6,12 +6,12 @@
   import { Query } from '../lib/query.svelte.js';
   import Spares from './Spares.svelte';
 
-  let { id }: { id: string } = $props();
+  let { name }: { name: string } = $props();
   const cluster = useCluster();
-  const own = (report?: Report): Service | undefined => report?.services?.find((s) => s.id === id);
+  const own = (report?: Report): Service | undefined => report?.services?.find((s) => s.id === name);
   const current = $derived(own(cluster.report));
   // A survey requests every site, so it is repeated only when the forecast's own list changes, or once a minute.
-  const survey = new Query<Report>(() => `/v1/readiness?survey=${encodeURIComponent(id)}`, {
+  const survey = new Query<Report>(() => `/v1/readiness?named=1&survey=${encodeURIComponent(name)}`, {
     on: () => JSON.stringify([current?.on, current?.not_verified]),
     pause: 5000,
     every: 60000,

@@ -1,13 +1,11 @@
 <!-- A grid of a service's health checks by the nodes that run them. -->
 <script lang="ts">
   import type { CheckStatus } from '../lib/api.ts';
-  import { useCluster } from '../lib/cluster.svelte.ts';
   import { count, list } from '../lib/format.js';
-  import type { ServiceView } from '../lib/services.ts';
+  import { addressesOn, type ServiceView } from '../lib/services.ts';
   import Mark from './Mark.svelte';
 
   let { service, mostNodes = 6 }: { service: ServiceView; mostNodes?: number } = $props();
-  const cluster = useCluster();
   const marks: Record<string, string> = {
     passing: 'ok',
     failing: 'bad',
@@ -17,22 +15,21 @@
     unknown: 'unknown',
   };
 
-  const results = $derived(service.checks.flatMap((check) => check.results ?? []));
+  const results = $derived(service.main.checks.flatMap((check) => check.results ?? []));
   const all = $derived([...new Set(results.map((r) => r.node))]);
   /** If not all nodes fit, those with a problem come first. */
   const nodes = $derived.by(() => {
     const troubled = results.filter((r) => r.state !== 'passing').map((r) => r.node);
     return all.length > mostNodes ? [...new Set([...troubled, ...all])].slice(0, mostNodes) : all;
   });
-  const heldBy = (node: string) =>
-    list(cluster.services.filter((s) => s.serves === service.id && s.on.includes(node)).map((s) => s.address ?? s.id));
+  const heldBy = (node: string) => list(addressesOn(service, node));
   const reasons = (check: CheckStatus) => new Set(check.results?.flatMap((r) => r.reason ?? []));
 </script>
 
-<table aria-label="Health checks of {service.id}">
+<table aria-label="Health checks of {service.name}">
   <thead>
     <tr>
-      <th scope="col">{service.id}</th>
+      <th scope="col">{service.name}</th>
       {#each nodes as node (node)}
         <th scope="col">
           <b>{node}</b>
@@ -42,7 +39,7 @@
     </tr>
   </thead>
   <tbody>
-    {#each service.checks as check}
+    {#each service.main.checks as check}
       <tr>
         <th scope="row">
           {check.name}

@@ -1,4 +1,4 @@
-<!-- The name of a service, node, network or device. It opens the panel about that. -->
+<!-- The name of a service, virtual IP, node, network or device. It opens the panel about that. -->
 <script>
   import { href, route } from '../lib/route.svelte.js';
 

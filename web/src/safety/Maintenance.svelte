@@ -2,6 +2,7 @@
   import { useCluster } from '../lib/cluster.svelte.ts';
   import { distance, list, moment } from '../lib/format.js';
   import { live } from '../lib/live.svelte.js';
+  import { placeOf } from '../lib/services.ts';
   import { lasting, nodeState } from '../lib/words.js';
   import Order from '../orders/Order.svelte';
   import Forecast from '../parts/Forecast.svelte';
@@ -20,7 +21,7 @@
 
   function mayReboot(node) {
     const scenario = cluster.scenario(`node:${node.name}`);
-    const runs = cluster.services.filter((s) => s.places.get(node.name)).map((s) => s.id);
+    const runs = cluster.services.filter((s) => placeOf(s, node.name)).map((s) => s.name);
     const stuck = scenario?.effects?.filter(lasting) ?? [];
     if (node.state !== 'online') return ['off', `It is ${nodeState(node).text}.`, node.reason];
     if (!scenario || cluster.readiness.behind) return ['off', 'Not known now.'];
@@ -38,9 +39,9 @@
   const holds = $derived([
     ...(live.status.holds ?? []).map((h) => ({ ...h, text: words(h), end: ends[h.kind] })),
     ...(live.status.moved ?? []).map((m) => ({ ...m, text: `${m.resource} is kept on ${m.node}`, end: 'clear' })),
-    ...cluster.services
-      .filter((s) => /stopped/i.test(s.target))
-      .map((s) => ({ resource: s.id, text: `${s.id} is kept stopped`, end: 'start' })),
+    ...cluster.resources
+      .filter((r) => /stopped/i.test(r.target))
+      .map((r) => ({ resource: r.id, text: `${r.id} is kept stopped`, end: 'start' })),
   ]);
 </script>
 

@@ -23,7 +23,7 @@
   // A moment that somebody has typed or sent may lie before the range.
   const earlier = $derived(at < untrack(() => live.time) - 1.1 * ranges.get(range) ? at : undefined);
   const start = (now) => earlier ?? now - ranges.get(range);
-  const past = new Query(() => `/v1/timeline?from=${new Date(start(untrack(() => live.time))).toISOString()}`, {
+  const past = new Query(() => `/v1/timeline?named=1&from=${new Date(start(untrack(() => live.time))).toISOString()}`, {
     every: 5000,
   });
 

@@ -10,6 +10,7 @@
   const cluster = useCluster();
   const nodes = $derived(live.status.nodes);
   const picked = (about) => route.params.about === about;
+  const crashesOf = (service) => service.resources.flatMap((r) => r.primitives).map((p) => `process:${p.id}`);
 
   const rows = $derived(
     services.map((service) => ({
@@ -17,10 +18,7 @@
       cells: [
         ...nodes.map(({ name }) => ({ effect: cluster.effect(`node:${name}`, service) })),
         {
-          effect: cluster.worst(
-            service.primitives.map((p) => `process:${p.id}`),
-            service,
-          ),
+          effect: cluster.worst(crashesOf(service), service),
         },
         ...cluster.links.map((link) => ({ effect: cluster.effect(`network:${link}`, service), ofNetwork: true })),
       ],
@@ -49,10 +47,10 @@
     </tr>
   </thead>
   <tbody>
-    {#each rows as { service, cells } (service.id)}
-      <tr class:picked={picked(`service:${service.id}`)}>
+    {#each rows as { service, cells } (service.name)}
+      <tr class:picked={picked(`service:${service.name}`)}>
         <th scope="row">
-          <Name kind="service" name={service.id} />
+          <Name kind="service" name={service.name} />
           <small class="clip">now {service.text}</small>
         </th>
         {#each cells as cell}<Cell {...cell} />{/each}

@@ -7,7 +7,7 @@
   import Mark from '../parts/Mark.svelte';
   import Some from '../parts/Some.svelte';
 
-  const report = new Query(() => '/v1/readiness?pairs=1', { pause: 2000 });
+  const report = new Query(() => '/v1/readiness?named=1&pairs=1', { pause: 2000 });
 
   function summary({ effects = [] }) {
     const away = effects.filter(lasting);

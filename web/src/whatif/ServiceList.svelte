@@ -9,11 +9,11 @@
 </script>
 
 <ul class="rows" aria-label="Expected downtime">
-  {#each services as service (service.id)}
+  {#each services as service (service.name)}
     {@const { worst, worst_if, next } = cluster.forecast(service) ?? {}}
     <li>
       <span class="grow">
-        <Name kind="service" name={service.id} /><small>
+        <Name kind="service" name={service.name} /><small>
           now {service.text}{next ? `; would move to ${next}` : ''}
         </small>
       </span>

@@ -1,0 +1,85 @@
+// Joins each service that the daemon names with its resources. The daemon decides its state.
+import type { Mend, NamedService, Status } from './api.ts';
+import { list } from './format.js';
+import type { ResourceView } from './resources.ts';
+
+export interface ServiceView {
+  name: string;
+  /** Its state in words, such as "at risk". */
+  state: string;
+  /** The shape and colour of the state: a name that Mark.svelte knows. */
+  mark: string;
+  /** Whether clients get all of it, with or without a spare. */
+  isServed: boolean;
+  /** The nodes at which its clients arrive. */
+  on: string[];
+  /** The state and the nodes in one phrase. */
+  text: string;
+  reason?: string;
+  remedy?: string;
+  fix?: Mend;
+  needsAction?: boolean;
+
+  main: ResourceView;
+  /** Its virtual IPs, except those that are inside the main resource. */
+  addresses: ResourceView[];
+  /** The main resource, followed by the addresses. */
+  resources: ResourceView[];
+  /** The IDs of all its resources and their members. */
+  ids: string[];
+  madeOf: string;
+}
+
+const stateMarks = { up: 'ok', 'at-risk': 'warn', down: 'bad', stopped: 'off' };
+
+function composedOf(resources: ResourceView[]) {
+  const [main, ...addresses] = resources;
+  const primitives = resources.flatMap((resource) => resource.primitives.map((primitive) => primitive.id));
+  const madeOf = addresses.length ? list(primitives) : main.madeOf;
+  return { main, addresses, resources, madeOf, ids: resources.flatMap((resource) => resource.names) };
+}
+
+function fromNamed(service: NamedService, resources: ResourceView[]): ServiceView {
+  const { name, on = [], reason, remedy, fix, partial } = service;
+  const state = service.state.replace('-', ' ');
+  return {
+    name,
+    state,
+    mark: partial ? 'bad' : stateMarks[service.state],
+    isServed: on.length > 0 && !partial,
+    on,
+    text: [on.length ? `${state} on ${list(on)}` : state, ...resources[0].remarks].join(', '),
+    reason,
+    remedy,
+    fix,
+    needsAction: service.needs_action,
+    ...composedOf(resources),
+  };
+}
+
+/** A node of 0.7 names no services. Its forecasts and its history have one entry for each resource, too. */
+function fromResource(resource: ResourceView): ServiceView {
+  const { id, health, mark, on, text, unserved } = resource;
+  const isServed = on.length > 0 && mark !== 'bad';
+  return { name: id, state: health, mark, isServed, on, text, reason: unserved, ...composedOf([resource]) };
+}
+
+export function servicesOf(status: Status, resources: ResourceView[]): ServiceView[] {
+  if (!status.named_services) return resources.map(fromResource);
+  const byID = new Map(resources.map((resource) => [resource.id, resource]));
+  return status.named_services.map((service) => {
+    const own = service.resources.map((id) => byID.get(id)!);
+    return fromNamed(service, own);
+  });
+}
+
+/** Sorts the services that need attention first. */
+export const urgency = ({ mark }: ServiceView) => ({ bad: 0, unknown: 0, warn: 1 })[mark] ?? 2;
+
+/** Returns the mark of a service on a node. That of the main resource comes before those of its addresses. */
+export const placeOf = (service: ServiceView, node: string) =>
+  service.resources.map((resource) => resource.places.get(node)).find(Boolean);
+
+/** Returns the virtual IPs of a service that a node holds, apart from those inside its main resource. */
+export const addressesOn = (service: ServiceView, node: string) =>
+  service.addresses.filter((ip) => ip.on.includes(node)).map((ip) => ip.address ?? ip.id);
