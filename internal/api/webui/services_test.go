@@ -58,9 +58,10 @@ func (v visit) oneName() {
 
 	v.press("shop")
 	v.sees("aside", "^shop Close up on "+holder+".* Parts shop-clone up on host1, host2, host3 .* shop-ip up on "+holder)
-	v.press("shop-ip")
 	v.press("Move to " + other + "…")
-	v.give("Move shop-ip to " + other)
+	v.give("Move shop to " + other)
+	v.press("shop-ip")
+	v.sees("aside", "^shop-ip Close up on "+other+".* is a virtual IP of shop")
 	v.sees("main li", "shop has moved from "+holder+" to "+other)
 
 	for screen, row := range map[string]string{
@@ -79,6 +80,7 @@ func (v visit) oneName() {
 	v.show("now?about=service:shop-clone") // a link from 0.7
 	v.sees("aside h1", "^shop$")
 	v.press("Stop…")
+	v.sees("dialog", "This takes shop down")
 	v.give("Stop shop-clone")
 	v.sees("main h1", `^shop is stopped, as requested\. All other services are up\.$`)
 	v.sees("main", "Services 2 of 3 up 1 stopped")

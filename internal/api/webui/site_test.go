@@ -24,8 +24,16 @@ func TestASiteInABrowser(t *testing.T) {
 	v.signIn("host2")
 	v.sees("tr", `front .* up host1, host2 10.77.1.100 on host\d backup on host\d balances host1 \d+ %, host2 \d+ %`)
 
-	labtest.Shell(t, l, "host1", "touch /run/broken")
 	v.show("now?about=service:front")
+	for range 2 { // to the backup, and back again
+		v.sees("aside button", "^Move to")
+		backup := v.eval("() => document.querySelector('aside').innerText.match(/Move to (\\w+)/)[1]")
+		v.press("Move to " + backup + "…")
+		v.give("Move front to " + backup)
+		v.sees("tr", "10.77.1.100 on "+backup+" backup on")
+	}
+
+	labtest.Shell(t, l, "host1", "touch /run/broken")
 	v.sees("tr", "host2 unhealthy on host1")
 	v.sees("tr", "10.77.1.100 .*on host2 unfit on host1")
 	v.sees("aside", "Health checks .* test exited with 1 failing passing")

@@ -48,6 +48,7 @@
 <section>
   <h3>Effects and expected downtime</h3>
   {#if plan.fences}<p class="note bad">This fences {list(plan.fences)}.</p>{/if}
+  {#if plan.result?.interrupts}<p class="note bad">This takes {list(plan.result.interrupts)} down.</p>{/if}
   {#if plan.result?.down}<p class="note bad">No node would run {list(plan.result.down)}.</p>{/if}
   {#if plan.result?.gap}<p class="note bad">{plan.result.gap}, so the standby causes an outage.</p>{/if}
   {#if plan.result?.problem}<p class="note warn">{plan.result.problem}</p>{/if}

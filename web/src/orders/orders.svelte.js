@@ -26,7 +26,7 @@ export function describe(order) {
     move: {
       title: `Move ${resource} to ${node}`,
       command: `resource move ${resource} ${node}`,
-      means: 'It stays there until it has to leave, or you clear the move.',
+      means: 'It stays there until it has to leave, or you move it again.',
     },
     ban: {
       title: `Ban ${resource} from ${node}`,

@@ -10,13 +10,20 @@
   const { nodes, holds = [], moves = [], moved = [] } = $derived(live.status);
   const held = (kind, node) =>
     holds.some((h) => h.kind === kind && h.resource === resource && (!node || h.node === node));
+  const service = $derived(cluster.service(resource));
+  // A server that runs on every node moves by passing its addresses on.
+  const passesAddresses = $derived(target.kind === 'clone' && service.addresses.length > 0);
+  const front = $derived(passesAddresses ? service.addresses[0] : target);
+  // A node before 0.8, which names no services, refuses to move a VRRP address.
+  const canMove = $derived(front.on.length > 0 && (front.movable || (front.takeover && live.status.named_services)));
   const takes = (n) =>
     n.state === 'online' &&
     !n.standby &&
     !n.maintenance &&
     !n.witness &&
-    !target.on.includes(n.name) &&
+    !front.on.includes(n.name) &&
     !held('ban', n.name) &&
+    (!front.takeover || front.backups?.includes(n.name)) &&
     (target.database?.copies.some((copy) => copy.node === n.name && copy.confirms) ?? true);
   const stopped = $derived([target, ...target.primitives].find((r) => /stopped/i.test(r.target)));
 </script>
@@ -32,15 +39,12 @@
     {:else if stopped}
       <Order do="start" resource={stopped.id} primary />
     {:else}
+      {#each canMove ? nodes.filter(takes) : [] as { name } (name)}
+        <Order do="move" resource={passesAddresses ? service.name : resource} node={name} label="Move to {name}" />
+      {/each}
       {#if target.movable && target.on.length}
-        {#each nodes.filter(takes) as { name } (name)}<Order
-            do="move"
-            {resource}
-            node={name}
-            label="Move to {name}"
-          />{/each}
         {#if target.kind !== 'promotable'}<Order do="ban" {resource} node={target.on[0]} label="Ban" />{/if}
-        {#if cluster.forecast(cluster.service(resource))?.next}<Order do="drill" {resource} label="Drill" />{/if}
+        {#if cluster.forecast(service)?.next}<Order do="drill" {resource} label="Drill" />{/if}
       {/if}
       {#if target.on.length && !target.restarting}<Order do="restart" {resource} label="Restart" />{/if}
       <Order do="stop" {resource} label="Stop" />
