@@ -2,6 +2,7 @@ package top
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -37,6 +38,8 @@ func afterAFailover() *model {
 		{Kind: "resource", Severity: "info", Details: map[string]string{"operation": "promote"}, Text: "db-server:0 promoted on b"},
 		{Kind: "service", Severity: "info", Text: "db has moved from c to b"},
 	}
+	// These must not hide the move.
+	m.events = append(m.events, slices.Repeat([]cluster.Event{{Kind: "resource", Severity: "info", Text: "a check passes again"}}, 3)...)
 	m.ready.set(&client.Readiness{Report: report.Report{
 		Services: []report.Service{{ID: "nginx", Next: "b"}},
 		Singles:  []report.Scenario{{Faults: []report.Fault{"node:a"}, Effects: []report.Effect{{Service: "nginx", Outcome: report.Moves, Outage: time.Second}}}},

@@ -56,7 +56,8 @@ func (m *model) lately(room int) []line {
 	}
 	for end := len(events); end > 0 && len(lines) < room; end-- {
 		cells, run := m.eventCells(withoutChangedBlocks(events[end-1])), 0
-		for run < end && isRoutine(&events[end-1-run]) {
+		kind := events[end-1].Kind
+		for run < end && isRoutine(&events[end-1-run]) && events[end-1-run].Kind == kind {
 			run++
 		}
 		if run > 3 {
