@@ -6,11 +6,13 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/replication"
 	"linuxha/internal/view/health"
+	"linuxha/internal/view/status"
 )
 
 // risks are further situations, in which only the spares of a service differ.
@@ -41,13 +43,13 @@ func TestHeadlines(t *testing.T) {
 	var text strings.Builder
 	for _, s := range slices.Concat(situations, tiebreakerSituations, guestSituations, storageSituations, unitSituations, risks) {
 		w := s.build(t)
-		status := health.Of(w.View(), w.Warnings()).Status()
-		fmt.Fprintf(&text, "== %s\n%s\n", s.name, status.Headline)
-		for _, x := range status.NamedServices {
+		now := health.Of(w.View(), w.Warnings()).Status()
+		fmt.Fprintf(&text, "== %s\n%s\n", s.name, now.Headline)
+		for _, x := range now.NamedServices {
 			if x.Remedy != "" {
 				fmt.Fprintf(&text, "  %s: %s\n", x.Name, x.Remedy)
 			}
-			if x.State == client.StateDown && status.Level == client.LevelOK {
+			if x.State == client.StateDown && now.Level == client.LevelOK {
 				t.Errorf("%s: %s is down, and the cluster is healthy", s.name, x.Name)
 			}
 		}
@@ -69,4 +71,14 @@ func TestRemarks(t *testing.T) {
 	w.local.Replicas[0].Report.Archive = &replication.Archive{}
 	w.add(`alert "script" { path = "/bin/true" }`)
 	expectCodes(t, "with an archive and a script", codes(w), "")
+}
+
+func TestTheAddressOfAStoppedSiteIsNoProblem(t *testing.T) {
+	w := newWorld(t, "alpha", "beta")
+	w.text = ""
+	w.add(strings.Replace(siteConfig, "stateless = true", `stateless = true, target_role = "Stopped"`, 1))
+	s := health.Of(status.Of(w.state, &w.local, time.Now().Add(time.Minute)), nil).Status()
+	if s.Headline != "front is stopped, as requested." || health.Critical(s.Problems) {
+		t.Errorf("%s %+v", s.Headline, s.Problems)
+	}
 }

@@ -100,7 +100,7 @@ a node whose fencing must be tested again, or would stay down after one failure.
 		shown := *r
 		shown.Report = report.ByName(r.Report)
 		if chosen.name == "" {
-			return end(r, func() { text.overview(&shown) }, !health.Ready(&r.Report))
+			return end(r, func() { text.overview(&shown) }, !health.Ready(&shown.Report))
 		}
 		narrow(r, chosen.resource)
 		narrow(&shown, chosen.name)

@@ -54,7 +54,8 @@ func (c *recorder) halt(v *cluster.Service, d cluster.Database) (now cluster.Spa
 		return cluster.Span{From: c.time, State: cluster.SpanUnplanned, Why: d.Halted}, true
 	}
 	drained := slices.ContainsFunc(d.Record.Set().Nodes(), func(node string) bool { return c.s.Standby(node) })
-	if c.isInPlannedOutage(v) || drained || c.restartOf(v) != nil {
+	isMoving := slices.ContainsFunc(c.s.Moves, func(m cluster.Move) bool { return c.s.IsMoving(m, v) })
+	if isMoving || c.isInPlannedOutage(v) || drained || c.restartOf(v) != nil {
 		return cluster.Span{From: c.time, State: cluster.SpanPlanned, Why: d.Halted}, false
 	}
 	return cluster.Span{From: c.time, State: cluster.SpanUnplanned, Why: d.Halted}, false

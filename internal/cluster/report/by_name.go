@@ -57,44 +57,49 @@ func EffectsByName(effects []Effect, names Names) (merged []Effect) {
 }
 
 func mergeServices(services []Service, names Names) (merged []Service) {
-	index := map[string]int{}
+	addresses := map[string][]Service{}
 	for _, s := range services {
-		s.ID = names.of(s.ID)
-		if s.Worst != nil {
-			worst := *s.Worst
-			worst.Service = s.ID
-			s.Worst = &worst
+		// Clients do not need an address that was stopped.
+		if s.AddressOf != "" && s.State != Stopped {
+			addresses[s.AddressOf] = append(addresses[s.AddressOf], s)
 		}
-		if i, known := index[s.ID]; known {
-			merged[i] = merge(merged[i], s)
+	}
+	for _, s := range services {
+		if s.AddressOf != "" {
 			continue
 		}
-		index[s.ID] = len(merged)
-		merged = append(merged, s)
+		whole := withAddresses(s, addresses[s.ID])
+		whole.ID = names.of(s.ID)
+		if whole.Worst != nil {
+			worst := *whole.Worst
+			worst.Service = whole.ID
+			whole.Worst = &worst
+		}
+		merged = append(merged, whole)
 	}
 	return merged
 }
 
-// merge joins two resources of one service.
-func merge(a, b Service) Service {
-	if b.State == Stopped && a.State != Stopped { // clients do not need an address that was stopped
-		return a
+func withAddresses(whole Service, addresses []Service) Service {
+	if whole.State == Stopped {
+		return whole
 	}
-	whole := a
-	if a.Kind == "clone" && b.Kind != "clone" { // clients arrive at the address, not at every instance
-		whole.On, whole.Next, whole.Spares = b.On, b.Next, b.Spares
+	if whole.Kind == "clone" && addresses != nil { // clients arrive at its first address, and not at every instance
+		whole.On, whole.Next, whole.Spares = addresses[0].On, addresses[0].Next, addresses[0].Spares
 	}
-	if a.State == Serving && b.State != Serving {
-		whole.State, whole.On = b.State, b.On
+	for _, a := range addresses {
+		if whole.State == Serving && a.State != Serving {
+			whole.State, whole.On = a.State, a.On
+		}
+		if a.Worst != nil && a.Worst.Worse(whole.Worst) {
+			whole.Worst, whole.WorstIf = a.Worst, a.WorstIf
+		}
+		whole.Ready = whole.Ready && a.Ready
+		whole.Members = slices.Concat(whole.Members, a.Members)
+		whole.Problem = cmp.Or(whole.Problem, a.Problem)
+		whole.Stuck = cmp.Or(whole.Stuck, a.Stuck)
+		whole.CheckTime = max(whole.CheckTime, a.CheckTime)
+		whole.NotVerified = NotVerified([]Service{whole, a})
 	}
-	if b.Worst != nil && b.Worst.Worse(a.Worst) {
-		whole.Worst, whole.WorstIf = b.Worst, b.WorstIf
-	}
-	whole.Ready = a.Ready && b.Ready
-	whole.Members = slices.Concat(a.Members, b.Members)
-	whole.Problem = cmp.Or(a.Problem, b.Problem)
-	whole.Stuck = cmp.Or(a.Stuck, b.Stuck)
-	whole.CheckTime = max(a.CheckTime, b.CheckTime)
-	whole.NotVerified = NotVerified([]Service{a, b})
 	return whole
 }

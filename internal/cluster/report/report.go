@@ -50,6 +50,8 @@ type Service struct {
 	On      []string `json:"on,omitempty"`     // nodes where it serves
 	Copies  []string `json:"copies,omitempty"` // nodes of instances that are not promoted
 	Next    string   `json:"next,omitempty"`   // where it would serve if its node failed
+	// AddressOf is set for a virtual IP that belongs to another resource, which has the same Name.
+	AddressOf string `json:"address_of,omitempty"`
 	// Ready: it serves, and comes back by itself after any single failure but that of a whole
 	// network, from which no fail-over helps.
 	Ready bool `json:"ready"`

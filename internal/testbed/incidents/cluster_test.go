@@ -115,10 +115,14 @@ func (c *cluster) gatherServices() string {
 	s := c.awaitAllUp()
 	host := s.NamedServices[0].On[0]
 	if db := s.Database("db"); db != nil && db.Primary != host {
+		before := c.unplannedOutages()["db"]
 		c.shell(host, "ha postgres switchover db "+host)
 		labtest.Eventually(c.t, patience, "the switchover is reported", func() bool {
 			return slices.ContainsFunc(c.unreadAlerts(), func(a alert) bool { return a.State == "up" && slices.Contains(a.On, host) })
 		})
+		if c.unplannedOutages()["db"] != before {
+			c.t.Errorf("a switchover counts as a failure:\n%s", c.shell(host, "ha availability db"))
+		}
 	}
 	c.read += len(c.unreadAlerts())
 	return host

@@ -51,7 +51,10 @@ func (f *Forecast) allWell(level client.Level) client.Trouble {
 		t.Code, t.Text, t.Detail = unknown, "All services are running.", "The failure forecast is being computed."
 	default:
 		t.Text, t.Forecast = "Healthy. The cluster tolerates the failure of any one node.", true
-		if level != client.LevelOK { // a minor problem follows, such as a recent crash
+		isStopped := func(x report.Service) bool { return x.State == report.Stopped }
+		if slices.ContainsFunc(f.Services, isStopped) {
+			t.Text = "The services that run tolerate the failure of any one node."
+		} else if level != client.LevelOK { // a minor problem follows, such as a recent crash
 			t.Text = "The services are running. The cluster tolerates the failure of any one node."
 		}
 		if e := longest.Worst; e != nil {

@@ -17,10 +17,16 @@ func (f *facts) elects(p status.Primitive) bool {
 	return len(p.Backups)+len(p.Unfit) > 0 && len(f.Holders(p.ID)) == 0
 }
 
+// hasWantedService is false if an address, or the service to which it belongs, was stopped on request.
+func (f *facts) hasWantedService(p status.Primitive) bool {
+	main := cluster.NamedServiceOf(f.State, p.ID).Main
+	return f.Service(p.ID).Wanted && f.Service(main.ID).Wanted
+}
+
 func findNoHolder(f *facts) (out []problem) {
 	for _, p := range f.Primitives {
 		unwatched := slices.ContainsFunc(p.Unheard, func(node string) bool { return f.Member(node).Unwatched })
-		if !f.elects(p) || unwatched || !f.Service(p.ID).Wanted { // heartbeats name the holder in maintenance too
+		if !f.elects(p) || unwatched || !f.hasWantedService(p) { // heartbeats name the holder in maintenance too
 			continue
 		}
 		x := problem{object: p.ID, resource: p.ID, text: "no node holds " + p.ID}

@@ -14,7 +14,8 @@ import (
 // that of the resource at which clients arrive, which also provides the sums of older outages.
 func namedRecord(s *cluster.State, n *cluster.NamedService, asOf time.Time) *cluster.Record {
 	var records []*cluster.Record
-	for _, v := range slices.Concat(n.Addresses, []*cluster.Service{n.Main}) {
+	others := slices.DeleteFunc(n.Resources(), func(v *cluster.Service) bool { return v == n.Front() })
+	for _, v := range append([]*cluster.Service{n.Front()}, others...) {
 		isUnusedAddress := v != n.Main && v.Stopped && !n.Main.Stopped
 		if r := s.Chronicle.Service(v); isConfigured(r) && !isUnusedAddress {
 			records = append(records, observed(s, r, asOf))
