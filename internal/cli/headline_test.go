@@ -30,6 +30,14 @@ var risks = []situation{
 		*w = *unfencedWorld(w.t, "sealing", "")
 		w.silence("gamma", cluster.NodeLost, "silence")
 	}},
+	{name: "the member that names a group is stopped", cause: func(w *world) {
+		w.add(`resource "data" { agent = "systemd:data" }
+			resource "app" {
+			  agent = "systemd:app"
+			  meta  = { target_role = "Stopped" }
+			}
+			group "app-group" { members = ["data", "app"] }`)
+	}},
 	{name: "synchronous_min needs both replicas", cause: func(w *world) { w.database("synchronous = 2\nsynchronous_min = 2", "beta", "gamma") }},
 }
 

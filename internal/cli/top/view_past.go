@@ -75,7 +75,7 @@ func isStep(e cluster.Event) bool {
 		return true
 	}
 	isOperation := slices.Contains([]string{"start", "stop", "promote", "demote"}, e.Details["operation"])
-	return e.Severity == "info" && (isOperation || e.Stage != "")
+	return e.Severity == "info" && (isOperation || e.Stage != "" && e.Kind != "fencing")
 }
 
 func isRoutine(e *cluster.Event) bool {

@@ -6,6 +6,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/view/health"
 	"linuxha/internal/view/status"
 )
 
@@ -78,7 +79,7 @@ const (
 
 func urgency(s *client.NamedService) int {
 	switch {
-	case s.State == client.StateDown || s.Partial:
+	case s.State == client.StateDown || s.NeedsAction:
 		return failsClients
 	case s.State == client.StateAtRisk:
 		return lacksSpare
@@ -104,6 +105,9 @@ func (m *model) headline() line {
 	worst := isUp
 	for i := range m.status.NamedServices {
 		worst = min(worst, urgency(&m.status.NamedServices[i]))
+	}
+	if health.Critical(m.problems()) {
+		worst = min(worst, lacksSpare)
 	}
 	text := strong
 	if worst == failsClients {

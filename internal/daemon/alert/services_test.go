@@ -118,6 +118,13 @@ func TestOneMessageForEachChangeOfAService(t *testing.T) {
 			s.pass(60)
 			s.heal()
 		}, "at-risk(a) up"},
+		"a failed spare is configured away": {func(s *shop) {
+			s.result("monitor", 1, "b")
+			s.pass(10)
+			cfg := s.state.Config
+			cfg.Locations = []cluster.Location{{ID: "off-b", Resource: "web-clone", Node: "b", Score: "-" + cluster.Infinity}}
+			s.state = s.state.WithConfig(cfg)
+		}, "at-risk at-risk"},
 		"quorum is lost after the spare": {func(s *shop) {
 			s.result("monitor", 1, "b")
 			s.pass(10)

@@ -69,6 +69,17 @@ func (f *facts) isStopped(s *service) bool {
 	return !s.main.Wanted || len(s.Addresses) > 0 && len(s.addresses) == 0
 }
 
+// lacksItsServer reports whether the stopped members of a group leave nothing that clients could use.
+// The stop of any other member only raises partly-stopped.
+func (f *facts) lacksItsServer(s *service) bool {
+	isServer := func(id string) bool {
+		agent, _ := f.State.Config.FenceParams(f.State.Config.FindResource(id))
+		return !cluster.IsAddressAgent(agent) && !cluster.IsMountAgent(agent)
+	}
+	stopped := s.main.StoppedMembers
+	return slices.Contains(stopped, s.Name) || stopped != nil && !slices.ContainsFunc(s.Main.Parts, isServer)
+}
+
 // qualifyStop returns what is unusual about a stopped service, or "" if it was stopped as a whole on request.
 func (f *facts) qualifyStop(s *service) string {
 	switch ticket := f.Primitive(s.Main.Parts[0]).Ticket; {
@@ -110,8 +121,8 @@ func (r *Report) Services() []client.NamedService {
 		case unserved != nil:
 			x.State = client.StateDown
 			r.explainOutage(s, unserved).fill(&x)
-		case s.main.StoppedMembers != nil:
-			x.State, x.Reason = client.StateStopped, "only "+subject(s.main.StoppedMembers, "is", "are")+" stopped, and its other parts run"
+		case f.lacksItsServer(s):
+			x.State, x.Reason = client.StateStopped, "only "+subject(s.Main.Parts, "still runs", "still run")
 		case s.risk != nil:
 			x.State, x.On = client.StateAtRisk, s.servingNodes()
 			s.risk.fill(&x)

@@ -42,12 +42,13 @@ func (a ServiceAlert) Key() string {
 	if a.Spread {
 		nodes = nil
 	}
-	return fmt.Sprint(a.State, nodes, a.NeedsAction, a.outageEnded().UnixNano(), remedy)
+	return fmt.Sprint(a.State, a.severity(), nodes, a.NeedsAction, a.outageEnded().UnixNano(), remedy)
 }
 
 // IsNews reports whether recipients who have got the notice last are to get another one.
 func (a ServiceAlert) IsNews(last *cluster.Notice) bool {
-	if string(a.State) != last.State || a.hasMoved(last) || a.endedOutageAfter(last) {
+	hasNewState := string(a.State) != last.State || a.severity() != last.Severity
+	if hasNewState || a.hasMoved(last) || a.endedOutageAfter(last) {
 		return true
 	}
 	hasNewRemedy := a.SeenFrom != "" && last.SeenFrom != "" && a.Remedy != last.Hint

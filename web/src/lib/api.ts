@@ -140,7 +140,6 @@ export interface NamedService {
   remedy?: string;
   fix?: Mend;
   needs_action?: boolean;
-  partial?: boolean;
 }
 
 export interface Database {

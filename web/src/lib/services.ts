@@ -40,19 +40,19 @@ function composedOf(resources: ResourceView[]) {
 }
 
 function fromNamed(service: NamedService, resources: ResourceView[]): ServiceView {
-  const { name, on = [], reason, remedy, fix, partial } = service;
+  const { name, on = [], reason, remedy, fix, needs_action: needsAction } = service;
   const state = service.state.replace('-', ' ');
   return {
     name,
     state,
-    mark: partial ? 'bad' : stateMarks[service.state],
-    isServed: on.length > 0 && !partial,
+    mark: needsAction ? 'bad' : stateMarks[service.state],
+    isServed: on.length > 0 && !needsAction,
     on,
     text: [on.length ? `${state} on ${list(on)}` : state, ...resources[0].remarks].join(', '),
     reason,
     remedy,
     fix,
-    needsAction: service.needs_action,
+    needsAction,
     ...composedOf(resources),
   };
 }
