@@ -23,6 +23,7 @@ type Agreed struct {
 	namedOf map[*Service]*NamedService
 
 	replicated, vms []string // ids of primitives
+	volumes         []string // likewise
 	claimed         []string
 	placedAddresses []VirtualIP
 	endpoints       []*Endpoint
@@ -167,6 +168,9 @@ func (a *agreement) add(path []*Resource) {
 		a.resources[r.ID] = x
 		if a.format >= FormatReplication && a.config.replicates(r) {
 			a.replicated = append(a.replicated, r.ID)
+		}
+		if a.format >= FormatVolumes && isVolume(a.config, r) {
+			a.volumes = append(a.volumes, r.ID)
 		}
 		if a.config.IsVM(r) {
 			a.vms = append(a.vms, r.ID)

@@ -54,6 +54,7 @@ func (s *State) Apply(index uint64, e *Entry) (*State, []*Rejection) {
 			a.followGates()
 			a.dropCandidate(e.Commands[i].History)
 			a.followDatabases(&e.Commands[i])
+			a.followVolumes()
 		}
 		a.nameRequester(&e.Commands[i], first)
 	}

@@ -132,6 +132,9 @@ func (a *applier) grantOne(g Grant) *Rejection {
 		return reject(RefusedConflict, "grant of %s to %s: %d other instances are promoted already", g.Instance, holderNames(g.Holders), promoted)
 	}
 	if g.Role == GrantPromoted {
+		if r := checkVolumePromotion(a.s, g.Resource, g.Holders[0].Node); r != nil {
+			return r
+		}
 		if r := a.openEpoch(g.Resource, g.Holders[0].Node); r != nil {
 			return r
 		}

@@ -89,6 +89,7 @@ func (a *applier) admit(c *Admit) *Rejection {
 	if token >= 0 {
 		a.s.Tokens = slices.Delete(slices.Clone(a.s.Tokens), token, token+1)
 		a.noteNewHost(m.Name)
+		a.replaceVolumeHost(m.Name)
 	}
 	if old == nil {
 		i, _ := slices.BinarySearchFunc(a.s.Members, m.Name, func(o Member, name string) int { return compareText(o.Name, name) })

@@ -88,6 +88,8 @@ type Command struct {
 	Rollout          *RolloutStep      `json:"rollout,omitempty"`           // format 18
 	RuledMaintenance *RuledMaintenance `json:"ruled_maintenance,omitempty"` // format 18
 	Storage          *StorageRecord    `json:"storage,omitempty"`           // format 18
+
+	Volume *VolumeChange `json:"volume,omitempty"` // format 19
 }
 
 // Init begins a cluster.

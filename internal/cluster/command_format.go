@@ -25,11 +25,13 @@ const (
 	noServiceNews      = `some node runs an older version of ha, whose alerts cannot select "services": upgrade it first`
 	noTicketAttributes = "some node has an older version of ha, which keeps no attributes of tickets: update it"
 	noTiebreaker       = "some node runs an older version of ha, which has no tie-breaker: upgrade it first"
+	noVolumes          = "some node runs an older version of ha, which has no mirrored volumes: upgrade it first"
 )
 
 // configRequirements are the formats that a change of the configuration may need. The newest come
 // first, which saves searching the configuration for the features of older formats.
 var configRequirements = []requirement{
+	since(FormatVolumes, noVolumes).whenConfig(usesVolumes),
 	since(FormatServiceNews, noServiceNews).whenConfig(selectsServices),
 	since(FormatRoutes, "some node runs an older version of ha, whose virtual IPs have no routes: upgrade it first").
 		whenConfig(usesRoutes),

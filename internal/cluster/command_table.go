@@ -56,6 +56,8 @@ var commandTable = []commandKind{
 		since(FormatGuestDisks, upgradeFirst)),
 	declareCommand(func(c *Command) *StorageRecord { return c.Storage }, (*applier).recordStorage, anyRequest,
 		since(FormatStorage, upgradeFirst)),
+	declareCommand(func(c *Command) *VolumeChange { return c.Volume }, (*applier).volumeChange, volumePermission,
+		since(FormatVolumes, noVolumes)),
 
 	// Fencing.
 	declareCommand(func(c *Command) *FenceBegin { return c.Fence }, (*applier).fenceBegin, leaderOnly,

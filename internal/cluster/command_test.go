@@ -22,6 +22,7 @@ var commandFormats = map[string]int{
 	"Guard":  18, "Turn": 18, "Rollout": 18,
 
 	"Replication": 16, "Tiebreaker": 16, "GuestDisks": 17, "Gate": 17,
+	"Volume": 19,
 
 	"RuledMaintenance": 18, "Storage": 18,
 }

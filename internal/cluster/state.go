@@ -2,6 +2,8 @@ package cluster
 
 import (
 	"time"
+
+	"linuxha/internal/cluster/volume"
 )
 
 // State is what the cluster has agreed on: the result of applying every
@@ -47,6 +49,8 @@ type State struct {
 	Parked bool `json:"parked,omitempty"`
 
 	Storage []StorageRecord `json:"storage,omitempty"` // format 18
+
+	Volumes []volume.Record `json:"volumes,omitempty"` // of the mirrored volumes (format 19)
 
 	Tiebreaker *Tiebreaker `json:"tiebreaker,omitempty"` // nil: none is active (format 16)
 

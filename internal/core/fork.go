@@ -98,6 +98,7 @@ func (c *Core) forkCommands() []cluster.Command {
 		commands = append(commands, cluster.Command{Event: &cluster.Event{Kind: "quorum", Severity: "error", Node: c.self.Node,
 			Text: fmt.Sprintf("%s forced quorum on %s: %s", f.By, c.self.Node, f.Say())}})
 		commands = append(commands, c.doubts(lineage.ID)...)
+		commands = append(commands, cluster.ForceVolumes(c.state, f.Off)...)
 	}
 	for _, name := range f.Off {
 		m := c.state.Member(name)

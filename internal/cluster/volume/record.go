@@ -1,0 +1,155 @@
+package volume
+
+// Record is what the log holds about a volume. It outlasts the removal of the resource, so that no
+// stale copy is promoted when the resource is added again.
+type Record struct {
+	// Resource is the ID of the primitive.
+	Resource string `json:"resource"`
+	// Port is the TCP port of the replication, on both nodes.
+	Port int `json:"port"`
+	// Minor is the number of the DRBD device, on both nodes.
+	Minor int `json:"minor"`
+	// Serial grows with every change. It is 0 only for a volume that was not created.
+	Serial uint64 `json:"serial"`
+	// Primary is the node that may write, from its WriteAlone to the end of its promoted grant.
+	Primary string `json:"primary,omitempty"`
+	// Copies are the two halves of the mirror.
+	Copies [2]Copy `json:"copies"`
+}
+
+// Copy is what the record holds about the disk of one node.
+type Copy struct {
+	Node string `json:"node"`
+	// ID is random, and is also stored in DRBD's metadata. A disk with another ID is never attached.
+	ID string `json:"id"`
+	// FormerID is the ID before the last rebuild. It identifies a disk that the rebuild may overwrite.
+	FormerID string `json:"former_id,omitempty"`
+
+	// Current means that the copy has every acknowledged write, provided that its instance has run
+	// since, and that DRBD shows its disk as Consistent or UpToDate.
+	Current bool `json:"current,omitempty"`
+	// Alone means that no write can reach the other copy, so this one stays current through a reboot.
+	Alone bool `json:"alone,omitempty"`
+	// Tentative means that the node has yet to report that it saw its WriteAlone committed.
+	Tentative bool `json:"tentative,omitempty"`
+	// Connecting means that the node has not reported a connection since its last Reconnect. What the
+	// peer sees of this copy may therefore date from an earlier connection.
+	Connecting bool `json:"connecting,omitempty"`
+	// Doubted replaces Current in the primary's copy when quorum is forced. The log may then lack a
+	// failover, unless DRBD has been primary here throughout.
+	Doubted bool `json:"doubted,omitempty"`
+
+	// LossAccepted means that an administrator has made this copy alone. It may be promoted although
+	// DRBD shows it as Outdated.
+	LossAccepted bool `json:"loss_accepted,omitempty"`
+	// SetAside means that the loss of this copy's newer writes was accepted. The disk stays detached
+	// until a rebuild, so that those writes can be salvaged.
+	SetAside bool `json:"set_aside,omitempty"`
+}
+
+// Exists reports whether the volume was created.
+func Exists(r Record) bool { return r.Serial != 0 }
+
+// CopiesOf returns the copy of a node, and the other one. Both are zero if the node has no copy.
+func CopiesOf(r Record, node string) (own, peer Copy) {
+	ownCopy, peerCopy := copiesIn(&r, node)
+	if ownCopy == nil {
+		return Copy{}, Copy{}
+	}
+	return *ownCopy, *peerCopy
+}
+
+// copiesIn is CopiesOf for a record that is being changed. It returns nil if the node has no copy.
+func copiesIn(r *Record, node string) (own, peer *Copy) {
+	if !Exists(*r) {
+		return nil, nil
+	}
+	for i := range r.Copies {
+		if r.Copies[i].Node == node {
+			return &r.Copies[i], &r.Copies[1-i]
+		}
+	}
+	return nil, nil
+}
+
+// MayStart reports whether a node has a copy that it may attach.
+func MayStart(r Record, node string) bool {
+	own, _ := CopiesOf(r, node)
+	return own.Node != "" && !own.SetAside
+}
+
+// MayPromote reports whether a node may get the promoted grant, or keep it.
+func MayPromote(r Record, node string) bool {
+	own, _ := CopiesOf(r, node)
+	return own.Current || own.Doubted
+}
+
+// IsWhole reports whether both copies are current, so that the volume survives the loss of either.
+func IsWhole(r Record) bool {
+	return r.Copies[0].Current && r.Copies[1].Current
+}
+
+// EndPrimary returns the record after the primary's promoted grant has ended. The new serial voids
+// the changes that were proposed under that grant.
+func EndPrimary(r Record) Record {
+	clearPrimary(&r)
+	r.Serial++
+	return r
+}
+
+func clearPrimary(r *Record) {
+	if own, _ := copiesIn(r, r.Primary); own != nil {
+		own.Doubted = false
+	}
+	r.Primary = ""
+}
+
+// Fork returns the record with which a node continues alone. That node commits the rest of its own log,
+// which may hold a WriteAlone that the cluster never accepted. The peer may have served since, so such a
+// copy must not stay current through a reboot. A primary that still runs repeats its WriteAlone.
+func Fork(r Record) Record {
+	for i := range r.Copies {
+		if c := &r.Copies[i]; c.Tentative {
+			c.Alone, c.Tentative = false, false
+		}
+	}
+	r.Serial++
+	return r
+}
+
+// ForceQuorum returns the record after quorum was forced without the nodes in off. The log may lack
+// the WriteAlone of one of those. It has every change that another node has acted on, because a node
+// applies its own change first, and quorum is forced only where the log is newest.
+func ForceQuorum(r Record, off []string) Record {
+	for _, node := range off {
+		if own, _ := copiesIn(&r, node); own != nil {
+			clearFlags(own)
+		}
+	}
+	for i := range r.Copies {
+		c := &r.Copies[i]
+		if c.Current && !c.Alone {
+			c.Current = false
+			c.Doubted = c.Node == r.Primary
+		}
+	}
+	r.Serial++
+	return r
+}
+
+// ReplaceHost returns the record after a new host has joined under the name of a node. Nothing is
+// known about its disk until the peer has confirmed it.
+func ReplaceHost(r Record, node string) Record {
+	own, _ := copiesIn(&r, node)
+	if own == nil {
+		return r
+	}
+	clearFlags(own)
+	r.Serial++
+	return r
+}
+
+// clearFlags forgets what was known about the data of a copy whose instance does not run.
+func clearFlags(c *Copy) {
+	*c = Copy{Node: c.Node, ID: c.ID, FormerID: c.FormerID, SetAside: c.SetAside}
+}
