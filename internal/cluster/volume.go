@@ -14,6 +14,9 @@ import (
 // VolumeAgent is ha:volume, the agent of mirrored volumes.
 var VolumeAgent = Agent{Class: "ha", Type: "volume"}
 
+// BanNoCopy is the cause of a StartBan, as 'ha explain' shows it.
+const BanNoCopy = "the lack of a usable copy"
+
 // VolumeChange changes the record of a volume (FormatVolumes).
 type VolumeChange struct {
 	Resource string        `json:"resource"`

@@ -26,7 +26,7 @@ func (e *Engine) Material(old, new *cluster.State) bool {
 	if materialMoves(old, new) || !cluster.SameRestarts(old, new) || (old.Reclassified == nil) != (new.Reclassified == nil) {
 		return true
 	}
-	if e.materialCandidates(old, new) {
+	if e.materialCandidates(old, new) || materialVolumes(old, new) {
 		return true
 	}
 	if len(new.Members) == 0 || &old.Members[0] == &new.Members[0] {

@@ -73,6 +73,9 @@ func (t *Table) instanceFaults(m *cluster.Member, id string) Fitness {
 
 // copyFault returns what is wrong with m's copy of a primitive, if that is replicated.
 func (t *Table) copyFault(m *cluster.Member, id string) string {
+	if cluster.IsVolume(t.s, id) {
+		return t.volumeFault(id, m.Name)
+	}
 	if !t.s.Agreed().IsReplicated(id) {
 		return cmp.Or(t.UnusableCopy(m, id), t.handlerFault(m, id))
 	}

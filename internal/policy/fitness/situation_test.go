@@ -10,6 +10,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/replication"
+	"linuxha/internal/cluster/volume"
 	"linuxha/internal/config"
 	"linuxha/internal/policy/fitness"
 )
@@ -86,6 +87,8 @@ func (w *world) readNodeFact(node string, words []string) {
 		w.record(node, args[0], cluster.HistoryEntry{Operation: "promote"})
 	case "replicates-to":
 		w.replicate(node, args)
+	case "copy":
+		w.setCopy(node, args)
 	case "stopped":
 		w.record(node, args[0], cluster.HistoryEntry{Operation: "stop"})
 	case "crashed":
@@ -140,6 +143,10 @@ func (w *world) configure(files []string) {
 	}
 	cfg, err := config.Parse(config.Source{Name: "case.hcl", Text: text})
 	w.must(err)
+	// The parser refuses ha:volume for as long as that agent is not declared.
+	if r := cfg.FindResource("data"); r != nil && r.Agent.Type == cluster.VolumeAgent.Type {
+		r.Agent = cluster.VolumeAgent
+	}
 	w.commit(cluster.Command{Config: &cluster.ConfigChange{Config: *cfg}})
 }
 
@@ -196,6 +203,17 @@ func (w *world) replicate(primary string, confirming []string) {
 	}
 	r.Primary, r.Sets = r.Member(primary), []replication.Set{set}
 	w.s.Databases = []cluster.Database{{Resource: "pg-server", Record: r}}
+}
+
+// setCopy gives a node the next copy of the volume data.
+func (w *world) setCopy(node string, flags []string) {
+	record := cluster.VolumeRecord(w.s, "data")
+	record.Copies[record.Serial] = volume.Copy{Node: node, Current: slices.Contains(flags, "current")}
+	record.Serial++
+	if slices.Contains(flags, "primary") {
+		record.Primary = node
+	}
+	w.s.Volumes = []volume.Record{record}
 }
 
 // check returns the check of a primitive that has a name.

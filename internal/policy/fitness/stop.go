@@ -124,7 +124,7 @@ func (d departure) objectionsTo(v *cluster.Service, id string) Objections {
 	all.add(DiskHeld, id, d.diskIsHeld(id))
 	all.add(Busy, id, d.otherWorkflow(v))
 	all.add(SpareFailed, id, d.failedSpare(v, id))
-	all.add(NoReplacement, id, d.lastInstance(v, id))
+	all.add(NoReplacement, id, cmp.Or(d.incompleteMirror(id), d.lastInstance(v, id)))
 	return all
 }
 

@@ -77,7 +77,7 @@ func renameBans(s *cluster.State) (bans []cluster.StartBan) {
 func startBans(s *cluster.State, now time.Time) []cluster.StartBan {
 	return slices.Concat(
 		imageBans(s), duplicateGuestBans(s), unrecordedDiskBans(s), renameBans(s),
-		fullDiskBans(s), futileMoveBans(s, now), maintenanceBans(s),
+		fullDiskBans(s), futileMoveBans(s, now), maintenanceBans(s), volumeBans(s),
 	)
 }
 

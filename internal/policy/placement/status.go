@@ -43,6 +43,7 @@ func Status(s *cluster.State, now time.Time) *cluster.Status {
 		}
 	}
 	setPromotionScores(s, st, now)
+	setVolumeScores(s, st)
 	for _, t := range s.Tickets {
 		ts := cluster.TicketStatus{ID: t.ID, Granted: strconv.FormatBool(t.Granted), Standby: strconv.FormatBool(t.Standby)}
 		if !t.LastGranted.IsZero() {
