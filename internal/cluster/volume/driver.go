@@ -94,6 +94,8 @@ type Driver struct {
 	// permit is the accepted change that has yet to be acted on. It permits one action, and is lost with
 	// the daemon, because a successor cannot know what has happened since.
 	permit ChangeKind
+	// permitSerial is the serial that the record had before that change.
+	permitSerial uint64
 	// permitsResize is true if the Reconnect in permit was proposed for a resize.
 	permitsResize bool
 
@@ -109,10 +111,11 @@ type Driver struct {
 	retryAt      time.Duration
 
 	// The timers of the attempts to connect.
-	connectBy   deadline
-	promoteBy   deadline
-	reconnectAt time.Duration
-	backoff     time.Duration
+	isConnecting bool
+	connectBy    deadline
+	promoteBy    deadline
+	reconnectAt  time.Duration
+	backoff      time.Duration
 }
 
 // deadline is a timer that starts when it is first read.
@@ -141,6 +144,10 @@ func (d *Driver) Next(goal Goal, view View, device Device) Step {
 }
 
 func (d *Driver) decide(device Device) Step {
+	// Forced quorum relies on a node's own log having every change that the node has acted on.
+	if d.permit != "" && d.view.Record.Serial <= d.permitSerial && !d.isGivingUp() {
+		return wait("this node has yet to apply its change")
+	}
 	permit := d.permit
 	d.permit = ""
 	if outcome := d.outcome; outcome != nil {
@@ -160,7 +167,7 @@ func (d *Driver) decide(device Device) Step {
 
 	s := situation{View: d.view, Status: status}
 	s.own, s.peer = CopiesOf(s.Record, s.Node)
-	d.resetTimers(s)
+	d.updateTimers(s)
 	if step, ok := d.usePermit(permit, s); ok {
 		return step
 	}
@@ -199,8 +206,8 @@ func (d *Driver) Perform(device Device) error {
 	return err
 }
 
-// Committed takes the result of a step of kind Propose. A nil error means that this node has applied
-// the change. After any other result, including a timeout, the change permits nothing.
+// Committed takes the result of a step of kind Propose. A nil error means that the change was
+// accepted. After any other result, including a timeout, the change permits nothing.
 func (d *Driver) Committed(err error) {
 	change := d.step.Change
 	d.step = Step{}
@@ -208,7 +215,7 @@ func (d *Driver) Committed(err error) {
 		d.pause()
 		return
 	}
-	d.permit = change.Kind
+	d.permit, d.permitSerial = change.Kind, change.Serial
 }
 
 // Answered takes the result of a step of kind AskPeer.
@@ -228,6 +235,9 @@ func (d *Driver) Answer(device Device) Answer {
 	isBeingPromoted := mayBeAccepted || d.permit == WriteAlone || isAboutToAct
 	return Answer{Attached: hasDisk(status), Secondary: !status.Primary && !isBeingPromoted}
 }
+
+// isGivingUp reports whether the goal needs no permit, and makes any permit useless.
+func (d *Driver) isGivingUp() bool { return d.goal == Demote || d.goal == Stop }
 
 func (d *Driver) pause() {
 	d.failedSerial, d.retryAt = d.view.Record.Serial, d.view.Now+retryPause

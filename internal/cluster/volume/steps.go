@@ -31,7 +31,7 @@ func (s situation) hasUsableDisk() bool {
 
 // usePermit returns the action that an accepted change has permitted, if that is still wanted.
 func (d *Driver) usePermit(permit ChangeKind, s situation) (step Step, ok bool) {
-	if d.goal == Demote || d.goal == Stop {
+	if d.isGivingUp() {
 		return Step{}, false
 	}
 	switch permit {
@@ -74,14 +74,18 @@ func (d *Driver) afterReconnect(s situation) (step Step, ok bool) {
 		return act(WriteMarker), true
 	}
 	d.backoff = min(max(2*d.backoff, time.Second), MaxBackoff)
-	d.reconnectAt = s.Now + d.backoff
+	d.isConnecting = true
 	return act(Connect), true
 }
 
-// resetTimers stops each timer whose wait is over.
-func (d *Driver) resetTimers(s situation) {
+// updateTimers stops each timer whose wait is over, and begins the pause after an attempt to connect.
+func (d *Driver) updateTimers(s situation) {
 	if s.Connection != Waiting {
 		d.connectBy = deadline{}
+	}
+	// The pause counts from the end of an attempt, because the primary is not alone while that lasts.
+	if d.isConnecting && s.Connection != Waiting {
+		d.isConnecting, d.reconnectAt = false, s.Now+d.backoff
 	}
 	if s.Primary || !s.own.Alone || !s.Started {
 		d.promoteBy = deadline{}
