@@ -81,7 +81,7 @@ release-check-%: release-deps
 SEEDS ?= 5000
 FIRST ?= $$(date +%s)0000
 seeds: build
-	status=0; for kind in '' --tiebreaker --lost-host; do \
+	status=0; for kind in '' --tiebreaker --lost-host --volume '--volume --tiebreaker'; do \
 		bin/ha sim --minutes 3 --seeds $(SEEDS) --first $(FIRST) $$kind || status=1; \
 	done; exit $$status
 

@@ -38,11 +38,15 @@ simulation. The same seed gives the same run.`,
 	lostHost := cmd.Flags().Bool("lost-host", false, "let one host stay lost and unfenced, and check that shutdowns, restarts and updates on the others end in time")
 	database := cmd.Flags().Bool("database", false, "give each run a replicated database, and check that no acknowledged commit is lost")
 	revocation := cmd.Flags().Bool("revocation", false, "like --database, with promote_after set to sealing or lease")
+	volume := cmd.Flags().Bool("volume", false, "give each run a mirrored volume, and check that no acknowledged write is lost")
 	tiebreaker := cmd.Flags().Bool("tiebreaker", false, "give each run two nodes and a tie-breaker, whose store fails too")
 	asJSON := addJSON(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if *minutes <= 0 || *seeds <= 0 {
 			return usage("--minutes and --seeds must be above 0")
+		}
+		if *volume && (*database || *revocation || *rideOut || *lostHost) {
+			return usage("--volume cannot be combined with --database, --revocation, --ride-out or --lost-host")
 		}
 		choosesWorld := *database || *revocation || *tiebreaker
 		if *rideOut && choosesWorld {
@@ -53,7 +57,7 @@ simulation. The same seed gives the same run.`,
 		}
 		o := sim.Options{
 			Length:  time.Duration(*minutes * float64(time.Minute)),
-			RideOut: *rideOut, LostHost: *lostHost, Database: *database, Revocation: *revocation, Tiebreaker: *tiebreaker,
+			RideOut: *rideOut, LostHost: *lostHost, Database: *database, Revocation: *revocation, Tiebreaker: *tiebreaker, Volume: *volume,
 		}
 		out := bufio.NewWriter(cmd.OutOrStdout())
 		defer out.Flush()
@@ -166,6 +170,9 @@ func repeat(r *sim.Result, o sim.Options) string {
 	}
 	if o.Database {
 		command += " --database"
+	}
+	if o.Volume {
+		command += " --volume"
 	}
 	if o.Tiebreaker {
 		command += " --tiebreaker"

@@ -84,6 +84,8 @@ func (a *agents) found() {
 		r.orphan = false
 		if r.ended {
 			a.tell(r)
+		} else if a.isDriven(r.op) { // a built-in agent ends with its daemon, and the next one repeats the operation
+			a.operateVolume(r, 0, agentWell)
 		}
 	}
 }
@@ -179,6 +181,10 @@ func (a *agents) run(op event.Operation) {
 		w.count("agent hangs")
 	case agentFails:
 		w.count("agent fails")
+	}
+	if a.isDriven(op) {
+		a.operateVolume(r, takes, fault)
+		return
 	}
 	if takes < op.Timeout {
 		a.plan(time.Duration(w.rng.Int64N(int64(takes))), func() {
@@ -281,6 +287,9 @@ func (a *agents) effect(op event.Operation, fault agentFault, peer target) event
 		if err := a.operateServer(op); err != nil {
 			return failed(err.Error())
 		}
+	}
+	if a.isVolume(op.Name) && op.Action == "monitor" && fault != agentFails {
+		return a.h.monitorVolume()
 	}
 	w, p := a.h.w, a.active[op.Name]
 	switch op.Action {
@@ -470,6 +479,10 @@ func (a *agents) cancel(id string) {
 // die lets a service die by itself; the daemon is told, if somebody watches.
 func (a *agents) die(name string) {
 	if a.active[name] == nil {
+		return
+	}
+	if a.isVolume(name) { // it has no process, so only its disk can fail
+		a.h.failVolumeDisk(0)
 		return
 	}
 	a.dieSilently(name)

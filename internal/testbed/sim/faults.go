@@ -194,7 +194,7 @@ func (w *World) begin(f Fault) {
 		if w.beginRequest(f, h) || w.beginSiteFault(f, h) {
 			return
 		}
-		if !w.grey(f) && !w.aimed(f) && !w.hitDatabase(f, h) && !w.hitStore(f, h) {
+		if !w.grey(f) && !w.aimed(f) && !w.hitDatabase(f, h) && !w.hitVolume(f, h) && !w.hitStore(f, h) {
 			w.administer(f, h)
 		}
 	}

@@ -80,6 +80,8 @@ type daemon struct {
 	holds bool // what its speaker has last reported
 	tasks tasks
 
+	volume volumeAgent
+
 	core     *core.Core
 	next     bool // it is of the next version
 	beat     *event.Heartbeat
@@ -167,6 +169,9 @@ func (h *Host) switchOff() {
 	h.disk.crash(h.w)
 	if h.w.db != nil {
 		h.server().Stop()
+	}
+	if device := h.drbd(); device != nil {
+		device.PowerOff()
 	}
 	h.w.truth.PowerOff(h.name)
 }

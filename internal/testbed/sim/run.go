@@ -10,6 +10,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/history"
+	"linuxha/internal/cluster/volume"
 	"linuxha/internal/core"
 	"linuxha/internal/core/event"
 	"linuxha/internal/testbed/sim/truth"
@@ -37,6 +38,7 @@ type Options struct {
 	LostHost   bool          // let one host stay lost while the administrator works on the others
 	Database   bool          // give each world a replicated database, and aim some faults at it
 	Revocation bool          // likewise, and let it fail over without fencing
+	Volume     bool          // give each world a mirrored volume, and aim some faults at it
 	Tiebreaker bool          // give each world two nodes and a tie-breaker
 	Trace      io.Writer
 	Readies    func([]byte) // gets every Ready of every core, encoded
@@ -58,6 +60,8 @@ func Run(seed uint64, o Options) *Result {
 	s, faults := shapeOf(seed), planFaults
 	if o.Database || o.Revocation {
 		s, faults = databaseShape(seed), databaseFaults
+	} else if o.Volume {
+		s, faults = volumeShape(seed), volumeFaults
 	} else if seed%administeredEvery == 0 && !o.Tiebreaker {
 		s.withAdministrator()
 		faults = administeredFaults
@@ -114,6 +118,9 @@ func (w *World) form() bool {
 	if w.shape.Admitted {
 		commands[0].Init.First.Format = first.format()
 		commands = append(commands, w.admitAll()...)
+	}
+	if w.shape.Volume {
+		commands = append(commands, volumeCommand(volumeCreation()))
 	}
 	p, err := core.Bootstrap(id, &cluster.Entry{Time: epoch, Commands: commands})
 	if err != nil {
@@ -237,6 +244,9 @@ func (s *Shape) bound(avoided int) time.Duration {
 		span := c.Lease() + s.watchdogTimeout()
 		bound = max(bound, 2*(span+span/50+time.Second))
 	}
+	if s.Volume { // an attempt to connect that began during the faults fails, and the next one waits
+		bound += volume.ConnectTime + volume.MaxBackoff
+	}
 	return bound
 }
 
@@ -250,6 +260,7 @@ func (w *World) recover() time.Duration {
 	w.agent, w.store.troubles = nil, nil
 	w.clock.stop = true
 	w.devicesWell()
+	w.healVolume()
 	for l := range w.net.paths {
 		for i := range w.net.paths[l] {
 			clear(w.net.paths[l][i])
@@ -534,14 +545,20 @@ func (w *World) serves() string {
 				promoted++
 			}
 		}
+		instances := 1
+		if w.volume != nil && service.Name == volumeName {
+			instances = len(w.volume.Nodes)
+		} else if service.Anywhere {
+			instances = nodes
+		}
 		switch {
-		case service.Anywhere && len(active) != nodes, !service.Anywhere && len(active) != 1:
+		case len(active) != instances:
 			return fmt.Sprintf("%s runs on %v", service.Name, w.truth.Owners(service.Name))
 		case promoted != service.Promoted:
 			return fmt.Sprintf("%d of %s are promoted", promoted, service.Name)
 		}
 	}
-	return w.replicates()
+	return cmp.Or(w.replicates(), w.mirrors())
 }
 
 func (h *Host) daemonSelf() cluster.Incarnation {

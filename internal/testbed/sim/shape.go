@@ -59,6 +59,8 @@ type Shape struct {
 	Replicated  bool     `json:"replicated,omitempty"`  // the promotable clone is the model database
 	Replication []string `json:"replication,omitempty"` // its parameters, each followed by its value
 
+	Volume bool `json:"volume,omitempty"` // the promotable clone is a mirrored volume; needs Admitted
+
 	PromoteAfter cluster.PromoteAfter `json:"promote_after,omitempty"` // if set, the database also has an address
 }
 
@@ -213,7 +215,7 @@ func (s *Shape) kinds() (list []string) {
 		{s.Slow, "with slow agents"}, {s.Many > 0, "with hundreds of services"}, {s.FullMesh > 0, "with satellites that watch only voters"}, {s.Batches, "with busy loops"},
 		{s.Gateway, "with a gateway"}, {s.SplitLAN, "whose network splits"}, {s.FenceWait != "", "with fencing_wait " + s.FenceWait},
 		{s.Stateless, "with a stateless site"}, {s.Replicated, "with a replicated database"}, {s.Tiebreaker, "with a tie-breaker"},
-		{s.Admin != nil, "with requests and reports"},
+		{s.Admin != nil, "with requests and reports"}, {s.Volume, "with a mirrored volume"},
 		{s.PromoteAfter != "", "with promote_after " + string(s.PromoteAfter)},
 	} {
 		if x.is {
@@ -349,6 +351,8 @@ func (s *Shape) config() cluster.Config {
 			Attrs: []cluster.NVPair{{Name: "timeout", Value: "8s"}, {Name: "role", Value: "Promoted"}}})
 		if s.Replicated {
 			c.Resources = append(c.Resources, s.replicatedResource(p))
+		} else if s.Volume {
+			c.Resources = append(c.Resources, volumeResource(p))
 		} else {
 			c.Resources = append(c.Resources, cluster.Resource{ID: "p", Kind: cluster.Clone, Children: []cluster.Resource{p},
 				Meta: attributes("p-meta", "promotable", "true", "promoted-max", "1", "notify", "true")})

@@ -40,6 +40,7 @@ type World struct {
 	truth   *truth.Truth
 	clock   *clients
 	db      *database // nil unless the shape is Replicated
+	volume  *mirror   // nil unless the shape has Volume
 	devices []*fenceDevice
 	store   register
 	agent   []agentTrouble
@@ -125,6 +126,9 @@ func newWorld(s Shape, trace io.Writer) *World {
 	}
 	if s.Replicated {
 		w.startDatabase()
+	}
+	if s.Volume {
+		w.startVolume()
 	}
 	return w
 }
@@ -269,6 +273,9 @@ func (w *World) show(h *Host, s *cluster.State) {
 	}
 	if w.db != nil {
 		w.followRecord(s)
+	}
+	if w.volume != nil {
+		w.followVolume(s)
 	}
 	if w.trace == nil {
 		return
@@ -429,6 +436,10 @@ func fingerprint(s *cluster.State) uint64 {
 		r := &s.Databases[i].Record
 		h.text(string(r.Phase), r.Primary.Node)
 		h.numbers(r.Epoch, r.Serial, r.Floor.Offset, uint64(len(r.Sets)), uint64(len(r.Answers)))
+	}
+	for _, r := range s.Volumes {
+		h.text(r.Primary)
+		h.numbers(r.Serial)
 	}
 	for i := range s.Tickets {
 		h.text(s.Tickets[i].ID)

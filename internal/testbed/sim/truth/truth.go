@@ -543,6 +543,9 @@ func (t *Truth) Read(at time.Duration, node, register string, value, wanted uint
 // Uncovered: the record of a replicated database does not account for an acknowledged commit.
 func (t *Truth) Uncovered(at time.Duration, err error) { t.breach(at, "commit", "%v", err) }
 
+// LostWrite: a volume lacks an acknowledged write, or two nodes can complete writes.
+func (t *Truth) LostWrite(at time.Duration, err error) { t.breach(at, "volume", "%v", err) }
+
 // Obeyed: a node began an operation that was ordered in a term older than one it
 // had seen, or before a report that it has given since.
 func (t *Truth) Obeyed(at time.Duration, node, why string) {
