@@ -89,6 +89,17 @@ func usesVolumes(c *Config) (found bool) {
 	return found
 }
 
+// volumeGrant returns a node's grant for a volume, or nil. Unlike GrantFor, it also finds that of an
+// instance whose clone has been removed from the configuration.
+func volumeGrant(s *State, id, node string) *Grant {
+	for _, g := range s.GrantsOf(id) {
+		if g.HeldBy(node) {
+			return g
+		}
+	}
+	return nil
+}
+
 // mayWriteAlone reports whether a node has the promoted grant, and can be expected to keep it. A node
 // that is about to be fenced would take the only current copy with it.
 func mayWriteAlone(s *State, id, node string) bool {
@@ -101,7 +112,7 @@ func volumeContext(s *State, id, node string) volume.Context {
 		m := &s.Members[i]
 		// A node that has not reported may run the instance without a grant.
 		isUnreported := m.State == NodeJoining && !s.IsWitness(m)
-		if isUnreported || s.GrantFor(id, m.Name) != nil {
+		if isUnreported || volumeGrant(s, id, m.Name) != nil {
 			ctx.Active = append(ctx.Active, m.Name)
 		}
 	}
@@ -236,7 +247,7 @@ func (a *applier) followVolumes() {
 		if r.Primary == "" {
 			continue
 		}
-		if g := a.s.GrantFor(r.Resource, r.Primary); g == nil || g.Role != GrantPromoted {
+		if g := volumeGrant(a.s, r.Resource, r.Primary); g == nil || g.Role != GrantPromoted {
 			a.putVolume(volume.EndPrimary(r))
 		}
 	}
