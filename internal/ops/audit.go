@@ -99,6 +99,8 @@ func Sign(r *client.Request, by string) {
 			x.Access.By = by
 		case x.Replication != nil:
 			x.Replication.By = by
+		case x.Volume != nil: // a request must not speak for a node's driver
+			x.Volume.By, x.Volume.From = by, cluster.Incarnation{}
 		}
 	}
 }
