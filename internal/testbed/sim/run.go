@@ -311,7 +311,7 @@ func (w *World) recover() time.Duration {
 			})
 			for _, h := range w.hosts {
 				if !drained(l.daemon.state, h.name) {
-					w.ask(w.leader(), online(h.name))
+					w.ask(cmp.Or(w.leader(), l), online(h.name)) // the request before may have ended the leadership
 				}
 			}
 			if s := l.daemon.state; s != nil && s.Stop != nil { // they see that it does not come to an end
