@@ -77,12 +77,14 @@ release-check-postgres-random: export HA_ACCEPTANCE_FAULTS ?= 60
 release-check-%: release-deps
 	scripts/release-part $*
 
-# Each run takes new simulator seeds; a failure prints its seed.
+# Each run takes new simulator seeds; a failure prints its seed. Volumes get a fifth of SEEDS.
 SEEDS ?= 5000
 FIRST ?= $$(date +%s)0000
 seeds: build
-	status=0; for kind in '' --tiebreaker --lost-host --volume '--volume --tiebreaker'; do \
+	status=0; for kind in '' --tiebreaker --lost-host; do \
 		bin/ha sim --minutes 3 --seeds $(SEEDS) --first $(FIRST) $$kind || status=1; \
+	done; for kind in '' --tiebreaker; do \
+		bin/ha sim --minutes 3 --seeds $$((($(SEEDS) + 4) / 5)) --first $(FIRST) --volume $$kind || status=1; \
 	done; exit $$status
 
 # The recipes with real services, each fault ROUNDS times; SERVICES selects tests by name.

@@ -1,10 +1,12 @@
 package sim
 
 import (
+	"slices"
 	"testing"
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/report"
 	"linuxha/internal/cluster/volume"
 	"linuxha/internal/core/event"
 	"linuxha/internal/testbed/tier"
@@ -116,6 +118,24 @@ func TestStaleVolumeCopyIsNotPromoted(t *testing.T) {
 		s.neverPromoted(30, spare)
 		s.boot(primary)
 		s.awaitWrite(10, primary)
+	})
+}
+
+// TestVolumeForecast: the forecast counts on the spare only while its copy is current.
+func TestVolumeForecast(t *testing.T) {
+	play(t, volumeWithWitness(), func(s *stage) {
+		primary, spare := s.volumeRoles()
+		successors := func() []string {
+			outcome := s.forecast().WhatIf(report.Fault("node:" + s.host(primary).name))
+			return outcome.On("p").To
+		}
+		if got := successors(); !slices.Equal(got, []string{s.host(spare).name}) {
+			t.Errorf("%v: a whole mirror would be served by %v", s, got)
+		}
+		s.leaveSpareBehind(primary)
+		if got := successors(); len(got) > 0 {
+			t.Errorf("%v: a stale copy would be served by %v", s, got)
+		}
 	})
 }
 
