@@ -239,7 +239,7 @@ func (a *applier) history(c *HistoryChange) *Rejection {
 	a.noteStart(m, c)
 	known, repeated := h.ConfirmedBy(&c.Entry), a.repeatsFailedStart(m, h, c)
 	repeated = repeated || m.Revoked(c.Resource) && c.Entry.Failed() && m.CannotStop(c.Resource) // that stop is retried forever
-	if h.Record(c.Entry); known {
+	if h.Record(a.withProbeTime(c.Entry)); known {
 		return nil
 	}
 	if c.FailCount {
@@ -254,6 +254,16 @@ func (a *applier) history(c *HistoryChange) *Rejection {
 		a.notifyOfResult(c.AsRun())
 	}
 	return nil
+}
+
+// withProbeTime dates a failed probe by the leader's clock, if the node's is behind. Such a failure has
+// no fail count, so it would otherwise expire at once, and every plan would only repeat the probe.
+func (a *applier) withProbeTime(e HistoryEntry) HistoryEntry {
+	isFailedProbe := e.Operation == "monitor" && e.IntervalMS == 0 && e.Failed()
+	if isFailedProbe && a.s.FormatInUse() >= FormatProbeTimes {
+		e.LastRCChange = max(e.LastRCChange, a.time.Unix())
+	}
+	return e
 }
 
 // reportedRetries is how many failed starts in a row get events and alerts.

@@ -97,6 +97,7 @@ const (
 	FormatPrimaryCrashes = 19 // a database records the crashes of its primaries, which may then restart in place
 	FormatRoutes         = 19 // virtual IPs have routes, and a cleanup forgives one that could not be added
 	FormatObservations   = 19 // nodes report which checks get a page, and when certificates expire
+	FormatProbeTimes     = 19 // a failed probe is no older than its log entry
 	FormatVolumes        = 19 // ha:volume, and the records of mirrored volumes
 	FormatMountAgent     = 19 // ha:mount
 	FormatServiceNews    = 19 // alerts can select services, and each move of a service is an event

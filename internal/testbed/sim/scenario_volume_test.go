@@ -168,6 +168,30 @@ func TestVolumeLeavesAFailedDisk(t *testing.T) {
 	})
 }
 
+// TestFailedProbeOnASlowClock: only a probe finds the detached disk, on a host whose clock is behind by
+// more than the failure timeout.
+func TestFailedProbeOnASlowClock(t *testing.T) {
+	play(t, volumePair(), func(s *stage) {
+		primary, spare := s.volumeRoles()
+		s.wish(primary, event.Request{Transfer: &s.host(primary).name})
+		s.pass(2)
+		s.host(spare).wallSkew -= time.Hour
+		device := s.host(spare).drbd()
+		device.LoseDisk()
+		probes := 0
+		s.onOperation = func(h *Host, op *event.Operation) {
+			if h == s.host(spare) && op.Name == volumeName && op.Action == "monitor" && op.Interval == 0 {
+				probes++
+			}
+		}
+		s.wish(primary, event.Request{Refresh: &cluster.HistoryForget{}})
+		s.await(5, "the disk is attached again", func() bool { return device.Status().Disk != volume.Diskless })
+		if probes > 2 {
+			t.Errorf("%v: the recovery has waited for %d probes", s, probes)
+		}
+	})
+}
+
 // TestVolumeOutlastsItsDaemons: a restart of a daemon does not disconnect DRBD, and a new daemon resumes
 // the writes whose handler was killed.
 func TestVolumeOutlastsItsDaemons(t *testing.T) {
