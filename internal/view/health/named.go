@@ -69,11 +69,24 @@ func (f *facts) isStopped(s *service) bool {
 	return !s.main.Wanted || len(s.Addresses) > 0 && len(s.addresses) == 0
 }
 
-// whatStillRuns qualifies the state of a stopped service, or returns "".
-func (s *service) whatStillRuns() string {
-	switch {
+// lacksItsServer reports whether the stopped members of a group leave nothing that clients could use.
+// The stop of any other member only raises partly-stopped.
+func (f *facts) lacksItsServer(s *service) bool {
+	isServer := func(id string) bool {
+		agent, _ := f.State.Config.FenceParams(f.State.Config.FindResource(id))
+		return !cluster.IsAddressAgent(agent) && !cluster.IsMountAgent(agent)
+	}
+	stopped := s.main.StoppedMembers
+	return slices.Contains(stopped, s.Name) || stopped != nil && !slices.ContainsFunc(s.Main.Parts, isServer)
+}
+
+// qualifyStop returns what is unusual about a stopped service, or "" if it was stopped as a whole on request.
+func (f *facts) qualifyStop(s *service) string {
+	switch ticket := f.Primitive(s.Main.Parts[0]).Ticket; {
 	case s.main.Wanted:
 		return "only its virtual IP is stopped"
+	case ticket != "" && !s.Main.Stopped:
+		return "its ticket " + ticket + " is not granted"
 	case s.main.State == client.ServiceStopping || len(s.main.On) > 0:
 		return "its stop has not ended yet"
 	}
@@ -104,19 +117,21 @@ func (r *Report) Services() []client.NamedService {
 		}
 		switch unserved := f.firstUnserved(s); {
 		case f.isStopped(s):
-			x.State, x.Reason = client.StateStopped, s.whatStillRuns()
+			x.State, x.Reason = client.StateStopped, f.qualifyStop(s)
 		case unserved != nil:
 			x.State = client.StateDown
 			r.explainOutage(s, unserved).fill(&x)
+		case f.lacksItsServer(s):
+			x.State, x.Reason = client.StateStopped, "only "+subject(s.Main.Parts, "still runs", "still run")
 		case s.risk != nil:
 			x.State, x.On = client.StateAtRisk, s.servingNodes()
 			s.risk.fill(&x)
 		default:
 			x.State, x.On = client.StateUp, s.servingNodes()
 		}
-		if cause, found := r.failingSite(s); found && x.On != nil {
-			x.State, x.Partial = client.StateAtRisk, true
-			cause.fill(&x)
+		if p := r.harmToClients(s); p != nil && x.On != nil {
+			x.State, x.Partial = client.StateAtRisk, p.siteDown
+			p.diagnosis().fill(&x)
 		}
 		x.Summary = f.sentence([]string{x.Name}, x)
 		all = append(all, x)
@@ -171,14 +186,14 @@ func (r *Report) problemsOf(s *service) []problem {
 	return r.byService[s.NamedService]
 }
 
-// failingSite returns the problem of a site that works on no node, while its server serves others.
-func (r *Report) failingSite(s *service) (cause diagnosis, found bool) {
+// harmToClients returns the problem by which a service that runs fails some of its clients, or nil.
+func (r *Report) harmToClients(s *service) *problem {
 	for _, p := range r.problemsOf(s) {
-		if p.siteDown {
-			return p.diagnosis(), true
+		if p.siteDown || p.has(harmsClients) && p.severity >= critical {
+			return &p
 		}
 	}
-	return cause, false
+	return nil
 }
 
 // explainOutage returns why a service is down. unserved is the first of its resources that is.
@@ -235,6 +250,8 @@ func (f *facts) lackOfQuorum() diagnosis {
 	switch call := f.failedCall(); {
 	case call != nil:
 		return diagnosis{reason: reason + ", and could not fence it", remedy: forceAfterFailedFencing(call.Target.Node), needsAction: true}
+	case f.isBeingFenced():
+		return diagnosis{reason: "the other nodes are fencing " + f.Node}
 	case f.Local.Suspect != "":
 		return diagnosis{reason: reason + ", and fences it"}
 	case f.awaitedRestart() != "" || f.HearsMajority() && f.Local.Forked == "" && len(f.Local.Awaited) == 0:

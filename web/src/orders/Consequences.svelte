@@ -13,7 +13,7 @@
   // Effects say nothing of what does not serve now, or is removed.
   const untold = $derived.by(() => {
     const affected = new Set(plan.effects.map((effect) => effect.service));
-    const told = new Set(cluster.services.filter((s) => affected.has(s.id)).flatMap((s) => s.names));
+    const told = new Set(cluster.resources.filter((r) => affected.has(r.id)).flatMap((r) => r.names));
     const moves = plan.moves?.filter((move) => !told.has(move.instance.split(':')[0])) ?? [];
     return moves.sort((a, b) => (b.what === 'stop') - (a.what === 'stop'));
   });
@@ -48,6 +48,7 @@
 <section>
   <h3>Effects and expected downtime</h3>
   {#if plan.fences}<p class="note bad">This fences {list(plan.fences)}.</p>{/if}
+  {#if plan.result?.interrupts}<p class="note bad">This takes {list(plan.result.interrupts)} down.</p>{/if}
   {#if plan.result?.down}<p class="note bad">No node would run {list(plan.result.down)}.</p>{/if}
   {#if plan.result?.gap}<p class="note bad">{plan.result.gap}, so the standby causes an outage.</p>{/if}
   {#if plan.result?.problem}<p class="note warn">{plan.result.problem}</p>{/if}
