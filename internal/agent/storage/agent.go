@@ -57,6 +57,8 @@ func (a mountAgent) Run(ctx context.Context, op event.Operation) event.Result {
 
 	// Stops and monitors need only the directory. Without one, nothing can have been mounted.
 	switch {
+	case t.Mount != nil && t.Mount.isBind():
+		return a.runBind(ctx, op, t)
 	case op.Action == "stop" && t.Mount == nil:
 		return event.Result{}
 	case op.Action == "stop":
@@ -97,6 +99,9 @@ func checkMountParams(params []cluster.NVPair) error {
 		}
 	}
 	m := Mount{Device: param(params, "device"), Directory: param(params, "directory"), Type: param(params, "fstype"), Options: param(params, "options")}
+	if m.isBind() {
+		return checkBindParams(m)
+	}
 	const alternative = "use a mount unit or ocf:heartbeat:Filesystem"
 	switch {
 	case devicePath(m.Device) == "":

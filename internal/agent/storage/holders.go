@@ -65,6 +65,9 @@ func (c claim) users(namespaces []*namespace) []int {
 	})
 }
 
+// Openers names the first processes that have a block device open.
+func Openers(path string) []string { return describeProcesses(openersOf(deviceOf(path))) }
+
 // openersOf returns the processes that have the device itself open, except those of ha, which close it at once.
 func openersOf(disk device) []int {
 	own, _ := os.Stat("/proc/self/exe") // without it, no process is left out

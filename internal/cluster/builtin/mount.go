@@ -23,7 +23,8 @@ var Mount = declare(Description{
 			{Name: "directory", Type: "string", Required: true, Short: "Mount point; a start creates it if it is missing"},
 			{Name: "fstype", Type: "string", Required: true, Short: "Type of the file system: " + strings.Join(cluster.MountTypes, ", ")},
 			{Name: "options", Type: "string", Short: "Options for mount(8), separated by commas",
-				Long: "For ro, bind and loop, use a mount unit or ocf:heartbeat:Filesystem."},
+				Long: "With fstype = \"none\" and options = \"bind\", device is a directory on the disk of another ha:mount resource, as in a volume block. " +
+					"For ro, loop and other bind mounts, use a mount unit or ocf:heartbeat:Filesystem."},
 			{Name: "force_unmount", Type: "boolean", Default: "true", Short: "A stop ends the processes that still use the disk",
 				Long: "They get SIGTERM, and SIGKILL after 3 seconds. Otherwise the stop fails, which normally fences the node."},
 		},
