@@ -70,7 +70,16 @@ func (b *postgresBlock) clone() cluster.Resource {
 	if timeout := settings.FailureTimeout.Name; !says(b.meta, timeout) { // or a failed start would never be retried
 		server.Meta = plainSet([]cluster.NVPair{{Name: timeout, Value: "1m"}})
 	}
-	for _, a := range builtin.Postgres.Actions {
+	server.Operations = advisedMonitors(builtin.Postgres)
+	return cluster.Resource{
+		ID: b.name, Kind: cluster.Clone, Description: b.description, HealthPort: b.healthPort, Children: []cluster.Resource{server},
+		Meta: withFirst(b.meta, cluster.NVPair{Name: settings.Promotable.Name, Value: "true"}),
+	}
+}
+
+// advisedMonitors returns the monitors that a block gives to a built-in agent.
+func advisedMonitors(agent *builtin.Description) (monitors []cluster.Operation) {
+	for _, a := range agent.Actions {
 		if a.Name != "monitor" {
 			continue
 		}
@@ -79,12 +88,9 @@ func (b *postgresBlock) clone() cluster.Resource {
 			monitor.Attrs = []cluster.NVPair{{Name: settings.MonitorRole.Name, Value: a.Role}}
 		}
 		monitor.Attrs = append(monitor.Attrs, cluster.NVPair{Name: settings.OnFailure.Name, Value: "restart"}) // whatever the defaults say
-		server.Operations = append(server.Operations, monitor)
+		monitors = append(monitors, monitor)
 	}
-	return cluster.Resource{
-		ID: b.name, Kind: cluster.Clone, Description: b.description, HealthPort: b.healthPort, Children: []cluster.Resource{server},
-		Meta: withFirst(b.meta, cluster.NVPair{Name: settings.Promotable.Name, Value: "true"}),
-	}
+	return monitors
 }
 
 func (b *postgresBlock) virtualIP(id, address string, params ...cluster.NVPair) cluster.Resource {
@@ -171,15 +177,22 @@ func foldPostgres(cfg *cluster.Config, objects []Object) []Object {
 		if b == nil {
 			continue
 		}
-		parts, block := printed(b.expand()), b.object()
-		if again := reread(block); again == nil || !slices.Equal(printed(again), parts) ||
-			slices.ContainsFunc(parts, func(part Object) bool { return !slices.Contains(objects, part) }) {
-			continue
-		}
-		objects[slices.Index(objects, parts[0])] = block
-		objects = slices.DeleteFunc(objects, func(o Object) bool { return slices.Contains(parts, o) })
+		objects = fold(objects, printed(b.expand()), b.object())
 	}
 	return objects
+}
+
+// fold replaces parts by a block, if objects has all of them and the block's text expands to them.
+func fold(objects, parts []Object, block Object) []Object {
+	again := reread(block)
+	if again == nil || !slices.Equal(printed(again), parts) {
+		return objects
+	}
+	if slices.ContainsFunc(parts, func(part Object) bool { return !slices.Contains(objects, part) }) {
+		return objects
+	}
+	objects[slices.Index(objects, parts[0])] = block
+	return slices.DeleteFunc(objects, func(o Object) bool { return slices.Contains(parts, o) })
 }
 
 // AwaitData stops the databases of a backup that are not running, and returns a warning for each. On new

@@ -47,7 +47,15 @@ func (r *reader) postgres(block *hcl.Block) {
 	b.claim = claimParams(func(name string) string { return values[name] })
 	b.nodes, b.neverPrimary = strings.Fields(values["nodes"]), strings.Fields(values["never_primary"])
 	c.checkPostgres(b)
-	c.addParts(b.expand())
+
+	members := map[string]string{"meta": "meta", healthPortAttr: healthPortAttr, "rule": "nodes", "node": "never_primary"}
+	for _, attr := range postgresAttributes() {
+		members[ParamMember(attr)] = attr
+	}
+	c.addParts(b.expand(), members)
+	if b.readAddress != "" {
+		c.own("resource "+name+readAddressSuffix, map[string]string{ParamMember("address"): "read_address"})
+	}
 }
 
 // postgresValue returns an attribute as the text of its parameter.
@@ -100,39 +108,37 @@ func (c *body) checkPostgres(b *postgresBlock) {
 }
 
 // addParts adds the expansion of a block, so that problems of its parts are reported as the block's.
-func (c *body) addParts(parts *cluster.Config) {
-	own := func(at string, members map[string]string) {
-		c.partOf[at], c.where[at] = c.at, c.rng
-		for member, attr := range members {
-			if a := c.content.Attributes[attr]; a != nil {
-				c.where[at+"."+member] = a.Range
-			}
-		}
-	}
-	params := map[string]string{"meta": "meta", healthPortAttr: healthPortAttr}
-	for _, attr := range postgresAttributes() {
-		params[ParamMember(attr)] = attr
-	}
+// members has the block's attribute for each member of a part.
+func (c *body) addParts(parts *cluster.Config, members map[string]string) {
 	for _, r := range parts.Resources {
 		var children []string
 		for _, child := range r.Children {
 			c.unique(c, child.ID)
 			c.add(child)
-			own(title(&child), params)
+			c.own(title(&child), members)
 			children = append(children, child.ID)
 		}
 		r.Children = nil
 		c.unique(c, r.ID)
 		c.add(r, children...)
-		if own(title(&r), params); r.Kind == cluster.Primitive && r.ID == parts.Resources[0].ID+readAddressSuffix {
-			own(title(&r), map[string]string{ParamMember("address"): "read_address"})
-		}
+		c.own(title(&r), members)
 	}
 	for _, l := range parts.Locations {
-		own("location "+l.ID, map[string]string{"rule": "nodes", "node": "never_primary"})
+		c.own("location "+l.ID, members)
 	}
 	c.cfg.Locations = append(c.cfg.Locations, parts.Locations...)
 	c.cfg.Colocations = append(c.cfg.Colocations, parts.Colocations...)
+	c.cfg.Orders = append(c.cfg.Orders, parts.Orders...)
+}
+
+// own makes the block responsible for the problems of one of its parts.
+func (c *body) own(at string, members map[string]string) {
+	c.partOf[at], c.where[at] = c.at, c.rng
+	for member, attr := range members {
+		if a := c.content.Attributes[attr]; a != nil {
+			c.where[at+"."+member] = a.Range
+		}
+	}
 }
 
 // object returns the canonical text of the block.
