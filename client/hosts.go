@@ -20,6 +20,7 @@ type HostQuestion struct {
 	Disk *DiskQuestion `json:"disk,omitempty"`
 
 	Handover *HandoverQuestion `json:"handover,omitempty"`
+	Volume   *VolumeRequest    `json:"volume,omitempty"`
 
 	Tiebreaker *TiebreakerStore `json:"tiebreaker,omitempty"` // a store that the node is to test
 	SBD        bool             `json:"sbd,omitempty"`        // asks whether sbd runs there
@@ -46,6 +47,7 @@ type HostView struct {
 	Error      *Refusal          `json:"error,omitempty"` // why it does not answer
 
 	Handover *HandoverView `json:"handover,omitempty"`
+	Volume   *VolumeAnswer `json:"volume,omitempty"`
 
 	// AddressLost: it has no quorum, and its host no longer has one of Addresses.
 	AddressLost bool `json:"address_lost,omitempty"`

@@ -33,6 +33,7 @@ type Status struct {
 	Resources []Resource      `json:"resources"`
 	Services  []ServiceStatus `json:"services,omitempty"` // absent from daemons up to 0.5
 	Databases []Database      `json:"databases,omitempty"`
+	Volumes   []Volume        `json:"volumes,omitempty"`
 	Failures  []Failure       `json:"failures,omitempty"`
 	Fencings  []Fencing       `json:"fencings,omitempty"` // open ones, newest last
 	// Uncommitted are fencings that the answering node has begun without quorum, ended ones too.

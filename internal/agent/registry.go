@@ -5,6 +5,7 @@ import (
 
 	"linuxha/internal/agent/container"
 	"linuxha/internal/agent/ip"
+	"linuxha/internal/agent/mirror"
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/agent/postgres"
 	"linuxha/internal/agent/process"
@@ -29,6 +30,7 @@ func (r *Runner) registry() []registration {
 		{builtin.Container, container.Open},
 		{builtin.Postgres, postgres.Open},
 		{builtin.VM, vm.Open},
+		{builtin.Volume, mirror.Open},
 		{builtin.Mount, r.storage.OpenAgent},
 	}
 }

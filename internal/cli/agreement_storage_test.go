@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/volume"
 )
 
 func storageOn(node string, r cluster.StorageReport) func(*world) {
@@ -12,8 +13,8 @@ func storageOn(node string, r cluster.StorageReport) func(*world) {
 	}
 }
 
-// mirror has DRBD's primary on alpha, and a replica on beta to which the agent gives a score.
-func mirror(params, score string) func(*world) {
+// drbdMirror has DRBD's primary on alpha, and a replica on beta to which the agent gives a score.
+func drbdMirror(params, score string) func(*world) {
 	return func(w *world) {
 		w.attribute("alpha", "master-r0", "10000")
 		w.add(fmt.Sprintf(`resource "r0" {
@@ -34,8 +35,29 @@ clone "mirror" {
 
 func drbdReports(r cluster.DRBDReport) func(*world) {
 	return func(w *world) {
-		mirror("", "10000")(w)
+		drbdMirror("", "10000")(w)
 		w.applyAll(cluster.SetDRBDReports(w.state, w.state.Member("beta"), map[string]cluster.DRBDReport{"r0": r}))
+	}
+}
+
+const volumeBlock = `volume "data" {
+  disks = { alpha = "/dev/sdb", beta = "/dev/sdb" }
+}`
+
+// mirroredVolume has a volume whose only current copy serves on alpha.
+func mirroredVolume(w *world) {
+	w.change(func(s *cluster.State) {
+		copies := [2]volume.Copy{{Node: "alpha", ID: "1", Current: true}, {Node: "beta", ID: "2"}}
+		s.Volumes = []volume.Record{{Resource: "data", Serial: 1, Primary: "alpha", Copies: copies}}
+	})
+	w.add(volumeBlock)
+	w.change(func(s *cluster.State) { s.Volumes[0].Primary = "alpha" })
+}
+
+func volumeReportOn(node string, r cluster.VolumeReport) func(*world) {
+	return func(w *world) {
+		mirroredVolume(w)
+		w.applyAll(cluster.SetVolumeReports(w.state.Member(node), map[string]cluster.VolumeReport{"data": r}))
 	}
 }
 
@@ -57,11 +79,11 @@ var storageSituations = []situation{
 		grade: critical, problems: "data-unshared", alerts: "data-unshared", site: "degraded here", primary: true, unready: true},
 	{name: "a unit writes local files", cause: storageOn("alpha", cluster.StorageReport{LocalData: []string{"/var/lib/a"}}),
 		grade: warning, problems: "local-data", alerts: "local-data", site: "degraded here", primary: true, unready: true},
-	{name: "DRBD has two copies", pair: true, cause: mirror("", "10000"), grade: healthy, site: "ok here", primary: true},
-	{name: "DRBD has scores of its own", pair: true, cause: mirror(`adjust_master_score = "0 0 5 10"`, "10"), grade: healthy, site: "ok here", primary: true},
-	{name: "DRBD's replica has no disk", pair: true, cause: mirror("", "10"),
+	{name: "DRBD has two copies", pair: true, cause: drbdMirror("", "10000"), grade: healthy, site: "ok here", primary: true},
+	{name: "DRBD has scores of its own", pair: true, cause: drbdMirror(`adjust_master_score = "0 0 5 10"`, "10"), grade: healthy, site: "ok here", primary: true},
+	{name: "DRBD's replica has no disk", pair: true, cause: drbdMirror("", "10"),
 		grade: warning, problems: "no-spare single-copy", alerts: "no-spare single-copy", site: "ok here", primary: true, unready: true},
-	{name: "DRBD's replica is disconnected", pair: true, cause: mirror("", "1000"),
+	{name: "DRBD's replica is disconnected", pair: true, cause: drbdMirror("", "1000"),
 		grade: warning, problems: "no-spare single-copy", alerts: "no-spare single-copy", site: "ok here", primary: true, unready: true},
 	{name: "DRBD has no fencing policy", pair: true, cause: drbdReports(cluster.DRBDReport{NoPolicy: true}),
 		grade: critical, problems: "drbd-fencing", alerts: "drbd-fencing", site: "ok here", primary: true, unready: true},
@@ -69,6 +91,12 @@ var storageSituations = []situation{
 		grade: warning, problems: "drbd-fencing", alerts: "drbd-fencing", site: "ok here", primary: true, unready: true},
 	{name: "DRBD's handler lacks a tool", pair: true, cause: drbdReports(cluster.DRBDReport{HandlerFault: "it needs cibadmin"}),
 		grade: warning, problems: "drbd-handler no-spare", alerts: "drbd-handler no-spare", site: "ok here", primary: true, unready: true},
+	{name: "a volume was not created", pair: true, cause: func(w *world) { w.add(volumeBlock) },
+		grade: outage, problems: "service-down volume-blocked", alerts: "service-down volume-blocked", site: "ok here", primary: true, unready: true},
+	{name: "a volume is synchronising", pair: true, cause: volumeReportOn("beta", cluster.VolumeReport{Synchronising: true, Percent: 64}),
+		grade: warning, problems: "no-spare single-copy", alerts: "no-spare single-copy", site: "ok here", primary: true, unready: true},
+	{name: "a volume is frozen", pair: true, cause: volumeReportOn("alpha", cluster.VolumeReport{Frozen: true}),
+		grade: critical, problems: "no-spare single-copy volume-frozen", alerts: "no-spare single-copy volume-frozen", site: "ok here", primary: true, unready: true},
 	{name: "an agent rules out its only replica", pair: true, cause: func(w *world) { w.attribute("beta", "master-pg", "-INFINITY") },
 		grade: warning, problems: "no-spare single-copy", alerts: "no-spare single-copy", site: "ok here", primary: true, unready: true},
 }

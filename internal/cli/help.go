@@ -19,7 +19,7 @@ var sections = []struct{ title, commands string }{
 	{"Set up a cluster:", "init join token link import migrate tiebreaker witness daemon"},
 	{"Configure services:", "protect unprotect plan apply config files agent"},
 	{"Inspect:", "status top web ready events availability explain report"},
-	{"Operate:", "resource postgres node maintenance cluster ticket fence quorum drill"},
+	{"Operate:", "resource postgres volume node maintenance cluster ticket fence quorum drill"},
 	{"For scripts and monitoring:", "is wait check metrics alert api"},
 	{"Security and upkeep:", "access keys backup restore upgrade"},
 	{"Test and simulate:", "simulate demo lab sim"},

@@ -118,6 +118,7 @@ func printStatus(out io.Writer, st style, s *client.Status) {
 		long = len(t.rows) > screenRows
 		printBalancers(out, s.Resources, s.Time)
 		printDatabases(out, st, s.Databases)
+		printVolumes(out, st, s.Volumes)
 		printChecks(out, st, withFailingSites(s))
 	}
 	if slices.ContainsFunc(s.Nodes, func(n client.Node) bool { return n.State == "unclean" && !n.Bypassed && !n.Witness }) {

@@ -23,6 +23,7 @@ var (
 
 	storageReport = declareReport("#private-#storage-", jsonCodec[StorageReport](), noPlan)
 	drbdReport    = declareReport("#private-#drbd-", jsonCodec[DRBDReport](), noPlan)
+	volumeReport  = declareReport("#private-#volume-", jsonCodec[VolumeReport](), noPlan)
 
 	copyFaultReport = declareReport("#copy-", jsonCodec[replication.Faults](), causesPlan)
 	copyLagReport   = declareReport("#lag-", textCodec, causesPlan)

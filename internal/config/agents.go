@@ -51,6 +51,9 @@ func checkBuiltin(r *cluster.Resource) []Problem {
 	if m == builtin.Postgres && out == nil {
 		out = checkPostgres(r, all)
 	}
+	if m == builtin.Volume && out == nil {
+		out = checkVolume(r, all)
+	}
 	if r.Template == "" {
 		missing := m.Missing(all)
 		if m == builtin.IP && lacksAddress(all) {

@@ -38,7 +38,7 @@ type Object struct {
 // Objects returns the blocks of the canonical text, in order.
 func Objects(cfg *cluster.Config) []Object {
 	cfg = written(cfg)
-	return foldPostgres(cfg, printed(cfg))
+	return foldVolumes(cfg, foldPostgres(cfg, printed(cfg)))
 }
 
 // printed returns a block for each object of the configuration.

@@ -40,6 +40,7 @@ func init() {
 	one("group", "name", (*reader).group)
 	one("clone", "name", (*reader).clone)
 	one("postgres", "name", (*reader).postgres)
+	one("volume", "name", (*reader).volume)
 	one("bundle", "name", (*reader).bundle)
 	one("files", "name", (*reader).fileSet)
 	one("tag", "name", (*reader).tag)

@@ -59,6 +59,7 @@ func Validate(cfg *cluster.Config) []Problem {
 	v.stateless()
 	v.vms()
 	v.mounts()
+	v.volumes()
 	return append(v.problems, OnCondition(cfg)...)
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/agent/container"
+	"linuxha/internal/agent/mirror"
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/agent/postgres"
 	"linuxha/internal/agent/reboot"
@@ -38,7 +39,7 @@ type coreFeatures struct {
 
 // featureProtocols are those of the features' servers. The listener offers them from the start and
 // between two cores, because a peer takes a missing protocol for an older version.
-var featureProtocols = []string{stream.ProtocolMigrate, stream.ProtocolFiles, stream.ProtocolReach, stream.ProtocolClients}
+var featureProtocols = []string{stream.ProtocolMigrate, stream.ProtocolFiles, stream.ProtocolReach, stream.ProtocolClients, stream.ProtocolVolume}
 
 // openServing precedes the runner, whose agents depend on it. ctx ends with this life.
 func (l *life) openServing(ctx context.Context) (err error) {
@@ -77,6 +78,14 @@ func (d *Daemon) reloadDatabase(ctx context.Context, by, resource string) (*clie
 		return nil, errors.New("the daemon is restarting; try again")
 	}
 	return l.runner.Builtin(cluster.PostgresAgent).(*postgres.Agent).ReloadOnRequest(ctx, by, resource, d.announce)
+}
+
+func (d *Daemon) answerVolume(ctx context.Context, by string, r *client.VolumeRequest) (*client.VolumeAnswer, error) {
+	l := d.life.Load()
+	if l == nil {
+		return nil, errNotTakingPart
+	}
+	return l.runner.Builtin(cluster.VolumeAgent).(*mirror.Agent).CarryOut(ctx, by, *r)
 }
 
 func (r Root) fileSets() string { return r.path("var/lib/ha/files") }

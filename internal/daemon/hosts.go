@@ -106,6 +106,9 @@ func (d *Daemon) answerHost(ctx context.Context, q client.HostQuestion) *client.
 		v.Tiebreaker = d.testStore(ctx, q.Tiebreaker)
 	case q.Reload != "":
 		v.Reloaded, err = d.reloadDatabase(ctx, q.By, q.Reload)
+	case q.Volume != nil:
+		v.Volume, err = d.answerVolume(ctx, q.By, q.Volume)
+		v.Index = d.hostView().Index // The request may have changed the volume's record.
 	case q.SBD:
 		v.SBDRuns = new(bool)
 		*v.SBDRuns, err = disk.SBDRuns()

@@ -6,9 +6,8 @@ import (
 	"linuxha/internal/cluster"
 )
 
-// Volume describes ha:volume. It is not passed to declare until package agent implements it, so a
-// configuration that names it is refused like any other unknown agent. Only the simulator runs it.
-var Volume = &Description{
+// Volume describes ha:volume.
+var Volume = declare(Description{
 	Capabilities: Capabilities{ReportsFailure: true, Takes: 200 * time.Millisecond},
 	AgentMetadata: cluster.AgentMetadata{
 		Agent:   cluster.VolumeAgent,
@@ -16,6 +15,13 @@ var Volume = &Description{
 		Short:   "A disk that DRBD mirrors between two nodes",
 		Long: "Runs one copy of a mirrored volume as an instance of a promotable clone. The cluster records which copies " +
 			"have every acknowledged write, and promotes only one of those.",
+		Parameters: []cluster.AgentParameter{
+			{Name: "disks", Type: "string", Required: true, Reloadable: true, Short: "The disks of the two nodes, as NODE=PATH, separated by a space",
+				Long: "A changed path takes effect at the next start or rebuild of that copy."},
+			{Name: "link", Type: "integer", Default: "1", Short: "Number of the cluster link that carries the replication"},
+			{Name: "port", Type: "integer", Short: "TCP port of the replication; by default the first free one from 7800", Long: "It is fixed when the volume is created."},
+			{Name: "resync_rate", Type: "string", Default: "1GB", Reloadable: true, Short: "Upper limit of a resync per second, in MB or GB"},
+		},
 		Actions: []cluster.AdvisedAction{
 			{Name: "start", Timeout: time.Minute},
 			{Name: "stop", Timeout: time.Minute},
@@ -23,8 +29,9 @@ var Volume = &Description{
 			{Name: "demote", Timeout: time.Minute},
 			{Name: "monitor", Timeout: 20 * time.Second, Interval: 11 * time.Second},
 			{Name: "monitor", Timeout: 20 * time.Second, Interval: 10 * time.Second, Role: "Promoted"},
+			{Name: "reload-agent", Timeout: 20 * time.Second},
 			{Name: "validate-all", Timeout: 20 * time.Second},
 			{Name: "meta-data", Timeout: 5 * time.Second},
 		},
 	},
-}
+})

@@ -31,6 +31,7 @@ const (
 	ProtocolClients = "ha-clients/1" // a member lists the connections to its virtual IPs
 	ProtocolMember  = "ha-member/1"  // a node asks whether it is still a member
 	ProtocolMigrate = "ha-migrate/1" // a live migration from a member to this node
+	ProtocolVolume  = "ha-volume/1"  // the two nodes of a mirrored volume ask about each other's disk
 	ProtocolFiles   = "ha-files/1"   // members compare and copy the files of files blocks
 
 	// ProtocolKeys has members share keys. Its handler gets certificates that nobody has checked.

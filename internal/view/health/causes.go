@@ -74,6 +74,8 @@ func (c *causes) explain(service string) *headline {
 	switch failed, stopping := c.failed[service], c.stopping[service]; {
 	case c.held[service] != "":
 		c.awaitsNode(h, service, c.State.Member(c.held[service]))
+	case c.blockedVolumeBelow(service) != nil:
+		h.detail, h.fix = c.blockedVolumeBelow(service).text, c.blockedVolumeBelow(service).fix
 	case stopping != nil && (stopping.Failed != "" || record.Now().State == cluster.SpanUnplanned):
 		h.after, h.detail = " down, and being stopped on "+stopping.Node+".", record.Now().Why
 	case stopping != nil && stopping.Role == "promoted":

@@ -135,8 +135,9 @@ func findStorageWarnings(f *facts) (out []problem) {
 
 // findSingleCopies finds the promotable clones whose other instances run, but could not take over.
 func findSingleCopies(f *facts) (out []problem) {
+	out = f.singleVolumeCopies()
 	for _, v := range f.State.Agreed().Services() {
-		if !v.Promotable || !f.active() {
+		if !v.Promotable || !f.active() || cluster.IsVolume(f.State, v.Parts[0]) {
 			continue
 		}
 		table := fitness.In(f.State)

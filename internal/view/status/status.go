@@ -81,6 +81,7 @@ func derive(s *cluster.State, l *event.Local, survey *survey, now time.Time) *Vi
 	v.Failures = v.failures()
 	v.addResources(now)
 	v.Services, v.Databases = v.services(), v.databases()
+	v.Volumes = v.volumes()
 	v.addAddresses()
 	v.markDatabases()
 	v.markUnservedAddresses()

@@ -1,0 +1,73 @@
+package client
+
+// Volume is a disk that is mirrored between two nodes.
+type Volume struct {
+	ID string `json:"id"`
+	// Primary is the node that may write.
+	Primary string `json:"primary,omitempty"`
+	// Frozen is true while the primary's writes wait for the cluster to exclude the other copy.
+	Frozen bool         `json:"frozen,omitempty"`
+	Copies []VolumeCopy `json:"copies"`
+}
+
+// VolumeCopy is the half of a volume on one node.
+type VolumeCopy struct {
+	Node  string          `json:"node"`
+	State VolumeCopyState `json:"state"`
+	// Percent is the progress of a copy that is synchronising.
+	Percent int `json:"percent,omitempty"`
+	// Problem is a fault that the node has found.
+	Problem string `json:"problem,omitempty"`
+}
+
+// VolumeCopyState is what the cluster knows of the data of a copy.
+type VolumeCopyState string
+
+const (
+	VolumeCopyMissing       VolumeCopyState = "missing"       // the volume was not created
+	VolumeCopyCurrent       VolumeCopyState = "current"       // it has every acknowledged write
+	VolumeCopyStale         VolumeCopyState = "stale"         // it may lack acknowledged writes
+	VolumeCopySynchronising VolumeCopyState = "synchronising" // it is receiving the blocks that it lacks
+	VolumeCopySetAside      VolumeCopyState = "set-aside"     // the loss of its newer writes was accepted
+)
+
+// VolumeRequest is a command of 'ha volume' for the node that has to carry it out.
+type VolumeRequest struct {
+	ID     string       `json:"id"`
+	Do     VolumeAction `json:"do"`
+	DryRun bool         `json:"dry_run,omitempty"` // make the checks, and change nothing
+	Repair bool         `json:"repair,omitempty"`  // for VolumeVerify: overwrite differing blocks with those of the primary
+}
+
+// VolumeAction is what a VolumeRequest asks for.
+type VolumeAction string
+
+const (
+	// VolumeCreate formats the blank disks of both nodes. The asked node gets the first current copy.
+	VolumeCreate VolumeAction = "create"
+	// VolumeRebuild overwrites the asked node's copy.
+	VolumeRebuild VolumeAction = "rebuild"
+	// VolumeAcceptLoss lets the asked node's copy be promoted although it may lack acknowledged writes.
+	VolumeAcceptLoss VolumeAction = "accept-loss"
+	// VolumeGrow enlarges the mirror and its file system. The asked node must be the primary.
+	VolumeGrow VolumeAction = "grow"
+	// VolumeVerify compares the copies. The asked node must be the primary.
+	VolumeVerify VolumeAction = "verify"
+)
+
+// VolumeAnswer is the result of a VolumeRequest.
+type VolumeAnswer struct {
+	// Disks are those that the request overwrites.
+	Disks []VolumeDisk `json:"disks,omitempty"`
+	// Size is that of the volume in bytes, after VolumeCreate and VolumeGrow.
+	Size int64 `json:"size,omitempty"`
+	// Different is the number of bytes in the blocks in which VolumeVerify has found the copies to differ.
+	Different int64 `json:"different,omitempty"`
+}
+
+// VolumeDisk is the disk below a copy.
+type VolumeDisk struct {
+	Node string `json:"node"`
+	Path string `json:"path"`
+	Size int64  `json:"size"` // in bytes
+}

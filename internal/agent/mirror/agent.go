@@ -1,0 +1,267 @@
+// Package mirror is the agent ha:volume. It runs the driver of package cluster/volume, which makes all
+// decisions, on the kernel's DRBD 8.4, and carries out the commands of 'ha volume'.
+package mirror
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"net"
+	"os"
+	"slices"
+	"sync"
+	"time"
+
+	"linuxha/internal/agent/plugin"
+	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/builtin"
+	"linuxha/internal/cluster/volume"
+	"linuxha/internal/core/event"
+	"linuxha/internal/driver/stream"
+)
+
+// closeTime is how long the daemon's exit waits for the loops.
+const closeTime = 2 * time.Second
+
+// Agent is ha:volume.
+type Agent struct {
+	host   plugin.Host
+	socket handlerSocket
+
+	ctx   context.Context // ends at Close
+	close context.CancelFunc
+	loops sync.WaitGroup
+
+	// formatting is held while a disk is checked and overwritten, because two volumes may name the same one.
+	formatting sync.Mutex
+
+	mu        sync.Mutex
+	instances map[string]*instance
+}
+
+// Open returns the agent of a daemon. It starts nothing until this node has a volume.
+func Open(host plugin.Host) (plugin.Agent, error) {
+	a := &Agent{host: host, instances: map[string]*instance{}}
+	a.ctx, a.close = context.WithCancel(context.Background())
+	a.socket = handlerSocket{path: socketPath(host), deliver: a.deliver}
+	return a, nil
+}
+
+// Close ends the loops. DRBD keeps running, and a waiting handler calls the next daemon.
+func (a *Agent) Close() {
+	a.mu.Lock()
+	a.close()
+	a.mu.Unlock()
+	a.socket.close()
+	ended := make(chan struct{})
+	go func() {
+		a.loops.Wait()
+		close(ended)
+	}()
+	select {
+	case <-ended:
+	case <-time.After(closeTime): // A command hangs on its disk. Its lock holds up the next daemon's loop.
+	}
+}
+
+// instance returns the instance of a volume, whose loop then runs until Close.
+func (a *Agent) instance(id string) (*instance, error) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.host.Daemon == nil || a.ctx.Err() != nil {
+		return nil, errors.New("a volume needs a running daemon")
+	}
+	if in := a.instances[id]; in != nil {
+		return in, nil
+	}
+	if _, err := a.socket.open(); err != nil {
+		return nil, err
+	}
+	in := newInstance(a.host, id)
+	a.instances[id] = in
+	a.loops.Go(func() { in.loop(a.ctx) })
+	return in, nil
+}
+
+// running returns the instances whose loops run, by volume.
+func (a *Agent) running() map[string]*instance {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return maps.Clone(a.instances)
+}
+
+func (a *Agent) deliver(id string, call net.Conn) bool {
+	in, err := a.instance(id)
+	if err != nil {
+		return false
+	}
+	in.calls.add(call)
+	in.poke()
+	return true
+}
+
+// Duties start the loops without any operation, because a frozen primary waits for its loop even in maintenance.
+func (a *Agent) Duties() plugin.Duties {
+	return plugin.Duties{Refresh: a.refresh, Collect: a.collect, Servers: map[string]plugin.Server{stream.ProtocolVolume: a.serve}}
+}
+
+func (a *Agent) refresh(state *cluster.State, _ *event.Local, _ bool) {
+	for _, record := range state.Volumes {
+		if own, _ := volume.CopiesOf(record, a.host.Node); own.Node == "" {
+			continue
+		}
+		if _, err := a.instance(record.Resource); err != nil && a.ctx.Err() == nil {
+			a.host.Log.Error("cannot watch a volume", "volume", record.Resource, "error", err)
+		}
+	}
+}
+
+func (a *Agent) collect(_ *cluster.State, self *cluster.Member) []cluster.Command {
+	reports := map[string]cluster.VolumeReport{}
+	for id, in := range a.running() {
+		if report := in.report(); report != (cluster.VolumeReport{}) {
+			reports[id] = report
+		}
+	}
+	return cluster.SetVolumeReports(self, reports)
+}
+
+// Repair restores the socket and the resource files, without which DRBD cannot call the daemon.
+func (a *Agent) Repair() (repaired int, err error) {
+	instances := a.running()
+	if len(instances) == 0 {
+		return 0, nil
+	}
+	reopened, err := a.socket.open()
+	if reopened {
+		repaired++
+	}
+	for _, in := range instances {
+		if _, missing := os.Stat(in.file(resourceSuffix)); missing == nil || !in.lastSeen().hasDisk() {
+			continue
+		}
+		if _, statusErr := in.status(a.ctx); statusErr != nil { // It restores the record of the attached disk.
+			err = errors.Join(err, statusErr)
+			continue
+		}
+		err = errors.Join(err, in.writeResourceFile(cluster.VolumeRecord(a.host.State(), in.id)))
+		repaired++
+		in.poke()
+	}
+	return repaired, err
+}
+
+func parseParams(pairs []cluster.NVPair) (builtin.VolumeParams, error) {
+	params, name, err := builtin.ParseVolume(pairs)
+	if err != nil {
+		return params, plugin.BadParam(name, "%w", err)
+	}
+	return params, nil
+}
+
+// Prepare does not read the disk, which may hang.
+func (a *Agent) Prepare(ctx context.Context, op event.Operation) []cluster.AgentProblem {
+	params, err := parseParams(op.Params)
+	if err != nil {
+		return plugin.Invalid(err)
+	}
+	disk := params.DiskOn(a.host.Node)
+	if disk == "" {
+		return nil
+	}
+	if record := cluster.VolumeRecord(a.host.State(), op.Resource); volume.Exists(record) && !slices.Contains([]int{0, record.Port}, params.Port) {
+		return plugin.Invalid(plugin.BadParam("port", "the volume was created with port %d, which cannot be changed", record.Port))
+	}
+	if params.Link > len(a.host.Links) {
+		return plugin.Invalid(plugin.BadParam("link", "there is no link %d; 'ha link' lists the links", params.Link))
+	}
+	if err := checkHost(ctx); err != nil {
+		return []cluster.AgentProblem{{Text: err.Error()}}
+	}
+	if err := checkBlockDevice(disk); err != nil {
+		return plugin.Invalid(plugin.BadParam("disks", "%w", err))
+	}
+	return nil
+}
+
+var goals = map[string]volume.Goal{"start": volume.Start, "promote": volume.Promote, "demote": volume.Demote, "stop": volume.Stop}
+
+// Run performs an operation.
+func (a *Agent) Run(ctx context.Context, op event.Operation) event.Result {
+	needsParams := op.Action == "start" || op.Action == "validate-all"
+	if _, err := parseParams(op.Params); err != nil && needsParams {
+		return event.Result{Code: cluster.CodeNotConfigured, Reason: err.Error()}
+	}
+	goal, isGoal := goals[op.Action]
+	switch {
+	case op.Action == "monitor":
+		return a.monitor(ctx, op.Resource)
+	case op.Action == "validate-all":
+		return event.Result{}
+	case op.Action == "reload" || op.Action == "reload-agent":
+		return resultOf(ctx, a.reload(ctx, op.Resource))
+	case !isGoal:
+		return event.Result{Code: cluster.CodeUnimplemented, Reason: "there is no action " + op.Action}
+	case goal == volume.Stop && !moduleIsLoaded() && a.running()[op.Resource] == nil:
+		return event.Result{}
+	}
+	in, err := a.instance(op.Resource)
+	if err != nil {
+		return resultOf(ctx, err)
+	}
+	return resultOf(ctx, in.interrupt(ctx, func() error { return in.reach(ctx, goal) }))
+}
+
+func resultOf(ctx context.Context, err error) event.Result {
+	if err == nil {
+		return event.Result{}
+	}
+	result := event.Result{Code: cluster.CodeError, Reason: err.Error()}
+	if ctx.Err() != nil {
+		result.Status = cluster.StatusError // The runner turns this into a timeout or a cancellation.
+	}
+	return result
+}
+
+var monitorCodes = map[volume.Condition]int{
+	volume.Stopped:           cluster.CodeNotRunning,
+	volume.RunsAsSecondary:   cluster.CodeOK,
+	volume.RunsAsPrimary:     cluster.CodePromoted,
+	volume.FailedAsSecondary: cluster.CodeError,
+	volume.FailedAsPrimary:   cluster.CodeFailedPromoted,
+}
+
+// monitor does not wait for the loop, which may be waiting for a commit.
+func (a *Agent) monitor(ctx context.Context, id string) event.Result {
+	status, err := newDRBD(a.host, id).status(ctx)
+	if err != nil {
+		return resultOf(ctx, err)
+	}
+	condition, reason := volume.Monitor(cluster.VolumeRecord(a.host.State(), id), a.host.Node, status.Status)
+	in := a.running()[id]
+	if in != nil && condition == volume.RunsAsPrimary && in.shouldLeaveHungDisk() {
+		condition, reason = volume.FailedAsPrimary, "its disk does not respond"
+	}
+	if in != nil && status.Exists != in.lastSeen().Exists {
+		in.poke() // The loop gets no events for a resource that it has not seen.
+	}
+	return event.Result{Code: monitorCodes[condition], Reason: reason}
+}
+
+// reload applies a new resync_rate.
+func (a *Agent) reload(ctx context.Context, id string) error {
+	in, err := a.instance(id)
+	if err != nil {
+		return err
+	}
+	return in.interrupt(ctx, func() error {
+		params, err := in.params()
+		if err != nil {
+			return err
+		}
+		least := fmt.Sprintf("--c-min-rate=%dM", min(minResyncRate, params.ResyncRate))
+		most := fmt.Sprintf("--c-max-rate=%dM", params.ResyncRate)
+		return in.changeMinor(ctx, "disk-options", least, most)
+	})
+}

@@ -1,0 +1,182 @@
+package mirror
+
+import (
+	"context"
+	"crypto/rand"
+	"crypto/sha256"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"strings"
+
+	"golang.org/x/sys/unix"
+
+	"linuxha/internal/agent/storage"
+)
+
+// minDiskSize leaves room for DRBD's metadata and the journal of ext4.
+const minDiskSize = 64 << 20
+
+// newCopyID returns an ID as drbdmeta prints it. Its first half stands for the volume, so that a repeated
+// creation recognises the disks of an interrupted one.
+func newCopyID(volume string) string {
+	var random [4]byte
+	rand.Read(random[:])
+	return fmt.Sprintf("%s%X", copyIDPrefix(volume), random)
+}
+
+func copyIDPrefix(volume string) string {
+	sum := sha256.Sum256([]byte(volume))
+	return fmt.Sprintf("%X", sum[:4])
+}
+
+// usableSize returns how many KiB of a disk remain beside DRBD's internal metadata. That has 36 KiB, and
+// a block of the bitmap for each 128 MiB.
+func usableSize(diskSize int64) int64 {
+	const block, perBitmapBlock, fixed = 4 << 10, 128 << 20, 36 << 10
+	aligned := diskSize / block * block
+	bitmap := (diskSize + perBitmapBlock - 1) / perBitmapBlock * block
+	return (aligned - bitmap - fixed) >> 10
+}
+
+// diskContent is what a disk holds.
+type diskContent struct {
+	size int64
+	// copyID is the ID in DRBD's metadata, if the disk has that.
+	copyID string
+	// signatures are the types of all that wipefs recognises.
+	signatures []string
+	// neverMounted is true for an ext4 file system that is as mkfs has left it.
+	neverMounted bool
+}
+
+func (c diskContent) isBlank() bool { return len(c.signatures) == 0 }
+
+// isUnfinished reports whether the disk has only what a creation of this volume writes.
+func (c diskContent) isUnfinished(volume string) bool {
+	for _, signature := range c.signatures {
+		isEmptyFileSystem := signature == "ext4" && c.neverMounted
+		if signature != "drbd" && !isEmptyFileSystem {
+			return false
+		}
+	}
+	return strings.HasPrefix(c.copyID, copyIDPrefix(volume))
+}
+
+func (c diskContent) refusal(path string) error {
+	return fmt.Errorf("%s is not blank (it has %s); name another disk, or erase this one with 'wipefs --all %[1]s' if its data is not needed",
+		path, strings.Join(c.signatures, ", "))
+}
+
+func checkBlockDevice(path string) error {
+	var stat unix.Stat_t
+	if unix.Stat(path, &stat) != nil || stat.Mode&unix.S_IFMT != unix.S_IFBLK {
+		return fmt.Errorf("there is no block device %s; 'lsblk --paths' lists the disks", path)
+	}
+	return nil
+}
+
+// checkUnused fails if anything has mounted, claimed or opened a disk.
+func checkUnused(path string) error {
+	if err := checkBlockDevice(path); err != nil {
+		return err
+	}
+	file, err := os.OpenFile(path, os.O_RDONLY|os.O_EXCL, 0)
+	if errors.Is(err, unix.EBUSY) {
+		return fmt.Errorf("%s is in use; 'lsblk %[1]s' shows its mounts and the devices on it", path)
+	}
+	if err != nil {
+		return err
+	}
+	file.Close()
+	if openers := storage.Openers(path); len(openers) > 0 {
+		return fmt.Errorf("%s is in use by %s", path, strings.Join(openers, ", "))
+	}
+	return nil
+}
+
+// readDisk changes nothing. It fails for a disk that cannot hold a copy.
+func readDisk(ctx context.Context, path string) (c diskContent, err error) {
+	if err := checkBlockDevice(path); err != nil {
+		return c, err
+	}
+	file, err := os.Open(path)
+	if err != nil {
+		return c, err
+	}
+	defer file.Close()
+	if readOnly, err := unix.IoctlGetInt(int(file.Fd()), unix.BLKROGET); err == nil && readOnly != 0 {
+		return c, fmt.Errorf("%s is read-only", path)
+	}
+	if c.size, err = file.Seek(0, io.SeekEnd); err != nil {
+		return c, err
+	}
+	if c.size < minDiskSize {
+		return c, fmt.Errorf("%s has only %d MiB, and a volume needs %d MiB", path, c.size>>20, minDiskSize>>20)
+	}
+	// wipefs reads through the page cache, which DRBD's writes bypass.
+	if err := unix.IoctlSetInt(int(file.Fd()), unix.BLKFLSBUF, 0); err != nil {
+		return c, fmt.Errorf("drop the cache of %s: %w", path, err)
+	}
+	// dd reads in place of the daemon, which must not hang. wipefs would take an unreadable disk for a blank one.
+	start, err := run(ctx, nil, "dd", "if="+path, "bs=4096", "count=1", "iflag=direct", "status=none")
+	if err != nil {
+		return c, fmt.Errorf("cannot read %s: %w", path, err)
+	}
+	listed, err := run(ctx, nil, "wipefs", "--no-act", "--noheadings", "--output", "TYPE,UUID", path)
+	if err != nil {
+		return c, err
+	}
+	c.signatures, c.copyID = parseSignatures(listed)
+	c.neverMounted = wasNeverMounted([]byte(start))
+	return c, nil
+}
+
+func parseSignatures(listed string) (signatures []string, copyID string) {
+	for line := range strings.Lines(listed) {
+		words := strings.Fields(line)
+		if len(words) == 0 {
+			continue
+		}
+		signatures = append(signatures, words[0])
+		if words[0] == "drbd" && len(words) == 2 {
+			copyID = fmt.Sprintf("%016s", strings.ToUpper(words[1])) // wipefs omits leading zeros.
+		}
+	}
+	return signatures, copyID
+}
+
+// wasNeverMounted reads the time and the count of mounts from the ext4 superblock in a disk's first block.
+func wasNeverMounted(start []byte) bool {
+	const superblock, mountTime, mountCount = 1024, 44, 52
+	if len(start) < 2*superblock {
+		return false
+	}
+	fields := start[superblock:]
+	return binary.LittleEndian.Uint32(fields[mountTime:]) == 0 && binary.LittleEndian.Uint16(fields[mountCount:]) == 0
+}
+
+// writeMetadata makes a disk an empty copy. The caller has checked that the disk may be overwritten.
+func (d *drbd) writeMetadata(ctx context.Context, minor int, disk, copyID string) error {
+	// This file has the size of the disk that last had the minor number. drbdmeta would look for metadata there.
+	if err := removeIfExists(fmt.Sprintf("/var/lib/drbd/drbd-minor-%d.lkbd", minor)); err != nil {
+		return err
+	}
+	// A cancelled request must not leave metadata without an ID, which a repetition would refuse.
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), formatTime)
+	defer cancel()
+	for _, command := range [][]string{
+		{"wipefs", "--all", disk},
+		metaCommand(minor, disk, "create-md", "--force"), // Otherwise it asks about any byte that is not zero.
+		metaCommand(minor, disk, "write-dev-uuid", copyID),
+		metaCommand(minor, disk, "check-resize"), // It records the size and the ID for a later enlargement.
+		{"sync", disk},
+	} {
+		if err := d.change(ctx, command...); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,186 @@
+package mirror
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"linuxha/client"
+	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/volume"
+	"linuxha/internal/core/event"
+)
+
+// CarryOut runs a command of 'ha volume' on this node. by is the administrator.
+func (a *Agent) CarryOut(ctx context.Context, by string, r client.VolumeRequest) (*client.VolumeAnswer, error) {
+	if !cluster.IsVolume(a.host.State(), r.ID) || cluster.ConfiguredID(r.ID) != r.ID {
+		return nil, event.Refuse(cluster.RefusedNotFound, "there is no volume %.60q", r.ID)
+	}
+	if _, err := newDRBD(a.host, r.ID).disk(); err != nil {
+		return nil, err
+	}
+	in, err := a.instance(r.ID)
+	if err != nil {
+		return nil, err
+	}
+	if !in.view().CanCommit {
+		return nil, errors.New("the cluster has no quorum; nothing was changed")
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	stop := context.AfterFunc(a.ctx, cancel)
+	defer stop()
+	if r.Do == client.VolumeVerify {
+		return in.verify(ctx, r)
+	}
+	ctx, cancelLimit := context.WithTimeout(ctx, formatTime)
+	defer cancelLimit()
+
+	if r.Do == client.VolumeCreate || r.Do == client.VolumeRebuild {
+		if !a.formatting.TryLock() {
+			return nil, errFormatting
+		}
+		defer a.formatting.Unlock()
+	}
+	switch r.Do {
+	case client.VolumeCreate:
+		return in.create(ctx, by, r.DryRun)
+	case client.VolumeRebuild:
+		return in.rebuild(ctx, by, r.DryRun)
+	case client.VolumeAcceptLoss:
+		return &client.VolumeAnswer{}, in.acceptLoss(ctx, by, r.DryRun)
+	case client.VolumeGrow:
+		return in.grow(ctx, r.DryRun)
+	}
+	return nil, event.Refuse(cluster.RefusedInvalid, "a volume has no action %.40q", r.Do)
+}
+
+// preview returns the record after an administrator's change, or why the log would refuse that.
+func (in *instance) preview(change volume.Change) (volume.Record, error) {
+	return cluster.PreviewVolumeChange(in.host.State(), in.id, change)
+}
+
+// rebuild overwrites this node's disk with empty metadata. The next start then copies everything from the primary.
+func (in *instance) rebuild(ctx context.Context, by string, dryRun bool) (*client.VolumeAnswer, error) {
+	disk, err := in.disk()
+	if err != nil {
+		return nil, err
+	}
+	record := in.view().Record
+	change := volume.Change{Kind: volume.Rebuild, Serial: record.Serial, Node: in.host.Node, ID: newCopyID(in.id)}
+	if _, err := in.preview(change); err != nil {
+		return nil, err
+	}
+	content, err := in.checkRebuild(ctx, record, disk)
+	if err != nil {
+		return nil, err
+	}
+	answer := &client.VolumeAnswer{Disks: []client.VolumeDisk{{Node: in.host.Node, Path: disk, Size: content.size}}}
+	if dryRun {
+		return answer, nil
+	}
+	return answer, in.interrupt(ctx, func() error {
+		own, _ := volume.CopiesOf(record, in.host.Node)
+		// The record remembers one former ID. An interrupted rebuild continues without a new one, which
+		// would make the disk unknown at a second interruption.
+		continues := content.copyID != "" && content.copyID == own.FormerID && own.Connecting && in.view().Record == record
+		if continues {
+			change.ID = own.ID
+		} else if err := in.commit(ctx, change, by); err != nil {
+			return err
+		}
+		in.calls.end(exitUnchanged)
+		if err := errors.Join(in.takeDown(ctx), removeIfExists(in.file(markerSuffix))); err != nil {
+			return err
+		}
+		if _, err := in.checkRebuild(ctx, record, disk); err != nil {
+			return err
+		}
+		in.host.Log.Warn("overwrite the copy of a volume", "volume", in.id, "disk", disk, "by", by)
+		return in.writeMetadata(ctx, record.Minor, disk, change.ID)
+	})
+}
+
+// checkRebuild accepts only a disk that is blank or has this node's copy, and that is large enough.
+func (in *instance) checkRebuild(ctx context.Context, record volume.Record, disk string) (content diskContent, err error) {
+	if err := loadModule(ctx); err != nil {
+		return content, err
+	}
+	status, err := in.status(ctx)
+	if err != nil {
+		return content, err
+	}
+	if status.Primary {
+		return content, errors.New("DRBD is still primary on this node; wait until the cluster has demoted it")
+	}
+	if _, attached := in.attached(); !status.hasDisk() || attached != disk {
+		if err := checkUnused(disk); err != nil {
+			return content, err
+		}
+	}
+	if content, err = readDisk(ctx, disk); err != nil {
+		return content, err
+	}
+	own, _ := volume.CopiesOf(record, in.host.Node)
+	isOwnCopy := content.copyID != "" && (content.copyID == own.ID || content.copyID == own.FormerID)
+	if !content.isBlank() && !isOwnCopy {
+		return content, content.refusal(disk)
+	}
+	// The answer also shows that the primary has its disk. Without that, this copy may be the only good one.
+	source, err := ask(ctx, in.host, record.Primary, question{Volume: in.id, About: aboutSize})
+	if err != nil {
+		return content, err
+	}
+	if usable := usableSize(content.size); usable < source.Size {
+		return content, fmt.Errorf("%s has room for %d KiB, and the volume has %d KiB; use a larger disk", disk, usable, source.Size)
+	}
+	return content, nil
+}
+
+// servedSize returns the size of the volume in KiB, if this node serves it from a good disk.
+func (in *instance) servedSize(ctx context.Context) (int64, error) {
+	status, err := in.status(ctx)
+	if err != nil {
+		return 0, err
+	}
+	if !status.Primary || status.Disk != volume.UpToDate || in.probe.waited() >= slowTime {
+		return 0, fmt.Errorf("this node does not serve %s from a working disk", in.id)
+	}
+	return status.size, nil
+}
+
+func (in *instance) acceptLoss(ctx context.Context, by string, dryRun bool) error {
+	record := in.view().Record
+	if volume.MayPromote(record, in.host.Node) {
+		return fmt.Errorf("its copy is current, so there is no loss to accept; 'ha explain %s' shows what it waits for", in.id)
+	}
+	status, err := in.status(ctx)
+	if err != nil {
+		return err
+	}
+	change, err := volume.RequestAcceptLoss(record, in.host.Node, status.Status)
+	if err != nil {
+		return err
+	}
+	if _, err := in.preview(change); err != nil || dryRun {
+		return err
+	}
+	return in.commit(ctx, change, by)
+}
+
+// grow enlarges the mirror to the smaller of its disks, and then the mounted file system.
+func (in *instance) grow(ctx context.Context, dryRun bool) (*client.VolumeAnswer, error) {
+	record, err := in.servedMirror(ctx)
+	if err != nil || dryRun {
+		return &client.VolumeAnswer{}, err
+	}
+	if err := in.interrupt(ctx, func() error { return in.reach(ctx, volume.Grow) }); err != nil {
+		return nil, err
+	}
+	// resize2fs runs outside the loop and the lock, because the loop must be free to thaw its writes.
+	if _, err := run(ctx, nil, "resize2fs", devicePath(record.Minor)); err != nil {
+		return nil, err
+	}
+	size, err := in.servedSize(ctx)
+	return &client.VolumeAnswer{Size: size << 10}, err
+}

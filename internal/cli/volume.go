@@ -1,0 +1,307 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"linuxha/client"
+	"linuxha/internal/agent/mirror"
+	"linuxha/internal/view/status"
+)
+
+func newVolume() *cobra.Command {
+	cmd := &cobra.Command{Use: "volume", Short: "Operate a mirrored volume: create, rebuild, promote, grow and verify (experimental)"}
+	cmd.AddCommand(newCreateVolume(), newRebuildVolume(), newPromoteVolume(), newGrowVolume(), newVerifyVolume())
+	return cmd
+}
+
+// newAgentVolume is the face under which DRBD runs this binary as its fence-peer handler.
+func newAgentVolume() *cobra.Command {
+	return &cobra.Command{
+		Use:    mirror.HandlerCommand + " SOCKET VOLUME",
+		Short:  "Wait until the daemon lets a volume's writes continue; run by DRBD",
+		Hidden: true,
+		Args:   cobra.ExactArgs(2),
+		RunE: func(_ *cobra.Command, args []string) error {
+			return &ExitError{Code: mirror.CallDaemon(args[0], args[1])}
+		},
+	}
+}
+
+func printVolumes(out io.Writer, st style, volumes []client.Volume) {
+	if len(volumes) > 0 {
+		fmt.Fprintln(out)
+	}
+	for _, v := range volumes {
+		fmt.Fprintf(out, "volume %s: %s\n", st.bold(v.ID), status.VolumeText(v))
+	}
+}
+
+func findVolume(s *client.Status, id string) *client.Volume {
+	if i := slices.IndexFunc(s.Volumes, func(v client.Volume) bool { return v.ID == id }); i >= 0 {
+		return &s.Volumes[i]
+	}
+	return nil
+}
+
+func volumeNamed(ctx context.Context, id string) (*client.Volume, error) {
+	s, err := connect().Status(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if v := findVolume(s, id); v != nil && len(v.Copies) > 0 {
+		return v, nil
+	}
+	return nil, usage("there is no volume %q; 'ha status' lists the volumes, and 'ha apply' adds a volume block", id)
+}
+
+// servedVolume is volumeNamed for a command that the primary carries out.
+func servedVolume(ctx context.Context, id string) (*client.Volume, error) {
+	v, err := volumeNamed(ctx, id)
+	if err == nil && v.Primary == "" {
+		return nil, fmt.Errorf("%s has no primary; 'ha explain %[1]s' shows why", id)
+	}
+	return v, err
+}
+
+// volumeCommand is a command of 'ha volume' with the flags that all of them have.
+type volumeCommand struct {
+	*cobra.Command
+	yes, dryRun *bool
+	wait        *time.Duration
+	// index is that of the asked node's state after the request. Until this node has it, the status is outdated.
+	index uint64
+}
+
+func newVolumeCommand(cmd *cobra.Command, waitsFor string) *volumeCommand {
+	return &volumeCommand{
+		Command: cmd,
+		yes:     cmd.Flags().BoolP("yes", "y", false, "do not ask for confirmation"),
+		dryRun:  cmd.Flags().Bool("dry-run", false, "make the checks, and change nothing"),
+		wait:    cmd.Flags().Duration("wait", 24*time.Hour, "how long to wait until "+waitsFor+"; 0: do not wait"),
+	}
+}
+
+func (c *volumeCommand) ask(node string, request client.VolumeRequest) (*client.VolumeAnswer, error) {
+	v, err := connect().AskHost(c.Context(), node, client.HostQuestion{Volume: &request})
+	if err != nil {
+		return nil, err
+	}
+	if v.Volume == nil {
+		return nil, fmt.Errorf("%s runs an older version of ha, which has no volumes; upgrade it", node)
+	}
+	c.index = v.Index
+	return v.Volume, nil
+}
+
+// carryOut has a node check a request, shows its consequence, and sends it after the confirmation.
+// It returns false after a dry run.
+func (c *volumeCommand) carryOut(node string, request client.VolumeRequest, consequence string) (done bool, err error) {
+	request.DryRun = true
+	answer, err := c.ask(node, request)
+	if err != nil {
+		return false, err
+	}
+	fmt.Fprintln(c.OutOrStdout(), consequence)
+	for _, disk := range answer.Disks {
+		fmt.Fprintf(c.OutOrStdout(), "  %s  %s  %s\n", disk.Node, disk.Path, diskSize(disk.Size))
+	}
+	if *c.dryRun {
+		return false, nil
+	}
+	if !*c.yes {
+		if err := confirm(c.Command, "continue?"); err != nil {
+			return false, err
+		}
+	}
+	request.DryRun = false
+	_, err = c.ask(node, request)
+	return err == nil, err
+}
+
+func diskSize(bytes int64) string {
+	if bytes < 1<<30 {
+		return fmt.Sprintf("%d MiB", bytes>>20)
+	}
+	return fmt.Sprintf("%.1f GiB", float64(bytes)/(1<<30))
+}
+
+// await prints the state of a volume until it is as wanted.
+func (c *volumeCommand) await(id string, wanted func(client.Volume) bool) error {
+	if *c.wait <= 0 {
+		fmt.Fprintln(c.OutOrStdout(), "requested; 'ha status' shows the progress")
+		return nil
+	}
+	var shown string
+	var shownAt time.Time
+	var failure error
+	err := waitStatus(c.Context(), *c.wait, func(s *client.Status) bool {
+		if s.Index < c.index {
+			return false
+		}
+		v := findVolume(s, id)
+		if v == nil {
+			failure = errRemoved
+			return true
+		}
+		text, done := status.VolumeText(*v), wanted(*v)
+		if done || text != shown && time.Since(shownAt) >= progressInterval {
+			fmt.Fprintf(c.OutOrStdout(), "volume %s: %s\n", id, text)
+			shown, shownAt = text, time.Now()
+		}
+		return done
+	})
+	if err = cmp.Or(err, failure); err != nil {
+		return fmt.Errorf("wait for volume %s: %w", id, err)
+	}
+	return nil
+}
+
+func isMirrored(v client.Volume) bool {
+	return !slices.ContainsFunc(v.Copies, func(c client.VolumeCopy) bool { return c.State != client.VolumeCopyCurrent })
+}
+
+func newCreateVolume() *cobra.Command {
+	c := newVolumeCommand(&cobra.Command{
+		Use:   "create VOLUME",
+		Short: "Format the blank disks of a volume block, and mirror them",
+		Long: `Write DRBD's metadata and an empty ext4 file system to the disks that a volume block names. A disk that is
+in use or has any signature is refused before anything changes. If the command is interrupted, repeat it.`,
+		Example: "  ha volume create db-data",
+		Args:    cobra.ExactArgs(1),
+	}, "both copies are current")
+	c.RunE = func(cmd *cobra.Command, args []string) error {
+		v, err := volumeNamed(cmd.Context(), args[0])
+		if err != nil {
+			return err
+		}
+		request := client.VolumeRequest{ID: v.ID, Do: client.VolumeCreate}
+		done, err := c.carryOut(v.Copies[0].Node, request, "These blank disks will be formatted and mirrored. Replication is not encrypted.")
+		if !done {
+			return err
+		}
+		return c.await(v.ID, isMirrored)
+	}
+	return c.Command
+}
+
+func newRebuildVolume() *cobra.Command {
+	c := newVolumeCommand(&cobra.Command{
+		Use:   "rebuild VOLUME NODE",
+		Short: "Overwrite a node's copy with the data of the primary",
+		Long: `Overwrite a node's copy while the other node serves, for example after a disk was replaced. The disk must be
+blank, or have that node's copy. For another path or another node, first change disks in the volume block.`,
+		Example: "  ha volume rebuild db-data beta",
+		Args:    cobra.ExactArgs(2),
+	}, "both copies are current")
+	c.RunE = func(cmd *cobra.Command, args []string) error {
+		id, node := args[0], args[1]
+		done, err := c.carryOut(node, client.VolumeRequest{ID: id, Do: client.VolumeRebuild}, "This disk will be overwritten with the data of the primary:")
+		if !done {
+			return err
+		}
+		// The failures of the former disk would delay the start.
+		if _, err := give(cmd.Context(), client.Order{Do: "cleanup", Resource: id, Node: node}); err != nil {
+			return err
+		}
+		return c.await(id, isMirrored)
+	}
+	return c.Command
+}
+
+func newPromoteVolume() *cobra.Command {
+	c := newVolumeCommand(&cobra.Command{
+		Use:   "promote VOLUME NODE --accept-loss",
+		Short: "Promote a copy that may lack acknowledged writes",
+		Long: `Promote a copy although the other node may have newer writes. That node must be off, or have stopped the volume.
+Prefer to bring it back: the cluster then continues by itself, without loss. Otherwise its copy is set aside, so that
+its writes can be salvaged, until 'ha volume rebuild'.`,
+		Example: "  ha volume promote db-data beta --accept-loss",
+		Args:    cobra.ExactArgs(2),
+	}, "it is the primary")
+	accept := c.Flags().Bool("accept-loss", false, "accept that acknowledged writes may be lost")
+	c.RunE = func(cmd *cobra.Command, args []string) error {
+		id, node := args[0], args[1]
+		if !*accept && !*c.dryRun {
+			return usage("this command can lose writes, and needs --accept-loss; for a switchover, run 'ha resource move' on the service")
+		}
+		consequence := fmt.Sprintf("%s will be promoted on %s. Writes that only the other copy has will be lost.", id, node)
+		done, err := c.carryOut(node, client.VolumeRequest{ID: id, Do: client.VolumeAcceptLoss}, consequence)
+		if !done {
+			return err
+		}
+		return c.await(id, func(v client.Volume) bool { return v.Primary == node })
+	}
+	return c.Command
+}
+
+func newGrowVolume() *cobra.Command {
+	c := newVolumeCommand(&cobra.Command{
+		Use:     "grow VOLUME",
+		Short:   "Grow a volume and its file system, after both disks were enlarged",
+		Long:    "Grow the mirror to the size of the smaller disk, and then its file system. The service keeps running. Both copies must be current.",
+		Example: "  ha volume grow db-data",
+		Args:    cobra.ExactArgs(1),
+	}, "both copies are current again")
+	c.RunE = func(cmd *cobra.Command, args []string) error {
+		v, err := servedVolume(cmd.Context(), args[0])
+		if err != nil {
+			return err
+		}
+		answer, err := c.ask(v.Primary, client.VolumeRequest{ID: v.ID, Do: client.VolumeGrow, DryRun: *c.dryRun})
+		if err != nil {
+			return err
+		}
+		if *c.dryRun {
+			fmt.Fprintf(cmd.OutOrStdout(), "%s would grow to the size of its smaller disk\n", v.ID)
+			return nil
+		}
+		fmt.Fprintf(cmd.OutOrStdout(), "%s has %s\n", v.ID, diskSize(answer.Size))
+		return c.await(v.ID, isMirrored)
+	}
+	return c.Command
+}
+
+func newVerifyVolume() *cobra.Command {
+	c := newVolumeCommand(&cobra.Command{
+		Use:   "verify VOLUME",
+		Short: "Compare the two copies of a volume while it serves",
+		Long: `Compare all blocks of the two copies, and exit with 3 if they differ. DRBD cannot tell which copy is right:
+--repair, or any later resync, overwrites the differing blocks with those of the primary.`,
+		Example: `  ha volume verify db-data
+  ha volume verify db-data --repair`,
+		Args: cobra.ExactArgs(1),
+	}, "a repair has ended")
+	repair := c.Flags().Bool("repair", false, "overwrite the differing blocks with those of the primary")
+	c.RunE = func(cmd *cobra.Command, args []string) error {
+		v, err := servedVolume(cmd.Context(), args[0])
+		if err != nil {
+			return err
+		}
+		answer, err := c.ask(v.Primary, client.VolumeRequest{ID: v.ID, Do: client.VolumeVerify, Repair: *repair, DryRun: *c.dryRun})
+		out := cmd.OutOrStdout()
+		switch {
+		case err != nil:
+			return err
+		case *c.dryRun:
+			fmt.Fprintf(out, "the copies of %s would be compared\n", v.ID)
+			return nil
+		case answer.Different == 0:
+			fmt.Fprintf(out, "the copies of %s are equal\n", v.ID)
+			return nil
+		}
+		fmt.Fprintf(out, "the copies of %s differ in %d KiB\n", v.ID, answer.Different>>10)
+		if *repair {
+			return c.await(v.ID, isMirrored)
+		}
+		fmt.Fprintf(out, "to keep the blocks of %s, run: ha volume verify %s --repair\n", v.Primary, v.ID)
+		return &ExitError{Code: ExitTrouble}
+	}
+	return c.Command
+}

@@ -1,0 +1,102 @@
+package builtin
+
+import (
+	"errors"
+	"fmt"
+	"path"
+	"strconv"
+	"strings"
+
+	"linuxha/internal/cluster"
+)
+
+// VolumeParams are the parameters of ha:volume.
+type VolumeParams struct {
+	Disks []VolumeDisk
+	Link  int // counted from 1
+	Port  int // 0: any free one
+	// ResyncRate is in MiB per second.
+	ResyncRate int
+}
+
+// VolumeDisk is one entry of the parameter disks.
+type VolumeDisk struct{ Node, Path string }
+
+// maxResyncRate is DRBD's limit, in MiB per second.
+const maxResyncRate = 4096
+
+// VolumeDevice returns the name that the device of a volume has on both nodes.
+func VolumeDevice(id string) string { return "/dev/ha/" + id }
+
+// DiskOn returns the path of a node's disk, or "".
+func (p VolumeParams) DiskOn(node string) string {
+	for _, disk := range p.Disks {
+		if disk.Node == node {
+			return disk.Path
+		}
+	}
+	return ""
+}
+
+// ParseVolume reads the parameters of ha:volume. With an error it returns the parameter's name.
+func ParseVolume(pairs []cluster.NVPair) (p VolumeParams, name string, err error) {
+	value := func(name string) string {
+		if text := cluster.Value([]cluster.AttrSet{{Pairs: pairs}}, name); text != "" {
+			return text
+		}
+		return Volume.Parameter(name).Default
+	}
+	for _, pair := range pairs {
+		if pair.File != "" && pair.Value == "" {
+			return p, pair.Name, errors.New("it cannot come from a file, because both nodes must agree on it")
+		}
+	}
+	if p.Disks, err = parseVolumeDisks(value("disks")); err != nil {
+		return p, "disks", err
+	}
+	if p.Link, err = strconv.Atoi(value("link")); err != nil || p.Link < 1 {
+		return p, "link", fmt.Errorf("%q is not the number of a cluster link, counted from 1", value("link"))
+	}
+	if text := value("port"); text != "" {
+		port, err := strconv.ParseUint(text, 10, 16)
+		if err != nil || port == 0 {
+			return p, "port", fmt.Errorf("%q is not a port from 1 to 65535", text)
+		}
+		p.Port = int(port)
+	}
+	if p.ResyncRate, err = parseResyncRate(value("resync_rate")); err != nil {
+		return p, "resync_rate", err
+	}
+	return p, "", nil
+}
+
+func parseVolumeDisks(text string) (disks []VolumeDisk, err error) {
+	for entry := range strings.FieldsSeq(text) {
+		node, device, _ := strings.Cut(entry, "=")
+		isDevicePath := strings.HasPrefix(device, "/dev/") && path.Clean(device) == device
+		switch {
+		case node == "" || !isDevicePath:
+			return nil, fmt.Errorf("%q does not name a node and a block device below /dev", entry)
+		case strings.ContainsAny(device, `"'\`):
+			return nil, fmt.Errorf("DRBD cannot use the path %s, which has a quote or backslash; use another name of that disk", device)
+		}
+		disks = append(disks, VolumeDisk{node, device})
+	}
+	if len(disks) != 2 || disks[0].Node == disks[1].Node {
+		return nil, errors.New("a volume needs one disk on each of two nodes")
+	}
+	return disks, nil
+}
+
+func parseResyncRate(text string) (int, error) {
+	number, factor := strings.TrimSuffix(text, "MB"), 1
+	if gigabytes, found := strings.CutSuffix(text, "GB"); found {
+		number, factor = gigabytes, 1024
+	}
+	rate, err := strconv.Atoi(number)
+	hasUnit := number != text
+	if err != nil || !hasUnit || rate < 1 || rate > maxResyncRate/factor {
+		return 0, fmt.Errorf("%q is not a rate per second from 1MB to 4GB", text)
+	}
+	return rate * factor, nil
+}

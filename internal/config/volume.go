@@ -1,0 +1,254 @@
+package config
+
+import (
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/hashicorp/hcl/v2"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/builtin"
+	"linuxha/internal/cluster/settings"
+)
+
+// A volume block is short for a promotable clone of ha:volume, a group of mounts on its primary, and
+// their constraints. Like a postgres block, it is not stored. The primitive has the block's name,
+// because the volume's record and its events use that.
+
+// volumeMountRoot contains the mount point of each volume. It is outside the cluster's own
+// directories, which an administrator may delete.
+const volumeMountRoot = "/var/lib/ha-volumes"
+
+// What follows the name of a block in the names of its parts.
+const (
+	volumeCloneSuffix  = "-clone"
+	volumeMountsSuffix = "-mounts"
+	volumeMountSuffix  = "-mount"
+)
+
+// volumeOptions are the attributes that become parameters of ha:volume as they are.
+var volumeOptions = []string{"link", "port", "resync_rate"}
+
+// volumeBlock is the content of a block.
+type volumeBlock struct {
+	name         string
+	directories  []string
+	disks        []cluster.NVPair // by node
+	options      []cluster.NVPair
+	mountOptions string
+}
+
+func (b *volumeBlock) mountPoint() string { return path.Join(volumeMountRoot, b.name) }
+
+// expand returns the resources and constraints that the block stands for.
+func (b *volumeBlock) expand() *cluster.Config {
+	clone, mounts := b.clone(), b.mounts()
+	var nodes []string
+	for _, disk := range b.disks {
+		nodes = append(nodes, disk.Name)
+	}
+	return &cluster.Config{
+		Resources: []cluster.Resource{clone, mounts},
+		Locations: []cluster.Location{confine(clone.ID, nodes), confine(mounts.ID, nodes)},
+		Colocations: []cluster.Colocation{
+			{ID: mounts.ID + "-with-primary", Resource: mounts.ID, With: clone.ID, WithRole: settings.RolePromoted.String(), Score: cluster.Infinity},
+		},
+		Orders: []cluster.Order{
+			{ID: mounts.ID + "-after-promotion", First: clone.ID, FirstAction: "promote", Then: mounts.ID, ThenAction: "start"},
+		},
+	}
+}
+
+func (b *volumeBlock) clone() cluster.Resource {
+	var disks []string
+	for _, disk := range b.disks {
+		disks = append(disks, disk.Name+"="+disk.Value)
+	}
+	params := append([]cluster.NVPair{{Name: "disks", Value: strings.Join(disks, " ")}}, b.options...)
+	return cluster.Resource{
+		ID: b.name + volumeCloneSuffix, Kind: cluster.Clone,
+		Meta:     plainSet([]cluster.NVPair{{Name: settings.Promotable.Name, Value: "true"}, {Name: settings.CloneMax.Name, Value: "2"}}),
+		Children: []cluster.Resource{volumePart(b.name, builtin.Volume, params)},
+	}
+}
+
+func (b *volumeBlock) mounts() cluster.Resource {
+	params := []cluster.NVPair{
+		{Name: "device", Value: builtin.VolumeDevice(b.name)}, {Name: "directory", Value: b.mountPoint()}, {Name: "fstype", Value: "ext4"},
+	}
+	if b.mountOptions != "" {
+		params = append(params, cluster.NVPair{Name: "options", Value: b.mountOptions})
+	}
+	mount := volumePart(b.name+volumeMountSuffix, builtin.Mount, params)
+	mount.Checks = []cluster.Check{{Path: b.mountPoint()}}
+
+	group := cluster.Resource{ID: b.name + volumeMountsSuffix, Kind: cluster.Group, Children: []cluster.Resource{mount}}
+	for _, directory := range b.directories {
+		group.Children = append(group.Children, volumePart(b.name+"-at"+strings.Map(idCharacter, directory), builtin.Mount, []cluster.NVPair{
+			{Name: "device", Value: b.mountPoint() + directory}, {Name: "directory", Value: directory},
+			{Name: "fstype", Value: "none"}, {Name: "options", Value: "bind"},
+		}))
+	}
+	return group
+}
+
+// idCharacter replaces what the name of a resource cannot contain.
+func idCharacter(r rune) rune {
+	isLetter := 'a' <= r && r <= 'z' || 'A' <= r && r <= 'Z'
+	isDigit := '0' <= r && r <= '9'
+	if isLetter || isDigit || r == '_' {
+		return r
+	}
+	return '-'
+}
+
+// volumePart returns a primitive with the monitors that its agent advises.
+func volumePart(id string, agent *builtin.Description, params []cluster.NVPair) cluster.Resource {
+	r := cluster.Resource{ID: id, Kind: cluster.Primitive, Agent: agent.Agent, Params: plainSet(params)}
+	// Without a timeout, a failed start would never be retried.
+	r.Meta = plainSet([]cluster.NVPair{{Name: settings.FailureTimeout.Name, Value: "1m"}})
+	r.Operations = advisedMonitors(agent)
+	return r
+}
+
+func (r *reader) volume(block *hcl.Block) {
+	name := block.Labels[0]
+	c := r.open("volume "+name, block.DefRange, block.Body, slices.Concat([]string{"directories", "disks", "mount_options"}, volumeOptions))
+	b := &volumeBlock{name: name, directories: c.list("directories"), mountOptions: c.text("mount_options")}
+	for _, e := range c.entries("disks") {
+		if e.file != "" || strings.ContainsAny(e.name+e.value, " \t\n") {
+			c.errorf(e.rng, `write for example alpha = "/dev/vg0/db"`, "%s: disks: %q needs the path of a device, without spaces", c.at, e.name)
+		}
+		b.disks = append(b.disks, cluster.NVPair{Name: e.name, Value: e.value})
+	}
+	for _, option := range volumeOptions {
+		if value := c.text(option); value != "" {
+			b.options = append(b.options, cluster.NVPair{Name: option, Value: value})
+		}
+	}
+	if !c.has("disks") {
+		c.errorf(c.rng, `add disks = { NODE = "/dev/...", NODE = "/dev/..." }`, "%s: disks is missing", c.at)
+	}
+	c.checkVolumeDirectories(b.directories)
+	c.checkVolumeMountOptions(b.mountOptions)
+
+	members := map[string]string{ParamMember("disks"): "disks", ParamMember("options"): "mount_options", "rule": "disks"}
+	for _, option := range volumeOptions {
+		members[ParamMember(option)] = option
+	}
+	c.addParts(b.expand(), members)
+}
+
+// hostDirectories are needed on a node that does not have the volume mounted.
+var hostDirectories = []string{"/boot", "/dev", "/etc/ha", "/proc", "/run", "/sys", "/usr/sbin", "/var/lib/drbd", "/var/lib/ha", volumeMountRoot}
+
+func (c *body) checkVolumeDirectories(directories []string) {
+	at := c.where[c.at+".directories"]
+	for i, directory := range directories {
+		overlaps := func(other string) bool {
+			return cluster.PathWithin(directory, other) || cluster.PathWithin(other, directory)
+		}
+		if !path.IsAbs(directory) || path.Clean(directory) != directory {
+			c.errorf(at, `write for example "/var/lib/mysql"`, "%s: directories: %q is not a plain absolute path", c.at, directory)
+		} else if n := slices.IndexFunc(hostDirectories, overlaps); n >= 0 {
+			c.errorf(at, "name the directory of the service", "%s: directories: %s overlaps %s, which each host needs for itself", c.at, directory, hostDirectories[n])
+		} else if n := slices.IndexFunc(directories[:i], overlaps); n >= 0 {
+			c.errorf(at, "keep only the outer one", "%s: directories: %s overlaps %s", c.at, directory, directories[n])
+		}
+	}
+}
+
+// checkVolumeMountOptions refuses the options with which a synced write may not have reached the disks.
+func (c *body) checkVolumeMountOptions(options string) {
+	for option := range strings.SplitSeq(options, ",") {
+		if slices.Contains([]string{"nobarrier", "barrier=0", "noload", "norecovery"}, option) {
+			c.errorf(c.where[c.at+".mount_options"], "remove it", "%s: mount_options: %s can lose synced writes", c.at, option)
+		}
+	}
+}
+
+// checkVolume checks the parameters of ha:volume.
+func checkVolume(r *cluster.Resource, params []cluster.NVPair) []Problem {
+	isDisks := func(p cluster.NVPair) bool { return p.Name == "disks" }
+	if !slices.ContainsFunc(params, isDisks) { // The caller reports that.
+		return nil
+	}
+	if _, name, err := builtin.ParseVolume(params); err != nil {
+		return []Problem{{At: title(r), Member: ParamMember(name), Text: name + ": " + err.Error()}}
+	}
+	return nil
+}
+
+// volumeBlockOf returns the block that a clone may have come from, or nil if it is no clone of ha:volume.
+func volumeBlockOf(cfg *cluster.Config, clone *cluster.Resource) *volumeBlock {
+	if clone.Kind != cluster.Clone || len(clone.Children) != 1 || clone.Children[0].Agent != cluster.VolumeAgent {
+		return nil
+	}
+	primitive := &clone.Children[0]
+	group := cfg.FindResource(primitive.ID + volumeMountsSuffix)
+	if group == nil || len(group.Children) == 0 {
+		return nil
+	}
+	b := &volumeBlock{name: primitive.ID, mountOptions: cluster.Value(group.Children[0].Params, "options")}
+	for _, bind := range group.Children[1:] {
+		b.directories = append(b.directories, cluster.Value(bind.Params, "directory"))
+	}
+	for entry := range strings.FieldsSeq(cluster.Value(primitive.Params, "disks")) {
+		node, device, _ := strings.Cut(entry, "=")
+		b.disks = append(b.disks, cluster.NVPair{Name: node, Value: device})
+	}
+	for _, option := range volumeOptions {
+		if value := cluster.Value(primitive.Params, option); value != "" {
+			b.options = append(b.options, cluster.NVPair{Name: option, Value: value})
+		}
+	}
+	return b
+}
+
+// VolumeDirectories returns the directories of a volume's block.
+func VolumeDirectories(cfg *cluster.Config, id string) []string {
+	if clone := cfg.FindResource(id + volumeCloneSuffix); clone != nil {
+		if b := volumeBlockOf(cfg, clone); b != nil {
+			return b.directories
+		}
+	}
+	return nil
+}
+
+// object returns the canonical text of the block.
+func (b *volumeBlock) object() Object {
+	p := &printer{}
+	p.begin("volume", b.name)
+	if len(b.directories) > 0 {
+		p.attr("directories", list(b.directories))
+	}
+	p.object("disks", b.disks, freeKeys)
+	for _, option := range b.options {
+		p.str(option.Name, option.Value)
+	}
+	p.str("mount_options", b.mountOptions)
+	p.end()
+	return p.objects[0]
+}
+
+// foldVolumes replaces the objects that a volume block would expand to by that block.
+func foldVolumes(cfg *cluster.Config, objects []Object) []Object {
+	for i := range cfg.Resources {
+		if b := volumeBlockOf(cfg, &cfg.Resources[i]); b != nil {
+			objects = fold(objects, printed(b.expand()), b.object())
+		}
+	}
+	return objects
+}
+
+// volumes refuses ha:volume where it could never be promoted, or would share a clone with other resources.
+func (v *validator) volumes() {
+	v.cfg.EachPath(func(path []*cluster.Resource) {
+		r := path[len(path)-1]
+		isPromotableClone := len(path) == 2 && path[0].Kind == cluster.Clone && isPromotable(path[0])
+		if agent, _ := v.cfg.FenceParams(r); agent == cluster.VolumeAgent && !isPromotableClone {
+			v.add(title(r), "agent", "use a volume block", "ha:volume works only in a promotable clone of its own")
+		}
+	})
+}
