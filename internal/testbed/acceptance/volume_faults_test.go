@@ -79,6 +79,13 @@ func TestVolumeFaults(t *testing.T) {
 			v.awaitPrimary(primary)
 			v.on(primary, "rm /var/lib/redis/newest")
 		}},
+		{"both hosts lose power", func(v volumeLab, primary, spare string) {
+			v.must(v.lab.Crash(primary))
+			v.must(v.lab.Crash(spare))
+			v.must(v.lab.Start(spare))
+			v.must(v.lab.Start(primary))
+			v.awaitWrites()
+		}},
 		{"the primary's disk fails", func(v volumeLab, primary, spare string) {
 			v.must(v.lab.FailDataDisk(v.t.Context(), primary))
 			v.awaitPrimary(spare)
@@ -208,4 +215,12 @@ func TestVolumeWithExistingData(t *testing.T) {
 		test $(journalctl -u ha | grep -c action=attach) = 1
 		ha resource move --wait 4m cache host2`)
 	v.on("host2", "grep old /var/lib/redis/file")
+
+	// The removal of the block takes DRBD down, and keeps the data and the record.
+	v.awaitMirror()
+	v.must(v.lab.Apply(t.Context(), v.lab.BaseConfig("patient")))
+	v.on("host2", `ha wait; test -z "$(grep cs: /proc/drbd)"`)
+	v.must(v.lab.Apply(t.Context(), v.lab.BaseConfig("patient")+config))
+	primary, _ := v.awaitMirror()
+	v.on(primary, "grep old /var/lib/redis/file")
 }
