@@ -256,12 +256,16 @@ func (a *applier) history(c *HistoryChange) *Rejection {
 	return nil
 }
 
-// withProbeTime dates a failed probe by the leader's clock, if the node's is behind. Such a failure has
+// usualCommitDelay is how long after its end a result is logged, with the rounding of its time to seconds.
+const usualCommitDelay = 2 * time.Second
+
+// withProbeTime dates a failed probe by the leader's clock, if it seems much older. Such a failure has
 // no fail count, so it would otherwise expire at once, and every plan would only repeat the probe.
 func (a *applier) withProbeTime(e HistoryEntry) HistoryEntry {
 	isFailedProbe := e.Operation == "monitor" && e.IntervalMS == 0 && e.Failed()
-	if isFailedProbe && a.s.FormatInUse() >= FormatProbeTimes {
-		e.LastRCChange = max(e.LastRCChange, a.time.Unix())
+	ended := time.Unix(e.LastRCChange, 0).Add(e.Took())
+	if isFailedProbe && a.time.Sub(ended) > usualCommitDelay && a.s.FormatInUse() >= FormatProbeTimes {
+		e.LastRCChange = a.time.Unix()
 	}
 	return e
 }

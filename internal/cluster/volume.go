@@ -103,7 +103,11 @@ func volumeGrant(s *State, id, node string) *Grant {
 // mayWriteAlone reports whether a node has the promoted grant, and can be expected to keep it. A node
 // that is about to be fenced would take the only current copy with it.
 func mayWriteAlone(s *State, id, node string) bool {
-	return s.keepsPromotedRole(id, node) && s.Member(node).State != NodeLost
+	m, g := s.Member(node), volumeGrant(s, id, node)
+	if m == nil || g == nil || g.Role != GrantPromoted {
+		return false
+	}
+	return m.State != NodeLost && s.OpenFencing(node) == nil && !s.LossIsFinal(m)
 }
 
 func volumeContext(s *State, id, node string) volume.Context {

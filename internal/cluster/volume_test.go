@@ -188,6 +188,7 @@ func TestAVolumeRecordOutlastsItsResource(t *testing.T) {
 	w.rejected("still configured", w.request(volume.Forget, "", ""))
 	w.ok(Command{Config: &ConfigChange{}})
 	w.wantFlags("a: primary current, b: current")
+	w.ok(w.proposal("a", volume.WriteAlone)) // or its unmount would hang once the spare is lost
 	w.rejected("may still be running on a", w.request(volume.Forget, "", ""))
 	w.fenceOff("a")
 	w.fenceOff("b")
