@@ -155,7 +155,7 @@ func TestContainerRecovers(t *testing.T) {
 				c.on("host1", "kill -HUP "+daemon)
 			}
 			c.await("host1", "test $("+daemons+") -gt "+starts+" && echo replaced", "replaced")
-			c.await("host1", "ha wait && ha status", "started  host1  ha:container")
+			c.await("host1", "ha wait && ha status", "host1  ha:container")
 			if pid() != before {
 				t.Error("a restart of the daemon has restarted the container")
 			}

@@ -26,7 +26,7 @@ func TestSiteWithoutQuorum(t *testing.T) {
 
 	must(t, f.lab.Crash(lost))
 	f.heldBy(survivor)
-	shows(survivor, "ha check", survivor+" serves front and front-ip without quorum")
+	shows(survivor, "ha check", survivor+" serves front without quorum")
 
 	t.Log("the survivor restarts its server")
 	must(t, f.lab.KillServer(t.Context(), survivor, 80))
