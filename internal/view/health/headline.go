@@ -64,8 +64,9 @@ func (r *Report) headline(services []client.NamedService) string {
 			stopped = append(stopped, x)
 		}
 	}
-	served := len(services) - len(down) - len(stopped)
-	sentences := slices.Concat(f.sentences(down), f.sentences(stopped))
+	incomplete := f.incompleteGroups(services)
+	served := len(services) - len(down) - len(stopped) - len(incomplete)
+	sentences := slices.Concat(f.sentences(down), f.sentences(stopped), incomplete[:min(len(incomplete), mostSentences)])
 	switch {
 	case len(services) == 0:
 		return "No service is configured."
@@ -81,6 +82,17 @@ func (r *Report) headline(services []client.NamedService) string {
 		sentences = append(sentences, MayBeServing)
 	}
 	return strings.Join(sentences, " ")
+}
+
+// incompleteGroups has a sentence for each service that is served although some of its members are stopped.
+func (f *facts) incompleteGroups(services []client.NamedService) (sentences []string) {
+	for i, s := range f.services() {
+		isServed := services[i].On != nil && !services[i].NeedsAction
+		if stopped := s.main.StoppedMembers; isServed && stopped != nil {
+			sentences = append(sentences, s.Name+" runs only in part: "+subject(stopped, "is", "are")+" stopped, as requested.")
+		}
+	}
+	return sentences
 }
 
 // mostSentences is how many reasons a headline gives for one state.
