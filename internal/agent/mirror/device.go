@@ -34,6 +34,8 @@ const (
 const (
 	// thawTime is how long the exit code of a handler may take to reach the kernel.
 	thawTime = 2 * time.Second
+	// growthTime is how long the peer may take to answer a resize.
+	growthTime = 5 * time.Second
 	// openTime is how long a demotion waits for the device to be closed, and openPause is between its attempts.
 	openTime  = 10 * time.Second
 	openPause = 200 * time.Millisecond
@@ -238,7 +240,7 @@ func (d *drbd) describe(record volume.Record, disk string) (f resourceFile, err 
 		return f, err
 	}
 	if state.Member(peer.Node) == nil {
-		// The peer was removed, and this copy must still serve. The driver connects to no lost peer.
+		// The peer was removed, and this copy must still serve.
 		f.peer = placeholderFor(f.own)
 		return f, nil
 	}
@@ -424,7 +426,31 @@ func (d *drbd) resize(ctx context.Context, record volume.Record) error {
 	if err := d.writeResourceFile(record); err != nil {
 		return err
 	}
-	return d.adm(ctx, "resize")
+	before, err := d.kernelStatus(ctx)
+	if err != nil {
+		return err
+	}
+	if err := d.adm(ctx, "resize"); err != nil {
+		return errors.Join(err, d.disconnect(ctx))
+	}
+	if d.awaitGrowth(ctx, before.size) == nil {
+		return nil
+	}
+	// Either there is no new space, or the peer is slow. In a new connection, no resync can begin after
+	// the driver has confirmed the peer.
+	return d.disconnect(ctx)
+}
+
+// awaitGrowth waits until the resync of the new space has begun or ended. The kernel starts that only
+// when the peer has answered, and shows the peer as UpToDate until then.
+func (d *drbd) awaitGrowth(ctx context.Context, formerSize int64) error {
+	ctx, cancel := context.WithTimeout(ctx, growthTime)
+	defer cancel()
+	return cadence.Poll(ctx, func() (bool, error) {
+		s, err := d.kernelStatus(ctx)
+		resyncIsDue := s.PeerDisk == volume.UpToDate && s.outOfSync > 0
+		return s.size > formerSize && !resyncIsDue, err
+	})
 }
 
 func (d *drbd) takeDown(ctx context.Context) error {

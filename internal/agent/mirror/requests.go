@@ -71,6 +71,10 @@ func (in *instance) rebuild(ctx context.Context, by string, dryRun bool) (*clien
 	if _, err := in.preview(change); err != nil {
 		return nil, err
 	}
+	// If the primary's disk failed during the rebuild, the only good copy would have lost its ID.
+	if volume.MayPromote(record, in.host.Node) {
+		return nil, fmt.Errorf("its copy is current; to replace it anyway, first run 'ha node standby %s', and end that after the rebuild", in.host.Node)
+	}
 	content, err := in.checkRebuild(ctx, record, disk)
 	if err != nil {
 		return nil, err

@@ -2,6 +2,7 @@ package mirror
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	"linuxha/client"
@@ -45,7 +46,13 @@ func (in *instance) verify(ctx context.Context, r client.VolumeRequest) (*client
 		return answer, nil
 	}
 	// DRBD copies the marked blocks at its next connection. The driver treats this like any lost one.
-	if err := in.interrupt(ctx, func() error { return in.disconnect(ctx) }); err != nil {
+	repair := func() error {
+		if view := in.view(); !view.CanCommit || !view.Promoted {
+			return errors.New("the copies differ, but this node has lost quorum or its role, and a repair would freeze the writes; repeat the command later")
+		}
+		return in.disconnect(ctx)
+	}
+	if err := in.interrupt(ctx, repair); err != nil {
 		return nil, err
 	}
 	// The caller waits for two current copies, and must not take the old record for that.

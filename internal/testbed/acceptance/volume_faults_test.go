@@ -136,6 +136,7 @@ func TestVolumeCommands(t *testing.T) {
 			v.must(v.lab.ResizeDataDisk(v.t.Context(), spare, 320<<20))
 			v.on(spare, "ha volume grow data --wait 4m")
 			v.on(primary, "test $(stat -f -c %b /var/lib/redis) -gt $((256 * 256))")
+			v.on(spare, "ha volume grow data --wait 4m") // There is no new space.
 		}},
 		{"enlarge a stopped disk", func(v volumeLab, primary, spare string) {
 			v.on(primary, "ha node standby --wait 4m "+spare)
@@ -153,8 +154,8 @@ func TestVolumeCommands(t *testing.T) {
 			v.on(spare, "wipefs --all "+lab.DataDisk)
 			v.on(primary, "ha volume rebuild data --yes --wait 4m "+spare)
 		}},
-		{"rebuild a running copy", func(v volumeLab, primary, spare string) {
-			v.on(primary, "ha volume rebuild data --yes --wait 4m "+spare)
+		{"keep a current copy", func(v volumeLab, primary, spare string) {
+			v.refuses(primary, "ha volume rebuild data --yes "+spare, "its copy is current")
 		}},
 		{"accept a loss", func(v volumeLab, primary, spare string) {
 			v.strandStaleCopy(primary, spare)
