@@ -59,7 +59,7 @@ const (
 type VolumeAnswer struct {
 	// Disks are those that the request overwrites.
 	Disks []VolumeDisk `json:"disks,omitempty"`
-	// Size is that of the volume in bytes, after VolumeCreate and VolumeGrow.
+	// Size is that of the volume in bytes, after VolumeCreate and VolumeGrow. A dry run of VolumeGrow gives the present size.
 	Size int64 `json:"size,omitempty"`
 	// Different is the number of bytes in the blocks in which VolumeVerify has found the copies to differ.
 	Different int64 `json:"different,omitempty"`

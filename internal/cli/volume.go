@@ -172,7 +172,7 @@ func newCreateVolume() *cobra.Command {
 		Use:   "create VOLUME",
 		Short: "Format the blank disks of a volume block, and mirror them",
 		Long: `Write DRBD's metadata and an empty ext4 file system to the disks that a volume block names. A disk that is
-in use or has any signature is refused before anything changes. If the command is interrupted, repeat it.`,
+in use or not blank is refused before anything changes. If the command is interrupted, repeat it.`,
 		Example: "  ha volume create db-data",
 		Args:    cobra.ExactArgs(1),
 	}, "both copies are current")
@@ -209,6 +209,14 @@ blank, or have that node's copy. For another path or another node, first change 
 		// The failures of the former disk would delay the start.
 		if _, err := give(cmd.Context(), client.Order{Do: "cleanup", Resource: id, Node: node}); err != nil {
 			return err
+		}
+		s, err := connect().Status(cmd.Context())
+		if err != nil {
+			return err
+		}
+		if slices.ContainsFunc(s.Nodes, func(n client.Node) bool { return n.Name == node && n.Standby }) {
+			fmt.Fprintf(cmd.OutOrStdout(), "%s is in standby; the resync begins after: ha node online %[1]s\n", node)
+			return nil
 		}
 		return c.await(id, isMirrored)
 	}
@@ -254,15 +262,24 @@ func newGrowVolume() *cobra.Command {
 		if err != nil {
 			return err
 		}
-		answer, err := c.ask(v.Primary, client.VolumeRequest{ID: v.ID, Do: client.VolumeGrow, DryRun: *c.dryRun})
+		before, err := c.ask(v.Primary, client.VolumeRequest{ID: v.ID, Do: client.VolumeGrow, DryRun: true})
 		if err != nil {
 			return err
 		}
+		out := cmd.OutOrStdout()
 		if *c.dryRun {
-			fmt.Fprintf(cmd.OutOrStdout(), "%s would grow to the size of its smaller disk\n", v.ID)
+			fmt.Fprintf(out, "%s has %s, and would grow to the size of its smaller disk\n", v.ID, diskSize(before.Size))
 			return nil
 		}
-		fmt.Fprintf(cmd.OutOrStdout(), "%s has %s\n", v.ID, diskSize(answer.Size))
+		after, err := c.ask(v.Primary, client.VolumeRequest{ID: v.ID, Do: client.VolumeGrow})
+		if err != nil {
+			return err
+		}
+		if after.Size > before.Size {
+			fmt.Fprintf(out, "%s has grown from %s to %s\n", v.ID, diskSize(before.Size), diskSize(after.Size))
+		} else { // That is no error, because the command may repeat an interrupted one.
+			fmt.Fprintf(out, "%s has not grown, and has %s; for more, enlarge the disks of both nodes\n", v.ID, diskSize(after.Size))
+		}
 		return c.await(v.ID, isMirrored)
 	}
 	return c.Command

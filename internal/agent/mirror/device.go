@@ -431,13 +431,20 @@ func (d *drbd) resize(ctx context.Context, record volume.Record) error {
 		return err
 	}
 	if err := d.adm(ctx, "resize"); err != nil {
-		return errors.Join(err, d.disconnect(ctx))
+		return errors.Join(err, d.abandonResize(ctx))
 	}
 	if d.awaitGrowth(ctx, before.size) == nil {
 		return nil
 	}
-	// Either there is no new space, or the peer is slow. In a new connection, no resync can begin after
-	// the driver has confirmed the peer.
+	// Either there is no new space, or the peer is slow.
+	return d.abandonResize(ctx)
+}
+
+// abandonResize disconnects, even if the request was cancelled. In a new connection, no resync can
+// begin after the driver has confirmed the peer.
+func (d *drbd) abandonResize(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), commandTime)
+	defer cancel()
 	return d.disconnect(ctx)
 }
 

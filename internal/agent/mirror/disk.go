@@ -1,6 +1,7 @@
 package mirror
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"crypto/sha256"
@@ -9,6 +10,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"strings"
 
 	"golang.org/x/sys/unix"
@@ -50,9 +52,12 @@ type diskContent struct {
 	signatures []string
 	// neverMounted is true for an ext4 file system that is as mkfs has left it.
 	neverMounted bool
+	// startsWithData is true if the first block is not zero. wipefs does not know every format, for
+	// example not those of a tie-breaker and of sbd.
+	startsWithData bool
 }
 
-func (c diskContent) isBlank() bool { return len(c.signatures) == 0 }
+func (c diskContent) isBlank() bool { return len(c.signatures) == 0 && !c.startsWithData }
 
 // isUnfinished reports whether the disk has only what a creation of this volume writes.
 func (c diskContent) isUnfinished(volume string) bool {
@@ -66,8 +71,17 @@ func (c diskContent) isUnfinished(volume string) bool {
 }
 
 func (c diskContent) refusal(path string) error {
-	return fmt.Errorf("%s is not blank (it has %s); name another disk, or erase this one with 'wipefs --all %[1]s' if its data is not needed",
-		path, strings.Join(c.signatures, ", "))
+	// The disk may be the only copy of a volume that was renamed, or whose cluster was restored from a backup.
+	if slices.Contains(c.signatures, "drbd") {
+		return fmt.Errorf("%s has the DRBD copy of another volume or cluster; name another disk, or see 'Operation' in the manual of mirrored volumes", path)
+	}
+	found := cmp.Or(strings.Join(c.signatures, ", "), "data in its first block")
+	erase := fmt.Sprintf("wipefs --all %s && %s", path, strings.Join(zeroFirstBlock(path), " "))
+	return fmt.Errorf("%s is not blank (it has %s); name another disk, or erase this one with '%s' if its data is not needed", path, found, erase)
+}
+
+func zeroFirstBlock(path string) []string {
+	return []string{"dd", "if=/dev/zero", "of=" + path, "bs=4096", "count=1", "conv=fsync"}
 }
 
 func checkBlockDevice(path string) error {
@@ -130,6 +144,7 @@ func readDisk(ctx context.Context, path string) (c diskContent, err error) {
 		return c, err
 	}
 	c.signatures, c.copyID = parseSignatures(listed)
+	c.startsWithData = strings.Trim(start, "\x00") != ""
 	c.neverMounted = wasNeverMounted([]byte(start))
 	return c, nil
 }
@@ -168,6 +183,7 @@ func (d *drbd) writeMetadata(ctx context.Context, minor int, disk, copyID string
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), formatTime)
 	defer cancel()
 	for _, command := range [][]string{
+		zeroFirstBlock(disk), // It comes first, so that a repetition finds either the copy's ID or a blank disk.
 		{"wipefs", "--all", disk},
 		metaCommand(minor, disk, "create-md", "--force"), // Otherwise it asks about any byte that is not zero.
 		metaCommand(minor, disk, "write-dev-uuid", copyID),

@@ -78,6 +78,13 @@ func TestUsableSize(t *testing.T) {
 	}
 }
 
+func TestTheRefusalOfAForeignCopyDoesNotAdviseToEraseIt(t *testing.T) {
+	foreign := diskContent{signatures: []string{"drbd", "ext4"}}.refusal("/dev/sdb")
+	if strings.Contains(foreign.Error(), "wipefs") {
+		t.Errorf("got %q", foreign)
+	}
+}
+
 func TestOnlyAnUnusedDiskOfTheSameVolumeIsUnfinished(t *testing.T) {
 	own := newCopyID("data")
 	for _, tt := range []struct {

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/moby/sys/mountinfo"
+
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/volume"
@@ -75,7 +77,12 @@ func (in *instance) rebuild(ctx context.Context, by string, dryRun bool) (*clien
 	if volume.MayPromote(record, in.host.Node) {
 		return nil, fmt.Errorf("its copy is current; to replace it anyway, first run 'ha node standby %s', and end that after the rebuild", in.host.Node)
 	}
-	content, err := in.checkRebuild(ctx, record, disk)
+	// The check runs in the loop, because the disk seems to be in use while a start reads its ID.
+	var content diskContent
+	err = in.interrupt(ctx, func() (err error) {
+		content, err = in.checkRebuild(ctx, record, disk)
+		return err
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -175,16 +182,43 @@ func (in *instance) acceptLoss(ctx context.Context, by string, dryRun bool) erro
 // grow enlarges the mirror to the smaller of its disks, and then the mounted file system.
 func (in *instance) grow(ctx context.Context, dryRun bool) (*client.VolumeAnswer, error) {
 	record, err := in.servedMirror(ctx)
-	if err != nil || dryRun {
-		return &client.VolumeAnswer{}, err
-	}
-	if err := in.interrupt(ctx, func() error { return in.reach(ctx, volume.Grow) }); err != nil {
+	if err != nil {
 		return nil, err
 	}
-	// resize2fs runs outside the loop and the lock, because the loop must be free to thaw its writes.
-	if _, err := run(ctx, nil, "resize2fs", devicePath(record.Minor)); err != nil {
+	if err := in.checkMounted(record.Minor); err != nil {
 		return nil, err
+	}
+	if !dryRun {
+		if err := in.enlarge(ctx, record.Minor); err != nil {
+			return nil, err
+		}
 	}
 	size, err := in.servedSize(ctx)
 	return &client.VolumeAnswer{Size: size << 10}, err
+}
+
+func (in *instance) enlarge(ctx context.Context, minor int) error {
+	if err := in.interrupt(ctx, func() error { return in.reach(ctx, volume.Grow) }); err != nil {
+		return err
+	}
+	// The service may have been stopped during the resize.
+	if err := in.checkMounted(minor); err != nil {
+		return err
+	}
+	// resize2fs runs outside the loop and the lock, because the loop must be free to thaw its writes.
+	_, err := run(ctx, nil, "resize2fs", devicePath(minor))
+	return err
+}
+
+// checkMounted keeps resize2fs from an unmounted file system. It would change that without the
+// journal, and a failover or a cancelled request would leave it damaged.
+func (in *instance) checkMounted(minor int) error {
+	const drbdMajor = 147
+	mounts, err := mountinfo.GetMounts(func(m *mountinfo.Info) (skip, stop bool) {
+		return m.Major != drbdMajor || m.Minor != minor, false
+	})
+	if err == nil && len(mounts) == 0 {
+		return fmt.Errorf("%s is not mounted; start it with 'ha resource start %[1]s-mounts', and repeat this command", in.id)
+	}
+	return err
 }

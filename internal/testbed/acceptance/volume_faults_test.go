@@ -136,7 +136,7 @@ func TestVolumeCommands(t *testing.T) {
 			v.must(v.lab.ResizeDataDisk(v.t.Context(), spare, 320<<20))
 			v.on(spare, "ha volume grow data --wait 4m")
 			v.on(primary, "test $(stat -f -c %b /var/lib/redis) -gt $((256 * 256))")
-			v.on(spare, "ha volume grow data --wait 4m") // There is no new space.
+			v.on(spare, "ha volume grow data --wait 4m >/tmp/output && grep 'has not grown' /tmp/output")
 		}},
 		{"enlarge a stopped disk", func(v volumeLab, primary, spare string) {
 			v.on(primary, "ha node standby --wait 4m "+spare)
@@ -151,11 +151,20 @@ func TestVolumeCommands(t *testing.T) {
 			v.on(spare, "wipefs --all "+lab.DataDisk+"; mkswap "+lab.DataDisk)
 			v.on(primary, "ha node online "+spare)
 			v.refuses(primary, "ha volume rebuild data --yes "+spare, "is not blank (it has swap)")
-			v.on(spare, "wipefs --all "+lab.DataDisk)
+			v.on(spare, "dd if=/dev/zero bs=4096 count=1 conv=fsync of="+lab.DataDisk)
 			v.on(primary, "ha volume rebuild data --yes --wait 4m "+spare)
 		}},
-		{"keep a current copy", func(v volumeLab, primary, spare string) {
+		{"rebuild a current copy only in standby", func(v volumeLab, primary, spare string) {
 			v.refuses(primary, "ha volume rebuild data --yes "+spare, "its copy is current")
+			v.on(primary, "ha node standby --wait 4m "+spare)
+			v.awaitCopy(spare, client.VolumeCopyStale)
+			v.on(primary, "ha volume rebuild data --yes --wait 1m "+spare+" | grep 'ha node online'")
+			v.on(primary, "ha node online "+spare)
+		}},
+		{"do not grow without a mount", func(v volumeLab, primary, spare string) {
+			v.on(primary, "ha resource stop data-mounts")
+			v.refuses(primary, "ha volume grow data", "is not mounted")
+			v.on(primary, "ha resource start data-mounts")
 		}},
 		{"accept a loss", func(v volumeLab, primary, spare string) {
 			v.strandStaleCopy(primary, spare)

@@ -196,6 +196,8 @@ func TestVolumeSurvivesASwitchoverAndAPowerCut(t *testing.T) {
 		t.Fatalf("a refused creation has changed the other disk:\n%s", signatures)
 	}
 	v.on("host2", "wipefs --all "+lab.DataDisk)
+	v.refuses("host1", "ha volume create data --yes", "is not blank (it has data in its first block)")
+	v.on("host2", "dd if=/dev/zero bs=4096 count=1 conv=fsync of="+lab.DataDisk)
 	v.create()
 
 	v.on("host1", "ha resource move --wait 4m cache host2")

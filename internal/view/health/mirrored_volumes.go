@@ -83,20 +83,22 @@ func (f *facts) singleVolumeCopies() (out []problem) {
 			// A node that is offline is a problem of its own.
 			needsRebuild := c.State == client.VolumeCopySetAside
 			if f.active() && isSpare && c.State != client.VolumeCopyCurrent && (f.isOnline(c.Node) || needsRebuild) {
-				out = append(out, f.volumeProblem(v, v.ID+" has one current copy: "+status.VolumeCopyText(c), volumeCopyHint(v, c)))
+				out = append(out, f.volumeProblem(v, v.ID+" has one current copy: "+status.VolumeCopyText(c), f.volumeCopyHint(v, c)))
 			}
 		}
 	}
 	return out
 }
 
-func volumeCopyHint(v client.Volume, c client.VolumeCopy) string {
+func (f *facts) volumeCopyHint(v client.Volume, c client.VolumeCopy) string {
 	rebuild := fmt.Sprintf("ha volume rebuild %s %s", v.ID, c.Node)
-	switch c.State {
-	case client.VolumeCopySynchronising:
+	switch {
+	case c.State == client.VolumeCopySynchronising:
 		return "wait for the resync"
-	case client.VolumeCopySetAside:
+	case c.State == client.VolumeCopySetAside:
 		return "salvage what you need from its disk, and run: " + rebuild
+	case f.State.Standby(c.Node):
+		return "the resync begins after: ha node online " + c.Node
 	}
 	return "check the replication's link and port, and the disk on " + c.Node + "; after a new disk or a split brain, run: " + rebuild
 }
