@@ -214,7 +214,11 @@ func (v visit) move() {
 	v.give("Move site to " + other)
 	v.sees("aside > p", "on "+other)
 	v.sees("aside :focus", "site") // the button has gone
-	v.ha(other, "is", "site", "started", "--on", other)
+	// The panel names the node as soon as the first member of the group has started there.
+	labtest.Eventually(v.t, patience, "the whole site runs on "+other, func() bool {
+		_, _, err := v.lab.Output(v.t.Context(), other, "ha", "is", "site", "started", "--on", other)
+		return err == nil
+	})
 	v.press("Timeline")
 	v.sees("section", `^Requests.*root \(web\) from 10.77.1.254.* moves site to `+other)
 }
