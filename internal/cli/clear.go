@@ -68,7 +68,8 @@ func newClear() *cobra.Command {
 		for _, m := range pinned {
 			fmt.Fprintf(out, "its address %[1]s still has to stay on %[2]s: ha resource clear %[1]s\n", m.Resource, m.Node)
 		}
-		if node == "" && len(constraints) == 0 && !banned && len(pinned) == 0 {
+		isUnconstrained := len(constraints) == 0 && !banned && len(pinned) == 0
+		if node == "" && isUnconstrained {
 			fmt.Fprintf(out, "%s has nothing to clear%s: it has no ban and no move preference\n", r.ID, on(only))
 		}
 		return nil

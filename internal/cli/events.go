@@ -84,7 +84,8 @@ func newEvents() *cobra.Command {
 		}
 		wanted := func(e *cluster.Event) bool {
 			ofService := chosen.name == "" || serviceOf(e) == chosen.name
-			return e.Kind == client.Gap || !e.Time.Before(since) && ofNode(e) && ofResource(e) && ofService
+			isSelected := ofNode(e) && ofResource(e) && ofService
+			return e.Kind == client.Gap || isSelected && !e.Time.Before(since)
 		}
 		var past []*cluster.Event
 		err = connect().Events(ctx, next, false, func(e *cluster.Event) error {

@@ -94,8 +94,9 @@ func (in *instance) rebuild(ctx context.Context, by string, dryRun bool) (*clien
 		own, _ := volume.CopiesOf(record, in.host.Node)
 		// The record remembers one former ID. An interrupted rebuild continues without a new one, which
 		// would make the disk unknown at a second interruption.
-		continues := content.copyID != "" && content.copyID == own.FormerID && own.Connecting && in.view().Record == record
-		if continues {
+		hasFormerID := content.copyID != "" && content.copyID == own.FormerID
+		isUnchanged := in.view().Record == record
+		if hasFormerID && own.Connecting && isUnchanged {
 			change.ID = own.ID
 		} else if err := in.commit(ctx, change, by); err != nil {
 			return err

@@ -71,11 +71,12 @@ func (c *causes) of(service string) *headline {
 func (c *causes) explain(service string) *headline {
 	h := &headline{one: "is", many: "are", after: " down."}
 	record := c.State.Chronicle.Service(c.State.Agreed().ServiceOf(service))
+	blockedVolume := c.blockedVolumeBelow(service)
 	switch failed, stopping := c.failed[service], c.stopping[service]; {
 	case c.held[service] != "":
 		c.awaitsNode(h, service, c.State.Member(c.held[service]))
-	case c.blockedVolumeBelow(service) != nil:
-		h.detail, h.fix = c.blockedVolumeBelow(service).text, c.blockedVolumeBelow(service).fix
+	case blockedVolume != nil:
+		h.detail, h.fix = blockedVolume.text, blockedVolume.fix
 	case stopping != nil && (stopping.Failed != "" || record.Now().State == cluster.SpanUnplanned):
 		h.after, h.detail = " down, and being stopped on "+stopping.Node+".", record.Now().Why
 	case stopping != nil && stopping.Role == "promoted":
