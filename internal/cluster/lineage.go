@@ -27,7 +27,6 @@ func (a *applier) fork(l *Lineage) *Rejection {
 	}
 	a.s.Former = append([]Lineage{a.s.Lineage}, a.s.Former...)
 	a.s.Lineage = *l
-	a.forkVolumes()
 	if a.s.FormatInUse() < FormatTiebreaker {
 		a.event(Event{Kind: "quorum", Severity: "warning", Text: "the surviving node goes on alone"})
 		return nil

@@ -257,13 +257,6 @@ func (a *applier) followVolumes() {
 	}
 }
 
-// forkVolumes follows the beginning of a new lineage.
-func (a *applier) forkVolumes() {
-	for _, r := range a.s.Volumes {
-		a.putVolume(volume.Fork(r))
-	}
-}
-
 // replaceVolumeHost follows a join with a token.
 func (a *applier) replaceVolumeHost(node string) {
 	for _, r := range a.s.Volumes {

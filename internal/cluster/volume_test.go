@@ -180,7 +180,7 @@ func TestForcedQuorumDoubtsAVolume(t *testing.T) {
 	w = newVolumeWorld(t)
 	w.ok(w.proposal("a", volume.WriteAlone))
 	w.ok(ForceVolumes(w.s, []string{"b", "c"})...)
-	w.wantFlags("a: primary current alone, b:")
+	w.wantFlags("a: primary doubted, b:")
 }
 
 func TestAVolumeRecordOutlastsItsResource(t *testing.T) {

@@ -35,7 +35,7 @@ func (c *Core) continueToReadmit() {
 	if s := c.signOf(m.Name); s.Copied || s.Former != "" && !c.related(s.Former) {
 		return // the original may still run, or the peer has continued without this node
 	}
-	if len(c.state.Agreed().Replicated()) > 0 {
+	if len(c.state.Agreed().Replicated()) > 0 || len(c.state.Volumes) > 0 {
 		return // the peer may have lost all trace of a forced quorum, and of a promotion after it
 	}
 	if c.sure() && c.mayFenceAlone() && c.mayNotContinue(m) == "" {

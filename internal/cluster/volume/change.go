@@ -17,9 +17,6 @@ const (
 	// WriteAlone precedes every promotion, and every release of frozen writes. It makes the copy the
 	// only current one.
 	WriteAlone ChangeKind = "write-alone"
-	// Settle reports that the node has seen its WriteAlone committed. Even if Settle itself is never
-	// committed, it proves that to a later Fork.
-	Settle ChangeKind = "settle"
 	// Reconnect precedes every connection and resize, and ends the start of a copy that is not alone.
 	// It leaves only a copy current that is primary or alone.
 	Reconnect ChangeKind = "reconnect"
@@ -135,8 +132,6 @@ func changeCopy(r *Record, c Change, ctx Context) error {
 		}
 	case WriteAlone:
 		return writeAlone(r, c, ctx)
-	case Settle:
-		own.Tentative = false
 	case Reconnect:
 		reconnect(r, own, peer)
 	case Connected:
@@ -163,18 +158,15 @@ func writeAlone(r *Record, c Change, ctx Context) error {
 		return fmt.Errorf("the copy on %s may lack acknowledged writes", c.Node)
 	}
 	r.Primary = c.Node
-	if !own.Alone {
-		own.Tentative = true
-	}
 	own.Current, own.Alone, own.Doubted = true, true, false
-	peer.Current, peer.Alone, peer.Tentative = false, false, false
+	peer.Current, peer.Alone = false, false
 	return nil
 }
 
 // reconnect withdraws Current from both secondaries, because a connection can make a stale copy
 // UpToDate, and a resync can end without a call of the handler.
 func reconnect(r *Record, own, peer *Copy) {
-	own.Alone, own.Tentative, own.LossAccepted = false, false, false
+	own.Alone, own.LossAccepted = false, false
 	own.Connecting = true
 	if r.Primary != own.Node {
 		own.Current = false

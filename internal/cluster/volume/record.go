@@ -1,5 +1,7 @@
 package volume
 
+import "slices"
+
 // Record is what the log holds about a volume. It outlasts the removal of the resource, so that no
 // stale copy is promoted when the resource is added again.
 type Record struct {
@@ -30,8 +32,6 @@ type Copy struct {
 	Current bool `json:"current,omitempty"`
 	// Alone means that no write can reach the other copy, so this one stays current through a reboot.
 	Alone bool `json:"alone,omitempty"`
-	// Tentative means that the node has yet to report that it saw its WriteAlone committed.
-	Tentative bool `json:"tentative,omitempty"`
 	// Connecting means that the node has not reported a connection since its last Reconnect. What the
 	// peer sees of this copy may therefore date from an earlier connection.
 	Connecting bool `json:"connecting,omitempty"`
@@ -104,34 +104,19 @@ func clearPrimary(r *Record) {
 	r.Primary = ""
 }
 
-// Fork returns the record with which a node continues alone. That node commits the rest of its own log,
-// which may hold a WriteAlone that the cluster never accepted. The peer may have served since, so such a
-// copy must not stay current through a reboot. A primary that still runs repeats its WriteAlone.
-func Fork(r Record) Record {
-	for i := range r.Copies {
-		if c := &r.Copies[i]; c.Tentative {
-			c.Alone, c.Tentative = false, false
-		}
-	}
-	r.Serial++
-	return r
-}
-
-// ForceQuorum returns the record after quorum was forced without the nodes in off. The log may lack
-// the WriteAlone of one of those. It has every change that another node has acted on, because a node
-// applies its own change first, and quorum is forced only where the log is newest.
+// ForceQuorum returns the record after quorum was forced without the nodes in off. The log may lack a
+// WriteAlone of one of those, or a loss that was accepted there. It may also end with a WriteAlone that
+// the cluster never accepted. No copy therefore stays current, and only a primary that still serves can
+// become so again by itself.
 func ForceQuorum(r Record, off []string) Record {
-	for _, node := range off {
-		if own, _ := copiesIn(&r, node); own != nil {
-			clearFlags(own)
-		}
-	}
 	for i := range r.Copies {
 		c := &r.Copies[i]
-		if c.Current && !c.Alone {
-			c.Current = false
-			c.Doubted = c.Node == r.Primary
+		if slices.Contains(off, c.Node) {
+			clearFlags(c)
+			continue
 		}
+		c.Doubted = c.Node == r.Primary && (c.Current || c.Doubted)
+		c.Current, c.Alone, c.LossAccepted = false, false, false
 	}
 	r.Serial++
 	return r

@@ -212,8 +212,6 @@ func (d *Driver) maintain(s situation) Step {
 		return wait("")
 	case mayWriteAlone && d.mustWriteAlone(s):
 		return writeAloneStep(s)
-	case s.own.Tentative:
-		return s.propose(Settle)
 	case s.Connection == Established:
 		return confirmStep(s)
 	case s.Connection == StandAlone:

@@ -147,6 +147,17 @@ func TestAPairWithADatabaseAwaitsForce(t *testing.T) {
 	})
 }
 
+func TestAPairWithAVolumeAwaitsForce(t *testing.T) {
+	play(t, noFencing(volumePair()), func(s *stage) {
+		primary, spare := s.volumeRoles()
+		s.damage(spare)
+		s.pass(10)
+		s.never(20, "it continues unasked", func() bool { return s.host(primary).daemon.local.Quorate })
+		s.wish(primary, event.Request{ForceQuorum: true})
+		s.awaitWrite(60, primary)
+	})
+}
+
 // drain puts a node in standby as 'ha node standby' does.
 func (s *stage) drain(node string, lasts time.Duration) {
 	config := s.shape.config()

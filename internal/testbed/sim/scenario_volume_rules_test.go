@@ -152,6 +152,38 @@ var volumeRules = []struct {
 		x.record = volume.ForceQuorum(logOfA, []string{b.Name})
 		a.takeOver()
 	}},
+	// Nor does a copy that was alone, because a loss may have been accepted on the other one.
+	{"doubted-alone", func(x *bench, a, b *benchNode) {
+		x.loseConnection()
+		x.questionsFail = true
+		a.drive(volume.Maintain)
+		a.write()
+		logOfA := x.record
+		a.crash()
+		if err := x.commit(volume.Change{Kind: volume.AcceptLoss, Serial: x.record.Serial, Node: b.Name}); err != nil {
+			x.t.Fatal(err)
+		}
+		b.Forgive()
+		b.takeOver()
+		b.crash()
+		x.record = volume.ForceQuorum(logOfA, []string{b.Name})
+		x.endGrant()
+		a.reboot()
+		a.takeOver()
+
+		// The copies have diverged, so the administrator has to choose again.
+		x.endGrant()
+		if err := x.commit(volume.Change{Kind: volume.AcceptLoss, Serial: x.record.Serial, Node: b.Name}); err != nil {
+			x.t.Fatal(err)
+		}
+		b.reboot()
+		b.takeOver()
+		if err := x.commit(volume.Change{Kind: volume.Rebuild, Serial: x.record.Serial, Node: a.Name, ID: "third"}); err != nil {
+			x.t.Fatal(err)
+		}
+		a.drive(volume.Stop)
+		a.Overwrite("third")
+	}},
 	// An instance that restarts under its promoted grant is no longer the primary.
 	{"attach", func(x *bench, a, b *benchNode) {
 		a.LoseDisk()

@@ -64,8 +64,7 @@ func (s *stage) leaveSpareBehind(primary int) {
 	s.pass(drbdTimeout.Seconds() + 1)
 	s.awaitWrite(2, primary)
 	s.await(volume.ConnectTime.Seconds()+1, "the primary gives up its attempt to connect", func() bool {
-		own := s.volume.record.Copies[primary-1]
-		return own.Alone && !own.Tentative
+		return s.volume.record.Copies[primary-1].Alone
 	})
 }
 
