@@ -91,3 +91,6 @@ func (r *Runner) Features() []plugin.Feature {
 
 // Addresses returns ha:ip, which alone knows this host's addresses from the cluster's.
 func (r *Runner) Addresses() *ip.Agent { return r.builtins[builtin.IP.Agent].(*ip.Agent) }
+
+// Volumes returns the agent of mirrored volumes.
+func (r *Runner) Volumes() *mirror.Agent { return r.builtins[builtin.Volume.Agent].(*mirror.Agent) }

@@ -7,7 +7,6 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/agent/container"
-	"linuxha/internal/agent/mirror"
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/agent/postgres"
 	"linuxha/internal/agent/reboot"
@@ -85,7 +84,7 @@ func (d *Daemon) answerVolume(ctx context.Context, by string, r *client.VolumeRe
 	if l == nil {
 		return nil, errNotTakingPart
 	}
-	return l.runner.Builtin(cluster.VolumeAgent).(*mirror.Agent).CarryOut(ctx, by, *r)
+	return l.runner.Volumes().CarryOut(ctx, by, *r)
 }
 
 func (r Root) fileSets() string { return r.path("var/lib/ha/files") }

@@ -33,6 +33,8 @@ type Options struct {
 	NeedsLaterMember func(resource string, symptom traffic.Symptom) bool
 	// Vacated tells whether a resource is about to be stopped here.
 	Vacated func(resource string) bool
+	// StalledVolume returns a mirrored volume below a resource whose writes wait for the other node, or "".
+	StalledVolume func(ctx context.Context, resource string) string
 	// Decide tells whether stopping an instance can help. It may run validate until ctx ends.
 	Decide func(ctx context.Context, f fitness.Failure) fitness.Decision
 
@@ -223,7 +225,7 @@ func (s *Supervisor) run(ctx context.Context, i *instance, w *watch) {
 		began := time.Now()
 		retried, paused := s.beginProbe(i, w)
 		if !paused {
-			s.o.probe(ctx, w.Check, func(o outcome) { s.take(ctx, i, w, o) })
+			s.o.probe(ctx, w.Check, func(o outcome) { s.take(ctx, i, w, s.excuse(ctx, i.resource, o)) })
 		}
 		if retried != nil {
 			close(retried)
@@ -242,6 +244,18 @@ func (s *Supervisor) run(ctx context.Context, i *instance, w *watch) {
 			cadence.Sleep(ctx, time.Until(began.Add(retryGap)))
 		}
 	}
+}
+
+// excuse turns a failure into a warning while the resource's volume is stalled. The cluster ends that
+// by excluding the other copy, and a recovery would only add a restart to the pause.
+func (s *Supervisor) excuse(ctx context.Context, resource string, o outcome) outcome {
+	if o.verdict < stalled {
+		return o
+	}
+	if volume := s.o.StalledVolume(ctx, resource); volume != "" {
+		return outcome{verdict: slow, reason: "writes to " + volume + " wait for its other copy"}
+	}
+	return o
 }
 
 // beginProbe takes the request of the peers that wait for the next probe, if there is one.

@@ -26,6 +26,7 @@ type site struct {
 	checks          atomic.Pointer[[]cluster.Check]
 	decision        atomic.Pointer[fitness.Decision]
 	vacated, paused atomic.Bool
+	frozen          atomic.Bool
 	shared, proxies atomic.Bool
 	notices         chan event.ResourceNotice
 }
@@ -51,6 +52,12 @@ func newSite(t *testing.T, c cluster.Check, reported cluster.Finding) *site {
 		},
 		Reported: func(string, string) cluster.Finding { return reported },
 		Vacated:  func(string) bool { return s.vacated.Load() },
+		StalledVolume: func(context.Context, string) string {
+			if s.frozen.Load() {
+				return "data"
+			}
+			return ""
+		},
 		Decide: func(context.Context, fitness.Failure) fitness.Decision {
 			return *cmp.Or(s.decision.Load(), &fitness.Decision{})
 		},
@@ -129,6 +136,23 @@ func TestAFailedCheckFailsOnlyTheRecurringMonitor(t *testing.T) {
 	if s.code.Load() != 200 || s.Health("web") != plugin.Healthy || len(s.Findings()) > 0 {
 		t.Errorf("the start has not waited for a pass: %v", s.Findings())
 	}
+}
+
+func TestAStalledVolumeFailsNoCheck(t *testing.T) {
+	s := newSite(t, cluster.Check{}, cluster.Finding{})
+	s.want("start", 0, 0)
+	s.frozen.Store(true)
+	s.code.Store(500)
+	probed := make(chan struct{})
+	s.afterProbes(func() { close(probed) })
+	<-probed
+	s.want("watch", 0, 0)
+	if f := s.Findings()["web"]; f.State != cluster.CheckWarns || s.Health("web") != plugin.Healthy {
+		t.Errorf("the finding is %+v", f)
+	}
+	s.frozen.Store(false)
+	<-s.notices
+	s.want("watch", 0, cluster.CodeError)
 }
 
 func TestAnExitEndsTheStart(t *testing.T) {

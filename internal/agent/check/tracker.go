@@ -16,7 +16,7 @@ const (
 	passed  verdict = iota
 	empty           // it passes, but shows no page
 	warned          // it works, but not well
-	slow            // it has not ended yet, and another outcome follows
+	slow            // it has no result yet, and another outcome follows
 	stalled         // it hangs, and a recovery might hang as well
 	failed
 )

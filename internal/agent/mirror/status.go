@@ -13,6 +13,8 @@ type kernelStatus struct {
 	volume.Status
 	minor       string // empty if the resource has no device
 	replication string
+	// unacknowledged is the number of requests that the peer has yet to answer.
+	unacknowledged int64
 	// The amounts are in KiB.
 	size, outOfSync int64
 }
@@ -55,6 +57,7 @@ func parseStatus(output string) (s kernelStatus, err error) {
 		case "peer-device":
 			s.replication, s.PeerDisk = fields["replication"], diskStates[fields["peer-disk"]]
 			s.outOfSync, _ = strconv.ParseInt(fields["out-of-sync"], 10, 64)
+			s.unacknowledged, _ = strconv.ParseInt(fields["pending"], 10, 64)
 		case "-":
 			complete = true
 		}

@@ -56,6 +56,9 @@ func (sv *Serving) newSupervisor() *check.Supervisor {
 			// A change of the leader or a restart of the daemon is over sooner.
 			return state.Vacates(node, id) || lost != nil && time.Since(*lost) > state.Lease()
 		},
+		StalledVolume: func(ctx context.Context, id string) string {
+			return sv.runner.Volumes().StalledBelow(ctx, id)
+		},
 		Decide:  sv.decideRecovery,
 		Notices: func(n event.ResourceNotice) { sv.Daemon.Notify(n) },
 		Changed: sv.noteFinding,
