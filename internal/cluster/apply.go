@@ -72,6 +72,7 @@ func (s *State) Apply(index uint64, e *Entry) (*State, []*Rejection) {
 	a.followRestarts(s, e, rejections)
 	a.followRollouts()
 	a.followReboot()
+	a.extendRebootStep(s)
 	return a.s, rejections
 }
 

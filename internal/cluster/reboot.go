@@ -348,3 +348,11 @@ func (a *applier) followReboot() {
 		a.haltReboot("the standby of " + x.Node + " was ended, by a command or because it lost quorum")
 	}
 }
+
+// extendRebootStep restarts the time limit while the resync that a rebooted node waits for makes progress.
+func (a *applier) extendRebootStep(before *State) {
+	x := a.s.Reboot
+	if x.Active() && x.Step == RebootVerifying && !a.time.After(x.Until) && resyncAdvanced(before, a.s) {
+		a.editReboot().Until = a.time.Add(x.Limit)
+	}
+}

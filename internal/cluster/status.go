@@ -79,6 +79,9 @@ type NodeStatus struct {
 	// Detached: the node is offline, and what its history shows goes on there as in maintenance.
 	Detached bool `json:"detached,omitempty"`
 
+	// FenceReason, if set, is why the node has to be fenced although it is online.
+	FenceReason string `json:"fence_reason,omitempty"`
+
 	// MustProbe are the primitives that are probed here, if unknown, even when probes are disabled.
 	MustProbe []string `json:"must_probe,omitempty"`
 

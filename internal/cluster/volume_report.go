@@ -1,5 +1,11 @@
 package cluster
 
+import (
+	"slices"
+
+	"linuxha/internal/cluster/volume"
+)
+
 // VolumeReport is what a node sees of its copy of a volume. No promotion depends on it.
 type VolumeReport struct {
 	// Synchronising is true while the copy receives a resync, of which Percent is done.
@@ -7,7 +13,9 @@ type VolumeReport struct {
 	Percent       int  `json:"percent,omitempty"`
 	// Frozen is true while the node's writes wait for the exclusion of the other copy.
 	Frozen bool `json:"frozen,omitempty"`
-	// DiskHangs is true while a read from the node's backing disk is overdue.
+	// DiskIsSlow is true while a read from the node's backing disk takes seconds.
+	DiskIsSlow bool `json:"disk_is_slow,omitempty"`
+	// DiskHangs is true while that read is overdue.
 	DiskHangs bool `json:"disk_hangs,omitempty"`
 	// Diverged is true if DRBD has refused a connection because of a split brain.
 	Diverged bool `json:"diverged,omitempty"`
@@ -24,4 +32,50 @@ func VolumeReportOn(m *Member, id string) VolumeReport {
 // SetVolumeReports returns the commands after which m has these reports and no others.
 func SetVolumeReports(m *Member, reports map[string]VolumeReport) []Command {
 	return volumeReport.replace(m, reports)
+}
+
+// HungVolumeOn returns a volume that only the fencing of m can recover, or "". That node is its primary
+// and has a hung disk, on which the services can neither write nor stop, while the other copy could serve.
+func HungVolumeOn(s *State, m *Member) string {
+	for _, id := range VolumeIDs(s) {
+		record := VolumeRecord(s, id)
+		if record.Primary != m.Name || !volumeReport.Get(m, id).DiskHangs {
+			continue
+		}
+		if _, peer := volume.CopiesOf(record, m.Name); copyCouldServe(s, id, peer) && managesVolume(s, m, id) {
+			return id
+		}
+	}
+	return ""
+}
+
+// copyCouldServe asks for a disk that is not even slow, because a common cause reaches the two
+// reports at different times.
+func copyCouldServe(s *State, id string, c volume.Copy) bool {
+	m := s.Member(c.Node)
+	if !c.Current || m == nil || m.State != NodeOnline {
+		return false
+	}
+	return InstanceOn(s, m, id).Runs() && !volumeReport.Get(m, id).DiskIsSlow && managesVolume(s, m, id)
+}
+
+// managesVolume reports whether the cluster may start and stop a volume, and its services, on m.
+func managesVolume(s *State, m *Member, id string) bool {
+	isUnmanaged := func(id string) bool {
+		return !s.Agreed().resources[id].managed || s.RuledMaintenance.coversInstance(m.Name, id)
+	}
+	return !s.InMaintenance(m.Incarnation) && !isUnmanaged(id) && !slices.ContainsFunc(s.Config.Dependents()(id), isUnmanaged)
+}
+
+// resyncAdvanced reports whether a resync has made progress between two states.
+func resyncAdvanced(before, after *State) bool {
+	for _, record := range after.Volumes {
+		for _, c := range record.Copies {
+			was, is := VolumeReportOn(before.Member(c.Node), record.Resource), VolumeReportOn(after.Member(c.Node), record.Resource)
+			if is.Percent > was.Percent {
+				return true
+			}
+		}
+	}
+	return false
 }

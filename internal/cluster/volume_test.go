@@ -227,3 +227,22 @@ func TestWhoMayChangeAVolume(t *testing.T) {
 		}
 	}
 }
+
+func (w volumeWorld) report(node string, r VolumeReport) {
+	w.t.Helper()
+	w.ok(SetVolumeReports(w.s.Member(node), map[string]VolumeReport{"data": r})...)
+}
+
+func TestAResyncExtendsARollingReboot(t *testing.T) {
+	w := newVolumeWorld(t)
+	limit := start.Add(time.Hour)
+	w.s.Reboot = &Reboot{RebootPlan: RebootPlan{Nodes: []string{"b"}, Limit: 2 * time.Hour}, Node: "b", Step: RebootVerifying, Until: limit}
+	w.report("b", VolumeReport{Synchronising: true})
+	if !w.s.Reboot.Until.Equal(limit) {
+		t.Errorf("a resync without progress has moved the limit to %v", w.s.Reboot.Until)
+	}
+	w.report("b", VolumeReport{Synchronising: true, Percent: 1})
+	if !w.s.Reboot.Until.After(limit) {
+		t.Error("the progress of a resync has not moved the limit")
+	}
+}

@@ -240,9 +240,6 @@ func (a *Agent) monitor(ctx context.Context, id string) event.Result {
 	}
 	condition, reason := volume.Monitor(cluster.VolumeRecord(a.host.State(), id), a.host.Node, status.Status)
 	in := a.running()[id]
-	if in != nil && condition == volume.RunsAsPrimary && in.shouldLeaveHungDisk() {
-		condition, reason = volume.FailedAsPrimary, "its disk does not respond"
-	}
 	if in != nil && status.Exists != in.lastSeen().Exists {
 		in.poke() // The loop gets no events for a resource that it has not seen.
 	}

@@ -360,22 +360,13 @@ func (in *instance) report() cluster.VolumeReport {
 		Synchronising: in.seen.receivesResync(),
 		Frozen:        in.seen.Frozen,
 		Diverged:      in.seen.SplitBrain,
+		DiskIsSlow:    in.probe.waited() >= slowTime,
 		DiskHangs:     in.probe.waited() >= hangTime,
 	}
 	if in.resyncTotal > 0 {
 		r.Percent = int(100 * (in.resyncTotal - in.seen.outOfSync) / in.resyncTotal)
 	}
 	return r
-}
-
-// shouldLeaveHungDisk reports whether this node's disk hangs, and the other node could serve instead.
-func (in *instance) shouldLeaveHungDisk() bool {
-	if in.probe.waited() < hangTime {
-		return false
-	}
-	view := in.view()
-	_, peer := volume.CopiesOf(view.Record, in.host.Node)
-	return peer.Current && !view.PeerLost && !in.peerReport(in.host.State()).DiskHangs
 }
 
 // ask puts a question to the agent of another node.

@@ -64,6 +64,7 @@ func NodeStatus(s *cluster.State, m *cluster.Member) cluster.NodeStatus {
 	st.History = blockRemovedWithoutAgent(st.History)
 	st.History = withConvertedMounts(s, st.History)
 	st.MustProbe = m.MustProbe
+	st.FenceReason = volumeFenceReason(s, m)
 	if n := s.Config.FindNode(m.Name); n != nil && n.ID != "" {
 		st.ID = n.ID
 	}

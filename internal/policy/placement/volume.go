@@ -52,3 +52,12 @@ func volumeBans(s *cluster.State) []cluster.StartBan {
 	}
 	return bans
 }
+
+// volumeFenceReason returns why a volume needs the fencing of m, or "". No resource is blamed for that,
+// because a hung disk is a failure of its host (SAFETY.md 11).
+func volumeFenceReason(s *cluster.State, m *cluster.Member) string {
+	if id := cluster.HungVolumeOn(s, m); id != "" {
+		return "its disk of volume " + id + " does not respond"
+	}
+	return ""
+}

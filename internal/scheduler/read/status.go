@@ -84,6 +84,9 @@ func (rn *Input) readNodeStates() []*model.Node {
 		if !n.Online || n.Shutdown {
 			n.Score = -model.Infinity // so instances of clones go on from here last
 		}
+		if s.FenceReason != "" && n.Online && rn.CanFence(n) {
+			rn.FenceNode(n, s.FenceReason, false)
+		}
 		if !rn.Quorate && n.Online && rn.Options.NoQuorum == settings.QuorumFence {
 			rn.FenceNode(n, "cluster does not have quorum", false)
 		}

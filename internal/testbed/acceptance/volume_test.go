@@ -25,7 +25,6 @@ resource "redis" {
   agent = "systemd:redis-server"
   meta  = { data = "/var/lib/redis" }
   op "monitor" { interval = "10s" }
-  op "stop" { timeout = "60s" } # the unit has no limit, and cannot stop on a hung disk
 }
 
 resource "address" {

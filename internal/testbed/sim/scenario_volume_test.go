@@ -167,6 +167,33 @@ func TestVolumeLeavesAFailedDisk(t *testing.T) {
 	})
 }
 
+// reportDisk commits what a node's probe has found of its backing disk.
+func (s *stage) reportDisk(n int, found cluster.VolumeReport) {
+	reports := map[string]cluster.VolumeReport{volumeName: found}
+	s.wish(n, event.Request{Commands: cluster.SetVolumeReports(s.member(n), reports)})
+}
+
+// TestVolumeLeavesAHungDisk: the primary is fenced without a stop, but only for a copy that can serve.
+// The other host's disk hangs on the same day, and that host is fenced too.
+func TestVolumeLeavesAHungDisk(t *testing.T) {
+	for _, world := range []Shape{volumePair(), volumeWithWitness(), volumeWithTiebreaker()} {
+		play(t, world, func(s *stage) {
+			for range 2 {
+				primary, spare := s.volumeRoles()
+				boots := s.boots()
+				s.reportDisk(spare, cluster.VolumeReport{DiskIsSlow: true})
+				s.reportDisk(primary, cluster.VolumeReport{DiskIsSlow: true, DiskHangs: true})
+				s.pass(30)
+				s.noShots(boots, primary, spare)
+
+				s.reportDisk(spare, cluster.VolumeReport{})
+				s.awaitWrite(30, spare)
+				s.await(120, "the cluster has recovered", s.isWell)
+			}
+		})
+	}
+}
+
 // TestFailedProbeOnASlowClock: only a probe finds the detached disk, on a host whose clock is behind by
 // more than the failure timeout.
 func TestFailedProbeOnASlowClock(t *testing.T) {
