@@ -23,6 +23,8 @@ type Order struct {
 	Off       bool   `json:"off,omitempty"`        // fence without a reboot
 	TokenHash string `json:"token_hash,omitempty"` // of a join token, or of a token that gets a role
 
+	Disk string `json:"disk,omitempty"` // the path of a volume's disk
+
 	Right *Grant `json:"right,omitempty"` // to grant; or its name and optionally its kind, to revoke
 	Part  string `json:"part,omitempty"`  // one of Openable
 

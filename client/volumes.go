@@ -37,6 +37,9 @@ type VolumeRequest struct {
 	Do     VolumeAction `json:"do"`
 	DryRun bool         `json:"dry_run,omitempty"` // make the checks, and change nothing
 	Repair bool         `json:"repair,omitempty"`  // for VolumeVerify: overwrite differing blocks with those of the primary
+	// Disks are those of the dry run's answer. No other disk is overwritten. In a dry run of VolumeRebuild,
+	// they may name a disk that the configuration does not have yet.
+	Disks []VolumeDisk `json:"disks,omitempty"`
 }
 
 // VolumeAction is what a VolumeRequest asks for.
@@ -59,8 +62,10 @@ const (
 type VolumeAnswer struct {
 	// Disks are those that the request overwrites.
 	Disks []VolumeDisk `json:"disks,omitempty"`
-	// Size is that of the volume in bytes, after VolumeCreate and VolumeGrow. A dry run of VolumeGrow gives the present size.
+	// Size is that of the volume in bytes, after VolumeCreate and VolumeGrow.
 	Size int64 `json:"size,omitempty"`
+	// FormerSize is the size before VolumeGrow.
+	FormerSize int64 `json:"former_size,omitempty"`
 	// Different is the number of bytes in the blocks in which VolumeVerify has found the copies to differ.
 	Different int64 `json:"different,omitempty"`
 }

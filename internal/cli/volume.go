@@ -12,12 +12,13 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/agent/mirror"
+	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/view/status"
 )
 
 func newVolume() *cobra.Command {
-	cmd := &cobra.Command{Use: "volume", Short: "Operate a mirrored volume: create, rebuild, promote, grow and verify (experimental)"}
-	cmd.AddCommand(newCreateVolume(), newRebuildVolume(), newPromoteVolume(), newGrowVolume(), newVerifyVolume())
+	cmd := &cobra.Command{Use: "volume", Short: "Operate a mirrored volume: create, rebuild, promote, grow, verify and forget (experimental)"}
+	cmd.AddCommand(newCreateVolume(), newRebuildVolume(), newPromoteVolume(), newGrowVolume(), newVerifyVolume(), newForgetVolume())
 	return cmd
 }
 
@@ -100,29 +101,38 @@ func (c *volumeCommand) ask(node string, request client.VolumeRequest) (*client.
 	return v.Volume, nil
 }
 
-// carryOut has a node check a request, shows its consequence, and sends it after the confirmation.
-// It returns false after a dry run.
+// carryOut sends a request after its confirmation. It returns false after a dry run.
 func (c *volumeCommand) carryOut(node string, request client.VolumeRequest, consequence string) (done bool, err error) {
+	confirmed, err := c.confirmRequest(node, request, consequence)
+	if confirmed == nil {
+		return false, err
+	}
+	_, err = c.ask(node, *confirmed)
+	return err == nil, err
+}
+
+// confirmRequest has a node check a request, shows its consequence, and returns the request with the
+// disks that were shown. It returns nil after a dry run.
+func (c *volumeCommand) confirmRequest(node string, request client.VolumeRequest, consequence string) (*client.VolumeRequest, error) {
 	request.DryRun = true
 	answer, err := c.ask(node, request)
 	if err != nil {
-		return false, err
+		return nil, err
 	}
 	fmt.Fprintln(c.OutOrStdout(), consequence)
 	for _, disk := range answer.Disks {
 		fmt.Fprintf(c.OutOrStdout(), "  %s  %s  %s\n", disk.Node, disk.Path, diskSize(disk.Size))
 	}
 	if *c.dryRun {
-		return false, nil
+		return nil, nil
 	}
 	if !*c.yes {
 		if err := confirm(c.Command, "continue?"); err != nil {
-			return false, err
+			return nil, err
 		}
 	}
-	request.DryRun = false
-	_, err = c.ask(node, request)
-	return err == nil, err
+	request.DryRun, request.Disks = false, answer.Disks
+	return &request, nil
 }
 
 func diskSize(bytes int64) string {
@@ -196,14 +206,32 @@ func newRebuildVolume() *cobra.Command {
 		Use:   "rebuild VOLUME NODE",
 		Short: "Overwrite a node's copy with the data of the primary",
 		Long: `Overwrite a node's copy while the other node serves, for example after a disk was replaced. The disk must be
-blank, or have that node's copy. For another path or another node, first change disks in the volume block.`,
-		Example: "  ha volume rebuild db-data beta",
-		Args:    cobra.ExactArgs(2),
+blank, or have that node's copy. To replace a host, join the new one, and name it here with --disk.`,
+		Example: `  ha volume rebuild db-data beta
+  ha volume rebuild db-data gamma --disk /dev/vg0/db`,
+		Args: cobra.ExactArgs(2),
 	}, "both copies are current")
+	disk := c.Flags().String("disk", "", "use the disk with this `path`, and change disks in the volume block")
 	c.RunE = func(cmd *cobra.Command, args []string) error {
 		id, node := args[0], args[1]
-		done, err := c.carryOut(node, client.VolumeRequest{ID: id, Do: client.VolumeRebuild}, "This disk will be overwritten with the data of the primary:")
-		if !done {
+		request := client.VolumeRequest{ID: id, Do: client.VolumeRebuild}
+		if cmd.Flags().Changed("disk") {
+			if err := builtin.CheckVolumeDisk(*disk); err != nil {
+				return usage("--disk: %v", err)
+			}
+			request.Disks = []client.VolumeDisk{{Node: node, Path: *disk}}
+		}
+		confirmed, err := c.confirmRequest(node, request, "This disk will be overwritten with the data of the primary:")
+		if confirmed == nil {
+			return err
+		}
+		if *disk != "" {
+			if _, err := give(cmd.Context(), client.Order{Do: "volume-disk", Resource: id, Node: node, Disk: *disk}); err != nil {
+				return err
+			}
+			fmt.Fprintf(cmd.OutOrStdout(), "disks of %s now has %s = %q; change that in your configuration file too\n", id, node, *disk)
+		}
+		if _, err := c.ask(node, *confirmed); err != nil {
 			return err
 		}
 		// The failures of the former disk would delay the start.
@@ -262,23 +290,18 @@ func newGrowVolume() *cobra.Command {
 		if err != nil {
 			return err
 		}
-		before, err := c.ask(v.Primary, client.VolumeRequest{ID: v.ID, Do: client.VolumeGrow, DryRun: true})
-		if err != nil {
-			return err
-		}
+		answer, err := c.ask(v.Primary, client.VolumeRequest{ID: v.ID, Do: client.VolumeGrow, DryRun: *c.dryRun})
 		out := cmd.OutOrStdout()
-		if *c.dryRun {
-			fmt.Fprintf(out, "%s has %s, and would grow to the size of its smaller disk\n", v.ID, diskSize(before.Size))
-			return nil
-		}
-		after, err := c.ask(v.Primary, client.VolumeRequest{ID: v.ID, Do: client.VolumeGrow})
-		if err != nil {
+		switch {
+		case err != nil:
 			return err
-		}
-		if after.Size > before.Size {
-			fmt.Fprintf(out, "%s has grown from %s to %s\n", v.ID, diskSize(before.Size), diskSize(after.Size))
-		} else { // That is no error, because the command may repeat an interrupted one.
-			fmt.Fprintf(out, "%s has not grown, and has %s; for more, enlarge the disks of both nodes\n", v.ID, diskSize(after.Size))
+		case *c.dryRun:
+			fmt.Fprintf(out, "%s has %s, and would grow to the size of its smaller disk\n", v.ID, diskSize(answer.FormerSize))
+			return nil
+		case answer.Size > answer.FormerSize:
+			fmt.Fprintf(out, "%s has grown from %s to %s\n", v.ID, diskSize(answer.FormerSize), diskSize(answer.Size))
+		default: // That is no error, because the command may repeat an interrupted one.
+			fmt.Fprintf(out, "%s has not grown, and has %s; for more, enlarge the disks of both nodes\n", v.ID, diskSize(answer.Size))
 		}
 		return c.await(v.ID, isMirrored)
 	}
@@ -301,7 +324,14 @@ func newVerifyVolume() *cobra.Command {
 		if err != nil {
 			return err
 		}
-		answer, err := c.ask(v.Primary, client.VolumeRequest{ID: v.ID, Do: client.VolumeVerify, Repair: *repair, DryRun: *c.dryRun})
+		request := &client.VolumeRequest{ID: v.ID, Do: client.VolumeVerify, Repair: *repair, DryRun: *c.dryRun}
+		if *repair { // The question comes first, because the comparison can take hours.
+			consequence := fmt.Sprintf("Blocks that differ will be overwritten with those of %s, even if the other copy is the right one.", v.Primary)
+			if request, err = c.confirmRequest(v.Primary, *request, consequence); request == nil {
+				return err
+			}
+		}
+		answer, err := c.ask(v.Primary, *request)
 		out := cmd.OutOrStdout()
 		switch {
 		case err != nil:
@@ -321,4 +351,14 @@ func newVerifyVolume() *cobra.Command {
 		return &ExitError{Code: ExitTrouble}
 	}
 	return c.Command
+}
+
+func newForgetVolume() *cobra.Command {
+	return forgetCommand("forget-volume", "forget %s?", "%s is forgotten; its data is still on the disks\n", &cobra.Command{
+		Use:   "forget VOLUME",
+		Short: "Delete the cluster's record of a removed volume, so that its name can be used again",
+		Long: `Delete the cluster's record of a volume whose block was removed. No disk is changed, but the cluster can never
+use their data again. A block of that name is then a new volume, which needs blank disks.`,
+		Example: "  ha volume forget db-data",
+	})
 }

@@ -61,16 +61,30 @@ func (b *volumeBlock) expand() *cluster.Config {
 }
 
 func (b *volumeBlock) clone() cluster.Resource {
-	var disks []string
-	for _, disk := range b.disks {
-		disks = append(disks, disk.Name+"="+disk.Value)
-	}
-	params := append([]cluster.NVPair{{Name: "disks", Value: strings.Join(disks, " ")}}, b.options...)
+	params := append([]cluster.NVPair{{Name: "disks", Value: disksParam(b.disks)}}, b.options...)
 	return cluster.Resource{
 		ID: b.name + volumeCloneSuffix, Kind: cluster.Clone,
 		Meta:     plainSet([]cluster.NVPair{{Name: settings.Promotable.Name, Value: "true"}, {Name: settings.CloneMax.Name, Value: "2"}}),
 		Children: []cluster.Resource{volumePart(b.name, builtin.Volume, params)},
 	}
+}
+
+// disksParam returns the parameter disks of ha:volume.
+func disksParam(disks []cluster.NVPair) string {
+	var entries []string
+	for _, disk := range disks {
+		entries = append(entries, disk.Name+"="+disk.Value)
+	}
+	return strings.Join(entries, " ")
+}
+
+// disksOf returns the disks of a primitive of ha:volume, by node.
+func disksOf(r *cluster.Resource) (disks []cluster.NVPair) {
+	for entry := range strings.FieldsSeq(cluster.Value(r.Params, "disks")) {
+		node, device, _ := strings.Cut(entry, "=")
+		disks = append(disks, cluster.NVPair{Name: node, Value: device})
+	}
+	return disks
 }
 
 func (b *volumeBlock) mounts() cluster.Resource {
@@ -194,10 +208,7 @@ func volumeBlockOf(cfg *cluster.Config, clone *cluster.Resource) *volumeBlock {
 	for _, bind := range group.Children[1:] {
 		b.directories = append(b.directories, cluster.Value(bind.Params, "directory"))
 	}
-	for entry := range strings.FieldsSeq(cluster.Value(primitive.Params, "disks")) {
-		node, device, _ := strings.Cut(entry, "=")
-		b.disks = append(b.disks, cluster.NVPair{Name: node, Value: device})
-	}
+	b.disks = disksOf(primitive)
 	for _, option := range volumeOptions {
 		if value := cluster.Value(primitive.Params, option); value != "" {
 			b.options = append(b.options, cluster.NVPair{Name: option, Value: value})

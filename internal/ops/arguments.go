@@ -8,6 +8,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/volume"
 )
 
 // argument is a field of an order, by its name in JSON.
@@ -25,6 +26,7 @@ const (
 	ifNeeded      argument = "if_needed"
 	off           argument = "off"
 	tokenHash     argument = "token_hash"
+	disk          argument = "disk"
 	right         argument = "right"
 	part          argument = "part"
 	draft         argument = "draft"
@@ -56,6 +58,7 @@ func argumentsOf(o *client.Order) []given {
 		{ifNeeded, o.IfNeeded, "Reboot only the hosts that have `/run/reboot-required` or `/run/reboot-needed`"},
 		{off, o.Off, "Power the node off instead of rebooting it"},
 		{tokenHash, o.TokenHash != "", "The hash of a join token, which `ha token` creates on a node; or the SHA-256, in hex, of a token that gets a role"},
+		{disk, o.Disk != "", "The path of a volume's disk on the node"},
 		{right, o.Right != nil, "A permission, as for `POST /v1/access/rights`. To revoke, only its `name` and optionally its `kind`."},
 		{part, o.Part != "", "A part of the API: `health` or `metrics`"},
 		{draft, o.Draft != nil, "A configuration as text, as returned by `GET /v1/config/text`"},
@@ -103,8 +106,13 @@ func (op *operation) checkArguments(s *cluster.State, o *client.Order) *client.R
 	)
 }
 
+// hasTraces reports whether the state still refers to a resource that was removed.
+func hasTraces(s *cluster.State, id string) bool {
+	return s.Remembers(id) || recordOf(s, id) != nil || volume.Exists(cluster.VolumeRecord(s, id))
+}
+
 func (op *operation) checkResource(s *cluster.State, id string) *client.Refusal {
-	if id == "" || s.Config.FindResource(id) != nil || op.mayBeGone == resource && (s.Remembers(id) || recordOf(s, id) != nil) {
+	if id == "" || s.Config.FindResource(id) != nil || op.mayBeGone == resource && hasTraces(s, id) {
 		return nil
 	}
 	var known []string

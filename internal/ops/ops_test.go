@@ -38,6 +38,8 @@ var examples = []struct {
 	{client.Order{Do: "promote-with-loss", Resource: "pg", Node: "b"}, "anna lets pg-server be promoted on b"},
 	{client.Order{Do: "adopt-database", Resource: "pg", Node: "b"}, "by anna: pg is to be started with the data on b"},
 	{client.Order{Do: "forget-database", Resource: "pg"}, "anna deletes the record of pg-server"},
+	{client.Order{Do: "volume-disk", Resource: "data", Node: "b", Disk: "/dev/new"}, "by anna: the spare copy of data gets a disk on b"},
+	{client.Order{Do: "forget-volume", Resource: "data"}, "anna deletes the record of volume data"},
 	{client.Order{Do: "standby", Node: "a", IfSafe: true}, "by anna: a in standby"},
 	{client.Order{Do: "online", Node: "a"}, "by anna: a out of standby"},
 	{client.Order{Do: "maintenance", Node: "a"}, "by anna: a in maintenance"},
@@ -89,6 +91,10 @@ func TestEveryOperation(t *testing.T) {
 				w.problems = nil
 			case "forget-database":
 				w.s.Databases = withDatabase(t).s.Databases
+			case "volume-disk":
+				w = withVolume(t)
+			case "forget-volume":
+				w.s.Volumes = withVolume(t).s.Volumes
 			case "device-repaired":
 				w.refused(x.Order, client.RefusedConflict, "false success")
 				digest := cluster.FenceDigest(w.s.Config.FenceParams(w.s.Config.FindResource("power")))

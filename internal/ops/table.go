@@ -95,6 +95,13 @@ func operations() []operation {
 			summary: "Delete the record of a removed database", newCommand: &cluster.Command{Replication: &cluster.ReplicationChange{Forget: true}},
 			build: forgetDatabase, refuses: "while the database is configured, or may be running"},
 
+		{name: "volume-disk", command: "ha volume rebuild", role: admin, needs: list{resource, node, disk},
+			summary: "Configure another disk or node for the spare copy of a volume (`--disk`), which then needs a rebuild",
+			build:   setVolumeDisk, refuses: "unless the other copy serves, and this one is not current", note: says("the spare copy of RESOURCE gets a disk on NODE")},
+		{name: "forget-volume", command: "ha volume forget", role: admin, needs: list{resource}, mayBeGone: resource,
+			summary: "Delete the record of a removed volume", newCommand: &cluster.Command{Volume: &cluster.VolumeChange{}},
+			build: forgetVolume, refuses: "while the volume is configured, or may be running"},
+
 		{name: "standby", command: "ha node standby", role: operator, needs: list{node}, takes: list{lasts, ifSafe},
 			summary: "Move all resources off a node and keep it empty",
 			build:   setMode(cluster.HoldStandby, true), guard: keepsServices, refuses: "with `if_safe`, if a service is down, is in a restart, drill or rolling reboot, would be left down or without a ready instance, could not leave, or would move to a node whose older version cannot check that",

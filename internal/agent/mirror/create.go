@@ -53,7 +53,8 @@ func (c creation) checkBlank(ctx context.Context, disk string) (b blankDisk, err
 	case configured != disk:
 		return b, errors.New("the configuration has just changed; try again")
 	case volume.Exists(cluster.VolumeRecord(c.host.State(), c.id)):
-		return b, fmt.Errorf("volume %s was created already; to replace a disk, run 'ha volume rebuild'", c.id)
+		return b, fmt.Errorf("volume %s was created already; to replace a disk, run 'ha volume rebuild'; "+
+			"to give up its data, remove its block, and run 'ha volume forget %[1]s'", c.id)
 	}
 	if err := checkEmpty(c.directories()); err != nil {
 		return b, err
@@ -73,7 +74,7 @@ func (c creation) checkBlank(ctx context.Context, disk string) (b blankDisk, err
 		return b, err
 	}
 	if !content.isBlank() && !content.isUnfinished(c.id) {
-		return b, content.refusal(disk)
+		return b, content.refusal(disk, c.id)
 	}
 	b = blankDisk{Size: content.size, CopyID: content.copyID}
 	if b.Minors, err = usedMinors(); err != nil {

@@ -176,6 +176,11 @@ func (d *drbd) kernelStatus(ctx context.Context) (kernelStatus, error) {
 	return parseStatus(output)
 }
 
+func (d *drbd) kernelSetup(ctx context.Context) (kernelSetup, error) {
+	shown, err := run(ctx, nil, "drbdsetup", "show", d.name)
+	return parseSetup(shown), err
+}
+
 // status adds what the daemon and its files know to the kernel's status.
 func (d *drbd) status(ctx context.Context) (kernelStatus, error) {
 	s, err := d.kernelStatus(ctx)
@@ -188,6 +193,7 @@ func (d *drbd) status(ctx context.Context) (kernelStatus, error) {
 	s.HandlerWaits = d.calls.any()
 	// A rebuild gives the peer's copy a new ID, and so ends the split brain.
 	s.SplitBrain = peer.ID != "" && d.read(divergedSuffix) == peer.ID
+	s.Misaddressed = s.Connection == volume.Waiting && d.hasFormerAddresses(ctx, record)
 	if s.hasDisk() {
 		if s.CopyID, _ = d.attached(); s.CopyID == "" {
 			s.CopyID, err = d.recallAttached(ctx, record)
@@ -196,19 +202,30 @@ func (d *drbd) status(ctx context.Context) (kernelStatus, error) {
 	return s, err
 }
 
+// hasFormerAddresses reports whether the link has changed since DRBD began to connect. In doubt it is false.
+func (d *drbd) hasFormerAddresses(ctx context.Context, record volume.Record) bool {
+	ends, err := d.ends(record)
+	if err != nil {
+		return false
+	}
+	setup, err := d.kernelSetup(ctx)
+	return err == nil && setup.own != "" && !setup.connects(ends)
+}
+
 // recallAttached reads the ID from the attached disk, after the run directory was emptied.
 func (d *drbd) recallAttached(ctx context.Context, record volume.Record) (string, error) {
-	disk, err := d.disk()
+	// The configuration may have got another path since the start.
+	setup, err := d.kernelSetup(ctx)
 	if err != nil {
 		return "", err
 	}
 	// The option only permits the read from a disk that DRBD has open.
-	id, err := run(ctx, nil, metaCommand(record.Minor, disk, "read-dev-uuid", "--force")...)
+	id, err := run(ctx, nil, metaCommand(record.Minor, setup.disk, "read-dev-uuid", "--force")...)
 	if err != nil {
 		return "", err
 	}
 	id = strings.TrimSpace(id)
-	return id, d.write(attachedSuffix, id+" "+disk)
+	return id, d.write(attachedSuffix, id+" "+setup.disk)
 }
 
 // describe returns the resource file for a record and one of this node's disks.
@@ -235,17 +252,28 @@ func (d *drbd) describe(record volume.Record, disk string) (f resourceFile, err 
 	if f.hostname, err = os.Hostname(); err != nil {
 		return f, err
 	}
-	state := d.host.State()
-	if f.own, err = linkAddress(state, d.host.Node, params.Link, record.Port); err != nil {
-		return f, err
+	f.linkEnds, err = d.ends(record)
+	return f, err
+}
+
+// ends returns the addresses that the two nodes now have on the volume's link.
+func (d *drbd) ends(record volume.Record) (ends linkEnds, err error) {
+	params, err := d.params()
+	if err != nil {
+		return ends, err
 	}
+	state := d.host.State()
+	if ends.own, err = linkAddress(state, d.host.Node, params.Link, record.Port); err != nil {
+		return ends, err
+	}
+	_, peer := volume.CopiesOf(record, d.host.Node)
 	if state.Member(peer.Node) == nil {
 		// The peer was removed, and this copy must still serve.
-		f.peer = placeholderFor(f.own)
-		return f, nil
+		ends.peer = placeholderFor(ends.own)
+		return ends, nil
 	}
-	f.peer, err = linkAddress(state, peer.Node, params.Link, record.Port)
-	return f, err
+	ends.peer, err = linkAddress(state, peer.Node, params.Link, record.Port)
+	return ends, err
 }
 
 // writeResourceFile brings the file up to date for the attached disk.
@@ -370,12 +398,12 @@ func (d *drbd) linkDevice(minor int) error {
 
 // disconnect takes the addresses from the kernel, because the links may have changed since the connection.
 func (d *drbd) disconnect(ctx context.Context) error {
-	shown, err := run(ctx, nil, "drbdsetup", "show", d.name)
+	setup, err := d.kernelSetup(ctx)
 	if err != nil {
 		return err
 	}
-	if own, peer := parseAddresses(shown); own != "" && peer != "" {
-		if err := d.change(ctx, "drbdsetup", "disconnect", own, peer, "--force"); err != nil {
+	if setup.own != "" && setup.peer != "" {
+		if err := d.change(ctx, "drbdsetup", "disconnect", setup.own, setup.peer, "--force"); err != nil {
 			return err
 		}
 	}

@@ -70,13 +70,18 @@ func (c diskContent) isUnfinished(volume string) bool {
 	return strings.HasPrefix(c.copyID, copyIDPrefix(volume))
 }
 
-func (c diskContent) refusal(path string) error {
-	// The disk may be the only copy of a volume that was renamed, or whose cluster was restored from a backup.
+// refusal returns why a disk that is not blank cannot get a copy of a volume.
+func (c diskContent) refusal(path, volume string) error {
+	erase := fmt.Sprintf("wipefs --all %s && %s", path, strings.Join(zeroFirstBlock(path), " "))
+	// The disk may be the only copy, if the cluster was restored from a backup.
+	if strings.HasPrefix(c.copyID, copyIDPrefix(volume)) {
+		return fmt.Errorf("%s has the data of an earlier volume %s, perhaps its only copy; save what you need from "+
+			"'mount -t ext4 -o ro,noload %[1]s /mnt', unmount that, and erase the disk with '%[3]s'", path, volume, erase)
+	}
 	if slices.Contains(c.signatures, "drbd") {
 		return fmt.Errorf("%s has the DRBD copy of another volume or cluster; name another disk, or see 'Operation' in the manual of mirrored volumes", path)
 	}
 	found := cmp.Or(strings.Join(c.signatures, ", "), "data in its first block")
-	erase := fmt.Sprintf("wipefs --all %s && %s", path, strings.Join(zeroFirstBlock(path), " "))
 	return fmt.Errorf("%s is not blank (it has %s); name another disk, or erase this one with '%s' if its data is not needed", path, found, erase)
 }
 

@@ -246,8 +246,9 @@ func (in *instance) answerPeer(ctx context.Context) volume.Answer {
 
 // await sleeps until the driver may have another step, or returns a task. A pause of 0 has no end.
 func (in *instance) await(ctx context.Context, view volume.View, pause time.Duration, tasks <-chan func()) func() {
-	// No event shows the progress of a resync, and none arrives before the watchers run.
-	needsPolling := in.lastSeen().receivesResync() || tasks == nil
+	// No event shows the progress of a resync or a link's new address, and none arrives before the watchers run.
+	seen := in.lastSeen()
+	needsPolling := seen.receivesResync() || seen.Connection == volume.Waiting || tasks == nil
 	if needsPolling && (pause == 0 || pause > plugin.ReportPause) {
 		pause = plugin.ReportPause
 	}

@@ -2,6 +2,7 @@ package mirror
 
 import (
 	"net"
+	"net/netip"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -46,10 +47,24 @@ func TestParseStatus(t *testing.T) {
 	}
 }
 
-func TestParseAddresses(t *testing.T) {
-	own, peer := parseAddresses("resource r {\n _remote_host {\n address\tipv6 [fd00::2]:7800;\n }\n _this_host {\n address\tipv6 [fd00::1]:7800;\n")
-	if own != "ipv6:[fd00::1]:7800" || peer != "ipv6:[fd00::2]:7800" {
-		t.Errorf("got %q and %q", own, peer)
+func TestParseSetup(t *testing.T) {
+	got := parseSetup(`resource r {
+    _remote_host {
+        address			ipv6 [fd00::2]:7800;
+    }
+    _this_host {
+        address			ipv6 [fd00::1]:7800;
+        volume 0 {
+            disk			"/dev/vg0/db";
+            meta-disk			internal;
+            disk {
+`)
+	if want := (kernelSetup{disk: "/dev/vg0/db", own: "ipv6:[fd00::1]:7800", peer: "ipv6:[fd00::2]:7800"}); got != want {
+		t.Errorf("got %+v", got)
+	}
+	own, peer := netip.MustParseAddrPort("[fd00::1]:7800"), netip.MustParseAddrPort("[fd00::2]:7800")
+	if !got.connects(linkEnds{own, peer}) || got.connects(linkEnds{own, own}) {
+		t.Error("the addresses are compared wrongly")
 	}
 }
 
@@ -79,7 +94,7 @@ func TestUsableSize(t *testing.T) {
 }
 
 func TestTheRefusalOfAForeignCopyDoesNotAdviseToEraseIt(t *testing.T) {
-	foreign := diskContent{signatures: []string{"drbd", "ext4"}}.refusal("/dev/sdb")
+	foreign := diskContent{signatures: []string{"drbd", "ext4"}}.refusal("/dev/sdb", "data")
 	if strings.Contains(foreign.Error(), "wipefs") {
 		t.Errorf("got %q", foreign)
 	}

@@ -8,9 +8,11 @@ import (
 	"github.com/moby/sys/mountinfo"
 
 	"linuxha/client"
+	"linuxha/internal/agent/plugin"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/volume"
 	"linuxha/internal/core/event"
+	"linuxha/internal/host/cadence"
 )
 
 // CarryOut runs a command of 'ha volume' on this node. by is the administrator.
@@ -18,7 +20,8 @@ func (a *Agent) CarryOut(ctx context.Context, by string, r client.VolumeRequest)
 	if !cluster.IsVolume(a.host.State(), r.ID) || cluster.ConfiguredID(r.ID) != r.ID {
 		return nil, event.Refuse(cluster.RefusedNotFound, "there is no volume %.60q", r.ID)
 	}
-	if _, err := newDRBD(a.host, r.ID).disk(); err != nil {
+	// A rebuild may be for a node that is about to get its first disk.
+	if _, err := newDRBD(a.host, r.ID).disk(); err != nil && r.Do != client.VolumeRebuild {
 		return nil, err
 	}
 	in, err := a.instance(r.ID)
@@ -48,7 +51,7 @@ func (a *Agent) CarryOut(ctx context.Context, by string, r client.VolumeRequest)
 	case client.VolumeCreate:
 		return in.create(ctx, by, r.DryRun)
 	case client.VolumeRebuild:
-		return in.rebuild(ctx, by, r.DryRun)
+		return in.rebuild(ctx, by, r)
 	case client.VolumeAcceptLoss:
 		return &client.VolumeAnswer{}, in.acceptLoss(ctx, by, r.DryRun)
 	case client.VolumeGrow:
@@ -63,20 +66,17 @@ func (in *instance) preview(change volume.Change) (volume.Record, error) {
 }
 
 // rebuild overwrites this node's disk with empty metadata. The next start then copies everything from the primary.
-func (in *instance) rebuild(ctx context.Context, by string, dryRun bool) (*client.VolumeAnswer, error) {
-	disk, err := in.disk()
+func (in *instance) rebuild(ctx context.Context, by string, r client.VolumeRequest) (*client.VolumeAnswer, error) {
+	disk, err := in.diskToRebuild(ctx, r)
 	if err != nil {
 		return nil, err
 	}
-	record := in.view().Record
-	change := volume.Change{Kind: volume.Rebuild, Serial: record.Serial, Node: in.host.Node, ID: newCopyID(in.id)}
-	if _, err := in.preview(change); err != nil {
+	state := in.host.State()
+	if err := cluster.CheckRebuild(state, in.id, in.host.Node); err != nil {
 		return nil, err
 	}
-	// If the primary's disk failed during the rebuild, the only good copy would have lost its ID.
-	if volume.MayPromote(record, in.host.Node) {
-		return nil, fmt.Errorf("its copy is current; to replace it anyway, first run 'ha node standby %s', and end that after the rebuild", in.host.Node)
-	}
+	record := cluster.VolumeRecord(state, in.id)
+	change := volume.Change{Kind: volume.Rebuild, Serial: record.Serial, Node: in.host.Node, ID: newCopyID(in.id)}
 	// The check runs in the loop, because the disk seems to be in use while a start reads its ID.
 	var content diskContent
 	err = in.interrupt(ctx, func() (err error) {
@@ -87,7 +87,7 @@ func (in *instance) rebuild(ctx context.Context, by string, dryRun bool) (*clien
 		return nil, err
 	}
 	answer := &client.VolumeAnswer{Disks: []client.VolumeDisk{{Node: in.host.Node, Path: disk, Size: content.size}}}
-	if dryRun {
+	if r.DryRun {
 		return answer, nil
 	}
 	return answer, in.interrupt(ctx, func() error {
@@ -113,6 +113,36 @@ func (in *instance) rebuild(ctx context.Context, by string, dryRun bool) (*clien
 	})
 }
 
+// diskToRebuild returns the path that a request names. Only a dry run may do without one, or name one
+// that is not configured.
+func (in *instance) diskToRebuild(ctx context.Context, r client.VolumeRequest) (string, error) {
+	if len(r.Disks) == 0 && r.DryRun {
+		disk, err := in.disk()
+		if err != nil {
+			return "", fmt.Errorf("%w; name one with --disk", err)
+		}
+		return disk, nil
+	}
+	if len(r.Disks) != 1 || r.Disks[0].Node != in.host.Node {
+		return "", event.Refuse(cluster.RefusedInvalid, "a rebuild needs the one disk that its dry run has shown")
+	}
+	named := r.Disks[0].Path
+	if r.DryRun {
+		return named, nil
+	}
+	// This node may not have applied the change of the configuration yet.
+	ctx, cancel := context.WithTimeout(ctx, plugin.CommitTime)
+	defer cancel()
+	isConfigured := func() (bool, error) {
+		disk, err := in.disk()
+		return err == nil && disk == named, nil
+	}
+	if cadence.Poll(ctx, isConfigured) != nil {
+		return "", fmt.Errorf("the configuration no longer has the disk %.200s; nothing was changed; repeat the command", named)
+	}
+	return named, nil
+}
+
 // checkRebuild accepts only a disk that is blank or has this node's copy, and that is large enough.
 func (in *instance) checkRebuild(ctx context.Context, record volume.Record, disk string) (content diskContent, err error) {
 	if err := loadModule(ctx); err != nil {
@@ -136,7 +166,7 @@ func (in *instance) checkRebuild(ctx context.Context, record volume.Record, disk
 	own, _ := volume.CopiesOf(record, in.host.Node)
 	isOwnCopy := content.copyID != "" && (content.copyID == own.ID || content.copyID == own.FormerID)
 	if !content.isBlank() && !isOwnCopy {
-		return content, content.refusal(disk)
+		return content, content.refusal(disk, in.id)
 	}
 	// The answer also shows that the primary has its disk. Without that, this copy may be the only good one.
 	source, err := ask(ctx, in.host, record.Primary, question{Volume: in.id, About: aboutSize})
@@ -189,13 +219,15 @@ func (in *instance) grow(ctx context.Context, dryRun bool) (*client.VolumeAnswer
 	if err := in.checkMounted(record.Minor); err != nil {
 		return nil, err
 	}
-	if !dryRun {
-		if err := in.enlarge(ctx, record.Minor); err != nil {
-			return nil, err
-		}
+	former, err := in.servedSize(ctx)
+	if err != nil || dryRun {
+		return &client.VolumeAnswer{FormerSize: former << 10}, err
+	}
+	if err := in.enlarge(ctx, record.Minor); err != nil {
+		return nil, err
 	}
 	size, err := in.servedSize(ctx)
-	return &client.VolumeAnswer{Size: size << 10}, err
+	return &client.VolumeAnswer{FormerSize: former << 10, Size: size << 10}, err
 }
 
 func (in *instance) enlarge(ctx context.Context, minor int) error {

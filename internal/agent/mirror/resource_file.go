@@ -11,17 +11,20 @@ import (
 
 // resourceFile is the whole configuration that drbdadm gets for one volume. DRBD's files in /etc do not apply.
 type resourceFile struct {
-	name       string // in the kernel
-	hostname   string
-	minor      int
-	disk       string
-	own, peer  netip.AddrPort
+	name     string // in the kernel
+	hostname string
+	minor    int
+	disk     string
+	linkEnds
 	secret     string
 	resyncRate int   // in MiB per second
 	size       int64 // in KiB; 0: all of the disk
 	// The handlers are shell commands.
 	fencePeer, splitBrain string
 }
+
+// linkEnds are the addresses of a connection.
+type linkEnds struct{ own, peer netip.AddrPort }
 
 // minResyncRate is what a resync gets even while the service writes, in MiB per second.
 const minResyncRate = 20

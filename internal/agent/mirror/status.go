@@ -2,10 +2,12 @@ package mirror
 
 import (
 	"fmt"
+	"net/netip"
 	"strconv"
 	"strings"
 
 	"linuxha/internal/cluster/volume"
+	"linuxha/internal/host/drbdevents"
 )
 
 // kernelStatus is what 'drbdsetup events2 --now --statistics' shows of one resource.
@@ -34,17 +36,8 @@ var diskStates = map[string]volume.Disk{
 func parseStatus(output string) (s kernelStatus, err error) {
 	s.Disk = volume.Diskless
 	connection, complete := "StandAlone", false
-	for line := range strings.Lines(output) {
-		words := strings.Fields(line)
-		if len(words) < 2 || words[0] != "exists" {
-			continue
-		}
-		fields := map[string]string{}
-		for _, word := range words[2:] {
-			name, value, _ := strings.Cut(word, ":")
-			fields[name] = value
-		}
-		switch words[1] {
+	for kind, fields := range drbdevents.Objects(output) {
+		switch kind {
 		case "resource":
 			s.Exists = true
 			s.Primary = fields["role"] == "Primary"
@@ -78,21 +71,39 @@ func parseStatus(output string) (s kernelStatus, err error) {
 	return s, nil
 }
 
-// parseAddresses returns the two ends of the connection in the output of 'drbdsetup show', in the form
-// that drbdsetup takes. They are empty if the resource is StandAlone.
-func parseAddresses(output string) (own, peer string) {
+// kernelSetup is what 'drbdsetup show' prints of one resource.
+type kernelSetup struct {
+	disk string // empty if none is attached
+	// own and peer are the ends of the connection, in the form that drbdsetup takes. They are empty if the
+	// resource is StandAlone.
+	own, peer string
+}
+
+func parseSetup(output string) (s kernelSetup) {
 	var address *string
 	for line := range strings.Lines(output) {
 		words := strings.Fields(strings.TrimSuffix(strings.TrimSpace(line), ";"))
 		switch {
 		case len(words) == 0:
 		case words[0] == "_this_host":
-			address = &own
+			address = &s.own
 		case words[0] == "_remote_host":
-			address = &peer
+			address = &s.peer
 		case words[0] == "address" && len(words) == 3 && address != nil:
 			*address = words[1] + ":" + words[2]
+		case words[0] == "disk" && len(words) == 2 && strings.HasPrefix(words[1], `"`):
+			s.disk = strings.Trim(words[1], `"`)
 		}
 	}
-	return own, peer
+	return s
+}
+
+// connects reports whether the connection has these two ends.
+func (s kernelSetup) connects(ends linkEnds) bool {
+	parse := func(end string) netip.AddrPort {
+		_, text, _ := strings.Cut(end, ":")
+		address, _ := netip.ParseAddrPort(text) // An invalid one equals no link's address.
+		return address
+	}
+	return ends == linkEnds{parse(s.own), parse(s.peer)}
 }

@@ -6,6 +6,7 @@ import (
 	"path"
 	"strconv"
 	"strings"
+	"unicode"
 
 	"linuxha/internal/cluster"
 )
@@ -73,12 +74,11 @@ func ParseVolume(pairs []cluster.NVPair) (p VolumeParams, name string, err error
 func parseVolumeDisks(text string) (disks []VolumeDisk, err error) {
 	for entry := range strings.FieldsSeq(text) {
 		node, device, _ := strings.Cut(entry, "=")
-		isDevicePath := strings.HasPrefix(device, "/dev/") && path.Clean(device) == device
-		switch {
-		case node == "" || !isDevicePath:
-			return nil, fmt.Errorf("%q does not name a node and a block device below /dev", entry)
-		case strings.ContainsAny(device, `"'\`):
-			return nil, fmt.Errorf("DRBD cannot use the path %s, which has a quote or backslash; use another name of that disk", device)
+		if node == "" {
+			return nil, fmt.Errorf("%q does not name a node", entry)
+		}
+		if err := CheckVolumeDisk(device); err != nil {
+			return nil, fmt.Errorf("%s: %w", node, err)
 		}
 		disks = append(disks, VolumeDisk{node, device})
 	}
@@ -86,6 +86,17 @@ func parseVolumeDisks(text string) (disks []VolumeDisk, err error) {
 		return nil, errors.New("a volume needs one disk on each of two nodes")
 	}
 	return disks, nil
+}
+
+// CheckVolumeDisk returns why a path cannot be that of a volume's disk, or nil.
+func CheckVolumeDisk(device string) error {
+	switch {
+	case !strings.HasPrefix(device, "/dev/") || path.Clean(device) != device:
+		return fmt.Errorf("%q is not the path of a block device below /dev", device)
+	case strings.ContainsAny(device, `"'\`) || strings.ContainsFunc(device, unicode.IsSpace):
+		return fmt.Errorf("DRBD cannot use the path %s, which has a quote, backslash or space; use another name of that disk", device)
+	}
+	return nil
 }
 
 func parseResyncRate(text string) (int, error) {

@@ -249,7 +249,7 @@ func rebuild(r *Record, c Change, ctx Context) error {
 	case c.Node == source.Node:
 		return fmt.Errorf("%s is its primary", c.Node)
 	case c.Node != target.Node && slices.Contains(ctx.Active, target.Node):
-		return fmt.Errorf("it may still be running on %s: stop it there, or confirm that the node is off", target.Node)
+		return fmt.Errorf("it may still be running on %s: run 'ha node standby %[1]s', or confirm that the node is off", target.Node)
 	case c.ID == "" || c.ID == target.ID || c.ID == source.ID:
 		return errors.New("the rebuilt copy needs a new ID")
 	}
@@ -261,7 +261,7 @@ func rebuild(r *Record, c Change, ctx Context) error {
 
 func forget(r *Record, ctx Context) error {
 	if ctx.Configured {
-		return errors.New("it is still configured: remove it first")
+		return errors.New("it is still configured: remove its volume block first")
 	}
 	if len(ctx.Active) > 0 {
 		return fmt.Errorf("it may still be running on %s: wait until it has stopped", ctx.Active[0])

@@ -33,6 +33,8 @@ type Status struct {
 	Frozen bool
 	// HandlerWaits is true while a call of the fence-peer handler waits for its exit code.
 	HandlerWaits bool
+	// Misaddressed is true if DRBD is Waiting with other addresses than the nodes now have on the link.
+	Misaddressed bool
 	// SplitBrain is true if DRBD has refused a connection since the start, because the copies have diverged.
 	SplitBrain bool
 }

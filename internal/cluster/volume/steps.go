@@ -216,6 +216,8 @@ func (d *Driver) maintain(s situation) Step {
 		return confirmStep(s)
 	case s.Connection == StandAlone:
 		return d.reconnectStep(s)
+	case s.Misaddressed && !s.Primary: // A primary gives each attempt up by itself.
+		return act(Disconnect)
 	case mayWriteAlone:
 		return waitFor(d.connectBy.remaining(s.Now, ConnectTime), "DRBD is connecting")
 	}

@@ -5,6 +5,8 @@ import (
 	"os"
 	"slices"
 	"strings"
+
+	"linuxha/internal/host/drbdevents"
 )
 
 const upToDate = "UpToDate"
@@ -42,19 +44,9 @@ func readStatus(ctx context.Context, name string) (status, error) {
 	return parseStatus(events), err
 }
 
-// parseStatus reads lines such as "exists device name:r0 volume:0 minor:0 disk:UpToDate".
 func parseStatus(events string) (s status) {
-	for line := range strings.Lines(events) {
-		words := strings.Fields(line)
-		if len(words) < 3 || words[0] != "exists" {
-			continue
-		}
-		fields := map[string]string{}
-		for _, word := range words[2:] {
-			name, value, _ := strings.Cut(word, ":")
-			fields[name] = value
-		}
-		switch words[1] {
+	for kind, fields := range drbdevents.Objects(events) {
+		switch kind {
 		case "resource":
 			s.primary, s.frozen = fields["role"] == "Primary", fields["suspended"] == "fencing"
 		case "device":

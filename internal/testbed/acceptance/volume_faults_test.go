@@ -194,7 +194,7 @@ func TestVolumeVerify(t *testing.T) {
 		if !strings.Contains(report, "differ in 4 KiB") {
 			v.t.Fatalf("the comparison reports: %s", report)
 		}
-		v.on(spare, "ha volume verify data --repair --wait 4m")
+		v.on(spare, "ha volume verify data --repair --yes --wait 4m")
 		v.on(spare, "ha volume verify data")
 	}}})
 }

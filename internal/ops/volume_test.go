@@ -1,0 +1,101 @@
+package ops
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"linuxha/client"
+	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/volume"
+	"linuxha/internal/config"
+)
+
+func TestARequestCannotConfirmACopyOfAVolume(t *testing.T) {
+	daemon := cluster.Incarnation{Node: "a", Counter: 1, Boot: "first"}
+	forged := cluster.VolumeCommand("data", daemon, volume.Change{Kind: volume.Confirm, Node: "a"})
+	request := client.Request{Commands: []cluster.Command{forged}}
+	Sign(&request, "anna")
+	if cluster.PermissionFor(&request.Commands[0], daemon) != cluster.RequestNever {
+		t.Error("the leader would take the request for a change of the node's driver")
+	}
+}
+
+const (
+	volumeBlock = `volume "data" { disks = { a = "/dev/first", b = "/dev/second" } }
+`
+	volumeOrder = `order "data-first" {
+  first = "data-mounts"
+  then  = "web"
+}
+`
+)
+
+// withVolume has web on a volume, which a serves alone.
+func withVolume(t *testing.T) *world {
+	w := newWorld(t, cluster.Format, volumeBlock+volumeOrder)
+	create := volume.Change{Kind: volume.Create, Node: "a", ID: "1", Peer: "b", PeerID: "2", Port: 7800}
+	daemon := w.s.Member("a").Incarnation
+	grant := cluster.Grant{Resource: "data", Instance: "data:0", Role: cluster.GrantPromoted, Holders: []cluster.Incarnation{daemon}}
+	w.must(cluster.Command{Volume: &cluster.VolumeChange{Resource: "data", Change: create}})
+	w.must(cluster.Command{Grant: &cluster.GrantChange{Transition: 1, Grants: []cluster.Grant{grant}}})
+	w.must(cluster.VolumeCommand("data", daemon, volume.Change{Kind: volume.WriteAlone, Serial: 1, Node: "a"}))
+	return w
+}
+
+func TestAnotherDiskForAVolume(t *testing.T) {
+	w := withVolume(t)
+	w.addThirdNode()
+	order := func(node, path string) client.Order {
+		return client.Order{Do: "volume-disk", Resource: "data", Node: node, Disk: path}
+	}
+	w.refused(order("a", "/dev/new"), client.RefusedConflict, "a is its primary")
+	w.refused(order("c", "/srv/file"), client.RefusedInvalid, "below /dev")
+	w.refused(client.Order{Do: "volume-disk", Resource: "web", Node: "b", Disk: "/dev/new"}, client.RefusedNotFound, "no volume")
+
+	w.give(order("c", "/dev/new"))
+	text := string(config.Format(&w.s.Config))
+	if !strings.Contains(text, `volume "data"`) || !strings.Contains(text, `c = "/dev/new"`) || strings.Contains(text, "/dev/second") {
+		t.Errorf("the configuration is:\n%s", text)
+	}
+}
+
+func TestAVolumeStaysWithItsService(t *testing.T) {
+	w := withVolume(t)
+	refusal := func(text string) string {
+		cfg, err := config.Parse(config.Source{Name: "site.hcl", Text: []byte(text)})
+		if err != nil {
+			t.Fatal(err)
+		}
+		problems := Problems(w.s, cfg)
+		if i := slices.IndexFunc(problems, func(p config.Problem) bool { return p.At == "volume data" && !p.Remark }); i >= 0 {
+			return problems[i].Text
+		}
+		return ""
+	}
+	const web = `resource "web" { agent = "ocf:test:web" }`
+	stoppedWeb := "resource \"web\" {\nagent = \"ocf:test:web\"\nmeta = { target_role = \"stopped\" }\n}"
+	for text, want := range map[string]string{
+		site + strings.ReplaceAll(volumeBlock+volumeOrder, "data", "other"): "cannot be renamed",
+		site: "because web uses it",
+		strings.Replace(site, web, stoppedWeb, 1): "",
+		strings.Replace(site, web, "", 1):         "",
+	} {
+		if got := refusal(text); !strings.Contains(got, want) || want == "" && got != "" {
+			t.Errorf("%s\nwant the refusal %q, got %q", text, want, got)
+		}
+	}
+}
+
+func TestForgettingAVolume(t *testing.T) {
+	forget := client.Order{Do: "forget-volume", Resource: "data"}
+	configured := withVolume(t)
+	configured.refused(forget, client.RefusedConflict, "still configured")
+
+	w := newWorld(t, cluster.Format, "")
+	w.refused(client.Order{Do: "forget-volume", Resource: "web"}, client.RefusedNotFound, "no record")
+	w.s.Volumes = configured.s.Volumes
+	if loss := w.give(forget).Loss; !strings.Contains(loss, "the copy on a has every write") || len(w.s.Volumes) > 0 {
+		t.Errorf("the warning is %q, and the records are %+v", loss, w.s.Volumes)
+	}
+}
