@@ -1,13 +1,14 @@
 package client
 
-// NamedService is a service as its user named it: a resource together with its virtual IPs.
+// NamedService is a service as its user named it: a resource together with its virtual IPs and volumes.
 type NamedService struct {
 	Name string `json:"name"`
-	// Resources are its entries in Status.Services: the main one, and then its virtual IPs.
+	// Resources are its entries in Status.Services: the main one, its virtual IPs, and the parts of its volumes.
 	Resources []string    `json:"resources"`
 	State     ClientState `json:"state"`
 	On        []string    `json:"on,omitempty"`        // the nodes at which its clients arrive
 	Addresses []string    `json:"addresses,omitempty"` // its virtual IPs
+	Volumes   []string    `json:"volumes,omitempty"`   // its entries in Status.Volumes
 
 	// Summary is a sentence with the state and its reason.
 	Summary string `json:"summary"`

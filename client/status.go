@@ -181,6 +181,7 @@ type ServiceStatus struct {
 	Unmanaged bool         `json:"unmanaged,omitempty"` // or in maintenance: it is not recovered, and State may be outdated
 	Unserved  string       `json:"unserved,omitempty"`  // why the clients of its virtual IP are not served, although that runs
 	Serves    string       `json:"serves,omitempty"`    // of a virtual IP: the service behind it
+	Volume    string       `json:"volume,omitempty"`    // of the mirror and the mounts of a volume: its ID
 
 	Name   string `json:"name,omitempty"`    // of the NamedService to which it belongs
 	AtRisk string `json:"at_risk,omitempty"` // the reason, if that service is at risk

@@ -16,9 +16,20 @@ type VolumeCopy struct {
 	State VolumeCopyState `json:"state"`
 	// Percent is the progress of a copy that is synchronising.
 	Percent int `json:"percent,omitempty"`
-	// Problem is a fault that the node has found.
-	Problem string `json:"problem,omitempty"`
+	// Fault is what is wrong with the copy apart from its state, and Problem says that in words.
+	Fault   VolumeFault `json:"fault,omitempty"`
+	Problem string      `json:"problem,omitempty"`
 }
+
+// VolumeFault is a fault that a node has found in its copy.
+type VolumeFault string
+
+const (
+	VolumeDiskHangs  VolumeFault = "disk-hangs" // its disk does not respond
+	VolumeDiverged   VolumeFault = "diverged"   // DRBD has found a split brain
+	VolumeUnprepared VolumeFault = "unprepared" // the node lacks the module, a tool or the disk
+	VolumeFailed     VolumeFault = "failed"     // its instance has failed, as after a disk error or with a blank disk
+)
 
 // VolumeCopyState is what the cluster knows of the data of a copy.
 type VolumeCopyState string

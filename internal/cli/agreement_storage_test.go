@@ -4,7 +4,6 @@ import (
 	"fmt"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/volume"
 )
 
 func storageOn(node string, r cluster.StorageReport) func(*world) {
@@ -40,27 +39,6 @@ func drbdReports(r cluster.DRBDReport) func(*world) {
 	}
 }
 
-const volumeBlock = `volume "data" {
-  disks = { alpha = "/dev/sdb", beta = "/dev/sdb" }
-}`
-
-// mirroredVolume has a volume whose only current copy serves on alpha.
-func mirroredVolume(w *world) {
-	w.change(func(s *cluster.State) {
-		copies := [2]volume.Copy{{Node: "alpha", ID: "1", Current: true}, {Node: "beta", ID: "2"}}
-		s.Volumes = []volume.Record{{Resource: "data", Serial: 1, Primary: "alpha", Copies: copies}}
-	})
-	w.add(volumeBlock)
-	w.change(func(s *cluster.State) { s.Volumes[0].Primary = "alpha" })
-}
-
-func volumeReportOn(node string, r cluster.VolumeReport) func(*world) {
-	return func(w *world) {
-		mirroredVolume(w)
-		w.applyAll(cluster.SetVolumeReports(w.state.Member(node), map[string]cluster.VolumeReport{"data": r}))
-	}
-}
-
 var storageSituations = []situation{
 	{name: "a spare has the disk mounted", cause: storageOn("beta", cluster.StorageReport{Stray: "/mnt"}),
 		grade: critical, problems: "stray-mount", alerts: "stray-mount", site: "degraded here", primary: true, unready: true},
@@ -91,12 +69,6 @@ var storageSituations = []situation{
 		grade: warning, problems: "drbd-fencing", alerts: "drbd-fencing", site: "ok here", primary: true, unready: true},
 	{name: "DRBD's handler lacks a tool", pair: true, cause: drbdReports(cluster.DRBDReport{HandlerFault: "it needs cibadmin"}),
 		grade: warning, problems: "drbd-handler no-spare", alerts: "drbd-handler no-spare", site: "ok here", primary: true, unready: true},
-	{name: "a volume was not created", pair: true, cause: func(w *world) { w.add(volumeBlock) },
-		grade: outage, problems: "service-down volume-blocked", alerts: "service-down volume-blocked", site: "ok here", primary: true, unready: true},
-	{name: "a volume is synchronising", pair: true, cause: volumeReportOn("beta", cluster.VolumeReport{Synchronising: true, Percent: 64}),
-		grade: warning, problems: "no-spare single-copy", alerts: "no-spare single-copy", site: "ok here", primary: true, unready: true},
-	{name: "a volume is frozen", pair: true, cause: volumeReportOn("alpha", cluster.VolumeReport{Frozen: true}),
-		grade: critical, problems: "no-spare single-copy volume-frozen", alerts: "no-spare single-copy volume-frozen", site: "ok here", primary: true, unready: true},
 	{name: "an agent rules out its only replica", pair: true, cause: func(w *world) { w.attribute("beta", "master-pg", "-INFINITY") },
 		grade: warning, problems: "no-spare single-copy", alerts: "no-spare single-copy", site: "ok here", primary: true, unready: true},
 }

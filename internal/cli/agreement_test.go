@@ -70,7 +70,7 @@ func (s *situation) build(t *testing.T) *world {
 }
 
 func TestAllOutputsAgree(t *testing.T) {
-	for _, s := range slices.Concat(situations, tiebreakerSituations, guestSituations, storageSituations, unitSituations) {
+	for _, s := range slices.Concat(situations, tiebreakerSituations, guestSituations, storageSituations, volumeSituations, unitSituations) {
 		t.Run(s.name, func(t *testing.T) {
 			o := serveWorld(t, api.NewHandler(s.build(t)))
 			problems := o.status(&s)

@@ -14,6 +14,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/report"
 	"linuxha/internal/view/health"
 	"linuxha/internal/view/readiness"
 )
@@ -118,11 +119,15 @@ The exit code is 1 if the drill is refused or fails.`,
 
 func (p readyText) drillPlan(ctx context.Context, plan *client.DrillPlan) {
 	d := &plan.Drill
+	s, err := connect().Status(ctx)
+	if err != nil { // The plan can still be shown by its resources.
+		s = &client.Status{}
+	}
 	if !d.Fence {
 		fmt.Fprintf(p.out, "The drill moves %s off %s:\n", d.Service, d.From)
-		if p.effects(plan.Effects); len(plan.Afterwards) > 0 {
+		if p.effects(withoutStorage(s, plan.Effects)); len(plan.Afterwards) > 0 {
 			fmt.Fprintln(p.out, "Afterwards, since another node is preferred ('ha explain' shows why):")
-			p.effects(plan.Afterwards)
+			p.effects(withoutStorage(s, plan.Afterwards))
 		}
 		if plan.Risk != "" {
 			fmt.Fprintln(p.out, p.warn(plan.Risk))
@@ -130,12 +135,27 @@ func (p readyText) drillPlan(ctx context.Context, plan *client.DrillPlan) {
 		return
 	}
 	fmt.Fprintf(p.out, "The drill has %s, without a shutdown:\n", p.warn(d.From+" fenced"))
-	p.effects(plan.Effects)
+	p.effects(withoutStorage(s, plan.Effects))
 	fmt.Fprintf(p.out, "Services that prefer %s fail back when it has rejoined.\n", d.From)
 	fmt.Fprintln(p.out, p.warn(plan.Risk))
-	if s, err := connect().Status(ctx); err == nil && s.Node == d.From && os.Getenv("HA_SERVER") == "" {
+	if s.Node == d.From && os.Getenv("HA_SERVER") == "" {
 		fmt.Fprintln(p.out, p.warn("That is this host, so this session will end.")+" 'ha drill' on any node shows the result.")
 	}
+}
+
+// withoutStorage leaves out the effects on a volume that belongs to a service with an effect of its own.
+func withoutStorage(s *client.Status, effects []report.Effect) []report.Effect {
+	isCovered := map[string]bool{}
+	for _, x := range s.NamedServices {
+		isAffected := slices.ContainsFunc(effects, func(e report.Effect) bool { return e.Service == x.Resources[0] })
+		for _, id := range x.Resources[1:] {
+			isCovered[id] = isAffected
+		}
+	}
+	for _, x := range s.Services {
+		isCovered[x.ID] = isCovered[x.ID] && x.Volume != ""
+	}
+	return slices.DeleteFunc(slices.Clone(effects), func(e report.Effect) bool { return isCovered[e.Service] })
 }
 
 // awaitDrill returns a drill when it has ended.

@@ -49,7 +49,7 @@ func keepOff(resource, node string) string {
 func TestHeadlines(t *testing.T) {
 	clock := regexp.MustCompile(`\d\d:\d\d:\d\d \w+|within \d+\w*`)
 	var text strings.Builder
-	for _, s := range slices.Concat(situations, tiebreakerSituations, guestSituations, storageSituations, unitSituations, risks) {
+	for _, s := range slices.Concat(situations, tiebreakerSituations, guestSituations, storageSituations, volumeSituations, unitSituations, risks) {
 		w := s.build(t)
 		now := health.Of(w.View(), w.Warnings()).Status()
 		fmt.Fprintf(&text, "== %s\n%s\n", s.name, now.Headline)

@@ -314,7 +314,7 @@ func (p readyText) columns(first string, e *report.Effect) []string {
 	}
 	switch e.Outcome {
 	case report.Fewer:
-		return []string{first, "unaffected", "with fewer instances"}
+		return []string{first, "unaffected", cmp.Or(e.Why, "with fewer instances")}
 	case report.Restarts:
 		return []string{first, "restarts", away}
 	case report.Moves:

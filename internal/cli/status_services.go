@@ -99,7 +99,7 @@ func serviceRows(t *table, st style, s *client.Status, x client.NamedService, pa
 	t.add(x.Name, state, someNodes(x.On), strings.Join(x.Addresses, " "))
 	for _, part := range parts {
 		state, nodes, agent := resourceCells(st, part)
-		if s.Database(part.ID) != nil { // PostgreSQL's users know a primary, and no promoted instance
+		if status.HasPrimary(s, part.ID) {
 			state = strings.NewReplacer("unpromoted", "started", "promoted", "started").Replace(state)
 			nodes = strings.ReplaceAll(nodes, "(promoted)", "(primary)")
 		}

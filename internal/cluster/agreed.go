@@ -19,8 +19,10 @@ type Agreed struct {
 	services  []*Service
 	stateless int // how many of them are
 
-	named   []*NamedService
-	namedOf map[*Service]*NamedService
+	named    []*NamedService
+	namedOf  map[*Service]*NamedService
+	volumeOf map[*Service]*NamedVolume
+	runsWith map[*Service][]*Service
 
 	replicated, vms []string // ids of primitives
 	volumes         []string // likewise
@@ -145,6 +147,7 @@ func agree(c *Config, format int) *Agreed {
 	a.findHealthEndpoints()
 	a.findBlocks()
 	a.findClaims()
+	a.findColocations()
 	a.findNamedServices()
 	return a.Agreed
 }

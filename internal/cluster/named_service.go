@@ -6,17 +6,27 @@ import (
 )
 
 // NamedService is a service as its user knows it: one top-level resource together with the virtual
-// IPs in front of it. Screens, events, alerts and commands use it. No decision of the cluster does.
+// IPs in front of it and the volumes below it. Screens, events, alerts and commands use it. No decision
+// of the cluster does.
 type NamedService struct {
-	// Name is the ID of Main or of a resource in it, so it is unique.
+	// Name is the ID of Main, of a resource in it, or of the volume that it mounts, so it is unique.
 	Name      string
 	Main      *Service
 	Addresses []*Service // top-level virtual IPs; those inside Main are among its Parts
+	Volumes   []*NamedVolume
 }
 
-// Resources returns Main, followed by the addresses.
+// Resources returns Main, followed by the addresses and the storage.
 func (n *NamedService) Resources() []*Service {
-	return append([]*Service{n.Main}, n.Addresses...)
+	return slices.Concat([]*Service{n.Main}, n.Addresses, n.Storage())
+}
+
+// Storage returns the resources of the volumes, except Main, in the order in which they start.
+func (n *NamedService) Storage() (storage []*Service) {
+	for _, volume := range n.Volumes {
+		storage = append(storage, volume.Resources()...)
+	}
+	return slices.DeleteFunc(storage, func(v *Service) bool { return v == n.Main })
 }
 
 // Front returns the resource whose node is that of the service: clients reach a clone at its first
@@ -48,12 +58,24 @@ func ServiceName(s *State, id string) string {
 
 func (a *agreement) findNamedServices() {
 	a.namedOf = map[*Service]*NamedService{}
+	volumesOf := map[*Service][]*NamedVolume{}
+	for _, volume := range a.findVolumes() {
+		owner := a.ownerOfVolume(volume)
+		volumesOf[owner] = append(volumesOf[owner], volume)
+	}
 	owners := a.ownersOfAddresses()
 	for _, v := range a.services {
-		if owners[v] == nil {
-			n := &NamedService{Name: userName(a.config.FindResource(v.ID)), Main: v}
-			a.named = append(a.named, n)
-			a.namedOf[v] = n
+		isStorage := a.volumeOf[v] != nil && volumesOf[v] == nil
+		if owners[v] != nil || isStorage {
+			continue
+		}
+		n := &NamedService{Name: userName(a.config.FindResource(v.ID)), Main: v, Volumes: volumesOf[v]}
+		if volume := a.volumeOf[v]; volume != nil {
+			n.Name = volume.ID
+		}
+		a.named = append(a.named, n)
+		for _, part := range n.Resources() {
+			a.namedOf[part] = n
 		}
 	}
 	for _, v := range a.services {
@@ -70,7 +92,7 @@ func (a *agreement) findNamedServices() {
 func (a *agreement) ownersOfAddresses() map[*Service]*Service {
 	isAddress := map[*Service]bool{}
 	for _, v := range a.services {
-		isAddress[v] = a.hasOnlyAddresses(v)
+		isAddress[v] = a.hasOnly(v, IsAddressAgent)
 	}
 	partners := map[*Service][]*Service{}
 	join := func(address, other *Service) {
@@ -100,10 +122,11 @@ func (a *agreement) ownersOfAddresses() map[*Service]*Service {
 	return owners
 }
 
-func (a *agreement) hasOnlyAddresses(v *Service) bool {
+// hasOnly reports whether the agents of all parts of v are of one kind.
+func (a *agreement) hasOnly(v *Service, isOfKind func(Agent) bool) bool {
 	for _, part := range v.Parts {
 		agent, _ := a.config.FenceParams(a.config.FindResource(part))
-		if !IsAddressAgent(agent) {
+		if !isOfKind(agent) {
 			return false
 		}
 	}

@@ -13,6 +13,9 @@ func TestNamedServices(t *testing.T) {
 		process = `{;agent = "ha:process";params = { command = "true" };};`
 		address = `{;agent = "ha:ip";params = { address = "10.0.0.9/24" };};`
 	)
+	volume := func(name string) string {
+		return `volume "` + name + `" {;disks = { a = "/dev/` + name + `", b = "/dev/` + name + `" };};`
+	}
 	colocate := func(resource, with string) string {
 		return `colocation "` + resource + `-with-` + with + `" {;resource = "` + resource + `";with = "` + with + `";score = infinity;};`
 	}
@@ -26,6 +29,19 @@ func TestNamedServices(t *testing.T) {
 		"a database":              {`postgres "db" {;address = "10.0.0.9/24";read_address = "10.0.0.8/24";};`, "db: db db-address db-read-address"},
 		"a colocated address":     {`resource "ip" ` + address + `resource "web" ` + process + colocate("web", "ip"), "web: web ip"},
 		"an address without more": {`resource "ip" ` + address, "ip: ip"},
+		"an unused volume":        {volume("data"), "data: data-mounts data-clone"},
+		"a service on two volumes": {
+			volume("data") + volume("logs") + `resource "web" ` + process + colocate("web", "data-mounts") + colocate("web", "logs-mounts"),
+			"web: web data-clone data-mounts logs-clone logs-mounts",
+		},
+		"an address that follows the volume": {
+			volume("data") + `resource "web" ` + process + `resource "ip" ` + address + colocate("web", "data-mounts") + colocate("ip", "data-mounts"),
+			"web: web ip data-clone data-mounts",
+		},
+		"a shared volume": {
+			volume("data") + `resource "web" ` + process + `resource "mail" ` + process + colocate("web", "data-mounts") + colocate("mail", "data-mounts"),
+			"data: data-mounts data-clone, web: web, mail: mail",
+		},
 		"a shared address": {
 			`resource "ip" ` + address + `resource "web" ` + process + `resource "mail" ` + process + colocate("web", "ip") + colocate("mail", "ip"),
 			"ip: ip, web: web, mail: mail",

@@ -80,8 +80,8 @@ func canMoveResource(c *Change) error {
 			return err
 		}
 	}
-	if c.order.Force {
-		return nil
+	if err := hasTwoCurrentCopies(c); err != nil || c.order.Force {
+		return err
 	}
 	return cmp.Or(targetIsFit(c), guardMove(c))
 }

@@ -97,7 +97,11 @@ func convert(s *cluster.State, services []client.ServiceStatus) []report.Service
 	out := []report.Service{}
 	for _, x := range services {
 		y := report.Service{ID: x.ID, Name: cluster.ServiceName(s, x.ID), Kind: x.Kind, Members: x.Members, On: slices.Clip(x.On), Copies: x.Replicas, State: report.Away}
-		if named := cluster.NamedServiceOf(s, x.ID); named != nil && named.Main.ID != x.ID {
+		switch named := cluster.NamedServiceOf(s, x.ID); {
+		case named == nil, named.Main.ID == x.ID:
+		case cluster.VolumeOf(s, x.ID) != nil:
+			y.StorageOf = named.Main.ID
+		default:
 			y.AddressOf = named.Main.ID
 		}
 		y.Unchecked = readiness.Unchecked(&s.Config, x.Members)

@@ -9,6 +9,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/report"
+	"linuxha/internal/view/status"
 )
 
 // resourceList is the map: a row for each service and each of its parts, and a column for each node if they fit.
@@ -88,6 +89,9 @@ func (m *model) placeCells(r *client.Resource, nodes []client.Node, next string)
 		if r.Migration != nil {
 			where = fmt.Sprintf("%s → %s %d %%", r.Migration.Source, r.Migration.Target, r.Migration.Percent())
 		}
+		if volume := status.Volume(m.status, r.ID); volume != nil {
+			where = status.VolumeText(*volume)
+		}
 		return []line{plain.say(where), soft.say(next)}
 	}
 	on := m.relevantInstances(r)
@@ -97,11 +101,37 @@ func (m *model) placeCells(r *client.Resource, nodes []client.Node, next string)
 			mark = warn.sayf("… %d %%", r.Migration.Percent())
 		}
 		if mark == nil {
+			mark = copyMark(status.Volume(m.status, r.ID), n.Name)
+		}
+		if mark == nil {
 			mark = placeMark(on, n.Name, next, m.promotedWord(r))
 		}
 		cells = append(cells, mark)
 	}
 	return cells
+}
+
+// copyMark returns the mark of a node's copy of a volume, unless that copy is current and works. volume may be nil.
+func copyMark(volume *client.Volume, node string) line {
+	if volume == nil {
+		return nil
+	}
+	for _, c := range volume.Copies {
+		switch {
+		case c.Node != node:
+		case volume.Frozen && volume.Primary == node:
+			return bad.say("■ frozen")
+		case c.Fault == client.VolumeDiverged:
+			return bad.say("■ diverged")
+		case c.Fault != "":
+			return bad.say("■ failed")
+		case c.State == client.VolumeCopySynchronising:
+			return warn.sayf("… %d %%", c.Percent)
+		case c.State != client.VolumeCopyCurrent:
+			return warn.say("○ " + string(c.State))
+		}
+	}
+	return nil
 }
 
 // relevantInstances leaves out the stateless instances of a lost node, because the majority does not wait for them.
@@ -114,9 +144,8 @@ func (m *model) relevantInstances(r *client.Resource) []client.Instance {
 	return on
 }
 
-// promotedWord is "primary" for a database, because PostgreSQL's users know no promoted instance.
 func (m *model) promotedWord(r *client.Resource) string {
-	if m.status.Database(r.ID) != nil {
+	if status.HasPrimary(m.status, r.ID) {
 		return "primary"
 	}
 	return "promoted"
@@ -183,7 +212,7 @@ func (m *model) resourceState(r *client.Resource) line {
 		return warn.say("unmanaged")
 	case r.Migration != nil:
 		return warn.say("migrating")
-	case m.status.Database(r.ID) != nil && strings.HasSuffix(r.State, "promoted"): // the marks show the roles
+	case status.HasPrimary(m.status, r.ID) && strings.HasSuffix(r.State, "promoted"): // the marks show the roles
 		return plain.say("started")
 	}
 	return plain.say(r.State)

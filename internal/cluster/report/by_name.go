@@ -57,18 +57,21 @@ func EffectsByName(effects []Effect, names Names) (merged []Effect) {
 }
 
 func mergeServices(services []Service, names Names) (merged []Service) {
-	addresses := map[string][]Service{}
+	addresses, storage := map[string][]Service{}, map[string][]Service{}
 	for _, s := range services {
 		// Clients do not need an address that was stopped.
 		if s.AddressOf != "" && s.State != Stopped {
 			addresses[s.AddressOf] = append(addresses[s.AddressOf], s)
 		}
+		if s.StorageOf != "" {
+			storage[s.StorageOf] = append(storage[s.StorageOf], s)
+		}
 	}
 	for _, s := range services {
-		if s.AddressOf != "" {
+		if s.AddressOf != "" || s.StorageOf != "" {
 			continue
 		}
-		whole := withAddresses(s, addresses[s.ID])
+		whole := withStorage(withAddresses(s, addresses[s.ID]), storage[s.ID])
 		whole.ID = names.of(s.ID)
 		if whole.Worst != nil {
 			worst := *whole.Worst
@@ -94,12 +97,41 @@ func withAddresses(whole Service, addresses []Service) Service {
 		if a.Worst != nil && a.Worst.Worse(whole.Worst) {
 			whole.Worst, whole.WorstIf = a.Worst, a.WorstIf
 		}
-		whole.Ready = whole.Ready && a.Ready
-		whole.Members = slices.Concat(whole.Members, a.Members)
-		whole.Problem = cmp.Or(whole.Problem, a.Problem)
-		whole.Stuck = cmp.Or(whole.Stuck, a.Stuck)
-		whole.CheckTime = max(whole.CheckTime, a.CheckTime)
-		whole.NotVerified = NotVerified([]Service{whole, a})
+		whole = withPart(whole, a)
 	}
 	return whole
+}
+
+// withStorage adds what the forecast of the resource above a volume does not show by itself.
+func withStorage(whole Service, storage []Service) Service {
+	if whole.State == Stopped {
+		return whole
+	}
+	for _, part := range storage {
+		whole = withPart(whole, part)
+		whole.Spares = withFaults(whole.Spares, part.Spares)
+	}
+	return whole
+}
+
+func withPart(whole, part Service) Service {
+	whole.Ready = whole.Ready && part.Ready
+	whole.Members = slices.Concat(whole.Members, part.Members)
+	whole.Problem = cmp.Or(whole.Problem, part.Problem)
+	whole.Stuck = cmp.Or(whole.Stuck, part.Stuck)
+	whole.CheckTime = max(whole.CheckTime, part.CheckTime)
+	whole.NotVerified = NotVerified([]Service{whole, part})
+	return whole
+}
+
+// withFaults makes each spare unfit that is unfit for a part of its service.
+func withFaults(spares, ofPart []NodeFitness) []NodeFitness {
+	spares = slices.Clone(spares)
+	for _, x := range ofPart {
+		i := slices.IndexFunc(spares, func(spare NodeFitness) bool { return spare.Node == x.Node })
+		if i >= 0 && x.Faults != nil {
+			spares[i] = NodeFitness{Node: x.Node, Verdict: x.Verdict, Faults: slices.Concat(spares[i].Faults, x.Faults)}
+		}
+	}
+	return spares
 }

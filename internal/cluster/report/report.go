@@ -52,6 +52,8 @@ type Service struct {
 	Next    string   `json:"next,omitempty"`   // where it would serve if its node failed
 	// AddressOf is set for a virtual IP that belongs to another resource, which has the same Name.
 	AddressOf string `json:"address_of,omitempty"`
+	// StorageOf is likewise set for the mirror and the mounts of a volume.
+	StorageOf string `json:"storage_of,omitempty"`
 	// Ready: it serves, and comes back by itself after any single failure but that of a whole
 	// network, from which no fail-over helps.
 	Ready bool `json:"ready"`

@@ -141,3 +141,6 @@ func MissingPrerequisite(id, why string) Evidence { return fault(Prepare, id, "%
 
 // DeadLink is the fault of a node that a forecast finds to be off the network of a virtual IP.
 func DeadLink(id, why string) Evidence { return fault(Gateway, id, "%s", why) }
+
+// ConcernsStart reports whether the evidence is about an earlier start on the node, or the lack of one.
+func (e Evidence) ConcernsStart() bool { return e.Source == Start }

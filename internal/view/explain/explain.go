@@ -33,6 +33,7 @@ type explainer struct {
 	name      string             // what the sentences call it
 	main      *client.Resource   // the resource whose placement is explained
 	addresses []*client.Resource // its virtual IPs that are placed on their own
+	storage   []*client.Resource // the parts of its volumes
 	account   Account
 }
 
@@ -58,7 +59,17 @@ func Of(state *cluster.State, s *client.Status, plan *cluster.Plan, r *client.Re
 	default:
 		e.explainSingle()
 	}
+	e.sayVolumes(v)
 	return e.account
+}
+
+// sayVolumes gives the state of each copy of the volumes below a resource.
+func (e *explainer) sayVolumes(v *cluster.Service) {
+	for _, below := range cluster.VolumesBelow(e.state, v) {
+		if volume := status.Volume(e.status, below.ID); volume != nil {
+			e.say("Volume %s: %s.", volume.ID, status.VolumeText(*volume))
+		}
+	}
 }
 
 // choose decides whether the account is of r or of its whole service.
@@ -80,6 +91,11 @@ func (e *explainer) choose(r *client.Resource) {
 	for _, v := range n.Addresses {
 		if address := status.Find(e.status.Resources, v.ID); address != nil {
 			e.addresses = append(e.addresses, address)
+		}
+	}
+	for _, v := range n.Storage() {
+		if part := status.Find(e.status.Resources, v.ID); part != nil {
+			e.storage = append(e.storage, part)
 		}
 	}
 }
@@ -108,21 +124,23 @@ func (e *explainer) whyStopped() string {
 	if e.state.Stop != nil {
 		return is + ", because the whole cluster is being stopped ('ha cluster start' cancels that)."
 	}
-	if id := e.stoppedByTarget(); id != "" {
-		return fmt.Sprintf("%s, because an administrator has stopped %s ('ha resource start %s' starts it).", is, itOr(id, e.name), id)
+	for _, r := range append([]*client.Resource{e.main}, e.storage...) {
+		if id := e.stoppedByTarget(r); id != "" {
+			return fmt.Sprintf("%s, because an administrator has stopped %s ('ha resource start %s' starts it).", is, itOr(id, e.name), id)
+		}
 	}
 	return ""
 }
 
-// stoppedByTarget returns the resource whose target role stops all of main, or "".
-func (e *explainer) stoppedByTarget() string {
-	for _, outer := range cluster.PathTo(e.state.Config.Resources, e.main.ID) {
+// stoppedByTarget returns the resource whose target role stops all of part, or "".
+func (e *explainer) stoppedByTarget(part *client.Resource) string {
+	for _, outer := range cluster.PathTo(e.state.Config.Resources, part.ID) {
 		if r := status.Find(e.status.Resources, outer.ID); r != nil && hasTargetStopped(r) {
 			return r.ID
 		}
 	}
 	// The first member of a group stops those after it.
-	for r := e.main; len(r.Members) > 0; {
+	for r := part; len(r.Members) > 0; {
 		if r = &r.Members[0]; hasTargetStopped(r) {
 			return r.ID
 		}
@@ -262,7 +280,7 @@ func (e *explainer) awaits() string {
 			continue
 		}
 		if on, _ := e.state.Serving(first); len(on) == 0 {
-			return fmt.Sprintf(" once %s runs (order %q)", cluster.ServiceName(e.state, o.First), o.ID)
+			return fmt.Sprintf(" once %s runs (order %q)", e.nameOf(o.First), o.ID)
 		}
 	}
 	return ""

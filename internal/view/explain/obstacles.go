@@ -62,7 +62,11 @@ func (e *explainer) obstacles(r *client.Resource, skipped []string) []obstacle {
 // obstacleOn returns the predicate of what keeps r from a node, or "". The causes that an
 // administrator can act on come first, because the scheduler's bans often only follow from them.
 func (e *explainer) obstacleOn(r *client.Resource, node string) string {
-	return cmp.Or(e.nodeState(node), e.excluded(r, node), e.forbidden(r, node))
+	why := cmp.Or(e.nodeState(node), e.excluded(r, node))
+	for _, part := range e.storage {
+		why = cmp.Or(why, e.excluded(part, node))
+	}
+	return cmp.Or(why, e.forbidden(r, node))
 }
 
 // excluded returns the predicate of a ban, a failure or a fault of r on a node, or "".
@@ -182,6 +186,9 @@ func (e *explainer) followsFromOwnPlacement(r *client.Resource, f cluster.Factor
 	if f.Constraint == cluster.InstancesPerNode || strings.HasPrefix(f.Constraint, "group ") {
 		return true
 	}
+	if c := e.colocation(f.Constraint); c != nil && e.tiesToStorage(c) {
+		return e.couldHaveStorage(f.Node)
+	}
 	if len(e.addresses) == 0 { // r may be an address that stands apart
 		return false
 	}
@@ -190,6 +197,15 @@ func (e *explainer) followsFromOwnPlacement(r *client.Resource, f cluster.Factor
 		return cluster.NamedServiceOf(e.state, c.Resource) == own && cluster.NamedServiceOf(e.state, c.With) == own
 	}
 	return strings.HasPrefix(f.Constraint, r.ID+"-serves-")
+}
+
+// couldHaveStorage reports whether no constraint keeps the service's volumes from a node.
+func (e *explainer) couldHaveStorage(node string) bool {
+	keepsAway := func(f cluster.Factor) bool {
+		return f.Node == node && f.Score == "-"+cluster.Infinity && e.location(f.Constraint) != nil
+	}
+	isKeptAway := func(part *client.Resource) bool { return slices.ContainsFunc(e.factors(part), keepsAway) }
+	return node != "" && len(e.plannedOn(e.main)) > 0 && !slices.ContainsFunc(e.storage, isKeptAway)
 }
 
 // wordBan says why a factor of -INFINITY excludes a node. It continues "because".
@@ -257,6 +273,9 @@ func (e *explainer) preference(r *client.Resource, node string) string {
 	factors := e.factors(r)
 	why, best := "", 0
 	for _, f := range factors {
+		if c := e.colocation(f.Constraint); c != nil && e.tiesToStorage(c) {
+			continue
+		}
 		if c := e.colocation(f.Constraint); c != nil && c.With != "" && !e.followsFromOwnPlacement(r, f) {
 			isDependent := e.state.Agreed().ServiceOf(c.Resource) == e.state.Agreed().ServiceOf(r.ID)
 			if isDependent && c.Score == cluster.Infinity {
@@ -284,10 +303,25 @@ func (e *explainer) preference(r *client.Resource, node string) string {
 // partner names the service at the other end of a colocation of r.
 func (e *explainer) partner(r *client.Resource, c *cluster.Colocation) string {
 	if e.state.Agreed().ServiceOf(c.With) == e.state.Agreed().ServiceOf(r.ID) {
-		return cluster.ServiceName(e.state, c.Resource)
+		return e.nameOf(c.Resource)
 	}
-	return cluster.ServiceName(e.state, c.With)
+	return e.nameOf(c.With)
 }
+
+// nameOf returns the name of a resource's service, or its own if it is a part of the explained storage.
+func (e *explainer) nameOf(id string) string {
+	if e.isStorage(id) {
+		return id
+	}
+	return cluster.ServiceName(e.state, id)
+}
+
+func (e *explainer) isStorage(id string) bool {
+	return slices.ContainsFunc(e.storage, func(part *client.Resource) bool { return contains(part, id) })
+}
+
+// tiesToStorage reports whether a colocation only keeps the service with its own volume, which moves with it.
+func (e *explainer) tiesToStorage(c *cluster.Colocation) bool { return e.isStorage(c.With) }
 
 // factors returns the contributions to the scores of all primitives of r.
 func (e *explainer) factors(r *client.Resource) []cluster.Factor {

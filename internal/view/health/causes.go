@@ -76,7 +76,7 @@ func (c *causes) explain(service string) *headline {
 	case c.held[service] != "":
 		c.awaitsNode(h, service, c.State.Member(c.held[service]))
 	case blockedVolume != nil:
-		h.detail, h.fix = blockedVolume.text, blockedVolume.fix
+		h.detail, h.remedy, h.fix = blockedVolume.text, blockedVolume.hint, blockedVolume.fix
 	case stopping != nil && (stopping.Failed != "" || record.Now().State == cluster.SpanUnplanned):
 		h.after, h.detail = " down, and being stopped on "+stopping.Node+".", record.Now().Why
 	case stopping != nil && stopping.Role == "promoted":

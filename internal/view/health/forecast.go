@@ -29,7 +29,7 @@ func (f *Forecast) allWell(level client.Level) client.Trouble {
 	t, serving := client.Trouble{Code: ready, Level: level}, 0
 	var longest report.Service
 	var stopping []string
-	for _, x := range f.Services {
+	for _, x := range withoutStorage(f.Services) {
 		if x.State == report.Stopping && !slices.Contains(stopping, x.Name) {
 			stopping = append(stopping, x.Name)
 		}
@@ -71,6 +71,11 @@ func (f *Forecast) allWell(level client.Level) client.Trouble {
 	return t
 }
 
+// withoutStorage leaves out the parts of volumes, because the resource above them shares their fate.
+func withoutStorage(services []report.Service) []report.Service {
+	return slices.DeleteFunc(slices.Clone(services), func(x report.Service) bool { return x.StorageOf != "" })
+}
+
 // explained adds the forecast's reason to the problem of a service that is down for no known one.
 func (f *Forecast) explained(p problem) problem {
 	if p.headline == nil || !p.headline.unexplained {
@@ -99,7 +104,7 @@ func foreseeRisks(known *facts, f *Forecast) (out []problem) {
 	if x := known.State.Reboot; x != nil && known.outForReboot(x.Node) {
 		return nil
 	}
-	for _, x := range f.Services {
+	for _, x := range withoutStorage(f.Services) {
 		if f.Applies && x.State == report.Serving && x.Stuck == nil && atRisk(x) {
 			out = append(out, singleFailureOf(x, "now"))
 		}
@@ -147,7 +152,7 @@ func Risks(before, after []report.Service) []client.Trouble {
 		known[x.ID] = atRisk(x)
 	}
 	var down, risks []problem
-	for _, x := range after {
+	for _, x := range withoutStorage(after) {
 		if x.State == report.Away {
 			down = append(down, problem{resource: x.ID, name: x.Name, headline: &headline{one: "is", many: "are", after: " down afterwards."}})
 		}

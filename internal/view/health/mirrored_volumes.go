@@ -7,6 +7,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/view/status"
 )
 
@@ -34,42 +35,120 @@ func (f *facts) blockedVolume(v client.Volume) (p problem, blocked bool) {
 		return p, false
 	}
 	if v.Copies[0].State == client.VolumeCopyMissing {
-		p = f.volumeProblem(v, v.ID+" was not created", "to format its disks, run: ha volume create "+v.ID)
-		p.fix = command("ha volume create " + v.ID)
-		return p, true
+		return f.uncreatedVolume(v), true
+	}
+	mayBePromoted := func(c client.VolumeCopy) bool {
+		node := f.Member(c.Node)
+		return c.State == client.VolumeCopyCurrent && c.Fault == "" && node != nil && f.absence(node) == nil
+	}
+	if !f.Primitive(v.ID).Wanted || slices.ContainsFunc(v.Copies, mayBePromoted) {
+		return p, false
 	}
 	runs := func(c client.VolumeCopy) bool {
-		m := f.State.Member(c.Node)
-		return f.isOnline(c.Node) && cluster.InstanceOn(f.State, m, v.ID).Runs()
+		return f.isOnline(c.Node) && cluster.InstanceOn(f.State, f.State.Member(c.Node), v.ID).Serves()
 	}
 	for i, stale := range v.Copies {
-		other := v.Copies[1-i]
-		if stale.State != client.VolumeCopyCurrent && runs(stale) && !runs(other) {
-			text := fmt.Sprintf("%s waits for %s, which may have newer writes", v.ID, other.Node)
-			hint := fmt.Sprintf("bring back the copy on %s, or run: ha volume promote %s %s --accept-loss", other.Node, v.ID, stale.Node)
-			return f.volumeProblem(v, text, hint), true
+		switch other := v.Copies[1-i]; {
+		case stale.State == client.VolumeCopyCurrent || !runs(stale):
+		case !runs(other):
+			return f.volumeWithStaleCopy(v, stale, other), true
+		case other.State != client.VolumeCopyCurrent:
+			return f.volumeWithoutCurrentCopy(v), true
+		}
+	}
+	for _, c := range v.Copies {
+		if c.State == client.VolumeCopyCurrent && c.Fault != "" && !slices.ContainsFunc(v.Copies, runs) {
+			return f.volumeProblem(v, v.ID+" has no usable copy: "+status.VolumeText(v), f.toBringBackCopy(v, c)), true
 		}
 	}
 	return p, false
 }
 
-// blockedVolumeBelow returns the problem of a volume that keeps another service down, or nil.
+func (f *facts) uncreatedVolume(v client.Volume) problem {
+	create := "ha volume create " + v.ID
+	p := f.volumeProblem(v, v.ID+" was not created", "to format its disks, run: "+create)
+	p.fix = command(create)
+	if i := slices.IndexFunc(v.Copies, func(c client.VolumeCopy) bool { return c.Fault != "" }); i >= 0 {
+		p.hint = fmt.Sprintf("repair %s (%s); then, %s", v.Copies[i].Node, v.Copies[i].Problem, p.hint)
+	}
+	return p
+}
+
+func acceptLoss(v client.Volume, node string) string {
+	return fmt.Sprintf("ha volume promote %s %s --accept-loss", v.ID, node)
+}
+
+// volumeWithStaleCopy is for a volume of which only a copy runs that is not current.
+func (f *facts) volumeWithStaleCopy(v client.Volume, stale, other client.VolumeCopy) problem {
+	text := fmt.Sprintf("%s waits for %s, which may have newer writes", v.ID, other.Node)
+	if other.Problem != "" {
+		text += " (" + other.Problem + ")"
+	}
+	return f.volumeProblem(v, text, f.toBringBackCopy(v, other)+"; or, to lose those writes, run: "+acceptLoss(v, stale.Node))
+}
+
+// volumeWithoutCurrentCopy is for two copies that run, of which neither can confirm the other.
+func (f *facts) volumeWithoutCurrentCopy(v client.Volume) problem {
+	first, second := v.Copies[0], v.Copies[1]
+	choose := fmt.Sprintf("choose the copy to keep, and for %s run: ha node standby %s; %s", first.Node, second.Node, acceptLoss(v, first.Node))
+	if first.Fault == client.VolumeDiverged {
+		return f.volumeProblem(v, "the copies of "+v.ID+" have diverged (split brain)", choose)
+	}
+	text := fmt.Sprintf("%s waits until its copies on %s and %s are connected", v.ID, first.Node, second.Node)
+	return f.volumeProblem(v, text, "if this lasts, check "+f.replicationPath(v)+"; or "+choose)
+}
+
+// toBringBackCopy returns what makes a copy run again with the data that it has.
+func (f *facts) toBringBackCopy(v client.Volume, c client.VolumeCopy) string {
+	switch {
+	case !f.isOnline(c.Node):
+		return "start " + c.Node
+	case f.State.Standby(c.Node):
+		return "run: ha node online " + c.Node
+	case c.Fault != "":
+		return fmt.Sprintf("repair that on %s, and run: ha resource cleanup %s", c.Node, v.ID)
+	}
+	return "bring back the copy on " + c.Node
+}
+
+func (f *facts) replicationPath(v client.Volume) string {
+	port := cluster.VolumeRecord(f.State, v.ID).Port
+	return fmt.Sprintf("link %d and TCP port %d between the nodes", builtin.VolumeLink(&f.State.Config, v.ID), port)
+}
+
+// blockedVolumeBelow returns the problem of a volume that keeps a top-level resource down, or nil.
 func (f *facts) blockedVolumeBelow(service string) *problem {
-	isPart := func(id string) bool { return f.serviceOf(id) == service }
-	for _, v := range f.Volumes {
-		if p, blocked := f.blockedVolume(v); blocked && !isPart(v.ID) && slices.ContainsFunc(p.resources, isPart) {
-			p.fix = cmp.Or(p.fix, explain(v.ID))
+	for _, volume := range cluster.VolumesBelow(f.State, f.State.Agreed().ServiceOf(service)) {
+		if p, blocked := f.blockedVolume(*status.Volume(&f.Status, volume.ID)); blocked {
+			p.fix = cmp.Or(p.fix, explain(volume.ID))
+			return &p
+		}
+		if p, stopped := f.stoppedVolume(volume); stopped && f.Service(service).Wanted {
 			return &p
 		}
 	}
 	return nil
 }
 
+// stoppedVolume explains the outage of the resources on a volume that an administrator has stopped.
+func (f *facts) stoppedVolume(volume *cluster.NamedVolume) (p problem, stopped bool) {
+	for _, v := range volume.Resources() {
+		if v.Stopped {
+			id := v.ID
+			if part := f.Primitive(v.Parts[0]); part.Target != "" {
+				id = part.ID
+			}
+			return problem{text: id + " is stopped, as requested", fix: command("ha resource start " + id)}, true
+		}
+	}
+	return p, false
+}
+
 func findFrozenVolumes(f *facts) (out []problem) {
 	for _, v := range f.Volumes {
 		if v.Frozen && f.active() {
 			text := fmt.Sprintf("writes to %s are frozen, because %s has lost the other copy", v.ID, v.Primary)
-			out = append(out, f.volumeProblem(v, text, "see why with 'journalctl -u ha' on "+v.Primary))
+			out = append(out, f.volumeProblem(v, text, "they continue when the cluster has excluded that copy; if this lasts, run on "+v.Primary+": journalctl -u ha"))
 		}
 	}
 	return out
@@ -78,27 +157,73 @@ func findFrozenVolumes(f *facts) (out []problem) {
 // singleVolumeCopies finds the volumes that serve from their only current copy.
 func (f *facts) singleVolumeCopies() (out []problem) {
 	for _, v := range f.Volumes {
-		for _, c := range v.Copies {
-			isSpare := v.Primary != "" && c.Node != v.Primary
-			// A node that is offline is a problem of its own.
-			needsRebuild := c.State == client.VolumeCopySetAside
-			if f.active() && isSpare && c.State != client.VolumeCopyCurrent && (f.isOnline(c.Node) || needsRebuild) {
-				out = append(out, f.volumeProblem(v, v.ID+" has one current copy: "+status.VolumeCopyText(c), f.volumeCopyHint(v, c)))
-			}
+		if p, found := f.singleVolumeCopy(v); found {
+			out = append(out, p)
 		}
 	}
 	return out
 }
 
-func (f *facts) volumeCopyHint(v client.Volume, c client.VolumeCopy) string {
-	rebuild := fmt.Sprintf("ha volume rebuild %s %s", v.ID, c.Node)
-	switch {
-	case c.State == client.VolumeCopySynchronising:
-		return "wait for the resync"
-	case c.State == client.VolumeCopySetAside:
-		return "salvage what you need from its disk, and run: " + rebuild
-	case f.State.Standby(c.Node):
-		return "the resync begins after: ha node online " + c.Node
+func (f *facts) singleVolumeCopy(v client.Volume) (p problem, found bool) {
+	if !f.active() || v.Primary == "" {
+		return p, false
 	}
-	return "check the replication's link and port, and the disk on " + c.Node + "; after a new disk or a split brain, run: " + rebuild
+	for _, c := range v.Copies {
+		// A node that is offline is a problem of its own.
+		isRepairable := f.isOnline(c.Node) || c.State == client.VolumeCopySetAside
+		if c.Node != v.Primary && c.State != client.VolumeCopyCurrent && isRepairable {
+			hint, fix := f.toRepairCopy(v, c)
+			p = f.volumeProblem(v, v.ID+" has one current copy: "+status.VolumeCopyText(c), hint)
+			p.fix = fix
+			return p, true
+		}
+	}
+	return p, false
+}
+
+// toRepairCopy returns what makes the spare of a serving primary current.
+func (f *facts) toRepairCopy(v client.Volume, c client.VolumeCopy) (hint string, fix *client.Mend) {
+	rebuild := command(fmt.Sprintf("ha volume rebuild %s %s", v.ID, c.Node))
+	switch {
+	case c.State == client.VolumeCopySetAside && !f.isOnline(c.Node):
+		return "start " + c.Node + ", salvage what you need from its disk, and run: " + rebuild.Command, nil
+	case c.State == client.VolumeCopySetAside:
+		return "salvage what you need from its disk, and run: " + rebuild.Command, rebuild
+	case c.Fault == client.VolumeDiverged:
+		return "to discard the writes that only " + c.Node + " has, run: " + rebuild.Command, rebuild
+	case c.Fault == client.VolumeFailed, c.Fault == client.VolumeDiskHangs:
+		return "repair the disk on " + c.Node + "; after you have replaced it, run: " + rebuild.Command, rebuild
+	case c.Fault == client.VolumeUnprepared:
+		return "repair that on " + c.Node + "; only a new disk needs: " + rebuild.Command, nil
+	case c.State == client.VolumeCopySynchronising:
+		return "wait for the resync", nil
+	case f.State.Standby(c.Node):
+		online := f.standby(c.Node).fix
+		return "the resync begins after: " + online.Command, online
+	}
+	return "if no resync begins, check " + f.replicationPath(v), nil
+}
+
+// lackOfCopy returns the risk of a service on a volume that has one current copy, or nil.
+func (f *facts) lackOfCopy(s *service) *diagnosis {
+	for _, volume := range cluster.VolumesBelow(f.State, s.Main) {
+		if p, found := f.singleVolumeCopy(*status.Volume(&f.Status, volume.ID)); found {
+			return &diagnosis{reason: p.text, remedy: p.hint, fix: p.fix}
+		}
+	}
+	return nil
+}
+
+// remarksOnVolumes names the volumes of a pair that depends on its fence devices for quorum.
+func (f *facts) remarksOnVolumes() (remarks []client.Trouble) {
+	if voters, _ := f.Voters(); len(voters) != 2 || f.State.Tiebreaker != nil {
+		return nil
+	}
+	for _, v := range f.Volumes {
+		remarks = append(remarks, client.Trouble{
+			Level: client.LevelOK, Code: "no-witness", Object: v.ID, Text: "Writes to " + v.ID + " wait if the spare and its fence device fail together.",
+			Detail: "They continue only after 'ha quorum force'. A witness or a tie-breaker avoids that.",
+		})
+	}
+	return remarks
 }

@@ -17,6 +17,7 @@ type service struct {
 	*cluster.NamedService
 	main      *client.ServiceStatus
 	addresses []*client.ServiceStatus // those that are meant to run
+	storage   []*client.ServiceStatus // in the order in which they start
 
 	risk *risk // nil unless it is served, and at risk
 }
@@ -38,6 +39,9 @@ func (f *facts) services() []*service {
 				s.addresses = append(s.addresses, x)
 			}
 		}
+		for _, v := range n.Storage() {
+			s.storage = append(s.storage, byID[v.ID])
+		}
 		if !f.isStopped(s) && f.firstUnserved(s) == nil {
 			s.risk = spares.assess(s)
 		}
@@ -46,9 +50,9 @@ func (f *facts) services() []*service {
 	return f.knownServices
 }
 
-// wanted returns the resources that the clients of a service need.
+// wanted returns the resources that the clients of a service need, in the order in which they start.
 func (s *service) wanted() []*client.ServiceStatus {
-	return append([]*client.ServiceStatus{s.main}, s.addresses...)
+	return slices.Concat(s.storage, []*client.ServiceStatus{s.main}, s.addresses)
 }
 
 // servingNodes returns the nodes at which clients arrive.
@@ -114,6 +118,9 @@ func (r *Report) Services() []client.NamedService {
 		for _, v := range s.Resources() {
 			x.Resources = append(x.Resources, v.ID)
 			x.Addresses = append(x.Addresses, addresses[v.ID]...)
+		}
+		for _, volume := range s.Volumes {
+			x.Volumes = append(x.Volumes, volume.ID)
 		}
 		switch unserved := f.firstUnserved(s); {
 		case f.isStopped(s):
@@ -214,13 +221,24 @@ func (r *Report) explainOutage(s *service, unserved *client.ServiceStatus) diagn
 		return diagnosis{reason: d.reason + ", and " + left.reason, fix: left.fix, needsAction: true}
 	}
 	// The grants and the failed operations show best whether a recovery is under way.
-	switch h := f.causes().of(unserved.ID); {
-	case h.recovering:
-		return diagnosis{reason: h.progress()}
-	case h.fix != nil:
-		return diagnosis{reason: h.detail, fix: h.fix, needsAction: true}
+	for _, x := range s.awaited(unserved) {
+		switch h := f.causes().of(x.ID); {
+		case h.recovering:
+			return diagnosis{reason: h.progress()}
+		case h.fix != nil:
+			return diagnosis{reason: h.detail, remedy: h.remedy, fix: h.fix, needsAction: true}
+		}
 	}
 	return d
+}
+
+// awaited returns the resources that can explain an outage. Before the storage moves, everything
+// above it has to stop.
+func (s *service) awaited(unserved *client.ServiceStatus) []*client.ServiceStatus {
+	if i := slices.Index(s.storage, unserved); i >= 0 {
+		return s.wanted()[i:]
+	}
+	return []*client.ServiceStatus{unserved}
 }
 
 // mostTelling returns the most urgent problem that names a cause, or else one that only says that a

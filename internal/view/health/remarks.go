@@ -26,7 +26,7 @@ func (r *Report) Remarks() (remarks []client.Trouble) {
 			})
 		}
 	}
-	return remarks
+	return append(remarks, f.remarksOnVolumes()...)
 }
 
 // hasAlertRecipient counts a script without recipients too, because that is called once for each message.

@@ -16,7 +16,8 @@ import (
 // that exclude each other, but that is too costly for every status.
 type risk struct {
 	diagnosis
-	// lostSpare is set if the configuration gives it a spare, but none is fit.
+	// lostSpare is set if the configuration gives it a spare, but none is fit. For a volume with one
+	// current copy, single-copy reports that.
 	lostSpare bool
 }
 
@@ -25,21 +26,11 @@ type spareFinder struct {
 	*facts
 	byID    map[string]*client.ServiceStatus
 	fitness *fitness.Table
-	// needs are the resources on whose node a resource must run, by a mandatory colocation.
-	needs  map[*cluster.Service][]*cluster.Service
-	quorum *diagnosis // why the loss of one more voter would end quorum, or nil
+	quorum  *diagnosis // why the loss of one more voter would end quorum, or nil
 }
 
 func newSpareFinder(f *facts, byID map[string]*client.ServiceStatus) *spareFinder {
-	s := &spareFinder{facts: f, byID: byID, fitness: fitness.In(f.State), needs: map[*cluster.Service][]*cluster.Service{}, quorum: f.quorumRisk()}
-	agreed := f.State.Agreed()
-	for _, c := range f.State.Config.Colocations {
-		v, with := agreed.ServiceOf(c.Resource), agreed.ServiceOf(c.With)
-		if c.Score == cluster.Infinity && c.NodeAttribute == "" && byID[f.serviceOf(c.With)] != nil {
-			s.needs[v] = append(s.needs[v], with)
-		}
-	}
-	return s
+	return &spareFinder{facts: f, byID: byID, fitness: fitness.In(f.State), quorum: f.quorumRisk()}
 }
 
 // assess returns the risk of a service that is served, or nil if there is none.
@@ -54,6 +45,9 @@ func (f *spareFinder) assess(s *service) *risk {
 		if x.Unmanaged {
 			return &risk{diagnosis: f.lackOfManagement(x)}
 		}
+	}
+	if d := f.lackOfCopy(s); d != nil {
+		return &risk{diagnosis: *d}
 	}
 	if r := f.lackOfSpare(s); r != nil || !isExclusive {
 		return r
@@ -119,7 +113,7 @@ func (f *spareFinder) withNeeds(s *service) (all []*cluster.Service) {
 		all = append(all, f.State.Agreed().ServiceOf(x.ID))
 	}
 	for i := 0; i < len(all); i++ {
-		for _, needed := range f.needs[all[i]] {
+		for _, needed := range cluster.RunsWith(f.State, all[i]) {
 			if !slices.Contains(all, needed) {
 				all = append(all, needed)
 			}

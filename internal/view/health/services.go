@@ -161,7 +161,7 @@ func findUnpromoted(f *facts) (out []problem) {
 			slices.ContainsFunc(f.State.Grants, func(g cluster.Grant) bool { return g.Resource == p.ID && g.Role == cluster.GrantPromoted }) {
 			continue
 		}
-		if f.Database(p.ID) != nil { // it has no scores of its own, and problems that say more
+		if f.Database(p.ID) != nil || f.blockedVolumeBelow(p.Service) != nil { // these have problems that say more
 			continue
 		}
 		if f.causes().planned(p) { // between the demotion and the promotion of a switchover

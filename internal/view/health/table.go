@@ -132,7 +132,7 @@ var table = []kind{
 
 	// Volumes.
 	{code: "volume-blocked", severity: outage, delay: failover, find: findBlockedVolumes,
-		meaning: "A [volume](../concepts/volumes.md) was not created, or its only running copy may lack acknowledged writes.", action: "Run `ha volume create`, or [bring back the node that it names](../concepts/volumes.md#when-no-copy-can-be-promoted)."},
+		meaning: "A [volume](../concepts/volumes.md) was not created, or no copy that can run is known to have every acknowledged write.", action: "Run `ha volume create`, or [bring back the copy that it names](../concepts/volumes.md#when-no-copy-can-be-promoted)."},
 	{code: "volume-frozen", severity: critical, delay: failover, flags: harmsClients, find: findFrozenVolumes,
 		meaning: "The primary of a volume has lost the other copy, and has not been allowed to write alone yet.", action: "If it lasts, read the daemon's log on that node."},
 
@@ -215,7 +215,7 @@ var table = []kind{
 	{code: "local-data", severity: warning, flags: unready, find: findLocalData,
 		meaning: "A unit writes files that a failover would leave behind.", action: "[Share them](../recipes/application.md), or add `!DIRECTORY` to the meta attribute `data`."},
 	{code: "single-copy", severity: warning, delay: failover, flags: unready, find: findSingleCopies,
-		meaning: "By its agent's scores, a promotable clone such as DRBD has no usable second copy; or a volume has only one current copy.", action: "Repair the replication, or wait for the resync."},
+		meaning: "By its agent's scores, a promotable clone such as DRBD has no usable second copy; or a volume has only one current copy.", action: "Repair the replication, or wait for the resync. A volume's copy on a new disk, after a split brain or after an accepted loss needs `ha volume rebuild`."},
 	{code: "drbd-fencing", severity: critical, flags: unready, find: findUnfencedDRBD,
 		meaning: "A DRBD resource has no fencing policy, so its primary confirms writes before the cluster knows that the other copy lacks them. A warning with the policy `resource-only`, which does so until its handler succeeds.", action: "[Set the policy and its handlers](../recipes/drbd.md#2-the-disk)."},
 	{code: "drbd-handler", severity: warning, flags: unready, find: findBrokenDRBDHandlers,

@@ -14,6 +14,7 @@ import (
 type headline struct {
 	before, one, many, after string // around the names; one and many are the verb
 	detail                   string
+	remedy                   string // in the state of the service, if fix alone does not end the outage
 	fix                      *client.Mend
 	unexplained              bool // the forecast may know the reason
 	recovering               bool // the cluster is ending the outage by itself

@@ -104,29 +104,40 @@ func (m *Model) drillElection(v *cluster.Service, from string) (d cluster.Drill,
 
 // swapScores exchanges the promotion scores of two nodes, as agents do who rate the primary highest.
 func (m *Model) swapScores(v *cluster.Service, a, b string) {
-	if id := v.Parts[0]; m.agreed.IsReplicated(id) { // its scores come from the record, and are no attributes
-		node := func(name string) *cluster.NodeStatus {
-			return &m.status.Nodes[slices.IndexFunc(m.status.Nodes, func(n cluster.NodeStatus) bool { return n.Name == name })]
-		}
-		ofA, ofB := cluster.Value(node(a).Attributes, "master-"+id), cluster.Value(node(b).Attributes, "master-"+id)
-		node(a).SetPromotionScore(id, ofB)
-		node(b).SetPromotionScore(id, ofA)
+	for _, below := range cluster.VolumesBelow(m.State, v) {
+		m.swapRecordedScores(below.ID, a, b)
+	}
+	switch id := v.Parts[0]; {
+	case cluster.IsVolume(m.State, id):
+		return
+	case m.agreed.IsReplicated(id):
+		m.swapRecordedScores(id, a, b)
 		return
 	}
 	for i := range m.status.Nodes {
 		n := &m.status.Nodes[i]
 		other, swaps := map[string]string{a: b, b: a}[n.Name]
-		if !swaps || len(n.Attributes) == 0 {
+		if !swaps {
 			continue
 		}
-		pairs := slices.Clone(n.Attributes[0].Pairs)
-		for k, p := range pairs {
-			if id, rates := strings.CutPrefix(p.Name, "master-"); rates && m.agreed.ServiceOf(id) == v {
-				pairs[k].Value = m.State.PromotionScore(cluster.ConfiguredID(id), other)
+		for _, set := range n.Attributes {
+			for _, p := range set.Pairs {
+				if id, rates := strings.CutPrefix(p.Name, "master-"); rates && m.agreed.ServiceOf(id) == v {
+					n.SetPromotionScore(id, m.State.PromotionScore(cluster.ConfiguredID(id), other))
+				}
 			}
 		}
-		n.Attributes = []cluster.AttrSet{{ID: n.Attributes[0].ID, Pairs: pairs}}
 	}
+}
+
+// swapRecordedScores is for a database or a volume, whose scores come from its record, and are no attributes.
+func (m *Model) swapRecordedScores(id, a, b string) {
+	node := func(name string) *cluster.NodeStatus {
+		return &m.status.Nodes[slices.IndexFunc(m.status.Nodes, func(n cluster.NodeStatus) bool { return n.Name == name })]
+	}
+	ofA, ofB := cluster.Value(node(a).Attributes, "master-"+id), cluster.Value(node(b).Attributes, "master-"+id)
+	node(a).SetPromotionScore(id, ofB)
+	node(b).SetPromotionScore(id, ofA)
 }
 
 func hopeless(when string, e *report.Effect) error {

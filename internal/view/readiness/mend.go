@@ -27,6 +27,9 @@ func (r *recovery) explain(v *cluster.Service, f *fate) report.Effect {
 		}
 		return e
 	}
+	if lack := r.lackOfCopy(v); lack != nil && maintained == nil {
+		return *lack
+	}
 	part, reason := r.obstacle(v)
 	cut := slices.DeleteFunc(slices.Clone(r.unplugged), func(u unplugged) bool { return u.Resource != part })
 	switch {
@@ -53,7 +56,7 @@ func (r *recovery) explain(v *cluster.Service, f *fate) report.Effect {
 		return report.Effect{Service: v.ID, Outcome: report.Stops, Why: "a resource that it depends on cannot start", Mend: &report.Mend{Command: "ha explain " + v.ID}}
 	}
 	e.Outcome, e.Mend = report.Stops, mendPlace(r.m.State, v, r.survivors)
-	for _, node := range r.survivors {
+	for _, node := range r.m.withCopy(v, r.survivors) {
 		for _, part := range v.Parts {
 			if lacks := cmp.Or(r.m.Unable[Place{part, node}], r.m.unfit[Place{v.ID, node}]); lacks != "" {
 				e.Why, e.Mend = fmt.Sprintf("%s cannot run %s: %s", node, part, lacks), nil

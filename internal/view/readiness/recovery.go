@@ -20,6 +20,7 @@ type damage struct {
 	lost      []loss
 	dead      []death
 	unplugged []unplugged
+	parted    []Place                   // the spares of volumes that lose the link to their primaries
 	missed    []*cluster.Service        // that are away already
 	detect    time.Duration             // until the lost nodes are missed
 	fence     report.Stage              // until all of them are off that can be
@@ -88,6 +89,7 @@ func (m *Model) recover(d *damage) *recovery {
 	}
 	r.revoke()
 	r.loseDatabases()
+	r.excludeCopies()
 	for _, u := range d.unplugged {
 		status.Migrations = nil // holding a guest would lift this ban
 		config.Locations = append(config.Locations, ban(fmt.Sprintf("the loss of link %d", u.link), u.Place))
@@ -237,7 +239,7 @@ func (r *recovery) effects() (out []report.Effect) {
 			}
 			setStages(&e, r.stages(v, f))
 		case len(to)+len(copiesLeft) < len(on)+len(copies):
-			e.Outcome = report.Fewer
+			e.Outcome, e.Why = report.Fewer, r.pauseOfWrites(v)
 		case v.VRRP && r.m.Proposed && len(r.m.instances(v, r.up)) < len(r.m.instances(v, r.m.up)):
 			e.Outcome = report.Fewer // a preview warns of each stop that no effect explains
 		case len(without(on, to...)) == 0:

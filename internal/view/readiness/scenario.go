@@ -126,6 +126,7 @@ func (m *Model) goOn(s *report.Scenario, f *failure, survivors []string, winner 
 		s.Then = NeedsCarrier
 	}
 	m.kill(d, f)
+	d.parted = m.partedCopies(survivors, f)
 	if len(d.lost)+len(d.dead) == 0 {
 		return
 	}
@@ -233,9 +234,12 @@ func (m *Model) standStill(s *report.Scenario, f *failure, alive []string, polic
 	}
 	for _, v := range m.agreed.Services() {
 		on, copies := m.where(v, m.up)
+		frozen := m.whyFrozen(v, alive, f)
 		switch to, copiesLeft := m.where(v, left); {
 		case len(on) > 0 && len(to) == 0 && v.Stateless && len(alive) > 0:
 			s.Effects = append(s.Effects, m.unplaced(v, d))
+		case len(to) > 0 && frozen != "":
+			s.Effects = append(s.Effects, report.Effect{Service: v.ID, Outcome: report.Waits, Why: frozen + ": " + why, Mend: m.mendStandstill(report.Waits)})
 		case len(on) > 0 && len(to) == 0:
 			s.Effects = append(s.Effects, report.Effect{Service: v.ID, Outcome: outcome, Why: why, Mend: m.mendStandstill(outcome)})
 		case v.VRRP && len(on) > 0 && !slices.Equal(on, to):

@@ -52,7 +52,7 @@ func CheckTime(cfg *cluster.Config, primitives []string) (longest time.Duration)
 func Unchecked(cfg *cluster.Config, primitives []string) (out []string) {
 	for _, id := range primitives {
 		r := cfg.FindResource(id)
-		if r == nil || slices.ContainsFunc(cfg.ChecksOf(r), NoticesHangs) {
+		if r == nil || slices.ContainsFunc(cfg.ChecksOf(r), NoticesHangs) || bindsCheckedPath(cfg, r) {
 			continue
 		}
 		agent, _ := cfg.FenceParams(r)
@@ -67,4 +67,14 @@ func Unchecked(cfg *cluster.Config, primitives []string) (out []string) {
 		}
 	}
 	return out
+}
+
+// bindsCheckedPath reports whether r is a bind mount of a directory that another member of its group checks.
+func bindsCheckedPath(cfg *cluster.Config, r *cluster.Resource) bool {
+	if r.Agent != cluster.MountAgent || !cluster.HasMountOption(cfg.Param(r, "options"), "bind") {
+		return false
+	}
+	checksSource := func(c cluster.Check) bool { return c.Path != "" && cluster.PathWithin(cfg.Param(r, "device"), c.Path) }
+	top := cluster.PathTo(cfg.Resources, r.ID)[0]
+	return slices.ContainsFunc(top.Children, func(member cluster.Resource) bool { return slices.ContainsFunc(member.Checks, checksSource) })
 }

@@ -83,7 +83,7 @@ func (m *Model) unverifiedNodes(v *cluster.Service) (all []report.Unverified) {
 	nodes := m.candidates(v)
 	for _, node := range nodes {
 		for _, e := range m.fitness.Of(v, node) {
-			if e.Verdict != fitness.Unverified {
+			if e.Verdict != fitness.Unverified || m.isCoveredByMirror(v, e) {
 				continue
 			}
 			i := slices.IndexFunc(all, func(u report.Unverified) bool { return u.Text == e.Text })

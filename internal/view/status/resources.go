@@ -254,7 +254,7 @@ func (d *resourceReader) describePrimitive(p Primitive, path []*cluster.Resource
 	p.Checks = d.checks(p)
 	mayRun, mayPromote, ticket := allowedByTickets(d.State, path)
 	p.Ticket = ticket
-	d.stopped = d.stopped || p.Options.Target == settings.RoleStopped || !mayRun
+	d.stopped = d.stopped || p.Options.Target == settings.RoleStopped || !mayRun || mountsStoppedVolume(d.State, p.ID)
 	p.Stopped = d.stopped
 	if service := d.agreed.ServiceOf(p.ID); service != nil {
 		p.Service, p.Wanted = service.ID, !p.Stopped && p.Managed && !p.Maintenance

@@ -72,6 +72,9 @@ func (v *View) services() (out []client.ServiceStatus) {
 			x.State, x.MaybeOn = client.ServiceUnknown, slices.Compact(slices.Sorted(slices.Values(slices.Concat(x.MaybeOn, unseen))))
 		}
 		x.Name = cluster.ServiceName(s, service.ID)
+		if volume := cluster.VolumeOf(s, service.ID); volume != nil {
+			x.Volume = volume.ID
+		}
 		out = append(out, x)
 	}
 	return out

@@ -1,7 +1,9 @@
 package status
 
 import (
+	"slices"
 	"strconv"
+	"strings"
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
@@ -19,7 +21,7 @@ func (v *View) volumes() (out []client.Volume) {
 		x := client.Volume{ID: id, Primary: record.Primary}
 		x.Frozen = cluster.VolumeReportOn(v.State.Member(record.Primary), id).Frozen
 		for _, c := range record.Copies {
-			x.Copies = append(x.Copies, volumeCopy(c, cluster.VolumeReportOn(v.State.Member(c.Node), id)))
+			x.Copies = append(x.Copies, v.volumeCopy(record, c))
 		}
 		out = append(out, x)
 	}
@@ -31,28 +33,63 @@ func (v *View) uncreatedVolume(id string) client.Volume {
 	_, pairs := v.State.Config.FenceParams(v.State.Config.FindResource(id))
 	params, _, _ := builtin.ParseVolume(pairs) // Invalid parameters name no copies.
 	for _, disk := range params.Disks {
-		x.Copies = append(x.Copies, client.VolumeCopy{Node: disk.Node, State: client.VolumeCopyMissing})
+		c := client.VolumeCopy{Node: disk.Node, State: client.VolumeCopyMissing}
+		c.Fault, c.Problem = v.whyDetached(id, disk.Node)
+		x.Copies = append(x.Copies, c)
 	}
 	return x
 }
 
-func volumeCopy(c volume.Copy, report cluster.VolumeReport) client.VolumeCopy {
+func (v *View) volumeCopy(record volume.Record, c volume.Copy) client.VolumeCopy {
+	_, peer := volume.CopiesOf(record, c.Node)
+	report := cluster.VolumeReportOn(v.State.Member(c.Node), record.Resource)
+	peerReport := cluster.VolumeReportOn(v.State.Member(peer.Node), record.Resource)
 	x := client.VolumeCopy{Node: c.Node, State: client.VolumeCopyStale}
 	switch {
 	case c.SetAside:
 		x.State = client.VolumeCopySetAside
+		return x
 	case c.Current:
 		x.State = client.VolumeCopyCurrent
 	case report.Synchronising:
 		x.State, x.Percent = client.VolumeCopySynchronising, report.Percent
 	}
+	// The node that notices a split brain first disconnects, so the other one may not notice it.
+	hasDiverged := report.Diverged || peerReport.Diverged
 	switch {
 	case report.DiskHangs:
-		x.Problem = "its disk does not respond"
-	case report.Diverged && !c.Current:
-		x.Problem = "it has diverged from the other copy"
+		x.Fault, x.Problem = client.VolumeDiskHangs, "its disk does not respond"
+	case hasDiverged && x.State == client.VolumeCopyStale:
+		x.Fault, x.Problem = client.VolumeDiverged, "it has diverged from the other copy"
+	default:
+		x.Fault, x.Problem = v.whyDetached(record.Resource, c.Node)
 	}
 	return x
+}
+
+// whyDetached returns the fault that keeps an online node from running its instance of a volume, if any.
+func (v *View) whyDetached(id, node string) (client.VolumeFault, string) {
+	m := v.State.Member(node)
+	if m == nil || m.State != cluster.NodeOnline || cluster.InstanceOn(v.State, m, id).Serves() {
+		return "", ""
+	}
+	if m.IsUnprepared(id) {
+		return client.VolumeUnprepared, v.State.WhyUnprepared(node, id)
+	}
+	for _, f := range v.Failures {
+		if f.Node == node && cluster.ConfiguredID(f.Resource) == id {
+			cause, _, _ := strings.Cut(f.Outcome, "; ") // The agent's advice follows.
+			return client.VolumeFailed, cause
+		}
+	}
+	return "", ""
+}
+
+// mountsStoppedVolume reports whether a primitive belongs to a volume whose mirror was stopped. Its user
+// has stopped the whole block.
+func mountsStoppedVolume(s *cluster.State, id string) bool {
+	volume := cluster.VolumeOf(s, id)
+	return volume != nil && volume.Mirror.Stopped
 }
 
 // VolumeText describes a volume in one line, without its name.
@@ -76,6 +113,8 @@ func VolumeText(x client.Volume) string {
 func VolumeCopyText(c client.VolumeCopy) string {
 	text := c.Node + " is " + string(c.State)
 	switch c.State {
+	case client.VolumeCopyMissing:
+		text = c.Node + " has no copy yet"
 	case client.VolumeCopySynchronising:
 		text += ", " + strconv.Itoa(c.Percent) + " %"
 	case client.VolumeCopyStale:
@@ -87,4 +126,12 @@ func VolumeCopyText(c client.VolumeCopy) string {
 		text += " (" + c.Problem + ")"
 	}
 	return text
+}
+
+// Volume returns the volume with an ID, or nil.
+func Volume(s *client.Status, id string) *client.Volume {
+	if i := slices.IndexFunc(s.Volumes, func(v client.Volume) bool { return v.ID == id }); i >= 0 {
+		return &s.Volumes[i]
+	}
+	return nil
 }

@@ -29,3 +29,8 @@ func CopyWord(state client.CopyState) string {
 	}
 	return string(state)
 }
+
+// HasPrimary reports whether a resource is a database or a volume, whose users know a primary, and no promoted instance.
+func HasPrimary(s *client.Status, id string) bool {
+	return s.Database(id) != nil || Volume(s, id) != nil
+}

@@ -14,7 +14,8 @@ import (
 // that of the resource at which clients arrive, which also provides the sums of older outages.
 func namedRecord(s *cluster.State, n *cluster.NamedService, asOf time.Time) *cluster.Record {
 	var records []*cluster.Record
-	others := slices.DeleteFunc(n.Resources(), func(v *cluster.Service) bool { return v == n.Front() })
+	// An outage of the storage is one of Main too, unless that is stopped.
+	others := slices.DeleteFunc(slices.Concat([]*cluster.Service{n.Main}, n.Addresses), func(v *cluster.Service) bool { return v == n.Front() })
 	for _, v := range append([]*cluster.Service{n.Front()}, others...) {
 		isUnusedAddress := v != n.Main && v.Stopped && !n.Main.Stopped
 		if r := s.Chronicle.Service(v); isConfigured(r) && !isUnusedAddress {
