@@ -60,7 +60,7 @@ groups:
         labels: {severity: critical}
         annotations: {summary: "The fence device {{ $labels.device }} does not work"}
       - alert: HATrouble
-        expr: max by (job, code, object) (ha_warning{level="error", code!~"no-quorum|node-lost|node-off|last-node|not-running|fence-device.*|archive-.*|clocks-apart"})
+        expr: max by (job, code, object) (ha_warning{level="error", code!~"no-quorum|node-lost|node-off|last-node|not-running|fence-device.*|archive-.*|volume-frozen|clocks-apart"})
         for: 5m
         labels: {severity: critical}
         annotations: {summary: "ha status shows the error {{ $labels.code }} {{ $labels.object }}"}
@@ -131,6 +131,19 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations: {summary: "The replica of {{ $labels.database }} on {{ $labels.node }} is {{ $value | humanize1024 }}B behind"}
+      - alert: HAVolumeFrozen
+        expr: max by (job, volume) (ha_volume_frozen == 1 and on (job, instance) ha_quorate == 1)
+        for: 30s
+        labels: {severity: critical}
+        annotations: {summary: "Writes to {{ $labels.volume }} are frozen, because its primary has lost the other copy"}
+      # A resync needs no action while it progresses.
+      - alert: HAVolumeNotMirrored
+        expr: |
+          max by (job, volume, node) (ha_volume_copy_state{state!="current"} and on (job, instance) ha_quorate == 1)
+          unless on (job, volume, node) delta(ha_volume_copy_progress_ratio[30m]) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "The copy of {{ $labels.volume }} on {{ $labels.node }} is not current, and no resync progresses: see ha status"}
       - alert: HAAlertsFail
         expr: max by (job, object) (ha_warning{code="alert-fails"} and on (job, instance) ha_quorate == 1)
         for: 5m

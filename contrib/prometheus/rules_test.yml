@@ -112,3 +112,22 @@ tests:
           - {labels: '{alertname="HAArchiveBehind"}', value: 1}
           - {labels: '{alertname="HADatabaseDiskFills"}', value: 1}
           - {labels: '{alertname="HAReplicaLags"}', value: 1}
+  - name: a resync that progresses is no alert, unlike a stalled one, a stale copy and a freeze
+    interval: 1m
+    input_series:
+      - {series: 'ha_quorate{job="c",instance="a"}', values: 1+0x20}
+      - {series: 'ha_volume_copy_state{job="c",instance="a",volume="whole",node="b",state="current"}', values: 1+0x20}
+      - {series: 'ha_volume_copy_state{job="c",instance="a",volume="stale",node="b",state="stale"}', values: 1+0x20}
+      - {series: 'ha_volume_copy_state{job="c",instance="a",volume="busy",node="b",state="synchronising"}', values: 1+0x20}
+      - {series: 'ha_volume_copy_progress_ratio{job="c",instance="a",volume="busy",node="b"}', values: 0+0.01x20}
+      - {series: 'ha_volume_copy_state{job="c",instance="a",volume="stalled",node="b",state="synchronising"}', values: 1+0x20}
+      - {series: 'ha_volume_copy_progress_ratio{job="c",instance="a",volume="stalled",node="b"}', values: 0.5+0x20}
+      - {series: 'ha_volume_frozen{job="c",instance="a",volume="whole"}', values: 0+0x20}
+      - {series: 'ha_volume_frozen{job="c",instance="a",volume="frozen"}', values: 1+0x20}
+    promql_expr_test:
+      - expr: count by (alertname, volume) (ALERTS{alertstate="firing"})
+        eval_time: 18m
+        exp_samples:
+          - {labels: '{alertname="HAVolumeNotMirrored",volume="stale"}', value: 1}
+          - {labels: '{alertname="HAVolumeNotMirrored",volume="stalled"}', value: 1}
+          - {labels: '{alertname="HAVolumeFrozen",volume="frozen"}', value: 1}

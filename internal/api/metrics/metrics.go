@@ -72,6 +72,7 @@ func (c *collector) Collect(out chan<- prometheus.Metric) {
 	s.resources()
 	s.site()
 	s.databases()
+	s.volumes()
 	s.operations()
 	s.alerts()
 	s.readiness(judged.Readiness(c.source.Forecaster().Current(context.Background(), false).Report))
