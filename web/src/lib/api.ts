@@ -27,6 +27,7 @@ export interface Status {
   services?: ServiceStatus[];
   named_services?: NamedService[];
   databases?: Database[];
+  volumes?: Volume[];
   failures?: Failure[];
   reboot?: Reboot;
   devices?: Device[];
@@ -125,6 +126,7 @@ export interface ServiceStatus {
   stateless?: boolean;
   unmanaged?: boolean;
   unserved?: string;
+  volume?: string;
   on?: string[];
   replicas?: string[];
   maybe_on?: string[];
@@ -134,6 +136,7 @@ export interface ServiceStatus {
 export interface NamedService {
   name: string;
   resources: string[];
+  volumes?: string[];
   state: 'up' | 'at-risk' | 'down' | 'stopped';
   on?: string[];
   reason?: string;
@@ -169,6 +172,20 @@ export interface Copy {
 
 export interface CopyFinding {
   text: string;
+}
+
+export interface Volume {
+  id: string;
+  primary?: string;
+  frozen?: boolean;
+  copies: VolumeCopy[];
+}
+
+export interface VolumeCopy {
+  node: string;
+  state: 'missing' | 'current' | 'stale' | 'synchronising' | 'set-aside';
+  percent?: number;
+  problem?: string;
 }
 
 export interface Failure {

@@ -27,6 +27,8 @@ export interface ResourceView extends Omit<Resource, 'on'> {
   /** Those of all balanced addresses in the resource. */
   backends: Backend[];
   database?: Database;
+  /** The ID of the volume whose mirror or mounts it is. */
+  volume?: string;
   unserved?: string;
   /** Those of all its primitives. */
   checks: CheckStatus[];
@@ -130,6 +132,7 @@ export function resourcesOf(status: Status): ResourceView[] {
         : [resource.agent, resource.takeover?.toUpperCase()].filter(Boolean).join(', '),
       movable: kind !== 'clone' && !resource.takeover,
       restarting,
+      volume: service.volume,
       unserved: service.unserved,
       checks: primitives.flatMap((p) => p.checks ?? []),
       stateless: Boolean(service.stateless),

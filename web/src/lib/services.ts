@@ -1,5 +1,5 @@
 // Joins each service that the daemon names with its resources. The daemon decides its state.
-import type { Mend, NamedService, Status } from './api.ts';
+import type { Mend, NamedService, Status, Volume } from './api.ts';
 import { list } from './format.js';
 import type { ResourceView } from './resources.ts';
 
@@ -23,7 +23,10 @@ export interface ServiceView {
   main: ResourceView;
   /** Its virtual IPs, except those that are inside the main resource. */
   addresses: ResourceView[];
-  /** The main resource, followed by the addresses. */
+  /** The mirrors and mounts of its volumes, except the main resource. */
+  storage: ResourceView[];
+  volumes: Volume[];
+  /** The main resource, followed by the addresses and the storage. */
   resources: ResourceView[];
   /** The IDs of all its resources and their members. */
   ids: string[];
@@ -32,14 +35,17 @@ export interface ServiceView {
 
 const stateMarks = { up: 'ok', 'at-risk': 'warn', down: 'bad', stopped: 'off' };
 
-function composedOf(resources: ResourceView[]) {
-  const [main, ...addresses] = resources;
-  const primitives = resources.flatMap((resource) => resource.primitives.map((primitive) => primitive.id));
+function composedOf(resources: ResourceView[], volumes: Volume[] = []) {
+  const [main, ...others] = resources;
+  const addresses = others.filter((resource) => !resource.volume);
+  const storage = others.filter((resource) => resource.volume);
+  const primitives = [main, ...addresses].flatMap((resource) => resource.primitives.map((primitive) => primitive.id));
   const madeOf = addresses.length ? list(primitives) : main.madeOf;
-  return { main, addresses, resources, madeOf, ids: resources.flatMap((resource) => resource.names) };
+  const ids = resources.flatMap((resource) => resource.names);
+  return { main, addresses, storage, volumes, resources, madeOf, ids };
 }
 
-function fromNamed(service: NamedService, resources: ResourceView[]): ServiceView {
+function fromNamed(service: NamedService, resources: ResourceView[], volumes?: Volume[]): ServiceView {
   const { name, on = [], reason, remedy, fix, needs_action: needsAction } = service;
   const state = service.state.replace('-', ' ');
   return {
@@ -53,7 +59,7 @@ function fromNamed(service: NamedService, resources: ResourceView[]): ServiceVie
     remedy,
     fix,
     needsAction,
-    ...composedOf(resources),
+    ...composedOf(resources, volumes),
   };
 }
 
@@ -69,7 +75,8 @@ export function servicesOf(status: Status, resources: ResourceView[]): ServiceVi
   const byID = new Map(resources.map((resource) => [resource.id, resource]));
   return status.named_services.map((service) => {
     const own = service.resources.map((id) => byID.get(id)!);
-    return fromNamed(service, own);
+    const volumes = status.volumes?.filter(({ id }) => service.volumes?.includes(id));
+    return fromNamed(service, own, volumes);
   });
 }
 

@@ -5,6 +5,7 @@
   import { href } from '../lib/route.svelte.js';
   import type { ServiceView } from '../lib/services.ts';
   import Checks from '../parts/Checks.svelte';
+  import Copies from '../parts/Copies.svelte';
   import Events from '../parts/Events.svelte';
   import Some from '../parts/Some.svelte';
   import Facts from './Facts.svelte';
@@ -36,6 +37,12 @@
         {#snippet children(services: ServiceView[])}<Services {services} />{/snippet}
       </Some>
     </section>
+    {#each cluster.shown.flatMap((service) => service.volumes) as volume (volume.id)}
+      <section>
+        <h2>Volume {volume.id}</h2>
+        <Copies {volume} />
+      </section>
+    {/each}
     {#if checked.length}
       <section>
         <h2>Health checks</h2>

@@ -2,6 +2,7 @@
   import { useCluster } from '../lib/cluster.svelte.ts';
   import { live } from '../lib/live.svelte.js';
   import { lasting, outage, outcome } from '../lib/words.js';
+  import Copies from '../parts/Copies.svelte';
   import Events from '../parts/Events.svelte';
   import Forecast from '../parts/Forecast.svelte';
   import Mark from '../parts/Mark.svelte';
@@ -46,8 +47,22 @@
         </span>
       </li>
     {/each}
+    {#each service.storage as part (part.id)}
+      <li>
+        <Mark is={part.mark} /><span class="grow">
+          <b>{part.id}</b>
+          {part.text}<small>{part.kind}: {part.madeOf}</small>
+        </span>
+      </li>
+    {/each}
   </ul>
 </section>
+{#each service.volumes as volume (volume.id)}
+  <section>
+    <h2>Volume {volume.id}</h2>
+    <Copies {volume} />
+  </section>
+{/each}
 <Traffic {service} />
 {#if main.database}<Replication database={main.database} />{/if}
 {#each service.resources as { id, failures } (id)}<Failures resource={id} {failures} />{/each}
