@@ -132,7 +132,7 @@ groups:
         labels: {severity: warning}
         annotations: {summary: "The replica of {{ $labels.database }} on {{ $labels.node }} is {{ $value | humanize1024 }}B behind"}
       - alert: HAVolumeFrozen
-        expr: max by (job, volume) (ha_volume_frozen == 1 and on (job, instance) ha_quorate == 1)
+        expr: max by (job, volume) (ha_volume_frozen) == 1
         for: 30s
         labels: {severity: critical}
         annotations: {summary: "Writes to {{ $labels.volume }} are frozen, because its primary has lost the other copy"}

@@ -123,7 +123,7 @@ tests:
       - {series: 'ha_volume_copy_state{job="c",instance="a",volume="stalled",node="b",state="synchronising"}', values: 1+0x20}
       - {series: 'ha_volume_copy_progress_ratio{job="c",instance="a",volume="stalled",node="b"}', values: 0.5+0x20}
       - {series: 'ha_volume_frozen{job="c",instance="a",volume="whole"}', values: 0+0x20}
-      - {series: 'ha_volume_frozen{job="c",instance="a",volume="frozen"}', values: 1+0x20}
+      - {series: 'ha_volume_frozen{job="c",instance="b",volume="frozen"}', values: 1+0x20}
     promql_expr_test:
       - expr: count by (alertname, volume) (ALERTS{alertstate="firing"})
         eval_time: 18m

@@ -94,6 +94,12 @@ func numberLinks(w *world) {
 	})
 }
 
+// servesWithoutQuorum leaves alpha as the survivor of a pair that has not fenced its peer.
+func servesWithoutQuorum(w *world) {
+	w.loseQuorum()
+	w.local.Own = w.state.Member("alpha").History
+}
+
 func stopVolume(w *world) {
 	w.change(func(s *cluster.State) {
 		cfg := config.Editable(&s.Config)
@@ -148,6 +154,8 @@ func TestScreensShowAVolumeWithItsService(t *testing.T) {
 		{"a resync is one problem", "status", syncingVolume, "! data has one current copy: beta is synchronising, 64 %", "no spare"},
 		{"a new disk needs a rebuild", "status", volumeWith(shopOnVolume, currentCopy, staleCopy, failedAttachOn("beta")), "ha volume rebuild data beta", "ha resource cleanup"},
 		{"a stopped volume explains the outage", "status", volumeWith(shopOnVolume, currentCopy, currentCopy, stopVolume), "data is stopped, as requested. All other services are up. next: run: ha resource start data", "recovering"},
+		{"a primary without quorum is frozen", "status", volumeWith(shopOnVolume, currentCopy, currentCopy, servesWithoutQuorum), "writes to data are frozen", "journalctl"},
+		{"unless it writes alone", "status", volumeWith(shopOnVolume, currentCopy, staleCopy, servesWithoutQuorum), "has no quorum", "frozen"},
 		{"the forecast has one row", "ready", wholeVolume, "shop alpha", "data-mounts"},
 		{"the mounts need no further check", "ready shop", wholeVolume, "shop runs on alpha, and is ready", "whether data"},
 		{"a stale copy is no spare", "ready shop", syncingVolume, "alpha fails stops the copy of data on beta is not current", "moves to beta"},

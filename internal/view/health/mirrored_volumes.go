@@ -146,10 +146,17 @@ func (f *facts) stoppedVolume(volume *cluster.NamedVolume) (p problem, stopped b
 
 func findFrozenVolumes(f *facts) (out []problem) {
 	for _, v := range f.Volumes {
-		if v.Frozen && f.active() {
-			text := fmt.Sprintf("writes to %s are frozen, because %s has lost the other copy", v.ID, v.Primary)
-			out = append(out, f.volumeProblem(v, text, "they continue when the cluster has excluded that copy; if this lasts, run on "+v.Primary+": journalctl -u ha"))
+		// Without quorum, the report of another node may be outdated.
+		if !v.Frozen || !f.Current() && v.Primary != f.Node {
+			continue
 		}
+		text := fmt.Sprintf("writes to %s are frozen, because %s has lost the other copy", v.ID, v.Primary)
+		hint := "they continue when the cluster has excluded that copy; if this lasts, run on " + v.Primary + ": journalctl -u ha"
+		if !f.Current() {
+			lack := f.lackOfQuorum()
+			text, hint = text+"; "+lack.reason, cmp.Or(lack.remedy, "they continue when it has quorum")
+		}
+		out = append(out, f.volumeProblem(v, text, hint))
 	}
 	return out
 }

@@ -299,6 +299,9 @@ func findFailures(f *facts) (out []problem) {
 	for _, x := range f.Failures {
 		id := cluster.ConfiguredID(x.Resource)
 		p := problem{object: x.Resource, resource: id, text: fmt.Sprintf("%s of %s failed on %s", x.Operation, x.Resource, x.Node), fix: cleanup(id)}
+		if cluster.IsVolume(f.State, id) { // single-copy or volume-blocked has the remedy
+			p.fix = nil
+		}
 		if x.Bars {
 			p.text += ", so it may not run there"
 		} else if x.Operation == "start" && f.State.Agreed().RetriesStart(id) {

@@ -19,13 +19,24 @@ func (v *View) volumes() (out []client.Volume) {
 			continue
 		}
 		x := client.Volume{ID: id, Primary: record.Primary}
-		x.Frozen = cluster.VolumeReportOn(v.State.Member(record.Primary), id).Frozen
+		x.Frozen = cluster.VolumeReportOn(v.State.Member(record.Primary), id).Frozen || v.freezesWithoutQuorum(record)
 		for _, c := range record.Copies {
 			x.Copies = append(x.Copies, v.volumeCopy(record, c))
 		}
 		out = append(out, x)
 	}
 	return out
+}
+
+// freezesWithoutQuorum reports whether this node is a primary that has lost a current copy, and can
+// commit neither its exclusion nor a report of the freeze.
+func (v *View) freezesWithoutQuorum(record volume.Record) bool {
+	_, peer := volume.CopiesOf(record, v.Node)
+	if v.Quorate || record.Primary != v.Node || !peer.Current {
+		return false
+	}
+	spare := v.Member(peer.Node)
+	return spare != nil && !spare.Reachable && slices.Contains(v.Primitive(record.Resource).PromotedOn(), v.Node)
 }
 
 func (v *View) uncreatedVolume(id string) client.Volume {
