@@ -83,9 +83,15 @@ export function servicesOf(status: Status, resources: ResourceView[]): ServiceVi
 /** Sorts the services that need attention first. */
 export const urgency = ({ mark }: ServiceView) => ({ bad: 0, unknown: 0, warn: 1 })[mark] ?? 2;
 
-/** Returns the mark of a service on a node. That of the main resource comes before those of its addresses. */
-export const placeOf = (service: ServiceView, node: string) =>
-  service.resources.map((resource) => resource.places.get(node)).find(Boolean);
+/**
+ * Returns the mark of a service on a node. That of the main resource comes before those of its addresses.
+ * A node that has only its volume does not serve it.
+ */
+export function placeOf({ main, addresses, storage }: ServiceView, node: string) {
+  const first = (resources: ResourceView[]) => resources.map((resource) => resource.places.get(node)).find(Boolean);
+  const ofStorage = first(storage);
+  return first([main, ...addresses]) ?? (ofStorage === 'ok' ? 'copy' : ofStorage);
+}
 
 /** Returns the virtual IPs of a service that a node holds, apart from those inside its main resource. */
 export const addressesOn = (service: ServiceView, node: string) =>
