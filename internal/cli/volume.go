@@ -44,19 +44,12 @@ func printVolumes(out io.Writer, st style, volumes []client.Volume) {
 	}
 }
 
-func findVolume(s *client.Status, id string) *client.Volume {
-	if i := slices.IndexFunc(s.Volumes, func(v client.Volume) bool { return v.ID == id }); i >= 0 {
-		return &s.Volumes[i]
-	}
-	return nil
-}
-
 func volumeNamed(ctx context.Context, id string) (*client.Volume, error) {
 	s, err := connect().Status(ctx)
 	if err != nil {
 		return nil, err
 	}
-	if v := findVolume(s, id); v != nil && len(v.Copies) > 0 {
+	if v := status.Volume(s, id); v != nil && len(v.Copies) > 0 {
 		return v, nil
 	}
 	return nil, usage("there is no volume %q; 'ha status' lists the volumes, and 'ha apply' adds a volume block", id)
@@ -155,7 +148,7 @@ func (c *volumeCommand) await(id string, wanted func(client.Volume) bool) error 
 		if s.Index < c.index {
 			return false
 		}
-		v := findVolume(s, id)
+		v := status.Volume(s, id)
 		if v == nil {
 			failure = errRemoved
 			return true
