@@ -8,7 +8,7 @@ PACKAGES ?= ./...
 TESTFLAGS ?=
 export PACKAGES TESTFLAGS
 
-.PHONY: install package build check formatted test race release-check release-parts release-deps seeds acceptance conformance web demo demo-web bench bench-postgres bench-guests clean
+.PHONY: install package build check formatted test race release-check release-parts release-deps seeds acceptance conformance web demo demo-web bench bench-postgres bench-guests bench-volumes clean
 build: # one static binary, bin/ha
 	CGO_ENABLED=0 go build -trimpath -ldflags '$(LDFLAGS)' -o bin/ha ./cmd/ha
 
@@ -104,6 +104,10 @@ bench-postgres: build # as root, on Debian: the built-in PostgreSQL and Patroni 
 bench-guests: build # as root, on Debian: the recovery of a container, and the live migration of a guest
 	scripts/test-deps ci
 	HA_BINARY=$(CURDIR)/bin/ha go test -run XXX -bench 'ContainerRecovery|VM' -benchtime $(ROUNDS)x -timeout 0 ./internal/testbed/lab
+
+bench-volumes: build # as root, on Debian: a mirrored volume beside the OCF recipe for DRBD and a local disk
+	scripts/test-deps ci
+	HA_BINARY=$(CURDIR)/bin/ha go test -run XXX -bench Volumes -benchtime $(ROUNDS)x -timeout 0 ./internal/testbed/acceptance
 
 conformance: build # prints the tables of docs/reference/ocf-agents.md
 	scripts/test-deps conformance
