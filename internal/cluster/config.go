@@ -94,6 +94,9 @@ func (d Detection) StallTime() time.Duration {
 	return max(4*d.Resolve().DeadTime, time.Second)
 }
 
+// Softdog, as the device of a Watchdog, is the kernel's software watchdog, whose module the daemon loads.
+const Softdog = "softdog"
+
 // Watchdog is a device that resets the host when it is not fed in time.
 type Watchdog struct {
 	Device  string        `json:"device"`
