@@ -61,6 +61,8 @@ type UnitFacts struct {
 	AddressProblem string `json:"address_problem,omitempty"` // why it cannot be used here
 	NonlocalBind   bool   `json:"nonlocal_bind,omitempty"`   // programs may bind it while another node has it
 
+	Beside []netip.Addr `json:"beside,omitempty"` // the host's addresses on the interface of the address's network
+
 	ListensUDP     []netip.AddrPort  `json:"listens_udp,omitempty"`
 	HostPorts      []uint16          `json:"host_ports,omitempty"`      // on which any program of the host listens by TCP
 	StartTimeout   time.Duration     `json:"start_timeout,omitempty"`   // that the cluster uses by default
@@ -77,6 +79,8 @@ type UnitFacts struct {
 	DataSigns []string          `json:"data_signs,omitempty"` // the directories in which it seems to keep data
 	Data      []DataPath        `json:"data,omitempty"`       // one for each of the question's, in that order
 	Accounts  map[string]string `json:"accounts,omitempty"`   // "UID:GID" by name, of the users that it runs as
+
+	HasSoftdog bool `json:"has_softdog,omitempty"` // the host's kernel has that module; it is set only with FindData
 }
 
 // DataPath is a directory with a unit's data, and the file system that holds it on one node.

@@ -48,9 +48,11 @@ type VolumeRequest struct {
 	Do     VolumeAction `json:"do"`
 	DryRun bool         `json:"dry_run,omitempty"` // make the checks, and change nothing
 	Repair bool         `json:"repair,omitempty"`  // for VolumeVerify: overwrite differing blocks with those of the primary
-	// Disks are those of the dry run's answer. No other disk is overwritten. In a dry run of VolumeRebuild,
-	// they may name a disk that the configuration does not have yet.
+	// Disks are those of the dry run's answer. No other disk is overwritten. A dry run may name disks that
+	// the configuration does not have yet.
 	Disks []VolumeDisk `json:"disks,omitempty"`
+	Link  int          `json:"link,omitempty"` // for a dry run of VolumeCreate, if the configuration does not have the volume yet
+	Data  *VolumeData  `json:"data,omitempty"` // for VolumeCopyIn and VolumeCopyOut
 }
 
 // VolumeAction is what a VolumeRequest asks for.
@@ -79,6 +81,8 @@ type VolumeAnswer struct {
 	FormerSize int64 `json:"former_size,omitempty"`
 	// Different is the number of bytes in the blocks in which VolumeVerify has found the copies to differ.
 	Different int64 `json:"different,omitempty"`
+	// Progress answers VolumeCopyIn and VolumeCopyOut.
+	Progress *VolumeProgress `json:"progress,omitempty"`
 }
 
 // VolumeDisk is the disk below a copy.
@@ -86,4 +90,7 @@ type VolumeDisk struct {
 	Node string `json:"node"`
 	Path string `json:"path"`
 	Size int64  `json:"size"` // in bytes
+	// Model and Thin are only in the answer to VolumeDescribeDisk.
+	Model string `json:"model,omitempty"`
+	Thin  bool   `json:"thin,omitempty"` // it takes its blocks from a pool, which can run full
 }

@@ -1,6 +1,7 @@
 package config
 
 import (
+	"fmt"
 	"path"
 	"slices"
 	"strings"
@@ -158,19 +159,28 @@ func (r *reader) volume(block *hcl.Block) {
 var hostDirectories = []string{"/boot", "/dev", "/etc/ha", "/proc", "/run", "/sys", "/usr/sbin", "/var/lib/drbd", "/var/lib/ha", volumeMountRoot}
 
 func (c *body) checkVolumeDirectories(directories []string) {
-	at := c.where[c.at+".directories"]
 	for i, directory := range directories {
-		overlaps := func(other string) bool {
-			return cluster.PathWithin(directory, other) || cluster.PathWithin(other, directory)
-		}
-		if !path.IsAbs(directory) || path.Clean(directory) != directory {
-			c.errorf(at, `write for example "/var/lib/mysql"`, "%s: directories: %q is not a plain absolute path", c.at, directory)
-		} else if n := slices.IndexFunc(hostDirectories, overlaps); n >= 0 {
-			c.errorf(at, "name the directory of the service", "%s: directories: %s overlaps %s, which each host needs for itself", c.at, directory, hostDirectories[n])
-		} else if n := slices.IndexFunc(directories[:i], overlaps); n >= 0 {
-			c.errorf(at, "keep only the outer one", "%s: directories: %s overlaps %s", c.at, directory, directories[n])
+		if problem, hint := VolumeDirectoryProblem(directory, directories[:i]); problem != "" {
+			c.errorf(c.where[c.at+".directories"], hint, "%s: directories: %s", c.at, problem)
 		}
 	}
+}
+
+// VolumeDirectoryProblem returns why a volume that has other directories cannot take this one, or nothing.
+func VolumeDirectoryProblem(directory string, others []string) (problem, hint string) {
+	overlaps := func(other string) bool {
+		return cluster.PathWithin(directory, other) || cluster.PathWithin(other, directory)
+	}
+	if !path.IsAbs(directory) || path.Clean(directory) != directory {
+		return fmt.Sprintf("%q is not a plain absolute path", directory), `write for example "/var/lib/mysql"`
+	}
+	if n := slices.IndexFunc(hostDirectories, overlaps); n >= 0 {
+		return fmt.Sprintf("%s overlaps %s, which each host needs for itself", directory, hostDirectories[n]), "name the directory of the service"
+	}
+	if n := slices.IndexFunc(others, overlaps); n >= 0 {
+		return fmt.Sprintf("%s overlaps %s", directory, others[n]), "keep only the outer one"
+	}
+	return "", ""
 }
 
 // checkVolumeMountOptions refuses the options with which a synced write may not have reached the disks.

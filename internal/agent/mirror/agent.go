@@ -36,6 +36,9 @@ type Agent struct {
 	// formatting is held while a disk is checked and overwritten, because two volumes may name the same one.
 	formatting sync.Mutex
 
+	transfers transferJobs
+	guards    hostGuards
+
 	mu        sync.Mutex
 	instances map[string]*instance
 }
@@ -43,6 +46,7 @@ type Agent struct {
 // Open returns the agent of a daemon. It starts nothing until this node has a volume.
 func Open(host plugin.Host) (plugin.Agent, error) {
 	a := &Agent{host: host, instances: map[string]*instance{}}
+	a.transfers.last = map[string]*transferJob{}
 	a.ctx, a.close = context.WithCancel(context.Background())
 	a.socket = handlerSocket{path: socketPath(host), deliver: a.deliver}
 	return a, nil
@@ -106,11 +110,12 @@ func (a *Agent) Duties() plugin.Duties {
 	return plugin.Duties{Refresh: a.refresh, Collect: a.collect, Servers: map[string]plugin.Server{stream.ProtocolVolume: a.serve}}
 }
 
-func (a *Agent) refresh(state *cluster.State, _ *event.Local, _ bool) {
+func (a *Agent) refresh(state *cluster.State, _ *event.Local, routine bool) {
 	for _, record := range state.Volumes {
 		if own, _ := volume.CopiesOf(record, a.host.Node); own.Node == "" {
 			continue
 		}
+		a.guardHost(state, routine)
 		if _, err := a.instance(record.Resource); err != nil && a.ctx.Err() == nil {
 			a.host.Log.Error("cannot watch a volume", "volume", record.Resource, "error", err)
 		}

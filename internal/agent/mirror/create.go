@@ -13,6 +13,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/cluster/volume"
 	"linuxha/internal/config"
 	"linuxha/internal/driver/sockets"
@@ -23,6 +24,9 @@ const (
 	firstMinor = 100
 	firstPort  = 7800
 )
+
+// bytesPerInode is ext4's usual ratio. By default, a large volume would have room for fewer files.
+const bytesPerInode = 16 << 10
 
 // formatTime limits the work on one disk.
 const formatTime = 10 * time.Minute
@@ -44,15 +48,18 @@ func newCreation(host plugin.Host, id string) creation {
 	return creation{&drbd{host: host, id: id, name: "ha.new-" + id}}
 }
 
-// checkBlank fails unless disk is this node's disk of a volume that was not created, and is free to be formatted.
-func (c creation) checkBlank(ctx context.Context, disk string) (b blankDisk, err error) {
+// checkConfigured fails unless the volume's block names disk for this node.
+func (c creation) checkConfigured(disk string) error {
 	configured, err := c.disk()
-	switch {
-	case err != nil:
-		return b, err
-	case configured != disk:
-		return b, errors.New("the configuration has just changed; try again")
-	case volume.Exists(cluster.VolumeRecord(c.host.State(), c.id)):
+	if err == nil && configured != disk {
+		return errors.New("the configuration has just changed; try again")
+	}
+	return err
+}
+
+// checkBlank fails unless the volume was not created, and disk is free to be formatted.
+func (c creation) checkBlank(ctx context.Context, disk string) (b blankDisk, err error) {
+	if volume.Exists(cluster.VolumeRecord(c.host.State(), c.id)) {
 		return b, fmt.Errorf("volume %s was created already; to replace a disk, run 'ha volume rebuild'; "+
 			"to give up its data, remove its block, and run 'ha volume forget %[1]s'", c.id)
 	}
@@ -60,6 +67,9 @@ func (c creation) checkBlank(ctx context.Context, disk string) (b blankDisk, err
 		return b, err
 	}
 	if err := loadModule(ctx); err != nil {
+		return b, err
+	}
+	if err := checkDRBDUnits(ctx); err != nil {
 		return b, err
 	}
 	// A daemon that was killed during a creation has left its resource, which holds the disk.
@@ -134,7 +144,7 @@ func (c creation) makeFileSystem(ctx context.Context, record volume.Record, disk
 	if err := c.adm(ctx, "primary", "--force"); err != nil {
 		return err
 	}
-	return c.change(ctx, "mkfs.ext4", "-q", "-b", "4096", "-E", "nodiscard", "-d", skeleton, devicePath(record.Minor))
+	return c.change(ctx, "mkfs.ext4", "-q", "-b", "4096", "-i", strconv.Itoa(bytesPerInode), "-E", "nodiscard", "-d", skeleton, devicePath(record.Minor))
 }
 
 // release takes the resource down even if the request was cancelled.
@@ -145,66 +155,125 @@ func (c creation) release(ctx context.Context) error {
 	return errors.Join(err, removeIfExists(c.file(resourceSuffix)))
 }
 
-// create checks both disks, formats them, and commits the record last. Until then nothing uses the disks.
-func (in *instance) create(ctx context.Context, by string, dryRun bool) (*client.VolumeAnswer, error) {
-	params, err := in.params()
+// layout returns the parameters with which a request would create the volume.
+func (c creation) layout(r client.VolumeRequest) (builtin.VolumeParams, error) {
+	var requested []string
+	for _, disk := range r.Disks {
+		requested = append(requested, disk.Node+"="+disk.Path)
+	}
+	if r.DryRun && r.Disks != nil && !c.host.Configured(c.id) {
+		link := strconv.Itoa(max(r.Link, 1))
+		return parseParams([]cluster.NVPair{{Name: "disks", Value: strings.Join(requested, " ")}, {Name: "link", Value: link}})
+	}
+	params, err := c.params()
+	isChanged := func(disk client.VolumeDisk) bool { return params.DiskOn(disk.Node) != disk.Path }
+	if err == nil && slices.ContainsFunc(r.Disks, isChanged) {
+		return params, fmt.Errorf("the configuration of %s does not have the disks %s", c.id, strings.Join(requested, " and "))
+	}
+	return params, err
+}
+
+// plannedVolume is a creation that has passed all checks.
+type plannedVolume struct {
+	own, peer client.VolumeDisk
+	change    volume.Change
+	record    volume.Record // after the change
+	size      int64         // in KiB
+}
+
+// plan checks both nodes, and changes nothing.
+func (c creation) plan(ctx context.Context, params builtin.VolumeParams) (p plannedVolume, err error) {
+	if params.DiskOn(c.host.Node) == "" {
+		return p, fmt.Errorf("the volume %s has no disk on %s", c.id, c.host.Node)
+	}
+	for _, disk := range params.Disks {
+		if disk.Node == c.host.Node {
+			p.own = client.VolumeDisk{Node: disk.Node, Path: disk.Path}
+		} else {
+			p.peer = client.VolumeDisk{Node: disk.Node, Path: disk.Path}
+		}
+	}
+	own, err := c.checkBlank(ctx, p.own.Path)
+	if err != nil {
+		return p, err
+	}
+	other, err := ask(ctx, c.host, p.peer.Node, question{Volume: c.id, About: aboutBlank, Disk: p.peer.Path})
+	if err != nil {
+		return p, err
+	}
+	p.own.Size, p.peer.Size = own.Size, other.Blank.Size
+	p.size = usableSize(min(p.own.Size, p.peer.Size))
+	p.change = volume.Change{Kind: volume.Create, Node: c.host.Node, ID: newCopyID(c.id), Peer: p.peer.Node, PeerID: newCopyID(c.id)}
+	if p.change.Minor, p.change.Port, err = chooseNumbers(c.host.State().Volumes, params.Port, own, other.Blank); err != nil {
+		return p, err
+	}
+	return p, checkPort(ctx, c.host, p.peer.Node, portTest{Link: params.Link, Port: p.change.Port})
+}
+
+// format writes to both disks. Nothing uses them until the record is committed.
+func (c creation) format(ctx context.Context, p plannedVolume) error {
+	request := question{Volume: c.id, About: aboutMetadata, Disk: p.peer.Path, Minor: p.change.Minor, CopyID: p.change.PeerID}
+	if _, err := ask(ctx, c.host, p.peer.Node, request); err != nil {
+		return err
+	}
+	// Two blank disks look alike, so only the peer's metadata can show that they are one.
+	own, err := c.checkBlank(ctx, p.own.Path)
+	if err != nil {
+		return err
+	}
+	if own.CopyID == p.change.PeerID {
+		return fmt.Errorf("%s is the same disk as %s on %s; a volume needs two disks, and a shared one needs no mirror", p.own.Path, p.peer.Path, p.peer.Node)
+	}
+	if err := c.checkConfigured(p.own.Path); err != nil {
+		return err
+	}
+	if err := c.claimDisk(ctx, p.change.Minor, p.own.Path, p.change.ID); err != nil {
+		return err
+	}
+	return c.makeFileSystem(ctx, p.record, p.own.Path, p.size)
+}
+
+// create gives this node the first current copy of a volume.
+func (a *Agent) create(ctx context.Context, by string, r client.VolumeRequest) (*client.VolumeAnswer, error) {
+	if !a.formatting.TryLock() {
+		return nil, errFormatting
+	}
+	defer a.formatting.Unlock()
+	ctx, cancel := context.WithTimeout(ctx, formatTime)
+	defer cancel()
+	stop := context.AfterFunc(a.ctx, cancel)
+	defer stop()
+
+	c := newCreation(a.host, r.ID)
+	params, err := c.layout(r)
 	if err != nil {
 		return nil, err
 	}
-	disk, err := in.disk()
+	p, err := c.plan(ctx, params)
 	if err != nil {
 		return nil, err
 	}
-	peer := params.Disks[0]
-	if peer.Node == in.host.Node {
-		peer = params.Disks[1]
-	}
-	c := newCreation(in.host, in.id)
-	own, err := c.checkBlank(ctx, disk)
-	if err != nil {
-		return nil, err
-	}
-	other, err := ask(ctx, in.host, peer.Node, question{Volume: in.id, About: aboutBlank, Disk: peer.Path})
-	if err != nil {
-		return nil, err
-	}
-	change := volume.Change{Kind: volume.Create, Node: in.host.Node, ID: newCopyID(in.id), Peer: peer.Node, PeerID: newCopyID(in.id)}
-	if change.Minor, change.Port, err = chooseNumbers(in.host.State().Volumes, params.Port, own, other.Blank); err != nil {
-		return nil, err
-	}
-	record, err := in.preview(change)
-	if err != nil {
-		return nil, err
-	}
-	if _, err := c.describe(record, disk); err != nil {
-		return nil, err
-	}
-	size := usableSize(min(own.Size, other.Blank.Size))
-	answer := &client.VolumeAnswer{Size: size << 10, Disks: []client.VolumeDisk{
-		{Node: in.host.Node, Path: disk, Size: own.Size},
-		{Node: peer.Node, Path: peer.Path, Size: other.Blank.Size},
-	}}
-	if dryRun {
+	answer := &client.VolumeAnswer{Size: p.size << 10, Disks: []client.VolumeDisk{p.own, p.peer}}
+	if r.DryRun {
 		return answer, nil
 	}
-
-	request := question{Volume: in.id, About: aboutMetadata, Disk: peer.Path, Minor: change.Minor, CopyID: change.PeerID}
-	if _, err := ask(ctx, in.host, peer.Node, request); err != nil {
+	in, err := a.instance(r.ID)
+	if err != nil {
 		return nil, err
 	}
-	if own, err = c.checkBlank(ctx, disk); err != nil {
+	if !in.view().CanCommit {
+		return nil, errors.New("the cluster has no quorum; nothing was changed")
+	}
+	if p.record, err = in.preview(p.change); err != nil {
 		return nil, err
 	}
-	if own.CopyID == change.PeerID {
-		return nil, fmt.Errorf("%s is the same disk as %s on %s; a volume needs two disks, and a shared one needs no mirror", disk, peer.Path, peer.Node)
-	}
-	if err := c.claimDisk(ctx, change.Minor, disk, change.ID); err != nil {
+	if _, err := c.describe(p.record, p.own.Path); err != nil {
 		return nil, err
 	}
-	if err := c.makeFileSystem(ctx, record, disk, size); err != nil {
+	if err := c.format(ctx, p); err != nil {
 		return nil, err
 	}
-	return answer, in.commit(ctx, change, by)
+	return answer, in.commit(ctx, p.change, by)
 }
 
 // chooseNumbers returns a minor number and a port that are free on both hosts. port is 0 unless it is configured.

@@ -17,7 +17,7 @@ func checkEmpty(directories []string) error {
 			return err
 		}
 		if len(entries) > 0 {
-			return fmt.Errorf("%s has files, which an empty volume would hide; create the volume without directories, copy the files to it, and then add directories", directory)
+			return fmt.Errorf("%s has files, which an empty volume would hide; remove the block, and let 'ha protect --disk' create the volume and copy the files", directory)
 		}
 	}
 	return nil

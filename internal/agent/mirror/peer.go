@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"linuxha/internal/agent/plugin"
+	"linuxha/internal/agent/storage"
 	"linuxha/internal/cluster/volume"
 )
 
@@ -19,6 +20,8 @@ const (
 	aboutSize     topic = "size"     // how large the volume is that it serves
 	aboutBlank    topic = "blank"    // whether its disk may be formatted
 	aboutMetadata topic = "metadata" // has it write the metadata of a new volume
+	aboutPort     topic = "port"     // has it take part in the test of a new volume's port
+	aboutAccounts topic = "accounts" // whether the owners of some files have the same IDs there
 )
 
 type question struct {
@@ -29,6 +32,9 @@ type question struct {
 	// Minor and CopyID are for aboutMetadata.
 	Minor  int    `json:"minor,omitempty"`
 	CopyID string `json:"copy_id,omitempty"`
+
+	Port     portTest          `json:"port,omitzero"`
+	Accounts map[string]string `json:"accounts,omitempty"`
 }
 
 type reply struct {
@@ -39,14 +45,14 @@ type reply struct {
 }
 
 // serve answers the other node of a volume.
-func (a *Agent) serve(ctx context.Context, conn net.Conn, _ string) {
+func (a *Agent) serve(ctx context.Context, conn net.Conn, peer string) {
 	var q question
 	if plugin.ReadQuestion(conn, &q) != nil {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, formatTime)
 	defer cancel()
-	r, err := a.answer(ctx, q)
+	r, err := a.answer(ctx, peer, q)
 	if err != nil {
 		r.Error = err.Error()
 	}
@@ -54,10 +60,15 @@ func (a *Agent) serve(ctx context.Context, conn net.Conn, _ string) {
 	_ = json.NewEncoder(conn).Encode(r) // The peer notices a missing reply.
 }
 
-func (a *Agent) answer(ctx context.Context, q question) (r reply, err error) {
-	if q.About == aboutBlank || q.About == aboutMetadata {
+func (a *Agent) answer(ctx context.Context, peer string, q question) (r reply, err error) {
+	switch q.About {
+	case aboutBlank, aboutMetadata:
 		r.Blank, err = a.answerCreation(ctx, q)
 		return r, err
+	case aboutPort:
+		return r, q.Port.run(ctx, a.host, peer)
+	case aboutAccounts:
+		return r, storage.CheckAccounts(q.Accounts)
 	}
 	in := a.running()[q.Volume]
 	if in == nil {
@@ -82,6 +93,9 @@ func (a *Agent) answerCreation(ctx context.Context, q question) (blankDisk, erro
 	}
 	defer a.formatting.Unlock()
 	c := newCreation(a.host, q.Volume)
+	if err := c.checkConfigured(q.Disk); err != nil && q.About == aboutMetadata {
+		return blankDisk{}, err
+	}
 	blank, err := c.checkBlank(ctx, q.Disk)
 	if err != nil || q.About == aboutBlank {
 		return blank, err

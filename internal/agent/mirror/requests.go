@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"regexp"
 
 	"github.com/moby/sys/mountinfo"
 
@@ -17,7 +18,22 @@ import (
 
 // CarryOut runs a command of 'ha volume' on this node. by is the administrator.
 func (a *Agent) CarryOut(ctx context.Context, by string, r client.VolumeRequest) (*client.VolumeAnswer, error) {
-	if !cluster.IsVolume(a.host.State(), r.ID) || cluster.ConfiguredID(r.ID) != r.ID {
+	// These requests may precede the volume's block.
+	switch {
+	case r.Do == client.VolumeDescribeDisk:
+		if err := a.awaitFormatting(ctx); err != nil {
+			return nil, err
+		}
+		return describeDisk(ctx, a.host.Node, r.Disks)
+	case !isVolumeName(r.ID):
+		return nil, event.Refuse(cluster.RefusedInvalid, "%.60q is not the name of a volume", r.ID)
+	case r.Do == client.VolumeCreate:
+		return a.create(ctx, by, r)
+	case r.Do == client.VolumeCopyIn, r.Do == client.VolumeCopyOut:
+		progress, err := a.transferData(ctx, r)
+		return &client.VolumeAnswer{Progress: progress}, err
+	}
+	if !cluster.IsVolume(a.host.State(), r.ID) {
 		return nil, event.Refuse(cluster.RefusedNotFound, "there is no volume %.60q", r.ID)
 	}
 	// A rebuild may be for a node that is about to get its first disk.
@@ -41,15 +57,13 @@ func (a *Agent) CarryOut(ctx context.Context, by string, r client.VolumeRequest)
 	ctx, cancelLimit := context.WithTimeout(ctx, formatTime)
 	defer cancelLimit()
 
-	if r.Do == client.VolumeCreate || r.Do == client.VolumeRebuild {
+	if r.Do == client.VolumeRebuild {
 		if !a.formatting.TryLock() {
 			return nil, errFormatting
 		}
 		defer a.formatting.Unlock()
 	}
 	switch r.Do {
-	case client.VolumeCreate:
-		return in.create(ctx, by, r.DryRun)
 	case client.VolumeRebuild:
 		return in.rebuild(ctx, by, r)
 	case client.VolumeAcceptLoss:
@@ -59,6 +73,18 @@ func (a *Agent) CarryOut(ctx context.Context, by string, r client.VolumeRequest)
 	}
 	return nil, event.Refuse(cluster.RefusedInvalid, "a volume has no action %.40q", r.Do)
 }
+
+// awaitFormatting lets a repeated command begin where the creation that its predecessor has started ends.
+func (a *Agent) awaitFormatting(ctx context.Context) error {
+	if cadence.Poll(ctx, func() (bool, error) { return a.formatting.TryLock(), nil }) != nil {
+		return errFormatting
+	}
+	a.formatting.Unlock()
+	return nil
+}
+
+// isVolumeName is needed because a name becomes a part of paths.
+func isVolumeName(id string) bool { return regexp.MustCompile(`^[\pL_][\pL\pN._-]*$`).MatchString(id) }
 
 // preview returns the record after an administrator's change, or why the log would refuse that.
 func (in *instance) preview(change volume.Change) (volume.Record, error) {

@@ -2,7 +2,6 @@ package mirror
 
 import (
 	"fmt"
-	"net"
 	"net/netip"
 	"strings"
 
@@ -64,22 +63,8 @@ func drbdAddress(address netip.AddrPort) string {
 
 // linkAddress returns a node's address on a link, which is counted from 1.
 func linkAddress(state *cluster.State, node string, link, port int) (netip.AddrPort, error) {
-	m := state.Member(node)
-	if m == nil {
-		return netip.AddrPort{}, fmt.Errorf("%s is not a member of the cluster", node)
-	}
-	if link > len(m.Links) {
-		return netip.AddrPort{}, fmt.Errorf("%s has no link %d; 'ha link' lists the links", node, link)
-	}
-	host := m.Links[link-1]
-	if withoutPort, _, err := net.SplitHostPort(host); err == nil {
-		host = withoutPort
-	}
-	address, err := netip.ParseAddr(host)
-	if err != nil {
-		return netip.AddrPort{}, fmt.Errorf("link %d of %s is %q, and DRBD needs an IP address", link, node, host)
-	}
-	return netip.AddrPortFrom(address.Unmap(), uint16(port)), nil
+	address, err := cluster.ReplicationAddress(state, node, link)
+	return netip.AddrPortFrom(address, uint16(port)), err
 }
 
 // placeholderFor returns an address of the same family that leads to no other host.

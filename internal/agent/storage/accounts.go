@@ -1,6 +1,7 @@
 package storage
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"os/user"
@@ -34,6 +35,11 @@ func accountsOf(users, directories []string) accounts {
 			}
 		}
 	}
+	return NameAccounts(uids, gids)
+}
+
+// NameAccounts returns the IDs by the names of their accounts. It leaves out root, and IDs without a name.
+func NameAccounts(uids, gids map[string]bool) map[string]string {
 	found := accounts{}
 	for id := range uids {
 		if u, err := user.LookupId(id); err == nil && id != "0" {
@@ -46,6 +52,14 @@ func accountsOf(users, directories []string) accounts {
 		}
 	}
 	return found
+}
+
+// CheckAccounts fails unless this host has the accounts that NameAccounts has returned on another.
+func CheckAccounts(other map[string]string) error {
+	if difference := accounts(other).mismatch(); difference != "" {
+		return errors.New(difference)
+	}
+	return nil
 }
 
 // localID returns "" for an account that this host lacks.

@@ -15,6 +15,7 @@ import (
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/host/dircopy"
 )
 
 // ha:mount can show a directory of another ha:mount resource at the path where a service expects it.
@@ -118,6 +119,7 @@ func bind(t task) (none struct{}, err error) {
 	if _, err := os.Stat(source); errors.Is(err, fs.ErrNotExist) {
 		return none, fmt.Errorf("%s does not exist; copy the directory there before you configure its mount", source)
 	}
+	setAside(target)
 	if err := os.MkdirAll(target, 0o755); err != nil {
 		return none, err
 	}
@@ -125,6 +127,14 @@ func bind(t task) (none struct{}, err error) {
 		return none, fmt.Errorf("cannot bind %s to %s: %w", source, target, err)
 	}
 	return none, nil
+}
+
+// setAside keeps the files that a mount would hide under another name, unless that name is in use. It
+// ignores a failure, because the service needs only the mount.
+func setAside(directory string) {
+	if entries, _ := os.ReadDir(directory); len(entries) > 0 {
+		_ = unix.Renameat2(unix.AT_FDCWD, directory, unix.AT_FDCWD, directory+dircopy.FormerSuffix, unix.RENAME_NOREPLACE)
+	}
 }
 
 func unbind(t task) (device, error) {

@@ -59,9 +59,8 @@ func openForWriting(pids []int) (files []string) {
 			if !filepath.IsAbs(path) || isOutput || dispensable(path) {
 				continue
 			}
-			var access, file unix.Stat_t // the link's own permissions are the mode in which it was opened
-			writes := unix.Lstat(link, &access) == nil && access.Mode&unix.S_IWUSR != 0
-			if writes && unix.Stat(link, &file) == nil && file.Mode&unix.S_IFMT == unix.S_IFREG && file.Nlink > 0 {
+			var file unix.Stat_t
+			if isOpenForWriting(link) && unix.Stat(link, &file) == nil && file.Mode&unix.S_IFMT == unix.S_IFREG && file.Nlink > 0 {
 				files = append(files, path)
 			}
 		}

@@ -18,6 +18,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/driver/sockets"
+	"linuxha/internal/driver/watchdog"
 	"linuxha/internal/view/coverage"
 )
 
@@ -36,6 +37,7 @@ func (u *Units) Answer(ctx context.Context, by string, q *client.UnitQuestion) (
 	facts.ID, facts.Static, facts.Wrapper, facts.StartTimeout, facts.ListensUDP = s.ID, s.Static, s.Wrapper, s.StartTimeout, s.ListensUDP
 	facts.Parts, facts.TriggeredBy, facts.Triggers, facts.Dependents = s.Parts, s.TriggeredBy, s.Triggers, s.Dependents
 	facts.ConfigDirectory = sites.ConfigDirectory(s.Command)
+	facts.HasSoftdog = q.FindData && watchdog.HasSoftdog(ctx)
 	if err := u.o.Runner.Storage().FindData(ctx, q, facts, u.o.AskHost); err != nil {
 		return nil, err
 	}
@@ -52,6 +54,7 @@ func (u *Units) Answer(ctx context.Context, by string, q *client.UnitQuestion) (
 		facts.Interface, facts.AddressProblem = u.o.Runner.Addresses().Vacant(ctx, q.Address, q.Claimed)
 	}
 	facts.NonlocalBind = bindsNonlocal(address.Addr())
+	facts.Beside = addressesBeside(address.Addr())
 	if q.NoSites {
 		return facts, nil
 	}

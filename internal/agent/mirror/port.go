@@ -1,0 +1,73 @@
+package mirror
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"net/netip"
+	"time"
+
+	"linuxha/internal/agent/plugin"
+	"linuxha/internal/host/cadence"
+)
+
+// portTime is how long the two nodes try to connect to each other.
+const portTime = 4 * time.Second
+
+// portTest connects the two nodes of a new volume in both directions, as DRBD will.
+type portTest struct {
+	Link int `json:"link"`
+	Port int `json:"port"`
+}
+
+// checkPort runs the test on this node and on its peer at once.
+func checkPort(ctx context.Context, host plugin.Host, peer string, test portTest) error {
+	answered := make(chan error, 1)
+	go func() {
+		_, err := ask(ctx, host, peer, question{About: aboutPort, Port: test})
+		answered <- err
+	}()
+	own := test.run(ctx, host, peer)
+	if other := <-answered; own == nil {
+		return other
+	}
+	return own
+}
+
+// run listens until the peer has connected, and fails if this node cannot connect to the peer.
+func (t portTest) run(ctx context.Context, host plugin.Host, peer string) error {
+	own, ownErr := linkAddress(host.State(), host.Node, t.Link, t.Port)
+	other, otherErr := linkAddress(host.State(), peer, t.Link, t.Port)
+	if err := errors.Join(ownErr, otherErr); err != nil {
+		return err
+	}
+	listener, err := net.ListenTCP("tcp", net.TCPAddrFromAddrPort(own))
+	if err != nil {
+		return err
+	}
+	defer listener.Close()
+	ctx, cancel := context.WithTimeout(ctx, portTime)
+	defer cancel()
+	if !connects(ctx, own.Addr(), other) {
+		return fmt.Errorf("%s cannot connect to %s at %s; open TCP port %d between the two nodes, in both directions", host.Node, peer, other, t.Port)
+	}
+	// The peer reports its own failure.
+	listener.SetDeadline(time.Now().Add(portTime))
+	if conn, err := listener.Accept(); err == nil {
+		conn.Close()
+	}
+	return nil
+}
+
+func connects(ctx context.Context, from netip.Addr, to netip.AddrPort) bool {
+	dialer := net.Dialer{LocalAddr: net.TCPAddrFromAddrPort(netip.AddrPortFrom(from, 0))}
+	err := cadence.Poll(ctx, func() (bool, error) {
+		conn, err := dialer.DialContext(ctx, "tcp", to.String())
+		if err == nil {
+			conn.Close()
+		}
+		return err == nil, nil
+	})
+	return err == nil
+}
