@@ -211,6 +211,7 @@ var commands = []command{
 	{"daemon", newDaemon},
 	{"agent-web", newAgentWeb},
 	{"agent-volume", newAgentVolume},
+	{"agent-compare", newAgentCompare},
 	{"status", newStatus},
 	{"top", newTop},
 	{"ready", newReady},

@@ -22,6 +22,7 @@ type proposal struct {
 	within                            *time.Duration
 	note                              string // for the event log, in place of a list of changes
 	question                          string
+	asksAlways                        bool // further steps follow, even if the configuration is unchanged
 	show                              func(*filePlan)
 	review                            func(*filePlan)             // if set, it edits the plan before any output
 	prepare                           func(context.Context) error // if set, it runs between the confirmation and the change
@@ -79,6 +80,10 @@ func (o *proposal) apply(name string, doc *config.Document, running *client.Conf
 		}
 		if store := doc.Config.Tiebreaker; store != nil && !store.SameRecord(running.Config.Tiebreaker) {
 			o.awaitTiebreaker(p)
+		}
+	case o.asksAlways:
+		if err := o.ask("continue?"); err != nil {
+			return err
 		}
 	}
 	switch {

@@ -40,19 +40,24 @@ func newProtect() *cobra.Command {
 			"are included.\n\n" +
 			"A stateless service runs on all nodes; nginx, apache2, httpd, haproxy and caddy count as stateless. Any other runs on one node\n" +
 			"at a time. If it shows signs of data, it needs --data or --no-data. A --data directory must be on a mounted shared disk, a\n" +
-			"network file system, or a file system that the cluster mounts. Nothing is formatted or copied.\n\n" +
+			"network file system, or a file system that the cluster mounts.\n\n" +
+			"Or add --disk, with a blank disk, partition or LVM volume on each of two nodes (experimental). The command formats and mirrors\n" +
+			"them, stops the service, copies the directories, and starts it again. It ends when both copies are current. The original\n" +
+			"stays in DIRECTORY.before-ha. An interruption loses nothing; repeat the command to continue.\n\n" +
 			"For nginx, Apache and HAProxy it checks the front page and the certificate of each port and virtual host, at most 10 in all,\n" +
 			"and refuses nodes that answer differently. --check selects other pages, or adds a command that tests the first unit.\n\n" +
 			"Repeat the command to update the checks after the sites have changed, or to add a unit, directory or address. It shows and\n" +
 			"applies only the difference, and keeps your own settings.\n\n" +
 			"If the cluster can fence every node, the address has only one holder at any time (--takeover fence). Otherwise the nodes can\n" +
-			"elect the holder by VRRP, for a stateless unit. That needs its own confirmation or --takeover vrrp; --yes does not imply it.\n\n" +
+			"elect the holder by VRRP, for a stateless unit. That needs its own confirmation or --takeover vrrp; --yes does not imply it.\n" +
+			"For any other unit, a cluster with a third vote is offered the kernel's software watchdog, or gets it with --softdog.\n\n" +
 			"A cloud network does not notice that an address has moved. There, add --claim with a command that tells the provider, and omit\n" +
 			"--address if the hosts need none. Or use the provider's load balancer, with --health-port in place of --address.\n\n" +
 			"The exit code is 3 if the configuration was applied, but the address does not have exactly one holder and a fit backup, or\n" +
 			"does not answer the other nodes although the hosts' own addresses do, or the unit could not be disabled. If you interrupt the\n" +
 			"command after it has applied the configuration, run it again. 'ha unprotect' undoes it.",
 		Example: "  ha protect nginx --address 10.0.1.100\n  ha protect apache2 --address 10.0.1.100 --check https://www.example.org/healthz\n" +
+			"  ha protect mariadb --address 10.0.1.100 --data /var/lib/mysql --disk /dev/sdb\n" +
 			"  ha protect myapp worker cleanup.timer --address 10.0.1.101 --data /var/lib/myapp --check 'myapp ping'\n" +
 			"  ha protect myapp --address 10.0.1.101 --stateless --takeover vrrp --yes\n" +
 			"  ha protect nginx --address 203.0.113.10 --claim /usr/local/sbin/claim-address\n  ha protect nginx --health-port 62500",
@@ -68,7 +73,9 @@ func newProtect() *cobra.Command {
 	f.BoolVar(&r.Stateless, "stateless", false, "the service keeps no data, and may run on all nodes; --stateless=false for the opposite")
 	f.StringVar((*string)(&r.Takeover), "takeover", "", "fence or vrrp")
 	checks := f.StringArray("check", nil, "check this `URL` in place of the front pages, or run this command as a check; can be repeated")
-	data := f.StringArray("data", nil, "a `DIRECTORY` with the service's data, on storage that all nodes can use; can be repeated")
+	data := f.StringArray("data", nil, "a `DIRECTORY` with the service's data, on storage that all nodes can use unless --disk is given; can be repeated")
+	disks := f.StringArray("disk", nil, "move the data to a volume that mirrors this blank `DEVICE` of two nodes; NODE=DEVICE names that of one node")
+	f.BoolVar(&r.Softdog, "softdog", false, "if the cluster cannot fence, give it the kernel's software watchdog")
 	f.BoolVar(&r.NoData, "no-data", false, "a failover may leave the service's files behind")
 	f.MarkHidden("allow-removal")
 	f.MarkHidden("confirm-within")
@@ -82,13 +89,15 @@ func newProtect() *cobra.Command {
 			return usage("--address can be used once; repeat the command for each further address")
 		case !slices.Contains([]protect.Takeover{"", protect.Fence, protect.VRRP}, r.Takeover):
 			return usage("--takeover is fence or vrrp, not %q", r.Takeover)
+		case len(*disks) > 0 && len(*data) == 0:
+			return usage("--disk needs --data with each directory that is to be mirrored")
 		case *o.within > 0:
 			return usage("--confirm-within cannot be used here: a rollback would stop the unit")
 		}
 		if err := cmp.Or(checkUnitNames(units), checkFront(cmd, r), readChecks(&r, *checks), readData(&r, *data)); err != nil {
 			return err
 		}
-		return o.protect(r, units)
+		return o.protect(r, units, *disks)
 	}
 	return cmd
 }
@@ -175,9 +184,17 @@ func checkFront(cmd *cobra.Command, r protect.Request) error {
 	return nil
 }
 
-func (o *proposal) protect(r protect.Request, names []string) error {
+func (o *proposal) protect(r protect.Request, names, disks []string) error {
 	ctx := o.cmd.Context()
 	unchanged := func(err error) error { return fmt.Errorf("nothing was changed: %w", err) }
+	if len(disks) > 0 {
+		if _, err := awaitAllOnline(o.cmd, cluster.FormatVolumes); err != nil {
+			return unchanged(err)
+		}
+		if err := o.resumeInterrupted(names[0]); err != nil {
+			return err
+		}
+	}
 	running, err := wholeConfig(ctx)
 	if err != nil {
 		return err
@@ -196,6 +213,11 @@ func (o *proposal) protect(r protect.Request, names []string) error {
 	if r.Service == "" && !r.HasFront() {
 		return usage("--address needs an unused address such as 10.0.1.100; for a cloud, see --claim and --health-port")
 	}
+	if len(disks) > 0 {
+		if r.Disks, err = findDisks(ctx, disks, units[0].Hosts); err != nil {
+			return unchanged(err)
+		}
+	}
 	if err := surveyUnits(ctx, r, units); err != nil {
 		return unchanged(err)
 	}
@@ -203,10 +225,16 @@ func (o *proposal) protect(r protect.Request, names []string) error {
 	if err != nil {
 		return unchanged(err)
 	}
-	r.Format = state.FormatInUse()
+	r.Format, r.HasThirdVote = state.FormatInUse(), hasThirdVote(state)
+	r.Link = protect.ChooseLink(state, r.Disks, units[0].Hosts)
 	p, err := protect.Propose(r, units, edited)
 	if err != nil {
 		return unchanged(err)
+	}
+	if p.Move != nil {
+		if err := o.checkMove(r, p, units, edited); err != nil {
+			return unchanged(err)
+		}
 	}
 	if !p.Repeats { // a block that is missing later was removed on purpose
 		p.AddFiles(units[0].Hosts, &running.Config, o.compareDirectory)
@@ -217,22 +245,16 @@ func (o *proposal) protect(r protect.Request, names []string) error {
 	return o.finishProtection(r, p, units)
 }
 
+func hasThirdVote(state *cluster.State) bool {
+	voters := slices.DeleteFunc(slices.Clone(state.Members), func(m cluster.Member) bool { return !m.Voter })
+	return len(voters) > 2 || len(voters) == 2 && state.Tiebreaker != nil
+}
+
 func (o *proposal) attachAddress(p *protect.Proposal) error {
-	ctx := o.cmd.Context()
 	if _, err := waitFor(o.cmd, protectTime, pendingWork()); err != nil {
 		return err
 	}
-	running, err := wholeConfig(ctx)
-	if err != nil {
-		return err
-	}
-	cfg, err := editableCopy(running)
-	if err != nil {
-		return err
-	}
-	p.Attach(cfg)
-	_, err = give(ctx, client.Order{Do: "apply", Config: cfg, Base: running.Revision})
-	return err
+	return editConfig(o.cmd.Context(), 0, "", p.Attach)
 }
 
 func (o *proposal) applyProtection(r protect.Request, p *protect.Proposal, edited *cluster.Config, running *client.ConfigView) error {
@@ -248,16 +270,24 @@ func (o *proposal) applyProtection(r protect.Request, p *protect.Proposal, edite
 		}
 		o.question = "use VRRP, and apply this?"
 	}
+	if p.Softdog && !r.Softdog && !*o.dryRun {
+		if *o.yes || !onTerminal() {
+			return errors.New("nothing was changed: the cluster cannot fence every node. --softdog gives it the kernel's software watchdog, " +
+				"which resets a node that loses quorum. Add that flag, or a fence device")
+		}
+		o.question = "use softdog, and apply this?"
+	}
 	o.show = func(plan *filePlan) {
 		out := o.cmd.OutOrStdout()
 		switch {
+		case len(plan.Config) == 0 && p.Move != nil:
 		case len(plan.Config) == 0:
 			fmt.Fprintf(out, "The configuration of %s is up to date.\n", r.Unit)
 		case p.Edits:
 			printChanges(out, styleOf(out), plan.Config, true)
 			fmt.Fprintln(out)
 		default:
-			fmt.Fprintln(out, p.Text)
+			fmt.Fprintln(out, p.Result())
 		}
 		for _, line := range p.Summary {
 			fmt.Fprintln(out, line)
@@ -266,12 +296,39 @@ func (o *proposal) applyProtection(r protect.Request, p *protect.Proposal, edite
 		printWarnings(o.cmd.ErrOrStderr(), plan.Warnings)
 	}
 	o.review = func(plan *filePlan) { plan.Warnings = protectWarnings(plan.Warnings, p) }
+	o.asksAlways = p.Move != nil
 	return o.apply(name, doc, running)
+}
+
+// finishVolume returns when the service runs on two current copies.
+func (o *proposal) finishVolume(r protect.Request, p *protect.Proposal, units []protect.Unit) error {
+	if p.Move != nil {
+		if _, err := waitFor(o.cmd, protectTime, pendingWork()); err != nil {
+			return err
+		}
+		// The first sync can take hours, and may be interrupted.
+		if err := disableUnits(o.cmd.Context(), units); err != nil {
+			return err
+		}
+		if err := o.moveToVolume(r, p.Move); err != nil {
+			return err
+		}
+	}
+	return awaitVolume(o.cmd.Context(), o.progress(), p.Volume, firstSyncTime, 0, isMirrored)
 }
 
 // finishProtection disables the units only when the cluster has them. In this order, a node that
 // reboots after an interruption starts them in one way or the other.
 func (o *proposal) finishProtection(r protect.Request, p *protect.Proposal, units []protect.Unit) (err error) {
+	if p.Softdog {
+		err = o.awaitSoftdog()
+	}
+	if p.Volume != "" && err == nil {
+		err = o.finishVolume(r, p, units)
+	}
+	if err != nil {
+		return &ExitError{Code: ExitTrouble, Err: fmt.Errorf("%s is not protected yet: %w", r.Unit, err)}
+	}
 	if p.Attaches {
 		if err = o.attachAddress(p); err != nil {
 			err = fmt.Errorf("%s does not follow %s yet: %w; see 'ha status', and repeat this command", p.Address, r.Unit, err)
@@ -281,18 +338,14 @@ func (o *proposal) finishProtection(r protect.Request, p *protect.Proposal, unit
 	if outcome.Problem != "" {
 		err = errors.Join(err, p.Failure(r, outcome))
 	}
-	for _, u := range units {
-		err = errors.Join(err, disableUnit(o.cmd.Context(), u.Name, u.EnabledOn()))
-	}
-	if err != nil {
+	if err = errors.Join(err, disableUnits(o.cmd.Context(), units)); err != nil {
 		return &ExitError{Code: ExitTrouble, Err: fmt.Errorf("the configuration was applied, but %w", err)}
 	}
 	for _, w := range outcome.Warnings {
 		fmt.Fprintln(o.cmd.ErrOrStderr(), "warning:", w)
 	}
-	out := o.cmd.ErrOrStderr()
+	out := o.progress()
 	if !*o.asJSON {
-		out = o.cmd.OutOrStdout()
 		fmt.Fprintf(out, "\n%s\n", p.Success(r, outcome))
 	}
 	readyText{out, styleOf(out)}.surveyAndList(o.cmd.Context(), p.Service)
@@ -383,6 +436,17 @@ func judgeListeners(ctx context.Context, r protect.Request, units []protect.Unit
 		now = append(now, protect.Unit{Name: u.Name, Hosts: hosts})
 	}
 	r.JudgeListeners(now, outcome)
+}
+
+// disableUnits notes in units that they are disabled.
+func disableUnits(ctx context.Context, units []protect.Unit) (failures error) {
+	for _, u := range units {
+		failures = errors.Join(failures, disableUnit(ctx, u.Name, u.EnabledOn()))
+		for i := range u.Hosts {
+			u.Hosts[i].Enabled = false
+		}
+	}
+	return failures
 }
 
 func disableUnit(ctx context.Context, unit string, nodes []string) (failures error) {

@@ -167,7 +167,7 @@ func askVacancy(ctx context.Context, r protect.Request, u protect.Unit) error {
 
 // proveSharing has the only node that runs u test whether the others see its disks.
 func proveSharing(ctx context.Context, r protect.Request, u protect.Unit) error {
-	if r.Data == nil || len(u.Active()) != 1 {
+	if r.Data == nil || r.Disks != nil || len(u.Active()) != 1 {
 		return nil
 	}
 	q := client.UnitQuestion{Name: u.Name, FindData: true, Data: r.Data}

@@ -28,6 +28,8 @@ func newUnprotect() *cobra.Command {
 			"stays in the cluster, and no longer follows the unit.\n\n" +
 			"The file systems of its group leave the cluster too, and stay mounted. The unit is then not enabled: the command prints the\n" +
 			"lines to add to /etc/fstab first.\n\n" +
+			"The data on a mirrored volume is first copied back to the serving node's own disk, for which the service stops. The volume\n" +
+			"leaves the configuration, and its disks keep their content.\n\n" +
 			"Every node must be online. The command refuses a unit that a group, colocation or order ties to any other resource, such as\n" +
 			"DRBD. Name all units of a group together. If you interrupt it, run it again.\n\n" +
 			"The exit code is 3 if the unit was removed, but has stopped or could not be enabled.",
@@ -42,6 +44,9 @@ func newUnprotect() *cobra.Command {
 			return usage("--confirm-within cannot be used here: a rollback would leave the unit enabled")
 		}
 		*o.allowRemoval = true
+		if proceed, err := o.leaveVolumes(args); !proceed {
+			return err
+		}
 		return o.unprotect(args)
 	}
 	return cmd
@@ -68,10 +73,7 @@ func (o *proposal) unprotect(names []string) error {
 	if err != nil {
 		return err
 	}
-	var units []string
-	for _, name := range names {
-		units = append(units, protect.UnitOf(doc.Config, name))
-	}
+	units := unitsNamed(doc.Config, names)
 	removal, err := protect.Remove(doc.Config, units...)
 	if err != nil {
 		return fmt.Errorf("nothing was changed: %w", err)
@@ -87,12 +89,7 @@ func (o *proposal) unprotect(names []string) error {
 		for _, unit := range units {
 			fmt.Fprintln(out, h.describe(unit))
 		}
-		for _, note := range removal.Notes {
-			fmt.Fprintln(out, note)
-		}
-		for _, address := range removal.Addresses {
-			fmt.Fprintf(out, "The virtual IP %s goes away: clients must use a host's own address.\n", address)
-		}
+		printLosses(out, removal)
 	}
 	o.prepare = h.release
 	if err := o.apply("the configuration without "+units[0], doc, running); err != nil || *o.dryRun {
@@ -109,6 +106,23 @@ func (o *proposal) unprotect(names []string) error {
 		h.printBootSteps(out, removal.Fstab)
 	}
 	return nil
+}
+
+func unitsNamed(cfg *cluster.Config, names []string) (units []string) {
+	for _, name := range names {
+		units = append(units, protect.UnitOf(cfg, name))
+	}
+	return units
+}
+
+// printLosses shows what the clients lose.
+func printLosses(out io.Writer, removal *protect.Removal) {
+	for _, note := range removal.Notes {
+		fmt.Fprintln(out, note)
+	}
+	for _, address := range removal.Addresses {
+		fmt.Fprintf(out, "The virtual IP %s goes away: clients must use a host's own address.\n", address)
+	}
 }
 
 func (h *handover) inspect(cmd *cobra.Command, removal *protect.Removal) error {

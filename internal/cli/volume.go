@@ -12,6 +12,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/agent/mirror"
+	"linuxha/internal/cli/protect"
 	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/view/status"
 )
@@ -82,16 +83,26 @@ func newVolumeCommand(cmd *cobra.Command, waitsFor string) *volumeCommand {
 	}
 }
 
-func (c *volumeCommand) ask(node string, request client.VolumeRequest) (*client.VolumeAnswer, error) {
-	v, err := connect().AskHost(c.Context(), node, client.HostQuestion{Volume: &request})
+func (c *volumeCommand) ask(node string, request client.VolumeRequest) (answer *client.VolumeAnswer, err error) {
+	answer, c.index, err = askVolumeAt(c.Context(), node, request)
+	return answer, err
+}
+
+func askVolume(ctx context.Context, node string, request client.VolumeRequest) (*client.VolumeAnswer, error) {
+	answer, _, err := askVolumeAt(ctx, node, request)
+	return answer, err
+}
+
+// askVolumeAt also returns the index of the node's state after the request.
+func askVolumeAt(ctx context.Context, node string, request client.VolumeRequest) (*client.VolumeAnswer, uint64, error) {
+	v, err := connect().AskHost(ctx, node, client.HostQuestion{Volume: &request})
 	if err != nil {
-		return nil, err
+		return nil, 0, err
 	}
 	if v.Volume == nil {
-		return nil, fmt.Errorf("%s runs an older version of ha, which has no volumes; upgrade it", node)
+		return nil, 0, fmt.Errorf("%s runs an older version of ha, which has no volumes; upgrade it", node)
 	}
-	c.index = v.Index
-	return v.Volume, nil
+	return v.Volume, v.Index, nil
 }
 
 // carryOut sends a request after its confirmation. It returns false after a dry run.
@@ -114,7 +125,7 @@ func (c *volumeCommand) confirmRequest(node string, request client.VolumeRequest
 	}
 	fmt.Fprintln(c.OutOrStdout(), consequence)
 	for _, disk := range answer.Disks {
-		fmt.Fprintf(c.OutOrStdout(), "  %s  %s  %s\n", disk.Node, disk.Path, diskSize(disk.Size))
+		fmt.Fprintf(c.OutOrStdout(), "  %s  %s  %s\n", disk.Node, disk.Path, protect.DiskSize(disk.Size))
 	}
 	if *c.dryRun {
 		return nil, nil
@@ -128,24 +139,22 @@ func (c *volumeCommand) confirmRequest(node string, request client.VolumeRequest
 	return &request, nil
 }
 
-func diskSize(bytes int64) string {
-	if bytes < 1<<30 {
-		return fmt.Sprintf("%d MiB", bytes>>20)
-	}
-	return fmt.Sprintf("%.1f GiB", float64(bytes)/(1<<30))
-}
-
 // await prints the state of a volume until it is as wanted.
 func (c *volumeCommand) await(id string, wanted func(client.Volume) bool) error {
 	if *c.wait <= 0 {
 		fmt.Fprintln(c.OutOrStdout(), "requested; 'ha status' shows the progress")
 		return nil
 	}
+	return awaitVolume(c.Context(), c.OutOrStdout(), id, *c.wait, c.index, wanted)
+}
+
+// awaitVolume ignores a status whose index is lower than the given one.
+func awaitVolume(ctx context.Context, out io.Writer, id string, limit time.Duration, index uint64, wanted func(client.Volume) bool) error {
 	var shown string
 	var shownAt time.Time
 	var failure error
-	err := waitStatus(c.Context(), *c.wait, func(s *client.Status) bool {
-		if s.Index < c.index {
+	err := waitStatus(ctx, limit, func(s *client.Status) bool {
+		if s.Index < index {
 			return false
 		}
 		v := status.Volume(s, id)
@@ -155,7 +164,7 @@ func (c *volumeCommand) await(id string, wanted func(client.Volume) bool) error 
 		}
 		text, done := status.VolumeText(*v), wanted(*v)
 		if done || text != shown && time.Since(shownAt) >= progressInterval {
-			fmt.Fprintf(c.OutOrStdout(), "volume %s: %s\n", id, text)
+			fmt.Fprintf(out, "volume %s: %s\n", id, text)
 			shown, shownAt = text, time.Now()
 		}
 		return done
@@ -289,12 +298,12 @@ func newGrowVolume() *cobra.Command {
 		case err != nil:
 			return err
 		case *c.dryRun:
-			fmt.Fprintf(out, "%s has %s, and would grow to the size of its smaller disk\n", v.ID, diskSize(answer.FormerSize))
+			fmt.Fprintf(out, "%s has %s, and would grow to the size of its smaller disk\n", v.ID, protect.DiskSize(answer.FormerSize))
 			return nil
 		case answer.Size > answer.FormerSize:
-			fmt.Fprintf(out, "%s has grown from %s to %s\n", v.ID, diskSize(answer.FormerSize), diskSize(answer.Size))
+			fmt.Fprintf(out, "%s has grown from %s to %s\n", v.ID, protect.DiskSize(answer.FormerSize), protect.DiskSize(answer.Size))
 		default: // That is no error, because the command may repeat an interrupted one.
-			fmt.Fprintf(out, "%s has not grown, and has %s; for more, enlarge the disks of both nodes\n", v.ID, diskSize(answer.Size))
+			fmt.Fprintf(out, "%s has not grown, and has %s; for more, enlarge the disks of both nodes\n", v.ID, protect.DiskSize(answer.Size))
 		}
 		return c.await(v.ID, isMirrored)
 	}

@@ -57,8 +57,10 @@ func (d *draft) assemble() error {
 		d.describeTakeover()
 	}
 	for _, mount := range d.providers {
-		added.Colocations = append(added.Colocations, colocation(service.ID, mount))
-		added.Orders = append(added.Orders, cluster.Order{ID: service.ID + "-after-" + mount, First: mount, Then: service.ID})
+		follow(added, service.ID, mount)
+	}
+	if d.p.Move != nil {
+		d.addVolume(service, added)
 	}
 	if !d.p.Edits {
 		added.Resources = slices.Insert(added.Resources, 0, *service)
@@ -79,6 +81,12 @@ func (p *Proposal) Attach(cfg *cluster.Config) {
 	if address := cfg.FindResource(p.Address); address != nil {
 		setParam(address, cluster.ServesParam, p.Service)
 	}
+}
+
+// follow adds the constraints that keep a service with a mount, and start it after that.
+func follow(cfg *cluster.Config, service, mount string) {
+	cfg.Colocations = append(cfg.Colocations, colocation(service, mount))
+	cfg.Orders = append(cfg.Orders, cluster.Order{ID: service + "-after-" + mount, First: mount, Then: service})
 }
 
 func colocation(resource, with string) cluster.Colocation {

@@ -18,7 +18,8 @@ import (
 // MostData bounds the directories of one command.
 const MostData = 16
 
-const waysToShare = `  - a shared disk, which is mounted on this node only;
+const waysToShare = `  - a mirrored volume, which --disk DEVICE creates from a blank disk on each of two nodes;
+  - a shared disk, which is mounted on this node only;
   - a network file system such as NFS, which is mounted on all nodes;
   - a file system that the cluster mounts, for example on DRBD.
 The manual's page "Protecting an application with data" shows each.`
@@ -29,6 +30,8 @@ func (d *draft) placeData() error {
 	signs := d.undeclaredSigns()
 	onlyWebServers := !slices.ContainsFunc(d.units, func(u Unit) bool { return !u.isWebServer() })
 	switch {
+	case d.Disks != nil:
+		return d.mirrorData(signs)
 	case d.Data != nil:
 		return d.shareData(signs)
 	case len(signs) == 0 && !d.Stateless && !d.NoData && slices.ContainsFunc(d.units, d.isNew):
@@ -71,7 +74,7 @@ func (d *draft) undeclaredSigns() (signs []string) {
 	d.cfg.EachPath(func(path []*cluster.Resource) {
 		member, own := path[len(path)-1], path[0].ID == d.Service
 		isMount := cluster.IsMountAgent(member.Agent) && directoryOf(*member) != ""
-		if isMount && (own || d.dependsOn(path[0])) { // a declared directory may be a link into it
+		if isMount && (own || dependsOn(d.cfg, d.Service, path[0])) { // a declared directory may be a link into it
 			signs = outside(signs, directoryOf(*member))
 		}
 		if !own {
@@ -109,13 +112,17 @@ func (d *draft) shareData(signs []string) error {
 		d.warnOfHostNames(data)
 		signs = outside(signs, data.MountPoint)
 	}
+	d.leaveBehind(signs)
+	// An outer mount comes first.
+	slices.SortFunc(d.mounts, func(a, b cluster.Resource) int { return cmp.Compare(directoryOf(a), directoryOf(b)) })
+	return d.compareAccounts()
+}
+
+func (d *draft) leaveBehind(signs []string) {
 	if len(signs) > 0 {
 		d.warnOfUnshared(signs)
 		d.leftBehind = signs
 	}
-	// An outer mount comes first.
-	slices.SortFunc(d.mounts, func(a, b cluster.Resource) int { return cmp.Compare(directoryOf(a), directoryOf(b)) })
-	return d.compareAccounts()
 }
 
 func directoryOf(mount cluster.Resource) string { return cluster.Value(mount.Params, "directory") }
@@ -175,7 +182,7 @@ func (d *draft) followMount(data client.DataPath) (err error) {
 	switch top := topOf(d.cfg, data.Resource); {
 	case top == nil:
 		return fmt.Errorf("the resource %s was removed meanwhile; try again", data.Resource)
-	case top.ID == d.Service, slices.Contains(d.providers, top.ID), slices.Contains(d.providers, data.Resource), d.dependsOn(top):
+	case top.ID == d.Service, slices.Contains(d.providers, top.ID), slices.Contains(d.providers, data.Resource), dependsOn(d.cfg, d.Service, top):
 	case top.Kind == cluster.Clone:
 		d.providers = append(d.providers, top.ID)
 	case d.Service == "" && d.Address != "" && cluster.VirtualIPsOf(d.cfg, top) != nil:
@@ -192,14 +199,14 @@ func (d *draft) followMount(data client.DataPath) (err error) {
 	return err
 }
 
-// dependsOn reports whether constraints keep the service with another resource, and start it after that.
-func (d *draft) dependsOn(other *cluster.Resource) bool {
-	service := topOf(d.cfg, d.Service)
+// dependsOn reports whether constraints keep a service with another resource, and start it after that.
+func dependsOn(cfg *cluster.Config, id string, other *cluster.Resource) bool {
+	service := topOf(cfg, id)
 	with := func(c cluster.Colocation) bool {
 		return service.Contains(c.Resource) && other.Contains(c.With) && c.Score == cluster.Infinity
 	}
 	after := func(o cluster.Order) bool { return other.Contains(o.First) && service.Contains(o.Then) }
-	return service != nil && slices.ContainsFunc(d.cfg.Colocations, with) && slices.ContainsFunc(d.cfg.Orders, after)
+	return service != nil && slices.ContainsFunc(cfg.Colocations, with) && slices.ContainsFunc(cfg.Orders, after)
 }
 
 // warnOfHostNames names the paths that another node would spell differently, and so not find.
@@ -238,11 +245,8 @@ func (d *draft) declareData(unit *cluster.Resource) {
 		d.p.warn("--no-data does not apply to %s, which declares the directories %s; to change that: ha config edit", unit.ID, quoted(dirs))
 	}
 	first := len(dirs) == 0
-	for _, dir := range d.Data {
-		dirs = slices.DeleteFunc(dirs, func(word string) bool { return word == cluster.LeftBehindPrefix+dir })
-		if !slices.Contains(dirs, dir) {
-			dirs = append(dirs, dir)
-		}
+	if d.p.Move == nil { // Otherwise the end of the move declares them.
+		dirs = withDirectories(dirs, d.Data)
 	}
 	for _, dir := range d.leftBehind {
 		// A repeated command accepts no directory that has appeared since.
@@ -250,5 +254,23 @@ func (d *draft) declareData(unit *cluster.Resource) {
 			dirs = append(dirs, cluster.LeftBehindPrefix+dir)
 		}
 	}
-	config.SetMeta(unit, settings.Data.Name, cluster.NVPair{Value: cmp.Or(strings.Join(dirs, " "), cluster.NoData)})
+	if len(dirs) == 0 && d.NoData {
+		dirs = []string{cluster.NoData}
+	}
+	setData(unit, dirs)
+}
+
+// withDirectories returns the words of a declaration of data, with further shared directories.
+func withDirectories(words, directories []string) []string {
+	for _, dir := range directories {
+		words = slices.DeleteFunc(words, func(word string) bool { return word == cluster.LeftBehindPrefix+dir })
+		if !slices.Contains(words, dir) {
+			words = append(words, dir)
+		}
+	}
+	return words
+}
+
+func setData(unit *cluster.Resource, words []string) {
+	config.SetMeta(unit, settings.Data.Name, cluster.NVPair{Value: strings.Join(words, " ")})
 }

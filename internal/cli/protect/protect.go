@@ -11,7 +11,6 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
-	"linuxha/internal/view/readiness"
 )
 
 // Takeover is how the address changes hands.
@@ -35,6 +34,10 @@ type Request struct {
 	Commands       []string // further checks
 	Data           []string // directories
 	NoData         bool
+	Disks          []client.VolumeDisk // of a volume for Data
+	Link           int                 // that carries its replication
+	Softdog        bool                // the administrator accepts software watchdogs
+	HasThirdVote   bool                // the cluster has three voters, or two and a tie-breaker
 	Now            time.Time
 	Format         int // that the cluster has in use
 
@@ -73,6 +76,9 @@ type Proposal struct {
 	Summary          []string // sentences
 	Takeover         Takeover
 	Warnings         []string
+	Softdog          bool   // it gives the cluster software watchdogs
+	Volume           string // that has the data, if the request names disks
+	Move             *Move  // must follow, unless it is nil
 
 	unserved bool     // the pages that --check names fail on all nodes, and there is no other
 	unfenced []string // nodes
@@ -113,6 +119,9 @@ func Propose(r Request, units []Unit, cfg *cluster.Config) (*Proposal, error) {
 	if err := d.checkUnits(); err != nil {
 		return nil, err
 	}
+	if r.Disks == nil && InterruptedMove(cfg, units[0].Name) != nil {
+		return nil, fmt.Errorf("the copy of the data of %s was interrupted; repeat that 'ha protect --disk' or 'ha unprotect'", r.Unit)
+	}
 	d.describeAdoption()
 	if err := errors.Join(d.placeData(), d.checkListeners()); err != nil {
 		return nil, err
@@ -139,25 +148,4 @@ func names(hosts []Host, match func(Host) bool) (out []string) {
 		}
 	}
 	return out
-}
-
-func (d *draft) chooseTakeover() error {
-	switch p := d.p; {
-	case (d.Takeover == VRRP || d.unattached != nil) && !d.Stateless:
-		return errors.New("with --takeover vrrp, or at an existing VRRP address, two nodes may answer at once, so the service must keep no data; if it keeps none, add --stateless")
-	case d.mounts != nil && p.unfenced != nil:
-		return fmt.Errorf("the cluster cannot fence %s, and a disk that two nodes mount is corrupted; first add a fence device, or watchdogs (two nodes also need a tie-breaker)",
-			readiness.List(p.unfenced))
-	case d.HealthPort != 0 && d.Stateless: // nothing changes hands
-	case d.Takeover != "":
-		p.Takeover = d.Takeover
-	case p.unfenced == nil, d.Service != "" && !d.AddsAddress():
-		p.Takeover = Fence
-	case d.Stateless:
-		p.Takeover = VRRP
-	default:
-		return fmt.Errorf("the cluster cannot fence %s, so %s would not fail over after a crash; first add a fence device, or watchdogs (two nodes also need a tie-breaker). "+
-			"If it keeps no data, add --stateless; to continue without that failover, add --takeover fence", readiness.List(p.unfenced), d.Unit)
-	}
-	return nil
 }

@@ -16,7 +16,7 @@ import (
 func (d *draft) describeAdoption() {
 	say := d.p.say
 	for _, u := range d.units {
-		if d.isNew(u) {
+		if d.isNew(u) && d.Disks == nil {
 			say("%s runs on %s, and is not restarted there.", u.Name, readiness.List(names(u.Hosts, isActive)))
 		}
 		if h := u.Active()[0]; d.isNew(u) && h.Wrapper && h.Parts != nil {
