@@ -186,7 +186,7 @@ func (v volumeLab) compareCopies() {
 }
 
 func TestVolumeSurvivesASwitchoverAndAPowerCut(t *testing.T) {
-	tier.CI(t)
+	tier.Release(t)
 	v := newBlankVolume(t)
 
 	v.on("host2", "mkswap "+lab.DataDisk)
