@@ -126,7 +126,7 @@ func (o *proposal) moveData(move *protect.Move, action client.VolumeAction, stop
 	}
 	// If the commit has succeeded after all, this changes nothing.
 	if resumed := o.resume(outer, move); resumed != nil {
-		return fmt.Errorf("%w\n%s may still be stopped (%v); repeat this command, or run 'ha resource start %[2]s'", err, move.Unit, resumed)
+		return fmt.Errorf("%w\n%s may still be stopped (%v); repeat this command, or run 'ha resource start %s'", err, move.Unit, resumed, move.Service)
 	}
 	return fmt.Errorf("%w\n%s runs on %s with all its data, but cannot fail over; repeat this command to continue", err, move.Unit, move.Node)
 }

@@ -32,6 +32,8 @@ const (
 // first, which saves searching the configuration for the features of older formats.
 var configRequirements = []requirement{
 	since(FormatVolumes, noVolumes).whenConfig(usesVolumes),
+	since(FormatSoftdog, `some node runs an older version of ha, which does not know the watchdog device "softdog": upgrade it first`).
+		whenConfig(usesSoftdog),
 	since(FormatServiceNews, noServiceNews).whenConfig(selectsServices),
 	since(FormatRoutes, "some node runs an older version of ha, whose virtual IPs have no routes: upgrade it first").
 		whenConfig(usesRoutes),

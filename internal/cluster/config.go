@@ -97,6 +97,8 @@ func (d Detection) StallTime() time.Duration {
 // Softdog, as the device of a Watchdog, is the kernel's software watchdog, whose module the daemon loads.
 const Softdog = "softdog"
 
+func usesSoftdog(c *Config) bool { return c.Watchdog != nil && c.Watchdog.Device == Softdog }
+
 // Watchdog is a device that resets the host when it is not fed in time.
 type Watchdog struct {
 	Device  string        `json:"device"`

@@ -99,6 +99,7 @@ const (
 	FormatObservations   = 19 // nodes report which checks get a page, and when certificates expire
 	FormatProbeTimes     = 19 // a failed probe is no older than its log entry
 	FormatVolumes        = 19 // ha:volume, and the records of mirrored volumes
+	FormatSoftdog        = 19 // the daemon loads softdog
 	FormatMountAgent     = 19 // ha:mount
 	FormatServiceNews    = 19 // alerts can select services, and each move of a service is an event
 	FormatVRRPMoves      = 19 // a move of a VRRP address stops speakers, and ends with its transition

@@ -85,6 +85,14 @@ func TestAVolumeWaitsForItsFormat(t *testing.T) {
 	w.rejected("no mirrored volumes", creation("data", nil))
 }
 
+func TestSoftdogWaitsForItsFormat(t *testing.T) {
+	w := newWorld(t, "a", "b", "c")
+	w.inFormat(FormatSoftdog - 1)
+	command := volumeConfig()
+	command.Config.Config = Config{Watchdog: &Watchdog{Device: Softdog, Timeout: 5 * time.Second}}
+	w.rejected("softdog", command)
+}
+
 func TestTheCreationOfAVolume(t *testing.T) {
 	w := newVolumeWorld(t)
 	w.rejected("has changed meanwhile", creation("data", nil))

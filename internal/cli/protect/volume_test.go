@@ -47,14 +47,14 @@ func TestTheFirstStepOfAVolume(t *testing.T) {
 	unfence := func(u *Unit) { u.Hosts[1].CanFence = false }
 	for want, change := range map[string]func(*Request, *Unit){
 		`location "db-data-until-copied" { resource = "db-group" score = -infinity rule = "node ne a"`: func(*Request, *Unit) {},
-		`!directories`:                    func(*Request, *Unit) {},
-		`!data = `:                        func(*Request, *Unit) {},
-		`data = "!/var/lib/x"`:            func(_ *Request, u *Unit) { u.Hosts[0].DataSigns = []string{"/srv/db/a", "/var/lib/x"} },
-		"must name a disk there":          func(r *Request, _ *Unit) { r.Disks[0].Node = "c" },
-		"shared already; omit --disk":     func(_ *Request, u *Unit) { u.Hosts[0].Data[0].Network = true },
-		"a witness avoids that":           func(r *Request, _ *Unit) { r.HasThirdVote = false },
-		`device = "softdog"`:              func(_ *Request, u *Unit) { unfence(u) },
-		"ha witness add":                  func(r *Request, u *Unit) { unfence(u); r.HasThirdVote, r.Takeover = false, Fence },
+		`!directories`:                   func(*Request, *Unit) {},
+		`!data = `:                       func(*Request, *Unit) {},
+		`data = "!/var/lib/x"`:           func(_ *Request, u *Unit) { u.Hosts[0].DataSigns = []string{"/srv/db/a", "/var/lib/x"} },
+		"must name a disk there":         func(r *Request, _ *Unit) { r.Disks[0].Node = "c" },
+		"shared already; omit --disk":    func(_ *Request, u *Unit) { u.Hosts[0].Data[0].Network = true },
+		"a witness avoids that":          func(r *Request, _ *Unit) { r.HasThirdVote = false },
+		`device = "softdog"`:             func(_ *Request, u *Unit) { unfence(u) },
+		"ha witness add":                 func(r *Request, u *Unit) { unfence(u); r.HasThirdVote, r.Takeover = false, Fence },
 		"the kernel module softdog on b": func(_ *Request, u *Unit) { unfence(u); u.Hosts[1].HasSoftdog = false },
 	} {
 		r, u := withLocalData()

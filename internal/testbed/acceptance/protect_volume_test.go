@@ -162,7 +162,7 @@ func TestVolumeByOneCommandContinuesAfterEachInterruption(t *testing.T) {
 	v.on("host1", holdCopies)
 	v.on(lab.Client, redisWriter)
 	startByHand := func() {
-		v.on("host2", "ha resource start redis-server")
+		v.on("host2", "ha resource start redis-server-group")
 		v.awaitWrites()
 	}
 	cutPower := func() {
