@@ -17,27 +17,25 @@ var redis = store{
 	read:   "smembers numbers",
 }
 
-// loadSoftdog is the method of docs/concepts/fencing.md.
-const loadSoftdog = `mkdir -p /etc/systemd/system/ha.service.d
-printf '[Service]\nExecStartPre=-/sbin/modprobe softdog\n' >/etc/systemd/system/ha.service.d/watchdog.conf
-systemctl daemon-reload
-modprobe softdog`
-
-// protectApplication follows docs/recipes/application.md, with softdog in place of a fence device.
-func (c *cluster) protectApplication() writer {
-	c.t.Helper()
-	c.onGuests(loadSoftdog)
-	c.apply(`cluster "shop" {
-  detection = "patient"
-  watchdog  = { device = "/dev/watchdog", timeout = "20s" }
-}`)
-	c.onGuests(`cat >>/etc/redis/redis.conf <<END
+const redisSettings = `cat >>/etc/redis/redis.conf <<END
 bind 0.0.0.0
 requirepass APP-PASSWORD
 appendonly yes
 appendfsync always
 END
-systemctl enable redis-server`)
+systemctl enable redis-server`
+
+// slowSoftdog has a timeout that an emulated CPU can keep.
+const slowSoftdog = `cluster "shop" {
+  detection = "patient"
+  watchdog  = { device = "softdog", timeout = "20s" }
+}`
+
+// protectApplication follows docs/recipes/application.md, with softdog in place of a fence device.
+func (c *cluster) protectApplication() writer {
+	c.t.Helper()
+	c.apply(slowSoftdog)
+	c.onGuests(redisSettings)
 	c.run("vm1", `mkfs.ext4 -q /dev/vdb
 mount /dev/vdb /mnt
 cp -a /var/lib/redis/. /mnt

@@ -13,6 +13,7 @@ import (
 const (
 	image      = "/opt/ha-lab-image"
 	sharedDisk = "/tmp/shared.disk" // on the client; /dev/vdb in both guests
+	blankDisk  = "/dev/vdc"         // each guest has its own
 )
 
 // prepareHypervisor bridges the guests to the lab's network.
@@ -25,6 +26,7 @@ for guest in vm1 vm2; do
 	ip tuntap add $guest mode tap
 	ip link set $guest master guests up
 	qemu-img create -q -f qcow2 -F raw -b ` + image + `/disk /tmp/$guest.disk
+	truncate -s 128M /tmp/$guest.blank
 done
 truncate -s 256M ` + sharedDisk + `
 install -D -m 600 /dev/stdin /root/.ssh/config <<END
@@ -95,6 +97,7 @@ func (c *cluster) qemuCommand(guest string) []string {
 		-kernel %[2]s/vmlinux -initrd %[2]s/initrd -pidfile /run/%[3]s.pid -serial file:/tmp/%[3]s.console
 		-drive if=virtio,file=/tmp/%[3]s.disk
 		-drive if=virtio,file=%[4]s,format=raw,file.locking=off
+		-drive if=virtio,file=/tmp/%[3]s.blank,format=raw
 		-netdev tap,id=net,ifname=%[3]s,script=no,downscript=no
 		-device virtio-net-pci,netdev=net,romfile=,mac=52:54:00:00:00:0%[5]s -device virtio-rng-pci`,
 		cpu, image, guest, sharedDisk, strings.TrimPrefix(guest, "vm")))
