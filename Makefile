@@ -108,6 +108,7 @@ bench-guests: build # as root, on Debian: the recovery of a container, and the l
 bench-volumes: build # as root, on Debian: a mirrored volume beside the OCF recipe for DRBD and a local disk
 	scripts/test-deps ci
 	HA_BINARY=$(CURDIR)/bin/ha go test -run XXX -bench Volumes -benchtime $(ROUNDS)x -timeout 0 ./internal/testbed/acceptance
+	go test -run XXX -bench Memory -benchtime 1x ./internal/host/dircopy
 
 conformance: build # prints the tables of docs/reference/ocf-agents.md
 	scripts/test-deps conformance
