@@ -1,236 +1,376 @@
 package acceptance
 
 import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"linuxha/client"
 	"linuxha/internal/testbed/lab"
-	"linuxha/internal/testbed/lab/labtest"
 	"linuxha/internal/testbed/tier"
 )
 
-// volumeCase begins with a whole mirror, and leaves the cluster able to restore one.
-type volumeCase struct {
-	name string
-	run  func(v volumeLab, primary, spare string)
+// volumeFaults need no command for their recovery, in any cluster that can fence.
+var volumeFaults = []volumeCase{
+	{"the primary loses power", func(v volumeLab, primary, spare string) {
+		v.must(v.lab.Crash(primary))
+		v.awaitFailover(spare)
+		v.restore()
+	}},
+	{"the spare loses power", withoutRestart(func(v volumeLab, _, spare string) {
+		v.must(v.lab.Crash(spare))
+		v.awaitSingleCopy(spare)
+		v.restore()
+	})},
+	{"the primary's disk hangs", func(v volumeLab, primary, spare string) {
+		v.must(v.lab.HangDataDisk(v.t.Context(), primary))
+		v.awaitFailover(spare)
+		v.restore()
+	}},
+	{"the spare's disk hangs", withoutRestart(func(v volumeLab, _, spare string) {
+		v.must(v.lab.HangDataDisk(v.t.Context(), spare))
+		v.awaitSingleCopy(spare)
+		v.must(v.lab.RepairDataDisk(v.t.Context(), spare))
+	})},
+	{"the replication's link is cut", withoutRestart(func(v volumeLab, _, spare string) {
+		v.cutReplication(spare)
+		v.awaitSingleCopy(spare)
+		v.restore()
+	})},
+	{"the primary fails beside a stale copy", func(v volumeLab, primary, spare string) {
+		v.strandStaleCopy(primary, spare)
+		v.staysSecondary(spare)
+		v.restore()
+	}},
+	{"the primary is paused", func(v volumeLab, primary, spare string) {
+		v.must(v.lab.Pause(primary))
+		v.awaitFailover(spare)
+		_ = v.lab.Resume(primary) // A fence device has ended the pause.
+		v.restore()
+	}},
+	{"both hosts lose power", func(v volumeLab, primary, spare string) {
+		v.must(v.lab.Crash(primary))
+		v.must(v.lab.Crash(spare))
+		v.restore()
+		v.awaitWrites()
+	}},
+	{"the primary's disk fails", func(v volumeLab, primary, spare string) {
+		v.must(v.lab.FailDataDisk(v.t.Context(), primary))
+		v.awaitFailover(spare)
+		v.must(v.lab.RepairDataDisk(v.t.Context(), primary))
+	}},
+	{"the spare's disk fails", withoutRestart(func(v volumeLab, _, spare string) {
+		v.must(v.lab.FailDataDisk(v.t.Context(), spare))
+		v.awaitSingleCopy(spare)
+		v.must(v.lab.RepairDataDisk(v.t.Context(), spare))
+	})},
+	{"Redis is killed", func(v volumeLab, primary, _ string) {
+		v.on(primary, "systemctl kill --signal=KILL redis-server")
+		v.awaitWrites()
+	}},
+	{"the primary's daemon is killed as the link breaks", func(v volumeLab, primary, spare string) {
+		v.cutReplication(spare)
+		v.on(primary, "systemctl kill --kill-whom=main --signal=KILL ha")
+		v.awaitWrites()
+		v.restore()
+	}},
+	{"a switchover", func(v volumeLab, primary, spare string) {
+		v.on(primary, "ha resource move --wait 4m cache "+spare+"; ha resource clear cache")
+		v.awaitFailover(spare)
+	}},
 }
 
-// runCases shares one lab, because its creation takes longer than most cases.
-func (v volumeLab) runCases(cases []volumeCase) {
-	for _, c := range cases {
-		passed := v.t.Run(c.name, func(t *testing.T) {
-			v := volumeLab{t, v.lab}
-			primary, spare := v.awaitMirror()
-			c.run(v, primary, spare)
-			v.awaitMirror()
-			v.awaitWrites()
+// witnessedVolumeFaults have a known outcome only if a third node decides.
+var witnessedVolumeFaults = []volumeCase{
+	{"the primary is partitioned", func(v volumeLab, primary, spare string) {
+		v.must(v.lab.Isolate(primary))
+		v.awaitFailover(spare)
+		v.restore()
+	}},
+	{"the spare is partitioned", withoutRestart(func(v volumeLab, _, spare string) {
+		v.must(v.lab.Isolate(spare))
+		v.awaitSingleCopy(spare)
+		v.restore()
+	})},
+	{"the witness loses power, and the link is cut", withoutRestart(func(v volumeLab, _, spare string) {
+		v.must(v.lab.Crash("host3"))
+		v.cutReplication(spare)
+		v.awaitSingleCopy(spare)
+		v.restore()
+	})},
+}
+
+// volumeOperations combine faults with the work of an administrator.
+var volumeOperations = []volumeCase{
+	{"the primary loses power during a resync", duringResync(func(v volumeLab, primary, spare string) {
+		v.must(v.lab.Crash(primary))
+		v.await("there is no primary", func(_ *client.Status, x client.Volume) bool { return x.Primary == "" })
+		v.refuses(spare, "ha volume promote data --accept-loss --yes "+spare, "Inconsistent")
+		v.restore()
+		v.awaitWrites()
+	})},
+	{"the spare loses power during a resync", withoutRestart(duringResync(func(v volumeLab, primary, spare string) {
+		for _, command := range []string{"resource move cache " + spare, "node standby --if-safe " + primary, "drill --yes cache"} {
+			v.refuses(primary, "ha "+command, "current")
+		}
+		v.must(v.lab.Crash(spare))
+		v.awaitSingleCopy(spare)
+		v.restore()
+	}))},
+	{"both disks hang", func(v volumeLab, primary, spare string) {
+		boot := v.on(primary, readBoot)
+		v.must(v.lab.HangDataDisk(v.t.Context(), primary))
+		v.must(v.lab.HangDataDisk(v.t.Context(), spare))
+		v.await("both disks have a problem", func(_ *client.Status, x client.Volume) bool {
+			return x.Copies[0].Problem != "" && x.Copies[1].Problem != ""
 		})
-		if !passed {
-			return
+		v.staysSecondary(spare)
+		v.must(v.lab.RepairDataDisk(v.t.Context(), primary))
+		v.must(v.lab.RepairDataDisk(v.t.Context(), spare))
+		v.awaitWrites()
+		if v.on(primary, readBoot) != boot {
+			v.t.Fatal("the primary was fenced")
+		}
+	}},
+	{"the link is cut in maintenance", withoutRestart(func(v volumeLab, primary, spare string) {
+		v.on(primary, "ha maintenance on")
+		v.cutReplication(spare)
+		v.awaitSingleCopy(spare)
+		v.restore()
+		v.awaitCopy(spare, client.VolumeCopyCurrent)
+		v.on(primary, "ha maintenance off")
+	})},
+	{"the link is cut after the daemon has lost its files", withoutRestart(func(v volumeLab, primary, spare string) {
+		v.on(primary, "rm -r /run/ha/volumes; systemctl reload ha")
+		v.awaitMirror()
+		v.cutReplication(spare)
+		v.awaitSingleCopy(spare)
+		v.restore()
+	})},
+	{"the link is cut during an upgrade", withoutRestart(func(v volumeLab, primary, spare string) {
+		const replace = "cp /usr/sbin/ha /usr/sbin/ha.new; mv /usr/sbin/ha.new /usr/sbin/ha; sync"
+		v.on(spare, replace+"; systemctl reload ha")
+		v.awaitMirror()
+		v.on(primary, replace) // The new handler calls the former daemon.
+		v.cutReplication(spare)
+		v.awaitSingleCopy(spare)
+		v.on(primary, "systemctl reload ha")
+		v.restore()
+	})},
+	{"the link gets another address while the spare waits", withoutRestart(func(v volumeLab, primary, spare string) {
+		former := "10.77.2." + strings.TrimPrefix(primary, "host")
+		change := func(address string) {
+			v.on(primary, "ha link change 2 --yes "+primary+"="+address+" || test $? = 3")
+		}
+		v.cutReplication(spare)
+		v.awaitSingleCopy(spare)
+		v.on(primary, "ip address add 10.77.2.50/24 dev link2")
+		change("10.77.2.50")
+		v.restore()
+		v.awaitMirror()
+		change(former)
+	})},
+	{"another process holds the device", func(v volumeLab, primary, spare string) {
+		v.on(primary, "sleep 1000 </dev/ha/data >/dev/null 2>&1 &")
+		v.eventually(primary, "ha status | grep 'held open by.*sleep'")
+		v.refuses(primary, "ha resource move cache "+spare, `held open by "sleep"`)
+		v.on(primary, "ha node standby --wait 4m "+primary)
+		v.awaitFailover(spare)
+		v.on(primary, "ha node online "+primary)
+	}},
+	{"a safe standby", func(v volumeLab, primary, spare string) {
+		v.on(primary, "ha node standby --if-safe --wait 4m "+primary)
+		v.awaitFailover(spare)
+		v.on(primary, "ha node online "+primary)
+	}},
+	{"a drill", func(v volumeLab, primary, spare string) {
+		v.on(primary, "ha drill --yes --watch 5s cache")
+		v.awaitFailover(spare)
+	}},
+	{"a rolling reboot with a long resync", rebootVolumeHosts},
+	{"a loss is accepted", func(v volumeLab, primary, spare string) {
+		v.strandStaleCopy(primary, spare)
+		v.acceptLoss(spare, primary)
+	}},
+}
+
+func rebootVolumeHosts(v volumeLab, primary, spare string) {
+	boots := map[string]string{primary: v.on(primary, readBoot), spare: v.on(spare, readBoot)}
+	speedUp := v.slowDownResync()
+	v.on(primary, "ha wait; ha cluster reboot --yes --wait 0")
+	v.awaitCopy(spare, client.VolumeCopyStale)
+	v.writeBulk(primary)
+	v.awaitCopy(spare, client.VolumeCopySynchronising)
+
+	var limit time.Time
+	v.await("the resync extends the time limit", func(s *client.Status, _ client.Volume) bool {
+		if s.Reboot == nil || s.Reboot.Node != spare || s.Reboot.Step != "verifying" {
+			return false
+		}
+		if limit.IsZero() {
+			limit = s.Reboot.Until
+		}
+		return s.Reboot.Until.After(limit)
+	})
+	speedUp()
+	v.await("the rolling reboot has ended", func(s *client.Status, _ client.Volume) bool { return !s.Reboot.Active() })
+	v.on(spare, "ha events | grep 'rolling reboot is complete'")
+	for host, boot := range boots {
+		if v.on(host, readBoot) == boot {
+			v.t.Errorf("%s has not rebooted", host)
 		}
 	}
-	v.compareCopies()
 }
 
-func (v volumeLab) cutReplication(host string) {
-	v.must(v.lab.Cut(lab.Cut{Host: host, Link: 2, Direction: lab.Both}))
+// acceptLoss follows the status's advice on the only host that runs, and then rebuilds the other copy.
+func (v volumeLab) acceptLoss(survivor, absent string) {
+	command := "ha volume promote data " + survivor + " --accept-loss"
+	v.eventually(survivor, "ha status | grep -- '"+command+"'")
+	v.staysSecondary(survivor)
+	v.on(lab.Client, ": >/tmp/acknowledged")
+	v.on(survivor, command+" --yes --wait 4m")
+	v.awaitFailover(survivor)
+
+	v.restore()
+	v.await("all nodes are online", func(s *client.Status, _ client.Volume) bool { return v.lab.AllOnline(s) })
+	v.awaitCopy(absent, client.VolumeCopySetAside)
+	v.on(absent, "mount -t ext4 -o ro,noload "+lab.DataDisk+" /mnt; umount /mnt")
+	v.on(survivor, "ha volume rebuild data --yes --wait 4m "+absent)
 }
 
-// strandStaleCopy leaves only the spare running, with a copy that lacks a file.
-func (v volumeLab) strandStaleCopy(primary, spare string) {
-	v.cutReplication(spare)
-	v.awaitCopy(spare, client.VolumeCopyStale)
-	v.on(primary, "touch /var/lib/redis/newest; sync -f /var/lib/redis")
-	// The fencing boots the primary again, and it is to stay away.
-	v.must(v.lab.Cut(lab.Cut{Host: primary, Direction: lab.Both}))
-	v.must(v.lab.Crash(primary))
-	v.await("there is no primary", func(_ *client.Status, x client.Volume) bool { return x.Primary == "" })
-}
+// advisedSetup has softdog and a witness, and no fence device.
+var advisedSetup = lab.Spec{Nodes: 3, Witness: true, Watchdog: true}
 
-func TestVolumeFaults(t *testing.T) {
-	tier.Release(t)
-	v := newBlankVolume(t)
+func newServingVolume(t *testing.T, spec lab.Spec) volumeLab {
+	v := newVolumeLab(t, spec, checkedVolumeConfig)
 	v.create()
-	v.runCases([]volumeCase{
-		{"the spare loses power", func(v volumeLab, _, spare string) {
-			v.must(v.lab.Crash(spare))
-			v.awaitCopy(spare, client.VolumeCopyStale)
-			v.awaitWrites()
-			v.must(v.lab.Start(spare))
-		}},
-		{"the link breaks after the daemon's restart and the loss of its files", func(v volumeLab, primary, spare string) {
-			v.on(primary, "rm -r /run/ha/volumes; systemctl reload ha")
-			v.awaitMirror()
-			v.cutReplication(spare)
-			v.awaitCopy(spare, client.VolumeCopyStale)
-			v.awaitWrites()
-			v.awaitPrimary(primary)
-			v.must(v.lab.Heal(""))
-		}},
-		{"the primary fails beside a stale copy", func(v volumeLab, primary, spare string) {
-			v.strandStaleCopy(primary, spare)
-			labtest.Holds(v.t, 10*time.Second, "the stale copy is not promoted", func() bool {
-				return !strings.Contains(v.on(spare, "cat /proc/drbd"), "ro:Primary")
+	return v
+}
+
+func TestVolumeFaultsWithWatchdogs(t *testing.T) {
+	tier.Release(t)
+	newServingVolume(t, advisedSetup).runCases(slices.Concat(volumeFaults, witnessedVolumeFaults))
+}
+
+func TestVolumeFaultsDuringOperations(t *testing.T) {
+	tier.Release(t)
+	newServingVolume(t, advisedSetup).runCases(volumeOperations)
+}
+
+// TestVolumeFaultsOfAPair has only fence devices. The first three faults are those that need one.
+func TestVolumeFaultsOfAPair(t *testing.T) {
+	tier.Release(t)
+	newServingVolume(t, lab.Spec{Nodes: 2}).runCases(slices.Concat(volumeFaults[:3], []volumeCase{
+		{"the hosts are partitioned", func(v volumeLab, _, spare string) {
+			v.must(v.lab.Isolate(spare))
+			v.await("one host continues alone", func(_ *client.Status, x client.Volume) bool {
+				return x.Copies[0].State != x.Copies[1].State
 			})
-			v.must(v.lab.Heal(""))
-			v.must(v.lab.Start(primary))
-			v.awaitPrimary(primary)
-			v.on(primary, "rm /var/lib/redis/newest")
+			v.awaitWrites()
+			v.restore()
 		}},
-		{"both hosts lose power", func(v volumeLab, primary, spare string) {
-			v.must(v.lab.Crash(primary))
-			v.must(v.lab.Crash(spare))
+		{"the spare loses power with its fence device", func(v volumeLab, primary, spare string) {
+			v.must(v.lab.Blackout(spare))
+			v.eventually(primary, "ha status | grep 'ha quorum force'; drbdsetup status ha-data | grep suspended")
+			v.on(primary, "ha quorum force --yes")
+			v.awaitSingleCopy(spare)
+			v.restore()
+		}},
+		{"one host returns from a blackout", func(v volumeLab, primary, spare string) {
+			v.must(v.lab.Blackout(primary))
+			v.must(v.lab.Blackout(spare))
 			v.must(v.lab.Start(spare))
-			v.must(v.lab.Start(primary))
-			v.awaitWrites()
+			v.eventually(spare, "ha quorum force --yes")
+			v.acceptLoss(spare, primary)
 		}},
-		{"the primary's disk fails", func(v volumeLab, primary, spare string) {
-			v.must(v.lab.FailDataDisk(v.t.Context(), primary))
-			v.awaitPrimary(spare)
-			v.awaitWrites()
-			v.must(v.lab.RepairDataDisk(v.t.Context(), primary))
-			v.on(spare, "ha resource cleanup data")
-		}},
-		{"the spare's disk hangs", func(v volumeLab, primary, spare string) {
-			v.must(v.lab.HangDataDisk(v.t.Context(), spare))
-			v.awaitCopy(spare, client.VolumeCopyStale)
-			v.awaitWrites()
-			v.must(v.lab.RepairDataDisk(v.t.Context(), spare))
-		}},
-	})
+	}))
 }
 
-func TestVolumeLeavesAHungDisk(t *testing.T) {
+// TestVolumeRandomFaults follows half of its faults by a power cut, before the mirror is whole again.
+func TestVolumeRandomFaults(t *testing.T) {
 	tier.Release(t)
-	v := newBlankVolume(t)
-	v.create()
-	v.runCases([]volumeCase{{"the primary's disk hangs", func(v volumeLab, primary, spare string) {
-		v.must(v.lab.HangDataDisk(v.t.Context(), primary))
-		v.awaitPrimary(spare)
-		v.awaitWrites()
-		v.must(v.lab.Start(primary))
-	}}})
-}
+	seed := setting(t, seedVariable, 1+rand.N(1_000_000))
+	t.Logf("%s=%d", seedVariable, seed)
+	random := rand.New(rand.NewPCG(uint64(seed), 0))
 
-func TestVolumeCommands(t *testing.T) {
-	tier.Release(t)
-	v := newBlankVolume(t)
-
-	holder := v.on("host2", "sleep 1000 <"+lab.DataDisk+" >/dev/null 2>&1 & echo $!")
-	v.refuses("host1", "ha volume create data --yes", "is in use by")
-	v.on("host2", "kill "+holder)
-
-	// The first creation fails after both disks have got their metadata, and the second one continues.
-	v.on("host1", "ln -s /bin/false /usr/local/sbin/mkfs.ext4")
-	v.refuses("host1", "ha volume create data --yes", "mkfs.ext4")
-	v.on("host1", "rm /usr/local/sbin/mkfs.ext4")
-	v.must(v.lab.ResizeDataDisk(t.Context(), "host1", 300<<20))
-	v.create()
-	v.refuses("host1", "ha volume create data --yes", "was created already")
-
-	v.runCases([]volumeCase{
-		{"grow", func(v volumeLab, primary, spare string) {
-			v.must(v.lab.ResizeDataDisk(v.t.Context(), primary, 320<<20))
-			v.must(v.lab.ResizeDataDisk(v.t.Context(), spare, 320<<20))
-			v.on(spare, "ha volume grow data --wait 4m")
-			v.on(primary, "test $(stat -f -c %b /var/lib/redis) -gt $((256 * 256))")
-			v.on(spare, "ha volume grow data --wait 4m >/tmp/output && grep 'has not grown' /tmp/output")
-		}},
-		{"enlarge a stopped disk", func(v volumeLab, primary, spare string) {
-			v.on(primary, "ha node standby --wait 4m "+spare)
-			v.awaitCopy(spare, client.VolumeCopyStale)
-			v.must(v.lab.ResizeDataDisk(v.t.Context(), spare, 330<<20))
-			v.on(primary, "ha node online "+spare)
-		}},
-		{"rebuild a replaced disk", func(v volumeLab, primary, spare string) {
-			v.refuses(spare, "ha volume rebuild data --yes "+primary, "is its primary")
-			v.on(primary, "ha node standby --wait 4m "+spare)
-			v.awaitCopy(spare, client.VolumeCopyStale)
-			v.on(spare, "wipefs --all "+lab.DataDisk+"; mkswap "+lab.DataDisk)
-			v.on(primary, "ha node online "+spare)
-			v.refuses(primary, "ha volume rebuild data --yes "+spare, "is not blank (it has swap)")
-			v.on(spare, "dd if=/dev/zero bs=4096 count=1 conv=fsync of="+lab.DataDisk)
-			v.on(primary, "ha volume rebuild data --yes --wait 4m "+spare)
-		}},
-		{"rebuild a current copy only in standby", func(v volumeLab, primary, spare string) {
-			v.refuses(primary, "ha volume rebuild data --yes "+spare, "its copy is current")
-			v.on(primary, "ha node standby --wait 4m "+spare)
-			v.awaitCopy(spare, client.VolumeCopyStale)
-			v.on(primary, "ha volume rebuild data --yes --wait 1m "+spare+" | grep 'ha node online'")
-			v.on(primary, "ha node online "+spare)
-		}},
-		{"do not grow without a mount", func(v volumeLab, primary, spare string) {
-			v.on(primary, "ha resource stop data-mounts")
-			v.refuses(primary, "ha volume grow data", "is not mounted")
-			v.on(primary, "ha resource start data-mounts")
-		}},
-		{"accept a loss", func(v volumeLab, primary, spare string) {
-			v.strandStaleCopy(primary, spare)
-			v.on(spare, "ha status | grep 'ha volume promote data "+spare+" --accept-loss'")
-			v.on(lab.Client, ": >/tmp/acknowledged")
-			v.on(spare, "ha volume promote data --accept-loss --yes --wait 4m "+spare)
-			v.awaitPrimary(spare)
-			v.on(spare, "test ! -e /var/lib/redis/newest")
-
-			v.must(v.lab.Heal(""))
-			v.must(v.lab.Start(primary))
-			v.await("all nodes are online", func(s *client.Status, _ client.Volume) bool { return v.lab.AllOnline(s) })
-			v.awaitCopy(primary, client.VolumeCopySetAside)
-			v.on(primary, "mount -t ext4 -o ro,noload "+lab.DataDisk+" /mnt; umount /mnt")
-			v.on(spare, "ha volume rebuild data --yes --wait 4m "+primary)
-		}},
-	})
-}
-
-func TestVolumeVerify(t *testing.T) {
-	tier.Release(t)
-	v := newBlankVolume(t)
-	v.create()
-	v.runCases([]volumeCase{{"a block of the spare is damaged", func(v volumeLab, primary, spare string) {
-		v.on(spare, "dd if=/dev/urandom of="+lab.DataDisk+" bs=4k seek=60000 count=1 oflag=direct status=none")
-		report := v.on(spare, "ha volume verify data || test $? = 3")
-		if !strings.Contains(report, "differ in 4 KiB") {
-			v.t.Fatalf("the comparison reports: %s", report)
+	choice := slices.Concat(volumeFaults, witnessedVolumeFaults)
+	var cases []volumeCase
+	for n, count := 1, setting(t, faultsVariable, 50); n <= count; n++ {
+		c := choice[random.IntN(len(choice))]
+		if n < count && random.IntN(2) == 0 {
+			c, n = c.followedByPowerCut(lab.NodeName(1+random.IntN(2))), n+1
 		}
-		v.on(spare, "ha volume verify data --repair --yes --wait 4m")
-		v.on(spare, "ha volume verify data")
-	}}})
+		c.name = fmt.Sprint(n, " ", c.name)
+		cases = append(cases, c)
+	}
+	newServingVolume(t, lab.Spec{Nodes: 3, Witness: true}).runCases(cases)
 }
 
-// It follows "Existing data" in the manual.
-func TestVolumeWithExistingData(t *testing.T) {
-	tier.Release(t)
-	v := newBlankVolume(t)
-	v.on("host1", "echo old >/var/lib/redis/file")
-	v.refuses("host2", "ha volume create data --yes", "/var/lib/redis has files")
+func (c volumeCase) followedByPowerCut(host string) volumeCase {
+	return volumeCase{c.name + ", then " + host + " loses power", func(v volumeLab, primary, spare string) {
+		c.run(v, primary, spare)
+		v.must(v.lab.Crash(host))
+		v.restore()
+		v.eventually(host, "ha wait "+host+" online --timeout 5s")
+		v.awaitWrites()
+	}}
+}
 
-	const bare = `volume "data" {
-  disks = { host1 = "/dev/mapper/data", host2 = "/dev/mapper/data" }
+// secondVolume has no service. Its disk lies behind the first one, and a unit creates it at each boot.
+const (
+	secondVolume = `
+volume "files" {
+  disks = { host1 = "/dev/mapper/files", host2 = "/dev/mapper/files" }
   link  = 2
 }`
-	v.must(v.lab.Apply(t.Context(), v.lab.BaseConfig("patient")+bare))
-	v.on("host1", `ha volume create data --yes --wait 4m
-		ha wait data-mounts started --on host1
-		mkdir -p -m 700 /var/lib/ha-volumes/data/var
-		cp -a --parents /var/lib/redis /var/lib/ha-volumes/data
-		sync`)
-	// The new rate is applied without a restart of the mirror.
-	config := strings.Replace(volumeConfig, "link ", "resync_rate = \"50MB\"\n  link ", 1)
-	v.must(v.lab.Apply(t.Context(), v.lab.BaseConfig("patient")+config))
-	v.awaitMirror()
-	v.on("host1", `ha wait
-		drbdsetup show ha-data | grep 'c-max-rate.*51200k'
-		test $(journalctl -u ha | grep -c action=attach) = 1
-		ha resource move --wait 4m cache host2`)
-	v.on("host2", "grep old /var/lib/redis/file")
+	secondDisk = `cat >/etc/systemd/system/files-disk.service <<'END'
+[Unit]
+Before=ha.service
+[Service]
+Type=oneshot
+RemainAfterExit=yes
+ExecStart=/sbin/dmsetup create files --table "0 262144 linear /dev/ubdb 1048576"
+[Install]
+WantedBy=ha.service
+END
+systemctl enable --now files-disk; sync`
+)
 
-	// The removal of the block takes DRBD down, and keeps the data and the record.
-	v.awaitMirror()
-	v.must(v.lab.Apply(t.Context(), v.lab.BaseConfig("patient")))
-	v.on("host2", `ha wait; test -z "$(grep cs: /proc/drbd)"`)
-	v.must(v.lab.Apply(t.Context(), v.lab.BaseConfig("patient")+config))
-	primary, _ := v.awaitMirror()
-	v.on(primary, "grep old /var/lib/redis/file")
+// TestVolumeFaultsWithTwoVolumes makes each host the primary of one volume before each fault.
+func TestVolumeFaultsWithTwoVolumes(t *testing.T) {
+	tier.Release(t)
+	v := newServingVolume(t, lab.Spec{Nodes: 3, Witness: true})
+	v.on("host1", secondDisk)
+	v.on("host2", secondDisk)
+	v.apply(checkedVolumeConfig + secondVolume)
+	v.on("host1", "ha volume create files --yes --wait 4m")
+
+	const directory = "/var/lib/ha-volumes/files"
+	awaitFiles := func(v volumeLab) (primary string) {
+		v.await("both copies of files are current", func(s *client.Status, _ client.Volume) bool {
+			x := s.Volumes[1]
+			primary = x.Primary
+			isWhole := x.Copies[0].State == client.VolumeCopyCurrent && x.Copies[1].State == client.VolumeCopyCurrent
+			return isWhole && primary != "" && lab.PlaceOf(s, "files-mount") == primary
+		})
+		return primary
+	}
+	var cases []volumeCase
+	for _, c := range []volumeCase{volumeFaults[0], volumeFaults[1], volumeFaults[4]} {
+		cases = append(cases, volumeCase{c.name, func(v volumeLab, primary, spare string) {
+			awaitFiles(v)
+			v.on(spare, "ha resource move --wait 4m files-mounts "+spare)
+			awaitFiles(v)
+			file := fmt.Sprintf("%s/%d", directory, time.Now().UnixNano())
+			v.on(spare, "echo synced >"+file+"; sync "+file+" "+directory)
+			c.run(v, primary, spare)
+			v.awaitMirror()
+			v.on(awaitFiles(v), "grep synced "+file)
+		}})
+	}
+	v.runCases(cases)
+	v.on("host1", "ha volume verify files")
 }

@@ -71,14 +71,25 @@ type volumeLab struct {
 
 // newBlankVolume returns a lab whose volume is configured, but not created.
 func newBlankVolume(t *testing.T) volumeLab {
+	return newVolumeLab(t, lab.Spec{Nodes: 3, Witness: true}, volumeConfig)
+}
+
+// newVolumeLab gives the hosts of a spec two links, their own kernel and systemd, and applies a configuration.
+func newVolumeLab(t *testing.T, spec lab.Spec, config string) volumeLab {
 	Need(t, "drbd-utils", "dmsetup", "udev", "redis-server")
-	v := volumeLab{t, labtest.UpWithSystemd(t, lab.Spec{Nodes: 3, Links: 2, Witness: true, Kernel: labtest.Kernel(t)})}
+	spec.Links, spec.Kernel = 2, labtest.Kernel(t)
+	v := volumeLab{t, labtest.UpWithSystemd(t, spec)}
 	t.Cleanup(v.explainFailure)
 	v.must(v.lab.Form(t.Context(), "patient"))
 	v.on("host1", redisSettings)
 	v.on("host2", redisSettings)
-	v.must(v.lab.Apply(t.Context(), v.lab.BaseConfig("patient")+volumeConfig))
+	v.apply(config)
 	return v
+}
+
+func (v volumeLab) apply(config string) {
+	v.t.Helper()
+	v.must(v.lab.Apply(v.t.Context(), v.lab.BaseConfig("patient")+config))
 }
 
 // create returns when the client writes to a whole mirror.
@@ -124,7 +135,7 @@ func (v volumeLab) refuses(host, command, message string) {
 func (v volumeLab) await(what string, wanted func(*client.Status, client.Volume) bool) client.Volume {
 	v.t.Helper()
 	s, err := v.lab.AwaitEvery(v.t.Context(), volumePatience, 500*time.Millisecond, what, func(s *client.Status) bool {
-		return len(s.Volumes) == 1 && wanted(s, s.Volumes[0])
+		return len(s.Volumes) > 0 && wanted(s, s.Volumes[0])
 	})
 	v.must(err)
 	return s.Volumes[0]

@@ -1,0 +1,156 @@
+package acceptance
+
+import (
+	"strings"
+	"testing"
+
+	"linuxha/client"
+	"linuxha/internal/testbed/lab"
+	"linuxha/internal/testbed/tier"
+)
+
+func TestVolumeCommands(t *testing.T) {
+	tier.Release(t)
+	v := newBlankVolume(t)
+
+	holder := v.on("host2", "sleep 1000 <"+lab.DataDisk+" >/dev/null 2>&1 & echo $!")
+	v.refuses("host1", "ha volume create data --yes", "is in use by")
+	v.on("host2", "kill "+holder)
+
+	// The first creation fails after both disks have got their metadata, and the second one continues.
+	v.on("host1", "ln -s /bin/false /usr/local/sbin/mkfs.ext4")
+	v.refuses("host1", "ha volume create data --yes", "mkfs.ext4")
+	v.on("host1", "rm /usr/local/sbin/mkfs.ext4")
+	v.must(v.lab.ResizeDataDisk(t.Context(), "host1", 300<<20))
+	v.create()
+	v.refuses("host1", "ha volume create data --yes", "was created already")
+
+	v.runCases([]volumeCase{
+		{"grow", func(v volumeLab, primary, spare string) {
+			v.must(v.lab.ResizeDataDisk(v.t.Context(), primary, 320<<20))
+			v.must(v.lab.ResizeDataDisk(v.t.Context(), spare, 320<<20))
+			v.on(spare, "ha volume grow data --wait 4m")
+			v.on(primary, "test $(stat -f -c %b /var/lib/redis) -gt $((256 * 256))")
+			v.on(spare, "ha volume grow data --wait 4m >/tmp/output && grep 'has not grown' /tmp/output")
+		}},
+		{"enlarge a stopped disk", func(v volumeLab, primary, spare string) {
+			v.on(primary, "ha node standby --wait 4m "+spare)
+			v.awaitCopy(spare, client.VolumeCopyStale)
+			v.must(v.lab.ResizeDataDisk(v.t.Context(), spare, 330<<20))
+			v.on(primary, "ha node online "+spare)
+		}},
+		{"rebuild a replaced disk", func(v volumeLab, primary, spare string) {
+			v.refuses(spare, "ha volume rebuild data --yes "+primary, "is its primary")
+			v.on(primary, "ha node standby --wait 4m "+spare)
+			v.awaitCopy(spare, client.VolumeCopyStale)
+			v.on(spare, "wipefs --all "+lab.DataDisk+"; mkswap "+lab.DataDisk)
+			v.on(primary, "ha node online "+spare)
+			v.refuses(primary, "ha volume rebuild data --yes "+spare, "is not blank (it has swap)")
+			v.on(spare, "dd if=/dev/zero bs=4096 count=1 conv=fsync of="+lab.DataDisk)
+			v.on(primary, "ha volume rebuild data --yes --wait 4m "+spare)
+		}},
+		{"rebuild a current copy only in standby", func(v volumeLab, primary, spare string) {
+			v.refuses(primary, "ha volume rebuild data --yes "+spare, "its copy is current")
+			v.on(primary, "ha node standby --wait 4m "+spare)
+			v.awaitCopy(spare, client.VolumeCopyStale)
+			v.on(primary, "ha volume rebuild data --yes --wait 1m "+spare+" | grep 'ha node online'")
+			v.on(primary, "ha node online "+spare)
+		}},
+		{"do not grow without a mount", func(v volumeLab, primary, spare string) {
+			v.on(primary, "ha resource stop data-mounts")
+			v.refuses(primary, "ha volume grow data", "is not mounted")
+			v.on(primary, "ha resource start data-mounts")
+		}},
+		{"rebuild under another path", func(v volumeLab, primary, spare string) {
+			v.on(primary, "ha node standby --wait 4m "+spare)
+			v.awaitCopy(spare, client.VolumeCopyStale)
+			v.refuses(primary, "ha volume rebuild data --yes --disk /dev/missing "+spare, "there is no block device")
+			v.on(spare, "ln -s "+lab.DataDisk+" /dev/renamed")
+			v.on(primary, "ha volume rebuild data --yes --disk /dev/renamed "+spare)
+			v.on(primary, "ha node online "+spare)
+			v.awaitMirror()
+			v.on(spare, "drbdsetup show ha-data | grep /dev/renamed")
+		}},
+		{"repair a damaged block", func(v volumeLab, primary, spare string) {
+			v.on(spare, "dd if=/dev/urandom of="+lab.DataDisk+" bs=4k seek=60000 count=1 oflag=direct status=none")
+			report := v.on(spare, "ha volume verify data || test $? = 3")
+			if !strings.Contains(report, "differ in 4 KiB") {
+				v.t.Fatalf("the comparison reports: %s", report)
+			}
+			v.refuses(spare, "ha volume verify data --repair", "--yes")
+			v.on(spare, "ha volume verify data --repair --yes --wait 4m")
+			v.on(spare, "ha volume verify data")
+		}},
+	})
+}
+
+// TestVolumeOnANewHost replaces the spare's host, and finally creates another volume of the same name.
+func TestVolumeOnANewHost(t *testing.T) {
+	tier.Release(t)
+	v := newVolumeLab(t, lab.Spec{Nodes: 3}, volumeConfig)
+	v.on("host3", redisSettings)
+	v.create()
+	v.awaitMirror()
+
+	const replace = "ha volume rebuild data host3 --yes --wait 4m --disk " + lab.DataDisk
+	v.refuses("host1", replace, "may still be running on host2")
+	v.on("host1", "ha node standby --wait 4m host2")
+	v.on("host1", replace)
+	v.on("host1", "ha resource move --wait 4m cache host3")
+	v.awaitPrimary("host3")
+	v.awaitWrites()
+	v.on("host1", "ha node online host2")
+
+	moved := strings.Replace(volumeConfig, "host2", "host3", 1)
+	if err := v.lab.Apply(t.Context(), v.lab.BaseConfig("patient")+strings.ReplaceAll(moved, `"data`, `"other`)); err == nil || !strings.Contains(err.Error(), "cannot be renamed") {
+		t.Fatalf("a rename ends with: %v", err)
+	}
+	v.refuses("host1", "ha volume forget data --yes", "still configured")
+	v.apply("")
+	v.on("host1", "ha wait; ha volume forget data --yes")
+	v.apply(moved)
+	for _, host := range []string{"host1", "host3"} {
+		erase := "wipefs --all " + lab.DataDisk + " && dd if=/dev/zero of=" + lab.DataDisk + " bs=4096 count=1 conv=fsync"
+		v.refuses("host1", "ha volume create data --yes", erase)
+		v.on(host, erase)
+	}
+	v.on("host1", "ha volume create data --yes --wait 4m")
+	v.on(lab.Client, ": >/tmp/acknowledged")
+	v.awaitWrites()
+}
+
+// It follows "Existing data" in the manual.
+func TestVolumeWithExistingData(t *testing.T) {
+	tier.Release(t)
+	v := newBlankVolume(t)
+	v.on("host1", "echo old >/var/lib/redis/file")
+	v.refuses("host2", "ha volume create data --yes", "/var/lib/redis has files")
+
+	const bare = `volume "data" {
+  disks = { host1 = "/dev/mapper/data", host2 = "/dev/mapper/data" }
+  link  = 2
+}`
+	v.must(v.lab.Apply(t.Context(), v.lab.BaseConfig("patient")+bare))
+	v.on("host1", `ha volume create data --yes --wait 4m
+		ha wait data-mounts started --on host1
+		mkdir -p -m 700 /var/lib/ha-volumes/data/var
+		cp -a --parents /var/lib/redis /var/lib/ha-volumes/data
+		sync`)
+	// The new rate is applied without a restart of the mirror.
+	config := strings.Replace(volumeConfig, "link ", "resync_rate = \"50MB\"\n  link ", 1)
+	v.must(v.lab.Apply(t.Context(), v.lab.BaseConfig("patient")+config))
+	v.awaitMirror()
+	v.on("host1", `ha wait
+		drbdsetup show ha-data | grep 'c-max-rate.*51200k'
+		test $(journalctl -u ha | grep -c action=attach) = 1
+		ha resource move --wait 4m cache host2`)
+	v.on("host2", "grep old /var/lib/redis/file")
+
+	// The removal of the block takes DRBD down, and keeps the data and the record.
+	v.awaitMirror()
+	v.must(v.lab.Apply(t.Context(), v.lab.BaseConfig("patient")))
+	v.on("host2", `ha wait; test -z "$(grep cs: /proc/drbd)"`)
+	v.must(v.lab.Apply(t.Context(), v.lab.BaseConfig("patient")+config))
+	primary, _ := v.awaitMirror()
+	v.on(primary, "grep old /var/lib/redis/file")
+}
