@@ -39,7 +39,11 @@ func (v volumeLab) runCases(cases []volumeCase) {
 }
 
 // checkedVolumeConfig adds a check that hangs with the volume, because Redis syncs in its only thread.
-var checkedVolumeConfig = strings.Replace(volumeConfig, `  op "monitor"`, `  check { command = "redis-cli ping" }
+// Its timeout is shorter than any freeze.
+var checkedVolumeConfig = strings.Replace(volumeConfig, `  op "monitor"`, `  check {
+    command = "redis-cli ping"
+    timeout = "2s"
+  }
   op "monitor"`, 1)
 
 // withoutRestart fails a step after which another Redis process serves.
@@ -121,9 +125,9 @@ func (v volumeLab) slowDownResync() (end func()) {
 	return func() { v.apply(checkedVolumeConfig) }
 }
 
-// writeBulk gives the next resync something to do.
+// writeBulk gives the next resync something to do. It bypasses the cache, whose flush would stall Redis.
 func (v volumeLab) writeBulk(primary string) {
-	v.on(primary, "dd if=/dev/zero of=/var/lib/redis/bulk bs=1M count=60 conv=fsync status=none; rm /var/lib/redis/bulk")
+	v.on(primary, "dd if=/dev/zero of=/var/lib/redis/bulk bs=256k count=240 oflag=direct status=none; rm /var/lib/redis/bulk")
 }
 
 // duringResync takes a step while the spare's disk is Inconsistent.
