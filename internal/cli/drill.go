@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -17,6 +18,7 @@ import (
 	"linuxha/internal/cluster/report"
 	"linuxha/internal/view/health"
 	"linuxha/internal/view/readiness"
+	"linuxha/internal/view/status"
 )
 
 func newDrill() *cobra.Command {
@@ -50,14 +52,19 @@ The exit code is 1 if the drill is refused or fails.`,
 	yes := cmd.Flags().BoolP("yes", "y", false, "do not ask for confirmation")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		ctx, out := cmd.Context(), cmd.OutOrStdout()
-		service, err := serviceNamed(ctx, args)
+		s, err := connect().Status(ctx)
+		if err != nil {
+			return err
+		}
+		chosen, err := chooseService(s, args)
+		service := chosen.resource
 		switch {
 		case err != nil:
 			return err
 		case service == "" && (*fence || *dryRun || *yes || *watch != 0):
 			return usage("missing argument; usage: 'ha drill SERVICE'")
 		case service == "":
-			return listDrills(cmd, *asJSON)
+			return listDrills(cmd, status.Names(s), *asJSON)
 		}
 		plan, err := connect().Drill(ctx, client.DrillRequest{Service: service, Fence: *fence, Watch: *watch, DryRun: true})
 		if err != nil {
@@ -70,19 +77,19 @@ The exit code is 1 if the drill is refused or fails.`,
 		if *asJSON {
 			text = readyText{out: cmd.ErrOrStderr()}
 		}
-		if text.drillPlan(ctx, plan); *dryRun {
+		if text.drillPlan(s, chosen.name, plan); *dryRun {
 			text.surveyAndList(ctx, append([]string{plan.Drill.Service}, plan.Drill.With...)...)
 			return nil
 		}
 		if !*yes {
-			if err := confirm(cmd, "Interrupt "+service+" now?"); err != nil {
+			if err := confirm(cmd, "Interrupt "+chosen.name+" now?"); err != nil {
 				return err
 			}
 		}
 		if plan, err = connect().Drill(ctx, client.DrillRequest{Service: service, Fence: *fence, Watch: *watch, Consent: plan.Consent}); err != nil {
 			return err
 		}
-		d, err := awaitDrill(cmd, plan.Drill)
+		d, err := awaitDrill(cmd, chosen.name, plan.Drill)
 		if err == nil && *asJSON {
 			err = printJSON(out, d)
 		}
@@ -92,7 +99,7 @@ The exit code is 1 if the drill is refused or fails.`,
 		if d.Result == cluster.DrillFailed {
 			return fmt.Errorf("the drill failed: %s\nrun 'ha ready' for the next steps", d.Error)
 		}
-		fmt.Fprintf(text.out, "%s %s took %s over. It was down for %s; %s was expected.\n", text.good("Passed:"), d.To, d.Service, readiness.Length(d.Outage), readiness.Length(d.Expected))
+		fmt.Fprintf(text.out, "%s %s took %s over. It was down for %s; %s was expected.\n", text.good("Passed:"), d.To, chosen.name, readiness.Length(d.Outage), readiness.Length(d.Expected))
 		fmt.Fprintln(text.out, "A drill does not compare the data that clients see; check that from a client.")
 		if d.Observed {
 			fmt.Fprintf(text.out, "Measured from %s; %s answered before and after.\n", d.Observer, readiness.List(d.Addresses))
@@ -109,7 +116,7 @@ The exit code is 1 if the drill is refused or fails.`,
 			fmt.Fprintln(text.out, "The failback has begun and causes a second outage; 'ha wait' waits until it is complete.")
 		}
 		if d.Watch == 0 {
-			fmt.Fprintf(text.out, "A node runs an older version of ha, so the drill did not watch whether %s keeps running.\n", d.Service)
+			fmt.Fprintf(text.out, "A node runs an older version of ha, so the drill did not watch whether %s keeps running.\n", chosen.name)
 		}
 		text.surveyAndList(ctx, append([]string{d.Service}, d.With...)...)
 		return nil
@@ -117,17 +124,13 @@ The exit code is 1 if the drill is refused or fails.`,
 	return cmd
 }
 
-func (p readyText) drillPlan(ctx context.Context, plan *client.DrillPlan) {
-	d := &plan.Drill
-	s, err := connect().Status(ctx)
-	if err != nil { // The plan can still be shown by its resources.
-		s = &client.Status{}
-	}
+func (p readyText) drillPlan(s *client.Status, name string, plan *client.DrillPlan) {
+	d, names := &plan.Drill, status.Names(s)
 	if !d.Fence {
-		fmt.Fprintf(p.out, "The drill moves %s off %s:\n", d.Service, d.From)
-		if p.effects(withoutStorage(s, plan.Effects)); len(plan.Afterwards) > 0 {
+		fmt.Fprintf(p.out, "The drill moves %s off %s:\n", name, d.From)
+		if p.effects(report.EffectsByName(plan.Effects, names)); len(plan.Afterwards) > 0 {
 			fmt.Fprintln(p.out, "Afterwards, since another node is preferred ('ha explain' shows why):")
-			p.effects(withoutStorage(s, plan.Afterwards))
+			p.effects(report.EffectsByName(plan.Afterwards, names))
 		}
 		if plan.Risk != "" {
 			fmt.Fprintln(p.out, p.warn(plan.Risk))
@@ -135,7 +138,7 @@ func (p readyText) drillPlan(ctx context.Context, plan *client.DrillPlan) {
 		return
 	}
 	fmt.Fprintf(p.out, "The drill has %s, without a shutdown:\n", p.warn(d.From+" fenced"))
-	p.effects(withoutStorage(s, plan.Effects))
+	p.effects(report.EffectsByName(plan.Effects, names))
 	fmt.Fprintf(p.out, "Services that prefer %s fail back when it has rejoined.\n", d.From)
 	fmt.Fprintln(p.out, p.warn(plan.Risk))
 	if s.Node == d.From && os.Getenv("HA_SERVER") == "" {
@@ -143,23 +146,8 @@ func (p readyText) drillPlan(ctx context.Context, plan *client.DrillPlan) {
 	}
 }
 
-// withoutStorage leaves out the effects on a volume that belongs to a service with an effect of its own.
-func withoutStorage(s *client.Status, effects []report.Effect) []report.Effect {
-	isCovered := map[string]bool{}
-	for _, x := range s.NamedServices {
-		isAffected := slices.ContainsFunc(effects, func(e report.Effect) bool { return e.Service == x.Resources[0] })
-		for _, id := range x.Resources[1:] {
-			isCovered[id] = isAffected
-		}
-	}
-	for _, x := range s.Services {
-		isCovered[x.ID] = isCovered[x.ID] && x.Volume != ""
-	}
-	return slices.DeleteFunc(slices.Clone(effects), func(e report.Effect) bool { return isCovered[e.Service] })
-}
-
 // awaitDrill returns a drill when it has ended.
-func awaitDrill(cmd *cobra.Command, d cluster.Drill) (cluster.Drill, error) {
+func awaitDrill(cmd *cobra.Command, name string, d cluster.Drill) (cluster.Drill, error) {
 	ctx, stop := signal.NotifyContext(cmd.Context(), syscall.SIGINT, syscall.SIGTERM)
 	defer stop()
 	cmd.SetContext(ctx)
@@ -176,14 +164,14 @@ func awaitDrill(cmd *cobra.Command, d cluster.Drill) (cluster.Drill, error) {
 			return []string{readiness.List(d.Addresses) + " to answer on " + d.To}, err
 		}
 		if !d.Recovered.IsZero() {
-			return []string{fmt.Sprintf("%s to run on %s for %v", d.Service, d.To, d.Watch)}, err
+			return []string{fmt.Sprintf("%s to run on %s for %v", name, d.To, d.Watch)}, err
 		}
 		if time.Since(began) > d.Expected+progressPause {
 			if v, err := connect().Verdict(ctx); err == nil && v.Code == health.Away && v.Mend != nil {
-				return []string{fmt.Sprintf("%s. %s\n  %s: %s", d.Service, v.Text, v.Detail, v.Mend.Command)}, nil
+				return []string{fmt.Sprintf("%s. %s\n  %s: %s", name, v.Text, v.Detail, v.Mend.Command)}, nil
 			}
 		}
-		return []string{d.To + " to take " + d.Service + " over"}, err
+		return []string{d.To + " to take " + name + " over"}, err
 	})
 	if ctx.Err() != nil {
 		err = errors.New("the drill continues without this command; 'ha drill' shows its result")
@@ -191,7 +179,7 @@ func awaitDrill(cmd *cobra.Command, d cluster.Drill) (cluster.Drill, error) {
 	return d, err
 }
 
-func listDrills(cmd *cobra.Command, asJSON bool) error {
+func listDrills(cmd *cobra.Command, names report.Names, asJSON bool) error {
 	out := cmd.OutOrStdout()
 	all, err := connect().Drills(cmd.Context())
 	switch {
@@ -216,7 +204,7 @@ func listDrills(cmd *cobra.Command, asJSON bool) error {
 		if d.Fence {
 			d.From += ", fenced"
 		}
-		t.add(d.Begun.Local().Format(time.DateTime), d.Service, d.From, d.To, readiness.Length(d.Expected), away, d.By, result)
+		t.add(d.Begun.Local().Format(time.DateTime), cmp.Or(names[d.Service], d.Service), d.From, d.To, readiness.Length(d.Expected), away, d.By, result)
 	}
 	t.print(out)
 	return nil

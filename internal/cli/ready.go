@@ -112,19 +112,6 @@ a node whose fencing must be tested again, or would stay down after one failure.
 	return cmd
 }
 
-// serviceNamed returns the top-level resource that the argument names, or is a member of; "" without one.
-func serviceNamed(ctx context.Context, args []string) (string, error) {
-	if len(args) == 0 {
-		return "", nil
-	}
-	s, err := connect().Status(ctx)
-	if err != nil {
-		return "", err
-	}
-	chosen, err := chooseService(s, args)
-	return chosen.resource, err
-}
-
 // chosenService is the service that an argument names, or is a part of. Screens show all of it. JSON
 // has the top-level resource that contains the argument.
 type chosenService struct{ name, resource string }

@@ -50,10 +50,11 @@ func PlanDrill(facts readiness.Facts, q client.DrillRequest) (*client.DrillPlan,
 	case q.Watch < 0 || q.Watch > longestWatch:
 		return nil, event.Refuse(cluster.RefusedInvalid, "a drill can watch its service for up to %v, not for %v", longestWatch, q.Watch)
 	case open != nil:
-		return nil, event.Refuse(cluster.RefusedConflict, "a drill of %s is in progress: wait until it has ended", open.Service)
+		return nil, event.Refuse(cluster.RefusedConflict, "a drill of %s is in progress: wait until it has ended", cluster.ServiceName(state, open.Service))
 	}
+	name := cluster.ServiceName(state, v.ID)
 	if is := Services(status.Of(state, &event.Local{Quorate: true}, facts.Now))[at].State; is != report.Serving {
-		return nil, event.Refuse(cluster.RefusedConflict, "no drill of %s: it is %s", v.ID, is)
+		return nil, event.Refuse(cluster.RefusedConflict, "no drill of %s: it is %s", name, is)
 	}
 	for _, m := range state.Members {
 		if m.State != cluster.NodeOnline && !m.Off() {
@@ -63,10 +64,10 @@ func PlanDrill(facts readiness.Facts, q client.DrillRequest) (*client.DrillPlan,
 	model := readiness.New(facts)
 	d, effects, afterwards, err := model.Drill(v, q.Fence)
 	if err != nil {
-		return nil, event.Refuse(cluster.RefusedUnsafe, "no drill of %s: %v", v.ID, err)
+		return nil, event.Refuse(cluster.RefusedUnsafe, "no drill of %s: %v", name, err)
 	}
 	if r := portprobe.HealthPortsAfter(state, &d); r.Verdict == portprobe.Closed {
-		return nil, event.Refuse(cluster.RefusedUnsafe, "no drill of %s: on %s, health %s; see 'ha status'", v.ID, d.To, r.Text)
+		return nil, event.Refuse(cluster.RefusedUnsafe, "no drill of %s: on %s, health %s; see 'ha status'", name, d.To, r.Text)
 	}
 	if err := addObserver(state, &d); err != nil {
 		return nil, err
@@ -78,7 +79,7 @@ func PlanDrill(facts readiness.Facts, q client.DrillRequest) (*client.DrillPlan,
 		return nil, event.Refuse(no.Kind, "%s", no.Text)
 	}
 	if why := ops.GuardDrill(state, d, facts.Now); why != "" {
-		return nil, event.Refuse(cluster.RefusedUnsafe, "no drill of %s: %s; run 'ha wait', then try again", v.ID, why)
+		return nil, event.Refuse(cluster.RefusedUnsafe, "no drill of %s: %s; run 'ha wait', then try again", name, why)
 	}
 	var consequences []string
 	for _, e := range slices.Concat(effects, afterwards) {
@@ -95,7 +96,7 @@ func PlanDrill(facts readiness.Facts, q client.DrillRequest) (*client.DrillPlan,
 		}
 	}
 	if loss := model.IfFenced(d.From); report.Fails(loss.On(v.ID)) {
-		plan.Risk = fmt.Sprintf("This tests only a switchover. If %s fails, %s is not recovered: %s.", d.From, v.ID, loss.On(v.ID).Why)
+		plan.Risk = fmt.Sprintf("This tests only a switchover. If %s fails, %s is not recovered: %s.", d.From, name, loss.On(v.ID).Why)
 	} else if id := state.Agreed().BlockOf(v); !q.Fence && state.Spares(d.From, id) {
 		plan.Risk = fmt.Sprintf("This tests a switchover. To test promote_after = %q too, cut the power of %s.", state.Agreed().PromoteAfter(id), d.From)
 	}

@@ -48,7 +48,7 @@ func addObserver(s *cluster.State, d *cluster.Drill) error {
 		for _, e := range s.Agreed().EndpointsOf(s.Agreed().ServiceOf(id)) {
 			r := portprobe.Address(s, e.ID)
 			if r.Verdict == portprobe.Closed {
-				return event.Refuse(cluster.RefusedConflict, "no drill of %s: %s; see 'ha status'", d.Service, r.Text)
+				return event.Refuse(cluster.RefusedConflict, "no drill of %s: %s; see 'ha status'", cluster.ServiceName(s, d.Service), r.Text)
 			}
 			if len(r.Answering) == 0 || len(d.Addresses) == portprobe.PerRound || slices.Contains(d.Addresses, e.ID) {
 				continue

@@ -96,7 +96,7 @@ func (f *Forecaster) surveyUnit(ctx context.Context, state *cluster.State, s rep
 	facts := f.askUnit(ctx, node, *q)
 	if facts == nil || !facts.Active {
 		why := "the survey on " + node + " failed or timed out"
-		found.entries = append(found.entries, report.Unverified{Text: "the ports and sites of " + id + " (" + why + ")", Remedy: "ha ready " + s.ID})
+		found.entries = append(found.entries, report.Unverified{Text: "the ports and sites of " + id + " (" + why + ")", Remedy: "ha ready " + s.Name})
 		if isWeb {
 			found.unknown = why
 		}

@@ -54,7 +54,16 @@ func doubt(source Source, id, remedy, format string, args ...any) Evidence {
 }
 
 // drill returns the command that moves the service of a primitive to another node.
-func (t *Table) drill(id string) string { return "ha drill " + t.s.Agreed().ServiceOf(id).ID }
+func (t *Table) drill(id string) string { return "ha drill " + t.name(id) }
+
+// name returns the name of a primitive's service. A separate address keeps its own, because it can move alone.
+func (t *Table) name(id string) string {
+	v := t.s.Agreed().ServiceOf(id)
+	if n := cluster.NamedServiceOf(t.s, id); n != nil && n.Main == v {
+		return n.Name
+	}
+	return v.ID
+}
 
 func (t *Table) startAssurances(m *cluster.Member, id string, agent cluster.Agent) (f Fitness) {
 	v := t.s.Agreed().ServiceOf(id)
@@ -69,7 +78,7 @@ func (t *Table) startAssurances(m *cluster.Member, id string, agent cluster.Agen
 	}
 	hasServed := !t.s.Facts.Service(v).Served[m.Name].IsZero()
 	if !hasServed && agent != cluster.VirtualIPAgent {
-		f = append(f, doubt(Start, id, t.drill(id), "whether %s works (it has never run there)", v.ID))
+		f = append(f, doubt(Start, id, t.drill(id), "whether %s works (it has never run there)", t.name(id)))
 	}
 	return f
 }
