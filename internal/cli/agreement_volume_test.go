@@ -100,6 +100,8 @@ func servesWithoutQuorum(w *world) {
 	w.local.Own = w.state.Member("alpha").History
 }
 
+func betaIsOff(w *world) { w.silence("beta", cluster.NodeOffline, "fenced") }
+
 func stopVolume(w *world) {
 	w.change(func(s *cluster.State) {
 		cfg := config.Editable(&s.Config)
@@ -113,6 +115,7 @@ var (
 	wholeVolume   = volumeWith(shopOnVolume, currentCopy, currentCopy)
 	syncingVolume = volumeWith(shopOnVolume, currentCopy, staleCopy, volumeReportOn("beta", cluster.VolumeReport{Synchronising: true, Percent: 64}))
 	divergence    = cluster.VolumeReport{Diverged: true}
+	inconsistency = cluster.VolumeReport{Inconsistent: true}
 )
 
 func singleCopy(name string, cause func(*world), further string) situation {
@@ -166,8 +169,13 @@ func TestScreensShowAVolumeWithItsService(t *testing.T) {
 		{"a pair is warned of that", "ready", wholeVolume, "Writes to data wait if the spare and its fence device fail together", "is down"},
 		{"the volume does not hold its service", "explain shop", wholeVolume, "Volume data: mirrored on alpha and beta. beta could run it.", "must run with"},
 		{"a stale copy does", "explain shop", syncingVolume, "beta is unfit: its copy of data is not current", "must run with"},
-		{"a drill stays on the new node", "drill shop --dry-run", wholeVolume, "shop-group moves to beta", "Afterwards"},
-		{"a drill lists the service once", "drill shop --dry-run", wholeVolume, "shop-group moves to beta", "data-clone"},
+		{"a drill stays on the new node", "drill shop --dry-run", wholeVolume, "shop moves to beta", "Afterwards"},
+		{"a drill lists the service once", "drill shop --dry-run", wholeVolume, "shop moves to beta", "data-clone"},
+		{"a drill uses the service's name", "drill shop-ip --dry-run", wholeVolume, "The drill moves shop off alpha", "shop-group"},
+		{"so does the list of what is not verified", "ready shop", wholeVolume, "ha drill shop", "shop-group"},
+		{"the loss of a stale copy's writes can be accepted", "status", volumeWith(shopOnVolume, staleCopy, staleCopy, betaIsOff), "ha volume promote data alpha --accept-loss", "unusable"},
+		{"unless its resync was interrupted", "status", volumeWith(shopOnVolume, staleCopy, staleCopy, betaIsOff, volumeReportOn("alpha", inconsistency)), "the copy on alpha is unusable", "--accept-loss"},
+		{"then the other copy is the one to keep", "status", volumeWith(shopOnVolume, staleCopy, staleCopy, volumeReportOn("alpha", inconsistency)), "ha volume promote data beta", "promote data alpha"},
 		{"the metrics have the progress", "metrics", syncingVolume, `ha_volume_copy_progress_ratio{node="beta",volume="data"} 0.64`, `ha_volume_copy_primary{node="beta",volume="data"} 1`},
 	} {
 		t.Run(tt.name, func(t *testing.T) { explains(t, tt.command, tt.cause, tt.want, tt.not) })

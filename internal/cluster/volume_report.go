@@ -11,6 +11,8 @@ type VolumeReport struct {
 	// Synchronising is true while the copy receives a resync, of which Percent is done.
 	Synchronising bool `json:"synchronising,omitempty"`
 	Percent       int  `json:"percent,omitempty"`
+	// Inconsistent is true from the beginning of a resync until one has ended. The disk has no usable data.
+	Inconsistent bool `json:"inconsistent,omitempty"`
 	// Frozen is true while the node's writes wait for the exclusion of the other copy.
 	Frozen bool `json:"frozen,omitempty"`
 	// DiskIsSlow is true while a read from the node's backing disk takes seconds.

@@ -359,6 +359,7 @@ func (in *instance) report() cluster.VolumeReport {
 	defer in.mu.Unlock()
 	r := cluster.VolumeReport{
 		Synchronising: in.seen.receivesResync(),
+		Inconsistent:  in.seen.Disk == volume.Inconsistent,
 		Frozen:        in.seen.Frozen,
 		Diverged:      in.seen.SplitBrain,
 		DiskIsSlow:    in.probe.waited() >= slowTime,

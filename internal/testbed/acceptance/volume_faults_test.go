@@ -108,14 +108,15 @@ var volumeOperations = []volumeCase{
 	{"the primary loses power during a resync", duringResync(func(v volumeLab, primary, spare string) {
 		v.must(v.lab.Crash(primary))
 		v.await("there is no primary", func(_ *client.Status, x client.Volume) bool { return x.Primary == "" })
+		v.eventually(spare, "ha status | grep 'the copy on "+spare+" is unusable'")
 		v.refuses(spare, "ha volume promote data --accept-loss --yes "+spare, "Inconsistent")
 		v.restore()
 		v.awaitWrites()
 	})},
 	{"the spare loses power during a resync", withoutRestart(duringResync(func(v volumeLab, primary, spare string) {
-		for _, command := range []string{"resource move cache " + spare, "node standby --if-safe " + primary, "drill --yes cache"} {
-			v.refuses(primary, "ha "+command, "current")
-		}
+		v.refuses(primary, "ha resource move cache "+spare, "current")
+		v.refuses(primary, "ha node standby --if-safe "+primary, "no node could run")
+		v.refuses(primary, "ha drill --yes cache", "current")
 		v.must(v.lab.Crash(spare))
 		v.awaitSingleCopy(spare)
 		v.restore()

@@ -74,6 +74,11 @@ func (f *facts) uncreatedVolume(v client.Volume) problem {
 	return p
 }
 
+// isInconsistent reports whether a copy is in the middle of a resync, so that no loss can be accepted for it.
+func (f *facts) isInconsistent(v client.Volume, c client.VolumeCopy) bool {
+	return cluster.VolumeReportOn(f.State.Member(c.Node), v.ID).Inconsistent
+}
+
 func acceptLoss(v client.Volume, node string) string {
 	return fmt.Sprintf("ha volume promote %s %s --accept-loss", v.ID, node)
 }
@@ -84,12 +89,18 @@ func (f *facts) volumeWithStaleCopy(v client.Volume, stale, other client.VolumeC
 	if other.Problem != "" {
 		text += " (" + other.Problem + ")"
 	}
+	if f.isInconsistent(v, stale) {
+		return f.volumeProblem(v, text, f.toBringBackCopy(v, other)+"; the copy on "+stale.Node+" is unusable until its resync has ended")
+	}
 	return f.volumeProblem(v, text, f.toBringBackCopy(v, other)+"; or, to lose those writes, run: "+acceptLoss(v, stale.Node))
 }
 
 // volumeWithoutCurrentCopy is for two copies that run, of which neither can confirm the other.
 func (f *facts) volumeWithoutCurrentCopy(v client.Volume) problem {
 	first, second := v.Copies[0], v.Copies[1]
+	if f.isInconsistent(v, first) {
+		first, second = second, first
+	}
 	choose := fmt.Sprintf("choose the copy to keep, and for %s run: ha node standby %s; %s", first.Node, second.Node, acceptLoss(v, first.Node))
 	if first.Fault == client.VolumeDiverged {
 		return f.volumeProblem(v, "the copies of "+v.ID+" have diverged (split brain)", choose)
