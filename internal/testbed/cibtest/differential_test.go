@@ -5,7 +5,6 @@ import (
 	"flag"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"sort"
@@ -24,7 +23,7 @@ var (
 	maxRes      = flag.Int("resources", 60, "most primitives, about")
 	keep        = flag.String("keep", "", "directory for documents on which the schedulers differ, made small")
 	tries       = flag.Int("tries", 400, "most attempts at making one document smaller")
-	update      = flag.Bool("update", false, "record what we decide on the agreed documents")
+	update      = flag.Bool("update", false, "record what we decide on the agreed documents, and how crm_simulate differs")
 	documents   = flag.String("documents", "", "pattern of files to compare on, for TestDocuments")
 	showAborted = flag.Bool("aborted", false, "say for which seeds crm_simulate gave up, and how")
 	recorded    = flag.String("answers", "", "file that keeps crm_simulate's answers from one run to the next")
@@ -37,11 +36,7 @@ var moment = time.Date(2026, 7, 1, 0, 0, 0, 0, time.UTC)
 // TestAgainstReference compares decisions on random documents with those of
 // crm_simulate.
 func TestAgainstReference(t *testing.T) {
-	program, err := exec.LookPath("crm_simulate")
-	if err != nil {
-		t.Skip("crm_simulate is not installed")
-	}
-	sim := Simulator{Program: program, Dir: t.TempDir()}
+	sim := installedSimulator(t)
 	fast := sim
 	fast.Unchecked = true
 	reference := openAnswers(t, *recorded)
@@ -98,41 +93,11 @@ func TestAgainstReference(t *testing.T) {
 	if *table {
 		t.Log("features:\n" + countTable(counts))
 	}
+	if compared == 0 {
+		t.Error("no document was compared")
+	}
 	if allowed := compared / 200; len(differing)+classified > allowed {
 		t.Errorf("%d of %d documents differ; at most %d may", len(differing)+classified, compared, allowed)
-	}
-}
-
-// TestKnownDifferences keeps one small document for each way in which the old
-// crm_simulate is known to differ; README.md argues each. One that does
-// not differ any more has lost its place there.
-func TestKnownDifferences(t *testing.T) {
-	program, err := exec.LookPath("crm_simulate")
-	if err != nil {
-		t.Skip("crm_simulate is not installed")
-	}
-	files, err := filepath.Glob("testdata/differences/*.xml")
-	if err != nil || len(files) == 0 {
-		t.Fatal("no documents:", err)
-	}
-	sim := Simulator{Program: program, Dir: t.TempDir()}
-	for _, file := range files {
-		t.Run(strings.TrimSuffix(filepath.Base(file), ".xml"), func(t *testing.T) {
-			result, err := compareFile(sim, file)
-			if err != nil {
-				t.Fatal(err)
-			}
-			if len(result.Lines) == 0 {
-				t.Error("the decisions agree")
-			}
-			name := strings.TrimSuffix(filepath.Base(file), ".xml")
-			for _, class := range Classes {
-				if class.Name == name && !class.Is(result) {
-					t.Error("is not told apart")
-				}
-			}
-			t.Log(strings.Join(result.Lines, "\n"))
-		})
 	}
 }
 
@@ -142,15 +107,11 @@ func TestDocuments(t *testing.T) {
 	if *documents == "" {
 		return // nothing was asked for
 	}
-	program, err := exec.LookPath("crm_simulate")
-	if err != nil {
-		t.Skip("crm_simulate is not installed")
-	}
+	sim := installedSimulator(t)
 	files, err := filepath.Glob(*documents)
 	if err != nil {
 		t.Fatal(err)
 	}
-	sim := Simulator{Program: program, Dir: t.TempDir()}
 	for _, file := range files {
 		result, err := compareFile(sim, file)
 		class := ClassOf(result)
