@@ -19,7 +19,7 @@ import (
 func TestADatabaseInABrowser(t *testing.T) {
 	tier.Release(t)
 	chromium(t)
-	acceptance.Need(t, "postgresql-15")
+	acceptance.Need(t, labtest.PostgresPackage)
 	l := labtest.Up(t, lab.Spec{Nodes: 3, Links: 2, Witness: true})
 	must(t, l.Form(t.Context(), "normal"))
 	must(t, l.Apply(t.Context(), l.BaseConfig("normal")+"postgres \"db\" {\naddress = \"10.77.1.100/24\"\nport = 5433\n}\n"))
@@ -61,7 +61,7 @@ func TestADatabaseInABrowser(t *testing.T) {
 func TestADatabaseWithoutFencingInABrowser(t *testing.T) {
 	tier.Release(t)
 	chromium(t)
-	acceptance.Need(t, "postgresql-15")
+	acceptance.Need(t, labtest.PostgresPackage)
 	l := labtest.Up(t, lab.Spec{Nodes: 3, Links: 1, NoFenceDevice: true})
 	must(t, l.Form(t.Context(), "normal"))
 	must(t, l.Apply(t.Context(), l.BaseConfig("normal")+"postgres \"db\" {\npromote_after = \"sealing\"\nport = 5433\n}\n"))

@@ -109,7 +109,8 @@ func (s *site) must(err error) {
 func (s *site) upload(node, name string) {
 	text, err := os.ReadFile("testdata/" + name)
 	s.must(err)
-	s.must(s.lab.WriteFile(s.Context(), node, "/tmp/cib.xml", strings.ReplaceAll(string(text), "NODES", strings.Join(s.lab.Nodes(), " "))))
+	document := strings.ReplaceAll(string(text), "NODES", strings.Join(s.lab.Nodes(), " "))
+	s.must(s.lab.WriteFile(s.Context(), node, "/tmp/cib.xml", labtest.AdaptPostgresVersion(document)))
 }
 
 func (s *site) try(node, script string) (string, error) {
@@ -223,9 +224,9 @@ var nginx = workload{
 	prepare: func(s *site) { labtest.NeedPrograms(s, "nginx", "curl") },
 }
 
-const (
-	pgEnvironment = "export PATH=/usr/lib/postgresql/15/bin:$PATH PGDATA=/var/lib/postgresql/ha/data; cd /; pg() { runuser -u postgres -- \"$@\"; }\n"
-	psql          = "timeout 20 /usr/lib/postgresql/15/bin/psql -qAt 'host=10.77.1.100 user=postgres connect_timeout=10' -c "
+var (
+	pgEnvironment = "export PATH=" + labtest.PostgresPrograms + "/bin:$PATH PGDATA=/var/lib/postgresql/ha/data; cd /; pg() { runuser -u postgres -- \"$@\"; }\n"
+	psql          = "timeout 20 " + labtest.PostgresPrograms + "/bin/psql -qAt 'host=10.77.1.100 user=postgres connect_timeout=10' -c "
 )
 
 var pgsql = workload{
@@ -236,7 +237,7 @@ var pgsql = workload{
 	rejoin: pgEnvironment + `rm -rf $PGDATA.new; pg pg_basebackup --no-sync -h 10.77.1.100 -c fast -D $PGDATA.new
 		rm -rf $PGDATA; mv $PGDATA.new $PGDATA; rm $PGDATA/../agent/PGSQL.lock`,
 	prepare: func(s *site) {
-		labtest.NeedPrograms(s, "/usr/lib/postgresql/15/bin/initdb")
+		labtest.NeedPrograms(s, labtest.PostgresPrograms+"/bin/initdb")
 		// Pacemaker 2.1.5 misreads "-p -v -INFINITY" from resource-agents 4.12, so the agent's start would hang.
 		s.everywhere(`sed -i 's/crm_attribute -p $@/crm_attribute -p $OCF_RESOURCE_INSTANCE $@/' /usr/lib/ocf/lib/heartbeat/ocf-shellfuncs`)
 		s.everywhere("install -d -o postgres -g postgres /var/lib/postgresql/ha /run/postgresql")

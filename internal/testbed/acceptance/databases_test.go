@@ -76,9 +76,9 @@ func TestDatabasesStopAndReturn(t *testing.T) {
 }
 
 func postgreSQL(t *testing.T) Service {
-	Need(t, "postgresql-15", "resource-agents")
-	const (
-		psql   = "/usr/lib/postgresql/15/bin/psql -XqtA "
+	Need(t, labtest.PostgresPackage, "resource-agents")
+	var (
+		psql   = labtest.PostgresPrograms + "/bin/psql -XqtA "
 		remote = psql + "'host=10.77.1.100 user=app password=APP-PASSWORD sslmode=disable' -c "
 		local  = "setpriv --reuid postgres " + psql + "-c "
 	)

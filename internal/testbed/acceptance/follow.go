@@ -39,7 +39,7 @@ func Follow(t *testing.T, l *lab.Lab, page string, sections ...string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	steps, err := parsePage(string(text))
+	steps, err := parsePage(labtest.AdaptPostgresVersion(string(text)))
 	if err != nil {
 		t.Fatalf("%s: %v", page, err)
 	}

@@ -82,7 +82,7 @@ const (
 )
 
 // patroniConfig has the shortest times that Patroni allows. Its arguments are a node and its address.
-const patroniConfig = `scope: db
+var patroniConfig = `scope: db
 name: %[1]s
 restapi: {listen: "%[2]s:8008", connect_address: "%[2]s:8008"}
 etcd3: {hosts: "10.77.1.1:2379,10.77.1.2:2379,10.77.1.3:2379"}
@@ -129,7 +129,7 @@ func newPatroni(t *testing.T, configure string) *database {
 	}
 	d := databaseOn(t, threeHosts)
 	for _, node := range d.copies {
-		d.types(node, "pg_dropcluster 15 main; "+fmt.Sprintf(configure, node, addressOf(node)))
+		d.types(node, dropMainCluster+"; "+fmt.Sprintf(configure, node, addressOf(node)))
 		d.types(node, "chmod 644 /etc/patroni.yml")
 	}
 	d.must(d.bootPatroni())

@@ -9,10 +9,11 @@ import (
 	"time"
 
 	"linuxha/internal/testbed/lab"
+	"linuxha/internal/testbed/lab/labtest"
 	"linuxha/internal/testbed/tier"
 )
 
-const dataDirectory = "/var/lib/postgresql/15/ha-db"
+var dataDirectory = labtest.PostgresClusters + "/ha-db"
 
 func (d *database) run(host, commands string) error {
 	_, err := shell(d.t.Context(), d.lab, host, commands)

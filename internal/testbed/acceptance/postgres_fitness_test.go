@@ -3,12 +3,13 @@ package acceptance
 import (
 	"testing"
 
+	"linuxha/internal/testbed/lab/labtest"
 	"linuxha/internal/testbed/tier"
 )
 
 func TestBuiltinPostgresAvoidsUnfitReplicas(t *testing.T) {
 	tier.Release(t)
-	const library = "/usr/lib/postgresql/15/lib/citext.so"
+	library := labtest.PostgresPrograms + "/lib/citext.so"
 	d := newDatabase(t, threeHosts, "read_address = \"10.77.1.101/24\"\nmax_lag = \"4s\"")
 	primary := d.settle()
 	bad := d.replicaOf(primary)

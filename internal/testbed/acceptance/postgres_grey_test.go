@@ -10,7 +10,7 @@ import (
 
 // useAllConnections connects clients until one is refused, and keeps them for 15 s: their input ends
 // with the shell. They connect one at a time, because a hundred logins at once starve other labs.
-const useAllConnections = `exec 3< <(tail --pid $$ -f /dev/null)
+var useAllConnections = `exec 3< <(tail --pid $$ -f /dev/null)
 client() { ` + postgresBin + `psql 'host=` + writeAddress + ` ` + login + `' -Atc "select 'connected'" -f - <&3 2>&1; }
 while read -r answer < <(client) && [ "$answer" = connected ]; do :; done
 echo "$answer"

@@ -35,14 +35,18 @@ type database struct {
 	healthy func() (string, error)
 }
 
+var (
+	postgresBin     = labtest.PostgresPrograms + "/bin/"
+	dropMainCluster = "pg_dropcluster " + labtest.PostgresVersion + " main"
+)
+
 const (
-	postgresBin    = "/usr/lib/postgresql/15/bin/"
 	seedVariable   = "HA_ACCEPTANCE_SEED"   // repeats the choice of faults, though not their timing
 	faultsVariable = "HA_ACCEPTANCE_FAULTS" // the number of random faults
 )
 
 func databaseOn(t *testing.T, spec lab.Spec) *database {
-	Need(t, "postgresql-15")
+	Need(t, labtest.PostgresPackage)
 	d := &database{admin: admin{trial{t: t, lab: labtest.Up(t, spec)}}}
 	if d.copies = d.lab.Nodes(); spec.Witness {
 		d.copies = d.copies[:len(d.copies)-1]
@@ -81,7 +85,7 @@ func newDatabase(t *testing.T, spec lab.Spec, lines string) *database {
 
 func (d *database) dropDebiansCluster() {
 	for _, node := range d.lab.Nodes() {
-		d.types(node, "pg_dropcluster 15 main")
+		d.types(node, dropMainCluster)
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"linuxha/internal/testbed/lab"
+	"linuxha/internal/testbed/lab/labtest"
 	"linuxha/internal/testbed/tier"
 )
 
@@ -20,7 +21,7 @@ func TestBuiltinPostgresLeavesTheCluster(t *testing.T) {
 	d.planSays("", "the last primary is "+primary, "clients, archive_command, archive_mode", "archiving of WAL ends")
 	d.must(d.lab.Apply(t.Context(), d.base))
 	d.awaitOn(stopped, "! ls -d "+dataDirectory+"/pg_replslot/ha_*")
-	d.types(primary, `ha wait; cd /; rm -f `+dataDirectory+`/standby.signal; pg_createcluster 15 db -d `+dataDirectory+` --start
+	d.types(primary, `ha wait; cd /; rm -f `+dataDirectory+`/standby.signal; pg_createcluster `+labtest.PostgresVersion+` db -d `+dataDirectory+` --start
 		test "$(runuser -u postgres -- psql -Atc 'select slot_name from pg_replication_slots')" = vault
 		runuser -u postgres -- psql app -c 'create table afterwards ()'`)
 	if lost := missing(d.writes.confirmed(), d.types(primary, "cd /; runuser -u postgres -- psql app -Atc 'table numbers'")); len(lost) > 0 {

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"linuxha/internal/testbed/lab"
+	"linuxha/internal/testbed/lab/labtest"
 	"linuxha/internal/testbed/tier"
 )
 
@@ -140,15 +141,15 @@ func TestBuiltinPostgresAdoptsDebiansCluster(t *testing.T) {
 	d.must(d.lab.WriteFile(t.Context(), "host1", "/tmp/db.hcl", d.lab.BaseConfig("normal")+`postgres "db" {}`))
 	d.refused("host1", "ha plan /tmp/db.hcl", "adopt", "port", "pg_dropcluster")
 
-	d.types("host1", `pg_dropcluster 15 main; pg_createcluster --start 15 main; cd /
+	d.types("host1", "version="+labtest.PostgresVersion+`; pg_dropcluster $version main; pg_createcluster --start $version main; cd /
 		runuser -u postgres -- psql -c "create user app password 'APP-PASSWORD'" -c "create database app owner app" -c "create table old as select 4711 as n"
-		pg_ctlcluster 15 main stop; echo manual >/etc/postgresql/15/main/start.conf`)
-	d.types("host2", "pg_dropcluster 15 main")
+		pg_ctlcluster $version main stop; echo manual >/etc/postgresql/$version/main/start.conf`)
+	d.types("host2", dropMainCluster)
 	d.configure(`adopt = "host1"`)
 	d.use()
 	d.await("Debian's tools see the server", func() error { return d.run("host1", "pg_lsclusters | grep online") })
-	d.refused("host1", "pg_dropcluster 15 main", "still running")
-	d.refused("host1", "pg_ctlcluster 15 main restart", "disabled")
+	d.refused("host1", dropMainCluster, "still running")
+	d.refused("host1", "pg_ctlcluster "+labtest.PostgresVersion+" main restart", "disabled")
 	d.sees("ha postgres reload db", "host2: reloaded and in force")
 	d.survive(switchover)
 	d.sees("ha postgres psql db -- -c 'table old'", "4711")

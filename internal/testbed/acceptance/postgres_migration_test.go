@@ -25,7 +25,7 @@ func TestBuiltinPostgresAfterThePgsqlAgent(t *testing.T) {
 	d.must(d.lab.Apply(t.Context(), d.base))
 	for _, node := range d.copies {
 		d.await("the server has ended on "+node, func() error { return d.run(node, "ha wait; ! pidof postgres") })
-		d.types(node, "pg_dropcluster 15 main")
+		d.types(node, dropMainCluster)
 	}
 	d.adopts(primary, "/var/lib/postgresql/ha/data")
 }

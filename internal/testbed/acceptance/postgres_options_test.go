@@ -28,7 +28,7 @@ func TestBuiltinPostgresIsForgotten(t *testing.T) {
 	tier.Release(t)
 	d := databaseOn(t, twoHosts)
 	for _, node := range d.copies {
-		d.types(node, "pg_dropcluster 15 main")
+		d.types(node, dropMainCluster)
 	}
 	d.form()
 	succeeds := func(commands string) {

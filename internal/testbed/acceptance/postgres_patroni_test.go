@@ -8,15 +8,17 @@ import (
 	"testing"
 
 	"linuxha/internal/testbed/lab"
+	"linuxha/internal/testbed/lab/labtest"
 	"linuxha/internal/testbed/tier"
 )
 
 // The scripts that write a host's patroni.yml. Their arguments are a node and its address.
-const (
+var (
 	plainPatroni = "cat >/etc/patroni.yml <<'END'\n" + patroniConfig + "END"
 	// debianPatroni fills in the package's template, which keeps the server's files below /etc/postgresql.
-	debianPatroni = `install -d -o postgres /etc/postgresql/15 /var/lib/postgresql/15
-sed -e 's|@VERSION@|15|g; s|@CLUSTER@|db|g; s|@HOSTNAME@|%[1]s|; s|@HOSTIP@|%[2]s|; s|@API_PORT@|8008|; s|@PORT@|5432|' \
+	debianPatroni = "version=" + labtest.PostgresVersion + `
+install -d -o postgres /etc/postgresql/$version /var/lib/postgresql/$version
+sed -e "s|@VERSION@|$version|g" -e 's|@CLUSTER@|db|g; s|@HOSTNAME@|%[1]s|; s|@HOSTIP@|%[2]s|; s|@API_PORT@|8008|; s|@PORT@|5432|' \
 	-e 's|@DATADIR_BASE@|/var/lib/postgresql|; s|replication\(.*@NETWORK@\)|replication,all\1|; s|@NETWORK@|10.77.1.0/24|' \
 	-e 's|@DCS_CONFIG@|etcd3: {hosts: "%[2]s:2379"}\nwatchdog: {mode: "off"}|; s|/usr/share/patroni|` + patroniDirectory + `&|' \
 	-e 's|loop_wait: 10|loop_wait: 1\n    synchronous_mode: true|; s|^ *password: *$|& SUPER-PASSWORD|; s|rep-pass|REPLICATION-PASSWORD|' \

@@ -78,14 +78,14 @@ func TestBuiltinPostgresNeverCommitsAlone(t *testing.T) {
 
 func TestBuiltinPostgresKeepsWorkByHandInStandby(t *testing.T) {
 	tier.Release(t)
-	const asPostgres, bin = "cd /; runuser -u postgres -- ", "/usr/lib/postgresql/15/bin/"
-	const pgCtl = asPostgres + bin + "pg_ctl -D " + dataDirectory + " -l /tmp/by-hand.log "
+	const asPostgres = "cd /; runuser -u postgres -- "
+	pgCtl := asPostgres + postgresBin + "pg_ctl -D " + dataDirectory + " -l /tmp/by-hand.log "
 	const commit = "; " + asPostgres + "psql -c 'set synchronous_commit = local' -c 'create table by_hand ()'; "
 	d := newUnfenced(t, threePlainHosts, "sealing")
 	for _, work := range []string{
 		pgCtl + "start" + commit + pgCtl + "stop",
 		pgCtl + "restart" + commit + pgCtl + "stop", // it reuses the cluster's options
-		asPostgres + bin + "postgres --single -D " + dataDirectory + " postgres <<END\ncreate table by_hand ()\nEND",
+		asPostgres + postgresBin + "postgres --single -D " + dataDirectory + " postgres <<END\ncreate table by_hand ()\nEND",
 	} {
 		former := d.settle()
 		d.types(former, "ha node standby "+former+"; ha wait; rm -f "+dataDirectory+"/standby.signal")

@@ -11,7 +11,8 @@ import (
 // It follows the steps in docs/operate/postgresql.md.
 func TestBuiltinPostgresPointInTimeRecovery(t *testing.T) {
 	tier.Release(t)
-	const archive, backup, data = lab.SharedDisk + "/archive", "/var/lib/postgresql/backup", "/var/lib/postgresql/15/ha-db"
+	const archive, backup = lab.SharedDisk + "/archive", "/var/lib/postgresql/backup"
+	data := dataDirectory
 	d := newDatabase(t, twoHosts, `settings = {
 		archive_mode    = "on"
 		archive_command = "test ! -e `+archive+`/%f && cp %p `+archive+`/%f"

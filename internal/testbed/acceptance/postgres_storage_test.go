@@ -42,8 +42,8 @@ func TestBuiltinPostgresYieldsToAReplicaWithRoom(t *testing.T) {
 
 func TestBuiltinPostgresOnDisksWithoutAFreeByte(t *testing.T) {
 	tier.Release(t)
-	const (
-		disk  = "/var/lib/postgresql/15"
+	var (
+		disk  = labtest.PostgresClusters
 		fill  = "cat /dev/zero >" + disk + "/filler || true"
 		mount = "mv " + disk + " /srv/saved; mkdir " + disk + "; mount -t tmpfs -o size=300M,mode=755,uid=$(id -u postgres) disk " + disk + "; cp -a /srv/saved/. " + disk
 	)

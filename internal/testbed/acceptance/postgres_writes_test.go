@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"linuxha/internal/testbed/lab"
+	"linuxha/internal/testbed/lab/labtest"
 	"linuxha/internal/testbed/tier"
 )
 
@@ -30,10 +31,10 @@ func (d *database) awaitOutputs(primary string, writable bool) {
 func TestBuiltinPostgresWithoutWrites(t *testing.T) {
 	tier.Release(t)
 	Need(t, "curl")
-	const disk = "/var/lib/postgresql/15"
+	disk := labtest.PostgresClusters
 	d := databaseOn(t, lab.Spec{Nodes: 3, Links: 2, Witness: true})
 	for _, node := range d.copies {
-		d.types(node, "pg_dropcluster 15 main; mkdir -p "+disk+"; mount -t tmpfs -o size=300M,mode=755,uid=$(id -u postgres) disk "+disk)
+		d.types(node, dropMainCluster+"; mkdir -p "+disk+"; mount -t tmpfs -o size=300M,mode=755,uid=$(id -u postgres) disk "+disk)
 	}
 	d.create("")
 	d.types("host1", "ha access open health")

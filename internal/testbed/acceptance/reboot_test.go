@@ -225,7 +225,7 @@ func TestRebootNeverStrandsAPair(t *testing.T) {
 
 func TestRebootWithSiteAndDatabase(t *testing.T) {
 	tier.Release(t)
-	Need(t, "postgresql-15")
+	Need(t, labtest.PostgresPackage)
 	labtest.NeedPrograms(t, lab.NginxProgram, lab.NftProgram, lab.WrkProgram)
 	if err := lab.CheckSystemd(); err != nil {
 		t.Skip(err)
@@ -234,7 +234,7 @@ func TestRebootWithSiteAndDatabase(t *testing.T) {
 	d := databaseOn(t, lab.Spec{Nodes: 3, Links: 2, Systemd: true})
 	r := newRebooter(&d.admin)
 	for _, host := range d.copies {
-		d.types(host, "pg_dropcluster 15 main; mkdir -p /var/log/nginx; sed -i 's/access_log .*/access_log off;/' /etc/nginx/nginx.conf")
+		d.types(host, dropMainCluster+"; mkdir -p /var/log/nginx; sed -i 's/access_log .*/access_log off;/' /etc/nginx/nginx.conf")
 	}
 	d.base += lab.FrontConfig("agent = \"systemd:nginx\"\ncheck { http = \"/\" }\n", site, lab.BalanceParams)
 	d.create("")

@@ -31,8 +31,8 @@ func onDRBD(t *testing.T, spec lab.Spec, packages ...string) *lab.Lab {
 
 func TestDRBDStack(t *testing.T) {
 	tier.Release(t)
-	const psql = "/usr/lib/postgresql/15/bin/psql -XqtA 'host=10.77.1.100 user=app password=APP-PASSWORD sslmode=disable' -c "
-	Run(t, onDRBD(t, lab.Spec{}, "postgresql-15"), Service{
+	psql := labtest.PostgresPrograms + "/bin/psql -XqtA 'host=10.77.1.100 user=app password=APP-PASSWORD sslmode=disable' -c "
+	Run(t, onDRBD(t, lab.Spec{}, labtest.PostgresPackage), Service{
 		Page:      "drbd-postgresql.md",
 		Logs:      []string{"/proc/drbd", "/var/log/postgresql/ha.log"},
 		Prepare:   psql + `"create table if not exists numbers (n int)"`,

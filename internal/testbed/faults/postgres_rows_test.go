@@ -11,7 +11,7 @@ const (
 	hangTimeout = 20 * time.Second
 
 	switchover = "\nha resource move db $SPARE\n"
-	pgcrypto   = "/usr/lib/postgresql/15/lib/pgcrypto.so"
+	pgcrypto   = "/usr/lib/postgresql/$MAJOR/lib/pgcrypto.so"
 	locale     = "/usr/lib/locale/xx_XX.utf8"
 	archive    = "/srv/archive"
 	createSlot = `sql "select pg_create_logical_replication_slot('feed', 'test_decoding')"` + "\n"
@@ -238,8 +238,8 @@ var databaseFaults = []faults.Row{
 	},
 	{
 		Name: "package-upgraded", On: all, Harmless: true,
-		Do: "systemctl daemon-reload; systemctl stop postgresql 'postgresql@15-*'; systemctl start postgresql; unit start",
+		Do: "systemctl daemon-reload; systemctl stop postgresql postgresql@$MAJOR-'*'; systemctl start postgresql; unit start",
 	},
 	commitsInMaintenance,
-	{Name: "restart-by-hand", On: serving, Harmless: true, Do: "pg_ctlcluster 15 main restart || $CLUSTERED"},
+	{Name: "restart-by-hand", On: serving, Harmless: true, Do: "pg_ctlcluster $MAJOR main restart || $CLUSTERED"},
 }

@@ -13,17 +13,18 @@ import (
 	"linuxha/internal/testbed/lab/labtest"
 )
 
-const postgresBin = "/usr/lib/postgresql/15/bin"
+var postgresBin = labtest.PostgresPrograms + "/bin"
 
-const postgresFunctions = `
+var postgresFunctions = `
 cd /
-PATH=` + postgresBin + `:$PATH DATA=/var/lib/postgresql/15/main ETC=/etc/postgresql/15/main
+MAJOR=` + labtest.PostgresVersion + `
+PATH=` + postgresBin + `:$PATH DATA=/var/lib/postgresql/$MAJOR/main ETC=/etc/postgresql/$MAJOR/main
 export PGPASSWORD=secret PGSSLMODE=disable
 sql() { psql -XqAt -h ${2:-$ADDRESS} -U dba postgres -c "$1"; }
 local_sql() { sql "$1" 127.0.0.1; }
 # Completes some WAL segments, and prints their names.
 segments() { for i in 1 2 3 4; do sql "select pg_walfile_name(pg_switch_wal()) from pg_logical_emit_message(true, '', '')"; done; }
-unit() { $CLUSTERED || systemctl $1 postgresql@15-main; }
+unit() { $CLUSTERED || systemctl $1 postgresql@$MAJOR-main; }
 `
 
 // preparePostgres gives a host all that the databases need, and no data.
@@ -36,11 +37,11 @@ install -d -o postgres -g postgres /run/postgresql
 
 // createDatabases makes the image of a Debian server, with segments of 1 MB to keep trials cheap.
 const createDatabases = `
-pg_createcluster 15 main --start-conf manual --locale C.UTF-8 -o listen_addresses='*' -o ssl=off \
+pg_createcluster $MAJOR main --start-conf manual --locale C.UTF-8 -o listen_addresses='*' -o ssl=off \
   -o shared_buffers=8MB -o wal_level=logical -o wal_keep_size=128MB -o wal_recycle=off \
   -- --wal-segsize 1 --data-checksums --no-sync
 printf 'local all all peer\nhost all all all md5\n' >$ETC/pg_hba.conf
-pg_ctlcluster --skip-systemctl-redirect 15 main start
+pg_ctlcluster --skip-systemctl-redirect $MAJOR main start
 runuser -u postgres -- psql -Xq -v ON_ERROR_STOP=1 <<'END'
 set password_encryption = md5; -- SCRAM would starve the one process that is the client of all trials
 create user dba superuser password 'secret';
@@ -57,7 +58,7 @@ create table writes (serial int primary key, value text not null);
 create table writes (serial int primary key, value text not null);
 create extension pgcrypto;
 END
-pg_ctlcluster --skip-systemctl-redirect 15 main stop
+pg_ctlcluster --skip-systemctl-redirect $MAJOR main stop
 printf "archive_mode = on\narchive_command = '/usr/local/bin/archive %%p %%f'\n" >>$ETC/postgresql.conf
 tar -cPf /srv/shared/image.tar /etc/postgresql $DATA /srv/tablespace
 `
