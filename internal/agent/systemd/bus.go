@@ -80,7 +80,7 @@ func (a *Agent) connect(ctx context.Context) (*dbus.Conn, error) {
 	if err == nil {
 		// First, because the library reads the subscriber without a lock when a signal arrives.
 		conn.SetPropertiesSubscriber(updates, problems)
-		err = conn.Subscribe()
+		err = subscribe(conn)
 	}
 	if err != nil {
 		hangUp()
@@ -92,6 +92,16 @@ func (a *Agent) connect(ctx context.Context) (*dbus.Conn, error) {
 	}()
 	a.conn = conn
 	return conn, nil
+}
+
+// subscribe asks systemd for its signals. systemd 257 remembers its subscribers by their names on
+// the bus, which a restarted bus assigns again. So a new connection may already be subscribed.
+func subscribe(conn *dbus.Conn) error {
+	err := conn.Subscribe()
+	if reply, _ := errors.AsType[godbus.Error](err); reply.Name == "org.freedesktop.systemd1.AlreadySubscribed" {
+		return nil
+	}
+	return err
 }
 
 // property returns a property of a unit that is a text.
