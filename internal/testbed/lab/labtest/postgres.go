@@ -25,7 +25,11 @@ func installedPostgres() string {
 }
 
 // AdaptPostgresVersion puts the installed version into a recipe or a document that names
-// Debian 12's packages and paths, as a reader would.
+// Debian 12's packages, paths and cluster, as a reader would.
 func AdaptPostgresVersion(text string) string {
-	return strings.NewReplacer("postgresql-15", PostgresPackage, "/postgresql/15/", "/postgresql/"+PostgresVersion+"/").Replace(text)
+	return strings.NewReplacer(
+		"postgresql-15", PostgresPackage,
+		"/postgresql/15/", "/postgresql/"+PostgresVersion+"/",
+		" 15 main", " "+PostgresVersion+" main",
+	).Replace(text)
 }
