@@ -77,13 +77,22 @@ var (
 // every spares time: of so many CIBs one is asked about. With 1 it takes some minutes.
 var every = flag.Int("every", 4, "ask the reference about one of so many CIBs")
 
+// needRelease skips the test unless the installed tools are of the release whose output ours follow.
+func needRelease(t *testing.T) {
+	out, err := exec.Command("/usr/sbin/crm_mon", "--version").Output()
+	if err != nil {
+		t.Skip("the reference is not installed here: pacemaker-cli-utils")
+	}
+	if installed, _, _ := strings.Cut(string(out), "\n"); !strings.HasPrefix(installed, "Pacemaker "+release) {
+		t.Skipf("the tools follow the output of Pacemaker %s, and this machine has %s", release, installed)
+	}
+}
+
 // TestAsTheOriginals asks the tools of Pacemaker 2.1 and ours the same about recorded CIBs.
 func TestAsTheOriginals(t *testing.T) {
 	dir := recordedtest.Dir(t)
 	original := func(name string) string { return filepath.Join("/usr/sbin", name) }
-	if out, err := exec.Command(original("crm_mon"), "--version").Output(); err != nil || !strings.HasPrefix(string(out), "Pacemaker "+release) {
-		t.Skipf("the reference is not installed here: pacemaker-cli-utils %s", release)
-	}
+	needRelease(t)
 	t.Setenv("TZ", "UTC")
 	files, err := filepath.Glob(filepath.Join(dir, "xml", "*.xml"))
 	if err != nil || len(files) == 0 {

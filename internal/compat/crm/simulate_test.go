@@ -24,9 +24,7 @@ const scoredCIB = `<cib crm_feature_set="3.16.1" validate-with="pacemaker-3.9" a
 
 func TestScoresAsTheOriginal(t *testing.T) {
 	const original = "/usr/sbin/crm_simulate"
-	if out, _ := exec.Command(original, "--version").Output(); !strings.HasPrefix(string(out), "Pacemaker "+release) {
-		t.Skipf("the reference is not installed here: pacemaker-cli-utils %s", release)
-	}
+	needRelease(t)
 	file := "CIB_file=" + fileWith(t, scoredCIB)
 	want, err := exec.Command("env", file, original, "-Ls").Output()
 	if err != nil {
