@@ -44,7 +44,7 @@ race:
 
 # Every test, in parts of at most 40 minutes. 'make release-check-PART' runs one.
 SEED_PARTS := 1 2 3 4 5
-PARTS := unit $(shell scripts/release-part) postgres-18 conformance $(SEED_PARTS:%=seeds-%)
+PARTS := unit $(shell scripts/release-part) postgres-18 conformance debian-13 fuzz $(SEED_PARTS:%=seeds-%)
 release-check: $(PARTS:%=release-check-%)
 
 release-parts:
@@ -69,6 +69,13 @@ release-check-vms: release-deps # without KVM, run nothing beside it
 
 release-check-conformance: release-deps build
 	$(MAKE) -o build conformance
+
+release-check-debian-13: release-deps # the README's commands, on a bare system
+	scripts/debian-root trixie make demo test
+
+FUZZTIME ?= 30s
+release-check-fuzz:
+	scripts/test-fuzz $(FUZZTIME)
 
 release-check-seeds-%: build
 	$(MAKE) -o build seeds SEEDS=$$((($(SEEDS) - 1) / $(words $(SEED_PARTS)) + 1)) FIRST=$$(date +%s)$*0000
