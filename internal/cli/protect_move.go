@@ -90,8 +90,19 @@ func (o *proposal) resumeInterrupted(unit string) error {
 }
 
 func (o *proposal) resume(ctx context.Context, move *protect.Move) error {
-	if err := editConfig(ctx, 0, "start "+move.Unit+" after the copy of its data", move.Resume); err != nil {
+	var isPinnedToVolume bool
+	edit := func(cfg *cluster.Config) {
+		move.Resume(cfg)
+		isPinnedToVolume = move.PinsVolume(cfg)
+	}
+	if err := editConfig(ctx, 0, "start "+move.Unit+" after the copy of its data", edit); err != nil {
 		return err
+	}
+	// After a reboot, the cluster has nothing to do while a resync precedes the volume's return.
+	if isPinnedToVolume {
+		if err := o.awaitMounted(move); err != nil {
+			return err
+		}
 	}
 	_, err := waitFor(o.cmd, protectTime, pendingWork())
 	return err

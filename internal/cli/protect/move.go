@@ -44,6 +44,11 @@ func (m *Move) Pin(cfg *cluster.Config) (added []cluster.Location) {
 	return added
 }
 
+// PinsVolume reports whether the volume can be mounted only on the node of the move.
+func (m *Move) PinsVolume(cfg *cluster.Config) bool {
+	return slices.ContainsFunc(cfg.Locations, func(l cluster.Location) bool { return l.ID == config.VolumeMounts(m.Volume)+pinSuffix })
+}
+
 func (m *Move) unpin(cfg *cluster.Config) {
 	cfg.Locations = slices.DeleteFunc(cfg.Locations, func(l cluster.Location) bool {
 		return l.ID == m.Volume+pinSuffix || l.ID == config.VolumeMounts(m.Volume)+pinSuffix
