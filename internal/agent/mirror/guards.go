@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"sync/atomic"
+	"time"
 
 	"linuxha/internal/agent/systemd"
 	"linuxha/internal/cluster"
@@ -39,10 +40,13 @@ func mountConditionText(volume string, directories []string) string {
 	return text
 }
 
-// mountConditions returns the text of each drop-in by its path. A volume counts only while its directories
-// are mounted on some node. Until then, a unit's data may still be on a host's own disk.
-func mountConditions(state *cluster.State, node string) map[string]string {
-	conditions := map[string]string{}
+// volumeUser is a unit that has data on a volume.
+type volumeUser struct{ unit, volume string }
+
+// mountConditions returns the text of each drop-in. A volume counts only while its directories are
+// mounted on some node. Until then, a unit's data may still be on a host's own disk.
+func mountConditions(state *cluster.State, node string) map[volumeUser]string {
+	conditions := map[volumeUser]string{}
 	for _, id := range cluster.VolumeIDs(state) {
 		binds := config.VolumeBinds(&state.Config, id)
 		if len(binds) == 0 || !runsSomewhere(state, binds[len(binds)-1].ID) {
@@ -57,7 +61,7 @@ func mountConditions(state *cluster.State, node string) map[string]string {
 				return !slices.ContainsFunc(data, func(path string) bool { return cluster.PathWithin(path, directory) })
 			})
 			if len(needed) > 0 {
-				conditions[mountConditionPath(systemd.Unit(use.Agent.Type), id)] = mountConditionText(id, needed)
+				conditions[volumeUser{use.Agent.Type, id}] = mountConditionText(id, needed)
 			}
 		}
 	}
@@ -78,8 +82,13 @@ type hostGuards struct {
 	busy atomic.Bool
 	// These fields belong to whoever has set busy.
 	index   uint64 // of the state that was examined last
-	written map[string]string
+	written map[volumeUser]string
+	due     time.Time
 }
+
+// guardPause is the time after which unchanged guards are compared with their files again. A file may have
+// been deleted, and a unit may have a new part.
+const guardPause = time.Minute
 
 // guardHost is for a node that has a copy of some volume.
 func (a *Agent) guardHost(state *cluster.State, routine bool) {
@@ -89,15 +98,17 @@ func (a *Agent) guardHost(state *cluster.State, routine bool) {
 	}
 	go func() {
 		defer g.busy.Store(false)
-		if g.index == state.Index {
+		isDue := time.Now().After(g.due)
+		if g.index == state.Index && !isDue {
 			return
 		}
 		wanted := mountConditions(state, a.host.Node)
-		if g.written == nil || !maps.Equal(wanted, g.written) {
+		if isDue || !maps.Equal(wanted, g.written) {
 			if err := writeGuards(a.ctx, wanted); err != nil && a.ctx.Err() == nil {
 				a.host.Log.Error("cannot guard the units of a volume", "error", err)
 				return
 			}
+			g.due = time.Now().Add(guardPause)
 		}
 		g.index, g.written = state.Index, wanted
 	}()
@@ -108,14 +119,22 @@ func hasSystemd() bool {
 	return err == nil
 }
 
-func writeGuards(ctx context.Context, conditions map[string]string) error {
+func writeGuards(ctx context.Context, conditions map[volumeUser]string) error {
+	ctx, cancel := context.WithTimeout(ctx, commandTime)
+	defer cancel()
 	changed, err := maskDRBDUnits()
-	for path, text := range conditions {
-		if present, _ := os.ReadFile(path); string(present) == text {
-			continue
+	for user, text := range conditions {
+		// The failed condition of a wrapper would not keep its parts from starting.
+		units, unknown := systemd.Family(ctx, user.unit)
+		err = errors.Join(err, unknown)
+		for _, unit := range units {
+			path := mountConditionPath(unit, user.volume)
+			if present, _ := os.ReadFile(path); string(present) == text {
+				continue
+			}
+			changed = true
+			err = errors.Join(err, os.MkdirAll(filepath.Dir(path), 0o755), atomicfile.Write(path, []byte(text), 0o644))
 		}
-		changed = true
-		err = errors.Join(err, os.MkdirAll(filepath.Dir(path), 0o755), atomicfile.Write(path, []byte(text), 0o644))
 	}
 	if !changed {
 		return err

@@ -110,3 +110,15 @@ func systemctl(ctx context.Context, verb, unit string) error {
 	}
 	return nil
 }
+
+// Family returns the names of all units that start and stop as the resource of a unit, including its own.
+func Family(ctx context.Context, name string) ([]string, error) {
+	a := New(Options{})
+	defer a.Close()
+	s, err := a.withParts(ctx, Unit(name))
+	if err != nil {
+		return nil, err
+	}
+	members, err := a.family(ctx, s)
+	return namesOf(members), err
+}
