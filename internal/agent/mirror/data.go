@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/moby/sys/mountinfo"
 
@@ -34,11 +35,16 @@ func newTransfer(host plugin.Host, r client.VolumeRequest) (*transfer, error) {
 		return nil, event.Refuse(cluster.RefusedInvalid, "the request names no directory")
 	}
 	t := &transfer{VolumeData: *r.Data, host: host, id: r.ID, inward: r.Do == client.VolumeCopyIn}
+	mirrored := config.VolumeDirectories(&host.State().Config, t.id)
+	isLeftBehind := func(directory string) bool { return !slices.Contains(t.Directories, directory) }
+	if i := slices.IndexFunc(mirrored, isLeftBehind); i >= 0 && !t.inward {
+		return nil, fmt.Errorf("%s was added to the volume %s meanwhile", mirrored[i], t.id)
+	}
 	for _, directory := range t.Directories {
 		if !filepath.IsAbs(directory) || filepath.Clean(directory) != directory {
 			return nil, event.Refuse(cluster.RefusedInvalid, "%.200q is not a plain absolute path", directory)
 		}
-		isOnVolume := slices.Contains(config.VolumeDirectories(&host.State().Config, t.id), directory)
+		isOnVolume := slices.Contains(mirrored, directory)
 		c := dircopy.Copy{Source: directory, Target: config.VolumeMountPoint(t.id) + directory}
 		switch {
 		case t.inward && isOnVolume:
@@ -101,6 +107,11 @@ func (t *transfer) checkRoom(place string, need dircopy.Room) (err error) {
 	name, advice := "the file system "+place, "make room there"
 	if t.inward {
 		name, advice = "the volume", "use larger disks"
+		for _, c := range t.copies {
+			if entries, _ := os.ReadDir(c.Target); len(entries) > 0 {
+				advice = fmt.Sprintf("delete the earlier copy in %s, or use larger disks", c.Target)
+			}
+		}
 	}
 	free := roomOfNewVolume(t.Size)
 	if t.Size == 0 {
@@ -167,9 +178,9 @@ func (t *transfer) run(ctx context.Context, progress *transferProgress) (err err
 		if err := t.compare(ctx, c, progress); err != nil {
 			return err
 		}
-		if err := storage.CheckCopyable(c.Source, nil); err != nil {
-			return err
-		}
+	}
+	if err := t.checkUnchanged(ctx, usage); err != nil {
+		return err
 	}
 	// A volume that was unmounted meanwhile has let the copy go to the disk below its mount point.
 	if err := t.checkMounted(); err != nil {
@@ -184,6 +195,26 @@ func (t *transfer) run(ctx context.Context, progress *transferProgress) (err err
 		return t.freeFormerNames()
 	}
 	return removeMountConditions(ctx, t.id)
+}
+
+// checkUnchanged fails if an original was changed after its measurement, or can still be.
+func (t *transfer) checkUnchanged(ctx context.Context, before dircopy.Usage) error {
+	// The files were opened through mounts that are gone, so only their disk identifies them.
+	if !t.inward {
+		if err := storage.CheckUnwritten(config.VolumeMountPoint(t.id)); err != nil {
+			return err
+		}
+	}
+	var after dircopy.Usage
+	for _, c := range t.copies {
+		if err := errors.Join(storage.CheckCopyable(c.Source, nil), after.Add(ctx, c.Source)); err != nil {
+			return err
+		}
+	}
+	if after.Stamp != before.Stamp {
+		return fmt.Errorf("something has written to %s during the copy; stop that, or name its unit too", strings.Join(t.Directories, " or "))
+	}
+	return nil
 }
 
 // freeFormerNames lets the first mount keep each original under the usual name, even if an earlier one has that.

@@ -70,11 +70,20 @@ func Openers(path string) []string { return describeProcesses(openersOf(deviceOf
 
 // openersOf returns the processes that have the device itself open, except those of ha, which close it at once.
 func openersOf(disk device) []int {
+	return slices.DeleteFunc(processesWith(disk.is), isOwnProgram)
+}
+
+func isOwnProgram(pid int) bool {
 	own, _ := os.Stat("/proc/self/exe") // without it, no process is left out
-	return slices.DeleteFunc(processesWith(disk.is), func(pid int) bool {
-		program, err := os.Stat(procFile(pid, "exe"))
-		return err == nil && os.SameFile(program, own)
-	})
+	program, err := os.Stat(procFile(pid, "exe"))
+	return err == nil && os.SameFile(program, own)
+}
+
+// fileLinks returns the links in /proc to the files that a process has open or mapped.
+func fileLinks(pid int) []string {
+	open, _ := filepath.Glob(procFile(pid, "fd/*"))
+	mapped, _ := filepath.Glob(procFile(pid, "map_files/*"))
+	return slices.Concat(open, mapped)
 }
 
 // processesWith returns those that have a matching file or directory open or mapped.
@@ -84,10 +93,8 @@ func processesWith(matches func(unix.Statx_t) bool) []int {
 		return err == nil && matches(file)
 	}
 	return slices.DeleteFunc(processes(), func(pid int) bool {
-		open, _ := filepath.Glob(procFile(pid, "fd/*"))
-		mapped, _ := filepath.Glob(procFile(pid, "map_files/*"))
 		directories := []string{procFile(pid, "cwd"), procFile(pid, "root")}
-		return !slices.ContainsFunc(slices.Concat(directories, open, mapped), leadsToMatch)
+		return !slices.ContainsFunc(slices.Concat(directories, fileLinks(pid)), leadsToMatch)
 	})
 }
 

@@ -3,7 +3,6 @@ package storage
 import (
 	"fmt"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -28,22 +27,38 @@ func CheckCopyable(directory string, units []string) error {
 			return fmt.Errorf("%q is a mount point; name the directories on it, or unmount it", m.Mountpoint)
 		}
 	}
-	writers := slices.DeleteFunc(processes(), func(pid int) bool {
-		return !writesIn(pid, directory) || belongsTo(pid, units)
-	})
+	isInside := func(link string) bool {
+		path, _ := os.Readlink(link)
+		return cluster.PathWithin(path, directory)
+	}
+	writers := slices.DeleteFunc(writersOf(isInside), func(pid int) bool { return belongsTo(pid, units) })
 	if len(writers) > 0 {
 		return fmt.Errorf("files in %s are open for writing by %s; stop that, or name its unit too", directory, strings.Join(describeProcesses(writers), ", "))
 	}
 	return nil
 }
 
-func writesIn(pid int, directory string) bool {
-	open, _ := filepath.Glob(procFile(pid, "fd/*"))
-	mapped, _ := filepath.Glob(procFile(pid, "map_files/*"))
-	return slices.ContainsFunc(slices.Concat(open, mapped), func(link string) bool {
-		path, _ := os.Readlink(link)
-		return cluster.PathWithin(path, directory) && isOpenForWriting(link)
-	})
+// CheckUnwritten fails if a process has a file of a mounted disk open for writing, under any path. It
+// ignores those of ha, which write only the file of a health check.
+func CheckUnwritten(mountPoint string) error {
+	root, err := statCached(mountPoint)
+	if err != nil {
+		return fmt.Errorf("%s: %w", mountPoint, err)
+	}
+	isOnDisk := func(link string) bool {
+		file, err := statCached(link)
+		return err == nil && file.Dev_major == root.Dev_major && file.Dev_minor == root.Dev_minor
+	}
+	if writers := slices.DeleteFunc(writersOf(isOnDisk), isOwnProgram); len(writers) > 0 {
+		return fmt.Errorf("files on the volume are open for writing by %s; stop that", strings.Join(describeProcesses(writers), ", "))
+	}
+	return nil
+}
+
+// writersOf returns the processes that write to a file whose link in /proc matches.
+func writersOf(matches func(link string) bool) []int {
+	isWritten := func(link string) bool { return isOpenForWriting(link) && matches(link) }
+	return slices.DeleteFunc(processes(), func(pid int) bool { return !slices.ContainsFunc(fileLinks(pid), isWritten) })
 }
 
 // isOpenForWriting reads the permissions of a link in /proc, which are the mode in which its file was opened.

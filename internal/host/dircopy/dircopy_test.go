@@ -77,3 +77,25 @@ func TestALinkedFileIsMeasuredOnce(t *testing.T) {
 		t.Errorf("got %+v", u)
 	}
 }
+
+func TestAMeasurementNoticesALaterChange(t *testing.T) {
+	for change, differs := range map[string]bool{
+		"cat small sub/large >/dev/null":                                 false,
+		"printf X | dd of=small conv=notrunc; touch -d 2001-01-01 small": true,
+		"touch sub/new; rm sub/new":                                      true,
+	} {
+		c := written(t)
+		var before, after Usage
+		if err := before.Add(t.Context(), c.Source); err != nil {
+			t.Fatal(err)
+		}
+		// The kernel's clock for files is coarse, and has to advance first.
+		shell(t, c.Source, "touch ../a; until touch ../b; [ -n \"$(find ../b -newer ../a)\" ]; do :; done; "+change)
+		if err := after.Add(t.Context(), c.Source); err != nil {
+			t.Fatal(err)
+		}
+		if (after.Stamp != before.Stamp) != differs {
+			t.Errorf("after %s: want a difference: %v", change, differs)
+		}
+	}
+}

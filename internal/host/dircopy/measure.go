@@ -22,6 +22,8 @@ type Room struct {
 type Usage struct {
 	Room
 	UIDs, GIDs map[string]bool // of the owners
+	// Stamp differs between two measurements if any file was changed, added or removed between them.
+	Stamp uint64
 }
 
 // Add measures a directory. A file with several names counts for each of them in part.
@@ -46,6 +48,7 @@ func (u *Usage) Add(ctx context.Context, directory string) error {
 		}
 		u.Bytes += bytes
 		u.Files++
+		u.Stamp += uint64(stat.Ctim.Nano())
 		u.UIDs[fmt.Sprint(stat.Uid)], u.GIDs[fmt.Sprint(stat.Gid)] = true, true
 		return ctx.Err()
 	})
