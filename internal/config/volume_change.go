@@ -48,6 +48,8 @@ func CheckVolumes(cfg *cluster.Config, running *cluster.State) (out []Problem) {
 		switch {
 		case was && !is:
 			out = append(out, checkVolumeRemoval(id, running, next))
+		case was && is:
+			out = append(out, checkDirectoryRemoval(id, running, next)...)
 		case is && !was:
 			out = append(out, Problem{
 				At: "volume " + id, Remark: true, Text: "it was created earlier, and returns with the data on its disks",
@@ -66,17 +68,41 @@ func checkVolumeRemoval(id string, running, next *cluster.State) Problem {
 		p.Hint = "keep the name " + id
 		return p
 	}
-	// The service would start again on the empty mount point.
-	for _, user := range running.Config.Dependents()(id) {
-		if v := next.Agreed().ServiceOf(user); v != nil && !v.Stopped && usesDisk(&next.Config, user) {
-			p.Text = fmt.Sprintf("it cannot be removed, because %s uses it", user)
-			p.Hint = fmt.Sprintf("remove %s too, or first run: ha resource stop %[1]s", v.ID)
-			return p
-		}
+	if user, service := runningUser(id, running, next); user != "" {
+		p.Text = fmt.Sprintf("it cannot be removed, because %s uses it", user)
+		p.Hint = fmt.Sprintf("remove %s too, or first run: ha resource stop %[1]s", service)
+		return p
 	}
 	p.Remark, p.Text = true, "its data stays on the disks, and returns with a block of this name"
 	p.Hint = "to give it up, run afterwards: ha volume forget " + id
 	return p
+}
+
+// checkDirectoryRemoval refuses to take a directory from a volume whose service is not stopped.
+func checkDirectoryRemoval(id string, running, next *cluster.State) (out []Problem) {
+	kept := VolumeDirectories(&next.Config, id)
+	for _, directory := range VolumeDirectories(&running.Config, id) {
+		if slices.ContainsFunc(kept, func(outer string) bool { return cluster.PathWithin(directory, outer) }) {
+			continue
+		}
+		if user, service := runningUser(id, running, next); user != "" {
+			out = append(out, Problem{
+				At: "volume " + id, Text: fmt.Sprintf("%s cannot be removed from directories, because %s would lose the files in it", directory, user),
+				Hint: "keep it, or first run: ha resource stop " + service,
+			})
+		}
+	}
+	return out
+}
+
+// runningUser returns a resource that would start again on an empty mount point of a volume, and its service.
+func runningUser(id string, running, next *cluster.State) (user, service string) {
+	for _, user := range running.Config.Dependents()(id) {
+		if v := next.Agreed().ServiceOf(user); v != nil && !v.Stopped && usesDisk(&next.Config, user) {
+			return user, v.ID
+		}
+	}
+	return "", ""
 }
 
 // usesDisk is false for an address, which only follows its service.

@@ -87,6 +87,24 @@ func TestAVolumeStaysWithItsService(t *testing.T) {
 	}
 }
 
+func TestADirectoryStaysWithItsService(t *testing.T) {
+	w := withVolume(t)
+	with := func(directories string) *cluster.Config {
+		block := strings.Replace(volumeBlock, "{ disks", "{\ndirectories = ["+directories+"]\ndisks", 1)
+		cfg, err := config.Parse(config.Source{Text: []byte(site + strings.Replace(block, "} }", "}\n}", 1) + volumeOrder)})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return cfg
+	}
+	running := w.s.WithConfig(*with(`"/srv/a", "/srv/b"`))
+	for directories, refused := range map[string]bool{`"/srv/a"`: true, `"/srv/b", "/srv/a", "/srv/c"`: false, `"/srv"`: false} {
+		if problems := config.CheckVolumes(with(directories), running); (problems != nil) != refused {
+			t.Errorf("with the directories %s: got %v", directories, problems)
+		}
+	}
+}
+
 func TestForgettingAVolume(t *testing.T) {
 	forget := client.Order{Do: "forget-volume", Resource: "data"}
 	configured := withVolume(t)
