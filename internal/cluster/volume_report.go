@@ -38,17 +38,22 @@ func SetVolumeReports(m *Member, reports map[string]VolumeReport) []Command {
 
 // HungVolumeOn returns a volume that only the fencing of m can recover, or "". That node is its primary
 // and has a hung disk, on which the services can neither write nor stop, while the other copy could serve.
-func HungVolumeOn(s *State, m *Member) string {
+func HungVolumeOn(s *State, m *Member) (hung string) {
 	for _, id := range VolumeIDs(s) {
 		record := VolumeRecord(s, id)
-		if record.Primary != m.Name || !volumeReport.Get(m, id).DiskHangs {
+		if record.Primary != m.Name {
 			continue
 		}
-		if _, peer := volume.CopiesOf(record, m.Name); copyCouldServe(s, id, peer) && managesVolume(s, m, id) {
-			return id
+		_, peer := volume.CopiesOf(record, m.Name)
+		couldMove := copyCouldServe(s, id, peer) && managesVolume(s, m, id)
+		switch hangs := volumeReport.Get(m, id).DiskHangs; {
+		case !hangs && !couldMove: // The fencing would stop a volume that works.
+			return ""
+		case hangs && couldMove && hung == "":
+			hung = id
 		}
 	}
-	return ""
+	return hung
 }
 
 // copyCouldServe asks for a disk that is not even slow, because a common cause reaches the two

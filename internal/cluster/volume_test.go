@@ -93,6 +93,21 @@ func TestSoftdogWaitsForItsFormat(t *testing.T) {
 	w.rejected("softdog", command)
 }
 
+func TestAHungDiskFencesNoNodeWithTheOnlyCopyOfAnotherVolume(t *testing.T) {
+	w := newVolumeWorld(t)
+	w.ok(SetVolumeReports(w.s.Member("a"), map[string]VolumeReport{"data": {DiskHangs: true}})...)
+	w.ok(result(w.s.Member("b").Incarnation, 1, "data:1", "start", 0))
+	w.want("the hung volume", HungVolumeOn(w.s, w.s.Member("a")), "data")
+
+	cfg := volumeConfig().Config.Config
+	other := cfg.Resources[0]
+	other.ID, other.Children = "other-clone", []Resource{{ID: "other", Kind: Primitive, Agent: VolumeAgent}}
+	cfg.Resources = append(cfg.Resources, other)
+	s := w.s.WithConfig(cfg)
+	s.Volumes = append(s.Volumes, volume.Record{Resource: "other", Primary: "a", Copies: [2]volume.Copy{{Node: "a", Current: true}, {Node: "b"}}})
+	w.want("the hung volume", HungVolumeOn(s, s.Member("a")), "")
+}
+
 func TestTheCreationOfAVolume(t *testing.T) {
 	w := newVolumeWorld(t)
 	w.rejected("has changed meanwhile", creation("data", nil))
