@@ -120,6 +120,12 @@ func (o *proposal) awaitMounted(move *protect.Move) error {
 	return err
 }
 
+// isRunning reports whether the service of a move has started.
+func isRunning(ctx context.Context, move *protect.Move) bool {
+	v, err := verdictOn(ctx, move.Service, "started", "")
+	return err == nil && v.Answer == answerYes
+}
+
 // moveData applies stop, has the node copy the data, and applies commit. After a failure or a signal, the
 // service starts on its former data.
 func (o *proposal) moveData(move *protect.Move, action client.VolumeAction, stop, commit func(*cluster.Config)) error {
@@ -137,9 +143,9 @@ func (o *proposal) moveData(move *protect.Move, action client.VolumeAction, stop
 	}
 	// If the commit has succeeded after all, this changes nothing.
 	if resumed := o.resume(outer, move); resumed != nil {
-		return fmt.Errorf("%w\n%s may still be stopped (%v); repeat this command, or run 'ha resource start %s'", err, move.Unit, resumed, move.Service)
+		return fmt.Errorf("%w\n%s may still be stopped (%v); repeat this command", err, move.Unit, resumed)
 	}
-	return fmt.Errorf("%w\n%s runs on %s with all its data, but cannot fail over; repeat this command to continue", err, move.Unit, move.Node)
+	return fmt.Errorf("%w\n%s has all its data on %s, but cannot fail over; repeat this command to continue", err, move.Unit, move.Node)
 }
 
 func (o *proposal) stopAndCopy(move *protect.Move, action client.VolumeAction, stop, commit func(*cluster.Config)) error {

@@ -25,11 +25,9 @@ func findDisks(ctx context.Context, values []string, hosts []protect.Host) ([]cl
 		return nil, usage("%w", err)
 	}
 	for i, disk := range disks {
-		answer, err := askVolume(ctx, disk.Node, client.VolumeRequest{Do: client.VolumeDescribeDisk, Disks: disks})
-		if err != nil {
+		if disks[i], err = describeDisk(ctx, disk); err != nil {
 			return nil, err
 		}
-		disks[i] = answer.Disks[0]
 	}
 	return disks, nil
 }
@@ -102,7 +100,7 @@ func (o *proposal) moveToVolume(r protect.Request, move *protect.Move) error {
 	if _, err := waitFor(o.cmd, protectTime, pendingWork()); err != nil {
 		return err
 	}
-	if v, err := verdictOn(ctx, move.Service, "started", ""); err != nil || v.Answer != answerYes {
+	if !isRunning(ctx, move) {
 		return fmt.Errorf("%s has not started on its volume; 'ha explain %[1]s' shows why", r.Unit)
 	}
 	fmt.Fprintf(o.progress(), "%s runs again. If you interrupt this command now, the cluster completes the mirror by itself.\n", r.Unit)

@@ -27,7 +27,8 @@ func (o *proposal) leaveVolumes(names []string) (proceed bool, err error) {
 	if err := o.ask("continue?"); err != nil {
 		return false, err
 	}
-	*o.yes = true // The removal of the units was part of that question.
+	// That question and the check of --base have covered the removal of the units too.
+	*o.yes, o.cmd.Flag("base").Changed = true, false
 	for _, move := range moves {
 		if err := o.leaveVolume(move); err != nil {
 			return false, err
@@ -56,6 +57,9 @@ func (o *proposal) planMovesBack(names []string) ([]*protect.Move, error) {
 		return nil, err
 	}
 	for _, move := range moves {
+		if move.Directories != nil && move.IsStopped(&running.Config) {
+			return nil, fmt.Errorf("%s is stopped, and would be started on the copy of its data; first run 'ha resource start %s'", move.Unit, move.Service)
+		}
 		move.Leave(cfg)
 	}
 	removal, err := protect.Remove(cfg, units...)
@@ -113,8 +117,17 @@ func (o *proposal) leaveVolume(move *protect.Move) error {
 		move.Stop(cfg)
 		move.Unmount(cfg)
 	}
+	ctx := o.cmd.Context()
+	wasRunning := isRunning(ctx, move)
 	if err := o.moveData(move, client.VolumeCopyOut, stop, move.Leave); err != nil {
 		return err
 	}
-	return o.resume(o.cmd.Context(), move)
+	if err := o.resume(ctx, move); err != nil {
+		return err
+	}
+	if wasRunning && !isRunning(ctx, move) {
+		err := fmt.Errorf("%s has its data on the own disk of %s, but has not started there; see 'ha explain %[1]s', and then repeat this command", move.Unit, move.Node)
+		return &ExitError{Code: ExitTrouble, Err: err}
+	}
+	return nil
 }

@@ -93,6 +93,15 @@ func askVolume(ctx context.Context, node string, request client.VolumeRequest) (
 	return answer, err
 }
 
+// describeDisk returns a disk under a path that survives a reboot.
+func describeDisk(ctx context.Context, disk client.VolumeDisk) (client.VolumeDisk, error) {
+	answer, err := askVolume(ctx, disk.Node, client.VolumeRequest{Do: client.VolumeDescribeDisk, Disks: []client.VolumeDisk{disk}})
+	if err != nil {
+		return disk, err
+	}
+	return answer.Disks[0], nil
+}
+
 // askVolumeAt also returns the index of the node's state after the request.
 func askVolumeAt(ctx context.Context, node string, request client.VolumeRequest) (*client.VolumeAnswer, uint64, error) {
 	v, err := connect().AskHost(ctx, node, client.HostQuestion{Volume: &request})
@@ -221,7 +230,11 @@ blank, or have that node's copy. To replace a host, join the new one, and name i
 			if err := builtin.CheckVolumeDisk(*disk); err != nil {
 				return usage("--disk: %v", err)
 			}
-			request.Disks = []client.VolumeDisk{{Node: node, Path: *disk}}
+			described, err := describeDisk(cmd.Context(), client.VolumeDisk{Node: node, Path: *disk})
+			if err != nil {
+				return err
+			}
+			*disk, request.Disks = described.Path, []client.VolumeDisk{described}
 		}
 		confirmed, err := c.confirmRequest(node, request, "This disk will be overwritten with the data of the primary:")
 		if confirmed == nil {
