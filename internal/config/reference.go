@@ -58,7 +58,7 @@ Conditions are not allowed for ` + fixed() + `: all nodes must agree on them at 
 `)
 	constraintReference(&b, fields)
 	options(&b, "Cluster options (block `cluster`)", settings.ClusterOptions)
-	b.WriteString("`detection` is extreme, fast, normal, patient or `{ interval = \"100ms\", dead_time = \"1s\" }`; `watchdog` is `{ device = \"/dev/watchdog\", timeout = \"5s\" }`.\n\n")
+	b.WriteString("`detection` is extreme, fast, normal, patient or `{ interval = \"100ms\", dead_time = \"1s\" }`; `watchdog` is `{ device = \"/dev/watchdog\", timeout = \"5s\" }`, where the device `softdog` is the kernel's software watchdog.\n\n")
 	tiebreakerReference(&b)
 	options(&b, "Resource meta-attributes (`meta`)", settings.MetaAttributes)
 	options(&b, "Alerts and their recipients (`meta`)", settings.AlertOptions)

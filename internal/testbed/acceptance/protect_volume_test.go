@@ -16,20 +16,28 @@ const (
 	protectRedis = "ha protect redis-server --data /var/lib/redis" + diskFlags
 )
 
-// newHostsWithData returns two hosts and a witness. Each of the two has run a script, and has some
-// directories of its own: the lab's overlay cannot rename those that it inherits from the machine.
-func newHostsWithData(t *testing.T, spec lab.Spec, script string, directories ...string) volumeLab {
+// newBareHosts returns hosts with their own kernel, and without a cluster. The first two have some directories of
+// their own, because the lab's overlay cannot rename those that it inherits from the machine.
+func newBareHosts(t *testing.T, spec lab.Spec, directories ...string) volumeLab {
 	Need(t, "drbd-utils", "dmsetup", "udev")
-	spec.Nodes, spec.Witness, spec.Kernel = 3, true, labtest.Kernel(t)
+	spec.Kernel = labtest.Kernel(t)
 	v := volumeLab{t, labtest.UpWithSystemd(t, spec)}
 	t.Cleanup(v.explainFailure)
-	v.must(v.lab.Form(t.Context(), "patient"))
 	for _, host := range []string{"host1", "host2"} {
 		for _, directory := range directories {
-			v.on(host, fmt.Sprintf("cp -a %s %[1]s.own; rm -r %[1]s; mv %[1]s.own %[1]s", directory))
+			v.on(host, fmt.Sprintf("cp -a %s %[1]s.own; rm -r %[1]s; mv %[1]s.own %[1]s; sync", directory))
 		}
-		v.on(host, script+"\nsync")
 	}
+	return v
+}
+
+// newHostsWithData returns a cluster of a witness and two hosts, each of which has run a script.
+func newHostsWithData(t *testing.T, spec lab.Spec, script string, directories ...string) volumeLab {
+	spec.Nodes, spec.Witness = 3, true
+	v := newBareHosts(t, spec, directories...)
+	v.must(v.lab.Form(t.Context(), "patient"))
+	v.on("host1", script+"\nsync")
+	v.on("host2", script+"\nsync")
 	return v
 }
 
@@ -197,6 +205,39 @@ func TestVolumeByOneCommandContinuesAfterEachInterruption(t *testing.T) {
 	v.expect("host1", "grep -c drbd /proc/mounts || true", "0")
 	v.expect(lab.Client, strings.ReplaceAll(lostNumbers, "10.77.1.100", "10.77.1.1"), "")
 	v.expect("host1", "redis-cli get early; ls -d /var/lib/*.ha-incomplete 2>/dev/null || true", "data")
+}
+
+// writeBehind starts a process that changes a file when the copy has been written.
+const writeBehind = `rm -f /run/held; touch /run/hold
+	systemd-run --collect sh -c 'until [ -e /run/held ]; do sleep 0.1; done; chmod +t %s; chmod -t %[1]s; rm /run/hold'`
+
+func TestVolumeByOneCommandLeavesNoWriteBehind(t *testing.T) {
+	tier.Release(t)
+	v := newRedisWithData(t, 1)
+	v.on("host1", holdCopies)
+	for _, host := range []string{"host1", "host2"} {
+		v.on(host, `cd /etc/systemd/system; mkdir redis-server.service.d
+			printf '[Unit]\nWants=redis-server.service\n[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/bin/true\n' >cache.service
+			printf '[Unit]\nPartOf=cache.service\n' >redis-server.service.d/part.conf; systemctl daemon-reload`)
+	}
+	v.on("host1", "systemctl start cache")
+	const (
+		command   = "ha protect cache --data /var/lib/redis" + diskFlags
+		unprotect = "ha unprotect cache --yes"
+	)
+
+	// The comparison cannot see a change that was undone, just as it cannot see one behind its position.
+	v.on("host1", fmt.Sprintf(writeBehind, "/var/lib/redis/appendonlydir"))
+	v.refuses("host1", command, "something has written to /var/lib/redis during the copy")
+	v.protect("host1", command)
+
+	v.on("host1", "systemd-run --unit writer sh -c 'exec sleep infinity >/var/lib/redis/w'")
+	v.refuses("host1", unprotect, "open for writing by")
+	v.on("host1", "systemctl stop writer; ha resource stop cache-group")
+	v.refuses("host1", unprotect, "is stopped")
+	v.on("host1", "ha resource start cache-group; "+unprotect)
+	v.expect("host1", "redis-cli get early", "data")
+	v.expect("host2", "systemctl start redis-server; systemctl is-active redis-server || true", "inactive")
 }
 
 func TestVolumeByOneCommandForMariaDBWithSoftdog(t *testing.T) {
