@@ -87,6 +87,6 @@ func TestVolumeForUploads(t *testing.T) {
 	v.on(lab.Client, "sed -i s/10.77.1.1/10.77.1.100/ /tmp/cookies")
 
 	FollowQuickStart(t, v.lab, "recipes/uploads.md")
-	v.awaitPrimary("host2")
+	v.expect("host2", "grep -c /var/www/site /proc/mounts", "1")
 	v.expect(lab.Client, browser+"10.77.1.100/upload 10.77.1.100", "early2")
 }
