@@ -82,7 +82,7 @@ func checkVolumeRemoval(id string, running, next *cluster.State) Problem {
 func checkDirectoryRemoval(id string, running, next *cluster.State) (out []Problem) {
 	kept := VolumeDirectories(&next.Config, id)
 	for _, directory := range VolumeDirectories(&running.Config, id) {
-		if slices.ContainsFunc(kept, func(outer string) bool { return cluster.PathWithin(directory, outer) }) {
+		if slices.Contains(kept, directory) {
 			continue
 		}
 		if user, service := runningUser(id, running, next); user != "" {
@@ -98,7 +98,8 @@ func checkDirectoryRemoval(id string, running, next *cluster.State) (out []Probl
 // runningUser returns a resource that would start again on an empty mount point of a volume, and its service.
 func runningUser(id string, running, next *cluster.State) (user, service string) {
 	for _, user := range running.Config.Dependents()(id) {
-		if v := next.Agreed().ServiceOf(user); v != nil && !v.Stopped && usesDisk(&next.Config, user) {
+		v := next.Agreed().ServiceOf(user)
+		if v != nil && v.ID != VolumeMounts(id) && !v.Stopped && usesDisk(&next.Config, user) {
 			return user, v.ID
 		}
 	}

@@ -24,6 +24,8 @@ func TestARequestCannotConfirmACopyOfAVolume(t *testing.T) {
 const (
 	volumeBlock = `volume "data" { disks = { a = "/dev/first", b = "/dev/second" } }
 `
+	runningWeb  = `resource "web" { agent = "ocf:test:web" }`
+	stoppedWeb  = "resource \"web\" {\nagent = \"ocf:test:web\"\nmeta = { target_role = \"stopped\" }\n}"
 	volumeOrder = `order "data-first" {
   first = "data-mounts"
   then  = "web"
@@ -73,13 +75,11 @@ func TestAVolumeStaysWithItsService(t *testing.T) {
 		}
 		return ""
 	}
-	const web = `resource "web" { agent = "ocf:test:web" }`
-	stoppedWeb := "resource \"web\" {\nagent = \"ocf:test:web\"\nmeta = { target_role = \"stopped\" }\n}"
 	for text, want := range map[string]string{
 		site + strings.ReplaceAll(volumeBlock+volumeOrder, "data", "other"): "cannot be renamed",
 		site: "because web uses it",
-		strings.Replace(site, web, stoppedWeb, 1): "",
-		strings.Replace(site, web, "", 1):         "",
+		strings.Replace(site, runningWeb, stoppedWeb, 1): "",
+		strings.Replace(site, runningWeb, "", 1):         "",
 	} {
 		if got := refusal(text); !strings.Contains(got, want) || want == "" && got != "" {
 			t.Errorf("%s\nwant the refusal %q, got %q", text, want, got)
@@ -88,19 +88,27 @@ func TestAVolumeStaysWithItsService(t *testing.T) {
 }
 
 func TestADirectoryStaysWithItsService(t *testing.T) {
-	w := withVolume(t)
-	with := func(directories string) *cluster.Config {
-		block := strings.Replace(volumeBlock, "{ disks", "{\ndirectories = ["+directories+"]\ndisks", 1)
-		cfg, err := config.Parse(config.Source{Text: []byte(site + strings.Replace(block, "} }", "}\n}", 1) + volumeOrder)})
+	with := func(site, directories string) *cluster.Config {
+		block := "volume \"data\" {\ndirectories = [" + directories + "]\ndisks = { a = \"/dev/first\", b = \"/dev/second\" }\n}\n"
+		cfg, err := config.Parse(config.Source{Text: []byte(site + block + volumeOrder)})
 		if err != nil {
 			t.Fatal(err)
 		}
 		return cfg
 	}
-	running := w.s.WithConfig(*with(`"/srv/a", "/srv/b"`))
-	for directories, refused := range map[string]bool{`"/srv/a"`: true, `"/srv/b", "/srv/a", "/srv/c"`: false, `"/srv"`: false} {
-		if problems := config.CheckVolumes(with(directories), running); (problems != nil) != refused {
-			t.Errorf("with the directories %s: got %v", directories, problems)
+	running := withVolume(t).s.WithConfig(*with(site, `"/srv/a", "/srv/b"`))
+	for _, c := range []struct{ site, directories, want string }{
+		{site, `"/srv/a"`, "/srv/b cannot be removed from directories, because web would"},
+		{site, `"/srv"`, "/srv/a cannot be removed"},
+		{site, `"/srv/b", "/srv/a", "/srv/c"`, ""},
+		{strings.Replace(site, runningWeb, stoppedWeb, 1), `"/srv/a"`, ""},
+	} {
+		var got string
+		if problems := config.CheckVolumes(with(c.site, c.directories), running); problems != nil {
+			got = problems[0].Text
+		}
+		if !strings.HasPrefix(got, c.want) || c.want == "" && got != "" {
+			t.Errorf("with the directories %s: got %q, want %q", c.directories, got, c.want)
 		}
 	}
 }
