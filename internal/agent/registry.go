@@ -1,6 +1,7 @@
 package agent
 
 import (
+	"context"
 	"fmt"
 
 	"linuxha/internal/agent/container"
@@ -40,6 +41,7 @@ func (r *Runner) newHost() plugin.Host {
 		Node: r.o.Node, Run: r.o.Run, Boot: r.o.Boot, Program: r.o.Program, Links: r.o.Links, Lost: r.lost,
 		Daemon:      r.o.Daemon,
 		Agent:       func(name cluster.Agent) plugin.Agent { return r.builtins[name] },
+		UnitFamily:  func(ctx context.Context, unit string) ([]string, error) { return r.systemd.Family(ctx, unit) },
 		Health:      r.o.Health,
 		Compare:     r.o.Compare,
 		Restarting:  r.o.Restarting,

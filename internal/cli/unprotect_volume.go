@@ -126,8 +126,7 @@ func (o *proposal) leaveVolume(move *protect.Move) error {
 		return err
 	}
 	if wasRunning && !isRunning(ctx, move) {
-		err := fmt.Errorf("%s has its data on the own disk of %s, but has not started there; see 'ha explain %[1]s', and then repeat this command", move.Unit, move.Node)
-		return &ExitError{Code: ExitTrouble, Err: err}
+		return fmt.Errorf("%s has its data on the local disk of %s, but has not started there; see 'ha explain %[1]s', and then repeat this command", move.Unit, move.Node)
 	}
 	return nil
 }

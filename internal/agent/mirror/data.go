@@ -168,6 +168,9 @@ func (t *transfer) run(ctx context.Context, progress *transferProgress) (err err
 	if err != nil {
 		return err
 	}
+	if err := t.checkVolumeUnwritten(); err != nil {
+		return err
+	}
 	progress.total.Store(usage.Bytes)
 	for _, c := range t.copies {
 		if err := progress.whileWriting(t.placeOf(c), func() error { return c.Write(ctx) }); err != nil {
@@ -197,13 +200,19 @@ func (t *transfer) run(ctx context.Context, progress *transferProgress) (err err
 	return removeMountConditions(ctx, t.id)
 }
 
+// checkVolumeUnwritten finds the writers on the way back. They have opened their files through mounts that
+// are gone, so only the disk identifies those.
+func (t *transfer) checkVolumeUnwritten() error {
+	if t.inward {
+		return nil
+	}
+	return storage.CheckUnwritten(config.VolumeMountPoint(t.id))
+}
+
 // checkUnchanged fails if an original was changed after its measurement, or can still be.
 func (t *transfer) checkUnchanged(ctx context.Context, before dircopy.Usage) error {
-	// The files were opened through mounts that are gone, so only their disk identifies them.
-	if !t.inward {
-		if err := storage.CheckUnwritten(config.VolumeMountPoint(t.id)); err != nil {
-			return err
-		}
+	if err := t.checkVolumeUnwritten(); err != nil {
+		return err
 	}
 	var after dircopy.Usage
 	for _, c := range t.copies {

@@ -104,7 +104,7 @@ func (a *Agent) guardHost(state *cluster.State, routine bool) {
 		}
 		wanted := mountConditions(state, a.host.Node)
 		if isDue || !maps.Equal(wanted, g.written) {
-			if err := writeGuards(a.ctx, wanted); err != nil && a.ctx.Err() == nil {
+			if err := a.writeGuards(a.ctx, wanted); err != nil && a.ctx.Err() == nil {
 				a.host.Log.Error("cannot guard the units of a volume", "error", err)
 				return
 			}
@@ -119,13 +119,22 @@ func hasSystemd() bool {
 	return err == nil
 }
 
-func writeGuards(ctx context.Context, conditions map[volumeUser]string) error {
+// unitsToGuard includes the unit's family, because the failed condition of a wrapper would not keep its parts
+// from starting. After an error, it still returns the unit itself.
+func (a *Agent) unitsToGuard(ctx context.Context, unit string) ([]string, error) {
 	ctx, cancel := context.WithTimeout(ctx, commandTime)
 	defer cancel()
+	family, err := a.host.UnitFamily(ctx, unit)
+	if err != nil {
+		return []string{systemd.Unit(unit)}, err
+	}
+	return family, nil
+}
+
+func (a *Agent) writeGuards(ctx context.Context, conditions map[volumeUser]string) error {
 	changed, err := maskDRBDUnits()
 	for user, text := range conditions {
-		// The failed condition of a wrapper would not keep its parts from starting.
-		units, unknown := systemd.Family(ctx, user.unit)
+		units, unknown := a.unitsToGuard(ctx, user.unit)
 		err = errors.Join(err, unknown)
 		for _, unit := range units {
 			path := mountConditionPath(unit, user.volume)

@@ -78,6 +78,8 @@ type Host struct {
 
 	// Agent returns another built-in agent to build on. It must come earlier in the registry.
 	Agent func(cluster.Agent) Agent
+	// UnitFamily returns the systemd units that start and stop as the resource of a unit, including its own.
+	UnitFamily func(ctx context.Context, unit string) ([]string, error)
 	// Health tells from memory how a resource, group or clone does on this node.
 	Health func(id string) Health
 	// Compare tells from memory how that compares with the other nodes, for the holder of a virtual IP.

@@ -112,9 +112,7 @@ func systemctl(ctx context.Context, verb, unit string) error {
 }
 
 // Family returns the names of all units that start and stop as the resource of a unit, including its own.
-func Family(ctx context.Context, name string) ([]string, error) {
-	a := New(Options{})
-	defer a.Close()
+func (a *Agent) Family(ctx context.Context, name string) ([]string, error) {
 	s, err := a.withParts(ctx, Unit(name))
 	if err != nil {
 		return nil, err

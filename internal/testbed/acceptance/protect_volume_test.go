@@ -230,6 +230,9 @@ func TestVolumeByOneCommandLeavesNoWriteBehind(t *testing.T) {
 	v.on("host1", fmt.Sprintf(writeBehind, "/var/lib/redis/appendonlydir"))
 	v.refuses("host1", command, "something has written to /var/lib/redis during the copy")
 	v.protect("host1", command)
+	const guard = "/etc/systemd/system/redis-server.service.d/50-linux-ha-volume-cache-data.conf"
+	v.eventually("host2", "rm "+guard)
+	v.eventually("host2", "test -e "+guard)
 
 	v.on("host1", "systemd-run --unit writer sh -c 'exec sleep infinity >/var/lib/redis/w'")
 	v.refuses("host1", unprotect, "open for writing by")
