@@ -194,6 +194,11 @@ func TestRealFilesystem(t *testing.T) {
 	if !inNamespace(t, syscall.CLONE_NEWNS) {
 		return
 	}
+	// The agent of Debian 13 writes a drop-in below /run/systemd/system. Left on the machine,
+	// that directory would make other tests believe that systemd runs.
+	if err := syscall.Mount("tmpfs", "/run", "tmpfs", 0, "mode=755"); err != nil {
+		t.Fatal(err)
+	}
 	f := real(t, "heartbeat/Filesystem")
 	if _, err := exec.LookPath("modprobe"); err != nil {
 		t.Skip("the agent wants modprobe (Debian package kmod)")
