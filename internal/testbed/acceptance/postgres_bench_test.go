@@ -133,8 +133,9 @@ func newPatroni(t *testing.T, configure string) *database {
 		d.types(node, "chmod 644 /etc/patroni.yml")
 	}
 	d.must(d.bootPatroni())
+	// Without the checkpoint, Debian's script for new replicas waits minutes for a spread one.
 	d.sees(postgresBin+`psql 'host=10.77.1.1,10.77.1.2,10.77.1.3 target_session_attrs=read-write user=postgres password=SUPER-PASSWORD' \
-		-c "create user app superuser password 'APP-PASSWORD'" -c "create database app" -c '\c app' -c "create table numbers (n bigint primary key)"`, "CREATE TABLE")
+		-c "create user app superuser password 'APP-PASSWORD'" -c "create database app" -c '\c app' -c "create table numbers (n bigint primary key)" -c checkpoint`, "CREATE TABLE")
 	d.writeTo, d.healthy = d.addresses(), func() (string, error) {
 		const replicas = "select count(*) from pg_stat_replication where state = 'streaming' and application_name like 'host_' having bool_or(sync_state = 'sync')"
 		for _, node := range d.copies {
