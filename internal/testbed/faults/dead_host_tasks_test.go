@@ -171,6 +171,12 @@ var commonTasks = []faults.Task{
 	refusedAnyway("fence", "fencing is disabled|no fence device|watchdog", "ha fence $DEAD --yes"),
 	refusedAnyway("device-repaired", "fence device", "ha resource cleanup $SERVICE --repaired"),
 	refusedAnyway("forget-disks", "no record|not a", "ha resource forget-disks $SERVICE --yes"),
+	refusedAnyway("forget-volume", "no record of a volume", "ha volume forget data --yes"),
+	{ // These hosts have no DRBD, so the command would not get as far as its request.
+		Name: "volume-disk", Operations: []string{"volume-disk"}, AlsoHealthy: true,
+		Do: `at_once curl --silent --unix-socket /run/ha/ha.sock --header 'Content-Type: application/json' http://localhost/v1/orders \
+			--data "{\"do\": \"volume-disk\", \"resource\": \"$SERVICE\", \"node\": \"$SERVING\", \"disk\": \"/dev/sdb\"}" | grep 'there is no volume'`,
+	},
 
 	// Hosts. While one more is down, the others have no quorum.
 	{Name: "daemon-restart", Do: "systemctl restart ha; ha wait", Outage: faults.MayBeDown},
