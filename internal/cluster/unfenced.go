@@ -43,7 +43,7 @@ func (s *State) HasThirdVote() bool {
 }
 
 // Bypassed reports whether m is lost, and no service waits for its fencing. A service also waits if a
-// constraint ties it to one that m may run, so the grants of m are not enough to tell.
+// constraint ties it to one that m may run, or if it has to start and m was never probed for it.
 func (s *State) Bypassed(m *Member) bool {
 	if m.State != NodeLost {
 		return false
@@ -53,6 +53,16 @@ func (s *State) Bypassed(m *Member) bool {
 		if id := s.Agreed().BlockOf(v); id != "" {
 			return !s.Bypasses(m, id)
 		}
-		return !v.Stateless && (!known || slices.Contains(involved, v.ID))
+		return !v.Stateless && (!known || slices.Contains(involved, v.ID) || s.startAwaitsProbe(m, v))
+	})
+}
+
+// startAwaitsProbe reports whether a service is to start, and m has no history of one of its parts.
+func (s *State) startAwaitsProbe(m *Member, v *Service) bool {
+	if v.Stopped || s.Facts.Service(v).Serving() || s.IsWitness(m) {
+		return false
+	}
+	return slices.ContainsFunc(v.Parts, func(part string) bool {
+		return !slices.ContainsFunc(m.History, func(h ResourceHistory) bool { return ConfiguredID(h.ID) == part })
 	})
 }

@@ -161,6 +161,13 @@ func TestRegressionDemotedWhileBlocked(t *testing.T) {
 	}
 }
 
+// A node is lost before its first probes, so every start waits for a fencing that keeps failing.
+func TestRegressionLostBeforeItsProbes(t *testing.T) {
+	for _, b := range Run(905100413, Options{Length: 3 * time.Minute, Volume: true}).Breaches {
+		t.Error(b)
+	}
+}
+
 // failed is a seed of three minutes that once broke a rule, and what was wrong then.
 type failed struct {
 	seed uint64
