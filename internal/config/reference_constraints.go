@@ -65,7 +65,7 @@ var constraintBlocks = []struct {
 			"require_all":    "If `first` is a clone without `clone_min`, false means that one running instance is enough.",
 		}},
 	{`ticket "name"`, "`ticket`",
-		"Lets a resource run only while this cluster holds a [ticket](../operate/sites.md).",
+		"Lets a resource run only while this cluster holds a [ticket](sites.md).",
 		map[string]string{
 			"ticket":      "The name of the ticket, as in `ha ticket grant`.",
 			"resource":    "The resource that needs the ticket.",
@@ -94,7 +94,7 @@ const obsoleteField = "Obsolete in Pacemaker. It is accepted and has no effect."
 // constraintReference writes the meaning of each constraint field. It takes the fields
 // that the reader accepts, by block, so that a new field cannot stay undocumented.
 func constraintReference(b *strings.Builder, accepted map[string][]string) {
-	b.WriteString("## Constraint fields\n\nSee [resources](../concepts/resources.md#constraints) for an example.\n\n")
+	b.WriteString("## Constraint fields\n\nSee [resources](resources.md#constraints) for an example.\n\n")
 	for _, block := range constraintBlocks {
 		names := accepted[block.header]
 		if len(names) != len(block.fields) {

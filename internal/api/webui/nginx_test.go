@@ -56,7 +56,7 @@ func TestBehindNginx(t *testing.T) {
 	background(t, node, binary, "--root", root, "daemon")
 	ha("wait", "alpha", "online")
 
-	manual, err := os.ReadFile("../../../docs/operate/web.md")
+	manual, err := os.ReadFile("../../../docs/reference/web.md")
 	must(t, err)
 	location := strings.NewReplacer("10.0.1.1:694", node, "/etc/ha/", root+"/etc/ha/").Replace(regexp.MustCompile("(?s)```nginx\n(.*?)```").FindStringSubmatch(string(manual))[1])
 	at := func(path string) string { return strings.Replace(location, "location /ha/", "location "+path, 1) }

@@ -67,7 +67,7 @@ const (
 	useMetrics = "ha has Prometheus metrics and alerts instead"
 	useNetwork = "put it in the host's network configuration"
 	useNotify  = "add and remove it in vrrp_notify_master and vrrp_notify_backup"
-	useBalance = `if the real servers are the cluster's nodes, set balance = "PORT" and serves on the virtual IP (docs/concepts/balancer.md); otherwise run HAProxy behind it`
+	useBalance = `if the real servers are the cluster's nodes, set balance = "PORT" and serves on the virtual IP (docs/reference/balancer.md); otherwise run HAProxy behind it`
 	useIPVSAdm = "if the hosts use IPVS, start its connection synchronization with ipvsadm"
 	ownMAC     = "the address uses the MAC address of the holder's interface, and is announced at each takeover"
 )

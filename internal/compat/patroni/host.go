@@ -228,7 +228,7 @@ func (h *host) slots(dynamic, shared section) {
 		slot := slots.section(name)
 		kind, database, plugin := slot.text("type"), slot.text("database"), slot.text("plugin")
 		if kind == "logical" || kind == "" && database != "" && plugin != "" {
-			h.remark(config.Differs, slots.at(name), "a logical slot follows the primary only with failover = true, from PostgreSQL 17 on: see docs/operate/postgresql-slots.md")
+			h.remark(config.Differs, slots.at(name), "a logical slot follows the primary only with failover = true, from PostgreSQL 17 on: see docs/reference/postgresql-slots.md")
 		} else {
 			h.block.slots = append(h.block.slots, name)
 		}

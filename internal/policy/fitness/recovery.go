@@ -76,7 +76,7 @@ func newRecovery(x Situation) recovery {
 	return r
 }
 
-// DecideRecovery applies the rules of docs/concepts/checks.md.
+// DecideRecovery applies the rules of docs/reference/checks.md.
 func DecideRecovery(x Situation) Decision {
 	r := newRecovery(x)
 	if r.DiskFull && !r.Insists && !r.isPathCheck() {
