@@ -47,9 +47,10 @@ func newCheck() *cobra.Command {
     0 OK
     1 WARNING    for example: a link is down, a node was shut down or is in standby, something is
                  in maintenance, a failure is not cleaned up, a spare could not start a service,
-                 a planned start, move or restart is under way
-    2 CRITICAL   for example: a resource is down, no quorum, a node is lost or
-                 unexpectedly off, a fence device fails
+                 a planned start, move or restart is under way, a node is lost while every service
+                 is served and has a spare
+    2 CRITICAL   for example: a resource is down, no quorum, a lost node leaves a service
+                 without a spare, a node is unexpectedly off, a fence device fails
     3 UNKNOWN    the daemon does not respond in time, or the command line is invalid
 
 Each problem has its code in brackets, for use with --ignore. All are listed in
