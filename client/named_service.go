@@ -16,6 +16,8 @@ type NamedService struct {
 	Reason string `json:"reason,omitempty"`
 	Remedy string `json:"remedy,omitempty"`
 	Fix    *Mend  `json:"fix,omitempty"` // the command of Remedy, if there is a single one
+	// Runbook is the page of the installed manual, with an anchor, that applies to Reason.
+	Runbook string `json:"runbook,omitempty"`
 	// NeedsAction is set if it fails some or all of its clients, and the cluster is not recovering it.
 	NeedsAction bool `json:"needs_action,omitempty"`
 	// Partial is set if it serves only some of its sites. It is at risk then.

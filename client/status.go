@@ -250,6 +250,7 @@ type Warning struct {
 	Text     string `json:"text"`
 	Hint     string `json:"hint,omitempty"`
 	Fix      *Mend  `json:"fix,omitempty"`
+	Runbook  string `json:"runbook,omitempty"` // a page of the installed manual, with an anchor
 }
 
 // The severities of problems.

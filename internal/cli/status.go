@@ -105,6 +105,7 @@ func printStatus(out io.Writer, st style, s *client.Status) {
 	printHeadline(out, st, s)
 	printTiebreaker(out, st, s.Tiebreaker)
 	printWarningsOf(out, st, s)
+	printRunbook(out, st, s)
 
 	t := nodeTable(st, s)
 	fmt.Fprintln(out)

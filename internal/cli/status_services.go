@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -43,6 +44,22 @@ func nextSteps(s *client.Status) (steps []string) {
 		}
 	}
 	return steps
+}
+
+// printRunbook names only the runbook of the most urgent fault, because the others often follow from that.
+func printRunbook(out io.Writer, st style, s *client.Status) {
+	var runbooks []string
+	for _, x := range s.NamedServices {
+		if x.NeedsAction {
+			runbooks = append(runbooks, x.Runbook)
+		}
+	}
+	for _, w := range s.Warnings {
+		runbooks = append(runbooks, w.Runbook)
+	}
+	if first := cmp.Or(runbooks...); first != "" {
+		fmt.Fprintln(out, st.faint("Runbook: "+first))
+	}
 }
 
 // shownWarnings leaves out that each part of a service is down, because the headline reports the whole.

@@ -16,6 +16,7 @@ import (
 	"unicode/utf16"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/view/health"
 )
 
 // serve makes a mock the only recipient. The mock refuses a request by returning an error.
@@ -121,7 +122,8 @@ func TestChatsShowTextAsItIs(t *testing.T) {
 				return <-shown
 			}
 			n := cluster.Notice{Kind: cluster.NoticeTrouble, Severity: "error", Summary: said, Hint: "run\n*it*"}
-			if got := send(&n); got != "[c] ERROR: "+said+"\nrun *it*" {
+			n.Details = map[string]string{health.RunbookDetail: "/a.md#b-c"}
+			if got := send(&n); got != "[c] ERROR: "+said+"\nrun *it*\nRunbook: /a.md#b-c" {
 				t.Errorf("a problem: %q", got)
 			}
 			if got := send(new(n.Resolved(w.now))); got != "[c] RESOLVED: "+said {

@@ -69,7 +69,7 @@ func newPostableAlert(m message, starts, ends time.Time) postableAlert {
 			"alertname": "ha-" + m.Code, "cluster": m.Cluster, "object": m.Object, "node": m.Node,
 			"severity": strings.Replace(m.Severity, "error", "critical", 1),
 		},
-		Annotations: map[string]string{"summary": m.Summary, "description": m.Hint, "service": m.Service, "state": m.State},
+		Annotations: map[string]string{"summary": m.Summary, "description": m.Hint, "runbook": m.runbook(), "service": m.Service, "state": m.State},
 		StartsAt:    starts, EndsAt: ends,
 	}
 	if m.SeenFrom != "" {

@@ -22,6 +22,9 @@ func chatLines(m message, escape func(string) string) []string {
 	if m.Hint != "" {
 		lines = append(lines, oneLine(m.Hint))
 	}
+	if m.runbook() != "" {
+		lines = append(lines, "Runbook: "+m.runbook())
+	}
 	for _, part := range m.Messages {
 		lines = append(lines, part.Text)
 	}

@@ -178,6 +178,9 @@ func letter(from, to string, m message) []byte {
 		if p.Hint != "" {
 			fmt.Fprintf(body, "-> %s\n", p.Hint)
 		}
+		if p.runbook() != "" {
+			fmt.Fprintf(body, "Runbook: %s\n", p.runbook())
+		}
 		fmt.Fprintln(body)
 	}
 	body.Close()

@@ -87,6 +87,14 @@ func (m *message) nameServices(state *cluster.State) {
 	}
 }
 
+// runbook returns the runbook that a message names, or "". The end of a problem needs none.
+func (m message) runbook() string {
+	if m.Kind == cluster.NoticeResolved {
+		return ""
+	}
+	return m.Details[health.RunbookDetail]
+}
+
 // parts returns the messages of a digest, or m itself.
 func (m message) parts() []message {
 	if m.Kind == kindDigest {

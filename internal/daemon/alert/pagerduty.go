@@ -55,6 +55,6 @@ func triggerEvent(key string, m message) object {
 		"severity": strings.Replace(cmp.Or(m.Severity, "info"), "error", "critical", 1),
 		"source":   cmp.Or(m.Node, m.SeenFrom, m.Cluster), "timestamp": m.Time,
 		"component": m.Object, "group": m.Cluster, "class": m.Code,
-		"custom_details": object{"summary": m.Summary, "hint": m.Hint, "service": m.Service, "state": m.State},
+		"custom_details": object{"summary": m.Summary, "hint": m.Hint, "runbook": m.runbook(), "service": m.Service, "state": m.State},
 	}}
 }

@@ -247,6 +247,24 @@ func TestPagersKeepOneAlertForEachService(t *testing.T) {
 	}
 }
 
+func TestPagersGetTheRunbookOfAService(t *testing.T) {
+	for _, agent := range []string{cluster.AlertWebhook, cluster.AlertPagerDuty, cluster.Alertmanager} {
+		t.Run(agent, func(t *testing.T) {
+			w, last := newWorld(t), ""
+			w.serve(t, agent, func(_ *http.Request, body []byte) error {
+				last = string(body)
+				return nil
+			})
+			s := newShop(t, w)
+			s.partition()
+			s.pass(60)
+			if want := `"runbook":"/usr/share/doc/linux-ha/operate/runbooks.md#a-host-is-dead"`; !strings.Contains(last, want) {
+				t.Errorf("the message lacks %s: %s", want, last)
+			}
+		})
+	}
+}
+
 func TestAProblemIsRepeatedWithItsNewRemedy(t *testing.T) {
 	w := newWorld(t)
 	w.state.Format, w.leader = cluster.Format, ""

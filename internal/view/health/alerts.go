@@ -44,6 +44,7 @@ func (r *Report) Alerts() (out []Alert) {
 			continue
 		}
 		n := &cluster.Notice{Kind: cluster.NoticeTrouble, Code: cmp.Or(p.aliases.alert, p.code), Object: p.object, Severity: p.severity.word(), Summary: p.text, Hint: p.hint}
+		n.Details = runbookDetails(p.runbookPath())
 		if p.resource == "" && v.State.Member(p.object) != nil {
 			n.Node = p.object
 		}
@@ -69,7 +70,7 @@ func (r *Report) AlertsWithoutQuorum() (out []Alert) {
 	if f.Quorate || !f.allows(kindOf(NoQuorum)) {
 		return nil
 	}
-	out = append(out, f.alertOfNode(NoQuorum, []problem{{text: f.Node + " has no quorum" + f.impendingStop(), hint: f.quorumHint()}}))
+	out = append(out, f.alertOfNode(NoQuorum, []problem{{text: f.Node + " has no quorum" + f.impendingStop(), hint: f.quorumHint(), causedBy: f.quorumCause()}}))
 	if down := slices.Concat(f.downWithoutQuorum(), findNoHolder(f)); down != nil {
 		out = append(out, f.alertOfNode(ServiceDown, down))
 	}
@@ -94,6 +95,7 @@ func (f *facts) alertOfNode(code string, found []problem) Alert {
 	k := kindOf(code)
 	return Alert{&cluster.Notice{
 		Kind: cluster.NoticeTrouble, Code: code, Object: f.Node, Node: f.Node, Severity: k.severity.word(), Summary: strings.Join(texts, "; "), Hint: found[0].hint,
+		Details: runbookDetails(runbookOf(found[0].causedBy)),
 	}, k.delay}
 }
 

@@ -96,6 +96,7 @@ func findWaitingCommits(f *facts) (out []problem) {
 			switch writes := f.Primitive(d.Resource).Writes; {
 			case writes == replication.WritesLackRoom:
 				p.text, p.hint = d.ID+" is out of disk space: "+d.Why, "writes that need more space fail; free some space on "+d.Primary
+				p.causedBy = databaseDiskFills
 			case writes == replication.WritesSlow:
 				p.text, p.hint = d.ID+" keeps clients waiting: "+d.Why, "check the load and the storage of "+d.Primary
 			case writes == replication.WritesFail:
@@ -169,6 +170,9 @@ func findUnfitCopies(f *facts) (out []problem) {
 			p := problem{
 				object: d.ID + "@" + c.Node, resource: d.Resource,
 				text: fmt.Sprintf("%s on %s: %s", d.ID, c.Node, cmp.Or(c.Problem, "the replica does not stream yet ("+string(c.State)+")")),
+			}
+			if _, fills := copyProblem(d, c, replication.DiskFills); fills {
+				p.causedBy = databaseDiskFills
 			}
 			rebuild := fmt.Sprintf("ha postgres rebuild %s %s", d.ID, c.Node)
 			switch {

@@ -48,6 +48,7 @@ type kind struct {
 	flags    flags
 	meaning  string // for the reference page, as is action
 	action   string
+	runbook  runbook // "" if none applies
 
 	// One of these finds it: in the status, on the daemon's host, or in the forecast.
 	find    func(*facts) []problem
@@ -96,6 +97,7 @@ type problem struct {
 	text, hint string
 	fix        *client.Mend
 	checkCode  string     // replaces the kind's alias in 'ha check'
+	causedBy   string     // the code of the problem whose runbook applies, if this one is its symptom
 	siteDown   bool       // its alert comes with one of ServiceDown, because its own may be open already
 	headline   *headline  // replaces text and hint in the verdict
 	cause      *diagnosis // replaces them in the state of its service
@@ -190,7 +192,7 @@ func newReport(f *facts, found []problem) *Report {
 func (p *problem) wire() client.Warning {
 	return client.Warning{
 		Code: p.code, Alias: cmp.Or(p.checkCode, p.aliases.check), Object: p.object,
-		Severity: p.severity.word(), Level: p.severity.level(), Text: p.text, Hint: p.hint, Fix: p.fix,
+		Severity: p.severity.word(), Level: p.severity.level(), Text: p.text, Hint: p.hint, Fix: p.fix, Runbook: p.runbookPath(),
 	}
 }
 

@@ -140,6 +140,9 @@ func (r *Report) Services() []client.NamedService {
 			x.State, x.Partial = client.StateAtRisk, p.siteDown
 			p.diagnosis().fill(&x)
 		}
+		if x.Runbook == "" && (x.State == client.StateDown || x.State == client.StateAtRisk) {
+			x.Runbook = r.runbookOfService(s)
+		}
 		x.Summary = f.sentence([]string{x.Name}, x)
 		all = append(all, x)
 	}
@@ -161,13 +164,19 @@ type diagnosis struct {
 	reason, remedy string
 	fix            *client.Mend
 	needsAction    bool
+	causedBy       string // the code of a problem of the nodes, which is not among those of the service
 }
 
 func (d diagnosis) fill(x *client.NamedService) {
-	x.Reason, x.Remedy, x.Fix, x.NeedsAction = d.reason, d.remedy, d.fix, d.needsAction
-	if x.Remedy == "" && d.fix != nil {
-		x.Remedy = "run: " + d.fix.Command
+	x.Reason, x.Remedy, x.Fix, x.NeedsAction = d.reason, d.nextStep(), d.fix, d.needsAction
+	x.Runbook = runbookOf(d.causedBy)
+}
+
+func (d diagnosis) nextStep() string {
+	if d.remedy == "" && d.fix != nil {
+		return "run: " + d.fix.Command
 	}
+	return d.remedy
 }
 
 func (p *problem) diagnosis() diagnosis {
@@ -267,13 +276,13 @@ func (f *facts) lackOfQuorum() diagnosis {
 	}
 	switch call := f.failedCall(); {
 	case call != nil:
-		return diagnosis{reason: reason + ", and could not fence it", remedy: forceAfterFailedFencing(call.Target.Node), needsAction: true}
+		return diagnosis{reason: reason + ", and could not fence it", remedy: forceAfterFailedFencing(call.Target.Node), needsAction: true, causedBy: f.quorumCause()}
 	case f.isBeingFenced():
 		return diagnosis{reason: "the other nodes are fencing " + f.Node}
 	case f.Local.Suspect != "":
-		return diagnosis{reason: reason + ", and fences it"}
+		return diagnosis{reason: reason + ", and fences it", causedBy: f.quorumCause()}
 	case f.awaitedRestart() != "" || f.HearsMajority() && f.Local.Forked == "" && len(f.Local.Awaited) == 0:
 		return diagnosis{reason: f.Node + " is regaining quorum"}
 	}
-	return diagnosis{reason: reason, remedy: f.quorumHint(), needsAction: true}
+	return diagnosis{reason: reason, remedy: f.quorumHint(), needsAction: true, causedBy: f.quorumCause()}
 }

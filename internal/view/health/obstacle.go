@@ -12,10 +12,11 @@ import (
 
 // obstacle is why a node is no spare.
 type obstacle struct {
-	node   string
-	state  string // follows "beta is"
-	remedy string
-	fix    *client.Mend
+	node     string
+	state    string // follows "beta is"
+	remedy   string
+	fix      *client.Mend
+	causedBy string // as in a diagnosis
 }
 
 // absence returns why the cluster starts nothing on a node, or nil.
@@ -28,6 +29,9 @@ func (f *facts) absence(node *client.Node) *obstacle {
 		o.state = "being rebooted"
 	case node.State != "online" && !status.RestartsAsUsual(node):
 		o.state, o.remedy = status.NodeWord(node), f.toBringBack(node)
+		if m := f.State.Member(node.Name); node.State == "unclean" || f.unplannedOff(m) != "" {
+			o.causedBy = nodeLost
+		}
 	case node.Standby:
 		o.state, o.fix = "in standby", f.standby(node.Name).fix
 	default:
@@ -57,7 +61,7 @@ func joinObstacles(all []obstacle) (joined diagnosis) {
 		}
 		nodes[o.state] = append(nodes[o.state], o.node)
 		if joined.remedy == "" && joined.fix == nil {
-			joined.remedy, joined.fix = o.remedy, o.fix
+			joined.remedy, joined.fix, joined.causedBy = o.remedy, o.fix, o.causedBy
 		}
 	}
 	var clauses []string

@@ -60,7 +60,20 @@ func findNoQuorum(f *facts) []problem {
 	if !f.AsOf.IsZero() && len(f.Nodes) > 1 {
 		text += "; the other nodes are shown as of " + f.AsOf.Format(time.DateTime)
 	}
-	return []problem{{text: text, hint: f.quorumHint()}}
+	return []problem{{text: text, hint: f.quorumHint(), causedBy: f.quorumCause()}}
+}
+
+// quorumCause returns the code of the problem that keeps this node from regaining quorum.
+func (f *facts) quorumCause() string {
+	switch {
+	case f.Local.Forked != "":
+		return twoHistories
+	case f.failedCall() != nil:
+		return failedFencing
+	case f.Local.Suspect != "":
+		return nodeLost
+	}
+	return NoQuorum
 }
 
 // awaitedRestart returns the node whose restarting daemon explains the lack of quorum: this one, or

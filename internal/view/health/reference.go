@@ -29,6 +29,8 @@ Every output shows the same problems. The worst one decides the result:
   the web UI and ~/v1/verdict~).
 - The alert column gives the time for which a problem must last before an
   [alert](../operate/monitoring.md#alerts) is sent. A local problem is shown only by its own node.
+- ~ha status~ and alerts name the [runbook](../operate/runbooks.md) of a problem that has one. A problem
+  that is the symptom of another, such as ~service-down~, names the runbook of its cause.
 
 | Code | Severity | Alert | Meaning | Action |
 |---|---|---|---|---|
@@ -55,7 +57,11 @@ func Reference() string {
 			alert = "no (local)"
 		}
 		name := map[severity]string{warning: "warning", critical: "critical", outage: "outage"}[k.severity]
-		fmt.Fprintf(&b, "| %s | %s | %s | %s | %s |\n", code, name, alert, k.meaning, k.action)
+		action := k.action
+		if k.runbook != "" {
+			action += fmt.Sprintf(" See the [runbook](../operate/runbooks.md#%s).", k.runbook)
+		}
+		fmt.Fprintf(&b, "| %s | %s | %s | %s | %s |\n", code, name, alert, k.meaning, action)
 	}
 	return b.String()
 }

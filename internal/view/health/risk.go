@@ -251,10 +251,8 @@ func findLostSpares(f *facts) (out []problem) {
 		return nil
 	}
 	for _, s := range f.services() {
-		if s.risk != nil && s.risk.lostSpare {
-			var x client.NamedService
-			s.risk.fill(&x)
-			out = append(out, problem{object: s.Name, resource: s.Main.ID, text: s.Name + " has no spare, because " + x.Reason, hint: x.Remedy, fix: x.Fix})
+		if r := s.risk; r != nil && r.lostSpare {
+			out = append(out, problem{object: s.Name, resource: s.Main.ID, text: s.Name + " has no spare, because " + r.reason, hint: r.nextStep(), fix: r.fix, causedBy: r.causedBy})
 		}
 	}
 	return out

@@ -88,6 +88,7 @@ func (a ServiceAlert) Notice(last *cluster.Notice, since time.Time) *cluster.Not
 	n := &cluster.Notice{
 		Time: since, Kind: cluster.NoticeService, Code: string(cluster.NoticeService), Object: a.Name, Severity: a.severity(),
 		Summary: a.Summary, Hint: a.Remedy, State: string(a.State), On: a.On, NeedsAction: a.NeedsAction, SeenFrom: a.SeenFrom,
+		Details: runbookDetails(a.Runbook),
 	}
 	if last != nil {
 		n.Replaces = cluster.Replacing(last)

@@ -35,6 +35,12 @@ func findServicesDown(f *facts) (out []problem) {
 		if d := f.databaseBehind(p); causes.planned(p) || d != nil && d.State == client.DatabaseCreating {
 			x.severity = warning
 		}
+		if causes.held[p.Service] != "" {
+			x.causedBy = nodeLost
+			if why.fix != nil { // only an administrator can confirm that the node is off
+				x.causedBy = failedFencing
+			}
+		}
 		if why.detail != "" {
 			x.hint = why.detail + "; " + x.hint
 		}
@@ -54,7 +60,7 @@ func findServicesDown(f *facts) (out []problem) {
 		case "failed", "blocked", "unknown":
 			x.text, x.checkCode = p.ID+" should be running but is "+p.State+onNodes(p.On), instanceFails
 			if failsOnlyChecks(p) {
-				x.text = p.ID + " fails its health check" + onNodes(p.On)
+				x.text, x.causedBy = p.ID+" fails its health check"+onNodes(p.On), Unhealthy
 				logs := command("ha resource logs " + cluster.ServiceName(f.State, p.ID))
 				x.cause = &diagnosis{reason: x.text + ": " + p.On[0].Unhealthy, fix: logs, needsAction: true}
 			}
@@ -301,6 +307,9 @@ func findFailures(f *facts) (out []problem) {
 		p := problem{object: x.Resource, resource: id, text: fmt.Sprintf("%s of %s failed on %s", x.Operation, x.Resource, x.Node), fix: cleanup(id)}
 		if cluster.IsVolume(f.State, id) { // single-copy or volume-blocked has the remedy
 			p.fix = nil
+		}
+		if x.Operation == "start" {
+			p.causedBy = failedStart
 		}
 		if x.Bars {
 			p.text += ", so it may not run there"

@@ -104,7 +104,7 @@ func (f *facts) needsNoQuorum() bool {
 
 // withoutQuorum is the lack of quorum where that stops no service. One that is down has its own problem.
 func (f *facts) withoutQuorum() problem {
-	p := problem{severity: critical, hint: f.quorumHint(), text: f.Node + " has no quorum: "}
+	p := problem{severity: critical, hint: f.quorumHint(), causedBy: f.quorumCause(), text: f.Node + " has no quorum: "}
 	var here, addresses []string
 	for _, x := range f.Services {
 		if slices.Contains(x.On, f.Node) && x.State != client.ServiceDown {

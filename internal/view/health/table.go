@@ -23,17 +23,22 @@ const (
 
 	TiebreakerDegraded = "tiebreaker-degraded"
 
-	removed       = "removed"
-	otherAddress  = "other-address"
-	diskStalled   = "disk-stalled"
-	partlyStopped = "partly-stopped"
-	cannotStart   = "cannot-start"
-	lastNode      = "last-node"
-	noPlace       = "no-place"
-	noHolder      = "no-holder"
-	maintenance   = "maintenance"
-	instanceFails = "resource"
-	singleFailure = "at-risk"
+	twoHistories      = "two-histories"
+	removed           = "removed"
+	otherAddress      = "other-address"
+	diskStalled       = "disk-stalled"
+	partlyStopped     = "partly-stopped"
+	cannotStart       = "cannot-start"
+	lastNode          = "last-node"
+	noPlace           = "no-place"
+	noHolder          = "no-holder"
+	maintenance       = "maintenance"
+	instanceFails     = "resource"
+	singleFailure     = "at-risk"
+	failedFencing     = "fencing-failed"
+	nodeLost          = "node-lost"
+	failedStart       = "failed-start"
+	databaseDiskFills = "database-disk-fills"
 )
 
 const (
@@ -57,13 +62,13 @@ func kindOf(code string) *kind {
 // meaning and action are relative to docs/reference.
 var table = []kind{
 	// This node and its quorum.
-	{code: "two-histories", severity: outage, find: findTwoHistories,
+	{code: twoHistories, severity: outage, find: findTwoHistories,
 		meaning: "The logs of the nodes have diverged.", action: "[Recover from split brain](../operate/recovery.md#recovering-from-split-brain)."},
 	{code: removed, severity: outage, find: findRemoved,
 		meaning: "This node was removed from the cluster.", action: rejoin},
 	{code: NoState, severity: outage, find: findNoState, onHost: findOutside,
 		meaning: "This daemon has no usable state.", action: rejoin},
-	{code: NoQuorum, severity: outage, delay: failover, find: findNoQuorum,
+	{code: NoQuorum, severity: outage, delay: failover, find: findNoQuorum, runbook: majorityIsDead,
 		meaning: "Too few voters are reachable. A warning for up to 5 s of a daemon restart (1 s if the restarted daemon hears no majority), unless a managed service is down after a failure, or one has stopped on this node. Critical, but no outage, if all services are stateless.", action: restoreQuorum},
 	{code: "awaits", severity: warning, find: findAwaited,
 		meaning: "This node has booted and waits for others.", action: restoreQuorum},
@@ -89,11 +94,11 @@ var table = []kind{
 		meaning: "`ha migrate` has handed the services back to Pacemaker.", action: "Migrate again, or disable `ha`."},
 
 	// Databases.
-	{code: "database-blocked", severity: outage, delay: failover, find: findBlockedDatabases,
+	{code: "database-blocked", severity: outage, delay: failover, find: findBlockedDatabases, runbook: majorityIsDead,
 		meaning: "No copy of a [database](../concepts/postgresql.md) can be promoted without a possible loss, or it cannot be created.", action: "[Bring back the node that it names](../concepts/postgresql.md#when-no-replica-can-be-promoted)."},
-	{code: "commits-wait", severity: outage, delay: failover, flags: unready, find: findWaitingCommits,
+	{code: "commits-wait", severity: outage, delay: failover, flags: unready, find: findWaitingCommits, runbook: databaseHangs,
 		meaning: "A database has a primary that acknowledges no commits: it does not respond, too few replicas confirm them, its disk is full or hangs, or it is read-only. A warning in the first 3 s of a switchover or failover.", action: "Fix the cause that it names. If replicas are missing, bring one back or lower `synchronous_min`."},
-	{code: "database-disk-hangs", severity: critical, delay: failover, find: findInCopies(replication.DiskHangs),
+	{code: "database-disk-hangs", severity: critical, delay: failover, find: findInCopies(replication.DiskHangs), runbook: databaseHangs,
 		meaning: "A [test write](../concepts/postgresql.md#hung-disks) to a disk of a database fails, or has taken more than 5 s.", action: "Check the storage and the kernel's log."},
 	{code: "agent-refused", severity: critical, delay: failover, flags: unready, find: findInCopies(replication.RefusesAgent),
 		meaning: "A database server runs, but [refuses every login of the cluster](../concepts/postgresql.md#refused-logins). A failover may not work.", action: "As another superuser, undo the change that it names."},
@@ -107,7 +112,7 @@ var table = []kind{
 		meaning: "A database was [revoked](promote-after.md#a-failover) from an online node, and its server there has not stopped yet.", action: "If it lasts, check that node's disks, or reboot it."},
 	{code: "slot-fault", severity: warning, delay: failover, find: findInCopies(replication.SlotFault, replication.SlotUnready),
 		meaning: "A [replication slot](postgresql-slots.md) holds back vacuum or WAL, has no consumer, is invalidated or stale, was left behind, lost or given up, or is not synchronised on a replica.", action: "Let its consumer catch up, or run the command in the hint."},
-	{code: "replica-unfit", severity: warning, delay: failover, find: findUnfitCopies,
+	{code: "replica-unfit", severity: warning, delay: failover, find: findUnfitCopies, runbook: databaseFailed,
 		meaning: "A replica does not stream from the primary, or a node cannot manage its copy. Critical if it may have commits that a failover has left behind.", action: "Wait for a rewind or rebuild. Otherwise fix the cause that it names, or run `ha postgres rebuild`."},
 	{code: "reindex-due", severity: critical, find: findDamagedIndexes,
 		meaning: "A host has been the primary with another collation version than the indexes were built with.", action: "[Rebuild the indexes](../concepts/postgresql.md#collation-versions)."},
@@ -123,7 +128,7 @@ var table = []kind{
 		meaning: "The archiving of a database's WAL fails, or has made no progress for 30 s.", action: "[Repair the archive](../operate/postgresql.md#the-wal-archive) before the disks fill."},
 	{code: "archive-gap", severity: critical, delay: failover, find: findInCopies(replication.ArchiveGap),
 		meaning: "No reachable node has some WAL that is not known to be archived. A recovery cannot cross the gap.", action: "[Bring back the former primary, or take a new base backup](../operate/postgresql.md#the-wal-archive)."},
-	{code: "database-disk-fills", severity: warning, find: findInCopies(replication.DiskFills),
+	{code: databaseDiskFills, severity: warning, find: findInCopies(replication.DiskFills), runbook: databaseDiskFull,
 		meaning: "A file system of a database's data, WAL or tablespaces is 90 % full, or [retained WAL](../concepts/postgresql.md#retained-wal) is about to be given up.", action: "Free some space, or enlarge it."},
 	{code: "restart-due", severity: warning, flags: minor, find: findDueRestarts,
 		meaning: "A changed setting or environment of a database, or an update of PostgreSQL, takes effect only after a restart.", action: "Run `ha resource restart`."},
@@ -184,13 +189,13 @@ var table = []kind{
 		meaning: "A stop failed.", action: "[Stop it by hand](../operate/troubleshooting.md#a-service-is-blocked)."},
 	{code: instanceFails, severity: critical, delay: failover, flags: tabled, find: findFailedInstances,
 		meaning: "An instance has failed, while another one works, none is required, or the resource is unmanaged. An outage if the only one has failed on a node in maintenance.", action: diagnose},
-	{code: Unhealthy, severity: critical, flags: quietWarning | unready, find: findUnhealthy,
+	{code: Unhealthy, severity: critical, flags: quietWarning | unready, find: findUnhealthy, runbook: checkFails,
 		meaning: "A [health check](checks.md) fails. While a clone still serves other sites, each failing site is one problem for all nodes. A warning without an alert while a start waits for the first pass.", action: "Check the service's log on that node."},
 	{code: Overloaded, severity: critical, flags: unready | harmsClients, find: findOverload,
 		meaning: "The failure of a [health check](checks.md) has followed the traffic to another node, so its cause is load. It moves and restarts nothing.", action: "Add workers, or reduce the load. If the cause is not load, run `ha resource probe`."},
 	{code: "certificate-expires", severity: warning, find: findExpiringCertificates,
 		meaning: "A [health check](checks.md) sees a certificate that expires within 14 days.", action: "Renew it, and reload the server on every node."},
-	{code: "validate-failed", severity: warning, flags: unready, find: findInvalidConfigurations,
+	{code: "validate-failed", severity: warning, flags: unready, find: findInvalidConfigurations, runbook: startFailed,
 		meaning: "A resource's [`validate` command](fitness.md#validate) fails on a node, so it would not start there.", action: "Run that command on the node, and correct the service's configuration."},
 	{code: "files-missed", severity: warning, delay: failover, flags: unready, find: findMissedPushes,
 		meaning: "A node is new to a [files block](../operate/files.md) or has missed a push, and is unfit until it has caught up.", action: "Wait, or fix the cause that it names."},
@@ -230,7 +235,7 @@ var table = []kind{
 		meaning: "The agent of a running resource, or its interpreter, no longer exists. The resource keeps running, but cannot be monitored or stopped.", action: "Install the package again. If a stop has failed meanwhile, run `ha resource cleanup`."},
 	{code: "own-address", severity: critical, flags: shared, onHost: findOwnAddresses,
 		meaning: "A host's own address is configured as a virtual IP, so it cannot move.", action: "Use another address, or remove it from the host and its network settings."},
-	{code: CrashLoop, severity: warning, flags: unready | harmsClients, find: findCrashLoops,
+	{code: CrashLoop, severity: warning, flags: unready | harmsClients, find: findCrashLoops, runbook: serviceCrashed,
 		meaning: "A resource [keeps failing](resources.md#crash-loops) on a node. Critical while it does so and runs nowhere else.", action: "Fix the cause, then run `ha resource cleanup`."},
 	{code: "unmanaged", severity: warning, flags: tabled, find: findUnmanaged,
 		meaning: "A resource is unmanaged or in maintenance, and will not be recovered. For maintenance, `ha check` reports `maintenance`.", action: endOverride},
@@ -242,7 +247,7 @@ var table = []kind{
 		meaning: "An agent reports that its resource runs with a problem.", action: "Check the service's log."},
 	{code: cannotStart, severity: warning, flags: shared | stableText, onHost: findUnstartable,
 		meaning: "A spare node could not start a resource, for example because its unit is masked.", action: "Repair that node."},
-	{code: "failed-start", severity: warning, find: findFailedStarts,
+	{code: failedStart, severity: warning, find: findFailedStarts, runbook: startFailed,
 		meaning: "A start has failed on a node. Its fail count has ended, but no repair has shown, so the node is still [unfit](fitness.md).", action: "Repair that node, then run `ha resource cleanup`."},
 	{code: "no-process", severity: warning, find: findUnitsWithoutProcess,
 		meaning: "A stateless service is a systemd unit without a process or parts, such as a firewall. A standby stops it, and it does not start before the cluster at boot.", action: "Leave the unit to systemd, and [give the virtual IP a check](../recipes/router.md#3-the-cluster)."},
@@ -278,15 +283,15 @@ var table = []kind{
 		meaning: "The nodes have different XML files for a guest.", action: "Copy the right file to every node."},
 
 	// Nodes.
-	{code: "node-lost", severity: critical, aliases: aliases{alert: "node-down"}, find: findLostNodes,
+	{code: nodeLost, severity: critical, aliases: aliases{alert: "node-down"}, find: findLostNodes, runbook: hostIsDead,
 		meaning: "A node is unreachable and not yet fenced. A warning if no service waits for its fencing, and every service is running and has a spare.", action: checkFencing},
 	{code: "peer-suspect", severity: critical, flags: silent, find: findSuspectPeer,
 		meaning: "One of two nodes has lost its peer, and [fences it](../concepts/two-node.md#the-fencing-race) unless it returns.", action: "None, unless the fencing fails. If the daemon has not reached the peer since a restart, check the links: a running peer fences this node first."},
-	{code: "fencing-failed", severity: critical, find: findFailedFencings,
+	{code: failedFencing, severity: critical, find: findFailedFencings, runbook: hostIsNotFenced,
 		meaning: "A lost node could not be fenced.", action: checkFencing},
 	{code: "node-cut", severity: critical, find: findCutNodes,
 		meaning: "A node is fenced from storage or network, but may be running.", action: "Power it off, then run `ha fence confirm`."},
-	{code: "node-off", severity: critical, aliases: aliases{alert: "node-down"}, find: findNodesOff,
+	{code: "node-off", severity: critical, aliases: aliases{alert: "node-down"}, find: findNodesOff, runbook: hostIsDead,
 		meaning: "A node is unexpectedly off. A warning while every service is served and has a spare.", action: "Start it, or remove it."},
 	{code: "left-behind", severity: critical, find: findLeftBehind,
 		meaning: "Quorum was forced without a node that has a newer log.", action: rejoin},
@@ -364,7 +369,7 @@ var table = []kind{
 		meaning: "One of two nodes does not reach the [clients' network](../concepts/two-node.md#the-clients-network).", action: "Check its cable, switch port and gateway."},
 	{code: otherAddress, severity: critical, flags: shared, onHost: findOtherAddress,
 		meaning: "A node uses other addresses than the others expect, or its host has lost the address of a link.", action: changeLinks},
-	{code: "link-down", severity: warning, find: findLinksDown,
+	{code: "link-down", severity: warning, find: findLinksDown, runbook: linkIsDown,
 		meaning: "A link between the answering node and another is down.", action: "Run `ha link list`, and check cable, switch and firewall."},
 	{code: "few-links", severity: warning, find: findFewLinks,
 		meaning: "A node has fewer links than the others.", action: changeLinks},
