@@ -59,10 +59,12 @@ func (s *State) Bypassed(m *Member) bool {
 
 // startAwaitsProbe reports whether a service is to start, and m has no history of one of its parts.
 func (s *State) startAwaitsProbe(m *Member, v *Service) bool {
-	if v.Stopped || s.Facts.Service(v).Serving() || s.IsWitness(m) {
+	isUnknown := func(part string) bool {
+		return !slices.ContainsFunc(m.History, func(h ResourceHistory) bool { return ConfiguredID(h.ID) == part })
+	}
+	if v.Stopped || s.IsWitness(m) || !slices.ContainsFunc(v.Parts, isUnknown) {
 		return false
 	}
-	return slices.ContainsFunc(v.Parts, func(part string) bool {
-		return !slices.ContainsFunc(m.History, func(h ResourceHistory) bool { return ConfiguredID(h.ID) == part })
-	})
+	on, _ := s.Serving(v)
+	return len(on) == 0
 }
