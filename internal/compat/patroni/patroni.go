@@ -129,6 +129,6 @@ func (h *host) checkCurrentReads(replicas int) {
 	confirming, _ := strconv.Atoi(h.block.synchronous)
 	hadCurrentReads := h.synchronous && !h.quorum && strings.EqualFold(h.parameters["synchronous_commit"], "remote_apply")
 	if hadCurrentReads && replicas > max(confirming, 1) {
-		h.remark(config.Differs, "synchronous_commit", "despite remote_apply, a replica behind /sync can lack a confirmed commit; see 'Current reads' in docs/operate/postgresql.md")
+		h.remark(config.Differs, "synchronous_commit", "despite remote_apply, a replica behind /sync can lack a confirmed commit; see 'Current reads' in docs/reference/postgresql.md")
 	}
 }

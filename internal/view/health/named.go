@@ -10,7 +10,7 @@ import (
 	"linuxha/internal/view/status"
 )
 
-// This file gives each service one of four states (rule 10 of the manual's overview).
+// This file gives each service one of four states (rule 10 of docs/concepts/rules.md).
 
 // service is a named service with the status of its resources.
 type service struct {
