@@ -239,7 +239,7 @@ func (h *Host) isWitness() bool { return h.w.shape.Witness && h.index == len(h.w
 
 func (h *Host) runsStateless() bool {
 	if h.isWitness() {
-		return true
+		return h.answers() // the next task may ask its daemon to stop
 	}
 	for _, x := range h.w.shape.services() {
 		if x.Stateless && h.agents.active[x.Name] == nil {
