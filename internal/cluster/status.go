@@ -39,6 +39,8 @@ type Status struct {
 	StartBans []StartBan `json:"start_bans,omitempty"` // native clusters only
 	// Migrations are completed before their resources are placed again. Native clusters only.
 	Migrations []Migration `json:"migrations,omitempty"`
+	// Unmigratable are the instances that can move only by a stop and a start. Native clusters only.
+	Unmigratable []string `json:"unmigratable,omitempty"`
 
 	// Replicated are the primitives whose promotion depends on no other instance's start or stop.
 	Replicated []string `json:"replicated,omitempty"`

@@ -10,7 +10,8 @@ import (
 )
 
 // A shutdown never hangs because of a lost node (SAFETY.md 5). A lost node can hold up a leaving one
-// in two ways: a plan may order its stops after those of the lost node, and the majority may need its vote.
+// in three ways: a plan may order its stops after those of the lost node, a migration may need a grant
+// that the lost node shares, and the majority may need its vote.
 
 // awaitedFencing returns the lost member whose fencing or watchdog a leaving member waits for, or "".
 // The wait lasts for at most fencing_timeout, from the later of the loss and the request to leave.
@@ -30,9 +31,10 @@ func (c *Core) awaitedFencing(leaving *cluster.Member) string {
 
 // ignoresLostNodes reports whether some node is not known to be off, and a leaving member no longer waits for it.
 func (c *Core) ignoresLostNodes(leaving *cluster.Member) bool {
-	unconfirmed := func(m cluster.Member) bool { return m.State == cluster.NodeLost || m.Cut }
-	return slices.ContainsFunc(c.state.Members, unconfirmed) && c.awaitedFencing(leaving) == ""
+	return slices.ContainsFunc(c.state.Members, isUnconfirmed) && c.awaitedFencing(leaving) == ""
 }
+
+func isUnconfirmed(m cluster.Member) bool { return m.State == cluster.NodeLost || m.Cut }
 
 // replanAfterWait asks for a new plan when a leaving member's wait for a fencing ends.
 func (c *Core) replanAfterWait(m *cluster.Member) {
@@ -51,6 +53,20 @@ func (c *Core) leavingBesideLostNodes() (nodes []string) {
 		}
 	}
 	return nodes
+}
+
+// unmigratable returns the instances that those members have to stop. A lost node keeps its half of
+// the grant of their last migration, so no other migration can be granted.
+func (c *Core) unmigratable() (instances []string) {
+	leaving := c.leavingBesideLostNodes()
+	for i := range c.state.Grants {
+		g := &c.state.Grants[i]
+		sharesIt := func(m cluster.Member) bool { return isUnconfirmed(m) && g.HeldBy(m.Name) }
+		if slices.ContainsFunc(leaving, g.HeldBy) && slices.ContainsFunc(c.state.Members, sharesIt) {
+			instances = append(instances, g.Instance)
+		}
+	}
+	return instances
 }
 
 // mayEndQuorum reports whether a voter may leave although the other reachable voters are no majority.

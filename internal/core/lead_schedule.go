@@ -110,6 +110,7 @@ func (c *Core) askSchedule() {
 	c.out.Schedule = event.NewScheduleRequest(s.id, c.now.Wall, func() (*cluster.Config, *cluster.Status) {
 		status := placement.Status(c.state, c.now.Wall)
 		status.Quorate, status.Coordinator = true, c.self.Node
+		status.Unmigratable = c.unmigratable()
 		c.engine.Decorate(status)
 		c.engine.ShowHandovers(c.state, status, c.now.Wall)
 		return placement.Config(c.state), status

@@ -296,6 +296,9 @@ func (rn *transition) canMigrate(r *model.Resource, current *model.Node) bool {
 	if !r.AllowMigrate || !r.Managed || r.Failed || r.StartPending || current.Unclean || r.Assigned == nil || r.Assigned.Unclean {
 		return false
 	}
+	if slices.Contains(rn.Status.Unmigratable, r.ID) {
+		return false
+	}
 	// A node that shuts down cannot wait for another attempt.
 	return !current.Shutdown || !slices.ContainsFunc(rn.Status.SoftBans, func(b cluster.SoftBan) bool {
 		return b.Resource == r.ID && b.Node == r.Assigned.Name && rn.Now.Before(b.MigrateAt)

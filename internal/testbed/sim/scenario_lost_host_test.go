@@ -111,6 +111,28 @@ func TestAShutdownPassesTheStopsOfALostNode(t *testing.T) {
 	})
 }
 
+// The lost target of a migration keeps its half of the grant, so the guest cannot go to the third node.
+func TestAShutdownStopsAGuestThatCannotMigrate(t *testing.T) {
+	play(t, noFencing(guestWorld(3)), func(s *stage) {
+		source := s.runs("r1")
+		target := s.next(source)
+		s.holdNext("migrate_to", s.host(source))
+		s.wish(s.leader(), moveTo(s.host(target).name))
+		s.await(5, "it migrates", func() bool { return s.host(source).running("migrate_to") != nil })
+		s.crash(target)
+		s.pass(3)
+		s.release(s.host(source), "migrate_to")
+		s.await(5, "it is declined", s.declines(1))
+		s.leave(source)
+		s.await(15, "the shutdown ends", s.ended(source))
+		if owners := s.truth.Owners("r1"); len(owners) > 0 {
+			s.t.Errorf("%v: the guest runs on %v", s, owners)
+		}
+		s.rebootStopped(source)
+		s.boot(target)
+	})
+}
+
 // g2 is unmanaged, so g1 must keep running below it.
 func TestANodeDetachesBesideALostNode(t *testing.T) {
 	play(t, shape(3), func(s *stage) {
