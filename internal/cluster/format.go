@@ -102,5 +102,6 @@ const (
 	FormatSoftdog        = 19 // the daemon loads softdog
 	FormatMountAgent     = 19 // ha:mount
 	FormatServiceNews    = 19 // alerts can select services, and each move of a service is an event
+	FormatSoleRestarts   = 19 // the restart of a sole instance is rejected if another one has started since
 	FormatVRRPMoves      = 19 // a move of a VRRP address stops speakers, and ends with its transition
 )

@@ -109,7 +109,7 @@ func (a *applier) restart(c *Restart) *Rejection {
 	if c.Limit <= 0 || c.Limit > MaxDeadline {
 		return reject(RefusedInvalid, "the time limit of a restart must be positive and at most %d days", MaxDeadline/(24*time.Hour))
 	}
-	if c.Rolling != nil && !slices.Equal(slices.Sorted(slices.Values(c.Rolling)), slices.Sorted(slices.Values(a.s.ActiveOn(a.s.Config.FindResource(c.Resource))))) {
+	if a.s.instancesChanged(c) {
 		return reject(RefusedConflict, "the instances of %s have changed meanwhile: repeat the command", c.Resource)
 	}
 	x = x.Roll(c.Rolling)
@@ -120,6 +120,16 @@ func (a *applier) restart(c *Restart) *Rejection {
 	a.s.Restarts = append(slices.Clip(a.s.Restarts), x)
 	a.event(Event{Kind: "resource", Resource: x.Resource, Node: x.Node, Text: x.By + " restarts " + x.Resource})
 	return nil
+}
+
+// instancesChanged reports whether a restart was requested for other instances than run now. The
+// restart of a sole instance does not roll, and would stop all that have started since at once.
+func (s *State) instancesChanged(c *Restart) bool {
+	if c.Rolling == nil {
+		return s.FormatInUse() >= FormatSoleRestarts && s.RollingOrder(c.Resource) != nil
+	}
+	active := s.ActiveOn(s.Config.FindResource(c.Resource))
+	return !slices.Equal(slices.Sorted(slices.Values(c.Rolling)), slices.Sorted(slices.Values(active)))
 }
 
 // NewRestart returns what a restart of a resource would have to stop and start now.

@@ -119,6 +119,8 @@ func (a *applier) followRolling(x Restart, r *Resource, failure string) {
 	switch {
 	case failure != "":
 		a.endRestart(x, failure)
+	case m != nil && m.State == NodeLost && a.s.skipsTurn(x, m):
+		a.rollOn(x)
 	case m == nil || m.State == NodeLost || m.Off():
 		a.abandonRestart(x, x.Node+" has left meanwhile")
 	case v == nil || v.Stopped:
@@ -135,6 +137,13 @@ func (a *applier) followRolling(x Restart, r *Resource, failure string) {
 	case x.Step == RestartSettling && !a.s.ServesAll(m, x.Parts):
 		a.setStep(x, RestartStarting, x.Limit)
 	}
+}
+
+// skipsTurn reports whether a rolling restart leaves out a node that was lost before its instance
+// had stopped. A later loss halts the restart, because the new process may have caused it.
+func (s *State) skipsTurn(x Restart, m *Member) bool {
+	counts := func(id string) bool { return !s.Bypasses(m, id) }
+	return s.FormatInUse() >= FormatLostInstances && !x.hasStopped() && !slices.ContainsFunc(x.Parts, counts)
 }
 
 // rollOn goes to the next node, or ends the restart.

@@ -110,6 +110,35 @@ func TestRollingRestartDoesNotBeginWithTheLastInstance(t *testing.T) {
 	w.rejected("a has the only instance", c)
 }
 
+func TestRollingRestartLeavesOutANodeThatIsLostInItsTurn(t *testing.T) {
+	for _, hasStopped := range []bool{false, true} {
+		w, a, _ := rolling(t)
+		w.inFormat(FormatLostInstances)
+		config := w.s.Config
+		config.Resources = slices.Clone(config.Resources)
+		config.FindResource("dlm-clone").Meta = []AttrSet{{Pairs: []NVPair{{Name: "stateless", Value: "true"}}}}
+		w.ok(Command{Config: &ConfigChange{Base: w.s.Revision, Config: config}})
+		if hasStopped {
+			w.ok(result(a, 2, "dlm", "stop", 0))
+		}
+		w.ok(change(a, NodeLost))
+		goesOn := len(w.s.Restarts) == 1 && w.s.Restarts[0].Node == "b"
+		if goesOn == hasStopped {
+			t.Errorf("lost after its stop: %v, and the restarts are %+v", hasStopped, w.s.Restarts)
+		}
+	}
+}
+
+func TestRestartOfASoleInstanceDoesNotStopASecond(t *testing.T) {
+	w := newWorld(t, "a", "b", "c")
+	w.inFormat(FormatSoleRestarts)
+	w.ok(result(inc("a", 1, "b1"), 1, "dlm", "start", 0))
+	c := restartOf("dlm-clone")
+	c.Restart.Rolling = w.s.RollingOrder("dlm-clone")
+	w.ok(result(inc("b", 1, "b1"), 1, "dlm", "start", 0))
+	w.rejected("have changed", c)
+}
+
 func TestIsolatedBy(t *testing.T) {
 	w := newWorld(t, "a", "b", "c")
 	w.inFormat(FormatBalancer)
