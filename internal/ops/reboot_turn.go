@@ -183,7 +183,8 @@ func (t turn) verify() RebootDecision {
 	if t.host.AwaitsVerify {
 		return waitBecause("the verify command of a virtual IP has not succeeded on " + t.Node)
 	}
-	if t.State.VoterCount() < t.Voters {
+	// The count alone would wait for a lost witness, which loses its vote when a node leaves.
+	if !t.State.Member(t.Node).Voter && t.State.VoterCount() < t.Voters {
 		return waitBecause(t.Node + " does not vote yet")
 	}
 	if why := t.newProblem(); why != "" {
