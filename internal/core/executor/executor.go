@@ -270,6 +270,9 @@ func (x *Executor) Done(now event.Time, result event.Result) {
 	if run.kind == autonomous {
 		x.noteOwn(r)
 	}
+	if run.op.Action == "start" {
+		r.ownStart = run.kind == autonomous
+	}
 	if run.op.Action == "stop" && r.role != stopped || changesRole(&run.op) && r.history.Newest() != nil && r.history.Newest().Failed() {
 		x.withdrawMonitors(now, r)
 	}

@@ -34,6 +34,7 @@ type resource struct {
 	unable    bool   // nothing runs: its agent has said that it cannot even begin
 	answered  bool   // this daemon has had a result for it
 	ownCall   int    // number of the newest result of an autonomous operation
+	ownStart  bool   // its last start was autonomous
 	startedAs uint64 // which start on this node it was, 0: not started here
 	queue     []*job
 	running   []*running // one; more only if an earlier daemon left more behind

@@ -143,7 +143,7 @@ func (x *Executor) outdated(r *resource, j *job) bool {
 }
 
 // runsByOwnStart reports whether the resource runs because this node has started it without an order.
+// That ends when a cleanup erases the history, because a leader that does not probe then orders a start.
 func (r *resource) runsByOwnStart() bool {
-	isOwnStart := func(e cluster.HistoryEntry) bool { return e.Operation == "start" && e.CallID <= r.ownCall }
-	return r.role == started && slices.ContainsFunc(r.history.Operations, isOwnStart)
+	return r.role == started && r.ownStart && r.history.Active()
 }
