@@ -121,8 +121,11 @@ func (p *peer) outlasts(x Check) bool {
 
 // update drops the evidence that newer results have superseded, and draws the conclusions about load.
 func (c *Comparison) update() {
+	// One failed probe of a peer brings no traffic back. But a node that has the traffic and still
+	// serves can wait for the outcome, before it leaves its clients to that peer.
+	canWait := c.hasKeptTraffic() && c.own.Serves()
 	for _, p := range c.peers {
-		failsThere := func(key string) bool { return !p.Runs || p.check(key).Failed }
+		failsThere := func(key string) bool { return !p.Runs || p.check(key).Failed || canWait && p.check(key).Failing }
 		maps.DeleteFunc(p.passed, func(key string, _ time.Time) bool { return failsThere(key) || !c.own.check(key).suspect() })
 		maps.DeleteFunc(p.shown, func(key string, _ bool) bool { return failsThere(key) || !c.own.check(key).Failed })
 	}

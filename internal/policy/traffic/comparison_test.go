@@ -185,3 +185,31 @@ func TestAPeerInMaintenanceIsOnlyTheLastResort(t *testing.T) {
 		t.Errorf("without a page: %+v; with one: %+v", down, a.Judge(""))
 	}
 }
+
+// The blog on b recovers just as its shop begins to fail, so b is no better than a at any time.
+func TestATieOutlastsAPeerThatIsAboutToFail(t *testing.T) {
+	a, b := newNode("a", "b", time.Unix(1e6, 0)), newNode("b", "a", time.Unix(5e6, 0))
+	a.results.Checks = append(a.results.Checks, Check{Key: "blog", Page: true})
+	b.results.Checks = append(b.results.Checks, Check{Key: "blog", Page: true, Failed: true})
+	step := func(n, peer *node, steps string) {
+		for _, step := range steps {
+			n.do(step, peer)
+			a.pass(100 * time.Millisecond)
+			b.pass(100 * time.Millisecond)
+		}
+	}
+	step(a, b, "++t")
+	step(b, a, "++")
+	step(a, b, "?t?")
+	step(b, a, "t")
+	b.results.Checks[1].Failed = false
+	step(a, b, "?")
+	if got := a.Judge("").Verdict; got != Ties {
+		t.Errorf("while the peer's probe fails: verdict %d", got)
+	}
+	step(b, a, "++")
+	step(a, b, "t?")
+	if got := a.Judge("").Verdict; got != Yields {
+		t.Errorf("after the peer has passed again: verdict %d", got)
+	}
+}

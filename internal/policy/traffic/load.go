@@ -62,6 +62,9 @@ type relief struct {
 	suffers    map[string]failure // by check, since then
 }
 
+// hasKeptTraffic reports whether this node has had traffic until now, and no reason to yield it.
+func (c *Comparison) hasKeptTraffic() bool { return c.own.Taken.Sub(c.relief.held) < freshFor }
+
 // followRelief notes when this node loses its traffic, and which failures end afterwards.
 func (c *Comparison) followRelief() {
 	r, now := &c.relief, c.own.Taken
@@ -71,7 +74,7 @@ func (c *Comparison) followRelief() {
 	switch {
 	case !c.own.Runs || inherited:
 		*r = relief{}
-	case yields && now.Sub(r.held) < freshFor:
+	case yields && c.hasKeptTraffic():
 		*r = relief{lost: now, suffers: map[string]failure{}}
 		c.noteMove()
 	case !yields && !is(Unknown) && c.own.HasTraffic:
