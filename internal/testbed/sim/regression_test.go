@@ -137,6 +137,9 @@ func TestRegressionLateEvents(t *testing.T) {
 		{179903759230825, "a standby ends just after a restart that it has allowed"},
 		{179905100000585, "the holder's site restarts between two observations, and its address moves"},
 		{179903759230998, "the answer to a stale satellite waits although the core claims to rest"},
+		{905600000, "a tie ends by an old pass of a peer that is about to fail the same page"},
+		{905600120, "the restart of a sole instance is committed after a second one has started"},
+		{905600457, "a probe hides a node's own start, and the leader's order repeats it"},
 	}, planFaults)
 }
 
@@ -148,6 +151,22 @@ func TestRegressionRevocationSeeds(t *testing.T) {
 		t.Run(s.name, func(t *testing.T) {
 			t.Parallel()
 			for _, b := range Run(s.seed, Options{Length: 2 * time.Minute, Revocation: true}).Breaches {
+				t.Errorf("seed %d: %v", s.seed, b)
+			}
+		})
+	}
+}
+
+func TestRegressionLostHostSeeds(t *testing.T) {
+	for _, s := range []failed{
+		{905500000, "a leaving node waits to migrate a guest whose grant names the lost node"},
+		{905500149, "an update halts because a dead node is declared lost during its turn"},
+		{905500323, "a rolling reboot waits for the vote of the lost witness"},
+		{905500463, "the administrator stops a witness whose daemon has not started yet"},
+	} {
+		t.Run(s.name, func(t *testing.T) {
+			t.Parallel()
+			for _, b := range Run(s.seed, Options{Length: 3 * time.Minute, LostHost: true}).Breaches {
 				t.Errorf("seed %d: %v", s.seed, b)
 			}
 		})
