@@ -15,8 +15,8 @@ import (
 func drilled(s *cluster.State, id string) *cluster.Service {
 	v := s.Agreed().ServiceOf(id)
 	if v.IsPlainClone() && len(s.Facts.Service(v).On) > 1 {
-		for _, ip := range s.Config.VirtualIPs() {
-			if own := s.Agreed().ServiceOf(ip.ID); s.Agreed().ServiceOf(ip.Serves) == v && own != nil && !own.Stopped {
+		for _, ip := range cluster.VirtualIPsOf(&s.Config, s.Config.FindResource(v.ID)) {
+			if own := s.Agreed().ServiceOf(ip.ID); own != nil && !own.Stopped {
 				return own
 			}
 		}
@@ -35,7 +35,7 @@ func (f *Forecaster) awaitProbes(ctx context.Context, id string) {
 			}
 			return e.Managed && portprobe.Holder(s, e) != nil && portprobe.Address(s, e.ID).Verdict == portprobe.Pending
 		}
-		if !local.Quorate || s.OpenDrill() != nil || !slices.ContainsFunc(s.Agreed().EndpointsOf(s.Agreed().ServiceOf(id)), pending) {
+		if !local.Quorate || s.OpenDrill() != nil || !slices.ContainsFunc(s.Agreed().EndpointsOf(drilled(s, id)), pending) {
 			return
 		}
 	}

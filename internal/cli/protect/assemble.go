@@ -66,10 +66,6 @@ func (d *draft) assemble() error {
 		added.Resources = slices.Insert(added.Resources, 0, *service)
 	}
 	d.p.Service = service.ID
-	d.p.drilled = d.p.Address
-	if all := cluster.VirtualIPsOf(d.cfg, service); len(all) > 0 {
-		d.p.drilled = all[0].ID
-	}
 	d.p.Text = string(config.Format(added))
 	d.p.undo = d.undoCommand()
 	return nil

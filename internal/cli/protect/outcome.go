@@ -13,6 +13,7 @@ import (
 
 // Outcome is how far an applied proposal protects its unit.
 type Outcome struct {
+	Service  string // its name on screens and in commands
 	Holder   string
 	Backups  []string // that could take over
 	Problem  string   // why the unit is not protected
@@ -29,6 +30,7 @@ func (p *Proposal) Judge(s *cluster.State) Outcome {
 		return p.judgeUnserved(s)
 	}
 	o := p.judge(s)
+	o.Service = cluster.ServiceName(s, p.Service)
 	p.judgeClaims(s, &o)
 	p.judgeData(s, &o)
 	for i := range s.Members {

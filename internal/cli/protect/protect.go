@@ -82,7 +82,6 @@ type Proposal struct {
 
 	unserved bool     // the pages that --check names fail on all nodes, and there is no other
 	unfenced []string // nodes
-	drilled  string   // the resource whose drill moves all of the service
 	undo     string   // the command that undoes it, if there is one
 }
 

@@ -157,7 +157,7 @@ func (p *Proposal) Success(r Request, o Outcome) string {
 		return fmt.Sprintf("%s is configured, but no node passes its check yet. When the back ends run, 'ha ready' shows whether it is protected.", r.Unit)
 	case p.Address != "":
 		state = fmt.Sprintf("%s serves %s, and %s can take over", o.Holder, r.Front(), backups)
-		next = append(next, fmt.Sprintf("'ha drill %s' tests a failover", p.drilled))
+		next = append(next, fmt.Sprintf("'ha drill %s' tests a failover", o.Service))
 	case r.Stateless:
 		state = "it is healthy on " + strings.Join(append([]string{o.Holder}, o.Backups...), " and ")
 		if r.HealthPort != 0 {
@@ -165,7 +165,7 @@ func (p *Proposal) Success(r Request, o Outcome) string {
 		}
 	default:
 		state = fmt.Sprintf("%s runs it, and %s can take over", o.Holder, backups)
-		next = append(next, fmt.Sprintf("'ha drill %s' tests a failover", p.Service))
+		next = append(next, fmt.Sprintf("'ha drill %s' tests a failover", o.Service))
 	}
 	if p.undo != "" {
 		next = append(next, fmt.Sprintf("'%s' undoes this", p.undo))

@@ -41,7 +41,7 @@ func protectAgain(t *testing.T, takeover string) {
 	const process = "systemctl show --property MainPID nginx"
 	before := f.run("host1", process)
 	protect := "ha protect nginx --address 10.77.1.100 --yes --takeover " + takeover
-	f.run("host1", protect, "is protected")
+	f.run("host1", protect, "is protected", "'ha drill nginx' tests")
 	f.run("host1", `ha config show | sed 's/"3s"/"7s"/' >/root/c.hcl; ha apply --yes /root/c.hcl`)
 	f.run("host1", protect, "is up to date", "is protected")
 
@@ -52,7 +52,7 @@ func protectAgain(t *testing.T, takeover string) {
 	f.run("host2", "ha protect nginx --address fd77::100 --yes --check http://a.test/", "same node as 10.77.1.100", "serves fd77::100")
 	const holders = "curl -sS -m 2 10.77.1.100 [fd77::100]"
 	holder := f.run("host1", holders+` | grep -E '^(host.)\1$'`)
-	f.run("host1", "ha drill nginx-ip --yes --watch 1s", "Passed", "Not verified:\n  http://b.test/")
+	f.run("host1", "ha drill nginx --yes --watch 1s", "Passed", "Not verified:\n  http://b.test/")
 	f.await("host1", holders+` | grep -E '^(host.)\1$' | grep -v `+strings.TrimSpace(holder))
 
 	f.run("host2", "ha protect nginx --yes", "http://b.test/ returns 200")
