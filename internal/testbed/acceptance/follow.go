@@ -43,6 +43,7 @@ var forLab = strings.NewReplacer(
 	"alpha", "host1", "beta", "host2", "gamma", "host3", "delta", "host4",
 	"10.0.1.", "10.77.1.", "/dev/sdb", lab.DataDisk,
 	"apt-get update\n", "", " ./linux-ha_*.deb", "",
+	"postgresql-client", "postgresql-client-"+labtest.PostgresVersion,
 	`"mail.example.org:587"`, `"`+mailServer+`", tls = "none"`,
 	"\n### ", "\n## ",
 )
