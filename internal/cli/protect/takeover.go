@@ -12,14 +12,14 @@ import (
 // softdogTimeout is the default of a watchdog.
 const softdogTimeout = 5 * time.Second
 
-const waysToVote = `Two nodes need a third vote to use watchdogs. Add one of these, and repeat this command, which then offers the kernel's softdog:
+const waysToVote = `two nodes need a third vote to use watchdogs. Add one of these, and repeat this command, which then offers the kernel's softdog:
   - A witness, on a small third host. Run 'ha token' here, and the command that it prints on that host. Then add this with 'ha config edit':
       node "NAME" { witness = true }
   - A tie-breaker on a third host, which can serve many clusters. Run there:
       systemctl enable --now ha-witness && ha witness add CLUSTER > tiebreaker
     Copy that file to /etc/ha-secrets on both nodes, and add this with 'ha config edit':
       tiebreaker { witness = { address = "ADDRESS", token = file("/etc/ha-secrets/tiebreaker") } }
-Or add a fence device for each node.`
+Or add a fence device for each node`
 
 func (d *draft) chooseTakeover() error {
 	hasDisk := d.mounts != nil || d.Disks != nil
