@@ -57,11 +57,9 @@ func (s *State) Bypassed(m *Member) bool {
 	})
 }
 
-// startAwaitsProbe reports whether a service is to start, and m has no history of one of its parts.
+// startAwaitsProbe reports whether a service is to start, and m has not been probed for one of its parts.
 func (s *State) startAwaitsProbe(m *Member, v *Service) bool {
-	isUnknown := func(part string) bool {
-		return !slices.ContainsFunc(m.History, func(h ResourceHistory) bool { return ConfiguredID(h.ID) == part })
-	}
+	isUnknown := func(part string) bool { return s.Unprobed(m, part) }
 	if v.Stopped || s.IsWitness(m) || !slices.ContainsFunc(v.Parts, isUnknown) {
 		return false
 	}
