@@ -42,6 +42,9 @@ func awaitRolling(ctx context.Context, out io.Writer, limit time.Duration, id ui
 		if e.Details[cluster.RestartEnded] == strconv.FormatUint(id, 10) && e.Details[cluster.RestartFailedIn] != "" {
 			halted = errors.New(e.Text)
 		}
+		if e.Details[cluster.RestartSkipped] == strconv.FormatUint(id, 10) {
+			fmt.Fprintln(out, "warning:", e.Text)
+		}
 		return nil
 	})
 	return halted, err

@@ -45,6 +45,9 @@ const (
 	RestartFailedIn = "failed_step" // absent if it has succeeded
 )
 
+// RestartSkipped is the detail with the ID of a rolling restart, in the event by which that leaves out a node.
+const RestartSkipped = "skipped_by_restart"
+
 // RestartLimit is how long each step of a restart may take, unless its request specifies a limit.
 const RestartLimit = 2 * time.Minute
 

@@ -3,6 +3,7 @@ package cluster
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"time"
 
 	"linuxha/internal/cluster/settings"
@@ -120,7 +121,7 @@ func (a *applier) followRolling(x Restart, r *Resource, failure string) {
 	case failure != "":
 		a.endRestart(x, failure)
 	case m != nil && m.State == NodeLost && a.s.skipsTurn(x, m):
-		a.rollOn(x)
+		a.skipTurn(x)
 	case m == nil || m.State == NodeLost || m.Off():
 		a.abandonRestart(x, x.Node+" has left meanwhile")
 	case v == nil || v.Stopped:
@@ -144,6 +145,22 @@ func (a *applier) followRolling(x Restart, r *Resource, failure string) {
 func (s *State) skipsTurn(x Restart, m *Member) bool {
 	counts := func(id string) bool { return !s.Bypasses(m, id) }
 	return s.FormatInUse() >= FormatLostInstances && !x.hasStopped() && !slices.ContainsFunc(x.Parts, counts)
+}
+
+// skipTurn takes the node out of the order, so that a failure of its former process halts nothing.
+func (a *applier) skipTurn(x Restart) {
+	a.event(Event{
+		Kind: "resource", Severity: "warning", Resource: x.Resource, Details: map[string]string{RestartSkipped: strconv.FormatUint(x.ID, 10)},
+		Text: fmt.Sprintf("the restart of %s leaves out %s, which is lost", x.Resource, x.Node),
+	})
+	turn := slices.Index(x.Rolling, x.Node)
+	if turn == len(x.Rolling)-1 {
+		a.endRestart(x, "")
+		return
+	}
+	x.Rolling = slices.Delete(slices.Clone(x.Rolling), turn, turn+1)
+	x.Node = x.Rolling[turn]
+	a.setStep(x, RestartWaiting, x.Limit)
 }
 
 // rollOn goes to the next node, or ends the restart.

@@ -126,6 +126,10 @@ func TestRollingRestartLeavesOutANodeThatIsLostInItsTurn(t *testing.T) {
 		if goesOn == hasStopped {
 			t.Errorf("lost after its stop: %v, and the restarts are %+v", hasStopped, w.s.Restarts)
 		}
+		isReported := slices.ContainsFunc(w.s.Events, func(e Event) bool { return e.Details[RestartSkipped] != "" })
+		if goesOn && (!isReported || slices.Contains(w.s.Restarts[0].Rolling, "a")) {
+			t.Errorf("the skipped node is reported: %v, and the order is %v", isReported, w.s.Restarts[0].Rolling)
+		}
 	}
 }
 
