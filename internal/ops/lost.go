@@ -85,8 +85,9 @@ func stoppedWithoutQuorum(s *cluster.State) (services []string) {
 		}
 		demoted := policy == settings.QuorumDemote && v.Promotable
 		gated := s.Agreed().BlockOf(v) != ""
-		if stopsAll || demoted || gated {
-			services = append(services, v.ID)
+		name := cluster.ServiceName(s, v.ID)
+		if (stopsAll || demoted || gated) && !slices.Contains(services, name) {
+			services = append(services, name)
 		}
 	}
 	return services

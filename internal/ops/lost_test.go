@@ -57,6 +57,23 @@ func TestAStandbySaysWhatAShutdownWouldStop(t *testing.T) {
 	}
 }
 
+func TestAShutdownNamesAServiceWithoutItsAddress(t *testing.T) {
+	w := newWorld(t, cluster.Format, `
+		resource "web-ip" {
+		  agent  = "ha:ip"
+		  params = { address = "10.0.0.9/24" }
+		}
+		colocation "web-ip-with-web" {
+		  resource = "web-ip"
+		  with     = "web"
+		  score    = infinity
+		}`)
+	w.result("a", "web-ip", "monitor", cluster.CodeOK)
+	if got := stoppedWithoutQuorum(w.s); !slices.Equal(got, []string{"web", "dbs"}) {
+		t.Errorf("the loss of quorum would stop %v", got)
+	}
+}
+
 func TestAClusterStopIsRefusedBesideAnUnfenceableNode(t *testing.T) {
 	w := lostWorld(t, cluster.Format)
 	w.refused(client.Order{Do: "cluster-stop"}, cluster.RefusedConflict, "c is lost, and may still run services")
