@@ -122,6 +122,9 @@ func standbyOutcomes(h *host) {
 	h.say(0, "no other node has taken over app", "node standby host2")
 	h.say(0, "", "node online host2")
 	h.say(0, "", "wait app started --on host2")
+	h.say(0, "warning: no other node can run app", "node standby host2")
+	h.say(0, "", "node online host2")
+	h.say(0, "", "wait app started --on host2")
 	h.say(0, "host1 may run resources", "node online host1")
 
 	h.shell("touch /run/broken")

@@ -92,7 +92,7 @@ func newStandby() *cobra.Command {
 			fmt.Fprintln(cmd.ErrOrStderr(), "warning:", a.Result.QuorumRisk)
 			result["quorum_risk"] = a.Result.QuorumRisk
 		}
-		if down := hopeless(a.Result); *wait <= 0 && len(down) > 0 {
+		if down := hopeless(a.Result); len(down) > 0 {
 			fmt.Fprintf(cmd.ErrOrStderr(), "warning: no other node can run %s, so the standby causes an outage\n", strings.Join(down, ", "))
 		} else if *wait <= 0 && *ifSafe && len(ran) > 0 {
 			fmt.Fprintf(cmd.ErrOrStderr(), "warning: with --wait 0, services may still run on %s or fail to start elsewhere; run 'ha wait' and 'ha check' before you reboot it\n", node)
