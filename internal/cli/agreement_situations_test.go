@@ -152,7 +152,7 @@ var situations = []situation{
 	{name: "a primary has no connections left", cause: func(w *world) {
 		w.database("", "beta", "gamma")
 		w.local.Replicas[0].Report.Findings = []replication.Finding{{Kind: replication.NoConnections, Text: "all connections are in use"}}
-	}, grade: warning, problems: "connections-used-up", alerts: "connections-used-up", site: "ok here", primary: true},
+	}, grade: critical, problems: "connections-used-up", alerts: "connections-used-up", site: "ok here", primary: true},
 	{name: "commits wait for a replica that is connected", cause: func(w *world) {
 		w.database("synchronous_min = 1", "beta", "gamma")
 		w.local.Replicas[0].Report.Stalled = true

@@ -9,13 +9,21 @@ import (
 )
 
 func findCopiesThatCannotServe(f *facts) []problem {
-	out := findInCopies(replication.CannotServe, replication.CollationDiffers, replication.ReplayStuck)(f)
-	for i, p := range out {
+	return f.criticalOnPrimary(findInCopies(replication.CannotServe, replication.CollationDiffers, replication.ReplayStuck)(f))
+}
+
+func findUsedUpConnections(f *facts) []problem {
+	return f.criticalOnPrimary(findInCopies(replication.NoConnections)(f))
+}
+
+// criticalOnPrimary raises the problems of the copies that clients use.
+func (f *facts) criticalOnPrimary(problems []problem) []problem {
+	for i, p := range problems {
 		if slices.ContainsFunc(f.Databases, func(d client.Database) bool { return p.object == d.ID+"@"+d.Primary }) {
-			out[i].severity = critical
+			problems[i].severity = critical
 		}
 	}
-	return out
+	return problems
 }
 
 // findLaggingReplicas leaves out those whose problem names the cause.
