@@ -125,7 +125,7 @@ func (a *Agent) withParts(ctx context.Context, unit string) (service, error) {
 func (a *Agent) settled(ctx context.Context, unit string) (service, error) {
 	for {
 		s, err := a.withParts(ctx, unit)
-		if err != nil || !s.changing() || s[0].stopped() && !s.partlyRuns() {
+		if err != nil || !s.changing() {
 			return s, err
 		}
 		if !cadence.Sleep(ctx, pollPause) {

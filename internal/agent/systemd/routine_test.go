@@ -248,3 +248,30 @@ func TestExceeds(t *testing.T) {
 		}
 	}
 }
+
+// testRestartByHand: between its stop and its start, a unit is inactive and has a job.
+func testRestartByHand(t *testing.T) {
+	h := newHost(t, map[string]string{
+		"front.service": server + "[Unit]\nAfter=back.service\n",
+		"back.service":  server + "ExecStartPre=/bin/sh -c 'while [ -e /run/held ]; do sleep 0.01; done'\n",
+	})
+	h.expect("front", "start", cluster.CodeOK)
+	h.must(os.WriteFile("/run/held", nil, 0o644))
+	h.systemctl("restart", "--no-block", "back", "front")
+	h.until("front has stopped", func() bool {
+		s, err := h.agent.withParts(t.Context(), "front.service")
+		return err == nil && s[0].stopped()
+	})
+	h.expect("front", "monitor", cluster.CodeNotRunning) // a probe
+
+	monitor := event.Operation{Name: "front", Agent: cluster.Agent{Class: "systemd", Type: "front"}, Action: "monitor", Interval: time.Minute}
+	ctx, cancel := context.WithTimeout(t.Context(), 300*time.Millisecond)
+	defer cancel()
+	if r := h.agent.Run(ctx, monitor); r.Code == cluster.CodeNotRunning {
+		t.Errorf("the monitor has not waited for the start: %+v", r)
+	}
+	h.must(os.Remove("/run/held"))
+	if r := h.agent.Run(t.Context(), monitor); r.Code != cluster.CodeOK {
+		t.Errorf("after the restart: %+v", r)
+	}
+}

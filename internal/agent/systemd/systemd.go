@@ -272,7 +272,11 @@ func (a *Agent) monitor(ctx context.Context, op event.Operation, unit string) ev
 		if a.restsWithItsService(ctx, s) || a.awaitsUpgrade(ctx, op, s) {
 			return event.Result{}
 		}
-		s, err = a.settled(ctx, unit)
+		// A probe does not wait for a queued start, which at boot may itself wait for the cluster.
+		probesStoppedUnit := op.Interval == 0 && s[0].stopped() && !s.partlyRuns()
+		if !probesStoppedUnit {
+			s, err = a.settled(ctx, unit)
+		}
 	}
 	if err == nil && s.hasFailed() && a.completeReload(ctx, op, s) {
 		s, err = a.settled(ctx, unit)

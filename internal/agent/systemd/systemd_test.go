@@ -277,6 +277,7 @@ func testUnits(t *testing.T) {
 	t.Run("remaining processes", testRemainingProcesses)
 	t.Run("end after a reload", testEndAfterReload)
 	t.Run("a unit that relies on Restart=", testOwnRestart)
+	t.Run("restart by hand", testRestartByHand)
 	t.Run("wrapper", testWrapper)
 	t.Run("incomplete wrapper", testIncompleteWrapper)
 	t.Run("triggers", testTriggers)
