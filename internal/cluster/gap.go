@@ -29,9 +29,12 @@ func (g Gap) Event(node string) *Event {
 }
 
 // HasHiddenOutages reports whether a service can fail and recover without quorum, which leaves no
-// complete trace in the log.
+// complete trace in the log. A gate closes and opens again without an operation.
 func (s *State) HasHiddenOutages(v *Service) bool {
-	return v.Stateless || slices.ContainsFunc(v.Parts, func(id string) bool { return len(s.Config.ChecksOf(s.Config.FindResource(id))) > 0 })
+	return v.Stateless || slices.ContainsFunc(v.Parts, func(id string) bool {
+		hasGate := s.Agreed().blockOf(id) != ""
+		return hasGate || len(s.Config.ChecksOf(s.Config.FindResource(id))) > 0
+	})
 }
 
 // GapsKeptSince returns from when on no gap has been dropped.

@@ -119,7 +119,11 @@ func (a ServiceAlert) changesSince(last *cluster.Notice) (text string) {
 		text = " It runs on " + on + "."
 	}
 	if a.endedOutageAfter(last) {
-		text += fmt.Sprintf(" It was down for %s: %s.", readiness.Length(a.Outage.Took), strings.TrimRight(a.Outage.Why, "."))
+		length := readiness.Length(a.Outage.Took)
+		if a.Outage.AtMost {
+			length = "up to " + length
+		}
+		text += fmt.Sprintf(" It was down for %s: %s.", length, strings.TrimRight(a.Outage.Why, "."))
 	}
 	return text
 }

@@ -88,3 +88,31 @@ func TestAHaltAndAMoveAreOneOutage(t *testing.T) {
 		t.Errorf("with a node lost during the halt: %+v", got)
 	}
 }
+
+// A database with promote_after is unreachable without quorum, and the log learns only of the end of that.
+func TestADatabaseWithoutQuorum(t *testing.T) {
+	for after, want := range map[string]struct{ unobserved, outage time.Duration }{
+		"fencing": {0, time.Second},
+		"sealing": {20 * time.Second, 21 * time.Second},
+	} {
+		cfg, err := config.Parse(config.Source{Name: "site.hcl", Text: []byte(`postgres "db" {
+			address       = "10.0.0.9/24"
+			promote_after = "` + after + `"
+		}`)})
+		if err != nil {
+			t.Fatal(err)
+		}
+		s := (&cluster.State{Format: cluster.Format}).WithConfig(*cfg)
+		for _, name := range []string{"db", "db-address"} {
+			s.Chronicle.Services = append(s.Chronicle.Services, &cluster.Record{Name: name, Since: second(0), Spans: []Span{{From: second(0), State: cluster.SpanServing}}})
+		}
+		s.Chronicle.Gaps = []cluster.Gap{{From: second(10), To: second(30)}}
+		s.Chronicle.Halts = []*cluster.Record{{Name: "db", Spans: []Span{{From: second(30), State: cluster.SpanUnplanned}, {From: second(31), State: cluster.SpanServing}}}}
+		if got := NamedAvailabilities(s, second(0), second(100), time.Time{})[0].Unobserved; got != want.unobserved {
+			t.Errorf("%s: %v are unobserved, want %v", after, got, want.unobserved)
+		}
+		if got := LastOutage(s, cluster.NamedServices(s)[0]); got.Took != want.outage || got.AtMost != (want.unobserved > 0) {
+			t.Errorf("%s: the last outage is %+v, want %v", after, got, want.outage)
+		}
+	}
+}

@@ -109,5 +109,9 @@ func LastOutage(s *cluster.State, n *cluster.NamedService) *Outage {
 	if len(all) == 0 || all[len(all)-1].Open {
 		return nil
 	}
-	return &all[len(all)-1]
+	last := &all[len(all)-1]
+	if slices.ContainsFunc(n.Resources(), s.HasHiddenOutages) {
+		last.includeGaps(s.Chronicle.Gaps)
+	}
+	return last
 }

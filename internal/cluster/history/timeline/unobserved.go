@@ -68,3 +68,14 @@ func mark(spans []Span, g cluster.Gap, outages bool) (out []Span) {
 	}
 	return out
 }
+
+// includeGaps extends an outage that was first recorded at the end of a time without quorum, because
+// it may have lasted for all of that time.
+func (o *Outage) includeGaps(gaps []cluster.Gap) {
+	for _, g := range slices.Backward(gaps) {
+		if g.From.Before(o.Began) && o.Began.Before(g.To.Add(reportTime)) {
+			o.Took += o.Began.Sub(g.From)
+			o.Began, o.AtMost, o.Why = g.From, true, "the cluster had no quorum"
+		}
+	}
+}
