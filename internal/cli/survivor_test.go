@@ -113,6 +113,21 @@ func TestAnAddressWithoutAHolder(t *testing.T) {
 	}
 }
 
+// A host whose cluster link is cut keeps the address, because its advertisements use the clients' network.
+func TestALostNodeMayHoldAnAddress(t *testing.T) {
+	w := newWorld(t, "alpha", "beta", "gamma")
+	w.text = ""
+	w.add(siteConfig)
+	w.silence("gamma", cluster.NodeLost, "no heartbeat")
+	var text bytes.Buffer
+	printStatus(&text, style{}, health.Of(status.Of(w.state, &w.local, time.Now().Add(time.Minute)), nil).Status())
+	for _, want := range []string{"no reachable node holds ip", "gamma may still hold it"} {
+		if !strings.Contains(text.String(), want) {
+			t.Errorf("want %q in:\n%s", want, &text)
+		}
+	}
+}
+
 func TestFailedChecksAreNotCalledSomethingElse(t *testing.T) {
 	for want, failing := range map[string][]cluster.AttributeChange{
 		"needs you: ip fails its health check on alpha: nft exited with 1":     {{Node: "alpha", Name: "#check-ip", Value: "failed nft exited with 1"}},

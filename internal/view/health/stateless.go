@@ -40,6 +40,11 @@ func findNoHolder(f *facts) (out []problem) {
 			x.severity, x.text = warning, "the nodes are electing the holder of "+p.ID
 		}
 		x.hint = fmt.Sprintf("on %s, check the link, the health checks and the service behind the address, and whether another VRRP router holds it", readiness.List(slices.Concat(p.Backups, p.Unfit)))
+		// A fit backup takes the address unless it hears the advertisements of a holder.
+		if unseen := status.MayServeUnseen(f.State); p.State != "starting" && p.Backups != nil && unseen != nil {
+			x.text = "no reachable node holds " + p.ID
+			x.hint = readiness.List(unseen) + " may still hold it and serve clients: test the address, and check the cluster's links and port there"
+		}
 		if served, _ := f.State.Behind(p.ID); served != nil && len(f.Service(served.ID).On) == 0 {
 			name := cluster.ServiceName(f.State, served.ID)
 			x.hint = "it returns as soon as " + name + " works on a node; after a repair, 'ha resource cleanup " + name + "' retries at once"
