@@ -203,7 +203,7 @@ func (o *proposal) protect(r protect.Request, names, disks []string) error {
 	if err != nil {
 		return err
 	}
-	units, err := findUnits(o.cmd, names, edited)
+	units, err := findUnits(o.cmd, r, names, edited)
 	if err != nil {
 		return unchanged(err)
 	}

@@ -41,9 +41,9 @@ func askHosts(ctx context.Context, hosts []protect.Host, q client.UnitQuestion) 
 	return hosts, nil
 }
 
-// protectHosts returns the nodes that can run resources.
-func protectHosts(cmd *cobra.Command) (hosts []protect.Host, err error) {
-	status, err := awaitAllOnline(cmd, cluster.FormatGuard)
+// protectHosts returns the nodes that can run resources. Unless it needs all, it leaves out the absent ones.
+func protectHosts(cmd *cobra.Command, needsAll bool) (hosts []protect.Host, err error) {
+	status, err := awaitNodes(cmd, cluster.FormatGuard, func(n client.Node) bool { return needsAll || n.Reachable })
 	if err != nil {
 		return nil, err
 	}
@@ -54,6 +54,9 @@ func protectHosts(cmd *cobra.Command) (hosts []protect.Host, err error) {
 	for _, n := range status.Nodes {
 		switch {
 		case n.Witness:
+			continue
+		case n.State != "online":
+			fmt.Fprintf(cmd.ErrOrStderr(), "warning: %s is not online, so it is not inspected; repeat this command when it is back\n", n.Name)
 			continue
 		case n.Standby || n.Maintenance:
 			return nil, fmt.Errorf("%s is in standby or maintenance; end that first", n.Name)
@@ -71,8 +74,10 @@ func protectHosts(cmd *cobra.Command) (hosts []protect.Host, err error) {
 }
 
 // findUnits reads the state of the named units, and of the active units that start them.
-func findUnits(cmd *cobra.Command, names []string, cfg *cluster.Config) (units []protect.Unit, err error) {
-	hosts, err := protectHosts(cmd)
+// To take over a unit or its data, all nodes must take part. An update of its checks needs only those online.
+func findUnits(cmd *cobra.Command, r protect.Request, names []string, cfg *cluster.Config) (units []protect.Unit, err error) {
+	isNew := func(name string) bool { return protect.ResourceOf(cfg, protect.UnitOf(cfg, name)) == "" }
+	hosts, err := protectHosts(cmd, r.Data != nil || slices.ContainsFunc(names, isNew))
 	if err != nil {
 		return nil, err
 	}
@@ -193,14 +198,18 @@ func unitsOutOfReach(node string) error {
 	return &client.Refusal{Kind: cluster.RefusedUnsafe, Text: text}
 }
 
-// awaitAllOnline gives a node that has just joined some time. An older node would misread the questions about a unit.
-func awaitAllOnline(cmd *cobra.Command, format int) (status *client.Status, err error) {
+func awaitAllOnline(cmd *cobra.Command, format int) (*client.Status, error) {
+	return awaitNodes(cmd, format, func(client.Node) bool { return true })
+}
+
+// awaitNodes gives a node that has just joined some time. An older node would misread the questions about a unit.
+func awaitNodes(cmd *cobra.Command, format int, isNeeded func(client.Node) bool) (status *client.Status, err error) {
 	_, err = waitFor(cmd, 15*time.Second, func(ctx context.Context) (waits []string, err error) {
 		if status, err = connect().Status(ctx); err != nil {
 			return nil, err
 		}
 		for _, n := range status.Nodes {
-			if n.State == "online" || n.Witness {
+			if n.State == "online" || n.Witness || !isNeeded(n) {
 				continue
 			}
 			if n.State == "unclean" && !n.Reachable {

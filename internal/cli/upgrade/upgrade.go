@@ -98,7 +98,7 @@ func (r *Report) checkNode(n client.Node, m *cluster.Member) {
 			r.note("node-off", fmt.Sprintf("upgrade and start it, or run 'ha node remove %s'", n.Name), "%s is off, and the upgrade is not complete without it", n.Name)
 		}
 	case n.State == "unclean":
-		r.obstacle("node-unclean", "wait until it is fenced or back", "%s is lost", n.Name)
+		r.obstacle("node-unclean", "wait until it is fenced or back, or verify that it is off and run: ha fence confirm "+n.Name, "%s is lost", n.Name)
 	case m.State != cluster.NodeOnline || !m.Reported || !n.Reachable:
 		r.obstacle("node-changing", "wait for it", "the daemon of %s is starting, stopping or unreachable", n.Name)
 	case len(n.Starting) > 0:

@@ -159,7 +159,7 @@ var commonTasks = []faults.Task{
 		Do:   "at_once ha node standby $DEAD",
 		Undo: "at_once ha node online $DEAD",
 	},
-	{Name: "protect", Do: refused(removal, "ha protect nginx --yes") + "[ $code = 1 ]"},
+	{Name: "protect", Do: refused(removal, "ha protect cron --yes") + "[ $code = 1 ]"},
 	{Name: "remove", Operations: []string{"remove"}, Do: refused(removal, "ha node remove $DEAD")},
 	{
 		Name: "confirm-and-remove", Operations: []string{"fence-confirm", "remove"}, Spoils: true,
@@ -298,6 +298,10 @@ var webTasks = []faults.Task{
 			ha files push site --yes`,
 		Verify: "curl --noproxy '*' -ks -H 'Host: " + filesHost + "' https://127.0.0.1/pushed | grep second",
 		Undo:   "ha config rollback --yes",
+	},
+	{
+		Name: "protect-repeated",
+		Do:   `ha protect nginx --dry-run 2>&1 | grep "$DEAD is not online"`,
 	},
 
 	// The site needs no quorum, so its hosts can reboot.
