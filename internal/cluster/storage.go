@@ -61,14 +61,20 @@ func SetStorageReports(m *Member, reports map[string]StorageReport) []Command {
 	return storageReport.replace(m, reports)
 }
 
-// DiskIsFull reports whether m has no space left for a primitive or for the rest of its service.
+// DiskIsFull reports whether m has no space left for a primitive, the rest of its service, or its volumes.
 // Only storage that follows the service counts, so a move would not help.
 func DiskIsFull(s *State, m *Member, id string) bool {
 	v := s.Agreed().ServiceOf(id)
 	if v == nil || m == nil {
 		return false
 	}
-	return slices.ContainsFunc(v.Parts, func(part string) bool { return StorageOn(m, part).Full != nil })
+	parts := v.Parts
+	for _, volume := range VolumesBelow(s, v) {
+		for _, mounts := range volume.Mounts {
+			parts = slices.Concat(parts, mounts.Parts)
+		}
+	}
+	return slices.ContainsFunc(parts, func(part string) bool { return StorageOn(m, part).Full != nil })
 }
 
 // MountedOn returns the online nodes on which the cluster has a primitive's exclusive disk mounted.

@@ -182,6 +182,18 @@ var volumeOperations = []volumeCase{
 		v.awaitFailover(spare)
 		v.on(primary, "ha node online "+primary)
 	}},
+	{"the service cannot start on a full volume", func(v volumeLab, primary, spare string) {
+		v.on(primary, `mkdir /run/systemd/system/redis-server.service.d || true
+			printf '[Service]\nExecStartPre=sh -c "head -c 1M /dev/zero >/var/lib/redis/started"\n' >/run/systemd/system/redis-server.service.d/room.conf
+			systemctl daemon-reload; ! cat /dev/zero >/var/lib/redis/fill`)
+		v.eventually(primary, "ha status | grep 'is full'")
+		v.on(primary, "systemctl kill --signal=KILL redis-server")
+		v.eventually(primary, "ha status | grep 'redis .*start'")
+		for range 3 { // That is longer than the first retry takes.
+			v.staysSecondary(spare)
+		}
+		v.on(primary, "rm /var/lib/redis/fill /run/systemd/system/redis-server.service.d/room.conf; systemctl daemon-reload; ha resource cleanup cache")
+	}},
 	{"a safe standby", func(v volumeLab, primary, spare string) {
 		v.on(primary, "ha node standby --if-safe --wait 4m "+primary)
 		v.awaitFailover(spare)
