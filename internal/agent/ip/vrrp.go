@@ -161,25 +161,38 @@ func (a *Agent) stopSpeaker(ctx context.Context, op event.Operation) error {
 	return a.speaking.Remove(id)
 }
 
+// lacks reports the interfaces and networks that this host would need to hold the addresses and routes.
+func (r *router) lacks() (problems []cluster.AgentProblem) {
+	if len(r.configs) == 0 {
+		problems = r.agent.checkLink(r.first)
+	}
+	for _, c := range r.configs {
+		problems = append(problems, r.agent.checkLink(c)...)
+	}
+	return append(problems, checkRoutes(r.routes, r.configs...)...)
+}
+
 func (a *Agent) prepareSpeaker(op event.Operation, c config) (problems []cluster.AgentProblem) {
 	s, r, err := a.parseRouter(op, c)
 	if err != nil {
 		return plugin.Invalid(err)
 	}
+	problems = r.lacks()
+	if running, _ := a.speakers.Addresses(s.Resource).(*router); running != nil && running.lacks() == nil {
+		for i := range problems { // The change would take a working address or route away.
+			problems[i].Remark = false
+		}
+	}
 	for _, c := range r.configs {
-		problems = slices.Concat(problems, a.checkOwn(c), a.checkLink(c))
+		problems = append(problems, a.checkOwn(c)...)
 		// A speaker takes its address without asking who has it.
 		if p, _ := a.serving(c); p != nil && reserved(c.addr, p) != "" {
 			problems = append(problems, cluster.AgentProblem{Parameter: "address", Text: reserved(c.addr, p), Hint: "choose a free address"})
 		}
 	}
-	if len(r.configs) == 0 {
-		problems = a.checkLink(c)
-	}
 	if problem := r.intruder(); problem != "" && len(problems) == 0 {
 		problems = append(problems, cluster.AgentProblem{Parameter: "address", Text: problem, Remark: true})
 	}
-	problems = append(problems, checkRoutes(r.routes, r.configs...)...)
 	if a.o.Host.Daemon == nil {
 		return problems
 	}

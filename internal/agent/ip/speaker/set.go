@@ -155,6 +155,17 @@ func (set *Set) MayClaim(resource string) bool {
 	return s.router.HoldsUntil() > gate.Now() && !s.isolated
 }
 
+// Addresses returns those with which a resource's speaker runs, or nil.
+func (set *Set) Addresses(resource string) Addresses {
+	s := set.get(resource)
+	if s == nil {
+		return nil
+	}
+	s.election.mu.Lock()
+	defer s.election.mu.Unlock()
+	return s.addresses
+}
+
 // Reload applies the reloadable parameters to a running speaker.
 func (set *Set) Reload(c Config, addresses Addresses) {
 	if s := set.get(c.Resource); s != nil {
