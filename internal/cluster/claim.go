@@ -27,7 +27,7 @@ type ClaimReport struct {
 	Claimed time.Time `json:"claimed,omitzero"`
 
 	Notify NotifyFailure `json:"notify,omitzero"`
-	// RouteFailure is why a VRRP speaker could not add a route (FormatRoutes). It yields to other nodes.
+	// RouteFailure is why a VRRP speaker could not add a route, or use its gateway, as the holder (FormatRoutes).
 	RouteFailure string `json:"route_failure,omitempty"`
 	// Cleaned is set by a cleanup. The node then forgets its past failures.
 	Cleaned bool `json:"cleaned,omitempty"`

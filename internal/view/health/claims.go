@@ -90,7 +90,7 @@ func findFailedRoutes(f *facts) []problem {
 			p.hint = "it keeps trying; correct the parameter routes, or the network of " + node
 		default:
 			p.severity, p.text = warning, fmt.Sprintf("%s has given up %s, because it %s", node, id, r.RouteFailure)
-			p.hint = fmt.Sprintf("correct the parameter routes; or repair the network of %s, and run 'ha resource cleanup %s'", node, id)
+			p.hint = fmt.Sprintf("check the network of %s and the parameter routes; when both are right, run 'ha resource cleanup %s'", node, id)
 		}
 		return p
 	})

@@ -162,7 +162,7 @@ var table = []kind{
 	{code: "notify-failed", severity: warning, flags: unready, find: findFailedNotifies,
 		meaning: "A VRRP notify command has failed, and has not succeeded since. It is critical if the holder ran it for the state MASTER.", action: "Fix the command, run it if it is still needed, and run `ha resource cleanup`."},
 	{code: "route-failed", severity: critical, flags: unready | harmsClients, find: findFailedRoutes,
-		meaning: "The holder of a VRRP address cannot add one of its [routes](vrrp.md#routes). It is a warning for a node that has given way.", action: "Correct the route; or repair that node's network, and run `ha resource cleanup`."},
+		meaning: "The holder of a VRRP address cannot add one of its [routes](vrrp.md#routes). It is a warning for a node that has given way for that, or for a [gateway](vrrp.md#gateways) that only a holder can test.", action: "Correct the route; or repair that node's network, and run `ha resource cleanup`."},
 	{code: "address-unreachable", severity: critical, flags: unready | harmsClients, find: findUnreachableAddresses,
 		meaning: "A port of a virtual IP does not answer the [probes](fitness.md#probes-from-peers) of other nodes, although it used to, or answers at a node's own address.", action: "[Check the firewall and the network](../operate/troubleshooting.md#a-port-or-a-virtual-ip-does-not-answer)."},
 	{code: "port-closed", severity: warning, flags: unready, find: findUnreachablePorts,

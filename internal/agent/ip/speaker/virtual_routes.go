@@ -39,7 +39,8 @@ func (s *speaker) setRouteFailure(why string) {
 	}
 }
 
-// RouteFailures returns why this host could not add a route, for each resource with such a failure.
+// RouteFailures returns why this host could not route when it last held a resource's addresses. A backup
+// cannot repeat that test, so the failure counts until it holds them again, or until a cleanup.
 func (set *Set) RouteFailures() map[string]string {
 	set.mu.Lock()
 	speakers := maps.Clone(set.speakers)
@@ -47,8 +48,11 @@ func (set *Set) RouteFailures() map[string]string {
 	failures := map[string]string{}
 	for resource, s := range speakers {
 		s.election.mu.Lock()
-		if s.routeFailure != "" {
+		switch {
+		case s.routeFailure != "":
 			failures[resource] = s.routeFailure
+		case s.suspectLink && s.router.HoldsUntil() == 0:
+			failures[resource] = "got no answer from its gateway"
 		}
 		s.election.mu.Unlock()
 	}
@@ -58,6 +62,7 @@ func (set *Set) RouteFailures() map[string]string {
 // ForgetRouteFailure lets this host compete for a resource's addresses again.
 func (set *Set) ForgetRouteFailure(resource string) {
 	if s := set.get(resource); s != nil {
+		s.election.update(func() { s.suspectLink = false })
 		s.setRouteFailure("")
 		s.keeper.wake() // a holder tries again at once
 	}
