@@ -101,6 +101,15 @@ func TestRouterRecipe(t *testing.T) {
 	}
 	downloads()
 
+	t.Log("an address or a route that no host could have is refused")
+	for edit, why := range map[string]string{
+		"s|30@link2|30@link2 10.9.0.1/24@vlan9|": "there is no interface vlan9",
+		"s|via 192.0.2.1|via 192.0.3.1|":         "is in no network",
+	} {
+		p.run("host1", "ha config show | sed '"+edit+"' >/root/wrong.hcl; ! ha apply --yes /root/wrong.hcl", why)
+	}
+	downloads()
+
 	t.Log("a power cut")
 	failsOver(func(host string) { p.must(p.Crash(host)) }, func(host string) {
 		p.must(p.Start(host))
@@ -112,7 +121,12 @@ func TestRouterRecipe(t *testing.T) {
 	failsOver(running("ha node standby HOST"), running("nft list chain inet filter input; test -z \"$(ip route show default)\"; ha node online HOST"))
 
 	t.Log("a silent outside link, after which a former holder carries the download")
-	failsOver(func(host string) { p.must(p.Cut(lab.Cut{Host: host, Link: 2, Direction: lab.Both})) }, func(string) { p.must(p.Heal("")) })
+	failsOver(func(host string) { p.must(p.Cut(lab.Cut{Host: host, Link: 2, Direction: lab.Both})) }, func(host string) {
+		p.await("host1", "ha status | grep '"+host+" has given up gateway, because it got no answer from its gateway'")
+		p.run("host1", "! ha node standby --if-safe "+peerOf(host))
+		p.must(p.Heal(""))
+		p.run("host1", "ha resource cleanup gateway")
+	})
 
 	t.Log("the holder restores what a restart of its network removes")
 	for _, command := range []string{"ip address flush dev link2", "ip route del default"} {
@@ -126,6 +140,8 @@ func TestRouterRecipe(t *testing.T) {
 	p.await("host1", "ha status | grep 'no answer from the gateway 192.0.2.1, and knows no node that does'")
 	p.await(lab.Client, "ping -c 1 -W 1 10.77.1.100")
 	p.must(p.Heal(""))
+	p.await(lab.Client, routed)
+	p.await("host1", "ha resource cleanup gateway && sleep 2 && "+filesSettled) // the holder may still be giving way
 	holder = p.settled()
 
 	t.Log("without a carrier on both, nobody has the inside address")
@@ -149,10 +165,22 @@ func TestRouterRecipe(t *testing.T) {
 	p.run("host1", "ha node online "+holder)
 	holder = p.settled()
 
-	t.Log("the holder loses its rules")
-	p.run(holder, "systemctl stop nftables")
-	p.await(peerOf(holder), holdsAddress)
-	p.await(lab.Client, routed)
+	for _, fault := range []string{"sysctl net.ipv4.ip_forward=0", "nft flush table ip nat", "nft delete table inet filter"} {
+		t.Log(fault)
+		p.run(holder, fault)
+		p.await(peerOf(holder), holdsAddress)
+		p.await(lab.Client, routed)
+		p.run(holder, "sysctl --load /etc/sysctl.d/router.conf; systemctl restart nftables")
+		holder = p.settled()
+	}
+
+	t.Log("no host routes without its firewall")
+	for _, host := range routers {
+		p.run(host, "systemctl stop nftables")
+	}
+	for _, host := range routers {
+		p.await(host, "! "+holdsAddress)
+	}
 }
 
 // TestRouterRecipeWithIPv6 follows the recipe's last section.
