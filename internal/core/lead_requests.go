@@ -148,8 +148,13 @@ func (c *Core) checkAdmit(admit *cluster.Admit) *event.Refusal {
 	if member.RaftID >= 1<<63 {
 		return event.Refuse(cluster.RefusedInvalid, "Raft id %x is out of range", member.RaftID)
 	}
-	if c.state.Member(member.Name) == nil {
+	former := c.state.Member(member.Name)
+	if former == nil {
 		return c.mayGrow(member.Name)
+	}
+	// A token may be used on any host, so the new boot does not prove that the former one has ended (SAFETY.md 4).
+	if admit.TokenHash != "" && former.State == cluster.NodeLost && !c.state.Bypassed(former) {
+		return event.Refuse(cluster.RefusedUnsafe, "%s is lost, and may still run services: verify that the former host is off, run 'ha fence confirm %[1]s' on a member, and repeat this command", member.Name)
 	}
 	return c.asksAgain(admit)
 }

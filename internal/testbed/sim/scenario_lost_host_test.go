@@ -215,3 +215,18 @@ func TestASiteRestartsWhileItsAddressAwaitsAFencing(t *testing.T) {
 		s.await(10, "the site is restarted", func() bool { return s.has(n, siteName) })
 	})
 }
+
+// The former host is only partitioned, and runs its services for some time yet (SAFETY.md 4).
+func TestANewHostDoesNotFenceTheFormerOne(t *testing.T) {
+	play(t, noFencing(shape(3)), func(s *stage) {
+		owner := s.owner()
+		s.isolate(owner)
+		s.await(10, "the owner is lost", func() bool { return s.hasLeader() && s.member(owner).State == cluster.NodeLost })
+		token := cluster.Token{Hash: "new", Expires: epoch.Add(24 * time.Hour)}
+		newHost := s.host(owner).asMember()
+		newHost.Incarnation.Boot = "another host's"
+		join := event.Request{Commands: []cluster.Command{{Token: &token}, {Admit: &cluster.Admit{Member: newHost, TokenHash: token.Hash}}}}
+		s.refused(s.wish(s.leader(), join), cluster.RefusedUnsafe, "a join under its name")
+		s.heal(owner)
+	})
+}
