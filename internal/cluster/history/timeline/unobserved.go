@@ -69,13 +69,17 @@ func mark(spans []Span, g cluster.Gap, outages bool) (out []Span) {
 	return out
 }
 
-// includeGaps extends an outage that was first recorded at the end of a time without quorum, because
-// it may have lasted for all of that time.
+// includeGaps makes an upper limit of an outage that touches a time without quorum. The log learns of
+// what happened in that time only at its end.
 func (o *Outage) includeGaps(gaps []cluster.Gap) {
+	ended := o.Began.Add(o.Took)
 	for _, g := range slices.Backward(gaps) {
-		if g.From.Before(o.Began) && o.Began.Before(g.To.Add(reportTime)) {
-			o.Took += o.Began.Sub(g.From)
-			o.Began, o.AtMost, o.Why = g.From, true, "the cluster had no quorum"
+		if ended.Before(g.From) || o.Began.After(g.To.Add(reportTime)) {
+			continue
+		}
+		o.AtMost = true
+		if g.From.Before(o.Began) {
+			o.Began, o.Took, o.Why = g.From, ended.Sub(g.From), "the cluster had no quorum"
 		}
 	}
 }
