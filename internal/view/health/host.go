@@ -227,7 +227,7 @@ func findStrangers(h *Host) (out []problem) {
 	for _, x := range h.Strangers {
 		p := problem{
 			text: fmt.Sprintf("the host at %s takes %s for a member of another cluster", x.Address, h.Node),
-			hint: "if that cluster no longer exists: stop ha there, empty /var/lib/ha and /etc/ha, and let the host join this one",
+			hint: "if that host was replaced, or its cluster no longer exists: stop ha there, empty /var/lib/ha and /etc/ha, and let the host join this one",
 		}
 		if x.Cluster != "" {
 			p.text += fmt.Sprintf(", called %q", x.Cluster)
