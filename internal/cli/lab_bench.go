@@ -46,7 +46,8 @@ crash, and the hosts fenced and the downtime after pauses, CPU load, stalled
 disks, a network outage and a pulled cable. Last come VRRP and keepalived in
 front of nginx on two hosts, and the balancer on three under wrk.
 The rows tiebreaker-witness, tiebreaker-disk and tiebreaker-s3 crash the serving
-one of two hosts that have watchdogs and no fence device.`,
+one of two hosts that have watchdogs and no fence device. The rows watchdogs and
+watchdogs-fast do the same with a witness node as the third vote.`,
 		Example: `  ha lab bench --runs 11 --json
   ha lab bench --peers
   ha lab bench --only extreme,keepalived-tuned

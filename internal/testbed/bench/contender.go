@@ -34,6 +34,7 @@ type Contender struct {
 	goals    map[string]time.Duration // by the key of a fault
 
 	tiebreaker   lab.Store
+	watchdog     time.Duration // the timeout of two hosts with a witness and no fence device
 	fenceTime    time.Duration
 	bootTime     time.Duration
 	disturbances []lab.Disturbance
@@ -145,6 +146,9 @@ func (t *trial) record(key, name, unit string, samples []float64) {
 func (t *trial) run(ctx context.Context) (err error) {
 	disturbed := len(t.disturbances) > 0
 	spec := lab.Spec{Name: t.options.Name, Nodes: t.Hosts, Links: 2, Tiebreaker: t.tiebreaker, FenceTime: t.fenceTime, BootTime: t.bootTime, HostFaults: disturbed, Temporary: true}
+	if t.watchdog != 0 {
+		spec.Watchdog, spec.WatchdogTimeout, spec.Witness = true, t.watchdog, true
+	}
 	t.lab, err = lab.Up(ctx, spec, cmp.Or(t.binary, t.options.Binary))
 	if err != nil {
 		return err
@@ -252,7 +256,7 @@ func (t *trial) round(ctx context.Context, f fault, onLeader bool, delay time.Du
 // wait for that also proves that the contender has fenced it.
 func (t *trial) repair(ctx context.Context, host string) error {
 	defer delete(t.boots, host)
-	if !t.Fences || t.tiebreaker != "" { // No watchdog boots a host that has lost power.
+	if !t.Fences || t.lab.Spec.HasWatchdogs() { // No watchdog boots a host that has lost power.
 		return errors.Join(t.lab.Crash(host), t.lab.Heal(""), t.lab.Start(host))
 	}
 	if err := t.lab.Heal(""); err != nil {

@@ -49,6 +49,20 @@ func tiebreakers() (all []Contender) {
 	return all
 }
 
+// watchdogs returns ha on two hosts with watchdogs and a witness, at the defaults and at the fastest advised setting.
+func watchdogs() []Contender {
+	with := func(name, detection string, timeout, crashGoal time.Duration) Contender {
+		c := preset(detection, crashGoal)
+		c.Name, c.watchdog, c.faults = name, timeout, c.faults[:1]
+		c.Setting += fmt.Sprintf(", watchdogs of %v, no fence device, a witness", timeout)
+		return c
+	}
+	return []Contender{
+		with("watchdogs", "normal", 5*time.Second, 13*time.Second),
+		with("watchdogs-fast", "fast", 2*time.Second, 5*time.Second),
+	}
+}
+
 func preset(detection string, crashGoal time.Duration) Contender {
 	return Contender{
 		Name: detection, Setting: "ha with detection " + detection, Hosts: 3, Fences: true,

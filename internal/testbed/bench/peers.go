@@ -27,7 +27,7 @@ func Field() []Contender {
 		standard,
 		pacemaker{monitor: 100 * time.Millisecond, token: 130 * time.Millisecond}.contender("pacemaker-tuned", "extreme", 4),
 	)
-	return slices.Concat(instant, withRealDevice(instant[0]), withRealDevice(standard), tiebreakers(), webServers(), balancers())
+	return slices.Concat(instant, withRealDevice(instant[0]), withRealDevice(standard), watchdogs(), tiebreakers(), webServers(), balancers())
 }
 
 // Optional reports whether a comparison is complete without this contender.

@@ -93,6 +93,8 @@ func (l *Lab) BaseConfig(detection string) string {
 	if l.Spec.HasWatchdogs() {
 		timeout := WatchdogTimeout
 		switch {
+		case l.Spec.WatchdogTimeout != 0:
+			timeout = l.Spec.WatchdogTimeout
 		case l.Spec.Kernel != "":
 			timeout = softdogTimeout
 		case l.Spec.Tiebreaker != "":

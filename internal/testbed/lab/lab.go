@@ -103,6 +103,8 @@ type Spec struct {
 	KernelClient bool `json:"kernel_client,omitempty"`
 	// Watchdog: what a cluster made here relies on instead of a fence device.
 	Watchdog bool `json:"watchdog,omitempty"`
+	// WatchdogTimeout is that of such a cluster, in nanoseconds; 0: the usual one for this kind of lab.
+	WatchdogTimeout time.Duration `json:"watchdog_timeout,omitempty"`
 	// Systemd: it is process 1 of each node, and runs the daemon.
 	Systemd bool `json:"systemd,omitempty"`
 	// Witness: the last node of a cluster made here votes and runs nothing.
