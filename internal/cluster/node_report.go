@@ -58,6 +58,12 @@ func reportKindOf(attribute string) (reportKind, bool) {
 	return reportKind{}, false
 }
 
+// IsReport reports whether the cluster itself has written an attribute, as a node's report.
+func IsReport(attribute string) bool {
+	_, is := reportKindOf(attribute)
+	return is
+}
+
 func (k reportKind) is(trait reportTraits) bool { return k.traits&trait != 0 }
 
 // Name returns the attribute for a key.

@@ -39,6 +39,10 @@ func New(metadata Metadata, sources ...any) *Filter {
 				public = append(public, x.ID, x.Agent.String())
 			case *cluster.Member:
 				public = append(public, x.Name)
+			case *cluster.NVPair:
+				if cluster.IsReport(x.Name) { // It has the words of a message, which must stay readable.
+					return
+				}
 			}
 			secretsIn(part, metadata, func(value *string) { values = append(values, *value) })
 		})

@@ -46,6 +46,14 @@ func TestText(t *testing.T) {
 	}
 }
 
+func TestANodesReportIsNoSecret(t *testing.T) {
+	const lag, own = "the replica is behind", "login as hunter"
+	f := New(nothingPrivate, []cluster.Member{{Name: "a", Attributes: []cluster.NVPair{{Name: "#lag-db", Value: lag}, {Name: "note", Value: own}}}})
+	if got := f.Text(lag + "; " + own); got != lag+"; "+cluster.HiddenValue {
+		t.Error(got)
+	}
+}
+
 func TestCopy(t *testing.T) {
 	metadata := func(a cluster.Agent) *cluster.AgentMetadata {
 		if a.Type == "Missing" {
