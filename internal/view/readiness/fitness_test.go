@@ -138,6 +138,23 @@ func TestTheReportSaysWhatWasVerifiedOnEachSpare(t *testing.T) {
 	}
 }
 
+func TestTheConfigurationOfAUnitWithDataIsNotVerified(t *testing.T) {
+	unit := func(data string) string {
+		return fmt.Sprintf("resource \"app\" {\nagent = \"systemd:app\"\nmeta = { data = %q }\n}\n", data)
+	}
+	const block = "files \"app\" {\npaths = [\"/etc/app\"]\nresource = \"app\"\n}\n"
+	for text, want := range map[string]bool{
+		unit("/var/lib/app"):          true,
+		unit("/var/lib/app") + block:  false,
+		unit("/var/lib/app /etc/app"): false,
+	} {
+		list := fmt.Sprint(New(started(factsOf(t, 2, text))).unverifiedPart("app"))
+		if strings.Contains(list, "no files block compares it") != want {
+			t.Errorf("the list is %s for:\n%s", list, text)
+		}
+	}
+}
+
 func TestOnlyARealRequestVerifies(t *testing.T) {
 	for _, c := range []struct {
 		check    string

@@ -50,6 +50,9 @@ func (m *Model) unverifiedPart(id string) (all []report.Unverified) {
 	case m.verifiesOnlyPorts(id):
 		add(addCheck, "whether %s works (no check gets a page with status 2xx)")
 	}
+	if agent.Class == "systemd" && m.hasUncomparedConfiguration(id) {
+		add("add a files block for its directory in /etc with 'ha config edit'", "whether the spares have the same configuration of %s (no files block compares it)")
+	}
 	if cluster.IsDRBDAgent(agent) {
 		add("monitor the latency of that disk; this entry stays", "a hang of the disk below %s (it causes no failover)")
 	}
@@ -57,6 +60,15 @@ func (m *Model) unverifiedPart(id string) (all []report.Unverified) {
 		add("test the archive command on each replica; this entry stays", "whether the replicas of %s can archive WAL (only a primary tests that)")
 	}
 	return all
+}
+
+// hasUncomparedConfiguration reports whether a unit's data follows it to a node that may configure it
+// differently, and so may open other data.
+func (m *Model) hasUncomparedConfiguration(id string) bool {
+	data := cluster.DataDirectories(m.State, id)
+	isConfiguration := func(directory string) bool { return cluster.PathWithin(directory, "/etc") }
+	isOfUnit := func(set cluster.FileSet) bool { return m.agreed.ServiceOf(set.Resource) == m.agreed.ServiceOf(id) }
+	return data != nil && !slices.ContainsFunc(data, isConfiguration) && !slices.ContainsFunc(m.State.Config.Files, isOfUnit)
 }
 
 // CheckCommand returns the command that gives a unit a further check.
