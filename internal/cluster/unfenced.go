@@ -2,8 +2,8 @@ package cluster
 
 import "slices"
 
-// This file tells displays and forecasts what still needs fencing beside promote_after. No
-// decision of the cluster depends on it.
+// This file tells displays and forecasts what still needs fencing beside promote_after. Of
+// the cluster's decisions, only the admission of a new host under a lost node's name depends on it.
 
 // BlockOf returns the revocable resource that a service is, or is an address of; otherwise "".
 func (a *Agreed) BlockOf(v *Service) string {

@@ -153,8 +153,9 @@ func (c *Core) checkAdmit(admit *cluster.Admit) *event.Refusal {
 		return c.mayGrow(member.Name)
 	}
 	// A token may be used on any host, so the new boot does not prove that the former one has ended (SAFETY.md 4).
-	if admit.TokenHash != "" && former.State == cluster.NodeLost && !c.state.Bypassed(former) {
-		return event.Refuse(cluster.RefusedUnsafe, "%s is lost, and may still run services: verify that the former host is off, run 'ha fence confirm %[1]s' on a member, and repeat this command", member.Name)
+	isAwaited := former.State == cluster.NodeLost && !c.state.Bypassed(former)
+	if admit.TokenHash != "" && (isAwaited || former.Cut || former.Detached) {
+		return event.Refuse(cluster.RefusedUnsafe, "the former %s may still run services: verify that its host is off, run 'ha fence confirm %[1]s' on a member, and repeat this command", member.Name)
 	}
 	return c.asksAgain(admit)
 }

@@ -216,17 +216,32 @@ func TestASiteRestartsWhileItsAddressAwaitsAFencing(t *testing.T) {
 	})
 }
 
-// The former host is only partitioned, and runs its services for some time yet (SAFETY.md 4).
+// The former host still runs its services (SAFETY.md 4).
 func TestANewHostDoesNotFenceTheFormerOne(t *testing.T) {
-	play(t, noFencing(shape(3)), func(s *stage) {
-		owner := s.owner()
-		s.isolate(owner)
-		s.await(10, "the owner is lost", func() bool { return s.hasLeader() && s.member(owner).State == cluster.NodeLost })
+	refusesAnotherHost := func(s *stage, n int) {
 		token := cluster.Token{Hash: "new", Expires: epoch.Add(24 * time.Hour)}
-		newHost := s.host(owner).asMember()
+		newHost := s.host(n).asMember()
 		newHost.Incarnation.Boot = "another host's"
 		join := event.Request{Commands: []cluster.Command{{Token: &token}, {Admit: &cluster.Admit{Member: newHost, TokenHash: token.Hash}}}}
 		s.refused(s.wish(s.leader(), join), cluster.RefusedUnsafe, "a join under its name")
-		s.heal(owner)
+	}
+	t.Run("partitioned", func(t *testing.T) {
+		play(t, noFencing(shape(3)), func(s *stage) {
+			owner := s.owner()
+			s.isolate(owner)
+			s.await(10, "the owner is lost", func() bool { return s.hasLeader() && s.member(owner).State == cluster.NodeLost })
+			refusesAnotherHost(s, owner)
+			s.heal(owner)
+		})
+	})
+	t.Run("in maintenance without a daemon", func(t *testing.T) {
+		play(t, noFencing(shape(3)), func(s *stage) {
+			owner, other, _ := s.detachOwner("node")
+			s.await(10, "the others know that", func() bool { return s.hasLeader() && s.member(owner).Detached })
+			refusesAnotherHost(s, owner)
+			s.begin(owner)
+			s.pass(10)
+			s.wish(other, apply(s.shape.config()))
+		})
 	})
 }
