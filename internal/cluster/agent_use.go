@@ -54,6 +54,9 @@ type AgentProblem struct {
 	Hint      string `json:"hint,omitempty"`
 	Remark    bool   `json:"remark,omitempty"` // it could run all the same
 	Unsafe    bool   `json:"unsafe,omitempty"` // it is refused even if other nodes could run it
+	// Breaks marks a remark about a change that would end a resource that works on this node. The change
+	// is refused if all nodes make that remark.
+	Breaks bool `json:"breaks,omitempty"`
 	// Lacks marks a remark about a prerequisite without which a start would fail now.
 	Lacks Prerequisite `json:"lacks,omitempty"`
 	// Code identifies the problems that a command handles itself.

@@ -115,8 +115,12 @@ func Judge(uses []Use, said map[string][]cluster.AgentProblem) []Problem {
 	slices.Sort(nodes)
 	by := map[cluster.AgentProblem][]string{} // the nodes that say so
 	of := map[string][]cluster.AgentProblem{} // in the order in which they were first said
+	breaks := map[cluster.AgentProblem]bool{} // on any of those nodes
 	for _, node := range nodes {
 		for _, p := range said[node] {
+			breaksHere := p.Breaks
+			p.Breaks = false
+			breaks[p] = breaks[p] || breaksHere
 			if by[p] == nil {
 				of[p.Resource] = append(of[p.Resource], p)
 			}
@@ -127,7 +131,7 @@ func Judge(uses []Use, said map[string][]cluster.AgentProblem) []Problem {
 	for i := range uses {
 		u := &uses[i]
 		for _, s := range of[u.Resource] {
-			p := Problem{At: u.At, Text: s.Text, Hint: s.Hint, Code: s.Code, Remark: s.Remark, Member: "agent"}
+			p := Problem{At: u.At, Text: s.Text, Hint: s.Hint, Code: s.Code, Remark: s.Remark && !breaks[s], Member: "agent"}
 			if s.Parameter != "" {
 				p.Member = ParamMember(s.Parameter)
 			}

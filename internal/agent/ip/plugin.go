@@ -77,9 +77,6 @@ func (a *Agent) checkOwn(c config) []cluster.AgentProblem {
 
 // checkLink reports why no interface can take the address. An earlier resource may create one.
 func (a *Agent) checkLink(c config) []cluster.AgentProblem {
-	if a.isService(c.addr) { // the monitor watches its interface
-		return nil
-	}
 	lacks := func(parameter, text, hint string) []cluster.AgentProblem {
 		return []cluster.AgentProblem{{Parameter: parameter, Text: text, Hint: hint, Remark: true, Lacks: cluster.FromResource}}
 	}
@@ -87,7 +84,11 @@ func (a *Agent) checkLink(c config) []cluster.AgentProblem {
 		if _, err := netlink.LinkByName(c.link); isMissing(err) {
 			return lacks("link", "there is no interface "+c.link, "")
 		}
-	} else if p, err := network(c, a.isService); p == nil && err == nil && !c.routed {
+	}
+	if a.isService(c.addr) { // the monitor watches its interface
+		return nil
+	}
+	if p, err := network(c, a.isService); c.link == "" && p == nil && err == nil && !c.routed {
 		return lacks("address", fmt.Sprintf("no interface has a network that contains %s", c.addr), `name the interface: link = "eth0"`)
 	}
 	if p, problem := a.serving(c); problem != "" && (p == nil || !a.carriesClusterLink(p)) {

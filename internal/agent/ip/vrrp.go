@@ -179,8 +179,8 @@ func (a *Agent) prepareSpeaker(op event.Operation, c config) (problems []cluster
 	}
 	problems = r.lacks()
 	if running, _ := a.speakers.Addresses(s.Resource).(*router); running != nil && running.lacks() == nil {
-		for i := range problems { // The change would take a working address or route away.
-			problems[i].Remark = false
+		for i := range problems {
+			problems[i].Breaks = true
 		}
 	}
 	for _, c := range r.configs {

@@ -101,13 +101,17 @@ func TestRouterRecipe(t *testing.T) {
 	}
 	downloads()
 
-	t.Log("an address or a route that no host could have is refused")
+	t.Log("an address or a route that no host could have is refused, also beside a host in standby")
+	p.run("host1", "ha node standby "+peerOf(holder))
 	for edit, why := range map[string]string{
 		"s|30@link2|30@link2 10.9.0.1/24@vlan9|": "there is no interface vlan9",
+		"s|30@link2|30@vlan9|":                   "there is no interface vlan9",
 		"s|via 192.0.2.1|via 192.0.3.1|":         "is in no network",
 	} {
 		p.run("host1", "ha config show | sed '"+edit+"' >/root/wrong.hcl; ! ha apply --yes /root/wrong.hcl", why)
 	}
+	p.run("host1", "ha node online "+peerOf(holder))
+	p.settled()
 	downloads()
 
 	t.Log("a power cut")
