@@ -70,11 +70,14 @@ func (sv *Serving) claimChanges(s *cluster.State, m *cluster.Member) []cluster.C
 	}
 	reports := sv.runner.Addresses().Reports()
 	maps.DeleteFunc(reports, func(id string, _ cluster.ClaimReport) bool { return s.Config.FindResource(id) == nil })
-	if s.FormatInUse() < cluster.FormatGuard { // a cleanup rewrites the report, and older nodes would drop the field
-		for id, r := range reports {
+	for id, r := range reports { // a cleanup rewrites the report, and older nodes would drop these fields
+		if s.FormatInUse() < cluster.FormatGuard {
 			r.Claimed = time.Time{}
-			reports[id] = r
 		}
+		if s.FormatInUse() < cluster.FormatRoutes {
+			r.RouteFailure = ""
+		}
+		reports[id] = r
 	}
 	return m.SetClaims(reports)
 }
