@@ -23,7 +23,7 @@ const wasRemoved = "was removed from the configuration"
 type serviceWatch struct {
 	states map[string]serviceState // by name
 
-	outages   map[string]*timeline.Outage // by name
+	outages   map[string]*timeline.EndedOutage // by name
 	outagesOf *cluster.State
 }
 
@@ -64,7 +64,7 @@ func (w *serviceWatch) readOutages(s *cluster.State) {
 	if w.outagesOf == s {
 		return
 	}
-	w.outagesOf, w.outages = s, map[string]*timeline.Outage{}
+	w.outagesOf, w.outages = s, map[string]*timeline.EndedOutage{}
 	for _, n := range cluster.NamedServices(s) {
 		w.outages[n.Name] = timeline.LastOutage(s, n)
 	}

@@ -15,7 +15,7 @@ import (
 // ServiceAlert is the state of a service for the recipients that select "services".
 type ServiceAlert struct {
 	client.NamedService
-	Outage   *timeline.Outage // the newest one, if it has ended
+	Outage   *timeline.EndedOutage // the newest one, if it has ended
 	SeenFrom string           // the node that reports it without quorum, or ""
 	// Spread is set for a clone without an address, whose instances come and go without moving it.
 	Spread bool

@@ -116,3 +116,11 @@ func TestADatabaseWithoutQuorum(t *testing.T) {
 		}
 	}
 }
+
+func TestAnOutageThatEndsWithoutQuorum(t *testing.T) {
+	o := EndedOutage{Outage: Outage{Began: second(5), Took: 5 * time.Second, Why: "a was lost"}}
+	o.includeGaps([]cluster.Gap{{From: second(1), To: second(2)}, {From: second(10), To: second(40)}})
+	if !o.AtMost || o.Took != 35*time.Second || o.Why != "a was lost" {
+		t.Errorf("%+v", o)
+	}
+}

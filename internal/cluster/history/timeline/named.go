@@ -99,8 +99,14 @@ func NamedAvailabilities(s *cluster.State, from, now, asOf time.Time) []Availabi
 	return out
 }
 
+// EndedOutage is an outage as an alert reports it.
+type EndedOutage struct {
+	Outage
+	AtMost bool // it may have been shorter
+}
+
 // LastOutage returns the newest outage of a named service if that has ended, and otherwise nil.
-func LastOutage(s *cluster.State, n *cluster.NamedService) *Outage {
+func LastOutage(s *cluster.State, n *cluster.NamedService) *EndedOutage {
 	r := namedRecord(s, n, time.Time{})
 	if r == nil {
 		return nil
@@ -109,7 +115,7 @@ func LastOutage(s *cluster.State, n *cluster.NamedService) *Outage {
 	if len(all) == 0 || all[len(all)-1].Open {
 		return nil
 	}
-	last := &all[len(all)-1]
+	last := &EndedOutage{Outage: all[len(all)-1]}
 	if slices.ContainsFunc(n.Resources(), s.HasHiddenOutages) {
 		last.includeGaps(s.Chronicle.Gaps)
 	}

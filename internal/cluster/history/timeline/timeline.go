@@ -40,7 +40,6 @@ type Outage struct {
 	Began   time.Time     `json:"began"`
 	Took    time.Duration `json:"took"`           // so far, if it is open
 	Open    bool          `json:"open,omitempty"` // it has not ended
-	AtMost  bool          `json:"-"`              // it may have been shorter, see LastOutage
 	Planned bool          `json:"planned"`
 	Why     string        `json:"why"`
 	From    []string      `json:"from,omitempty"` // nodes

@@ -71,7 +71,7 @@ func mark(spans []Span, g cluster.Gap, outages bool) (out []Span) {
 
 // includeGaps makes an upper limit of an outage that touches a time without quorum. The log learns of
 // what happened in that time only at its end.
-func (o *Outage) includeGaps(gaps []cluster.Gap) {
+func (o *EndedOutage) includeGaps(gaps []cluster.Gap) {
 	ended := o.Began.Add(o.Took)
 	for _, g := range slices.Backward(gaps) {
 		if ended.Before(g.From) || o.Began.After(g.To.Add(reportTime)) {
@@ -79,7 +79,11 @@ func (o *Outage) includeGaps(gaps []cluster.Gap) {
 		}
 		o.AtMost = true
 		if g.From.Before(o.Began) {
-			o.Began, o.Took, o.Why = g.From, ended.Sub(g.From), "the cluster had no quorum"
+			o.Began, o.Why = g.From, "the cluster had no quorum"
 		}
+		if ended.Before(g.To) {
+			ended = g.To
+		}
+		o.Took = ended.Sub(o.Began)
 	}
 }
