@@ -104,7 +104,10 @@ func findUnits(cmd *cobra.Command, r protect.Request, names []string, cfg *clust
 			units = append(units, u)
 		}
 	}
-	return units, nil
+	if slices.ContainsFunc(units, func(u protect.Unit) bool { return isNew(u.Name) }) { // that may be a trigger
+		_, err = awaitAllOnline(cmd, cluster.FormatGuard)
+	}
+	return units, err
 }
 
 // findUnit resolves an alias, which would vanish when the unit is disabled.
