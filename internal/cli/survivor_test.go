@@ -121,7 +121,7 @@ func TestALostNodeMayHoldAnAddress(t *testing.T) {
 	w.silence("gamma", cluster.NodeLost, "no heartbeat")
 	var text bytes.Buffer
 	printStatus(&text, style{}, health.Of(status.Of(w.state, &w.local, time.Now().Add(time.Minute)), nil).Status())
-	for _, want := range []string{"no reachable node holds ip", "gamma may still hold it"} {
+	for _, want := range []string{"no reachable node holds ip", "a lost node may still hold it"} {
 		if !strings.Contains(text.String(), want) {
 			t.Errorf("want %q in:\n%s", want, &text)
 		}

@@ -41,9 +41,10 @@ func findNoHolder(f *facts) (out []problem) {
 		}
 		x.hint = fmt.Sprintf("on %s, check the link, the health checks and the service behind the address, and whether another VRRP router holds it", readiness.List(slices.Concat(p.Backups, p.Unfit)))
 		// A fit backup takes the address unless it hears the advertisements of a holder.
-		if unseen := status.MayServeUnseen(f.State); p.State != "starting" && p.Backups != nil && unseen != nil {
+		isLost := func(m cluster.Member) bool { return m.State == cluster.NodeLost }
+		if p.State != "starting" && p.Backups != nil && slices.ContainsFunc(f.State.Members, isLost) {
 			x.text = "no reachable node holds " + p.ID
-			x.hint = readiness.List(unseen) + " may still hold it and serve clients: test the address, and check the cluster's links and port there"
+			x.hint = "a lost node may still hold it and serve clients, so test the address; otherwise, " + x.hint
 		}
 		if served, _ := f.State.Behind(p.ID); served != nil && len(f.Service(served.ID).On) == 0 {
 			name := cluster.ServiceName(f.State, served.ID)

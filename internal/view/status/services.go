@@ -51,7 +51,7 @@ func (v *View) services() (out []client.ServiceStatus) {
 	possible := func(m *cluster.Member, part string) cluster.Presence {
 		return max(known(m, part), assumed[place{part, m.Name}])
 	}
-	elsewhere, unseen := v.mayRunElsewhere(), MayServeUnseen(s)
+	elsewhere, unseen := v.mayRunElsewhere(), mayServeUnseen(s)
 	for _, service := range s.Agreed().Services() {
 		var x client.ServiceStatus
 		if x.On, x.Replicas = service.Where(s.Members, known); len(assumed) > 0 {
@@ -80,9 +80,9 @@ func (v *View) services() (out []client.ServiceStatus) {
 	return out
 }
 
-// MayServeUnseen returns the members that may serve clients without the cluster's knowledge. One that is
+// mayServeUnseen returns the members that may serve clients without the cluster's knowledge. One that is
 // lost or cut off keeps its stateless services, and one that is off starts them when it boots.
-func MayServeUnseen(s *cluster.State) (nodes []string) {
+func mayServeUnseen(s *cluster.State) (nodes []string) {
 	for i := range s.Members {
 		if m := &s.Members[i]; m.Unseen() && !s.IsWitness(m) {
 			nodes = append(nodes, m.Name)
