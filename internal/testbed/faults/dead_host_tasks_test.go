@@ -171,7 +171,7 @@ var commonTasks = []faults.Task{
 	refusedAnyway("fence", "fencing is disabled|no fence device|watchdog", "ha fence $DEAD --yes"),
 	refusedAnyway("device-repaired", "fence device", "ha resource cleanup $SERVICE --repaired"),
 	refusedAnyway("forget-disks", "no record|not a", "ha resource forget-disks $SERVICE --yes"),
-	refusedAnyway("forget-volume", "no record of a volume", "ha volume forget data --yes"),
+	refusedAnyway("forget-volume", "there is no resource", "ha volume forget data --yes"),
 	{ // These hosts have no DRBD, so the command would not get as far as its request.
 		Name: "volume-disk", Operations: []string{"volume-disk"}, AlsoHealthy: true,
 		Do: `at_once curl --silent --unix-socket /run/ha/ha.sock --header 'Content-Type: application/json' http://localhost/v1/orders \
@@ -301,7 +301,7 @@ var webTasks = []faults.Task{
 	},
 	{
 		Name: "protect-repeated",
-		Do:   `ha protect nginx --dry-run 2>&1 | grep "$DEAD is not online"`,
+		Do:   `ha protect nginx --dry-run >/tmp/said 2>&1; grep "$DEAD is not online" /tmp/said`,
 	},
 
 	// The site needs no quorum, so its hosts can reboot.
