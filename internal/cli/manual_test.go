@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -42,6 +43,9 @@ func TestManualExamples(t *testing.T) {
 	const drbd = "docs/recipes/drbd.md"
 	storage := hclExample.FindStringSubmatch(read(drbd))[1]
 
+	// These pages build on 'ha protect' for a unit.
+	protected := map[string]string{"docs/recipes/certbot.md": "nginx", "docs/start/application.md": "mariadb"}
+
 	checked := 0
 	for _, page := range pages {
 		text := read(page)
@@ -53,8 +57,8 @@ func TestManualExamples(t *testing.T) {
 			if strings.HasPrefix(example, "# cluster.d/") && !strings.Contains(example, "\ncluster ") {
 				example += storage
 			}
-			if page == "docs/recipes/certbot.md" { // it builds on 'ha protect'
-				example += `resource "nginx" { agent = "systemd:nginx" }`
+			if unit := protected[page]; unit != "" {
+				example += fmt.Sprintf(`resource %q { agent = "systemd:%s" }`, unit, unit)
 			}
 			if err := checkExample(t, example); err != nil {
 				t.Errorf("%s:%d: %v", page, 1+strings.Count(text[:at[0]], "\n"), err)
