@@ -57,8 +57,8 @@ location "first" {
   node     = "host1"
   score    = infinity
 }`))
-	manual := read(t, "../../../docs/operate/monitoring.md")
-	_, setup, _ := strings.Cut(manual, "```yaml\n")
+	manual := read(t, "../../../docs/reference/alerts-and-metrics.md")
+	_, setup, _ := strings.Cut(read(t, "../../../docs/operate/monitoring.md"), "```yaml\n")
 	setup, _, _ = strings.Cut(setup, "```")
 	must(t, l.WriteFile(t.Context(), lab.Client, "/tmp/prometheus.yml", "global: {scrape_interval: 2s, evaluation_interval: 1s}\n"+strings.ReplaceAll(setup, "192.0.2.", "10.77.1.")))
 	for _, name := range ruleFiles {

@@ -16,7 +16,7 @@ import (
 type ServiceAlert struct {
 	client.NamedService
 	Outage   *timeline.EndedOutage // the newest one, if it has ended
-	SeenFrom string           // the node that reports it without quorum, or ""
+	SeenFrom string                // the node that reports it without quorum, or ""
 	// Spread is set for a clone without an address, whose instances come and go without moving it.
 	Spread bool
 }
