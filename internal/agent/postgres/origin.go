@@ -92,7 +92,12 @@ func (db database) tryOriginLogin(source string) {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), portPatience)
 	defer cancel()
-	s, err := db.connectTo(ctx, source)
+	connection, err := db.source(source, "ha")
+	if err != nil {
+		return
+	}
+	// pg_rewind opens an ordinary session, which loads libraries that a WAL sender does not.
+	s, err := session.Open(ctx, connection)
 	login.next = time.Now().Add(portInterval)
 	if err == nil {
 		s.Close()
