@@ -197,7 +197,9 @@ func TestVolumeByOneCommandContinuesAfterEachInterruption(t *testing.T) {
 	const unprotect = "ha unprotect redis-server --yes"
 	v.interruptCopy(unprotect, "INT", v.awaitWrites)
 	v.protect("host2", protectRedis)
-	v.on("host1", "ha resource move redis-server host2 --wait 4m; ha resource move redis-server host1 --wait 4m; ha resource clear redis-server")
+	v.on("host1", "ha resource move redis-server host2 --wait 4m")
+	v.awaitCopy("host1", client.VolumeCopyCurrent)
+	v.on("host1", "ha resource move redis-server host1 --wait 4m; ha resource clear redis-server")
 	v.awaitWrites()
 	v.interruptCopy(unprotect, "KILL", cutPower)
 	v.interrupt(unprotect, "host2", "grep -q compared.$ /tmp/output", "KILL")
