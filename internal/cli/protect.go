@@ -194,6 +194,8 @@ func (o *proposal) protect(r protect.Request, names, disks []string) error {
 		if err := o.resumeInterrupted(names[0]); err != nil {
 			return err
 		}
+		// An interrupted command may have left the service starting. If that does not end, the inspection says why.
+		waitFor(o.cmd, protectTime, pendingWork())
 	}
 	running, err := wholeConfig(ctx)
 	if err != nil {
