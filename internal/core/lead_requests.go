@@ -154,7 +154,8 @@ func (c *Core) checkAdmit(admit *cluster.Admit) *event.Refusal {
 	}
 	// A token may be used on any host, so the new boot does not prove that the former one has ended (SAFETY.md 4).
 	isAwaited := former.State == cluster.NodeLost && !c.state.Bypassed(former)
-	if admit.TokenHash != "" && (isAwaited || former.Cut || former.Detached) {
+	mayRunServices := isAwaited || former.Cut || former.Detached
+	if admit.TokenHash != "" && mayRunServices {
 		return event.Refuse(cluster.RefusedUnsafe, "the former %s may still run services: verify that its host is off, run 'ha fence confirm %[1]s' on a member, and repeat this command", member.Name)
 	}
 	return c.asksAgain(admit)

@@ -88,8 +88,10 @@ func (a *Agent) checkLink(c config) []cluster.AgentProblem {
 	if a.isService(c.addr) { // the monitor watches its interface
 		return nil
 	}
-	if p, err := network(c, a.isService); c.link == "" && p == nil && err == nil && !c.routed {
-		return lacks("address", fmt.Sprintf("no interface has a network that contains %s", c.addr), `name the interface: link = "eth0"`)
+	if needsNetwork := c.link == "" && !c.routed; needsNetwork {
+		if p, err := network(c, a.isService); p == nil && err == nil {
+			return lacks("address", fmt.Sprintf("no interface has a network that contains %s", c.addr), `name the interface: link = "eth0"`)
+		}
 	}
 	if p, problem := a.serving(c); problem != "" && (p == nil || !a.carriesClusterLink(p)) {
 		return lacks("address", problem, "")

@@ -68,7 +68,9 @@ func (m *Model) hasUncomparedConfiguration(id string) bool {
 	data := cluster.DataDirectories(m.State, id)
 	isConfiguration := func(directory string) bool { return cluster.PathWithin(directory, "/etc") }
 	isOfUnit := func(set cluster.FileSet) bool { return m.agreed.ServiceOf(set.Resource) == m.agreed.ServiceOf(id) }
-	return data != nil && !slices.ContainsFunc(data, isConfiguration) && !slices.ContainsFunc(m.State.Config.Files, isOfUnit)
+	isShared := slices.ContainsFunc(data, isConfiguration)
+	isCompared := slices.ContainsFunc(m.State.Config.Files, isOfUnit)
+	return data != nil && !isShared && !isCompared
 }
 
 // CheckCommand returns the command that gives a unit a further check.
