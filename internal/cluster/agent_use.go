@@ -23,8 +23,8 @@ type AgentUse struct {
 	Adopt bool `json:"adopt,omitempty"`
 	// Resolve asks only for the digest of a container's tag. It is set on all uses of a question, or on none.
 	Resolve bool `json:"resolve,omitempty"`
-	// Validate asks only that the node runs the resource's configured validate command, and commits
-	// the result. It is set on all uses of a question, or on none.
+	// Validate asks only that the node runs the resource's configured validate command, looks again at
+	// what it could not start, and commits the results. It is set on all uses of a question, or on none.
 	Validate bool `json:"validate,omitempty"`
 }
 

@@ -58,6 +58,7 @@ func (d *Daemon) checkHere(ctx context.Context, uses []cluster.AgentUse) (a clus
 		return cluster.HostAnswer{Images: l.containers().ResolveImages(ctx, uses)}, nil
 	}
 	if len(uses) > 0 && uses[0].Validate {
+		l.reinspect(ctx)
 		return cluster.HostAnswer{Index: l.serving.ValidateAndReport(ctx, uses)}, nil
 	}
 	problems := d.withConflicts(l.runner.Check(ctx, uses), uses)

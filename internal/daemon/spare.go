@@ -19,6 +19,8 @@ const (
 	maxSparePause = 5 * time.Minute
 	spareRest     = 100
 	problemRest   = 3
+	// reinspectionWait is how long a command waits for a new inspection.
+	reinspectionWait = 3 * time.Second
 )
 
 // watchSpare repeatedly inspects the resources that this node does not run. A dead network file
@@ -60,6 +62,22 @@ func (l *life) watchSpare() {
 		// Half a tick early, or the next inspection would just miss its tick.
 		inspected, due = state, began.Add(min(max(sparePause, rest), maxSparePause)-plugin.ReportPause/2)
 	}
+}
+
+// reinspect repeats the inspection if it has found an obstacle, and waits until the state has the
+// result. A command that follows a repair would otherwise be refused for the former finding.
+func (l *life) reinspect(ctx context.Context) {
+	former := l.spare.Load()
+	if former == nil || len(former.CannotStart) == 0 {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, reinspectionWait)
+	defer cancel()
+	wake(l.inspectNow)
+	cadence.Poll(ctx, func() (bool, error) {
+		m := plugin.ReportingMember(l.d.State())
+		return m == nil || l.spare.Load() != former && len(l.unpreparedChanges(m)) == 0, nil
+	})
 }
 
 func hasFindings(f *spare.Findings) bool { return f != nil && len(f.Strays)+len(f.CannotStart) > 0 }

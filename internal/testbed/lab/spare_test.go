@@ -61,6 +61,9 @@ group "site" { members = ["vip", "app"] }
 	shows("ready", "there is no /usr/sbin/app", "exit 3")
 	await("explain app", "host2 is unfit: ", true)
 	labtest.Shell(t, l, "host2", "systemctl stop app; mv /root/app /usr/sbin; touch /etc/broken")
+	if out := ha("resource move site host2 --dry-run"); strings.Contains(out, "could not start") || strings.Contains(out, "exit") {
+		t.Errorf("a move right after the repair is refused:\n%s", out)
+	}
 	await("status --json", "cannot-start", false)
 	shows("status", "ip address del 10.77.1.100/24 dev link1")
 	labtest.Shell(t, l, "host2", "ip address del 10.77.1.100/24 dev link1")
