@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"linuxha/internal/agent/plugin"
 	"linuxha/internal/driver/gate"
 	"linuxha/internal/policy/vrrp"
 )
@@ -20,17 +21,18 @@ type Tenure struct {
 }
 
 // pause ends the election of a fit holder without a resignation, if the daemon only restarts and a
-// handover would cost clients the time of a claim. Otherwise it does nothing, and keeps nothing.
+// handover would interrupt the clients: for the time of a claim, or because no other node can route.
+// Otherwise it does nothing, and keeps nothing.
 func (e *election) pause() Tenure {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	now := gate.Now()
-	movesSlowly := func(s *speaker) bool { return s.config.routed && s.host.Restarting() }
+	prefersPause := func(s *speaker) bool { return (s.config.routed || s.isLastRouter()) && s.host.Restarting() }
 	mustResign := func(s *speaker) bool {
 		holds := s.router.HoldsUntil() > now && e.group.Priority(&s.router) != vrrp.Lowest
 		return !holds || s.config.advert.Version == 2 // its backups accept no other interval
 	}
-	if !slices.ContainsFunc(e.speakers, movesSlowly) || slices.ContainsFunc(e.speakers, mustResign) {
+	if !slices.ContainsFunc(e.speakers, prefersPause) || slices.ContainsFunc(e.speakers, mustResign) {
 		return Tenure{}
 	}
 	for _, s := range e.speakers {
@@ -40,4 +42,16 @@ func (e *election) pause() Tenure {
 	}
 	e.speakers = nil
 	return Tenure{Kept: true, PausedUntil: now + 3*pauseInterval}
+}
+
+// isLastRouter reports whether there are other nodes, and each has failed to route as the holder.
+// Such a node would accept the addresses, because only a holder can repeat that test.
+func (s *speaker) isLastRouter() bool {
+	state, _ := s.host.Daemon.State()
+	peers := slices.DeleteFunc(plugin.Members(s.host.Daemon), func(m plugin.Member) bool { return !m.Heard })
+	canRoute := func(peer plugin.Member) bool {
+		m := state.Member(peer.Name)
+		return m == nil || m.Claim(s.config.Resource).RouteFailure == ""
+	}
+	return len(peers) > 0 && !slices.ContainsFunc(peers, canRoute)
 }
