@@ -128,6 +128,9 @@ func TestRouterRecipe(t *testing.T) {
 	failsOver(func(host string) { p.must(p.Cut(lab.Cut{Host: host, Link: 2, Direction: lab.Both})) }, func(host string) {
 		p.await("host1", "ha status | grep '"+host+" has given up gateway, because it got no answer from its gateway'")
 		p.run("host1", "! ha node standby --if-safe "+peerOf(host))
+		p.run(peerOf(host), "systemctl reload ha") // which must not hand the addresses to the dead link
+		p.holds(host, 5*time.Second, "! "+holdsAddress)
+		downloads()
 		p.must(p.Heal(""))
 		p.run("host1", "ha resource cleanup gateway")
 	})
@@ -160,14 +163,15 @@ func TestRouterRecipe(t *testing.T) {
 	}
 	holder = p.settled()
 
-	t.Log("a silent inside link needs the administrator")
-	p.must(p.Cut(lab.Cut{Host: holder, Link: 1, Direction: lab.Both}))
-	p.await("host1", "ha status | grep 'gateway is held by host1 and host2 at once'")
-	p.run("host1", "ha node standby "+holder)
-	p.await(lab.Client, routed)
-	p.must(p.Heal(""))
-	p.run("host1", "ha node online "+holder)
-	holder = p.settled()
+	t.Log("a host with a silent inside link gives up the addresses, as the backup and as the holder")
+	for _, faulty := range []string{peerOf(holder), holder} {
+		p.must(p.Cut(lab.Cut{Host: faulty, Link: 1, Direction: lab.Both}))
+		p.await(faulty, "ha status | grep 'health check' && ! "+holdsAddress)
+		p.await(lab.Client, routed)
+		p.holds(lab.Client, 5*time.Second, routed)
+		p.must(p.Heal(""))
+		holder = p.settled()
+	}
 
 	for _, fault := range []string{"sysctl net.ipv4.ip_forward=0", "nft flush table ip nat", "nft delete table inet filter"} {
 		t.Log(fault)
