@@ -1,25 +1,56 @@
 package systemd
 
 import (
+	"fmt"
 	"maps"
 	"slices"
+	"strings"
+
+	"linuxha/internal/cluster"
 )
 
-// WithoutProcess returns the running resources whose unit has neither a process nor parts.
-func (a *Agent) WithoutProcess() []string {
+// Conditions returns what the running resources consist of, if that is not just a unit with a process.
+func (a *Agent) Conditions() map[string]cluster.ResourceCondition {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	return slices.Collect(maps.Keys(a.withoutProcess))
+	return maps.Clone(a.conditions)
 }
 
-// noteProcesses records that for a resource. s is nil if the resource does not run.
-func (a *Agent) noteProcesses(resource string, s service) {
-	lacks := len(s) == 1 && s[0].isEmptyWrapper()
+// noteCondition records that for a resource. s is nil if the resource does not run.
+func (a *Agent) noteCondition(resource string, s service) {
+	c := cluster.ResourceCondition{NoProcess: len(s) == 1 && s[0].isEmptyWrapper()}
+	running := slices.DeleteFunc(slices.Clone(s), func(m member) bool { return !m.runs() })
+	if len(running) > 1 {
+		c.Units = strings.Join(namesOf(running), " ")
+	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if lacks {
-		a.withoutProcess[resource] = true
+	if c == (cluster.ResourceCondition{}) {
+		delete(a.conditions, resource)
 	} else {
-		delete(a.withoutProcess, resource)
+		a.conditions[resource] = c
 	}
+}
+
+// missingParts reports the parts that a wrapper runs on another node, and would not start here. Its
+// start would succeed, but with another instance, which may have other data.
+func (a *Agent) missingParts(resource string, s service) (problems []cluster.AgentProblem) {
+	if a.o.ConditionElsewhere == nil {
+		return nil
+	}
+	node, c := a.o.ConditionElsewhere(resource)
+	units := strings.Fields(c.Units)
+	if len(units) == 0 || units[0] != s[0].name { // a proposed configuration may name another unit
+		return nil
+	}
+	for _, part := range units[1:] {
+		if !slices.Contains(namesOf(s), part) && !a.o.IsResource(part) {
+			problems = append(problems, cluster.AgentProblem{
+				Text:   fmt.Sprintf("%s lacks the part %s, which runs on %s", s[0].name, part, node),
+				Hint:   "give the service the same configuration on both hosts, and run 'systemctl daemon-reload'",
+				Remark: true, Lacks: cluster.FromAdministrator,
+			})
+		}
+	}
+	return problems
 }

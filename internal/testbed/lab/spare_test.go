@@ -86,3 +86,37 @@ group "site" { members = ["vip", "app"] }
 		t.Errorf("journal lines are in the replicated state:\n%s", state)
 	}
 }
+
+// TestSpareNeedsTheWrappersParts replaces a wrapper's instance on one host, as a major upgrade of PostgreSQL does.
+func TestSpareNeedsTheWrappersParts(t *testing.T) {
+	tier.Release(t)
+	l := labtest.UpWithSystemd(t, lab.Spec{Nodes: 2, Links: 1})
+	wants := func(instance string) string {
+		return `printf '[Unit]\nWants=db@` + instance + `.service\n[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/bin/true\n' >/etc/systemd/system/db.service
+printf '[Unit]\nPartOf=db.service\n[Service]\nExecStart=/bin/sleep infinity\n' >/etc/systemd/system/db@.service
+systemctl daemon-reload`
+	}
+	for _, host := range l.Nodes() {
+		labtest.Shell(t, l, host, wants("old"))
+	}
+	must(t, l.Form(t.Context(), "patient"))
+	must(t, l.Apply(t.Context(), l.BaseConfig("patient")+`resource "db" { agent = "systemd:db" }`))
+	await := func(command string) {
+		t.Helper()
+		_, err := l.Await(t.Context(), 6*time.Minute, command, func(*client.Status) bool {
+			return labtest.Shell(t, l, "host1", "{ "+command+"; } >/dev/null 2>&1 || echo not yet") == ""
+		})
+		must(t, err)
+	}
+	labtest.Shell(t, l, "host1", "ha wait db started; ha resource move db host1; ha wait; ha ready")
+
+	labtest.Shell(t, l, "host1", "ha resource stop db; ha wait; "+wants("new")+"; ha resource start db; ha wait db started; systemctl is-active db@new")
+	const lacks = "db.service lacks the part db@new.service, which runs on host1"
+	await("ha ready | grep '" + lacks + "'")
+	await("ha status | grep 'db is at risk.*" + lacks + "'")
+	labtest.Shell(t, l, "host1", "! ha resource move db host2")
+
+	labtest.Shell(t, l, "host2", wants("new"))
+	labtest.Shell(t, l, "host1", "ha resource move db host2; ha wait; ha ready")
+	labtest.Shell(t, l, "host2", "systemctl is-active db@new")
+}
