@@ -315,8 +315,8 @@ func newGrowVolume() *cobra.Command {
 			return nil
 		case answer.Size > answer.FormerSize:
 			fmt.Fprintf(out, "%s has grown from %s to %s\n", v.ID, protect.DiskSize(answer.FormerSize), protect.DiskSize(answer.Size))
-		default: // That is no error, because the command may repeat an interrupted one.
-			fmt.Fprintf(out, "%s has not grown, and has %s; for more, enlarge the disks of both nodes\n", v.ID, protect.DiskSize(answer.Size))
+		default: // DRBD also grows when it reconnects, and then this command has grown only the file system.
+			fmt.Fprintf(out, "%s and its file system have %s, the size of the smaller disk; for more, enlarge the disks of both nodes\n", v.ID, protect.DiskSize(answer.Size))
 		}
 		return c.await(v.ID, isMirrored)
 	}

@@ -31,7 +31,7 @@ func TestVolumeCommands(t *testing.T) {
 			v.must(v.lab.ResizeDataDisk(v.t.Context(), spare, 320<<20))
 			v.on(spare, "ha volume grow data --wait 4m")
 			v.on(primary, "test $(stat -f -c %b /var/lib/redis) -gt $((256 * 256))")
-			v.on(spare, "ha volume grow data --wait 4m >/tmp/output && grep 'has not grown' /tmp/output")
+			v.on(spare, "ha volume grow data --wait 4m >/tmp/output && grep 'the size of the smaller disk' /tmp/output")
 		}},
 		{"enlarge a stopped disk", func(v volumeLab, primary, spare string) {
 			v.on(primary, "ha node standby --wait 4m "+spare)
