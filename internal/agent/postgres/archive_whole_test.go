@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"syscall"
 	"testing"
@@ -100,6 +101,9 @@ func (f *archived) write(n *node, segments int) (last string) {
 func (f *archived) whole(primary *node) {
 	f.Helper()
 	goal := primary.report().Position
+	offset, err := strconv.ParseUint(primary.sql("select pg_current_wal_insert_lsn() - '0/0'"), 10, 64) // the report may be older
+	f.must(err)
+	goal.Offset = offset
 	f.write(primary, 1)
 	f.await("the archive is whole", func() bool {
 		return !slices.ContainsFunc(f.alive, func(n *node) bool {

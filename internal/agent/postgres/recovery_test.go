@@ -19,6 +19,7 @@ func TestTheReportShowsWhetherACrashRecoveryAdvances(t *testing.T) {
 	f.system = a.seal().System
 	a.promote(2, 0)
 	a.sql("create table t (id int primary key, v text)")
+	a.sql("checkpoint") // without one since the promotion, the server opens before it has replayed its WAL
 	a.fill(100)
 	a.crash(cluster.CodeFailedPromoted)
 
