@@ -74,6 +74,7 @@ func TestBuiltinPostgresOnDisksWithoutAFreeByte(t *testing.T) {
 	d.awaitStatus(primary, "^! .*crashed repeatedly on "+replica+".* disk .* full")
 	d.types(replica, "rm "+disk+"/filler; ha resource cleanup db-server")
 	d.settle()
+	d.checkCopies() // the replay needs room too
 
 	// A promotion needs room, so the only replica takes over when it has some again.
 	d.types(replica, fill)

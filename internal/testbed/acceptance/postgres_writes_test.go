@@ -22,7 +22,7 @@ func (d *database) awaitOutputs(primary string, writable bool) {
 			ha metrics | grep -Fx 'ha_resource_up{resource="db-server"} %d'
 			[ $(ha availability db | grep -c 'so far') != %[2]d ]
 			[ $(ha availability db-address | grep -c 'so far') != %[2]d ]
-			[ $(ha ready | grep -c '^db-address  *down') != %[2]d ]
+			[ $(ha ready | grep -c '^db  *down') != %[2]d ]
 			curl -sko /dev/null -w '%%{http_code}' 'https://%[3]s:694/v1/resources/db/here?role=promoted' | grep %[4]d`, state, sample, addressOf(primary), code))
 	})
 }
