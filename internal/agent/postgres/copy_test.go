@@ -101,8 +101,14 @@ func TestSlotsKeepWALUpToTheLimit(t *testing.T) {
 
 	b.seal()
 	write(12)
+	delayLogins := func(seconds string) { // the agent refuses this setting
+		f.must(os.WriteFile(a.params["data"]+"/postgresql.auto.conf", []byte("pre_auth_delay = "+seconds+"\n"), 0o600))
+		a.sql("select pg_reload_conf()")
+	}
+	delayLogins("1") // like a distant source
 	b.point(a)
 	f.until("the replica is stranded", func() bool { return b.report().Stranded })
+	delayLogins("0")
 	retain(a, map[string]uint64{"b": at})
 	if got := a.sql("select wal_status from pg_replication_slots"); got == "lost" {
 		t.Error("the lost slot was not replaced")

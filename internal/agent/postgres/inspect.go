@@ -45,6 +45,7 @@ type observations struct {
 
 	stalledAt    replication.Position
 	stalledSince time.Time
+	receiver     int // replay.receiver at the last inspection
 	stranded     struct {
 		role
 		at replication.Position
@@ -230,7 +231,7 @@ func (db database) inspectReplica(ctx context.Context, s *session.Session, order
 	if report.Position, report.History, err = db.replayed(ctx, s); err != nil {
 		return err
 	}
-	report.Sealed = ordered.Sealed && !r.receiver && r.source == "" && report.Position.Offset == ordered.SealedAt
+	report.Sealed = ordered.Sealed && r.receiver == 0 && r.source == "" && report.Position.Offset == ordered.SealedAt
 	db.watchReplay(ordered, r)
 	if ordered.Source != "" {
 		report.Stranded = db.stranded(ordered, r, report.Position)

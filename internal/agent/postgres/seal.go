@@ -98,14 +98,15 @@ func (db database) awaitReady(ctx context.Context, until time.Time) error {
 type replay struct {
 	pid                int // 0: the server is a primary, though the process may take a moment to exit
 	wait               string
-	receiver, paused   bool
+	receiver           int // the PID of the WAL receiver, or 0
+	paused             bool
 	received, replayed uint64
 	source             string // primary_conninfo
 }
 
 // idle reports whether the startup process waits before it looks for WAL again. It has then stopped
 // the receiver, and starts none before it has acted on a pending reload.
-func (r replay) idle() bool { return r.wait == "RecoveryRetrieveRetryInterval" && !r.receiver }
+func (r replay) idle() bool { return r.wait == "RecoveryRetrieveRetryInterval" && r.receiver == 0 }
 
 // blocked reports whether a query keeps the startup process waiting.
 func (r replay) blocked() bool {
@@ -114,12 +115,12 @@ func (r replay) blocked() bool {
 
 func readReplay(ctx context.Context, s *session.Session) (replay, error) {
 	row, err := s.Row(ctx, `select max(pid) filter (where backend_type = 'startup' and pg_is_in_recovery()), max(wait_event) filter (where backend_type = 'startup'),
-		bool_or(backend_type = 'walreceiver'), case when pg_is_in_recovery() then pg_is_wal_replay_paused() end,
+		max(pid) filter (where backend_type = 'walreceiver'), case when pg_is_in_recovery() then pg_is_wal_replay_paused() end,
 		pg_last_wal_receive_lsn() - '0/0', pg_last_wal_replay_lsn() - '0/0', current_setting('primary_conninfo') from pg_stat_get_activity(null)`)
 	if err != nil {
 		return replay{}, err
 	}
-	return replay{pid: int(row.Number(0)), wait: row[1], receiver: row.Bool(2), paused: row.Bool(3), received: row.Number(4), replayed: row.Number(5), source: row[6]}, nil
+	return replay{pid: int(row.Number(0)), wait: row[1], receiver: int(row.Number(2)), paused: row.Bool(3), received: row.Number(4), replayed: row.Number(5), source: row[6]}, nil
 }
 
 // drain removes the replica's source and waits for the end of replay, or finds that it needs a restart.

@@ -20,7 +20,10 @@ func (db database) stranded(ordered role, r replay, position replication.Positio
 	if seen.stalledAt != position {
 		seen.stalledAt, seen.stalledSince = position, time.Now()
 	}
-	if r.idle() && time.Since(seen.stalledSince) > strandedAfter {
+	// The server does not pause between its attempts if they are slow, but each has a new receiver.
+	retries := r.idle() || r.receiver != 0 && r.receiver != seen.receiver
+	seen.receiver = r.receiver
+	if retries && time.Since(seen.stalledSince) > strandedAfter {
 		seen.stalledSince = time.Now()
 		go func() {
 			if db.removedAt(ordered.Source, position.Offset) {
