@@ -101,6 +101,11 @@ func TestDeadHostDatabaseFaults(t *testing.T) {
 	// This row commits while a replica is away, but synchronous_min needs the only one that is left.
 	needsTwoReplicas := func(row faults.Row) bool { return row.Name == "replica-absent-and-wal-grows" }
 	rows := slices.DeleteFunc(slices.Clone(databaseFaults), needsTwoReplicas)
+	// The only copy keeps crashing while its disk is full. It serves again without a command, but a
+	// crash loop is reported for ten minutes.
+	diskFull := &rows[slices.IndexFunc(rows, func(row faults.Row) bool { return row.Name == "disk-full" })]
+	diskFull.Undo += "\n" + onNodes(`until ha status | grep -q '^database db: serving'; do sleep 0.5; done
+		ha resource cleanup db-server`)
 	inEachCluster(t, postgres(t), func(t *testing.T, s faults.Service) {
 		faults.RunBesideDeadHost(t, withSealing(s), faults.Sealing, rows)
 	})
