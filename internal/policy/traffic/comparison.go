@@ -91,15 +91,19 @@ func (c *Comparison) Answered(from string, question, answer Results) {
 		c.peers[from] = p
 	}
 	p.Results = answer.takenAt(c.own.Taken)
-	// A peer that is about to fail another check may be no better. A node that still serves can wait for that.
-	isFalling := func(x Check) bool { return x.Failing && !x.Failed && !question.check(x.Key).suspect() }
-	waits := question.Serves() && slices.ContainsFunc(p.Checks, isFalling)
+	waits := question.Serves() && p.failsAnotherSoon(question)
 	for _, x := range question.Checks {
 		if p.outlasts(x) && !waits {
 			p.shown[x.Key] = true
 		}
 	}
 	c.update()
+}
+
+// failsAnotherSoon reports whether the peer is about to fail a check that passes in own, and so may be
+// no better. A node that still serves can wait for the outcome.
+func (p *peer) failsAnotherSoon(own Results) bool {
+	return slices.ContainsFunc(p.Checks, func(x Check) bool { return x.Failing && !x.Failed && !own.check(x.Key).suspect() })
 }
 
 // outlasts notes the peer's pass of a check of the asking node, and reports whether the failure has outlasted it.
@@ -128,6 +132,9 @@ func (c *Comparison) update() {
 		failsThere := func(key string) bool { return !p.Runs || p.check(key).Failed || canWait && p.check(key).Failing }
 		maps.DeleteFunc(p.passed, func(key string, _ time.Time) bool { return failsThere(key) || !c.own.check(key).suspect() })
 		maps.DeleteFunc(p.shown, func(key string, _ bool) bool { return failsThere(key) || !c.own.check(key).Failed })
+		if canWait && p.failsAnotherSoon(c.own) {
+			clear(p.shown)
+		}
 	}
 	c.findLoad()
 	c.followRelief()

@@ -136,6 +136,7 @@ func TestRegressionLateEvents(t *testing.T) {
 		{179903726820375, "an image that arrives after a restart stops the last working instance again"},
 		{179903759230825, "a standby ends just after a restart that it has allowed"},
 		{179905100000585, "the holder's site restarts between two observations, and its address moves"},
+		{179915059410455, "a peer recovers one page while another begins to fail, and takes the address"},
 		{179903759230998, "the answer to a stale satellite waits although the core claims to rest"},
 		{905600000, "a tie ends by an old pass of a peer that is about to fail the same page"},
 		{905600120, "the restart of a sole instance is committed after a second one has started"},
