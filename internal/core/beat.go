@@ -18,7 +18,7 @@ func (c *Core) beat() {
 		LastIndex: index, LastTerm: term, Interval: t.Interval,
 		Heard: c.detector.AppendHeard(c.scratch.heard[:0], c.now.Mono), Parted: c.hearsParted(),
 		Yielded: c.hasYielded(), DiskFailed: c.disk.failed != nil, Watchful: c.raft.Pair() && c.two.surveys.Watchful(),
-		Unreported: c.state.Reclassified != nil && c.executor.Unreported(c.state.Reclassified.Resources), Holds: c.holds,
+		Unreported: c.state.Reclassified != nil && c.hasUnreported(), Holds: c.holds,
 		Tiebreaker: c.tie.keeper.Reach(),
 	}
 	p.Ancestors = c.ancestors()

@@ -1,6 +1,8 @@
 package core
 
 import (
+	"slices"
+
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/autonomy"
 )
@@ -47,6 +49,17 @@ func (c *Core) hasAppliedRemoval() bool {
 	return c.state.Member(c.self.Node) == nil && c.removed(c.identity.RaftID)
 }
 
+// hasUnreported reports whether the log may lack something that this node has done with the
+// reclassified resources. Without the records of its boot, only a probe can tell.
+func (c *Core) hasUnreported() bool {
+	m, resources := c.state.Member(c.self.Node), c.state.Reclassified.Resources
+	isUnprobed := func(id string) bool {
+		isOf := func(h cluster.ResourceHistory) bool { return cluster.ConfiguredID(h.ID) == id }
+		return m != nil && c.state.Config.FindResource(id) != nil && !slices.ContainsFunc(m.History, isOf)
+	}
+	return c.executor.Unreported(resources) || c.executor.BeganLost() && slices.ContainsFunc(resources, isUnprobed)
+}
+
 // reviewReclassified ends the wait of the resources that are no longer stateless, once no member
 // can act on the old configuration, and the log has all that they did under it.
 func (c *Core) reviewReclassified() {
@@ -58,7 +71,7 @@ func (c *Core) reviewReclassified() {
 		m := &c.state.Members[i]
 		unreported := c.peer(m.Name).Packet.Unreported
 		if m.Name == c.self.Node {
-			unreported = c.executor.Unreported(r.Resources)
+			unreported = c.hasUnreported()
 		}
 		if !c.state.IsWitness(m) && (m.State != cluster.NodeOnline || c.knownTo(m.Incarnation) < r.Index || unreported) {
 			return

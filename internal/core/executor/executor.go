@@ -21,9 +21,10 @@ type Executor struct {
 	inflight  map[string]*running // by operation id
 	timers    timers
 
-	begun   bool
-	opening int  // operations to end before the first report: orphans and probes
-	lost    bool // records of an earlier daemon are gone: more may be active than is known here
+	begun     bool
+	opening   int  // operations to end before the first report: orphans and probes
+	lost      bool // records of an earlier daemon are gone: more may be active than is known here
+	beganLost bool // lost was set when this daemon began
 
 	committed *cluster.ResourceHistory // first of the committed histories that ours were last taken from
 
@@ -79,7 +80,7 @@ func (x *Executor) Begin(now event.Time, rec event.Recorded) {
 		return
 	}
 	x.begun = true
-	x.lost = rec.Lost
+	x.lost, x.beganLost = rec.Lost, rec.Lost
 	for _, op := range rec.Active {
 		r := x.resource(op.Name, true)
 		r.adopt(op)

@@ -121,6 +121,10 @@ func (x *Executor) Applied(s *cluster.State) {
 // Lost tells whether more may be active here than this node knows.
 func (x *Executor) Lost() bool { return x.lost }
 
+// BeganLost tells whether this daemon has lacked the records of an earlier one. It may then run a
+// stateless resource of which the log knows nothing either.
+func (x *Executor) BeganLost() bool { return x.beganLost }
+
 // forgetToo takes this node's histories from the State once that has all of them:
 // what was forgotten there must not come back with the next report.
 func (x *Executor) forgetToo(m *cluster.Member) {
