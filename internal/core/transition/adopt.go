@@ -57,6 +57,7 @@ func (e *Engine) adopt() {
 		} else {
 			// The plan was made as if it were to be done, and wants something else.
 			e.abort(fmt.Sprintf("%s of %s on %s has ended", d.op.Action, d.op.Name, d.to.Node))
+			e.shelve(*d)
 		}
 	}
 	w.announced(begun, maps.Clone(e.fresh))

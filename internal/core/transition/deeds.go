@@ -12,10 +12,11 @@ import (
 // have yet to be told. If its walk ends before, the next plan is made as if it were still
 // under way: so it tells of it.
 type deed struct {
-	to     cluster.Incarnation
-	op     event.Operation
-	call   int // number of its result
-	action int // of the walk, 0: of none
+	to      cluster.Incarnation
+	op      event.Operation
+	call    int  // number of its result
+	action  int  // of the walk, 0: of none
+	resumed bool // it has been shelved once
 }
 
 // noteDeed keeps in mind what others have to be told of, when the order o is done. What
@@ -25,9 +26,10 @@ func (e *Engine) noteDeed(from cluster.Incarnation, r *event.OrderResult, o *ord
 	if op.Action == "notify" || op.Action == "cancel" || op.Action == "monitor" && !r.Entry.FoundDown() {
 		return
 	}
-	e.deeds = slices.DeleteFunc(e.deeds, func(d deed) bool {
+	superseded := func(d deed) bool {
 		return d.to.Node == from.Node && d.op.Name == op.Name && d.call != r.Entry.CallID
-	})
+	}
+	e.deeds, e.shelved = slices.DeleteFunc(e.deeds, superseded), slices.DeleteFunc(e.shelved, superseded)
 	if well && op.Notifies() && o != nil {
 		e.deeds = append(e.deeds, deed{to: from, op: *op, call: r.Entry.CallID, action: o.action})
 	}
@@ -65,6 +67,21 @@ func (e *Engine) leaveDeeds(done bool) {
 	for i := range e.deeds {
 		e.deeds[i].action = 0
 	}
+}
+
+// shelve sets aside a deed that the plan is about to undo. A later plan may keep the instance after all.
+func (e *Engine) shelve(d deed) {
+	if !d.resumed { // or the same two plans could alternate for ever
+		d.resumed = true
+		e.shelved = append(e.shelved, d)
+	}
+}
+
+// resumeDeeds hands the shelved deeds that nothing has undone to the next plan, and reports whether there are any.
+func (e *Engine) resumeDeeds() bool {
+	due := slices.DeleteFunc(e.shelved, func(d deed) bool { return e.gone(d.to) })
+	e.deeds, e.shelved = append(e.deeds, due...), nil
+	return len(due) > 0
 }
 
 // rewind shows a deed as under way. The result is taken out of the history, and what was

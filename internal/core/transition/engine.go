@@ -21,6 +21,7 @@ type Engine struct {
 	busy     map[place]string  // operations in flight of which nothing but their name is known
 	notified []*order          // post-notifications that were carried out, since the last complete walk
 	deeds    []deed            // that others have to be told of
+	shelved  []deed            // see shelve
 	untold   []end             // likewise
 	fresh    map[place]bool    // instances, by resource, that were told of no coming promotion since their start
 	proposed map[cluster.Incarnation]proposal
@@ -83,7 +84,8 @@ type Outcome struct {
 	// Forgot: failures were erased; the plan was made while they still counted.
 	Forgot bool
 	// Pinned: the plan left in its place what was under way, which is over and may belong elsewhere;
-	// or it was partial, and has got somewhere; or a virtual IP may prefer an instance that it started.
+	// or it was partial, and has got somewhere; or a virtual IP may prefer an instance that it started;
+	// or notifications are still due.
 	Pinned bool
 }
 

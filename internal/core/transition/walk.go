@@ -305,9 +305,13 @@ func (e *Engine) end(result, reason string) {
 	for _, o := range e.orders {
 		o.action = 0
 	}
-	e.leaveDeeds((result == "complete" || result == "blocked") && !w.partial)
+	done := (result == "complete" || result == "blocked") && !w.partial
+	e.leaveDeeds(done)
 	e.releaseUnused()
 	out.Pinned = (w.pinned || (w.half || w.attracts) && w.begun) && len(e.deeds) == 0
+	if done && e.resumeDeeds() {
+		out.Pinned = true
+	}
 	e.out.Done = out
 }
 
