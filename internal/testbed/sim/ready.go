@@ -152,6 +152,11 @@ func (w *World) blocked(s *cluster.State) (nodes []string) {
 			nodes = append(nodes, m.Name)
 		}
 	}
+	for _, c := range s.Culprits {
+		if c.Blocked != "" && c.Resource == "database" {
+			nodes = append(nodes, c.Blocked)
+		}
+	}
 	return nodes
 }
 

@@ -224,3 +224,23 @@ func TestRegressionOfflineLeaderInheritsItsFencing(t *testing.T) {
 		t.Error(b)
 	}
 }
+
+func TestRegressionCleanupsAndLostRecords(t *testing.T) {
+	const length = 3 * time.Minute
+	for _, s := range []struct {
+		failed
+		options Options
+	}{
+		{failed{179915212210083, "a reclassification ends before a node without records has probed its speaker"}, Options{Length: length}},
+		{failed{179915212210298, "a start ends after the cleanup of an instance that no device could fence"}, Options{Length: length}},
+		{failed{179915212210758, "a cleanup keeps a new primary that was to be demoted, and nobody is notified"}, Options{Length: length, Tiebreaker: true}},
+		{failed{179915212210002, "the status is checked before a daemon has tried its failed disk again"}, Options{Length: length, Volume: true}},
+	} {
+		t.Run(s.name, func(t *testing.T) {
+			t.Parallel()
+			for _, b := range Run(s.seed, s.options).Breaches {
+				t.Errorf("seed %d: %v", s.seed, b)
+			}
+		})
+	}
+}

@@ -344,7 +344,7 @@ func (w *World) recover() time.Duration {
 	if ok && w.awaitShared() {
 		rested := w.now
 		ok = w.until(recoveryLimit, 100*time.Millisecond, func() bool {
-			if w.changing() || w.reporting() || w.fences() { // a cancelled call can reset a host as late as this
+			if w.changing() || w.reporting() || w.fences() || w.unwritable() { // a cancelled call can reset a host as late as this
 				rested = w.now
 			}
 			return w.now-rested >= 2*time.Second
@@ -566,4 +566,9 @@ func (h *Host) daemonSelf() cluster.Incarnation {
 		return cluster.Incarnation{}
 	}
 	return h.daemon.self
+}
+
+// unwritable reports whether a daemon has yet to find that its disk works again. Its state is old until then.
+func (w *World) unwritable() bool {
+	return slices.ContainsFunc(w.hosts, func(h *Host) bool { return h.daemon != nil && h.daemon.local != nil && h.daemon.local.Disk.Failed })
 }
