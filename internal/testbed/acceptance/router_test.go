@@ -128,7 +128,9 @@ func TestRouterRecipe(t *testing.T) {
 	failsOver(func(host string) { p.must(p.Cut(lab.Cut{Host: host, Link: 2, Direction: lab.Both})) }, func(host string) {
 		p.await("host1", "ha status | grep '"+host+" has given up gateway, because it got no answer from its gateway'")
 		p.run("host1", "! ha node standby --if-safe "+peerOf(host))
-		p.run(peerOf(host), "systemctl reload ha") // which must not hand the addresses to the dead link
+		p.run(host, "systemctl reload ha; ha wait") // an upgrade must not hand the addresses to the dead link
+		p.await("host1", hasOneBackup)
+		p.run(peerOf(host), "systemctl reload ha")
 		p.holds(host, 5*time.Second, "! "+holdsAddress)
 		downloads()
 		p.must(p.Heal(""))
@@ -166,7 +168,7 @@ func TestRouterRecipe(t *testing.T) {
 	t.Log("a host with a silent inside link gives up the addresses, as the backup and as the holder")
 	for _, faulty := range []string{peerOf(holder), holder} {
 		p.must(p.Cut(lab.Cut{Host: faulty, Link: 1, Direction: lab.Both}))
-		p.await(faulty, "ha status | grep 'health check' && ! "+holdsAddress)
+		p.await(faulty, "ha status | grep 'fails its health check' && ! "+holdsAddress)
 		p.await(lab.Client, routed)
 		p.holds(lab.Client, 5*time.Second, routed)
 		p.must(p.Heal(""))

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"time"
 
-	"linuxha/internal/agent/plugin"
 	"linuxha/internal/driver/gate"
 	"linuxha/internal/policy/vrrp"
 )
@@ -21,17 +20,18 @@ type Tenure struct {
 }
 
 // pause ends the election of a fit holder without a resignation, if the daemon only restarts and a
-// handover would interrupt the clients: for the time of a claim, or because no other node can route.
+// handover could interrupt the clients: a claim takes time, and only a holder can test its routes.
 // Otherwise it does nothing, and keeps nothing.
 func (e *election) pause() Tenure {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	now := gate.Now()
-	prefersPause := func(s *speaker) bool { return (s.config.routed || s.isLastRouter()) && s.host.Restarting() }
+	movesAtACost := func(s *speaker) bool { return s.config.routed || len(s.addresses.Routes()) > 0 }
 	mustResign := func(s *speaker) bool {
 		holds := s.router.HoldsUntil() > now && e.group.Priority(&s.router) != vrrp.Lowest
 		return !holds || s.config.advert.Version == 2 // its backups accept no other interval
 	}
+	prefersPause := func(s *speaker) bool { return movesAtACost(s) && s.host.Restarting() }
 	if !slices.ContainsFunc(e.speakers, prefersPause) || slices.ContainsFunc(e.speakers, mustResign) {
 		return Tenure{}
 	}
@@ -42,16 +42,4 @@ func (e *election) pause() Tenure {
 	}
 	e.speakers = nil
 	return Tenure{Kept: true, PausedUntil: now + 3*pauseInterval}
-}
-
-// isLastRouter reports whether there are other nodes, and each has failed to route as the holder.
-// Such a node would accept the addresses, because only a holder can repeat that test.
-func (s *speaker) isLastRouter() bool {
-	state, _ := s.host.Daemon.State()
-	peers := slices.DeleteFunc(plugin.Members(s.host.Daemon), func(m plugin.Member) bool { return !m.Heard })
-	canRoute := func(peer plugin.Member) bool {
-		m := state.Member(peer.Name)
-		return m == nil || m.Claim(s.config.Resource).RouteFailure == ""
-	}
-	return len(peers) > 0 && !slices.ContainsFunc(peers, canRoute)
 }
