@@ -48,6 +48,7 @@ func (l *life) watchSpare() {
 		found, err := spare.Inspect(limited, l.runner, state, l.d.settings.Node, began)
 		done()
 		if err == nil {
+			found.Time = began
 			l.spare.Store(&found)
 			if due.IsZero() {
 				wake(l.tellNow)
@@ -64,19 +65,20 @@ func (l *life) watchSpare() {
 	}
 }
 
-// reinspect repeats the inspection if it has found an obstacle, and waits until the state has the
+// reinspect repeats the inspection if the state has an obstacle on this node, and waits until it has the
 // result. A command that follows a repair would otherwise be refused for the former finding.
 func (l *life) reinspect(ctx context.Context) {
-	former := l.spare.Load()
-	if former == nil || len(former.CannotStart) == 0 {
+	if m := plugin.ReportingMember(l.d.State()); m == nil || len(m.Unprepared()) == 0 {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, reinspectionWait)
 	defer cancel()
+	asked := time.Now()
 	wake(l.inspectNow)
 	cadence.Poll(ctx, func() (bool, error) {
-		m := plugin.ReportingMember(l.d.State())
-		return m == nil || l.spare.Load() != former && len(l.unpreparedChanges(m)) == 0, nil
+		m, found := plugin.ReportingMember(l.d.State()), l.spare.Load()
+		isNew := found != nil && !found.Time.Before(asked)
+		return m == nil || isNew && len(l.unpreparedChanges(m)) == 0, nil
 	})
 }
 

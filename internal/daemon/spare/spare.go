@@ -25,6 +25,7 @@ type Agents interface {
 
 // Findings are the faults of one node, in the order of the configuration. They contain no secrets.
 type Findings struct {
+	Time        time.Time // when the inspection began; the caller sets it
 	Strays      []Stray
 	CannotStart []Obstacle
 	// Excluded are the resources whose validate does not pass, but which would never come to the node.
