@@ -257,9 +257,6 @@ var table = []kind{
 		meaning: "The update of a [container](containers.md#updates) waits for a pull.", action: "Wait, or check the registry. A pull times out after 30 minutes."},
 	{code: "container-volume", severity: warning, find: findAnonymousVolumes,
 		meaning: "A container has data in an [anonymous volume](containers.md#volumes), which its next start does not use.", action: "Stop it, copy the data into a directory of `volumes`, and start it. Then run the `podman rm` command of the hint."},
-	// no-spare follows the problems that cause it, because 'ha check' prints only the first few.
-	{code: "no-spare", severity: warning, delay: failover, find: findLostSpares,
-		meaning: "A service has lost its last fit spare, although another node is online. It is not raised for a service that is configured without a spare, or by a rolling reboot.", action: "Fix the cause that it names. `ha ready SERVICE` shows each node."},
 	{code: "update-incomplete", severity: warning, delay: failover, find: findIncompleteUpdates,
 		meaning: "A [rolling restart or update](../operate/maintenance.md#rolling-restart) waits, or has halted: no other instance is ready, the service is in maintenance, or a pull or a start has failed.", action: "Fix the cause that it names, or run `ha config rollback`."},
 	{code: "failure", severity: warning, flags: tabled | minor, find: findFailures,
@@ -396,6 +393,9 @@ var table = []kind{
 		meaning: "A safety option depends on a condition, so its safest value applies.", action: followHint},
 	{code: "not-acted-on", severity: warning, find: findUnsupported,
 		meaning: "Part of the configuration is not supported and has no effect.", action: followHint},
+	// no-spare follows the problems that cause it, because 'ha check' prints only the first few.
+	{code: "no-spare", severity: warning, delay: failover, find: findLostSpares,
+		meaning: "A service has lost its last fit spare, although another node is online. It is not raised for a service that is configured without a spare, or by a rolling reboot.", action: "Fix the cause that it names. `ha ready SERVICE` shows each node."},
 	{code: AlertFails, severity: warning, find: findFailingAlerts,
 		meaning: "A recipient of an alert is unreachable.", action: "Run `ha alert list` and `ha alert test`."},
 	{code: "alerts-wait", severity: warning, find: findWaitingAlerts,
