@@ -105,10 +105,13 @@ func TestSlotsKeepWALUpToTheLimit(t *testing.T) {
 		f.must(os.WriteFile(a.params["data"]+"/postgresql.auto.conf", []byte("pre_auth_delay = "+seconds+"\n"), 0o600))
 		a.sql("select pg_reload_conf()")
 	}
-	delayLogins("1") // like a distant source
-	b.point(a)
-	f.until("the replica is stranded", func() bool { return b.report().Stranded })
-	delayLogins("0")
+	for _, seconds := range []string{"1", "0"} { // a distant source, and a near one
+		delayLogins(seconds)
+		b.seal()
+		b.agent.instance(resource).seen.stranded.role = role{}
+		b.point(a)
+		f.until("the replica is stranded", func() bool { return b.report().Stranded })
+	}
 	retain(a, map[string]uint64{"b": at})
 	if got := a.sql("select wal_status from pg_replication_slots"); got == "lost" {
 		t.Error("the lost slot was not replaced")

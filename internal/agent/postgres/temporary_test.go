@@ -3,6 +3,7 @@ package postgres
 import (
 	"maps"
 	"slices"
+	"syscall"
 	"testing"
 	"time"
 
@@ -50,9 +51,12 @@ func TestTheTemporaryFilesOfAParallelQueryAreFoundAndDropped(t *testing.T) {
 	a.sql("create table wide as select i, repeat('x', 500) v from generate_series(1, 40000) i; analyze wide")
 	a.send(`set work_mem = '1MB'; set temp_tablespaces = elsewhere; set parallel_setup_cost = 0; set parallel_tuple_cost = 0; set enable_mergejoin = off;
 		select max(x.v || y.v || pg_sleep(1)) from wide x join wide y using (i)`)
-	a.awaitTemporaryFiles()
+	holders := a.awaitTemporaryFiles()
 	if listed := a.sql("select count(*) from pg_tablespace, pg_ls_tmpdir(oid) where spcname = 'elsewhere'"); listed != "0" {
 		t.Fatalf("the query has %s files of its own, so the test shows nothing", listed)
+	}
+	for _, pid := range holders { // or it could notice the crash, and remove its files
+		a.f.must(syscall.Kill(pid, syscall.SIGSTOP))
 	}
 	a.crash(cluster.CodeFailedPromoted)
 	if len(dir.TemporaryBytes()) == 0 {

@@ -86,7 +86,8 @@ func TestOnlyANewFailureHaltsARollingRestart(t *testing.T) {
 	holder, spare := c.settled()
 	c.sh(spare, "touch /run/shared")
 	c.sh(holder, "touch /run/shared")
-	c.prints(holder, "ha events", "fails on host.*fails on host")
+	c.prints(holder, "ha events", "fails on "+holder)
+	c.prints(holder, "ha events", "fails on "+spare)
 	c.sh(holder, "ha wait --timeout 60s || true")
 	t.Log(c.sh(holder, "ha resource restart front --wait 60s"))
 
