@@ -23,11 +23,8 @@ func (p *conditionReporter) changes(state *cluster.State, m *cluster.Member) []c
 	tooSoon := time.Since(p.changedAt) < plugin.ReportPause/2
 	for id, c := range conditions {
 		reported := m.Condition(id).Migrating
-		service := state.Agreed().ServiceOf(id)
 		switch {
 		case state.Config.FindResource(id) == nil, c.NoProcess && !state.Agreed().Stateless(id):
-			delete(conditions, id)
-		case c.Units != "" && (service == nil || service.Kind == cluster.Clone): // each instance may have its own parts
 			delete(conditions, id)
 		case tooSoon && reported != nil && c.Migrating != nil:
 			c.Migrating = reported
@@ -49,7 +46,9 @@ func (r *Runner) Conditions() map[string]cluster.ResourceCondition {
 			maps.Copy(all, reporter.Conditions())
 		}
 	}
-	maps.Copy(all, r.systemd.Conditions())
+	for _, id := range r.systemd.WithoutProcess() {
+		all[id] = cluster.ResourceCondition{NoProcess: true}
+	}
 	for _, id := range r.systemd.Upgrading() {
 		all[id] = cluster.ResourceCondition{Upgrading: true}
 	}

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"linuxha/internal/agent/systemd"
-	"linuxha/internal/cluster"
 	"linuxha/internal/config"
 	"linuxha/internal/core/event"
 )
@@ -26,16 +25,4 @@ func (r *Runner) ConfiguresUnit(unit string) bool {
 	return slices.ContainsFunc(config.Uses(&state.Config), func(u config.Use) bool {
 		return u.Agent.MayBeUnit() && systemd.Unit(u.Agent.Type) == unit
 	})
-}
-
-// unitsElsewhere returns the other node that reports the units of a resource, and its report.
-func (r *Runner) unitsElsewhere(resource string) (node string, c cluster.ResourceCondition) {
-	state := r.host.State()
-	for i := range state.Members {
-		m := &state.Members[i]
-		if c := m.Condition(resource); m.Name != r.o.Node && c.Units != "" {
-			return m.Name, c
-		}
-	}
-	return "", c
 }

@@ -33,8 +33,6 @@ type ResourceCondition struct {
 	Upgrading bool `json:"upgrading,omitempty"`
 	// NoProcess: the unit of a stateless resource has no process, and so may be a firewall.
 	NoProcess bool `json:"no_process,omitempty"`
-	// Units are a wrapper unit and those of its parts that run, separated by blanks. A spare needs them too.
-	Units string `json:"units,omitempty"`
 	// AgentMissing is why the agent of the running resource cannot be executed any more.
 	AgentMissing string `json:"agent_missing,omitempty"`
 }

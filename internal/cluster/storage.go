@@ -133,6 +133,8 @@ type StorageRecord struct {
 	FileSystems map[string]string `json:"file_systems,omitempty"`
 	// Accounts has the IDs of the data's owners, by "user NAME" or "group NAME".
 	Accounts map[string]string `json:"accounts,omitempty"`
+	// Parts are those of a wrapper unit. Another part may open other data on the same disk (FormatUnitParts).
+	Parts []string `json:"parts,omitempty"`
 	// MountedTwice is a node that had the disk mounted at the same time as another one. As a command,
 	// a record with it changes nothing else.
 	MountedTwice string `json:"mounted_twice,omitempty"`
@@ -156,7 +158,7 @@ func (a *applier) recordStorage(c *StorageRecord) *Rejection {
 	if c.MountedTwice != "" {
 		r.MountedTwice = c.MountedTwice
 	} else {
-		r.FileSystems, r.Accounts = c.FileSystems, c.Accounts
+		r.FileSystems, r.Accounts, r.Parts = c.FileSystems, c.Accounts, c.Parts
 	}
 	a.dropStorage(func(old StorageRecord) bool { return old.Resource == r.Resource })
 	a.s.Storage = append(a.s.Storage, r)

@@ -181,6 +181,9 @@ func (i *Inspector) inspectSpare(ctx context.Context, t task, w *watch) {
 		w.Verified, w.Unverified = false, err.Error()
 		return
 	}
+	if why := cmp.Or(i.compareParts(ctx, t)); why != "" {
+		found.Obstacle, found.Verified = cmp.Or(found.Obstacle, why), false
+	}
 	w.findings = found
 }
 
@@ -284,7 +287,11 @@ func (i *Inspector) doubleMount(state *cluster.State, id string) *cluster.Storag
 func (w watch) newRecord(state *cluster.State, m *cluster.Member) *cluster.StorageRecord {
 	id := w.Record.Resource
 	old := cluster.StorageRecordOf(state, id)
-	if id == "" || maps.Equal(old.FileSystems, w.Record.FileSystems) && maps.Equal(old.Accounts, w.Record.Accounts) {
+	if state.FormatInUse() < cluster.FormatUnitParts {
+		w.Record.Parts = nil
+	}
+	sameStorage := maps.Equal(old.FileSystems, w.Record.FileSystems) && maps.Equal(old.Accounts, w.Record.Accounts)
+	if id == "" || sameStorage && slices.Equal(old.Parts, w.Record.Parts) {
 		return nil
 	}
 	alone := slices.Equal(state.ActiveOn(state.Config.FindResource(id)), []string{m.Name})

@@ -87,6 +87,9 @@ func (i *Inspector) start(ctx context.Context, state *cluster.State, t task, for
 	if found.Obstacle != "" {
 		return refusal(found.Obstacle)
 	}
+	if foreign, _ := i.compareParts(ctx, t); foreign != "" { // a missing part may just have been dropped
+		return refusal(foreign + acceptance(state, t.Resource))
+	}
 	if found.Mounted && former.Stray != "" && t.Record.MountedTwice != "" {
 		return refusal(t.Mount.Device + " was mounted here while another node wrote to it; check it with fsck")
 	}
@@ -150,8 +153,17 @@ func (i *Inspector) verify(ctx context.Context, state *cluster.State, t task) fi
 	if err != nil {
 		found.Obstacle = fmt.Sprintf("cannot verify the storage of %s: %v", t.Resource, err)
 	}
-	if v := state.Agreed().ServiceOf(t.Resource); found.Foreign && v != nil {
-		found.Obstacle += "; to accept it, run 'ha resource cleanup " + v.ID + "'"
+	if found.Foreign {
+		found.Obstacle += acceptance(state, t.Resource)
 	}
 	return found
+}
+
+// acceptance tells how to drop the record of a resource, as the end of a refusal.
+func acceptance(state *cluster.State, id string) string {
+	v := state.Agreed().ServiceOf(id)
+	if v == nil {
+		return ""
+	}
+	return "; to accept it, run 'ha resource cleanup " + v.ID + "'"
 }

@@ -12,6 +12,7 @@ import (
 
 // Footprint is what systemd knows of the storage of a unit and its parts.
 type Footprint struct {
+	Units       []string // its own name, followed by those of its parts
 	Directories []string // that it is configured to write to, or that have its name; they may not exist
 	Users       []string // that systemd starts it as
 	PIDs        []int
@@ -28,7 +29,7 @@ func (a *Agent) Footprint(ctx context.Context, name string) (f Footprint, err er
 		return f, err
 	}
 	p, text := units[0].properties, units[0].text
-	f = Footprint{Command: commandOf(p), What: text("What"), Where: text("Where"), Type: text("Type"), Options: text("Options")}
+	f = Footprint{Units: namesOf(units), Command: commandOf(p), What: text("What"), Where: text("Where"), Type: text("Type"), Options: text("Options")}
 	if micros, _ := p["InactiveExitTimestamp"].(uint64); micros > 0 {
 		f.Started = time.UnixMicro(int64(micros))
 	}

@@ -18,8 +18,7 @@ import (
 var _ plugin.Finder = (*Agent)(nil)
 
 // Prepare checks that systemd can load the unit and those that it requires, and that its programs,
-// environment files and working directory exist. A wrapper needs the parts that it runs on another node.
-// Prepare runs none of the unit's commands.
+// environment files and working directory exist. It runs none of the unit's commands.
 func (a *Agent) Prepare(ctx context.Context, op event.Operation) (problems []cluster.AgentProblem) {
 	s, err := a.withParts(ctx, Unit(op.Agent.Type))
 	if err != nil {
@@ -30,7 +29,7 @@ func (a *Agent) Prepare(ctx context.Context, op event.Operation) (problems []clu
 			problems = append(problems, a.prepareUnit(ctx, m.name, m.properties)...)
 		}
 	}
-	return append(problems, a.missingParts(op.Resource, s)...)
+	return problems
 }
 
 func (a *Agent) prepareUnit(ctx context.Context, unit string, properties map[string]any) (problems []cluster.AgentProblem) {

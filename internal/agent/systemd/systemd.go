@@ -27,10 +27,6 @@ type Options struct {
 	Changed    func()                     // Upgrading may have changed; it must not block
 	Granted    func(event.Operation) bool // whether this node may start the instance again in place; may be nil
 	IsResource func(unit string) bool     // whether the configuration names a unit; may be nil
-
-	// ConditionElsewhere returns the other node that reports the units of a resource, and its report.
-	// It may be nil, and otherwise needs IsResource.
-	ConditionElsewhere func(resource string) (node string, c cluster.ResourceCondition)
 }
 
 // Agent runs the operations of class systemd. It connects when it is first needed.
@@ -52,7 +48,7 @@ type Agent struct {
 	upgrades   map[string]upgrade   // the latest of each resource
 	reloads    map[string]ownReload // the latest of each unit
 
-	conditions map[string]cluster.ResourceCondition // by resource; mu guards it too
+	withoutProcess map[string]bool // by resource; mu guards it too
 }
 
 // New returns the agent. One that runs no operations needs no options.
@@ -60,8 +56,8 @@ func New(o Options) *Agent {
 	a := &Agent{
 		o: o, connecting: make(chan struct{}, 1),
 		watched: map[string]string{}, endedByJob: map[string]bool{}, lifted: map[string]bool{}, upgrades: map[string]upgrade{},
-		conditions: map[string]cluster.ResourceCondition{},
-		reloads:    map[string]ownReload{},
+		withoutProcess: map[string]bool{},
+		reloads:        map[string]ownReload{},
 	}
 	a.life, a.end = context.WithCancel(context.Background())
 	return a
@@ -224,7 +220,7 @@ func (a *Agent) resetFailed(ctx context.Context, unit string) {
 
 func (a *Agent) stop(ctx context.Context, op event.Operation, unit string) event.Result {
 	a.watch(op.Name, nil)
-	a.noteCondition(op.Resource, nil)
+	a.noteProcesses(op.Resource, nil)
 	a.endUpgrade(op.Resource, unit)
 	s, err := a.withParts(ctx, unit)
 	if err != nil {
@@ -294,7 +290,6 @@ func (a *Agent) monitor(ctx context.Context, op event.Operation, unit string) ev
 	}
 	a.watch(op.Name, nil)
 	if op.Interval == 0 && !s.partlyRuns() { // no stop follows such a probe
-		a.noteCondition(op.Resource, nil)
 		if err := a.unhold(unit); err != nil {
 			return failed(err)
 		}
@@ -318,7 +313,7 @@ func (a *Agent) foundRunning(ctx context.Context, op event.Operation, s service)
 		_ = a.ensureDropIn(ctx, s[0])
 	}
 	a.watch(op.Name, s)
-	a.noteCondition(op.Resource, s)
+	a.noteProcesses(op.Resource, s)
 	s.noteRunningParts()
 	if fault := s.fault(); fault != "" {
 		return event.Result{Code: cluster.CodeDegraded, Reason: fault + "; start or disable it"}

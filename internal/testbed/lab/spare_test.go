@@ -97,26 +97,46 @@ printf '[Unit]\nPartOf=db.service\n[Service]\nExecStart=/bin/sleep infinity\n' >
 systemctl daemon-reload`
 	}
 	for _, host := range l.Nodes() {
-		labtest.Shell(t, l, host, wants("old"))
+		labtest.Shell(t, l, host, "mount -t tmpfs none /mnt; "+wants("old"))
 	}
 	must(t, l.Form(t.Context(), "patient"))
-	must(t, l.Apply(t.Context(), l.BaseConfig("patient")+`resource "db" { agent = "systemd:db" }`))
+	must(t, l.Apply(t.Context(), l.BaseConfig("patient")+`
+resource "disk" { agent = "ocf:heartbeat:Dummy" } # stands for what provides /mnt
+resource "db" {
+  agent = "systemd:db"
+  meta  = { data = "/mnt" }
+}
+group "data" { members = ["disk", "db"] }
+`))
 	await := func(command string) {
 		t.Helper()
-		_, err := l.Await(t.Context(), 6*time.Minute, command, func(*client.Status) bool {
+		labtest.Eventually(t, patience, command, func() bool {
 			return labtest.Shell(t, l, "host1", "{ "+command+"; } >/dev/null 2>&1 || echo not yet") == ""
 		})
-		must(t, err)
 	}
-	labtest.Shell(t, l, "host1", "ha wait db started; ha resource move db host1; ha wait; ha ready")
+	await("ha is data started")
+	labtest.Shell(t, l, "host1", "ha resource move data host1; ha wait")
 
-	labtest.Shell(t, l, "host1", "ha resource stop db; ha wait; "+wants("new")+"; ha resource start db; ha wait db started; systemctl is-active db@new")
-	const lacks = "db.service lacks the part db@new.service, which runs on host1"
-	await("ha ready | grep '" + lacks + "'")
-	await("ha status | grep 'db is at risk.*" + lacks + "'")
-	labtest.Shell(t, l, "host1", "! ha resource move db host2")
+	labtest.Shell(t, l, "host1", "ha maintenance on; ha wait; systemctl stop db@old; "+wants("new")+"; systemctl start db@new; ha maintenance off; ha wait")
+	const differs = "its unit has the part db@old.service"
+	await("ha ready | grep '" + differs + "'")
+	await("ha status | grep 'data is at risk.*" + differs + "'")
+	labtest.Shell(t, l, "host1", "! ha resource move data host2")
+
+	t.Log("not even the last resort starts the former part")
+	labtest.Shell(t, l, "host1", "ha node standby host1 --wait 0")
+	await("ha events | grep 'start of db failed on host2.*" + differs + "'")
+	labtest.Shell(t, l, "host2", "! systemctl is-active db@old")
+	labtest.Shell(t, l, "host1", "ha node online host1")
+	await("ha is data started && systemctl is-active db@new")
 
 	labtest.Shell(t, l, "host2", wants("new"))
-	labtest.Shell(t, l, "host1", "ha resource move db host2; ha wait; ha ready")
+	labtest.Shell(t, l, "host1", "ha resource cleanup data; ha wait; ha resource move data host2; ha wait")
 	labtest.Shell(t, l, "host2", "systemctl is-active db@new")
+
+	t.Log("a spare must have a new part too, but a part that is dropped prevents no start")
+	labtest.Shell(t, l, "host2", wants("new.service db@extra")+"; systemctl start db@extra")
+	await("ha ready | grep 'its unit lacks the part db@extra.service'")
+	labtest.Shell(t, l, "host2", "ha resource stop data; ha wait; "+wants("new")+"; ha resource start data")
+	await("ha is data started && ha ready")
 }
