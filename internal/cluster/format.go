@@ -104,5 +104,6 @@ const (
 	FormatServiceNews    = 19 // alerts can select services, and each move of a service is an event
 	FormatSoleRestarts   = 19 // the restart of a sole instance is rejected if another one has started since
 	FormatUnitParts      = 19 // a storage record has the parts of a wrapper unit
+	FormatKeptPorts      = 19 // only a cleanup forgets which ports used to work, and a probe does not
 	FormatVRRPMoves      = 19 // a move of a VRRP address stops speakers, and ends with its transition
 )

@@ -139,14 +139,16 @@ func (m *Member) lastingAttributes() (kept []NVPair) {
 	return kept
 }
 
-// cleanUpReports applies the cleanup of a resource ("": all) to the reports of all nodes.
-func (a *applier) cleanUpReports(resource string) {
+// cleanUpReports applies a cleanup or a probe to the reports of all nodes.
+func (a *applier) cleanUpReports(c *HistoryForget) {
+	// A probe follows manual work, which may have closed a port that used to work.
+	keepsPorts := !c.Failcount && a.s.FormatInUse() >= FormatKeptPorts
 	for _, kind := range reportKinds {
 		switch {
-		case kind.is(cleanupDeletesByEndpoint):
-			a.deleteEndpointReports(kind, resource)
+		case kind.is(cleanupDeletesByEndpoint) && !keepsPorts:
+			a.deleteEndpointReports(kind, c.Resource)
 		case kind.is(cleanupMarksClaim):
-			a.cleanUpClaims(resource)
+			a.cleanUpClaims(c.Resource)
 		}
 	}
 }

@@ -265,6 +265,8 @@ func TestThePastOutlastsRebootsButNoCleanup(t *testing.T) {
 		w.elect("a")
 		w.expect(5, "closed: closed closed")
 	}
+	w.apply(cluster.Command{Forget: &cluster.HistoryForget{Resource: "web", Requested: "root"}}) // a probe
+	w.expect(failAfter, "closed: closed closed")
 	w.apply(cluster.Command{Forget: &cluster.HistoryForget{Resource: "web", Failcount: true, Requested: "root"}})
 	w.expect(failAfter, "unverified: unverified unverified")
 
