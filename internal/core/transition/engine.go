@@ -21,8 +21,8 @@ type Engine struct {
 	busy     map[place]string  // operations in flight of which nothing but their name is known
 	notified []*order          // post-notifications that were carried out, since the last complete walk
 	deeds    []deed            // that others have to be told of
-	shelved  []deed            // see shelve
 	untold   []end             // likewise
+	shelved  []deed            // that a plan was about to undo
 	fresh    map[place]bool    // instances, by resource, that were told of no coming promotion since their start
 	proposed map[cluster.Incarnation]proposal
 	state    *cluster.State
