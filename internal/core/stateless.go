@@ -53,9 +53,13 @@ func (c *Core) hasAppliedRemoval() bool {
 // reclassified resources. Without the records of its boot, only a probe can tell.
 func (c *Core) hasUnreported() bool {
 	m, resources := c.state.Member(c.self.Node), c.state.Reclassified.Resources
+	var histories []cluster.ResourceHistory // until this daemon has reported, the log has those of a former one
+	if m != nil && m.Incarnation == c.self && m.Reported {
+		histories = m.History
+	}
 	isUnprobed := func(id string) bool {
 		isOf := func(h cluster.ResourceHistory) bool { return cluster.ConfiguredID(h.ID) == id }
-		return m != nil && c.state.Config.FindResource(id) != nil && !slices.ContainsFunc(m.History, isOf)
+		return c.state.Config.FindResource(id) != nil && !slices.ContainsFunc(histories, isOf)
 	}
 	return c.executor.Unreported(resources) || c.executor.BeganLost() && slices.ContainsFunc(resources, isUnprobed)
 }

@@ -615,6 +615,29 @@ func TestASpeakerOfALoneNodeIsReportedAfterTheChange(t *testing.T) {
 	})
 }
 
+// The log still shows the speaker as stopped, which a former daemon has reported.
+func TestAnOldHistoryIsNoProbeOfASpeaker(t *testing.T) {
+	play(t, site(3), func(s *stage) {
+		n := s.next(s.leader())
+		s.drain(s.host(n).name, 20*time.Second)
+		s.isolate(n)
+		s.await(30, "its standby ends, and it serves", s.servesSite(n))
+		s.wish(s.leader(), apply(s.fencedAddress()))
+		s.pass(5)
+		h := s.host(n)
+		s.holdNext("monitor", h)
+		h.kill()
+		h.loseRecords(true)
+		delete(h.agents.record, addressName) // only the site is found by its process
+		s.startAgain(h, 0)
+		s.heal(n)
+		s.pass(3) // the node catches up with the log, while its report waits for the site's probe
+		s.release(h, "monitor")
+		s.await(60, "the address runs once", func() bool { return s.agreedState().Reclassified == nil && len(s.truth.Owners(addressName)) == 1 })
+		s.wish(s.leader(), apply(s.shape.config()))
+	})
+}
+
 func TestAChangeOfTakeoverWaitsForAStartingSpeaker(t *testing.T) {
 	play(t, site(2), func(s *stage) {
 		s.holdNext("start", s.host(2))
