@@ -135,6 +135,8 @@ type StorageRecord struct {
 	Accounts map[string]string `json:"accounts,omitempty"`
 	// Parts are those of a wrapper unit. Another part may open other data on the same disk (FormatUnitParts).
 	Parts []string `json:"parts,omitempty"`
+	// PartsOf is the node whose unit had them. The other nodes are compared with it.
+	PartsOf string `json:"parts_of,omitempty"`
 	// MountedTwice is a node that had the disk mounted at the same time as another one. As a command,
 	// a record with it changes nothing else.
 	MountedTwice string `json:"mounted_twice,omitempty"`
@@ -158,7 +160,8 @@ func (a *applier) recordStorage(c *StorageRecord) *Rejection {
 	if c.MountedTwice != "" {
 		r.MountedTwice = c.MountedTwice
 	} else {
-		r.FileSystems, r.Accounts, r.Parts = c.FileSystems, c.Accounts, c.Parts
+		r.FileSystems, r.Accounts = c.FileSystems, c.Accounts
+		r.Parts, r.PartsOf = c.Parts, c.PartsOf
 	}
 	a.dropStorage(func(old StorageRecord) bool { return old.Resource == r.Resource })
 	a.s.Storage = append(a.s.Storage, r)

@@ -103,7 +103,7 @@ func (in *inspection) asHolder() {
 		}
 	}
 	if in.Identify && in.usesStorage() && (in.found.Mounted || in.Mount == nil) && in.found.Unshared == nil {
-		in.found.Record = cluster.StorageRecord{Resource: in.Resource, FileSystems: identities, Parts: in.parts(in.Unit)}
+		in.found.Record = cluster.StorageRecord{Resource: in.Resource, FileSystems: identities}
 		in.found.Record.Accounts = accountsOf(slices.Concat(in.Unit.Users, []string{in.User}), in.Data)
 	}
 	if in.FindData {

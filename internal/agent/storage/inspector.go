@@ -162,7 +162,9 @@ func (i *Inspector) inspectHeld(ctx context.Context, t task, w *watch) {
 	if err != nil {
 		return
 	}
-	if !t.Identify {
+	if t.Identify {
+		found.Record.Parts, found.Record.PartsOf = t.partsToRecord(i.host.State(), i.host.Node)
+	} else {
 		found.Record = w.Record
 	}
 	if !t.FindData {
@@ -181,7 +183,11 @@ func (i *Inspector) inspectSpare(ctx context.Context, t task, w *watch) {
 		w.Verified, w.Unverified = false, err.Error()
 		return
 	}
-	if why := cmp.Or(i.compareParts(ctx, t)); why != "" {
+	foreign, missing, err := i.compareParts(ctx, t)
+	if err != nil {
+		found.Unverified, found.Verified = cmp.Or(found.Unverified, err.Error()), false
+	}
+	if why := cmp.Or(foreign, missing); why != "" {
 		found.Obstacle, found.Verified = cmp.Or(found.Obstacle, why), false
 	}
 	w.findings = found
@@ -288,10 +294,11 @@ func (w watch) newRecord(state *cluster.State, m *cluster.Member) *cluster.Stora
 	id := w.Record.Resource
 	old := cluster.StorageRecordOf(state, id)
 	if state.FormatInUse() < cluster.FormatUnitParts {
-		w.Record.Parts = nil
+		w.Record.Parts, w.Record.PartsOf = nil, ""
 	}
 	sameStorage := maps.Equal(old.FileSystems, w.Record.FileSystems) && maps.Equal(old.Accounts, w.Record.Accounts)
-	if id == "" || sameStorage && slices.Equal(old.Parts, w.Record.Parts) {
+	sameParts := slices.Equal(old.Parts, w.Record.Parts) && old.PartsOf == w.Record.PartsOf
+	if id == "" || sameStorage && sameParts {
 		return nil
 	}
 	alone := slices.Equal(state.ActiveOn(state.Config.FindResource(id)), []string{m.Name})

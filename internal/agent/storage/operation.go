@@ -87,7 +87,11 @@ func (i *Inspector) start(ctx context.Context, state *cluster.State, t task, for
 	if found.Obstacle != "" {
 		return refusal(found.Obstacle)
 	}
-	if foreign, _ := i.compareParts(ctx, t); foreign != "" { // a missing part may just have been dropped
+	foreign, _, err := i.compareParts(ctx, t) // without a missing part, the others can still serve
+	if err != nil {
+		return refusal(err.Error())
+	}
+	if foreign != "" {
 		return refusal(foreign + acceptance(state, t.Resource))
 	}
 	if found.Mounted && former.Stray != "" && t.Record.MountedTwice != "" {

@@ -5,33 +5,50 @@ import (
 	"fmt"
 	"slices"
 
-	"linuxha/internal/agent/systemd"
+	"linuxha/internal/cluster"
 )
 
 // Each part of a wrapper unit may have its own directory on the shared storage, as each instance of
 // PostgreSQL has. A node with other parts would then serve other data from the right disk.
 
-// parts returns those of a wrapper unit, or the recorded ones if systemd has not answered.
-func (t task) parts(unit systemd.Footprint) []string {
-	if unit.Units == nil {
-		return t.Record.Parts
+// partsToRecord returns the parts of a unit that serves on self, and the node whose they are. A node
+// that only lacks some of another member's parts keeps that record: it is the one that is incomplete.
+func (t task) partsToRecord(state *cluster.State, self string) (parts []string, node string) {
+	old := t.Record
+	if t.Unit.Units == nil { // systemd has not answered
+		return old.Parts, old.PartsOf
 	}
-	return unit.Units[1:]
+	here := t.Unit.Units[1:]
+	ofAnotherMember := old.PartsOf != self && state.Member(old.PartsOf) != nil
+	onlyLacksSome := len(here) < len(old.Parts) && firstNotIn(here, old.Parts) == ""
+	switch {
+	case ofAnotherMember && onlyLacksSome:
+		return old.Parts, old.PartsOf
+	case len(here) == 0:
+		return nil, ""
+	}
+	return here, self
 }
 
-// compareParts describes a part that the unit has here but did not last serve with, and one that it lacks here.
-func (i *Inspector) compareParts(ctx context.Context, t task) (foreign, missing string) {
-	if len(t.Record.Parts) == 0 {
-		return "", ""
+// compareParts describes a part that the unit has here but did not last serve with, and one that it
+// lacks here. A change on the recorded node is the administrator's, who has converted the data there.
+func (i *Inspector) compareParts(ctx context.Context, t task) (foreign, missing string, err error) {
+	recorded, node := t.Record.Parts, t.Record.PartsOf
+	if len(recorded) == 0 || node == i.host.Node || !t.use.Agent.MayBeUnit() {
+		return "", "", nil
 	}
-	here := t.parts(i.footprint(ctx, t.use.Agent))
-	if part := firstNotIn(here, t.Record.Parts); part != "" {
-		foreign = fmt.Sprintf("its unit has the part %s, with which it did not last serve, and which may open outdated data", part)
+	unit, err := i.host.Footprint(ctx, t.use.Agent.Type)
+	if err != nil {
+		return "", "", fmt.Errorf("cannot read the parts of its unit: %w", err)
 	}
-	if part := firstNotIn(t.Record.Parts, here); part != "" {
-		missing = fmt.Sprintf("its unit lacks the part %s, with which it last served", part)
+	here := unit.Units[1:]
+	if part := firstNotIn(here, recorded); part != "" {
+		foreign = fmt.Sprintf("its unit has the part %s, which it did not have on %s, and which may open outdated data", part, node)
 	}
-	return foreign, missing
+	if part := firstNotIn(recorded, here); part != "" {
+		missing = fmt.Sprintf("its unit lacks the part %s, which it had on %s", part, node)
+	}
+	return foreign, missing, nil
 }
 
 func firstNotIn(these, those []string) string {

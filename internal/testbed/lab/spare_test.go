@@ -134,9 +134,19 @@ group "data" { members = ["disk", "db"] }
 	labtest.Shell(t, l, "host1", "ha resource cleanup data; ha wait; ha resource move data host2; ha wait")
 	labtest.Shell(t, l, "host2", "systemctl is-active db@new")
 
-	t.Log("a spare must have a new part too, but a part that is dropped prevents no start")
+	t.Log("a spare must have a new part too")
 	labtest.Shell(t, l, "host2", wants("new.service db@extra")+"; systemctl start db@extra")
 	await("ha ready | grep 'its unit lacks the part db@extra.service'")
-	labtest.Shell(t, l, "host2", "ha resource stop data; ha wait; "+wants("new")+"; ha resource start data")
+
+	t.Log("a failover to the incomplete spare does not lock the complete host out")
+	labtest.Shell(t, l, "host1", "ha node standby host2 --wait 0")
+	await("ha is data started && systemctl is-active db@new")
+	labtest.Shell(t, l, "host1", "ha node online host2; ha wait; ha resource move data host2; ha wait")
+	labtest.Shell(t, l, "host2", "systemctl is-active db@extra")
+
+	t.Log("a part that is replaced while the unit is stopped starts on that host, and not the former one on the spare")
+	labtest.Shell(t, l, "host2", "ha resource clear data; ha resource stop db; ha wait; "+wants("newer")+"; ha resource start db; ha wait; systemctl is-active db@newer")
+	await("ha ready | grep 'its unit has the part db@new.service'")
+	labtest.Shell(t, l, "host1", wants("newer"))
 	await("ha is data started && ha ready")
 }
