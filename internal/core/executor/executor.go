@@ -80,7 +80,8 @@ func (x *Executor) Begin(now event.Time, rec event.Recorded) {
 		return
 	}
 	x.begun = true
-	x.lost, x.beganLost = rec.Lost, rec.Lost
+	x.lost = rec.Lost
+	x.beganLost = rec.Lost
 	for _, op := range rec.Active {
 		r := x.resource(op.Name, true)
 		r.adopt(op)
