@@ -182,6 +182,18 @@ func (h *Host) pullImages(s *cluster.State) (reports []cluster.ImageReport) {
 	return reports
 }
 
+// pulls reports whether a host waits for the registry. That is not the cluster's time.
+func (w *World) pulls() bool {
+	for _, h := range w.hosts {
+		for _, done := range h.pulled {
+			if w.now < done {
+				return true
+			}
+		}
+	}
+	return false
+}
+
 // ip is the host's own address on the clients' network.
 func (h *Host) ip() netip.Addr { return netip.AddrFrom4([4]byte{10, 0, 0, byte(11 + h.index)}) }
 

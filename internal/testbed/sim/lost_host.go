@@ -159,17 +159,36 @@ func (w *World) doTask(f Fault, healthy []*Host) {
 		w.awaitKnownProblems(h)
 		h.order(client.Order{Do: "reboot", For: stepLimit})
 		w.run(w.now + 2*time.Second)
-		w.awaitEach(healthy, workflowLimit, "end the rolling reboot", func(h *Host) bool { return h.answers() && h.daemon.state.Reboot == nil })
+		w.awaitEach(healthy, workflowLimit, "end the rolling reboot", (*Host).hasEndedReboot)
 	default:
 		w.beginRequest(f, h)
 		w.run(w.now + f.For + 2*time.Second) // by then a ban or a standby has ended
 	}
 }
 
+// hasEndedReboot also accepts a halt at the source of a migration whose target is lost. The lost host may
+// run that guest, so it could start nowhere else, and the reboot would cause an outage.
+func (h *Host) hasEndedReboot() bool {
+	if !h.answers() {
+		return false
+	}
+	s := h.daemon.state
+	if s.Reboot == nil {
+		return true
+	}
+	pinsGuest := func(g cluster.Grant) bool {
+		return len(g.Holders) == 2 && g.Holders[0].Node == s.Reboot.Node && s.Member(g.Holders[1].Node).State == cluster.NodeLost
+	}
+	return !s.Reboot.Active() && slices.ContainsFunc(s.Grants, pinsGuest)
+}
+
 // awaitKnownProblems lets the cluster notice the loss, and that its fence device fails. Any critical
 // problem that first appears during a rolling reboot halts it.
 func (w *World) awaitKnownProblems(h *Host) {
 	w.run(w.now + 5*time.Second)
+	isOffline := func(m cluster.Member) bool { return m.State != cluster.NodeOnline }
+	// After a blackout, the nodes first wait for the missing one to boot.
+	w.until(time.Minute, time.Second, func() bool { return h.answers() && slices.ContainsFunc(h.daemon.state.Members, isOffline) })
 	if !w.shape.Fencing {
 		return
 	}

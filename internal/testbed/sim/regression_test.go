@@ -164,6 +164,9 @@ func TestRegressionLostHostSeeds(t *testing.T) {
 		{905500149, "an update halts because a dead node is declared lost during its turn"},
 		{905500323, "a rolling reboot waits for the vote of the lost witness"},
 		{905500463, "the administrator stops a witness whose daemon has not started yet"},
+		{179915786510136, "a rolling reboot begins after a blackout, before the dead node is declared lost"},
+		{179915786510697, "a rolling reboot halts at a guest whose grant names the lost node"},
+		{179915786510916, "the returning node has to pull an image"},
 	} {
 		t.Run(s.name, func(t *testing.T) {
 			t.Parallel()

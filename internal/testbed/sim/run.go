@@ -330,7 +330,7 @@ func (w *World) recover() time.Duration {
 		}
 		began = max(began, w.started, w.forced) // before, it was for a host to boot, or for people to act
 		// After a blackout, that wait shows only once there is a leader.
-		if w.spares() || w.awaitsFormerCall(healed) || w.holdsLinks(healed) || w.workflow() != "" {
+		if w.spares() || w.awaitsFormerCall(healed) || w.holdsLinks(healed) || w.pulls() || w.workflow() != "" {
 			began = w.now
 		}
 		return w.well() == ""
