@@ -86,6 +86,8 @@ func (o *proposal) resumeInterrupted(unit string) error {
 		fmt.Fprintf(o.progress(), "The copy of the data of %s was interrupted. It first starts again on %s.\n", unit, move.Node)
 		return o.resume(ctx, move)
 	}
+	// The service may still be starting. If that does not end, the inspection says why.
+	waitFor(o.cmd, protectTime, pendingWork())
 	return nil
 }
 
