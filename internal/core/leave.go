@@ -154,7 +154,9 @@ func (c *Core) sayWhatStays() {
 func (c *Core) followLife() {
 	m := c.state.Member(c.self.Node)
 	if m == nil {
-		if c.hasAppliedRemoval() && !c.executor.RunsStateless() { // otherwise keepStateless comes back
+		// The next daemon has to find the removal on the disk, or it would start the stateless resources.
+		mayForget := c.state.Agreed().HasStateless() && c.raft.Settled() < c.state.Index && c.disk.failed == nil
+		if c.hasAppliedRemoval() && !c.executor.RunsStateless() && !mayForget { // otherwise keepStateless comes back
 			c.exit(event.Exit{Code: 1, Reason: fmt.Sprintf("%s was removed from the cluster", c.self.Node)})
 		}
 		return

@@ -235,6 +235,7 @@ func TestRegressionCleanupsAndLostRecords(t *testing.T) {
 		options Options
 	}{
 		{failed{179915212210083, "a reclassification ends before a node without records has probed its speaker"}, Options{Length: length}},
+		{failed{179916145820674, "a removed node exits before its disk has the removal, and its next daemon starts the speaker"}, Options{Length: length}},
 		{failed{179915212210298, "a start ends after the cleanup of an instance that no device could fence"}, Options{Length: length}},
 		{failed{179915212210758, "a cleanup keeps a new primary that was to be demoted, and nobody is notified"}, Options{Length: length, Tiebreaker: true}},
 		{failed{179915212210002, "the status is checked before a daemon has tried its failed disk again"}, Options{Length: length, Volume: true}},
