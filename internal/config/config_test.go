@@ -261,6 +261,11 @@ func FuzzParse(f *testing.F) {
 		if err != nil {
 			t.Fatalf("the printed form is refused: %v\n%s", err, Format(cfg))
 		}
+		if changes := Diff(cfg, again); len(changes) > 0 {
+			t.Fatalf("applying the printed form is a change: %v\n%s", changes, Format(cfg))
+		}
+		sortFenceParams(cfg)
+		sortFenceParams(again)
 		if a, b := canonicalJSON(t, cfg), canonicalJSON(t, again); a != b {
 			t.Fatalf("the printed form means something else:\n%s\n%s\n%s", Format(cfg), a, b)
 		}
@@ -268,6 +273,15 @@ func FuzzParse(f *testing.F) {
 			t.Fatalf("printed\n%s\nwhich the library would lay out\n%s", Format(cfg), want)
 		}
 	})
+}
+
+// sortFenceParams is needed because some parameters of a device are printed as options, which are read last.
+func sortFenceParams(cfg *cluster.Config) {
+	for _, r := range cfg.Resources {
+		if r.Agent.IsFence() && len(r.Params) > 0 {
+			slices.SortStableFunc(r.Params[0].Pairs, func(a, b cluster.NVPair) int { return strings.Compare(a.Name, b.Name) })
+		}
+	}
 }
 
 func canonicalJSON(t *testing.T, cfg *cluster.Config) string {

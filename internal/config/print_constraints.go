@@ -68,7 +68,8 @@ func (p *printer) locationConstraint(l *cluster.Location) {
 	p.str("discovery", l.Discovery)
 	p.str("score", l.Score)
 	rules := l.Rules
-	if len(rules) == 1 && rules[0].ID == "" && rules[0].Ref == "" && rules[0].Role == "" && l.Score == "" {
+	isPlainRule := len(rules) == 1 && rules[0].ID == "" && rules[0].Ref == "" && rules[0].Role == "" && FormatRule(&rules[0]) != ""
+	if isPlainRule && l.Score == "" {
 		p.str("score", rules[0].Score)
 		p.str("score_attribute", rules[0].ScoreAttribute)
 		p.attr("rule", quote(FormatRule(&rules[0])))
@@ -81,8 +82,8 @@ func (p *printer) locationConstraint(l *cluster.Location) {
 		p.str("score", r.Score)
 		p.str("score_attribute", r.ScoreAttribute)
 		p.low("role", r.Role)
-		if r.Ref == "" {
-			p.attr("when", quote(FormatRule(r)))
+		if when := FormatRule(r); r.Ref == "" && when != "" {
+			p.attr("when", quote(when))
 		}
 		p.end()
 	}
