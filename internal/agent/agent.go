@@ -155,7 +155,12 @@ func (r *Runner) open(gone bool) (err error) {
 		return err
 	}
 	r.host = r.newHost()
-	r.systemd = systemd.New(systemd.Options{Notices: r.host.MonitorNow, Changed: r.host.NoteFinding, Granted: o.Granted, IsResource: r.ConfiguresUnit})
+	r.systemd = systemd.New(systemd.Options{
+		Notices:    r.host.MonitorNow,
+		Changed:    r.host.NoteFinding,
+		Granted:    o.Granted,
+		IsResource: r.ConfiguresUnit,
+	})
 	if o.Checks != nil {
 		o.Checks.FollowUpgrades(r.upgrading)
 	}

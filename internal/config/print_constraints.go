@@ -68,8 +68,7 @@ func (p *printer) locationConstraint(l *cluster.Location) {
 	p.str("discovery", l.Discovery)
 	p.str("score", l.Score)
 	rules := l.Rules
-	isPlainRule := len(rules) == 1 && rules[0].ID == "" && rules[0].Ref == "" && rules[0].Role == "" && FormatRule(&rules[0]) != ""
-	if isPlainRule && l.Score == "" {
+	if len(rules) == 1 && l.Score == "" && needsNoBlock(&rules[0]) {
 		p.str("score", rules[0].Score)
 		p.str("score_attribute", rules[0].ScoreAttribute)
 		p.attr("rule", quote(FormatRule(&rules[0])))
@@ -89,6 +88,13 @@ func (p *printer) locationConstraint(l *cluster.Location) {
 	}
 	p.resourceSets(l.Sets)
 	p.end()
+}
+
+// needsNoBlock reports whether the option rule can express a location's rule.
+func needsNoBlock(r *cluster.Rule) bool {
+	isAnonymous := r.ID == "" && r.Ref == ""
+	hasCondition := FormatRule(r) != ""
+	return isAnonymous && hasCondition && r.Role == ""
 }
 
 func (p *printer) resourceSets(sets []cluster.ResourceSet) {

@@ -52,16 +52,25 @@ func (c *Core) hasAppliedRemoval() bool {
 // hasUnreported reports whether the log may lack something that this node has done with the
 // reclassified resources. Without the records of its boot, only a probe can tell.
 func (c *Core) hasUnreported() bool {
-	m, resources := c.state.Member(c.self.Node), c.state.Reclassified.Resources
-	var histories []cluster.ResourceHistory // until this daemon has reported, the log has those of a former one
-	if m != nil && m.Incarnation == c.self && m.Reported {
-		histories = m.History
+	resources := c.state.Reclassified.Resources
+	if c.executor.Unreported(resources) {
+		return true
 	}
-	isUnprobed := func(id string) bool {
-		isOf := func(h cluster.ResourceHistory) bool { return cluster.ConfiguredID(h.ID) == id }
-		return c.state.Config.FindResource(id) != nil && !slices.ContainsFunc(histories, isOf)
+	return c.executor.BeganLost() && slices.ContainsFunc(resources, c.isUnprobed)
+}
+
+// isUnprobed reports whether the log has no result of this daemon for a configured resource.
+func (c *Core) isUnprobed(id string) bool {
+	if c.state.Config.FindResource(id) == nil {
+		return false
 	}
-	return c.executor.Unreported(resources) || c.executor.BeganLost() && slices.ContainsFunc(resources, isUnprobed)
+	m := c.state.Member(c.self.Node)
+	hasReported := m != nil && m.Incarnation == c.self && m.Reported
+	if !hasReported {
+		return true // the histories in the log are those of a former daemon
+	}
+	isOfResource := func(h cluster.ResourceHistory) bool { return cluster.ConfiguredID(h.ID) == id }
+	return !slices.ContainsFunc(m.History, isOfResource)
 }
 
 // reviewReclassified ends the wait of the resources that are no longer stateless, once no member

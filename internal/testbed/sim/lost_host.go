@@ -177,7 +177,11 @@ func (h *Host) hasEndedReboot() bool {
 		return true
 	}
 	pinsGuest := func(g cluster.Grant) bool {
-		return len(g.Holders) == 2 && g.Holders[0].Node == s.Reboot.Node && s.Member(g.Holders[1].Node).State == cluster.NodeLost
+		if len(g.Holders) != 2 {
+			return false
+		}
+		source, target := g.Holders[0].Node, g.Holders[1].Node
+		return source == s.Reboot.Node && s.Member(target).State == cluster.NodeLost
 	}
 	return !s.Reboot.Active() && slices.ContainsFunc(s.Grants, pinsGuest)
 }
@@ -187,8 +191,9 @@ func (h *Host) hasEndedReboot() bool {
 func (w *World) awaitKnownProblems(h *Host) {
 	w.run(w.now + 5*time.Second)
 	isOffline := func(m cluster.Member) bool { return m.State != cluster.NodeOnline }
+	knowsLoss := func() bool { return h.answers() && slices.ContainsFunc(h.daemon.state.Members, isOffline) }
 	// After a blackout, the nodes first wait for the missing one to boot.
-	w.until(time.Minute, time.Second, func() bool { return h.answers() && slices.ContainsFunc(h.daemon.state.Members, isOffline) })
+	w.until(time.Minute, time.Second, knowsLoss)
 	if !w.shape.Fencing {
 		return
 	}

@@ -330,7 +330,9 @@ func (w *World) recover() time.Duration {
 		}
 		began = max(began, w.started, w.forced) // before, it was for a host to boot, or for people to act
 		// After a blackout, that wait shows only once there is a leader.
-		if w.spares() || w.awaitsFormerCall(healed) || w.holdsLinks(healed) || w.pulls() || w.workflow() != "" {
+		waitsByDesign := w.spares() || w.awaitsFormerCall(healed) || w.holdsLinks(healed)
+		hasWork := w.pulls() || w.workflow() != ""
+		if waitsByDesign || hasWork {
 			began = w.now
 		}
 		return w.well() == ""
@@ -344,7 +346,8 @@ func (w *World) recover() time.Duration {
 	if ok && w.awaitShared() {
 		rested := w.now
 		ok = w.until(recoveryLimit, 100*time.Millisecond, func() bool {
-			if w.changing() || w.reporting() || w.fences() || w.unwritable() { // a cancelled call can reset a host as late as this
+			stateLags := w.reporting() || w.unwritable()
+			if w.changing() || stateLags || w.fences() { // a cancelled call can reset a host as late as this
 				rested = w.now
 			}
 			return w.now-rested >= 2*time.Second
@@ -570,5 +573,6 @@ func (h *Host) daemonSelf() cluster.Incarnation {
 
 // unwritable reports whether a daemon has yet to find that its disk works again. Its state is old until then.
 func (w *World) unwritable() bool {
-	return slices.ContainsFunc(w.hosts, func(h *Host) bool { return h.daemon != nil && h.daemon.local != nil && h.daemon.local.Disk.Failed })
+	hasFailedDisk := func(h *Host) bool { return h.daemon != nil && h.daemon.local != nil && h.daemon.local.Disk.Failed }
+	return slices.ContainsFunc(w.hosts, hasFailedDisk)
 }
