@@ -65,6 +65,9 @@ func (c *Core) offline(m *cluster.Member) {
 // sayWhatIsHeld raises an alarm about a leaving member whose services do not stop.
 func (c *Core) sayWhatIsHeld(m *cluster.Member, held []string) {
 	d := c.departureOf(m)
+	if c.engine.WorksOn(m.Name) { // A start that was under way at the plan gets its stop from a later one.
+		d.look = c.now.Mono + leavePatience
+	}
 	if c.now.Mono < d.look || c.now.Mono-d.since < leavePatience {
 		return
 	}

@@ -107,6 +107,16 @@ func (e *Engine) Ordered(node, instance, action string) bool {
 	return false
 }
 
+// WorksOn reports whether an operation is changing a resource on a node, or a stop is yet to come there.
+func (e *Engine) WorksOn(node string) bool {
+	for _, o := range e.orders {
+		if o.to.Node == node && o.changes() {
+			return true
+		}
+	}
+	return e.StopsOn(node)
+}
+
 // outstanding tells whether an operation of instance may be under way on node.
 func (e *Engine) outstanding(node, instance string) bool {
 	at := e.at(node, instance)

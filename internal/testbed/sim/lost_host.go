@@ -226,10 +226,15 @@ func (w *World) shutDown(hosts ...*Host) {
 	began := w.now
 	stopLimit := fencing + stopsWithin + 4*w.shape.slowest()
 	w.awaitEach(hosts, stopLimit, "stop its services", func(h *Host) bool {
-		return len(h.agents.running()) == 0 && !w.migrates()
+		return len(h.agents.running()) == 0 && !h.isStarting() && !w.migrates()
 	})
 	fencing = max(0, fencing-(w.now-began))
 	w.awaitEach(hosts, fencing+leavesWithin, "exit after its services have stopped", func(h *Host) bool { return h.daemon == nil })
+}
+
+// isStarting reports whether a start is under way on the host, which can be stopped only after it.
+func (h *Host) isStarting() bool {
+	return slices.ContainsFunc(h.agents.runs, func(r *agentRun) bool { return !r.ended && r.op.Action == "start" })
 }
 
 // migrates reports whether a migration is under way, whose source has yet to get its stop.

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"strings"
 	"testing"
 	"time"
 )
@@ -246,5 +247,16 @@ func TestRegressionCleanupsAndLostRecords(t *testing.T) {
 				t.Errorf("seed %d: %v", s.seed, b)
 			}
 		})
+	}
+}
+
+// A node is asked to leave during a slow start, and then migrates that service for longer than leavePatience.
+func TestRegressionNoAlarmWhileALeavingNodeWorks(t *testing.T) {
+	var trace strings.Builder
+	for _, b := range Run(179916854310803, Options{Length: 3 * time.Minute, LostHost: true, Trace: &trace}).Breaches {
+		t.Error(b)
+	}
+	if strings.Contains(trace.String(), "cannot leave") {
+		t.Error("an alarm asks the administrator to stop a service that the cluster is moving")
 	}
 }
