@@ -126,10 +126,11 @@ func (c *Core) keepLeaving() {
 		c.trace("no leader is reachable: this node stops its services by itself")
 		c.restrain()
 		c.takeExecutor()
-	case c.nothingRuns() && c.executor.Idle():
+	case !c.executor.Idle():
+	case c.nothingRuns():
 		c.exit(event.Exit{Reason: "stopped all services, but could not notify a leader"})
-	case c.executor.Idle() && c.executor.Lost(): // nobody is there who could say what to look for
-		c.exit(event.Exit{Reason: "stopped what is known here; the records of this boot were lost, so more may still be running"})
+	default: // Only a leader could say what to look for. The watchdog stays armed.
+		c.exit(event.Exit{Reason: "stopped what is known here; more may still be running, because the records of this boot were lost or a migration to this node is unconfirmed"})
 	}
 }
 
