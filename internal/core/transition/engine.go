@@ -185,7 +185,6 @@ func (e *Engine) propose(c cluster.Command) { e.out.Commands = append(e.out.Comm
 
 // Applied takes every newly applied State.
 func (e *Engine) Applied(now event.Time, s *cluster.State) {
-	granted := len(s.Grants) > 0 && (len(e.state.Grants) == 0 || &s.Grants[0] != &e.state.Grants[0])
 	old := e.state
 	e.now, e.state = now, s
 	e.noteFenced(old)
@@ -202,9 +201,9 @@ func (e *Engine) Applied(now event.Time, s *cluster.State) {
 	if e.walk != nil {
 		e.walk.grants.look = true
 		e.walk.partial = e.walk.partial || someoneJoins(s) || maintenanceEnds(old, s)
-		if granted {
-			e.releaseUnusedSince(old.NextGrant) // what an aborted transition had asked for may come only now
-		}
+		// A grant that an aborted transition asked for may come only now, and so may the end of a start
+		// that kept its promoted role in use.
+		e.releaseUnusedSince(old.NextGrant)
 	}
 	e.advance(now)
 }

@@ -168,6 +168,8 @@ func TestRegressionLostHostSeeds(t *testing.T) {
 		{179915786510136, "a rolling reboot begins after a blackout, before the dead node is declared lost"},
 		{179915786510697, "a rolling reboot halts at a guest whose grant names the lost node"},
 		{179915786510916, "the returning node has to pull an image"},
+		{179916917120177, "a promotion waits for a role that an aborted plan gave to a node whose start was under way"},
+		{179916917120481, "the leader dies after it has granted a migration, and the target never exits"},
 	} {
 		t.Run(s.name, func(t *testing.T) {
 			t.Parallel()
