@@ -111,7 +111,10 @@ func (w *World) workBesideLostHost(faults []Fault) {
 			lost = w.hosts[f.Host]
 			// A shutdown that precedes the loss leaves no third vote beside a fence device or a witness (SAFETY.md 5).
 			keepsQuorum = f.For >= f.At || !w.shape.Fencing && !w.shape.Witness
-			w.after(f.At, func() { w.loseHost(f) })
+			w.after(f.At, func() {
+				w.lostInItsTurn = lost.triesNewProcess()
+				w.loseHost(f)
+			})
 			w.run(w.now + f.For)
 			continue
 		}
@@ -125,6 +128,13 @@ func (w *World) workBesideLostHost(faults []Fault) {
 	for _, h := range w.hosts {
 		h.dead = false
 	}
+}
+
+// triesNewProcess reports whether a rolling restart has stopped the host's instance, and waits for the new one.
+func (h *Host) triesNewProcess() bool {
+	return h.answers() && slices.ContainsFunc(h.daemon.state.Restarts, func(x cluster.Restart) bool {
+		return x.Node == h.name && (x.Step == cluster.RestartStarting || x.Step == cluster.RestartSettling)
+	})
 }
 
 func (w *World) loseHost(f Fault) {
@@ -250,6 +260,7 @@ func (w *World) checkSiteRuns(f Fault, healthy []*Host) {
 
 // checkWorkEnds reports a breach unless the healthy nodes are online, and no restart or update is left to
 // do. An update of the only instance waits for the administrator, as it does beside a host that is off.
+// So does an update whose new process may have caused the loss.
 func (w *World) checkWorkEnds(f Fault, healthy []*Host) {
 	hasOneInstance := slices.ContainsFunc(healthy, (*Host).isWitness)
 	w.awaitEach(healthy, siteRunsWithin, "end its restarts and updates after "+f.Kind, func(h *Host) bool {
@@ -257,7 +268,8 @@ func (w *World) checkWorkEnds(f Fault, healthy []*Host) {
 			return false
 		}
 		s := h.daemon.state
-		return len(s.Restarts) == 0 && (len(s.Rollouts) == 0 || hasOneInstance)
+		isUnfinished := func(r cluster.Rollout) bool { return r.Halted == "" || !w.lostInItsTurn }
+		return len(s.Restarts) == 0 && (hasOneInstance || !slices.ContainsFunc(s.Rollouts, isUnfinished))
 	})
 	w.awaitEach(healthy, siteRunsWithin, "come online after "+f.Kind, func(h *Host) bool {
 		return h.answers() && h.daemon.local.Quorate && h.daemon.state.Member(h.name).State == cluster.NodeOnline

@@ -170,6 +170,7 @@ func TestRegressionLostHostSeeds(t *testing.T) {
 		{179915786510916, "the returning node has to pull an image"},
 		{179916917120177, "a promotion waits for a role that an aborted plan gave to a node whose start was under way"},
 		{179916917120481, "the leader dies after it has granted a migration, and the target never exits"},
+		{179916990730812, "an update halts because its node dies while the new process starts"},
 	} {
 		t.Run(s.name, func(t *testing.T) {
 			t.Parallel()
@@ -249,6 +250,13 @@ func TestRegressionCleanupsAndLostRecords(t *testing.T) {
 				t.Errorf("seed %d: %v", s.seed, b)
 			}
 		})
+	}
+}
+
+// The site hangs on a node in maintenance, which holds the address, while a lost node may run it too.
+func TestRegressionSiteFailsInMaintenanceBesideALostNode(t *testing.T) {
+	for _, b := range Run(179916990730029, Options{Length: 3 * time.Minute, Tiebreaker: true}).Breaches {
+		t.Error(b)
 	}
 }
 

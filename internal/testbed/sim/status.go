@@ -270,10 +270,17 @@ func (w *World) falseServices(v *status.View) (wrong []string) {
 	return wrong
 }
 
+// isLeftAlone reports whether a service, or the address through which clients reach it, is unmanaged.
+func isLeftAlone(v *status.View, x *client.ServiceStatus) bool {
+	return x.Unmanaged || slices.ContainsFunc(v.Services, func(address client.ServiceStatus) bool {
+		return address.Serves == x.ID && address.Unmanaged
+	})
+}
+
 // falseLevel compares the health level with what clients get.
 func (w *World) falseLevel(v *status.View) []string {
 	level := health.Of(v, nil).Level
-	down := slices.IndexFunc(v.Services, func(x client.ServiceStatus) bool { return x.Wanted && !x.Unmanaged && !w.serving(v, &x) })
+	down := slices.IndexFunc(v.Services, func(x client.ServiceStatus) bool { return x.Wanted && !isLeftAlone(v, &x) && !w.serving(v, &x) })
 	switch {
 	case level == client.LevelOK && !v.Quorate:
 		return []string{"its health is ok without quorum"}

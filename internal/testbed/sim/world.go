@@ -75,6 +75,8 @@ type World struct {
 
 	onOperation func(*Host, *event.Operation) // lets a scenario see what agents begin; may be nil
 	slowStops   bool                          // stops and demotions take seconds
+
+	lostInItsTurn bool // the lost host of Options.LostHost was trying a new process
 }
 
 // loss is when the newest state first had an incarnation for lost.
