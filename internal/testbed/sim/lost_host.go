@@ -238,8 +238,18 @@ func (w *World) shutDown(hosts ...*Host) {
 	w.awaitEach(hosts, stopLimit, "stop its services", func(h *Host) bool {
 		return len(h.agents.running()) == 0 && !h.isStarting() && !w.migrates()
 	})
+	if w.shape.Fencing && hosts[0].knowsNoLoss() { // The wait for the fencing begins with the declared loss.
+		w.until(leavesWithin, 100*time.Millisecond, func() bool { return !hosts[0].knowsNoLoss() })
+		began = w.now
+	}
 	fencing = max(0, fencing-(w.now-began))
 	w.awaitEach(hosts, fencing+leavesWithin, "exit after its services have stopped", func(h *Host) bool { return h.daemon == nil })
+}
+
+// knowsNoLoss reports whether the host's daemon runs, and considers no member lost.
+func (h *Host) knowsNoLoss() bool {
+	isLost := func(m cluster.Member) bool { return m.State == cluster.NodeLost }
+	return h.answers() && !slices.ContainsFunc(h.daemon.state.Members, isLost)
 }
 
 // isStarting reports whether a start is under way on the host, which can be stopped only after it.

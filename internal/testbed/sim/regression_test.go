@@ -171,6 +171,7 @@ func TestRegressionLostHostSeeds(t *testing.T) {
 		{179916917120177, "a promotion waits for a role that an aborted plan gave to a node whose start was under way"},
 		{179916917120481, "the leader dies after it has granted a migration, and the target never exits"},
 		{179916990730812, "an update halts because its node dies while the new process starts"},
+		{179917060040764, "a node leaves after a blackout, before the dead node is declared lost"},
 	} {
 		t.Run(s.name, func(t *testing.T) {
 			t.Parallel()
