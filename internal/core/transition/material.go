@@ -58,7 +58,7 @@ func (e *Engine) materialMember(o, n *cluster.Member, c *cluster.Config) bool {
 		return true
 	}
 	for _, x := range n.Arriving {
-		if o.Awaits(x.Resource) && !n.Awaits(x.Resource) && !e.migrating(x.Resource) {
+		if o.Awaits(x.Resource) && !n.Awaits(x.Resource) && !e.migratesTo(x.Resource, n.Name) {
 			return true // what has arrived has to be looked for
 		}
 	}
@@ -124,10 +124,10 @@ func materialGates(o, n *cluster.Member) bool {
 	return slices.ContainsFunc(o.Gates, differs) || slices.ContainsFunc(n.Gates, differs)
 }
 
-// migrating tells whether the plan under way migrates a resource.
-func (e *Engine) migrating(name string) bool {
+// migratesTo tells whether the plan under way migrates a resource to a node.
+func (e *Engine) migratesTo(name, node string) bool {
 	return e.walk != nil && e.walk.aborted == "" && e.walk.kinds[cluster.ActionMigrateTo] > 0 && slices.ContainsFunc(e.walk.steps, func(s step) bool {
-		return s.Kind == cluster.ActionMigrateTo && s.Name == name
+		return s.Kind == cluster.ActionMigrateTo && s.Name == name && e.walk.journeys[s.Instance][1] == node
 	})
 }
 

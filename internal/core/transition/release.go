@@ -82,7 +82,7 @@ func (e *Engine) release(g *cluster.Grant, h cluster.Incarnation) {
 // settle proposes that the source of a migration is done, if it has not begun or
 // its end is known: from then on the target can tell what it has.
 func (e *Engine) settle(g *cluster.Grant, busy *inFlight) {
-	if len(g.Holders) < 2 || busy.under(e, g.Holders[0].Node, g) || e.wanted(g, g.Holders[0]) || e.wanted(g, g.Holders[1]) {
+	if len(g.Holders) < 2 || busy.under(e, g.Holders[0].Node, g) || e.wanted(g, g.Holders[1]) {
 		return
 	}
 	source, target := e.state.Member(g.Holders[0].Node), e.state.Member(g.Holders[1].Node)
