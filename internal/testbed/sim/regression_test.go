@@ -171,6 +171,7 @@ func TestRegressionLostHostSeeds(t *testing.T) {
 		{179916917120177, "a promotion waits for a role that an aborted plan gave to a node whose start was under way"},
 		{179916917120481, "the leader dies after it has granted a migration, and the target never exits"},
 		{179916990730812, "an update halts because its node dies while the new process starts"},
+		{179917194350789, "a migration waits for the grant of one that a dead leader had planned to another node"},
 		{179917060040764, "a node leaves after a blackout, before the dead node is declared lost"},
 	} {
 		t.Run(s.name, func(t *testing.T) {
@@ -269,5 +270,12 @@ func TestRegressionNoAlarmWhileALeavingNodeWorks(t *testing.T) {
 	}
 	if strings.Contains(trace.String(), "cannot leave") {
 		t.Error("an alarm asks the administrator to stop a service that the cluster is moving")
+	}
+}
+
+// Full disks delay the report of a missed push by 40 s, and the address moves when that commits.
+func TestRegressionLateReportOfAMissedPush(t *testing.T) {
+	for _, b := range Run(179917194350645, Options{Length: 3 * time.Minute}).Breaches {
+		t.Error(b)
 	}
 }

@@ -162,7 +162,14 @@ func (x *trafficWatch) observe(h *Host) {
 	site := h.agents.active[siteName]
 	runs := site == x.sites[h] && h.checkResults().Runs && h.agents.active[addressName] != nil
 	x.sites[h] = site
-	if !runs || h.suffers(portClosed, gatewayLost, claimFails, pushMissed) || !w.reportedReachable(h.daemon.state, h) {
+	isReportedUnfit := !w.reportedReachable(h.daemon.state, h) || h.reportedOutdated() // a report can commit after its fault
+	if !runs || h.suffers(portClosed, gatewayLost, claimFails, pushMissed) || isReportedUnfit {
 		x.disturbed[h] = w.now
 	}
+}
+
+// reportedOutdated reports whether the host's state says that it has missed a push.
+func (h *Host) reportedOutdated() bool {
+	m := h.daemon.state.Member(h.name)
+	return m != nil && m.Files(filesName).Missed
 }
