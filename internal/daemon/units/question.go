@@ -24,11 +24,11 @@ import (
 
 // Answer inspects, claims or releases a systemd unit, for 'ha protect' and 'ha unprotect'.
 func (u *Units) Answer(ctx context.Context, by string, q *client.UnitQuestion) (*client.UnitFacts, error) {
-	ctx, cancel := context.WithTimeout(ctx, 2*plugin.QuestionTime)
-	defer cancel()
 	if q.Disable || q.Release {
 		return u.handOverUnit(ctx, by, q)
 	}
+	ctx, cancel := context.WithTimeout(ctx, 2*plugin.QuestionTime)
+	defer cancel()
 	s, err := u.o.Runner.Systemd().Inspect(ctx, q.Name)
 	if err != nil {
 		return nil, err
@@ -148,8 +148,13 @@ func bindsNonlocal(address netip.Addr) bool {
 	return string(value) == "1\n"
 }
 
+// handOverTimeout allows for a unit with a SysV script on a busy host, where systemctl reloads systemd several times.
+const handOverTimeout = 2 * time.Minute
+
 // handOverUnit gives a configured unit to the cluster or, with Release, back to systemd.
 func (u *Units) handOverUnit(ctx context.Context, by string, q *client.UnitQuestion) (*client.UnitFacts, error) {
+	ctx, cancel := context.WithTimeout(ctx, handOverTimeout)
+	defer cancel()
 	unit := systemd.Unit(q.Name)
 	if !u.o.Runner.ConfiguresUnit(unit) {
 		return nil, event.Refuse(cluster.RefusedNotFound, "no resource runs the unit %.60q", unit)
