@@ -280,7 +280,11 @@ func isLeftAlone(v *status.View, x *client.ServiceStatus) bool {
 // falseLevel compares the health level with what clients get.
 func (w *World) falseLevel(v *status.View) []string {
 	level := health.Of(v, nil).Level
-	down := slices.IndexFunc(v.Services, func(x client.ServiceStatus) bool { return x.Wanted && !isLeftAlone(v, &x) && !w.serving(v, &x) })
+	isDown := func(x client.ServiceStatus) bool {
+		shouldServe := x.Wanted && !isLeftAlone(v, &x)
+		return shouldServe && !w.serving(v, &x)
+	}
+	down := slices.IndexFunc(v.Services, isDown)
 	switch {
 	case level == client.LevelOK && !v.Quorate:
 		return []string{"its health is ok without quorum"}

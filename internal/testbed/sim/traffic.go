@@ -162,7 +162,8 @@ func (x *trafficWatch) observe(h *Host) {
 	site := h.agents.active[siteName]
 	runs := site == x.sites[h] && h.checkResults().Runs && h.agents.active[addressName] != nil
 	x.sites[h] = site
-	isReportedUnfit := !w.reportedReachable(h.daemon.state, h) || h.reportedOutdated() // a report can commit after its fault
+	// The state counts too, because a report can commit after its fault has ended.
+	isReportedUnfit := !w.reportedReachable(h.daemon.state, h) || h.reportedOutdated()
 	if !runs || h.suffers(portClosed, gatewayLost, claimFails, pushMissed) || isReportedUnfit {
 		x.disturbed[h] = w.now
 	}
