@@ -132,7 +132,7 @@ web:
 	cd web && npm ci && npm run format && npm run build
 
 # The commit of the last release.
-PREVIOUS = efd52af7
+PREVIOUS = d1f58fa8
 bin/$(PREVIOUS)/ha:
 	source=$$(mktemp -d) && trap 'rm -r $$source' EXIT && git archive $(PREVIOUS) | tar -x -C $$source && \
 		$(MAKE) -C $$source build && install -D $$source/bin/ha $@

@@ -10,7 +10,7 @@ import (
 )
 
 // Version is the release that this binary was built from.
-var Version = "0.8.0"
+var Version = "0.9.0"
 
 func newVersion() *cobra.Command {
 	cmd := &cobra.Command{

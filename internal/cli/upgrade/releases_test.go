@@ -30,6 +30,7 @@ var releases = []release{
 	{"0.5.0", "37c86c3d", 16},
 	{"0.6.0", "8a799f64", 17},
 	{"0.7.0", "efd52af7", 18},
+	{"0.8.0", "d1f58fa8", 19},
 }
 
 func TestFromEachRelease(t *testing.T) {

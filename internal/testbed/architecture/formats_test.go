@@ -12,7 +12,7 @@ import (
 )
 
 // releasedFormats are those that stored data can have.
-var releasedFormats = []int{1, 2, 3, 4, 5, 6, 16, 17, 18}
+var releasedFormats = []int{1, 2, 3, 4, 5, 6, 16, 17, 18, 19}
 
 var bareFormat = regexp.MustCompile(`(Format(InUse|Known)\(\)|\.Format) [<>]=? [1-9]`)
 
