@@ -30,7 +30,7 @@ type step struct {
 }
 
 func TestReleasedLogsGiveTheSameState(t *testing.T) {
-	for release, hasFacts := range map[string]bool{"0.4": false, "0.5": false, "0.6": true, "0.7": true} {
+	for release, hasFacts := range map[string]bool{"0.4": false, "0.5": false, "0.6": true, "0.7": true, "0.8": true} {
 		t.Run(release, func(t *testing.T) {
 			digest := digestBeforeFacts
 			if hasFacts {
