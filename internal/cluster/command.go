@@ -17,7 +17,7 @@ import (
 // Format 1 is that of version 0.1.0. Whatever a daemon of 0.1.0 would not read, or
 // would apply in another way, has no effect before the format that introduced it
 // is in use; format.go has a constant for each such feature.
-const Format = 19
+const Format = 20
 
 // ErrFormat is what was written by a newer version in a format that this one does
 // not know.
