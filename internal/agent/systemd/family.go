@@ -60,6 +60,17 @@ func (m member) mayRest() bool {
 // isEmptyWrapper reports whether the unit is a wrapper without a process of its own.
 func (m member) isEmptyWrapper() bool { return m.isWrapper() && !populated(m.text("ControlGroup")) }
 
+// partNames returns the units that both start and stop with this one.
+func (m member) partNames() (parts []string) {
+	stopped := names(m.properties, "ConsistsOf", "BoundBy")
+	for _, name := range names(m.properties, "Wants", "Requires", "BindsTo", "Upholds") {
+		if slices.Contains(stopped, name) {
+			parts = append(parts, name)
+		}
+	}
+	return parts
+}
+
 // service is a unit, followed by its parts.
 type service []member
 
@@ -98,7 +109,7 @@ func namesOf(members []member) (units []string) {
 	return units
 }
 
-// withParts reads a unit and, if it is a wrapper, the units that both start and stop with it.
+// withParts reads a unit and, if it is a wrapper, its parts.
 func (a *Agent) withParts(ctx context.Context, unit string) (service, error) {
 	properties, err := a.properties(ctx, unit)
 	if err != nil {
@@ -109,10 +120,8 @@ func (a *Agent) withParts(ctx context.Context, unit string) (service, error) {
 		if !s[i].isWrapper() {
 			continue
 		}
-		started, stopped := names(s[i].properties, "Wants", "Requires", "BindsTo", "Upholds"), names(s[i].properties, "ConsistsOf", "BoundBy")
-		parts, err := a.load(ctx, slices.DeleteFunc(started, func(name string) bool {
-			return !slices.Contains(stopped, name) || slices.Contains(namesOf(s), name)
-		}))
+		isKnown := func(name string) bool { return slices.Contains(namesOf(s), name) }
+		parts, err := a.load(ctx, slices.DeleteFunc(s[i].partNames(), isKnown))
 		if err != nil {
 			return nil, err
 		}

@@ -52,13 +52,15 @@ func (f *Footprint) add(properties map[string]any) {
 	if user, _ := properties["User"].(string); user != "" {
 		f.Users = append(f.Users, user)
 	}
-	if group, _ := properties["ControlGroup"].(string); group != "" {
-		f.PIDs = append(f.PIDs, processesOf(group)...)
-	}
+	group, _ := properties["ControlGroup"].(string)
+	f.PIDs = append(f.PIDs, processesOf(group)...)
 }
 
 // processesOf returns those in a cgroup and below it.
 func processesOf(group string) (pids []int) {
+	if group == "" { // systemd removes the cgroup of a unit without a process
+		return nil
+	}
 	for _, root := range []string{"/sys/fs/cgroup", "/sys/fs/cgroup/systemd"} { // versions 2 and 1
 		filepath.WalkDir(filepath.Join(root, group), func(path string, entry fs.DirEntry, err error) error {
 			if err != nil || entry.Name() != "cgroup.procs" {

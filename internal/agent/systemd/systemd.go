@@ -161,6 +161,7 @@ func (a *Agent) start(ctx context.Context, op event.Operation, unit string) even
 		return notInstalled(fmt.Errorf("unit %s is %s", unit, state))
 	}
 	reclaim(unit)
+	s.forgetStopEvidence()
 	if err := a.hold(unit); err != nil {
 		return failed(err)
 	}
@@ -178,15 +179,16 @@ func (a *Agent) start(ctx context.Context, op event.Operation, unit string) even
 	if result.Code != cluster.CodeOK {
 		return result
 	}
-	if len(s) > 1 { // a wrapper's job succeeds even if those of its parts fail
+	if len(s) > 1 || s[0].properties["RemainAfterExit"] == true {
 		if s, err = a.settled(ctx, unit); err != nil {
 			return failed(err)
 		}
-		if s.hasFailed() {
-			return event.Result{Code: cluster.CodeError, Reason: s.fault()}
-		}
-		s.noteRunningParts()
+		s.noteStopEvidence()
 	}
+	if len(s) > 1 && s.hasFailed() { // a wrapper's job succeeds even if those of its parts fail
+		return event.Result{Code: cluster.CodeError, Reason: s.fault()}
+	}
+	s.noteRunningParts()
 	a.watch(op.Name, s)
 	return result
 }
@@ -227,6 +229,7 @@ func (a *Agent) stop(ctx context.Context, op event.Operation, unit string) event
 		return failed(err)
 	}
 	s.forgetParts()
+	s.noteStopEvidence()
 	// The drop-in goes first: at a shutdown, a unit that has it could not stop until the
 	// daemon has ended, which waits for the unit.
 	if err := errors.Join(a.unhold(unit), a.removeDropIn(ctx, unit)); err != nil {
@@ -241,7 +244,7 @@ func (a *Agent) stop(ctx context.Context, op event.Operation, unit string) event
 			return result
 		}
 	}
-	return event.Result{}
+	return a.confirmStop(ctx, s)
 }
 
 // stopUnit stops one unit of a family, and waits for the end of its processes.
@@ -289,6 +292,9 @@ func (a *Agent) monitor(ctx context.Context, op event.Operation, unit string) ev
 		return a.foundRunning(ctx, op, s)
 	}
 	a.watch(op.Name, nil)
+	if why := s.unprovenStop(); why != "" {
+		return event.Result{Code: cluster.CodeError, Reason: why}
+	}
 	if op.Interval == 0 && !s.partlyRuns() { // no stop follows such a probe
 		if err := a.unhold(unit); err != nil {
 			return failed(err)
@@ -315,6 +321,7 @@ func (a *Agent) foundRunning(ctx context.Context, op event.Operation, s service)
 	a.watch(op.Name, s)
 	a.noteProcesses(op.Resource, s)
 	s.noteRunningParts()
+	s.noteStopEvidence()
 	if fault := s.fault(); fault != "" {
 		return event.Result{Code: cluster.CodeDegraded, Reason: fault + "; start or disable it"}
 	}

@@ -275,6 +275,7 @@ func testUnits(t *testing.T) {
 	t.Run("journal", testJournal)
 	t.Run("timeouts", testTimeouts)
 	t.Run("remaining processes", testRemainingProcesses)
+	t.Run("failed stop", testFailedStop)
 	t.Run("end after a reload", testEndAfterReload)
 	t.Run("a unit that relies on Restart=", testOwnRestart)
 	t.Run("restart by hand", testRestartByHand)

@@ -1,0 +1,86 @@
+package systemd
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+)
+
+// A unit without a process may have started something outside its cgroup, such as containers, a virtual
+// machine or a remote job. Its cgroup is always empty, so only its stop commands show that this has ended.
+
+// evidencePath is a file that specifies what proves a unit's stop. It outlasts the daemon, and a failed stop.
+func evidencePath(unit string) string { return filepath.Join("/run/ha/stop-evidence", unit) }
+
+const (
+	byEmptyCgroup  = "its empty cgroup\n"
+	byStopCommands = "its stop commands\n"
+)
+
+func (m member) stopEvidence() string {
+	text, _ := os.ReadFile(evidencePath(m.name)) // A unit that was not seen running has no file.
+	return string(text)
+}
+
+// noteStopEvidence looks at the units that systemd keeps active after their command has exited. A unit
+// that has had a process since its start is judged by its cgroup, because the stop script of a server
+// that has died often fails.
+func (s service) noteStopEvidence() {
+	for _, m := range s {
+		staysActive := m.state() == "active" && m.properties["RemainAfterExit"] == true
+		if !staysActive {
+			continue
+		}
+		evidence := byStopCommands
+		if m.partNames() != nil || processesOf(m.text("ControlGroup")) != nil {
+			evidence = byEmptyCgroup
+		}
+		if known := m.stopEvidence(); known != evidence && known != byEmptyCgroup {
+			_ = writeRunFile(evidencePath(m.name), evidence) // The next monitor tries again.
+		}
+	}
+}
+
+func (s service) forgetStopEvidence() {
+	for _, m := range s {
+		os.Remove(evidencePath(m.name))
+	}
+}
+
+// failedAfterStart reports whether a failed unit had become active since its last start began.
+func (m member) failedAfterStart() bool {
+	startBegan, _ := m.properties["InactiveExitTimestampMonotonic"].(uint64)
+	becameActive, _ := m.properties["ActiveEnterTimestampMonotonic"].(uint64)
+	return m.state() == "failed" && becameActive >= startBegan
+}
+
+// unprovenStop returns why something that a stopped service has started may still run, or "". The stop
+// need not have been the cluster's own.
+func (s service) unprovenStop() string {
+	for _, m := range s {
+		if m.failedAfterStart() && m.stopEvidence() == byStopCommands {
+			return fmt.Sprintf("the stop command of %s has failed (%s), so what it has started may still run; "+
+				"end that, and run 'systemctl reset-failed %[1]s'", m.name, m.text("Result"))
+		}
+	}
+	return ""
+}
+
+// confirmStop returns the result of a stop whose jobs have ended. s is the service before the stop.
+func (a *Agent) confirmStop(ctx context.Context, s service) event.Result {
+	withoutProcess := slices.DeleteFunc(slices.Clone(s), func(m member) bool { return m.stopEvidence() != byStopCommands })
+	stopped, err := a.load(ctx, namesOf(withoutProcess))
+	if err != nil {
+		return failed(err)
+	}
+	if why := service(stopped).unprovenStop(); why != "" {
+		return event.Result{Code: cluster.CodeError, Reason: why}
+	}
+	s.forgetStopEvidence()
+	return event.Result{}
+}
