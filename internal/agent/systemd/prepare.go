@@ -17,8 +17,8 @@ import (
 
 var _ plugin.Finder = (*Agent)(nil)
 
-// Prepare checks that systemd can load the unit and those that it requires, and that its programs,
-// environment files and working directory exist. It runs none of the unit's commands.
+// Prepare checks that systemd can load the unit and those that it requires, that none of those has
+// failed, and that its programs, environment files and working directory exist. It runs none of the unit's commands.
 func (a *Agent) Prepare(ctx context.Context, op event.Operation) (problems []cluster.AgentProblem) {
 	s, err := a.withParts(ctx, Unit(op.Agent.Type))
 	if err != nil {
@@ -27,6 +27,36 @@ func (a *Agent) Prepare(ctx context.Context, op event.Operation) (problems []clu
 	for i, m := range s {
 		if isOptional := i > 0 && (m.isTask() || len(m.ownConditions()) > 0); !isOptional {
 			problems = append(problems, a.prepareUnit(ctx, m.name, m.properties)...)
+		}
+	}
+	return append(problems, a.failedRequirements(ctx, s)...)
+}
+
+// failedRequirements reports the failed units that systemd would have to start for a service. It leaves
+// out those that the cluster resets and starts itself.
+func (a *Agent) failedRequirements(ctx context.Context, s service) (problems []cluster.AgentProblem) {
+	seen := slices.Concat(namesOf(s), names(s[0].properties, "TriggeredBy"))
+	for toStart := slices.Clone(s); len(toStart) > 0; toStart = toStart[1:] {
+		dependent := toStart[0]
+		for _, name := range names(dependent.properties, "Requires", "Requisite", "BindsTo") {
+			if slices.Contains(seen, name) {
+				continue
+			}
+			seen = append(seen, name)
+			if a.Active(ctx, name) { // Most are, and one property costs systemd much less than all.
+				continue
+			}
+			properties, err := a.properties(ctx, name)
+			switch required := (member{name, properties}); {
+			case err != nil, a.isResource(required):
+			case required.state() == "failed":
+				problems = append(problems, cluster.AgentProblem{
+					Text: fmt.Sprintf("%s requires %s, which has failed", dependent.name, name), Remark: true, Lacks: cluster.FromAdministrator,
+					Hint: fmt.Sprintf("repair and start it, or run 'systemctl reset-failed %s'", name),
+				})
+			default:
+				toStart = append(toStart, required)
+			}
 		}
 	}
 	return problems

@@ -3,6 +3,7 @@ package systemd
 import (
 	"os"
 	"os/exec"
+	"slices"
 	"testing"
 
 	"linuxha/internal/cluster"
@@ -49,4 +50,43 @@ func testPrepare(t *testing.T) {
 			t.Errorf("%s: %+v, want %q", c.unit, got, c.want)
 		}
 	}
+}
+
+// testFailedRequirement runs under the systemd of TestUnits.
+func testFailedRequirement(t *testing.T) {
+	h := newHost(t, map[string]string{
+		"front.service":   server + "[Unit]\nRequires=engine.service\nWants=extra.service\n",
+		"engine.service":  server + "[Unit]\nRequires=runtime.service\n",
+		"runtime.service": task + "ExecStart=/bin/false\n",
+		"extra.service":   task + "ExecStart=/bin/false\n",
+	})
+	fail := func(unit string) {
+		if exec.Command("systemctl", "start", unit).Run() == nil {
+			t.Fatalf("%s starts", unit)
+		}
+	}
+	expect := func(unit string, want ...string) {
+		t.Helper()
+		var got []string
+		for _, p := range h.agent.Prepare(t.Context(), event.Operation{Agent: cluster.Agent{Class: "systemd", Type: unit}}) {
+			if p.Lacks == cluster.FromAdministrator {
+				got = append(got, p.Text)
+			}
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("%s: %q, want %q", unit, got, want)
+		}
+	}
+	fail("extra")
+	expect("front")
+	fail("runtime")
+	expect("engine", "engine.service requires runtime.service, which has failed")
+	expect("front", "engine.service requires runtime.service, which has failed")
+	expect("runtime")
+
+	h.agent.o.IsResource = func(unit string) bool { return unit == "runtime.service" }
+	expect("front")
+	h.agent.o.IsResource = nil
+	h.systemctl("reset-failed", "runtime")
+	expect("front")
 }
