@@ -89,6 +89,8 @@ type host struct {
 	top      block
 	globals  block                        // the statements of all global_defs
 	trackers map[string]*syntax.Statement // the vrrp_script and vrrp_track_process blocks, by keyword and name
+
+	virtualLinks []virtualLink
 }
 
 func (h *host) convert(parsed *syntax.Config) []*router {
@@ -99,6 +101,7 @@ func (h *host) convert(parsed *syntax.Config) []*router {
 	}
 	top := block(parsed.Statements)
 	h.top, h.globals = top, h.inside(top, "global_defs")
+	h.virtualLinks = h.findVirtualLinks()
 	h.trackers = map[string]*syntax.Statement{}
 	for _, s := range slices.Concat(h.named(top, "vrrp_script"), h.named(top, "vrrp_track_process")) {
 		h.trackers[s.Words[0]+" "+s.Words[1]] = s

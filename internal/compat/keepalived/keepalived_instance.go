@@ -48,7 +48,7 @@ func (r *router) is(other *router) bool {
 
 // instance returns nil if the instance cannot be converted.
 func (h *host) instance(s *syntax.Statement, d defaults) *router {
-	r := &router{source: s, name: s.Words[1], node: h.node, link: h.word(s.Block, "interface")}
+	r := &router{source: s, name: s.Words[1], node: h.node, link: h.lastingLink(s, h.word(s.Block, "interface"))}
 	id := h.integer(s.Block, "virtual_router_id", 1, 255, 0)
 	r.params = map[string]string{"takeover": builtin.TakeoverVRRP, "vrrp_id": strconv.Itoa(id)}
 	h.addresses(r, cmp.Or(r.link, d.link))
@@ -248,7 +248,7 @@ func (h *host) vip(s *syntax.Statement, link string) (vip, bool) {
 		}
 		switch {
 		case option == "dev" && cluster.IsInterfaceName(value):
-			a.link = value
+			a.link = h.lastingLink(s, value)
 		case option == "label" && value != "":
 			a.label = value
 		case option == "preferred_lft" && a.Addr().Is6() && (value == "0" || value == "forever"):

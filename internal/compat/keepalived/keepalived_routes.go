@@ -16,6 +16,7 @@ func (h *host) routes(r *router) {
 	var routes []iproute.Route
 	for _, s := range h.entries(r.source.Block, "virtual_routes") {
 		route, err := iproute.ParseWords(routeWords(s.Words))
+		route.Link = h.lastingLink(s, route.Link)
 		switch {
 		case err != nil:
 			h.leftOut(s, "the route is not converted: %v; %s", err, useNotify)

@@ -63,7 +63,7 @@ func (h *host) track(r *router, owner *syntax.Statement, ignoresWeights bool, d 
 		if !cluster.IsInterfaceName(entry.Words[0]) {
 			h.leftOut(entry, "%q is not the name of an interface", entry.Words[0])
 		} else if h.tracks(entry, h.weight(entry, entry.Words[1:], weight{}), ignoresWeights, "a node on which it is down does not hold the address") {
-			r.trackLink(entry.Words[0])
+			r.trackLink(h.lastingLink(entry, entry.Words[0]))
 		}
 	}
 	for _, kind := range []struct {
