@@ -8,6 +8,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/policy/iproute"
 )
 
 func withRoutes(routes string, more ...cluster.NVPair) []cluster.NVPair {
@@ -158,4 +159,27 @@ func TestRoutesOfASpeaker(t *testing.T) {
 		t.Error("it outlasts a cleanup")
 	}
 	w.expect("stop", address, cluster.CodeOK)
+}
+
+func TestARouteThatTheHostsOwnWouldBypassIsReported(t *testing.T) {
+	w := newWorld(t)
+	w.ip("route add default via 10.9.0.2 metric 100")
+	w.ip("-6 route add default via fe80::2 dev eth0")
+	for text, isBypassed := range map[string]bool{
+		"default via 10.9.0.3 metric 100":          false,
+		"default via 10.9.0.3 metric 101":          true,
+		"default via 10.9.0.3 metric 101 table 7":  false,
+		"10.1.0.0/16 via 10.9.0.3 metric 101":      false,
+		"default via fe80::1 dev eth0":             true,
+		"default via fe80::1 dev eth0 metric 2000": true,
+		"default via fe80::1 dev eth0 metric 1023": false,
+	} {
+		route, err := iproute.ParseWords(strings.Fields(text))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if problems := checkRoutes([]iproute.Route{route}); (len(problems) > 0) != isBypassed {
+			t.Errorf("%s: %v", text, problems)
+		}
+	}
 }

@@ -1,6 +1,7 @@
 package routing
 
 import (
+	"cmp"
 	"fmt"
 	"net"
 	"net/netip"
@@ -20,7 +21,11 @@ var kernelTypes = map[iproute.Type]int{
 	iproute.Prohibit:    unix.RTN_PROHIBIT,
 }
 
+// defaultMetric6 is what the kernel gives an IPv6 route without a metric.
+const defaultMetric6 = 1024
+
 // add works like 'ip route prepend': a route of the host with the same destination and metric stays.
+// In IPv4 the new route comes first. In IPv6 the kernel joins both into one multipath route.
 func add(r iproute.Route) error {
 	route, err := kernelRoute(r)
 	if err != nil {
@@ -37,10 +42,14 @@ func remove(r iproute.Route) error {
 	return netlink.RouteDel(route)
 }
 
+func destination(r iproute.Route) *net.IPNet {
+	return &net.IPNet{IP: r.To.Addr().AsSlice(), Mask: net.CIDRMask(r.To.Bits(), r.To.Addr().BitLen())}
+}
+
 func kernelRoute(r iproute.Route) (*netlink.Route, error) {
 	route := &netlink.Route{
 		Type:     kernelTypes[r.Type],
-		Dst:      &net.IPNet{IP: r.To.Addr().AsSlice(), Mask: net.CIDRMask(r.To.Bits(), r.To.Addr().BitLen())},
+		Dst:      destination(r),
 		Gw:       r.Via.AsSlice(),
 		Src:      r.Source.AsSlice(),
 		Priority: r.Metric,
@@ -64,12 +73,15 @@ func kernelRoute(r iproute.Route) (*netlink.Route, error) {
 	return route, nil
 }
 
-// Doubts returns why the kernel would refuse routes once this host has the virtual IPs. The kernel
-// cannot be asked before that, so it finds only the common mistakes.
+// Doubts returns why the kernel would refuse or bypass routes once this host has the virtual IPs. The
+// kernel cannot be asked before that, so it finds only the common mistakes.
 func Doubts(routes []iproute.Route, virtual []netip.Prefix) []string {
 	var doubts []string
 	networks := slices.Clone(virtual)
 	for _, r := range routes {
+		if metric, found := rivalMetric(r); found {
+			doubts = append(doubts, fmt.Sprintf("this host's own route to %v has the metric %d, and takes traffic from the route %q unless that has a lower one", r.To, metric, r))
+		}
 		_, err := kernelRoute(r)
 		switch {
 		case err != nil:
@@ -82,6 +94,22 @@ func Doubts(routes []iproute.Route, virtual []netip.Prefix) []string {
 		}
 	}
 	return doubts
+}
+
+// rivalMetric returns the metric of a route of the host that the kernel would use beside r, or instead.
+func rivalMetric(r iproute.Route) (metric int, found bool) {
+	family, highest := netlink.FAMILY_V4, r.Metric-1
+	if r.To.Addr().Is6() {
+		family, highest = netlink.FAMILY_V6, cmp.Or(r.Metric, defaultMetric6)
+	}
+	filter := &netlink.Route{Dst: destination(r), Table: cmp.Or(r.Table, unix.RT_TABLE_MAIN)}
+	routes, _ := netlink.RouteListFiltered(family, filter, netlink.RT_FILTER_DST|netlink.RT_FILTER_TABLE)
+	for _, route := range routes {
+		if route.Protocol != gateway.VirtualIPProtocol && route.Priority <= highest {
+			return route.Priority, true
+		}
+	}
+	return 0, false
 }
 
 // isNeighbor reports whether an address is in one of the networks, or is reached without a gateway.
