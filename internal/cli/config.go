@@ -144,12 +144,7 @@ func readSources(path string, sources []config.Source, in config.Inputs) (*confi
 	}
 	doc, err := config.ReadWith(in, sources...)
 	if err != nil {
-		for _, s := range sources {
-			if other := otherFormat(string(s.Text)); other != "" {
-				return nil, usage("%s is %s: 'ha import %s > cluster.hcl' converts it, or explains what to do", s.Name, other, s.Name)
-			}
-		}
-		return nil, unusable(path, err)
+		return nil, unusable(path, fmt.Errorf("%w%s", err, importHint(sources)))
 	}
 	return doc, nil
 }
@@ -169,6 +164,17 @@ func checkConfig(path string, vars variableFlags) (*config.Document, error) {
 // unusable refuses a configuration with all that is wrong with it.
 func unusable(path string, err error) error {
 	return &ExitError{Code: ExitUsage, Err: fmt.Errorf("%s is invalid (errors: %d); nothing was changed\n%w", path, len(config.Errors(err)), err)}
+}
+
+// importHint is for files that resemble those of another program. It is only a guess, so it follows
+// the parser's errors, and suggests no command that writes a file.
+func importHint(sources []config.Source) string {
+	for _, s := range sources {
+		if other := otherFormat(string(s.Text)); other != "" {
+			return fmt.Sprintf("\nIf %s is %s, 'ha import' converts it, or explains what to do.", s.Name, other)
+		}
+	}
+	return ""
 }
 
 // otherFormat says what a text is that is no configuration of ours, "" if it may be one.

@@ -243,3 +243,28 @@ func TestImportOfFenceDevicesThatMustNotFence(t *testing.T) {
 	}
 	golden(t, "import/devices.txt", text+"--- standard error\n"+remarks)
 }
+
+// The lines of the routes look like Heartbeat's haresources.
+func TestAGuessAtTheFormatHidesNoError(t *testing.T) {
+	const text = `resource "gateway" {
+  descripton = "Office gateway"
+  agent      = "ha:ip"
+  params = {
+    address = "10.0.1.100/24"
+    routes  = <<-EOT
+      default via 192.0.2.1 dev eth1
+      blackhole 198.51.100.0/24
+    EOT
+  }
+}
+`
+	_, err := readSources("cluster.hcl", []config.Source{{Name: "cluster.hcl", Text: []byte(text)}}, config.Inputs{})
+	if err == nil {
+		t.Fatal("the file is accepted")
+	}
+	for want, isWanted := range map[string]bool{"cluster.hcl:2": true, "descripton": true, "errors: 1": true, "'ha import'": true, "> cluster.hcl": false} {
+		if strings.Contains(err.Error(), want) != isWanted {
+			t.Errorf("%q should be %v in:\n%v", want, isWanted, err)
+		}
+	}
+}
