@@ -13,6 +13,7 @@ type Caller struct {
 	Role    AccessRole `json:"role"`
 	From    string     `json:"from,omitempty"` // the address, of one who comes over the network
 	Expires time.Time  `json:"expires,omitzero"`
+	Session string     `json:"session,omitempty"` // the name by which a browser's session is revoked
 }
 
 // Whoami returns as whom the daemon knows this client.

@@ -84,12 +84,18 @@ func (p proof) caller(state *cluster.State) Caller {
 	}
 	rights := state.Rights()
 	if p.kind == cluster.SessionRight {
+		if _, hasEnded := p.signIns.signedOut.Load(p.hash); hasEnded {
+			return c
+		}
 		rights = append(rights, p.signIns.all()...)
 	}
 	for _, r := range rights {
 		if holds(r) && r.Holds(rights, time.Now()) && !c.Role.Includes(r.Role) {
 			c.Name, c.Role, c.Expires, c.right = cmp.Or(c.Name, r.Session.Person, r.Name), r.Role, r.Expires, r
 		}
+	}
+	if c.Kind == cluster.SessionRight {
+		c.Session = c.right.Name
 	}
 	return c
 }

@@ -31,6 +31,7 @@ type guarded struct {
 	mu      sync.Mutex
 	changed chan struct{}
 	unheard []cluster.Command // committed elsewhere: they arrive with the next request
+	cutOff  bool              // The node has no quorum.
 }
 
 const guardedConfig = `
@@ -66,7 +67,15 @@ func tokenOf(role cluster.AccessRole) *cluster.Right {
 func (g *guarded) State() (*cluster.State, *event.Local) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	return g.running.State()
+	state, local := g.running.State()
+	local.Quorate = !g.cutOff
+	return state, local
+}
+
+func (g *guarded) setCutOff(cutOff bool) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.cutOff = cutOff
 }
 
 func (g *guarded) View() *status.View { return viewOf(g) }

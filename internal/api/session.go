@@ -28,13 +28,18 @@ const (
 
 	// commitTime is how long a sign-in waits for a majority before it does without.
 	commitTime = 5 * time.Second
+	// revokeInterval separates the attempts to commit a sign-out.
+	revokeInterval = 250 * time.Millisecond
 )
 
-// signIns are the rights that only this daemon knows: unused codes, and limited sessions.
+// signIns has what only this daemon knows: unused codes, limited sessions, and sign-outs that the
+// cluster has yet to commit.
 type signIns struct {
 	mu     sync.Mutex
 	rights []cluster.Right
 	ends   map[string]time.Time // of the session that a code leads to, by the code's hash
+
+	signedOut sync.Map // The keys are the hashes of those sessions.
 }
 
 func (k *signIns) add(r cluster.Right, sessionEnds time.Time) {
@@ -134,17 +139,38 @@ func (s *server) beginSession(w http.ResponseWriter, r *http.Request) {
 
 func (s *server) endSession(w http.ResponseWriter, r *http.Request) {
 	c := callerOf(r)
-	var no *client.Refusal
 	if c.Kind != cluster.SessionRight {
-		no = event.Refuse(cluster.RefusedInvalid, "this is not a session; use 'ha access revoke' for other permissions")
-	} else if _, limited := s.signIns.take(c.right); !limited {
-		no = s.changeSession(r.Context(), c, cluster.AccessChange{Revoke: &cluster.Right{Kind: c.Kind, Name: c.right.Name}})
+		refuse(w, event.Refuse(cluster.RefusedInvalid, "this is not a session; use 'ha access revoke' for other permissions"))
+		return
 	}
-	if no != nil {
-		refuse(w, no)
+	if _, limited := s.signIns.take(c.right); limited {
+		answer(w, http.StatusOK, client.Answer{})
+		return
+	}
+	if no := s.revokeSession(r.Context(), c); no != nil {
+		s.signIns.signedOut.Store(c.right.Hash, true)
+		go s.keepRevoking(c)
+		refuse(w, event.Refuse(no.Kind, "%s; it refuses the session now, and ends it on the other nodes as soon as it can", no.Text))
 		return
 	}
 	answer(w, http.StatusOK, client.Answer{})
+}
+
+func (s *server) revokeSession(ctx context.Context, c Caller) *client.Refusal {
+	return s.changeSession(ctx, c, cluster.AccessChange{Revoke: &cluster.Right{Kind: c.Kind, Name: c.right.Name}})
+}
+
+// keepRevoking returns when the session has ended in the cluster's state, or has expired.
+func (s *server) keepRevoking(c Caller) {
+	defer s.signIns.signedOut.Delete(c.right.Hash)
+	for time.Now().Before(c.Expires) {
+		state, _ := s.State()
+		if !slices.ContainsFunc(state.Rights(), func(r cluster.Right) bool { return r.Hash == c.right.Hash }) {
+			return
+		}
+		s.revokeSession(context.Background(), c) // The state shows whether that has worked.
+		time.Sleep(revokeInterval)
+	}
 }
 
 // changeSession needs no fresh check of the caller's right: a session counts only while that does.

@@ -1,13 +1,16 @@
 package api
 
 import (
+	"context"
 	"encoding/json"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
 )
 
 // answerOf sends a request that has to succeed.
@@ -63,6 +66,29 @@ func TestHowASessionEnds(t *testing.T) {
 	g.expect(200, "admin", "DELETE /v1/access/rights/token/operator", nil)
 	g.apply(cluster.Command{Access: &cluster.AccessChange{Grant: tokenOf(cluster.Operator)}})
 	g.expect(401, other, "GET /v1/whoami", nil)
+}
+
+func TestASignOutWithoutQuorumEndsTheSession(t *testing.T) {
+	g := withSessions(t)
+	token := g.signIn("admin", client.SignIn{}).Token
+	name := answerOf[Caller](g, token, "GET /v1/whoami", nil).Session
+	hasEnded := func(state *cluster.State, _ *event.Local) bool {
+		return !slices.ContainsFunc(state.Rights(), func(r cluster.Right) bool { return r.Name == name })
+	}
+	g.setCutOff(true)
+	g.expect(503, token, "DELETE /v1/session", nil)
+	g.expect(401, token, "GET /v1/status", nil)
+	if hasEnded(g.State()) {
+		t.Fatalf("the state has no session %q", name)
+	}
+
+	g.setCutOff(false)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	if !Await(ctx, g, hasEnded) {
+		t.Error("the other nodes still accept the session")
+	}
+	g.expect(401, token, "GET /v1/status", nil)
 }
 
 func TestBesideOlderNodesASessionOnlyLooks(t *testing.T) {

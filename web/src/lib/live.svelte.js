@@ -122,6 +122,9 @@ export async function signOut() {
     forget('You are signed out.');
   } catch (error) {
     const why = error instanceof Refusal ? error.message : 'no node answers';
-    forget(`This browser has forgotten the session. The cluster lists it until it expires: ${why}.`);
+    forget(
+      `This browser has forgotten the session, but its token may still work: ${why}. ` +
+        `To end it, run 'ha access revoke ${live.caller?.session ?? 'NAME'}' on a node with quorum.`,
+    );
   }
 }
