@@ -11,7 +11,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-	"unicode"
 
 	"github.com/spf13/cobra"
 
@@ -157,11 +156,12 @@ func readData(r *protect.Request, dirs []string) error {
 	case len(dirs) > protect.MostData:
 		return usage("--data can be used at most %d times", protect.MostData)
 	}
-	for _, dir := range dirs {
-		if !path.IsAbs(dir) || strings.ContainsFunc(dir, func(c rune) bool { return unicode.IsSpace(c) || unicode.IsControl(c) }) {
-			return usage("--data needs the absolute path of a directory, without spaces, not %q", dir)
+	for _, name := range dirs {
+		dir, err := cluster.CleanDirectory(name)
+		if err != nil {
+			return usage("--data: %v", err)
 		}
-		if dir = path.Clean(dir); !slices.Contains(r.Data, dir) {
+		if !slices.Contains(r.Data, dir) {
 			r.Data = append(r.Data, dir)
 		}
 	}

@@ -106,4 +106,6 @@ const (
 	FormatUnitParts      = 19 // a storage record has the parts of a wrapper unit
 	FormatKeptPorts      = 19 // only a cleanup forgets which ports used to work, and a probe does not
 	FormatVRRPMoves      = 19 // a move of a VRRP address stops speakers, and ends with its transition
+
+	FormatQuotedData = 20 // the meta attribute data can have directories in quotes
 )

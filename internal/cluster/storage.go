@@ -108,7 +108,7 @@ func DataDirectories(s *State, id string) (directories []string) {
 	if IsMountAgent(agent) || !agent.MayBeUnit() && Value(r.Meta, settings.Data.Name) == "" {
 		return nil
 	}
-	for word := range strings.FieldsSeq(value) {
+	for _, word := range DataWords(value) {
 		if strings.HasPrefix(word, "/") { // the configuration's check reports others
 			directories = append(directories, word)
 		}
@@ -118,7 +118,7 @@ func DataDirectories(s *State, id string) (directories []string) {
 
 // LeftBehind returns the directories in a primitive's meta attribute data that need not follow it.
 func LeftBehind(s *State, id string) (directories []string) {
-	for word := range strings.FieldsSeq(s.Agreed().resources[id].data) {
+	for _, word := range DataWords(s.Agreed().resources[id].data) {
 		if path, marked := strings.CutPrefix(word, LeftBehindPrefix); marked {
 			directories = append(directories, path)
 		}

@@ -1,8 +1,6 @@
 package config
 
 import (
-	"fmt"
-	"slices"
 	"strings"
 
 	"linuxha/internal/cluster"
@@ -11,20 +9,20 @@ import (
 
 // CheckData warns about a meta attribute data that would guard nothing. These are remarks, because an
 // older configuration may use that name for something else.
-func CheckData(cfg *cluster.Config) (out []Problem) {
-	isRelative := func(word string) bool {
-		return !strings.HasPrefix(strings.TrimPrefix(word, cluster.LeftBehindPrefix), "/")
-	}
+func CheckData(cfg *cluster.Config, running *cluster.State) (out []Problem) {
 	cfg.EachPath(func(path []*cluster.Resource) {
 		r := path[len(path)-1]
 		agent, _ := cfg.FenceParams(r)
 		warn := func(text, hint string) {
 			out = append(out, Problem{At: title(r), Remark: true, Text: text, Hint: hint})
 		}
-		switch value := cluster.Value(r.Meta, settings.Data.Name); {
+		value := cluster.Value(r.Meta, settings.Data.Name)
+		switch err := checkDataWords(value); {
 		case value == "" || value == cluster.NoData:
-		case slices.ContainsFunc(strings.Fields(value), isRelative):
-			warn(fmt.Sprintf("data = %.80q has a word that is no absolute path, and is ignored", value), `list directories, separated by spaces, or write "none"`)
+		case err != nil:
+			warn("data: "+err.Error(), `list directories, separated by spaces, as in "/srv/files '/srv/My Data'", or write "none"`)
+		case cluster.HasQuotedData(value) && running.FormatInUse() < cluster.FormatQuotedData:
+			out = append(out, Problem{At: title(r), Text: "data has a directory in quotes, which a node with an older version would ignore", Hint: "upgrade all nodes first"})
 		case path[0].Kind == cluster.Clone:
 			warn("the directories in data are not inspected in a clone", "use a path check")
 		case cluster.IsMountAgent(agent):
@@ -32,4 +30,13 @@ func CheckData(cfg *cluster.Config) (out []Problem) {
 		}
 	})
 	return out
+}
+
+func checkDataWords(value string) error {
+	for _, word := range cluster.DataWords(value) {
+		if _, err := cluster.CleanDirectory(strings.TrimPrefix(word, cluster.LeftBehindPrefix)); err != nil {
+			return err
+		}
+	}
+	return nil
 }

@@ -71,10 +71,7 @@ func (c *memberCheck) linkPorts() {
 	ports := c.cfg.HealthPorts()
 	for _, m := range c.members {
 		for _, link := range m.Links {
-			port := uint16(cluster.DefaultLinkPort)
-			if a, err := netip.ParseAddrPort(link); err == nil {
-				port = a.Port()
-			}
+			port := linkPort(link)
 			if id := ports[port]; id != "" {
 				delete(ports, port)
 				c.problems = append(c.problems, Problem{At: title(c.cfg.FindResource(id)), Member: healthPortAttr,
@@ -82,4 +79,11 @@ func (c *memberCheck) linkPorts() {
 			}
 		}
 	}
+}
+
+func linkPort(link string) uint16 {
+	if address, err := netip.ParseAddrPort(link); err == nil {
+		return address.Port()
+	}
+	return cluster.DefaultLinkPort
 }

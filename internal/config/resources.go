@@ -83,7 +83,11 @@ func (r *reader) primitive(b *hcl.Block) cluster.Resource {
 // unique refuses one name for two resources of different kinds.
 func (r *reader) unique(c *body, id string) {
 	if old, ok := r.where["name "+id]; ok {
-		r.errorf(c.rng, "", "%s: the name is already used at %s:%d", c.at, old.Filename, old.Start.Line)
+		name := "the name"
+		if !strings.HasSuffix(c.at, " "+id) { // The block has generated it.
+			name = "the name of its part " + id
+		}
+		r.errorf(c.rng, "", "%s: %s is already used at %s:%d", c.at, name, old.Filename, old.Start.Line)
 	}
 	r.where["name "+id] = c.rng
 }

@@ -113,13 +113,15 @@ func identifier(id string, host bool) bool {
 	return id != ""
 }
 
+const maxNameLength = 255
+
 func (v *validator) name(at, id string) {
 	switch node := strings.HasPrefix(at, "node "); {
 	case verbs[id]:
 		v.add(at, "", "choose another name", "%q is reserved by the command line", id)
-	case node && (len(id) > 255 || !identifier(id, true)):
+	case node && (len(id) > maxNameLength || !identifier(id, true)):
 		v.add(at, "", "a name begins with a letter or digit and has letters, digits, '.', '_' and '-'", "%q cannot be a name", id)
-	case !node && (len(id) > 255 || !identifier(id, false)):
+	case !node && (len(id) > maxNameLength || !identifier(id, false)):
 		v.add(at, "", "a name begins with a letter and has letters, digits, '.', '_' and '-'", "%q cannot be a name", id)
 	}
 }

@@ -99,13 +99,29 @@ func (b *volumeBlock) mounts() cluster.Resource {
 	mount.Checks = []cluster.Check{{Path: b.mountPoint()}}
 
 	group := cluster.Resource{ID: b.name + volumeMountsSuffix, Kind: cluster.Group, Children: []cluster.Resource{mount}}
+	b.addBinds(&group)
+	return group
+}
+
+// addBinds adds a resource for each directory to the group of mounts.
+func (b *volumeBlock) addBinds(group *cluster.Resource) {
 	for _, directory := range b.directories {
-		group.Children = append(group.Children, volumePart(b.name+"-at"+strings.Map(idCharacter, directory), builtin.Mount, []cluster.NVPair{
+		group.Children = append(group.Children, volumePart(b.bindName(group, directory), builtin.Mount, []cluster.NVPair{
 			{Name: "device", Value: b.mountPoint() + directory}, {Name: "directory", Value: directory},
 			{Name: "fstype", Value: "none"}, {Name: "options", Value: "bind"},
 		}))
 	}
-	return group
+}
+
+// bindName returns a name that the group lacks. Stored volumes have the plain name, and another one would
+// restart their services. So a directory gets a number only if its plain name is taken or too long.
+func (b *volumeBlock) bindName(group *cluster.Resource, directory string) string {
+	plain := b.name + "-at" + strings.Map(idCharacter, directory)
+	name := plain
+	for n := 2; group.Contains(name) || len(name) > maxNameLength; n++ {
+		name = fmt.Sprintf("%.200s.%d", plain, n) // idCharacter leaves no dot in a plain name.
+	}
+	return name
 }
 
 // idCharacter replaces what the name of a resource cannot contain.
@@ -130,7 +146,7 @@ func volumePart(id string, agent *builtin.Description, params []cluster.NVPair) 
 func (r *reader) volume(block *hcl.Block) {
 	name := block.Labels[0]
 	c := r.open("volume "+name, block.DefRange, block.Body, slices.Concat([]string{"directories", "disks", "mount_options"}, volumeOptions))
-	b := &volumeBlock{name: name, directories: c.list("directories"), mountOptions: c.text("mount_options")}
+	b := &volumeBlock{name: name, directories: c.volumeDirectories(), mountOptions: c.text("mount_options")}
 	for _, e := range c.entries("disks") {
 		if e.file != "" || strings.ContainsAny(e.name+e.value, " \t\n") {
 			c.errorf(e.rng, `write for example alpha = "/dev/vg0/db"`, "%s: disks: %q needs the path of a device, without spaces", c.at, e.name)
@@ -145,10 +161,9 @@ func (r *reader) volume(block *hcl.Block) {
 	if !c.has("disks") {
 		c.errorf(c.rng, `add disks = { NODE = "/dev/...", NODE = "/dev/..." }`, "%s: disks is missing", c.at)
 	}
-	c.checkVolumeDirectories(b.directories)
 	c.checkVolumeMountOptions(b.mountOptions)
 
-	members := map[string]string{ParamMember("disks"): "disks", ParamMember("options"): "mount_options", "rule": "disks"}
+	members := map[string]string{ParamMember("disks"): "disks", ParamMember("options"): "mount_options", "rule": "disks", "directories": "directories"}
 	for _, option := range volumeOptions {
 		members[ParamMember(option)] = option
 	}
@@ -158,22 +173,29 @@ func (r *reader) volume(block *hcl.Block) {
 // hostDirectories are needed on a node that does not have the volume mounted.
 var hostDirectories = []string{"/boot", "/dev", "/etc/ha", "/proc", "/run", "/sys", "/usr/sbin", "/var/lib/drbd", "/var/lib/ha", volumeMountRoot}
 
-func (c *body) checkVolumeDirectories(directories []string) {
-	for i, directory := range directories {
-		if problem, hint := VolumeDirectoryProblem(directory, directories[:i]); problem != "" {
-			c.errorf(c.where[c.at+".directories"], hint, "%s: directories: %s", c.at, problem)
-		}
+// volumeDirectories returns the valid directories of a block, and reports the others.
+func (c *body) volumeDirectories() (directories []string) {
+	refuse := func(problem any, hint string) {
+		c.errorf(c.where[c.at+".directories"], hint, "%s: directories: %v", c.at, problem)
 	}
+	for _, name := range c.list("directories") {
+		directory, err := cluster.CleanDirectory(name)
+		if err != nil {
+			refuse(err, `write for example "/var/lib/mysql"`)
+			continue
+		}
+		if problem, hint := VolumeDirectoryProblem(directory, directories); problem != "" {
+			refuse(problem, hint)
+			continue
+		}
+		directories = append(directories, directory)
+	}
+	return directories
 }
 
-// VolumeDirectoryProblem returns why a volume that has other directories cannot take this one, or nothing.
+// VolumeDirectoryProblem returns why a clean directory cannot be mirrored beside the others, or nothing.
 func VolumeDirectoryProblem(directory string, others []string) (problem, hint string) {
-	overlaps := func(other string) bool {
-		return cluster.PathWithin(directory, other) || cluster.PathWithin(other, directory)
-	}
-	if !path.IsAbs(directory) || path.Clean(directory) != directory {
-		return fmt.Sprintf("%q is not a plain absolute path", directory), `write for example "/var/lib/mysql"`
-	}
+	overlaps := func(other string) bool { return cluster.PathsOverlap(directory, other) }
 	if n := slices.IndexFunc(hostDirectories, overlaps); n >= 0 {
 		return fmt.Sprintf("%s overlaps %s, which each host needs for itself", directory, hostDirectories[n]), "name the directory of the service"
 	}

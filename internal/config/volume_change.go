@@ -36,10 +36,11 @@ func SetSpareDisk(cfg *cluster.Config, id, primary, node, path string) error {
 	return nil
 }
 
-// CheckVolumes refuses the changes that would separate a service from its data.
+// CheckVolumes refuses volumes that contradict each other, and the changes that would separate a service from its data.
 func CheckVolumes(cfg *cluster.Config, running *cluster.State) (out []Problem) {
+	out = volumeConflicts(cfg, running)
 	if len(running.Volumes) == 0 {
-		return nil
+		return out
 	}
 	next := running.WithConfig(*cfg)
 	for _, record := range running.Volumes {

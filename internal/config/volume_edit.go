@@ -34,7 +34,7 @@ func VolumeBinds(cfg *cluster.Config, id string) []cluster.Resource {
 
 // AddVolumeDirectories adds directories to the block of a volume.
 func AddVolumeDirectories(cfg *cluster.Config, id string, directories []string) {
-	added := (&volumeBlock{name: id, directories: directories}).mounts().Children[1:]
 	group := cfg.FindResource(VolumeMounts(id))
-	group.Children = slices.Concat(group.Children, added)
+	group.Children = slices.Clone(group.Children)
+	(&volumeBlock{name: id, directories: directories}).addBinds(group)
 }

@@ -58,7 +58,7 @@ func mountConditions(state *cluster.State, node string) map[volumeUser]string {
 			}
 			data := cluster.DataDirectories(state, use.Resource)
 			needed := slices.DeleteFunc(config.VolumeDirectories(&state.Config, id), func(directory string) bool {
-				return !slices.ContainsFunc(data, func(path string) bool { return cluster.PathWithin(path, directory) })
+				return !slices.ContainsFunc(data, func(path string) bool { return cluster.PathWithin(filepath.Clean(path), directory) })
 			})
 			if len(needed) > 0 {
 				conditions[volumeUser{use.Agent.Type, id}] = mountConditionText(id, needed)

@@ -6,7 +6,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"unicode"
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
@@ -26,6 +25,11 @@ The manual's page "Protecting an application with data" shows each.`
 
 // placeData finds out how the data reaches the other nodes, and refuses a service whose data would not.
 func (d *draft) placeData() error {
+	for _, dir := range d.Data {
+		if err := d.checkDeclarable(dir); err != nil {
+			return fmt.Errorf("--data: %w", err)
+		}
+	}
 	d.convertMounts()
 	signs := d.undeclaredSigns()
 	onlyWebServers := !slices.ContainsFunc(d.units, func(u Unit) bool { return !u.isWebServer() })
@@ -80,7 +84,7 @@ func (d *draft) undeclaredSigns() (signs []string) {
 		if !own {
 			return
 		}
-		for dir := range strings.FieldsSeq(declaredData(member)) {
+		for _, dir := range cluster.DataWords(declaredData(member)) {
 			signs = outside(signs, strings.TrimPrefix(dir, cluster.LeftBehindPrefix))
 		}
 	})
@@ -239,7 +243,7 @@ func (d *draft) declareData(unit *cluster.Resource) {
 	if d.Data == nil && !d.NoData {
 		return
 	}
-	dirs := strings.Fields(declaredData(unit))
+	dirs := cluster.DataWords(declaredData(unit))
 	dirs = slices.DeleteFunc(dirs, func(dir string) bool { return dir == cluster.NoData })
 	if d.NoData && len(dirs) > 0 {
 		d.p.warn("--no-data does not apply to %s, which declares the directories %s; to change that: ha config edit", unit.ID, quoted(dirs))
@@ -250,7 +254,7 @@ func (d *draft) declareData(unit *cluster.Resource) {
 	}
 	for _, dir := range d.leftBehind {
 		// A repeated command accepts no directory that has appeared since.
-		if first && !strings.ContainsFunc(dir, unicode.IsSpace) {
+		if first && d.checkDeclarable(dir) == nil {
 			dirs = append(dirs, cluster.LeftBehindPrefix+dir)
 		}
 	}
@@ -258,6 +262,15 @@ func (d *draft) declareData(unit *cluster.Resource) {
 		dirs = []string{cluster.NoData}
 	}
 	setData(unit, dirs)
+}
+
+// checkDeclarable fails unless all nodes would understand a directory in the meta attribute data.
+func (d *draft) checkDeclarable(dir string) error {
+	if cluster.HasQuotedData(cluster.DataValue(dir)) && d.Format < cluster.FormatQuotedData {
+		return fmt.Errorf("%q has a space, which a node with an older version would misread; upgrade all nodes first", dir)
+	}
+	_, err := cluster.CleanDirectory(dir)
+	return err
 }
 
 // withDirectories returns the words of a declaration of data, with further shared directories.
@@ -272,5 +285,5 @@ func withDirectories(words, directories []string) []string {
 }
 
 func setData(unit *cluster.Resource, words []string) {
-	config.SetMeta(unit, settings.Data.Name, cluster.NVPair{Value: strings.Join(words, " ")})
+	config.SetMeta(unit, settings.Data.Name, cluster.NVPair{Value: cluster.DataValue(words...)})
 }

@@ -39,6 +39,9 @@ func TestData(t *testing.T) {
 		`data = "none"`:                             func(w *world) { w.Data, w.NoData = nil, true },
 		`also keeps files in "/var/lib/x"`:          func(w *world) { w.a.DataSigns = []string{"/var/lib/x"} },
 		"No data was found on its node":             func(w *world) { w.Data, w.a.DataSigns = nil, nil },
+		`data = "/srv/db '!/var/lib/x y'"`:          func(w *world) { w.a.DataSigns = []string{"/var/lib/x y"} },
+		`data = "'/srv/My Data'"`:                   func(w *world) { w.Data, w.a.DataSigns = []string{"/srv/My Data"}, nil },
+		"upgrade all nodes first":                   func(w *world) { w.Data, w.Format = []string{"/srv/My Data"}, cluster.FormatQuotedData-1 },
 		`data = "/srv/db !/var/lib/x"`:              func(w *world) { w.a.DataSigns = []string{"/var/lib/x"} },
 		`order "db-group-after-fs"`: func(w *world) {
 			w.running = mount + `resource "ip" {

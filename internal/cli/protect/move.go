@@ -111,7 +111,7 @@ func (m *Move) Enter(cfg *cluster.Config) {
 	}
 	for _, id := range m.units {
 		unit := cfg.FindResource(id)
-		setData(unit, withDirectories(strings.Fields(declaredData(unit)), m.Directories))
+		setData(unit, withDirectories(cluster.DataWords(declaredData(unit)), m.Directories))
 	}
 }
 
@@ -121,7 +121,7 @@ func (m *Move) Leave(cfg *cluster.Config) {
 	parts := volumeParts(cfg, m.Volume)
 	prune.Resources(cfg, func(r *cluster.Resource) bool { return slices.Contains(parts, r.ID) }, m.Volume)
 	for _, unit := range cfg.FindResource(m.Service).Primitives() {
-		words := strings.Fields(declaredData(unit))
+		words := cluster.DataWords(declaredData(unit))
 		for _, directory := range m.Directories {
 			words = outside(words, directory)
 		}

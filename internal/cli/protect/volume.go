@@ -81,6 +81,10 @@ func (d *draft) mirrorData(signs []string) error {
 	if err != nil {
 		return err
 	}
+	var taken []string
+	for _, disk := range d.Disks {
+		taken = append(taken, config.MirroredDirectories(d.cfg, disk.Node)...)
+	}
 	move := &Move{Unit: d.Unit, Volume: volume, Node: holder.Name}
 	for _, data := range holder.Data {
 		isMirrored := slices.ContainsFunc(config.VolumeBinds(d.cfg, volume), func(bind cluster.Resource) bool { return bind.ID == data.Resource })
@@ -91,8 +95,7 @@ func (d *draft) mirrorData(signs []string) error {
 		case data.Resource != "" || data.Network:
 			return fmt.Errorf("--data %s: it is on %s, which is shared already; omit --disk", data.Path, cmp.Or(data.Resource, data.Source))
 		default:
-			others := slices.Concat(config.VolumeDirectories(d.cfg, volume), move.Directories)
-			if problem, hint := config.VolumeDirectoryProblem(data.Path, others); problem != "" {
+			if problem, hint := config.VolumeDirectoryProblem(data.Path, slices.Concat(taken, move.Directories)); problem != "" {
 				return fmt.Errorf("--data %s; %s", problem, hint)
 			}
 			move.Directories = append(move.Directories, data.Path)

@@ -64,6 +64,15 @@ func TestTheFirstStepOfAVolume(t *testing.T) {
 	}
 }
 
+func TestADirectoryOfAnotherVolumeIsRefusedBeforeTheCopy(t *testing.T) {
+	r, u := withLocalData()
+	_, got := propose(t, r, `volume "other" {
+  directories = ["/srv/db/logs"]
+  disks       = { b = "/dev/sdx", c = "/dev/sdx" }
+}`, u)
+	expect(t, got, "error: --data /srv/db overlaps /srv/db/logs")
+}
+
 func TestAMoveThereAndBack(t *testing.T) {
 	r, u := withLocalData()
 	p, err := Propose(r, []Unit{u}, &cluster.Config{})
