@@ -54,6 +54,8 @@ type Options struct {
 	// ResourceTemp is the directory that OCF agents keep their state in (HA_RSCTMP);
 	// it is made if missing. "" is /run/resource-agents.
 	ResourceTemp string
+	// MountBaselines is a directory that outlasts a boot, for what is known of mount points; "": none.
+	MountBaselines string
 
 	// The functions are called from any goroutine and must not block for long.
 	Results   func(event.Result)           // once for each Run, and each of Orphans

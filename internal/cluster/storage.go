@@ -23,6 +23,8 @@ type StorageReport struct {
 	// MountUnit is a systemd unit that does so, and MountUnitSource the file from which that is generated, if any.
 	MountUnit       string `json:"mount_unit,omitempty"`
 	MountUnitSource string `json:"mount_unit_source,omitempty"`
+	// SetAside are directories with files that something had written to the mount point before a mount.
+	SetAside []string `json:"set_aside,omitempty"`
 
 	// On the node that runs the primitive:
 	Full      []string `json:"full,omitempty"`       // mount points
@@ -34,7 +36,8 @@ type StorageReport struct {
 
 	// On a spare. If it could not use the storage, it reports the primitive as unprepared instead.
 	Verified   bool   `json:"verified,omitempty"`
-	Unverified string `json:"unverified,omitempty"` // the reason
+	Unverified string `json:"unverified,omitempty"`  // the reason
+	BelowMount string `json:"below_mount,omitempty"` // a file that something has written to the empty mount point
 }
 
 // AutomaticMountRemedy tells how to end the automatic mount of a report.

@@ -33,6 +33,7 @@ func (r Root) key(name string) string { return r.path("etc/ha/keys", name) }
 func (r Root) state() string          { return r.path("var/lib/ha/state.db") }
 func (r Root) members() string        { return r.path("var/lib/ha/members.json") }
 func (r Root) alertNotes() string     { return r.path("var/lib/ha/alerts.json") }
+func (r Root) mountBaselines() string { return r.path("var/lib/ha/mount-points") }
 
 // Log is the file that a daemon in the background writes to.
 func (r Root) Log() string { return r.path("var/log/ha.log") }

@@ -134,6 +134,7 @@ func (l *life) run(ctx context.Context, restarted bool) (_ *event.Exit, err erro
 	}
 	l.runner, err = agent.New(agent.Options{
 		Node: d.settings.Node, Run: d.root.run(), Boot: d.boot, Restarted: restarted, Links: d.settings.Links, Tools: d.root.tools(), Log: d.log,
+		MountBaselines: d.root.mountBaselines(),
 		Results: func(r event.Result) {
 			l.serving.Ended(r)
 			l.post(event.OperationDone{Result: r})

@@ -20,7 +20,7 @@ import (
 	"linuxha/internal/host/spawn"
 )
 
-// deviceTime is how long a start waits for its device, whose name udev may be about to create.
+// deviceTime is how long a start waits for its device, whose name udev may be about to create, and for its directory.
 const deviceTime = 10 * time.Second
 
 var (
@@ -52,6 +52,7 @@ func (a mountAgent) Run(ctx context.Context, op event.Operation) event.Result {
 	state := a.host.State()
 	t, _ := a.layoutOf(ctx, state).task(state, op.Resource)
 	t.Mount = a.mountOf(ctx, op.Resource, op.Agent, op.Params)
+	t.Baseline = a.baselineOf(t.Mount)
 	isOwnGrant := func(g cluster.Grant) bool { return g.Resource == op.Resource && g.HeldBy(a.host.Node) }
 	t.Started = op.Action != "start" && slices.ContainsFunc(state.Grants, isOwnGrant)
 
@@ -146,14 +147,8 @@ func (a mountAgent) mount(ctx context.Context, t task) error {
 	if err != nil || disk != 0 {
 		return err
 	}
-	for end := time.Now().Add(deviceTime); ; {
-		_, err := prepareJob.run(ctx, &a.workers, t.Resource, *t.Mount)
-		if err == nil {
-			break
-		}
-		if time.Now().After(end) || !cadence.Sleep(ctx, releasePause) {
-			return err
-		}
+	if err := a.prepare(ctx, t); err != nil {
+		return err
 	}
 	m := t.Mount
 	args := []string{"mount", "--types", m.Type, "--source", devicePath(m.Device), "--target", m.Directory}
@@ -171,33 +166,77 @@ func (a mountAgent) mount(ctx context.Context, t task) error {
 	return nil
 }
 
-// prepareMount fails unless the disk and the directory are free.
-func prepareMount(m Mount) (none struct{}, err error) {
+// prepare waits until the source and the directory are free, and reports the files that were in the way.
+func (a mountAgent) prepare(ctx context.Context, t task) error {
+	for end := time.Now().Add(deviceTime); ; {
+		cleared, err := prepareJob.run(ctx, &a.workers, t.Resource, t)
+		if err == nil {
+			a.reportClearance(ctx, t, cleared)
+			return nil
+		}
+		if time.Now().After(end) || !cadence.Sleep(ctx, releasePause) {
+			return err
+		}
+	}
+}
+
+func (a mountAgent) reportClearance(ctx context.Context, t task, c clearance) {
+	if c == (clearance{}) {
+		return
+	}
+	e := &cluster.Event{Kind: "resource", Node: a.host.Node, Resource: t.Resource}
+	e.Text = fmt.Sprintf("%s moves the files in the mount point %s to %s", a.host.Node, t.Mount.Directory, c.MovedTo)
+	if c.Failure != "" {
+		e.Text = fmt.Sprintf("%s mounts over the earlier files in %s, because it cannot move them: %s", a.host.Node, t.Mount.Directory, c.Failure)
+	}
+	if c.Unexpected || c.Failure != "" {
+		e.Severity = "warning"
+	}
+	a.host.Log.Warn(e.Text, "resource", t.Resource)
+	if a.host.Daemon != nil {
+		_ = a.host.Daemon.Commit(ctx, cluster.Command{Event: e}) // The journal has it too, and the start must go on.
+	}
+}
+
+func prepareMount(t task) (clearance, error) {
 	table, err := readMounts()
 	if err != nil {
-		return none, err
+		return clearance{}, err
 	}
+	prepareSource := prepareDisk
+	if t.Mount.isBind() {
+		prepareSource = checkBindSource
+	}
+	if err := prepareSource(t, table); err != nil {
+		return clearance{}, err
+	}
+	if other := table.at(t.Mount.Directory); other != nil {
+		return clearance{}, fmt.Errorf("another file system (%s) is mounted at %s; unmount it", printable(other.Source), t.Mount.Directory)
+	}
+	return clearMountPoint(t, table)
+}
+
+// prepareDisk fails unless the disk is free.
+func prepareDisk(t task, table mountTable) error {
+	m := t.Mount
 	disk := deviceOf(m.Device)
 	if disk == 0 {
-		return none, errors.New(missingDevice(m.Device))
-	}
-	if other := table.at(m.Directory); other != nil {
-		return none, fmt.Errorf("another file system (%s) is mounted at %s; unmount it", printable(other.Source), m.Directory)
+		return errors.New(missingDevice(m.Device))
 	}
 	file, err := os.OpenFile(devicePath(m.Device), os.O_RDONLY|os.O_EXCL, 0)
 	if errors.Is(err, unix.EBUSY) {
 		// A second mount would share the cache of the first, which may predate another node's writes.
-		return none, errors.New(findHolders(claim{Disk: disk, Name: m.Device}, table).describe(m.Device))
+		return errors.New(findHolders(claim{Disk: disk, Name: m.Device}, table).describe(m.Device))
 	}
 	if err != nil {
-		return none, err
+		return err
 	}
 	defer file.Close()
 	// While any process has the device open, the kernel keeps blocks that another node has since changed.
 	if err := unix.IoctlSetInt(int(file.Fd()), unix.BLKFLSBUF, 0); err != nil {
-		return none, fmt.Errorf("drop the cache of %s: %w", m.Device, err)
+		return fmt.Errorf("drop the cache of %s: %w", m.Device, err)
 	}
-	return none, os.MkdirAll(resolve(m.Directory), 0o755)
+	return nil
 }
 
 func (a mountAgent) unmount(ctx context.Context, t task) error {

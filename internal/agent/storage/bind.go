@@ -15,7 +15,6 @@ import (
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
-	"linuxha/internal/host/dircopy"
 )
 
 // ha:mount can show a directory of another ha:mount resource at the path where a service expects it.
@@ -61,8 +60,7 @@ func (a mountAgent) runBind(ctx context.Context, op event.Operation, t task) eve
 	}
 	switch op.Action {
 	case "start":
-		_, err := bindJob.run(ctx, &a.workers, t.Resource, t)
-		return resultOf(ctx, err)
+		return resultOf(ctx, a.mountBind(ctx, t))
 	case "validate-all":
 		return event.Result{}
 	}
@@ -101,40 +99,45 @@ func resolveMountPoint(path, root string) string {
 	return filepath.Join(resolve("/"+mountPoint), root)
 }
 
-func bind(t task) (none struct{}, err error) {
-	table, err := readMounts()
-	if err != nil || boundDisk(t, table) != 0 {
-		return none, err
+func (a mountAgent) mountBind(ctx context.Context, t task) error {
+	disk, err := persist(ctx, a.Inspector, boundJob, t)
+	if err != nil || disk != 0 {
+		return err
 	}
-	source, target := resolve(t.Mount.Device), resolve(t.Mount.Directory)
+	if err := a.prepare(ctx, t); err != nil {
+		return err
+	}
+	_, err = bindJob.run(ctx, &a.workers, t.Resource, t)
+	return err
+}
+
+func checkBindSource(t task, table mountTable) error {
+	source := resolve(t.Mount.Device)
 	disks := slices.DeleteFunc(slices.Clone(t.Mounts), func(m Mount) bool { return !m.Builtin || !m.isDisk() })
 	manager, found := managerOf(disks, source)
 	if !found || source == manager.Directory || table.at(manager.Directory) == nil {
-		return none, fmt.Errorf("%s is not a directory on a disk that an ha:mount resource has mounted here", t.Mount.Device)
-	}
-	if other := table.at(target); other != nil {
-		return none, fmt.Errorf("another file system (%s) is mounted at %s; unmount it", printable(other.Source), target)
+		return fmt.Errorf("%s is not a directory on a disk that an ha:mount resource has mounted here", t.Mount.Device)
 	}
 	// A start never creates the source, because the service would then run without its data.
 	if _, err := os.Stat(source); errors.Is(err, fs.ErrNotExist) {
-		return none, fmt.Errorf("%s does not exist; copy the directory there before you configure its mount", source)
+		return fmt.Errorf("%s does not exist; copy the directory there before you configure its mount", source)
 	}
-	setAside(target)
-	if err := os.MkdirAll(target, 0o755); err != nil {
+	return nil
+}
+
+func bind(t task) (none struct{}, err error) {
+	table, err := readMounts()
+	if err != nil || boundDisk(t, table) != 0 { // The pool repeats a job whose worker has died.
 		return none, err
 	}
+	if err := checkBindSource(t, table); err != nil {
+		return none, err
+	}
+	source, target := resolve(t.Mount.Device), resolve(t.Mount.Directory)
 	if err := unix.Mount(source, target, "", unix.MS_BIND, ""); err != nil {
 		return none, fmt.Errorf("cannot bind %s to %s: %w", source, target, err)
 	}
 	return none, nil
-}
-
-// setAside keeps the files that a mount would hide under another name, unless that name is in use. It
-// ignores a failure, because the service needs only the mount.
-func setAside(directory string) {
-	if entries, _ := os.ReadDir(directory); len(entries) > 0 {
-		_ = unix.Renameat2(unix.AT_FDCWD, directory, unix.AT_FDCWD, directory+dircopy.FormerSuffix, unix.RENAME_NOREPLACE)
-	}
 }
 
 func unbind(t task) (device, error) {

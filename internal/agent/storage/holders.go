@@ -109,7 +109,7 @@ func describeProcesses(pids []int) (names []string) {
 
 // statCached does not wait for the server of a network file system. Mnt_id is 0 before Linux 5.8.
 func statCached(path string) (stat unix.Statx_t, err error) {
-	err = unix.Statx(unix.AT_FDCWD, path, unix.AT_STATX_DONT_SYNC, unix.STATX_TYPE|unix.STATX_MNT_ID, &stat)
+	err = unix.Statx(unix.AT_FDCWD, path, unix.AT_STATX_DONT_SYNC, unix.STATX_TYPE|unix.STATX_INO|unix.STATX_MNT_ID, &stat)
 	return stat, err
 }
 

@@ -22,11 +22,14 @@ type task struct {
 	Unit   systemd.Footprint
 	// MountUnits are those of the host, if the primitive has a disk.
 	MountUnits []systemd.MountUnit
+	Baseline   baseline // of its mount point
 
 	Started     bool // the cluster has started the primitive on this node
 	Identify    bool // on the holder: find what to record
 	FindData    bool // on the holder: look for undeclared data
 	FindOpeners bool // on the holder: look for processes that have the device open
+
+	SearchMountPoint bool // on a spare: look for files and processes there
 }
 
 // findings are the result of a task.
@@ -35,6 +38,8 @@ type findings struct {
 	Obstacle string // to a start on this node
 	Foreign  bool   // that is another file system than the recorded one
 	Record   cluster.StorageRecord
+
+	MountPointUsers []string
 }
 
 // inspection carries out a task in the worker.
@@ -93,6 +98,7 @@ func (in *inspection) asHolder() {
 		}
 	}
 	in.checkAutomaticMounts()
+	in.checkMountPoint()
 	for _, path := range in.Data {
 		identity := in.dataIdentity(resolve(path))
 		identities[path] = cmp.Or(identity, in.Record.FileSystems[path])
@@ -209,6 +215,7 @@ func (in *inspection) asSpare() {
 	} else if in.Mount != nil {
 		in.found.Unverified = "only a start tests the mount at " + in.Mount.Directory
 	}
+	in.checkMountPoint()
 	for _, path := range in.Data {
 		in.checkSpareData(path)
 	}

@@ -31,15 +31,17 @@ type Host struct {
 	MountUnits  func(context.Context) ([]systemd.MountUnit, error)
 	Manages     func(cluster.AgentUse) bool // the cluster has started or found it here
 	IsWebServer func(systemd.Command) bool
+	Baselines   string // a directory that outlasts a boot, or "" outside a daemon
 }
 
 // Inspector watches the storage of a node's resources, and guards their starts and stops.
 type Inspector struct {
-	host    Host
-	workers pool
-	layout  atomic.Pointer[layout]
-	objects atomic.Uint64
-	units   atomic.Pointer[[]systemd.MountUnit] // systemd's last answer
+	host      Host
+	workers   pool
+	layout    atomic.Pointer[layout]
+	refreshed atomic.Pointer[layout] // that of the last Refresh
+	objects   atomic.Uint64
+	units     atomic.Pointer[[]systemd.MountUnit] // systemd's last answer
 
 	// turn is held during a routine inspection, which would keep a file system busy during its stop.
 	turn sync.Mutex
@@ -57,7 +59,7 @@ type watch struct {
 	held                  bool
 	revision              uint64
 	since, read, searched time.Time
-	openers               openerSearch
+	openers               openerSearch // of the device on the holder, and of the mount point on a spare
 }
 
 // New returns an Inspector, which starts no process until there is something to inspect.
@@ -80,7 +82,11 @@ func (i *Inspector) footprint(ctx context.Context, agent cluster.Agent) (u syste
 
 // Refresh runs the inspections that are due, and reports whether a result has changed.
 func (i *Inspector) Refresh(ctx context.Context) (changed bool) {
-	for _, s := range i.layoutOf(ctx, i.host.State()).subjects {
+	l := i.layoutOf(ctx, i.host.State())
+	if former := i.refreshed.Swap(l); former != nil && former != l {
+		i.dropBaselines(former.mounts, l.mounts)
+	}
+	for _, s := range l.subjects {
 		before, after := i.refresh(ctx, s.Resource, diskPause)
 		changed = changed || !reflect.DeepEqual(before, after)
 	}
@@ -113,6 +119,7 @@ func (i *Inspector) refresh(ctx context.Context, id string, maxAge time.Duration
 	if due {
 		w.read = time.Now()
 	}
+	t.Baseline = i.baselineOf(t.Mount)
 	if t.hasDisk() {
 		t.MountUnits = i.mountUnits(ctx, due)
 	}
@@ -178,10 +185,17 @@ func (i *Inspector) inspectHeld(ctx context.Context, t task, w *watch) {
 }
 
 func (i *Inspector) inspectSpare(ctx context.Context, t task, w *watch) {
+	t.SearchMountPoint = w.openers.isDue() || w.BelowMount != ""
 	found, err := spareJob.run(ctx, &i.workers, t.Resource, t)
+	if t.SearchMountPoint {
+		w.openers.note(found.MountPointUsers) // also after a search that took too long, which would spoil the next inspection
+	}
 	if err != nil {
 		w.Verified, w.Unverified = false, err.Error()
 		return
+	}
+	if w.openers.lasting != nil {
+		found.Obstacle, found.Verified = cmp.Or(found.Obstacle, mountPointInUse(t.Mount.Directory, w.openers.lasting)), false
 	}
 	foreign, missing, err := i.compareParts(ctx, t)
 	if err != nil {

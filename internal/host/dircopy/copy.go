@@ -73,12 +73,15 @@ func (c Copy) Finish() error {
 }
 
 // FormerName returns an unused name under which a directory can be set aside.
-func FormerName(directory string) string {
-	name := directory + FormerSuffix
+func FormerName(directory string) string { return UnusedName(directory + FormerSuffix) }
+
+// UnusedName returns a path as it is, or with a number if a file has that name.
+func UnusedName(path string) string {
+	name := path
 	for n := 2; ; n++ {
 		if _, err := os.Lstat(name); err != nil {
 			return name
 		}
-		name = fmt.Sprintf("%s%s.%d", directory, FormerSuffix, n)
+		name = fmt.Sprintf("%s.%d", path, n)
 	}
 }

@@ -77,6 +77,30 @@ func TestSharedDiskIsReleasedAndRecognized(t *testing.T) {
 		test -e /srv/data/rows`)
 }
 
+func TestSharedDiskHidesNoFilesAndNoProcess(t *testing.T) {
+	tier.Release(t)
+	on := handWritten(t, byMountAgent)
+	on("host2", `systemd-run -q -u writer -p Type=exec sh -c 'exec >/srv/data/stray; echo written; exec sleep infinity'
+		shows status 'mount point /srv/data is in use by "sleep"'
+		shows status '/srv/data/stray on host2 was written'
+		ha node standby host1 || true
+		ha wait || true
+		released
+		systemctl stop writer
+		# An administrator's shell prevents no mount.
+		systemd-run -q -u terminal -p Type=exec python3 -c 'import pty; pty.spawn(["env", "-C", "/srv/data", "bash"])'
+		until [ -n "$(find /proc/[0-9]*/cwd -maxdepth 0 -lname /srv/data)" ]; do sleep 0.1; done
+		ha resource cleanup service
+		ha wait service started
+		test -e /srv/data/rows
+		grep written /srv/data.set-aside/stray
+		shows events 'host2 moves the files in the mount point /srv/data to /srv/data.set-aside'
+		shows status 'set aside in /srv/data.set-aside'
+		systemctl stop terminal; rm -r /srv/data.set-aside
+		ha node online host1
+		shows "`+labtest.Check+`" OK`)
+}
+
 func TestSharedDiskWithTheFilesystemAgent(t *testing.T) {
 	tier.Release(t)
 	on := handWritten(t, byFilesystem)

@@ -117,6 +117,19 @@ func findLocalData(f *facts) []problem {
 	})
 }
 
+func findMountPointFiles(f *facts) []problem {
+	return f.eachStorage(func(id, node string, r cluster.StorageReport) []problem {
+		written := when(r.BelowMount != "", problem{
+			text: fmt.Sprintf("%s on %s was written while %s was not mounted there, so the service lacks that write", r.BelowMount, node, id),
+			hint: "stop what writes there, save what the service needs, and delete the file; the next mount would set it aside",
+		})
+		return append(written, when(r.SetAside != nil, problem{
+			text: fmt.Sprintf("files that were written to the mount point of %s on %s are set aside in %s, and the service lacks them", id, node, readiness.List(r.SetAside)),
+			hint: "copy what the service needs to its disk, and then delete or rename that directory",
+		})...)
+	})
+}
+
 // findStorageWarnings reports the results of path checks that cause no recovery.
 func findStorageWarnings(f *facts) (out []problem) {
 	f.eachFinding(func(id, node string, x cluster.Finding) {

@@ -217,6 +217,8 @@ var table = []kind{
 		meaning: "A directory in the meta attribute `data` of a running resource is on a local disk.", action: "Stop it, save those files, and mount its storage."},
 	{code: "local-data", severity: warning, flags: unready, find: findLocalData,
 		meaning: "A unit writes files that a failover would leave behind.", action: "[Share them](../recipes/application.md), or add `!DIRECTORY` to the meta attribute `data`."},
+	{code: "mount-point-files", severity: warning, delay: failover, find: findMountPointFiles,
+		meaning: "Something other than a package's scripts has [written to a mount point](shared-storage.md#files-in-a-mount-point) while the disk was not mounted there.", action: "Save what the service needs, and delete the files."},
 	{code: "single-copy", severity: warning, delay: failover, flags: unready, find: findSingleCopies,
 		meaning: "By its agent's scores, a promotable clone such as DRBD has no usable second copy; or a volume has only one current copy.", action: "Repair the replication, or wait for the resync. A volume's copy on a new disk, after a split brain or after an accepted loss needs `ha volume rebuild`."},
 	{code: "drbd-fencing", severity: critical, flags: unready, find: findUnfencedDRBD,
