@@ -2,10 +2,10 @@ package keepalived
 
 import (
 	"cmp"
-	"net"
 	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 
 	"linuxha/internal/compat/keepalived/syntax"
 )
@@ -62,8 +62,8 @@ func givenLinkName(arguments []string) string {
 		return ""
 	}
 	first := arguments[0]
-	_, notMAC := net.ParseMAC(first)
-	if notMAC == nil || isIP(first) || slices.Contains(virtualLinkOptions, first) {
+	isMAC := strings.Contains(first, ":") // An interface's name has no colon.
+	if isMAC || isIP(first) || slices.Contains(virtualLinkOptions, first) {
 		return ""
 	}
 	return first
