@@ -52,7 +52,7 @@ func newPsql() *cobra.Command {
 		case err != nil:
 			return err
 		}
-		path, env, err := postgres.Psql(filepath.Dir(client.SocketPath(rootDir)), d.Resource, hostAddress(s, d.Primary))
+		path, env, err := postgres.Psql(filepath.Dir(client.SocketPath(rootDir)), d.Resource, d.Primary, hostAddress(s, d.Primary))
 		if err != nil {
 			return err
 		}

@@ -150,6 +150,7 @@ func (a *Agent) inspect(ctx context.Context, op event.Operation) (replication.Re
 	report := db.inspect(ctx)
 	db.inspectSlots(&report)
 	db.inspectCertificate(&report)
+	db.inspectTrust(&report)
 	db.inspectLimits(&report)
 	db.assess(&report)
 	db.doChores(&report)

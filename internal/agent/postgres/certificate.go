@@ -20,9 +20,12 @@ import (
 
 // servedCertificate is the administrator's certificate that the server was last seen to present.
 type servedCertificate struct {
-	raw    []byte
 	parsed *x509.Certificate // nil if unknown
-	loaded string            // the time of the server's reload
+	chain  []*x509.Certificate
+	loaded string // the time of the server's reload
+
+	trust     replication.Trust
+	untrusted error // why the trust is empty
 }
 
 func (a *audited) certificate() servedCertificate {
@@ -31,11 +34,16 @@ func (a *audited) certificate() servedCertificate {
 	return a.served
 }
 
-func (a *audited) noteCertificate(raw []byte, loaded string) {
-	parsed, _ := x509.ParseCertificate(raw) // OpenSSL accepts some that Go does not
+// noteCertificate is called at each audit, because a CA can expire while the chain stays the same.
+func (a *audited) noteCertificate(chain []*x509.Certificate, loaded string) {
+	served := servedCertificate{chain: chain, loaded: loaded}
+	if len(chain) > 0 {
+		served.parsed = chain[0]
+		served.trust, served.untrusted = trustOfChain(chain)
+	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.served = servedCertificate{raw, parsed, loaded}
+	a.served = served
 }
 
 // tlsFile returns the absolute path in a setting, or "".
@@ -76,15 +84,16 @@ func (db database) auditCertificate(ctx context.Context, s *session.Session) ([]
 	}
 	text, _ := hex.DecodeString(row[0])
 	if chain, err := certs.Decode(text); err == nil && chain != nil {
-		if last := db.audited.certificate(); last.loaded == row[1] && bytes.Equal(last.raw, chain[0]) {
-			return nil, nil
+		last := db.audited.certificate()
+		presented := last.chain
+		if last.loaded != row[1] || !bytes.Equal(presented[0].Raw, chain[0]) {
+			presented, err = session.Certificates(ctx, net.JoinHostPort(strings.Replace(db.config.Listen, "*", "127.0.0.1", 1), strconv.Itoa(db.config.Port)))
 		}
-		presented, err := session.Certificate(ctx, net.JoinHostPort(strings.Replace(db.config.Listen, "*", "127.0.0.1", 1), strconv.Itoa(db.config.Port)))
 		if err != nil {
 			return []replication.Finding{notInForce("see the server's log", "the certificate cannot be verified, because a local TLS connection fails")}, nil
 		}
 		db.audited.noteCertificate(presented, row[1])
-		if bytes.Equal(presented, chain[0]) {
+		if bytes.Equal(presented[0].Raw, chain[0]) {
 			return nil, nil
 		}
 	}

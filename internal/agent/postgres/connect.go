@@ -95,7 +95,11 @@ func (in *instance) disconnect() {
 // source returns the connection string of another node's server.
 func (db database) source(node, application string) (string, error) {
 	addresses, err := db.addresses(node)
-	return db.config.Source(addresses, application), err
+	if err != nil {
+		return "", err
+	}
+	verification, err := db.verificationOf(node)
+	return db.config.Source(addresses, verification, application), err
 }
 
 // connectTo opens a session with a WAL sender on another node.

@@ -218,7 +218,7 @@ func TestWhatIsNotInForceIsReported(t *testing.T) {
 		text, err := authority.Server("db", nil)
 		f.must(err)
 		for _, name := range names {
-			f.must(dir.Write(dir.Aside()+name, text))
+			f.must(dir.Write(dir.Aside()+name, append(text, authority.Roots...)))
 		}
 	}
 	renew("/own.crt", "/own.key")

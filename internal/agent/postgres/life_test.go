@@ -20,7 +20,7 @@ func TestLifeCycle(t *testing.T) {
 	b.run("monitor", cluster.CodeOK)
 
 	t.Log("an administrator logs in from another node")
-	psql, env, err := Psql(b.host.Run, resource, "127.0.0.11")
+	psql, env, err := Psql(b.host.Run, resource, a.name, "127.0.0.11")
 	f.must(err)
 	cmd := exec.Command(psql, "-XAtc", "select current_user, ssl from pg_stat_ssl where pid = pg_backend_pid()")
 	cmd.Env = env

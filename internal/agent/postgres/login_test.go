@@ -78,7 +78,7 @@ func TestTheAgentFindsAnotherLogin(t *testing.T) {
 		if r := a.report(); r.Role != replication.Primary || len(r.Streams) != 2 || r.Found(replication.RefusesAgent) != nil {
 			t.Fatalf("the primary reports %+v", r)
 		}
-		psql, env, err := Psql(b.host.Run, resource, a.address.String())
+		psql, env, err := Psql(b.host.Run, resource, a.name, a.address.String())
 		f.must(err)
 		cmd := exec.Command(psql, "-XAtc", "show is_superuser")
 		cmd.Env = env

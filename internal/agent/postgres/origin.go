@@ -30,14 +30,14 @@ func (o origin) lostWAL(ctx context.Context) (bool, error) {
 
 // openOrigin connects to an order's source, and fails unless that is the expected primary.
 func (db database) openOrigin(ctx context.Context, order replication.Order) (origin, error) {
-	source, err := db.source(order.Source, copyName)
-	if err != nil {
-		return origin{}, err
-	}
 	if err := db.Dir.Claim(db.config.Name); err != nil {
 		return origin{}, err
 	}
 	if _, err := db.upkeep(); err != nil {
+		return origin{}, err
+	}
+	source, err := db.source(order.Source, copyName)
+	if err != nil {
 		return origin{}, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, originPatience)

@@ -21,6 +21,8 @@ import (
 type adminLogin struct {
 	Psql string   `json:"psql"`
 	Env  []string `json:"env"`
+	// TrustDir has the files by which the servers are verified, if the administrator provides their certificates.
+	TrustDir string `json:"trust_dir,omitempty"`
 }
 
 func adminFile(run, resource, suffix string) string {
@@ -36,8 +38,8 @@ func readAdminLogin(run, resource string) (login adminLogin, err error) {
 }
 
 // Psql returns the path of psql, and the variables with which it logs in to a resource's server on
-// host as the superuser. run is the daemon's run directory.
-func Psql(run, resource, host string) (path string, env []string, err error) {
+// a node, at the address host, as the superuser. run is the daemon's run directory.
+func Psql(run, resource, node, host string) (path string, env []string, err error) {
 	login, err := readAdminLogin(run, resource)
 	switch {
 	case errors.Is(err, fs.ErrPermission):
@@ -53,7 +55,17 @@ func Psql(run, resource, host string) (path string, env []string, err error) {
 			return "", nil, fmt.Errorf("%s belongs to another user, so it is not safe to run psql from there; run it as that user", path)
 		}
 	}
-	return login.Psql, append(login.Env, "PGHOST="+host), nil
+	verification := conf.Verification{RootsFile: adminFile(run, resource, ".crt")}
+	if login.TrustDir != "" {
+		if verification, err = readVerification(os.ReadFile, trustFile(login.TrustDir, node)); err != nil {
+			return "", nil, err
+		}
+	}
+	env = login.Env
+	for name, value := range verification.Options([]string{host}, adminFile(run, resource, ".pem")) {
+		env = append(env, "PG"+strings.ToUpper(name)+"="+value)
+	}
+	return login.Psql, env, nil
 }
 
 func (db database) hasAdminLogin() bool {
@@ -68,8 +80,8 @@ func (db database) writeAdminLogin(authority *certs.Authority) error {
 		return err
 	}
 	login := adminLogin{Psql: db.Program("psql"), Env: []string{"PGUSER=" + conf.AdminRole, "PGPORT=" + strconv.Itoa(db.config.Port), "PGDATABASE=postgres"}}
-	for name, value := range db.config.TLS(file(".crt"), file(".pem")) {
-		login.Env = append(login.Env, "PG"+strings.ToUpper(name)+"="+value)
+	if db.config.HasOwnCertificate() {
+		login.TrustDir = db.Dir.Aside()
 	}
 	text, err := json.Marshal(login)
 	if err != nil {

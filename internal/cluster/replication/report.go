@@ -117,6 +117,8 @@ type Report struct {
 	Settings string `json:"settings,omitempty"`
 	// CertifiedNames are the names in an administrator's TLS certificate, unless that is self-signed.
 	CertifiedNames []string `json:"certified_names,omitempty"`
+	// Trust is nil unless the server is known to present an administrator's TLS certificate.
+	Trust *Trust `json:"trust,omitempty"`
 	// DiskWorks is true while test writes complete. An agent of version 0.5 makes none.
 	DiskWorks bool `json:"disk_works,omitempty"`
 	// DiskDown is true if the disk of the data or the WAL fails, or has hung for longer than its timeout.
@@ -131,6 +133,12 @@ type Report struct {
 	DiskUsed int `json:"disk_used,omitempty"`
 	// Slots are the replication slots of other programs.
 	Slots []Slot `json:"slots,omitempty"`
+}
+
+// Trust is what the other nodes need to verify a server's TLS certificate. It is empty if they cannot.
+type Trust struct {
+	Root []byte `json:"root,omitempty"` // the root CA, or a self-signed certificate, in DER format
+	Name string `json:"name,omitempty"` // a name in the certificate, unless that is self-signed
 }
 
 // Slot is where a server keeps the position of an outside consumer of its WAL.

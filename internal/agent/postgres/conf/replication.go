@@ -66,14 +66,14 @@ func ParseStandbys(setting string) (k int, names []string) {
 }
 
 // Source returns the connection string by which ReplicationRole reaches another node's server.
-func (s Server) Source(addresses []netip.Addr, application string) string {
+func (s Server) Source(addresses []netip.Addr, v Verification, application string) string {
 	hosts := make([]string, len(addresses))
 	for i, address := range addresses {
 		hosts[i] = address.String()
 	}
-	options := s.TLS(filepath.Join(s.Dir, RootsFile), filepath.Join(s.Dir, ClientKeyFile))
+	options := v.Options(hosts, filepath.Join(s.Dir, ClientKeyFile))
 	maps.Copy(options, map[string]string{
-		"host": strings.Join(hosts, ","), "port": strconv.Itoa(s.Port), "user": ReplicationRole, "dbname": "postgres",
+		"port": strconv.Itoa(s.Port), "user": ReplicationRole, "dbname": "postgres",
 		"application_name": application, "connect_timeout": "2",
 	})
 	return ConnectionString(options)
@@ -82,11 +82,24 @@ func (s Server) Source(addresses []netip.Addr, application string) string {
 // Keepalives ends a libpq connection to a host that has been unreachable for 20 seconds.
 const Keepalives = " keepalives_idle=5 keepalives_interval=5 keepalives_count=3 tcp_user_timeout=20000"
 
-// TLS returns the connection options of a client with a certificate.
-func (s Server) TLS(rootsFile, keyFile string) map[string]string {
-	options := map[string]string{"sslmode": "require", "sslcert": keyFile, "sslkey": keyFile}
-	if s.Settings["ssl_cert_file"] == "" { // the issuer of an administrator's certificate is unknown
-		options["sslmode"], options["sslrootcert"] = "verify-ca", rootsFile
+// HasOwnCertificate reports whether the administrator provides the server's certificate.
+func (s Server) HasOwnCertificate() bool { return s.Settings["ssl_cert_file"] != "" }
+
+// Verification is what a client expects of a server's certificate.
+type Verification struct {
+	RootsFile string // Without it, any certificate is accepted.
+	Name      string // It is needed if the roots also certify other servers.
+}
+
+// Options returns the connection options of a client that has a certificate in keyFile.
+func (v Verification) Options(addresses []string, keyFile string) map[string]string {
+	options := map[string]string{"host": strings.Join(addresses, ","), "sslmode": "require", "sslcert": keyFile, "sslkey": keyFile}
+	if v.RootsFile != "" {
+		options["sslmode"], options["sslrootcert"] = "verify-ca", v.RootsFile
+	}
+	if v.Name != "" {
+		options["sslmode"], options["hostaddr"] = "verify-full", options["host"]
+		options["host"] = strings.Join(slices.Repeat([]string{v.Name}, len(addresses)), ",")
 	}
 	return options
 }

@@ -38,6 +38,7 @@ func Open(ctx context.Context, connection string) (*Session, error) {
 	if err != nil {
 		return nil, err
 	}
+	useHostAddresses(config)
 	for name, value := range runtime {
 		config.RuntimeParams[name] = value
 	}
