@@ -28,6 +28,7 @@ import (
 	"linuxha/internal/core/event"
 	"linuxha/internal/host/spawn"
 	"linuxha/internal/policy/traffic"
+	"linuxha/internal/view/redact"
 )
 
 // Options configure a Runner. Only Node, Run, Results and Fenced are required.
@@ -393,7 +394,7 @@ func (r *Runner) perform(ctx context.Context, op event.Operation, record *record
 		result = r.carryOutChecked(ctx, op, record)
 	}
 	// Secrets go first: what is cut out of a text could hold a half of one.
-	reason, output := said.Without(secrets, said.Plain(result.Reason)), said.Without(secrets, said.Plain(result.Output))
+	reason, output := redact.Values(secrets, said.Plain(result.Reason)), redact.Values(secrets, said.Plain(result.Output))
 	if result.Reason = said.Why(reason, ""); explains(op, result) && !record.Test {
 		result.Reason = said.Why(reason, output)
 	}

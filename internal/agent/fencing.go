@@ -19,6 +19,7 @@ import (
 	"linuxha/internal/core/event"
 	"linuxha/internal/host/cadence"
 	"linuxha/internal/host/spawn"
+	"linuxha/internal/view/redact"
 )
 
 const (
@@ -161,7 +162,7 @@ func (d *device) answer(action string, e ending) (output string, ok bool, proble
 	if action == "list" {
 		limit = maxFenceList
 	}
-	output = cut(said.Without(d.secrets, said.Plain(strings.TrimSpace(e.output))), limit)
+	output = cut(redact.Values(d.secrets, said.Plain(strings.TrimSpace(e.output))), limit)
 	switch {
 	case e.cause != nil:
 		return output, false, said.Why("the fence agent "+e.cause.Error(), output)

@@ -8,6 +8,7 @@ import (
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/agent/said"
 	"linuxha/internal/core/event"
+	"linuxha/internal/view/redact"
 )
 
 // replicaTimeout bounds a ReplicaCall. Orders that take longer run as jobs.
@@ -46,7 +47,7 @@ func (r *Runner) replicate(ctx context.Context, call event.ReplicaCall) event.Re
 		return answer
 	}
 	secrets := said.Secrets(op.Params, params)
-	text := func(err error) string { return said.Why(said.Without(secrets, said.Plain(err.Error())), "") }
+	text := func(err error) string { return said.Why(redact.Values(secrets, said.Plain(err.Error())), "") }
 	op.Params = params
 	if call.Order != nil {
 		if err := agent.Execute(ctx, op, *call.Order); err != nil {

@@ -15,6 +15,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/host/spawn"
+	"linuxha/internal/view/redact"
 )
 
 // validateTime bounds the validation of one resource.
@@ -56,7 +57,7 @@ func (r *Runner) validate(ctx context.Context, use cluster.AgentUse, v validatio
 	var problems []cluster.AgentProblem
 	if p := v.run(r, ctx, op); p != nil {
 		p.Resource, p.Remark = use.Resource, true
-		p.Text = said.Why(said.Without(said.Secrets(use.Params, op.Params), p.Text), "")
+		p.Text = said.Why(redact.Values(said.Secrets(use.Params, op.Params), p.Text), "")
 		problems = append(problems, *p)
 	}
 	r.validated.Store(use.Resource, verdict{use.Params, problems})

@@ -1,5 +1,5 @@
 // Package said makes what programs print fit for people: the lines that count, without
-// secrets, and without anything that a terminal obeys.
+// anything that a terminal obeys.
 package said
 
 import (
@@ -62,18 +62,6 @@ func Plain(text string) string {
 		}
 		return r
 	}, text)
-}
-
-// Without removes secrets from text. Short ones are left, since they protect nothing
-// and would tear words apart.
-func Without(secrets []string, text string) string {
-	for _, s := range secrets {
-		if len(s) >= 4 {
-			text = strings.ReplaceAll(text, s, "********")
-			text = strings.ReplaceAll(text, strings.ReplaceAll(s, "'", `'\''`), "********") // as a shell's trace quotes it
-		}
-	}
-	return text
 }
 
 // Secrets are the values that must never be shown: those from files, and those of

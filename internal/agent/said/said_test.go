@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/view/redact"
 )
 
 func TestWhy(t *testing.T) {
@@ -28,7 +29,7 @@ func TestWhy(t *testing.T) {
 func TestSecrets(t *testing.T) {
 	configured := []cluster.NVPair{{Name: "login", Value: "admin"}, {Name: "gone", File: "/y"}, {Name: "passwd", Value: "hunter22"}, {Name: "ssh_file", File: "/x"}, {Name: "passwd2", Value: "ab"}}
 	resolved := []cluster.NVPair{{Name: "login", Value: "admin"}, {Name: "passwd", Value: "hunter22"}, {Name: "ssh_file", Value: "keykey"}, {Name: "passwd2", Value: "ab"}}
-	got := Without(Secrets(configured, resolved), "admin hunter22 keykey about")
+	got := redact.Values(Secrets(configured, resolved), "admin hunter22 keykey about")
 	if got != "admin ******** ******** about" {
 		t.Errorf("got %q", got)
 	}

@@ -115,3 +115,12 @@ func TestTheReasonForAvoidingANodeIsNoSecret(t *testing.T) {
 		t.Errorf("got %q", got)
 	}
 }
+
+func TestOneSecretExposesNoOther(t *testing.T) {
+	const message, want = "login failed with Winter24-root-7x", "login failed with ********"
+	for _, secrets := range [][]string{{"Winter24", "Winter24-root-7x"}, {"Winter24-root-7x", "Winter24"}, {"root", "Winter24-root-7x"}} {
+		if got := Values(secrets, message); got != want {
+			t.Errorf("with %q: %q, want %q", secrets, got, want)
+		}
+	}
+}

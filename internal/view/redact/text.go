@@ -49,11 +49,15 @@ func (f *Filter) Text(text string) string {
 	return text
 }
 
+// Values returns a text without these secrets.
+func Values(secrets []string, text string) string {
+	return replacerOf(secrets, "").Replace(text)
+}
+
 // replacerOf hides values in each way that programs quote them. A value that is part of a public
 // name stays: the gap in "********-db has failed" would give it away.
 func replacerOf(values []string, public string) *strings.Replacer {
-	slices.Sort(values)
-	values = slices.Compact(values)
+	values = slices.Compact(slices.Sorted(slices.Values(values)))
 	for _, value := range values { // an agent may quote only the password of a URL or command line
 		for _, p := range patterns() {
 			for _, match := range p.FindAllStringSubmatch(value, -1) {
