@@ -302,8 +302,7 @@ func TestCommandsOnACluster(t *testing.T) {
 	t.Run("import", func(t *testing.T) { importOnACluster(t, h) })
 }
 
-// A Pacemaker configuration runs here, with the OCF agents that it names. Its address differs from
-// that of the site which it replaces: a probe could find that one, and the group would stay there.
+// A Pacemaker configuration runs here, with the OCF agents that it names.
 func importOnACluster(t *testing.T, h *host) {
 	if _, err := os.Stat("/usr/lib/ocf/resource.d/heartbeat/Dummy"); err != nil {
 		t.Skip("OCF agents are not installed (Debian package resource-agents)")
@@ -339,11 +338,11 @@ func importOnACluster(t *testing.T, h *host) {
 	}
 
 	// Another address in place of a running one: the old one goes.
-	h.write("/tmp/imported.hcl", strings.Replace(text, "10.77.1.101", "10.77.1.102", 1))
+	h.write("/tmp/imported.hcl", strings.Replace(text, "10.77.1.100", "10.77.1.101", 1))
 	h.run("apply", "--yes", "/tmp/imported.hcl")
 	h.await("only the new address is there", func(*client.Status) bool {
 		out, _, err := h.lab.Output(context.Background(), "host2", "ip", "-o", "address")
-		return err == nil && strings.Contains(out, "10.77.1.102/") && !strings.Contains(out, "10.77.1.101/")
+		return err == nil && strings.Contains(out, "10.77.1.101/") && !strings.Contains(out, "10.77.1.100/")
 	})
 }
 

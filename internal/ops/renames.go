@@ -12,7 +12,7 @@ import (
 
 // renameProblems rejects the renames whose restart the cluster could not complete. The former
 // name would stop below its dependents, or those would stop and stay down. A new resource with
-// the same agent but other parameters may be a rename too.
+// the same agent but other parameters may be a rename too, and so may one that takes over its dependents.
 func renameProblems(s *cluster.State, cfg *cluster.Config, now time.Time) (problems []config.Problem) {
 	if !cfg.At(now).Cluster().StopRemoved {
 		return nil
@@ -33,6 +33,10 @@ func renameProblems(s *cluster.State, cfg *cluster.Config, now time.Time) (probl
 		if !exact {
 			name = newOfSameAgent(&s.Config, &next.Config, successions[g.Resource])
 		}
+		absent := next.BlocksRename(&g, name)
+		if name == "" {
+			name = newPrerequisite(&s.Config, &next.Config, dependents(g.Resource))
+		}
 		if name == "" || name == g.Removal.RenamedTo {
 			continue
 		}
@@ -45,7 +49,7 @@ func renameProblems(s *cluster.State, cfg *cluster.Config, now time.Time) (probl
 			held := alone[restarted[i]]
 			p.Text = fmt.Sprintf("replacing %s needs a restart, but %s is unmanaged or in maintenance on %s", g.Resource, restarted[i], held.Node)
 			p.Hint = "keep the name, or rename it outside maintenance; to end that, first run: " + strings.Join(held.Undo, ", ")
-		} else if absent := next.BlocksRename(&g, name); absent != "" {
+		} else if absent != "" {
 			p.Text, p.Remark = fmt.Sprintf("if it is the same service as %s, it could run twice: that may still run on %s", g.Resource, absent), !exact
 			if !exact && s.FormatInUse() >= cluster.FormatSuccessions {
 				p.Text = fmt.Sprintf("it does not start yet: it may be the same service as %s, which may still run on %s", g.Resource, absent)
@@ -78,6 +82,18 @@ func newOfSameAgent(old, next *cluster.Config, x cluster.Succession) string {
 		agent, _ := next.FenceParams(next.FindResource(id))
 		if agent == x.Agent && old.FindResource(id) == nil {
 			return id
+		}
+	}
+	return ""
+}
+
+// newPrerequisite returns the first resource that old lacks, and on which one of the dependents now depends.
+func newPrerequisite(old, next *cluster.Config, dependents []string) string {
+	dependentsOf := next.Dependents()
+	wasDependent := func(id string) bool { return slices.Contains(dependents, id) }
+	for _, r := range next.AddedSince(old) {
+		if slices.ContainsFunc(dependentsOf(r.ID), wasDependent) {
+			return r.ID
 		}
 	}
 	return ""

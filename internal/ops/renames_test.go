@@ -19,6 +19,10 @@ func TestRenamesThatCannotRestart(t *testing.T) {
 		g := cluster.Resource{ID: "g", Kind: cluster.Group}
 		for word := range strings.FieldsSeq(members) {
 			id, value, _ := strings.Cut(word, "=")
+			agent := agent
+			if id == "disk" {
+				agent = cluster.MountAgent
+			}
 			g.Children = append(g.Children, cluster.Resource{
 				ID: id, Kind: cluster.Primitive, Agent: agent, Params: pair("directory", value), Meta: pair("maintenance", fmt.Sprint(id == maintained)),
 			})
@@ -34,6 +38,10 @@ func TestRenamesThatCannotRestart(t *testing.T) {
 		{"x=1 b=2", "a", cluster.NodeOnline, "error: replacing a needs a restart, but a is"},
 		{"x=1 b=2", "b", cluster.NodeOnline, "error: replacing a needs a restart, but b is"},
 		{"x=9 b=2", "a", cluster.NodeOnline, "error: replacing a"},
+		{"disk=1 b=2", "a", cluster.NodeOnline, "error: replacing a"},
+		{"disk=1 b=2", "", cluster.NodeOnline, ""},
+		{"disk=1 b=2", "", cluster.NodeLost, ""},
+		{"b=2 disk=1", "a", cluster.NodeOnline, ""},
 		{"a=1 x=9", "b", cluster.NodeOnline, ""},
 		{"b=2", "a", cluster.NodeOnline, ""},
 		{"x=1 b=2", "", cluster.NodeLost, "error: if it is the same service as a"},

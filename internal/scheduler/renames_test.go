@@ -29,7 +29,7 @@ func TestARenamedResourceIsProbedAfterItsStop(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for probe, want := range map[string]bool{"probe new n1": true, "probe new n2": true, "probe known n2": false, "probe other n1": false} {
+	for probe, want := range map[string]bool{"probe new n1": true, "probe new n2": true, "probe known n2": false, "probe other n1": true, "probe other n2": false} {
 		a := find(plan, probe)
 		if a == nil {
 			t.Fatalf("no %s in %s", probe, names(plan))

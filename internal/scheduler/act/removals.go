@@ -100,17 +100,25 @@ func (rn *transition) actionsByID(task string) map[string][]*model.Action {
 // be stopped below its server, and that failure would fence the node.
 func (rn *transition) keepStopOrder(removed []*model.Resource) {
 	stops := rn.actionsByID(model.TaskStop)
+	for _, d := range formerDependencies(removed) {
+		rn.relateAcyclic(stops[d.Then], stops[d.First])
+	}
+}
+
+// formerDependencies returns the dependencies that the resources had when they were removed, each once.
+func formerDependencies(removed []*model.Resource) (dependencies []cluster.Dependency) {
 	seen := map[cluster.Dependency]bool{}
 	for _, r := range removed {
 		for _, h := range r.History {
 			for _, d := range h.Source.Dependencies {
 				if !seen[d] {
 					seen[d] = true
-					rn.relateAcyclic(stops[d.Then], stops[d.First])
+					dependencies = append(dependencies, d)
 				}
 			}
 		}
 	}
+	return dependencies
 }
 
 func (rn *transition) relateAcyclic(firsts, thens []*model.Action) {
@@ -124,10 +132,69 @@ func (rn *transition) relateAcyclic(firsts, thens []*model.Action) {
 	}
 }
 
-// probesAfterRemovals delays the first probes of a resource until the removed resources of the same
-// agent have stopped. After a rename both stand for one service: an earlier probe would find it
-// running, and the stop would then look like a failure.
+// probesAfterRemovals delays probes until the removed resources have stopped. A new resource may stand
+// for the same service, address or mount, under any agent. An earlier probe would adopt that, and the
+// stop would then take it away unnoticed.
 func (rn *transition) probesAfterRemovals(removed []*model.Resource) {
+	waits := map[*model.Action][]*model.Action{} // the points that each probe waits for
+	rn.awaitRemovalsOnNode(removed, waits)
+	rn.awaitRemovalsOfAgent(removed, waits)
+	earlier := ancestors(slices.Concat(slices.Collect(maps.Values(waits))...))
+	startsEarlier := func(o *model.Relation) bool { return earlier[o.Then] && o.Then.Task == model.TaskStart }
+	active := rn.configuredIDs(func(r *model.Resource) bool { return len(r.Active) > 0 })
+	starts := rn.actionsByID(model.TaskStart)
+	for _, probe := range rn.probes() {
+		if waits[probe] == nil || slices.ContainsFunc(probe.After, startsEarlier) { // no start may overtake a probe
+			continue
+		}
+		isStopped := !active[probe.Resource.ConfiguredID()]
+		for _, o := range probe.After {
+			if earlier[o.Then] { // a dependent has to stop, whatever the probe finds
+				o.Kind = model.RelNone
+			} else if isStopped && o.Kind == model.RelSeq && o.Then.Task == model.TaskStart {
+				o.Kind = strict
+			}
+		}
+		for _, start := range starts[probe.Resource.ConfiguredID()] { // a clone's own start holds no instance back
+			if len(start.Resource.Active) == 0 && !earlier[start] {
+				rn.Relate(probe, start, strict)
+			}
+		}
+		for _, point := range waits[probe] {
+			point.Optional = false
+			rn.Relate(point, probe, strict)
+		}
+	}
+}
+
+// awaitRemovalsOnNode lets each probe wait for the removed resources on its own node. The former
+// dependents of those are exempt, because they have to stop first if they run.
+func (rn *transition) awaitRemovalsOnNode(removed []*model.Resource, waits map[*model.Action][]*model.Action) {
+	stopped := map[*model.Node]*model.Action{}
+	for _, r := range removed {
+		for _, stop := range r.ActionsOf(model.TaskStop) {
+			if stop.Node == nil {
+				continue
+			}
+			stopped[stop.Node] = rn.GlobalPoint("removed_on_" + stop.Node.Name)
+			rn.Relate(stop, stopped[stop.Node], afterStop(stop))
+		}
+	}
+	dependents := map[string]bool{}
+	for _, d := range formerDependencies(removed) {
+		dependents[d.Then] = true
+	}
+	for _, probe := range rn.probes() {
+		point := stopped[probe.Node]
+		if point != nil && !dependents[probe.Resource.ConfiguredID()] {
+			waits[probe] = append(waits[probe], point)
+		}
+	}
+}
+
+// awaitRemovalsOfAgent lets the probes of a resource that no node knows yet wait for the removed
+// resources of the same agent, on all nodes. That also delays its start, as a rename requires.
+func (rn *transition) awaitRemovalsOfAgent(removed []*model.Resource, waits map[*model.Action][]*model.Action) {
 	stopped := map[cluster.Agent]*model.Action{}
 	for _, r := range removed {
 		if stopped[r.Agent] == nil {
@@ -137,39 +204,34 @@ func (rn *transition) probesAfterRemovals(removed []*model.Resource) {
 			rn.Relate(stop, stopped[r.Agent], afterStop(stop))
 		}
 	}
-	earlier := ancestors(slices.Collect(maps.Values(stopped)))
-	startsEarlier := func(o *model.Relation) bool { return earlier[o.Then] && o.Then.Task == model.TaskStart }
-	for _, probe := range rn.firstProbes() {
+	known := rn.configuredIDs(func(r *model.Resource) bool { return r.Known.Len() > 0 })
+	for _, probe := range rn.probes() {
 		point := stopped[probe.Resource.Agent]
-		if point == nil || slices.ContainsFunc(probe.After, startsEarlier) { // no start may overtake a probe
-			continue
+		if point != nil && !known[probe.Resource.ConfiguredID()] {
+			waits[probe] = append(waits[probe], point)
 		}
-		for _, o := range probe.After {
-			if earlier[o.Then] { // a dependent has to stop, whatever the probe finds
-				o.Kind = model.RelNone
-			} else if o.Kind == model.RelSeq && o.Then.Task == model.TaskStart {
-				o.Kind = strict
-			}
-		}
-		point.Optional = false
-		rn.Relate(point, probe, strict)
 	}
 }
 
-// firstProbes returns the probes of the resources of which no instance is known on any node.
-func (rn *transition) firstProbes() (probes []*model.Action) {
-	known := map[string]bool{}
+// probes returns the probes of all resources but fence devices, which replace no service.
+func (rn *transition) probes() (probes []*model.Action) {
 	for _, r := range rn.All {
-		if r.Known.Len() > 0 {
-			known[cluster.ConfiguredID(r.ID)] = true
-		}
-	}
-	for _, r := range rn.All {
-		if !known[cluster.ConfiguredID(r.ID)] {
+		if !r.IsFence {
 			probes = append(probes, r.ActionsOf(model.TaskMonitor)...)
 		}
 	}
 	return probes
+}
+
+// configuredIDs returns the configured IDs of the resources of which some instance matches.
+func (rn *transition) configuredIDs(matches func(*model.Resource) bool) map[string]bool {
+	ids := map[string]bool{}
+	for _, r := range rn.All {
+		if matches(r) {
+			ids[r.ConfiguredID()] = true
+		}
+	}
+	return ids
 }
 
 // ancestors returns the actions, and all that they may have to wait for.

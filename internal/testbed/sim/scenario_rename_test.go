@@ -199,3 +199,39 @@ func TestChangeBelowAStart(t *testing.T) {
 		})
 	}
 }
+
+// Another agent under another name may manage the same mount. Its probe would adopt that, and the
+// former resource's stop would then unmount it below the service.
+func TestAReplacementIsProbedAfterTheStop(t *testing.T) {
+	before, after := []string{"a", "b"}, []string{"a2", "b"}
+	for _, layout := range []string{"group", "spread", "clone"} {
+		for _, restarts := range []bool{false, true} {
+			t.Run(fmt.Sprint(layout, " restart ", restarts), func(t *testing.T) {
+				play(t, oneService(3), func(s *stage) {
+					s.wish(s.leader(), apply(s.stack(layout, before)))
+					s.awaitStack(before)
+					s.watchStack(layout)
+					checkOrder := s.onOperation
+					s.onOperation = func(at *Host, op *event.Operation) {
+						checkOrder(at, op)
+						adopts := op.Action == "monitor" || op.Action == "start"
+						if adopts && op.Resource == "a2" && at.agents.active["a"] != nil {
+							t.Errorf("%v: %s of a2 on %s, which still runs a", s, op.Action, at.name)
+						}
+					}
+					replaced := s.stack(layout, after)
+					replaced.FindResource("a2").Agent = cluster.Agent{Class: "ocf", Provider: "heartbeat", Type: "Dummy"}
+					s.slowStops = true
+					owner := s.runs("a")
+					s.wish(s.leader(), apply(replaced))
+					if restarts { // the next plan knows a2 from the other nodes
+						s.pass(1)
+						s.restart(owner, 100*time.Millisecond)
+					}
+					s.awaitStack(after)
+					s.dropStack()
+				})
+			})
+		}
+	}
+}

@@ -12,7 +12,7 @@
       </primitive>
       <group id="site">
         <primitive id="vip" class="ocf" provider="heartbeat" type="IPaddr2">
-          <instance_attributes id="v-i"><nvpair id="v-ip" name="ip" value="10.77.1.101"/><nvpair id="v-c" name="cidr_netmask" value="24"/></instance_attributes>
+          <instance_attributes id="v-i"><nvpair id="v-ip" name="ip" value="10.77.1.100"/><nvpair id="v-c" name="cidr_netmask" value="24"/></instance_attributes>
           <operations><op id="v-m" name="monitor" interval="10s" timeout="20s"/></operations>
         </primitive>
         <primitive id="app" class="ocf" provider="heartbeat" type="Dummy">
