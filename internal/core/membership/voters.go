@@ -44,6 +44,15 @@ func Target(n int) int {
 	}
 }
 
+// votingNodes returns how many of n regular nodes vote. A witness counts before the number is rounded
+// down, so that two sites of two nodes each have a majority with it.
+func votingNodes(n int, hasWitness bool) int {
+	if hasWitness {
+		return min(n, Target(n+1))
+	}
+	return Target(n)
+}
+
 // Voters returns the Raft ids that should vote, ascending. Voters that are off
 // go; one that is silent but not confirmed off stays, and as long as there is
 // such a one no other voter has to leave. One that is leaving goes if those who
@@ -80,7 +89,7 @@ func Voters(candidates []Candidate, needThird PairRule) []uint64 {
 	slices.SortFunc(witnesses, func(a, b Candidate) int {
 		return cmp.Or(first(a.Voter, b.Voter), strings.Compare(a.Name, b.Name))
 	})
-	want := Target(len(keep) + len(spare))
+	want := votingNodes(len(keep)+len(spare), len(witnesses) > 0)
 	chosen := keep
 	if len(chosen) > want && !uncertain {
 		chosen = chosen[:want]

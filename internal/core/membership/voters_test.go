@@ -67,6 +67,14 @@ func TestVoters(t *testing.T) {
 		{"a+l b+v w.v* x+*", "abx"},      //
 		{"w+l* a+", "a"},                 // a witness that leads makes the node a voter
 		{"a.v b.v", ""},
+		{"a+l b+v c+v d+ w+*", "abcdw"},           // two sites of two
+		{"a+l b+v c+v d+v w-v*", "abcdw"},         //
+		{"a+l b+v c+v d+v w.v*", "abc"},           //
+		{"a+l b+v c+v d.v w+v*", "abc"},           //
+		{"a+l b+v c.v d.v w+v*", "abw"},           //
+		{"a+l b+v c+v d+v e+ w+v*", "abcde"},      //
+		{"a+l b+v c+v d+v e+v f+ w+*", "abcdefw"}, // two sites of three
+		{"a+l b+v c+v d+v e+v f+v g+v h+ w+*", "abcdefg"},
 		{"a+l b+!", "a"},
 		{"a+l b+v c+!", "ab"},
 		{"a+l b+v c.v d+!", "ab"},   // it replaces no voter

@@ -93,3 +93,15 @@ func TestANodeReturnsWhileTheOthersLeave(t *testing.T) {
 		s.await(60, "n1 runs everything", func() bool { return s.leader() == 1 && s.owns(1) })
 	})
 }
+
+// The witness counts before four nodes are rounded down to three voters, two of which would share a site.
+func TestEitherSiteContinuesWithTheWitness(t *testing.T) {
+	play(t, watchdogs(witnessed(shape(5))), func(s *stage) {
+		for _, site := range [][]int{{1, 2}, {3, 4}} {
+			s.await(60, "all five hosts vote", func() bool { return s.voters() == 5 && s.well() == "" })
+			s.crash(site...)
+			s.await(60, "the other site serves", func() bool { return s.voters() == 3 && s.served() })
+			s.boot(site...)
+		}
+	})
+}

@@ -53,6 +53,9 @@ type failure struct {
 	do   func(s *stage, hit int)
 }
 
+// twoHosts is the failure that is played with every pair of hosts.
+const twoHosts = "two hosts at once"
+
 var failures = []failure{
 	{"process", 1, func(s *stage, hit int) {
 		for _, name := range s.host(hit).agents.running() {
@@ -64,7 +67,7 @@ var failures = []failure{
 		s.after(300*time.Millisecond, s.host(hit).start)
 	}},
 	{"host", 1, func(s *stage, hit int) { s.crash(hit) }},
-	{"two hosts at once", 3, func(s *stage, hit int) { s.crash(hit, hit%len(s.hosts)+1) }},
+	{twoHosts, 3, nil},
 	{"one of two links", 2, func(s *stage, hit int) {
 		for n := range s.hosts {
 			if n+1 != hit {
@@ -113,6 +116,20 @@ var failures = []failure{
 	}},
 }
 
+// cases returns the ways in which a failure can strike a cluster of that many hosts.
+func (f failure) cases(hosts int) (cases []failure) {
+	if f.name != twoHosts {
+		return []failure{f}
+	}
+	for a := 1; a <= hosts; a++ {
+		for b := a + 1; b <= hosts; b++ {
+			f.do = func(s *stage, _ int) { s.crash(a, b) }
+			cases = append(cases, f)
+		}
+	}
+	return cases
+}
+
 // What becomes of the service, from best to worst.
 const (
 	untouched = iota
@@ -135,7 +152,9 @@ func outcome(t *testing.T, shape Shape, f failure, owner bool) (worst int) {
 	}
 	for seed := range times {
 		shape.Seed = 4000 + seed
-		worst = max(worst, outcomeOnce(t, shape, f, owner))
+		for _, each := range f.cases(shape.Nodes) {
+			worst = max(worst, outcomeOnce(t, shape, each, owner))
+		}
 	}
 	return worst
 }
