@@ -16,7 +16,7 @@ type deed struct {
 	op      event.Operation
 	call    int  // number of its result
 	action  int  // of the walk, 0: of none
-	resumed bool // it has been shelved once
+	resumed bool // since the last plan that was made for another reason
 }
 
 // noteDeed keeps in mind what others have to be told of, when the order o is done. What
@@ -69,19 +69,37 @@ func (e *Engine) leaveDeeds(done bool) {
 	}
 }
 
-// shelve sets aside a deed that the plan is about to undo. A later plan may keep the instance after all.
+// shelve sets aside a deed that the plan wants to undo. That may be impossible, and a later plan may keep
+// the instance after all, so the deed stays due. Only a maintenance ends that: roles may change by hand.
 func (e *Engine) shelve(d deed) {
-	if !d.resumed { // or the same two plans could alternate for ever
-		d.resumed = true
+	if !d.resumed || e.isManaged(d) {
 		e.shelved = append(e.shelved, d)
 	}
 }
 
-// resumeDeeds hands the shelved deeds that nothing has undone to the next plan, and reports whether there are any.
-func (e *Engine) resumeDeeds() bool {
-	due := slices.DeleteFunc(e.shelved, func(d deed) bool { return e.gone(d.to) })
-	e.deeds, e.shelved = append(e.deeds, due...), nil
-	return len(due) > 0
+func (e *Engine) isManaged(d deed) bool {
+	isOfDeed := func(instance string) bool { return cluster.ConfiguredID(instance) == d.op.Resource }
+	leftAlone := e.state.LeftAlone(d.to.Node, e.now.Wall).Instances
+	return e.state.Config.FindResource(d.op.Resource) != nil && !slices.ContainsFunc(leftAlone, isOfDeed)
+}
+
+// resumeDeeds hands the shelved deeds that nothing has undone to the next plan, and reports whether there
+// are any. A deed that has just been tried waits for another plan, or two plans would alternate for ever.
+func (e *Engine) resumeDeeds() (resumes bool) {
+	shelved := e.shelved
+	e.shelved = nil
+	for _, d := range shelved {
+		switch {
+		case e.gone(d.to):
+		case d.resumed:
+			d.resumed = false
+			e.shelved = append(e.shelved, d)
+		default:
+			d.resumed, resumes = true, true
+			e.deeds = append(e.deeds, d)
+		}
+	}
+	return resumes
 }
 
 // rewind shows a deed as under way. The result is taken out of the history, and what was

@@ -269,3 +269,46 @@ func TestASlowReportDisturbsNothing(t *testing.T) {
 		})
 	}
 }
+
+// A promotion ends while the plan wants to undo it, and cannot: the demotion follows the start of a
+// service that a detached node still holds. When that wish is withdrawn, the notification is still due.
+func TestANotificationOutlastsABlockedPlan(t *testing.T) {
+	world := withDatabase()
+	world.Nodes, world.Resources = 4, 1
+	play(t, world, func(s *stage) {
+		s.settledPrimary()
+		detached := s.runs("r1")
+		apart := func() cluster.Config {
+			c := s.shape.config()
+			c.Locations = append(c.Locations, cluster.Location{ID: "apart", Resource: "p", Node: s.host(detached).name, Score: "-INFINITY"})
+			return c
+		}
+		s.wish(s.leader(), apply(apart()))
+		s.pass(10)
+		s.configure(func(c *cluster.Config) { onNode(c, s.host(detached).name, "maintenance") })
+		s.pass(2)
+		s.leave(detached)
+		s.await(15, "the daemon ends", s.ended(detached))
+		s.pass(3)
+		s.wish(s.leader(), apply(apart()))
+		s.wish(s.leader(), event.Request{Refresh: &cluster.HistoryForget{Resource: "r1"}})
+		s.pass(5)
+
+		promoted := s.heldPromotion()
+		c := apart()
+		c.Orders = append(c.Orders, cluster.Order{ID: "late", First: "r1", Then: "p", ThenAction: "demote", Symmetrical: "false"})
+		c.FindResource("p").Meta = append(attributes("no-primary", "target-role", "Unpromoted"), c.FindResource("p").Meta...)
+		s.wish(s.leader(), apply(c))
+		s.pass(2)
+		s.release(promoted, "promote")
+		s.pass(5)
+		if p := promoted.agents.active["database"]; p == nil || !p.promoted {
+			t.Fatalf("%v: the demotion was not blocked", s)
+		}
+		s.wish(s.leader(), apply(apart()))
+		s.pass(5)
+		s.truth.Settled(s.now)
+		s.begin(detached)
+		s.wish(s.leader(), apply(s.shape.config()))
+	})
+}
