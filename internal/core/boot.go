@@ -71,6 +71,7 @@ func (c *Core) makeSure() {
 	}
 	if c.leaderHeard() {
 		b.removed = ""
+		c.storeRemoval("")
 		if !c.sure() && !c.raft.Leads() {
 			c.becomeSure("") // who leads was sure
 		}
@@ -348,8 +349,9 @@ func (c *Core) lookedAt(e event.Looked) {
 		return
 	}
 	s := c.signAt(e.Node)
-	if e.Sign == event.SignRemoved && !c.leaderHeard() {
+	if c.provesRemoval(e) && !c.leaderHeard() {
 		c.boot.removed = e.Node
+		c.storeRemoval(e.Node)
 	}
 	if e.Sign != event.SignAsks && s.Sign == event.SignAsks && c.now.Mono-s.at < signHolds {
 		return // its daemon answers, too: that says less

@@ -33,7 +33,7 @@ type glance struct {
 // with fresh ages.
 func (c *Core) viewLocal() {
 	now := c.now
-	g := glance{role: c.raft.Role(), leader: c.leaderName(), term: c.raft.Term(), quorate: c.quorate(), peers: c.detector.Changes(), bulletins: c.board.Changes(), replicas: c.replicas.Changes(), forked: c.partedWhy, removed: c.boot.removed}
+	g := glance{role: c.raft.Role(), leader: c.leaderName(), term: c.raft.Term(), quorate: c.quorate(), peers: c.detector.Changes(), bulletins: c.board.Changes(), replicas: c.replicas.Changes(), forked: c.partedWhy, removed: c.identity.RemovedBy}
 	for _, a := range c.boot.awaited {
 		g.awaited += a.Why + "\n"
 	}

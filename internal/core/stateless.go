@@ -5,6 +5,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/autonomy"
+	"linuxha/internal/core/event"
 )
 
 // This file connects the stateless resources (SAFETY.md 14) to the core.
@@ -43,7 +44,24 @@ func (c *Core) keepStateless() {
 
 // knowsRemoval reports whether this node knows that it was removed. No reclassification waits for
 // it then, so it stops its stateless resources.
-func (c *Core) knowsRemoval() bool { return c.boot.removed != "" || c.hasAppliedRemoval() }
+func (c *Core) knowsRemoval() bool { return c.identity.RemovedBy != "" || c.hasAppliedRemoval() }
+
+// provesRemoval reports whether a member's answer shows that this node was removed. A committed removal
+// is final, so a member needs no quorum to tell of it. Another lineage may be one that is to be discarded.
+func (c *Core) provesRemoval(e event.Looked) bool {
+	if e.Sign == event.SignRemoved {
+		return true
+	}
+	return e.Lineage == c.identity.Lineage.ID && slices.Contains(e.RemovedIDs, c.identity.RaftID)
+}
+
+// storeRemoval keeps a member's report of this node's removal for later boots, or forgets it for "".
+// The stored report blocks no election, so that a leader can still refute it.
+func (c *Core) storeRemoval(by string) {
+	if (by == "") != (c.identity.RemovedBy == "") {
+		c.identity.RemovedBy, c.disk.identity = by, true
+	}
+}
 
 func (c *Core) hasAppliedRemoval() bool {
 	return c.state.Member(c.self.Node) == nil && c.removed(c.identity.RaftID)

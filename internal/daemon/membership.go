@@ -18,11 +18,14 @@ import (
 	"linuxha/internal/view/health"
 )
 
-// membershipAnswer tells a node how things stand. Only who has quorum knows who is a member.
+// membershipAnswer tells a node how things stand. Only who has quorum knows who is a member now.
 type membershipAnswer struct {
 	Quorate bool   `json:"quorate,omitempty"`
 	Removed bool   `json:"removed,omitempty"` // who asks is no member any more
 	Lineage string `json:"lineage,omitempty"` // a daemon of 0.4 does not say
+
+	// RemovedIDs are the former Raft IDs under the asker's name, if this node does not know it as a member.
+	RemovedIDs []uint64 `json:"removed_ids,omitempty"`
 }
 
 // serveMembership answers a node that has lost sight of the cluster.
@@ -35,7 +38,11 @@ func (d *Daemon) serveMembership(conn *tls.Conn, peer string) {
 	state, local := d.State()
 	m := state.Member(peer)
 	gone := m == nil || d.allowed(peer, conn.ConnectionState().PeerCertificates[0]) != nil
-	if err := json.NewEncoder(conn).Encode(membershipAnswer{Quorate: local.Quorate, Removed: local.Quorate && gone, Lineage: local.Lineage}); err != nil {
+	answer := membershipAnswer{Quorate: local.Quorate, Removed: local.Quorate && gone, Lineage: local.Lineage}
+	if gone {
+		answer.RemovedIDs = event.RemovedIDs(state, peer)
+	}
+	if err := json.NewEncoder(conn).Encode(answer); err != nil {
 		d.log.Debug("a node was not told whether it is a member", "node", peer, "error", err)
 	}
 }
@@ -52,7 +59,7 @@ func (l *life) look(name string) {
 			if answer, ok := askMember(ctx, l.d.credentials.identity, name, addresses); ok && answer.Removed {
 				found.Sign = event.SignRemoved
 			} else if ok && !answer.Quorate {
-				found.Sign, found.Lineage = event.SignIdle, answer.Lineage
+				found.Sign, found.Lineage, found.RemovedIDs = event.SignIdle, answer.Lineage, answer.RemovedIDs
 			}
 		}
 		if state, local := l.d.State(); found.Sign == event.SignForeign && found.Cluster == state.Config.Name && !local.Quorate {

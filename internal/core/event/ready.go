@@ -79,6 +79,8 @@ type Identity struct {
 	Calls []cluster.Fencing `json:"calls,omitempty"`
 	// StandbyEnd is the end of this node's standby without quorum, until the log has it.
 	StandbyEnd standby.End `json:"standby_end,omitzero"`
+	// RemovedBy is the member that has reported this node's removal, which its own log lacks (SAFETY.md 14).
+	RemovedBy string `json:"removed_by,omitempty"`
 	// Forced is why Lineage began with this node as sole voter, until its log says so.
 	Forced *Forced `json:"forced,omitempty"`
 	// Peers is the newest incarnation and log position seen of each peer, as of not

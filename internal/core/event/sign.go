@@ -3,6 +3,8 @@ package event
 import (
 	"slices"
 	"strings"
+
+	"linuxha/internal/cluster"
 )
 
 // Sign is what shows that somebody is there where a member that is not heard should be.
@@ -31,9 +33,22 @@ type Looked struct {
 	Clone   bool   // SignAsks: it may be another host than the member's own
 	Copied  bool   // SignAsks: its state was stored on another machine
 	Former  string // SignAsks: the last lineage that it took part in, "": unknown
+
+	RemovedIDs []uint64 // SignIdle: the Raft IDs with this node's name that the member's log has removed
 }
 
 func (Looked) isEvent() {}
+
+// RemovedIDs returns the former Raft IDs of a node, for Looked.
+func RemovedIDs(s *cluster.State, node string) []uint64 {
+	var ids []uint64
+	for _, r := range s.Removed {
+		if r.Node == node {
+			ids = append(ids, r.RaftID)
+		}
+	}
+	return ids
+}
 
 // Say tells on what it rests that the nodes are off which were left out.
 func (f *Forced) Say() string {

@@ -488,12 +488,48 @@ func TestAnOldGrantWaitsForEveryMember(t *testing.T) {
 	})
 }
 
+// removeUnawares removes n3 while it is partitioned, so that its log lacks the removal.
+func (s *stage) removeUnawares() {
+	s.isolate(3)
+	s.await(40, "it is off, and keeps the third vote", func() bool { m := s.member(3); return m != nil && m.Off() && m.Voter })
+	s.wish(s.leader(), event.Request{Commands: []cluster.Command{{Remove: &cluster.Remove{Node: "n3", RaftID: s.member(3).RaftID}}}})
+	s.pass(10)
+}
+
+func TestARemovalIsToldWithoutQuorum(t *testing.T) {
+	play(t, watchdogs(site(3)), func(s *stage) {
+		s.removeUnawares()
+		s.crash(2)
+		s.pass(10)
+		ops := s.begun(3)
+		s.heal(3)
+		s.pass(30)
+		s.wantBegun(ops, "stop vip", "stop site")
+		s.boot(2)
+		s.startAfresh(3)
+	})
+}
+
+func TestARemovalOutlastsABoot(t *testing.T) {
+	play(t, watchdogs(site(3)), func(s *stage) {
+		s.removeUnawares()
+		s.heal(3)
+		s.pass(30)
+		s.isolate(3)
+		s.crash(3)
+		ops := s.begun(3)
+		s.boot(3)
+		s.pass(30)
+		s.wantBegun(ops)
+		s.wantHealth(3, client.LevelFailing, "removed")
+		s.heal(3)
+		s.startAfresh(3)
+	})
+}
+
 func TestARemovedNodeStopsItsSite(t *testing.T) {
 	play(t, watchdogs(site(3)), func(s *stage) {
-		s.isolate(3)
-		s.await(40, "it is off, and keeps the third vote", func() bool { m := s.member(3); return m != nil && m.Off() && m.Voter })
-		s.wish(s.leader(), event.Request{Commands: []cluster.Command{{Remove: &cluster.Remove{Node: "n3", RaftID: s.member(3).RaftID}}}})
-		s.pass(10)
+		s.removeUnawares()
 		ops := s.begun(3)
 		s.heal(3)
 		s.pass(30)

@@ -22,6 +22,9 @@ func (h *Host) look(at *Host) {
 			e.Sign = event.SignIdle
 		case d != nil && !d.local.Quorate:
 			e.Sign, e.Lineage = event.SignIdle, d.local.Lineage
+			if d.state != nil && d.state.Member(h.name) == nil {
+				e.RemovedIDs = event.RemovedIDs(d.state, h.name)
+			}
 		case d != nil || at.asks():
 			e.Sign = event.SignOurs
 		default:
