@@ -270,18 +270,11 @@ func (w *World) falseServices(v *status.View) (wrong []string) {
 	return wrong
 }
 
-// isLeftAlone reports whether a service, or the address through which clients reach it, is unmanaged.
-func isLeftAlone(v *status.View, x *client.ServiceStatus) bool {
-	return x.Unmanaged || slices.ContainsFunc(v.Services, func(address client.ServiceStatus) bool {
-		return address.Serves == x.ID && address.Unmanaged
-	})
-}
-
 // falseLevel compares the health level with what clients get.
 func (w *World) falseLevel(v *status.View) []string {
 	level := health.Of(v, nil).Level
 	isDown := func(x client.ServiceStatus) bool {
-		shouldServe := x.Wanted && !isLeftAlone(v, &x)
+		shouldServe := x.Wanted && !x.Unmanaged
 		return shouldServe && !w.serving(v, &x)
 	}
 	down := slices.IndexFunc(v.Services, isDown)

@@ -31,6 +31,9 @@ func findUnhealthy(f *facts) (out []problem) {
 				return
 			}
 			p.text = fmt.Sprintf("%s on %s is unhealthy: %s", id, node, x.Reason)
+			if f.isDownInMaintenance(f.Primitive(id)) {
+				p.severity = outage
+			}
 			if why := f.notRestarted(id, node); why != "" {
 				p.hint = "it is not restarted: " + why + "; " + p.hint
 			}

@@ -21,6 +21,17 @@ func cleanup(resource string) *client.Mend {
 
 func (f *facts) down(p status.Primitive) bool { return f.active() && p.Wanted && !p.Up() }
 
+// isDownInMaintenance reports whether a primitive has failed on a node in maintenance, where nothing
+// recovers it, and is not known to serve elsewhere. A lost node is no evidence that it does.
+func (f *facts) isDownInMaintenance(p *status.Primitive) bool {
+	if !f.active() || !p.Maintenance || p.Service == "" {
+		return false
+	}
+	service := f.Service(p.ID)
+	isUnserved := service.State == client.ServiceDown || service.State == client.ServiceUnknown
+	return isUnserved && service.Wanted && !service.Unmanaged
+}
+
 // findServicesDown reports each primitive, because alerts and 'ha check' have always named those.
 // The verdict has one line for their service.
 func findServicesDown(f *facts) (out []problem) {
@@ -153,8 +164,8 @@ func findFailedInstances(f *facts) (out []problem) {
 			continue
 		}
 		x := problem{object: p.ID, resource: p.ID, text: p.ID + " " + readiness.List(faults), fix: explain(p.ID)}
-		if v := f.Service(p.ID); f.active() && p.Maintenance && v.State == client.ServiceDown && !v.Unmanaged {
-			x.severity = outage // it has failed on a node in maintenance, and nothing recovers it
+		if f.isDownInMaintenance(&p) {
+			x.severity = outage
 		}
 		out = append(out, x)
 	}
