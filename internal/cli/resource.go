@@ -20,7 +20,7 @@ func newResource() *cobra.Command {
 		alias(resourceSwitch("start", "", "Allow a stopped resource to run again"), "enable"),
 		newManage("unmanage", "Keep monitoring a resource, but do not start, stop or recover it", "%[1]s is unmanaged until 'ha resource manage %[1]s'"),
 		newManage("manage", "Manage an unmanaged resource again", "%s is managed"))
-	cmd.AddCommand(newBan(), newResourceProbe(), newResourceTest(), newResourceLogs(), newForgetDisks())
+	cmd.AddCommand(newBan(), newResourceProbe(), newResourceTest(), newResourceLogs(), newForgetDisks(), newPromoteDRBD())
 	cmd.AddCommand(withOnOff(maintenanceSwitch("resource", "maintenance", true), maintenanceSwitch("resource", "ready", false))...)
 	return cmd
 }

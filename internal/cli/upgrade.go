@@ -31,7 +31,8 @@ func newUpgradeCheck() *cobra.Command {
 		Short: "Check whether anything blocks an upgrade to this binary's version",
 		Long: `Show each node's version, and anything that blocks an upgrade to this binary's version: no quorum; a
 node that is lost, joining or leaving; a service that is starting, or that this version would stop,
-restart or move; or a fence device that this version would not use.
+restart or move; a fence device that this version would not use; or a DRBD resource that it would
+not fail over.
 
 Run the new binary as root on any node; it need not be installed. Nothing is changed. The exit code
 is 3 if the upgrade is blocked.`,
@@ -95,8 +96,10 @@ func checkUpgrade(ctx context.Context) (*upgrade.Report, error) {
 
 // upgradeAwaits says why the turn of the node that was asked is not over.
 func upgradeAwaits(r *upgrade.Report) error {
-	if len(r.Obstacles) > 0 {
-		return errors.New(r.Obstacles[0].Text)
+	for _, obstacle := range r.Obstacles {
+		if obstacle.Code != upgrade.DRBDFencing { // the option that accepts it needs the new version
+			return errors.New(obstacle.Text)
+		}
 	}
 	if slices.Contains(r.Left(), r.Node) {
 		return fmt.Errorf("%s does not run version %s; install it, run 'systemctl reload ha', and see 'journalctl -u ha'", r.Node, r.Version)

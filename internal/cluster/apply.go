@@ -66,6 +66,7 @@ func (s *State) Apply(index uint64, e *Entry) (*State, []*Rejection) {
 			}
 		}
 	}
+	a.followDRBDPrimaries(s)
 	a.followMaintenance(s)
 	a.forgetCrashes(s)
 	a.followServices(s, e, rejections)

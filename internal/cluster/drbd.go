@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"maps"
+	"time"
 
 	"linuxha/internal/cluster/settings"
 )
@@ -14,6 +15,7 @@ type DRBDMirror struct {
 	Resource, Clone  string
 	Name, ConfigFile string // DRBD's own; the file may be empty
 	OnePrimary       bool
+	AcceptsLoss      bool // it fails over also without a fencing policy
 }
 
 // DRBDMirrors leaves out the clones with one instance, because their peer is outside of this cluster.
@@ -29,6 +31,7 @@ func DRBDMirrors(s *State) (mirrors []DRBDMirror) {
 			m := DRBDMirror{Resource: r.ID, Clone: v.ID, Name: c.Param(r, "drbd_resource"), ConfigFile: c.Param(r, "drbdconf")}
 			m.OnePrimary = s.Agreed().promotedMax(r.ID) == 1
 			if IsDRBDAgent(agent) && m.Name != "" && Value(clone.Meta, settings.CloneMax.Name) != "1" {
+				m.AcceptsLoss = c.At(time.Time{}).Resource([]*Resource{clone}).FailoverWithLoss
 				mirrors = append(mirrors, m)
 			}
 		}

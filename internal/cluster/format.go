@@ -108,4 +108,6 @@ const (
 	FormatVRRPMoves      = 19 // a move of a VRRP address stops speakers, and ends with its transition
 
 	FormatQuotedData = 20 // the meta attribute data can have directories in quotes
+
+	FormatDRBDLoss = 20 // the loss of a DRBD primary without a fencing policy keeps the other copy from promotion
 )

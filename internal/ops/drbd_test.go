@@ -97,3 +97,27 @@ func TestADRBDFenceThatDoesNotReturnIsReported(t *testing.T) {
 		t.Errorf("the events are %+v", w.s.Events)
 	}
 }
+
+func TestADRBDCopyIsPromotedByHand(t *testing.T) {
+	w := newWorld(t, cluster.Format, drbdClone("disk", "r0"))
+	w.s.Member("a").Incarnation.Boot = "1"
+	w.result("a", "drbd", "monitor", cluster.CodePromoted)
+	w.result("b", "drbd", "monitor", cluster.CodeOK)
+	w.must(cluster.SetDRBDReports(w.s, w.s.Member("a"), map[string]cluster.DRBDReport{"drbd": {NoPolicy: true}})...)
+	promote := client.Order{Do: "promote-drbd", Resource: "disk"}
+	w.refused(client.Order{Do: promote.Do, Resource: "dbs"}, cluster.RefusedInvalid, "no promotable clone of ocf:linbit:drbd")
+	w.refused(promote, cluster.RefusedConflict, "waits for no former primary")
+
+	w.must(cluster.Command{Node: &cluster.NodeChange{Incarnation: w.s.Member("a").Incarnation, State: cluster.NodeLost}})
+	w.refused(promote, cluster.RefusedUnsafe, "a may still be the primary")
+	w.s.Member("a").State = cluster.NodeOnline
+	w.refused(promote, cluster.RefusedConflict, "disk runs on a")
+
+	w.s.Member("a").State, w.s.Grants = cluster.NodeFenced, nil
+	if loss := w.give(promote).Loss; !strings.Contains(loss, "only a has") {
+		t.Errorf("the loss is %q", loss)
+	}
+	if fences := cluster.DRBDFencesOf(&w.s.Config, "disk"); fences != nil {
+		t.Errorf("%v remain", fences)
+	}
+}

@@ -33,6 +33,7 @@ var examples = []struct {
 	{client.Order{Do: "cleanup"}, "anna cleans up all resources on all nodes"},
 	{client.Order{Do: "device-repaired", Resource: "power"}, "anna confirms the repair of fence device power"},
 	{client.Order{Do: "probe", Resource: "dbs", Node: "b"}, "anna probes dbs on b"},
+	{client.Order{Do: "promote-drbd", Resource: "disk"}, "by anna: disk may be promoted without its last primary"},
 	{client.Order{Do: "forget-disks", Resource: "web"}, "anna deletes the record of the disks of web"},
 	{client.Order{Do: "rebuild", Resource: "pg", Node: "b"}, "anna rebuilds the replica of pg-server on b"},
 	{client.Order{Do: "promote-with-loss", Resource: "pg", Node: "b"}, "anna lets pg-server be promoted on b"},
@@ -102,6 +103,8 @@ func TestEveryOperation(t *testing.T) {
 				w.s.Member("b").State = cluster.NodeLost
 				w.refused(x.Order, cluster.RefusedUnsafe, "b is lost")
 				w.s.Member("b").State = cluster.NodeOnline
+			case "promote-drbd":
+				w = newWorld(t, cluster.Format, drbdClone("disk", "r0")+drbdFence("b"))
 			case "forget-disks":
 				w.refused(x.Order, client.RefusedNotFound, "no record")
 				w.s.GuestDisks = []cluster.GuestDisks{{UUID: "1", Resource: "web", Disks: []cluster.GuestDisk{{Image: "/overlay"}}}}

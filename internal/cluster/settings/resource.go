@@ -109,6 +109,8 @@ var (
 		Meaning: "Before its planned stop, an instance of a clone keeps serving for this long while its health port returns 503."})
 	Promotable = newFlag(MetaAttributes, false, Option{Name: "promotable", By: Scheduler,
 		Meaning: "Instances can be promoted, such as the primary of a database."})
+	failoverWithLoss = newFlag(MetaAttributes, false, Option{Name: "failover-with-loss", Fixed: true, Safest: "false", By: Core,
+		Meaning: "The clone of a DRBD resource without a fencing policy fails over by itself, although that can lose confirmed writes."})
 	PromotedMax = newNumber(MetaAttributes, 1, 0, Option{Name: "promoted-max", Also: []string{"master-max"}, Fixed: true, Safest: "1", By: Both,
 		Meaning: "How many instances are promoted."})
 	promotedNodeMax = newNumber(MetaAttributes, 1, 0, Option{Name: "promoted-node-max", Also: []string{"master-node-max"}, By: Scheduler,
@@ -172,6 +174,8 @@ type Resource struct {
 	Stateless       bool // as written; cluster.Agreed decides whether it counts
 	PromotedNodeMax int
 
+	FailoverWithLoss bool
+
 	RemoteNode      string
 	Container       string // the resource that it runs inside
 	AttributeTarget string
@@ -207,6 +211,8 @@ func ReadResource(v Values, sort Sort) *Resource {
 		CloneMax: CloneMax.of(v), CloneNodeMax: CloneNodeMax.of(v), CloneMin: cloneMin.of(v),
 		Interleave: interleave.of(v), Ordered: Ordered.of(v), Collocated: collocated.of(v), Notify: notify.of(v),
 		Promotable: Promotable.of(v), Stateless: Stateless.of(v), PromotedNodeMax: promotedNodeMax.of(v), PeerProbes: peerProbes.of(v),
+		FailoverWithLoss: failoverWithLoss.of(v),
+
 		HealthPortDrain: healthPortDrain.of(v), Data: v[Data.Name],
 
 		RemoteNode: v[RemoteNode.Name], Container: v[Container.Name], AttributeTarget: v[attributeTarget.Name],

@@ -27,10 +27,7 @@ const (
 // nextStep decides by the kernel's status, which is newer than the state.
 func nextStep(state *cluster.State, node string, m cluster.DRBDMirror, now status) step {
 	placed := false
-	for _, l := range state.Config.Locations {
-		if !cluster.IsDRBDFence(l) || l.Resource != m.Clone {
-			continue
-		}
+	for _, l := range cluster.DRBDFencesOf(&state.Config, m.Clone) {
 		if cluster.DRBDFenceOwner(l) != node {
 			return nothing // another node has newer writes, and only it or an administrator can tell otherwise
 		}

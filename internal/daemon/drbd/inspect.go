@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"linuxha/internal/agent/plugin"
 	"linuxha/internal/cluster"
 	"linuxha/internal/host/cadence"
 )
@@ -34,10 +35,15 @@ func (w *Watcher) collect(state *cluster.State, self *cluster.Member) []cluster.
 
 func (w *Watcher) keepInspecting(ctx context.Context) {
 	for mirrors := w.await(ctx); mirrors != nil; mirrors = w.await(ctx) {
-		if reports, err := inspect(ctx, mirrors); err == nil {
+		reports, err := inspect(ctx, mirrors)
+		if err == nil {
 			w.reports.Store(&reports)
 		}
-		cadence.Sleep(ctx, inspectionPause)
+		pause := inspectionPause
+		if len(reports) < len(mirrors) { // until a mirror's policy is known, the loss of its primary fails over
+			pause = plugin.ReportPause
+		}
+		cadence.Sleep(ctx, pause)
 	}
 }
 

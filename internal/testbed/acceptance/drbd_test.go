@@ -56,18 +56,25 @@ func TestDRBDWithoutAFencingPolicy(t *testing.T) {
 	m.must(m.lab.Heal(""))
 	m.awaitRedundancy()
 
-	m.must(m.lab.Cut(lab.Cut{Host: "host1", Link: 2, Direction: lab.Both}))
-	m.on("host1", `echo newest >/srv/data/file; sync -f /srv/data
-		eventually '`+drbdIsFenced+`'
-		eventually "ha ready | grep 'mirror.* stays down'"`)
-	m.must(m.lab.Cut(lab.Cut{Host: "host1", Direction: lab.Both})) // it boots when it is fenced, and is to stay away
+	// Planned moves work, but no failover is promised.
+	m.on("host1", `eventually 'ha resource move data host2'`)
+	m.on("host2", `eventually 'mountpoint /srv/data'; eventually 'ha resource move data host1'`)
+	m.on("host1", `eventually 'mountpoint /srv/data'; ha resource clear data
+		eventually "ha status --json | grep 'mirror does not fail over by itself'"
+		eventually "ha ready | grep 'mirror.* stays down'"
+		eventually "ha upgrade check | grep 'blocker: .* no fencing policy'"
+		eventually "! `+drbdIsFenced+`"`)
+
+	// The primary is lost before it can tell that its peer lacks a write. It boots when it is fenced, and is to stay away.
+	m.must(m.lab.Cut(lab.Cut{Host: "host1", Direction: lab.Both}))
+	m.on("host1", `echo newest >/srv/data/file`)
 	m.must(m.lab.Crash("host1"))
 	_, err := m.lab.Await(m.t.Context(), patience, "host1 is fenced", func(s *client.Status) bool { return s.Nodes[0].State == "offline" })
 	m.must(err)
 	labtest.Holds(t, 30*time.Second, "the stale copy is not promoted", func() bool { return !m.isPrimary(t.Context(), "host2") })
 
 	// The commands of the status and the recipe accept the loss, and end the split brain.
-	m.on("host2", `eval "$(ha status | grep -o '/run/ha/sbin/cibadmin --delete.*')"
+	m.on("host2", `eval "$(ha status | grep -o -m1 'ha resource promote .* --accept-loss') --yes"
 		eventually 'mountpoint -q /srv/data'
 		test ! -e /srv/data/file
 		date >/srv/data/later; sync -f /srv/data`)

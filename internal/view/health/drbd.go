@@ -2,10 +2,28 @@ package health
 
 import (
 	"fmt"
+	"slices"
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/view/readiness"
 )
+
+// DRBDPolicyHint is the remedy for a DRBD resource that lacks the right fencing policy.
+const DRBDPolicyHint = "set 'fencing resource-and-stonith' and the handlers, as in the manual's DRBD recipe, and run 'drbdadm adjust' on both nodes"
+
+// drbdRisk returns the DRBD resource that a service needs and that does not fail over by itself, or nil.
+func (f *spareFinder) drbdRisk(s *service) *diagnosis {
+	for _, mirror := range f.mirrors {
+		if !cluster.WaitsForDRBDPrimary(f.State, mirror) {
+			continue
+		}
+		if slices.Contains(f.withNeeds(s), f.State.Agreed().ServiceOf(mirror.Clone)) {
+			reason := "DRBD has no fencing policy, so " + mirror.Clone + " does not fail over by itself"
+			return &diagnosis{reason: reason, remedy: DRBDPolicyHint}
+		}
+	}
+	return nil
+}
 
 func findUnfencedDRBD(f *facts) (out []problem) {
 	for _, mirror := range cluster.DRBDMirrors(f.State) {
@@ -20,10 +38,15 @@ func findUnfencedDRBD(f *facts) (out []problem) {
 		}
 		p := problem{
 			object: mirror.Clone, resource: mirror.Resource, resources: f.State.Config.Dependents()(mirror.Resource),
-			hint: "set 'fencing resource-and-stonith' and the handlers, as in the manual's DRBD recipe, and run 'drbdadm adjust' on both nodes",
+			hint: DRBDPolicyHint,
 		}
 		switch {
+		case cluster.WaitsForDRBDPrimary(f.State, mirror):
+			p.text = fmt.Sprintf("DRBD has no fencing policy for %s on %s, so it does not fail over by itself", mirror.Clone, readiness.List(without))
 		case without != nil:
+			if mirror.AcceptsLoss {
+				p.severity = warning
+			}
 			p.text = fmt.Sprintf("DRBD has no fencing policy for %s on %s, so a failover can lose confirmed writes", mirror.Clone, readiness.List(without))
 		case weak != nil:
 			p.severity = warning
@@ -52,16 +75,13 @@ func findBrokenDRBDHandlers(f *facts) (out []problem) {
 	return out
 }
 
-// awaitedDRBDCopy returns the constraint that lets a clone be promoted only on an absent node, and that node.
-func (f *facts) awaitedDRBDCopy(clone string) (constraint, node string) {
-	for _, l := range f.State.Config.Locations {
+// awaitedDRBDCopy returns the absent node on which alone a clone may be promoted, or "".
+func (f *facts) awaitedDRBDCopy(clone string) string {
+	for _, l := range cluster.DRBDFencesOf(&f.State.Config, clone) {
 		owner := cluster.DRBDFenceOwner(l)
-		if !cluster.IsDRBDFence(l) || l.Resource != clone || owner == "" {
-			continue
-		}
 		if m := f.State.Member(owner); m == nil || m.State != cluster.NodeOnline {
-			return l.ID, owner
+			return owner
 		}
 	}
-	return "", ""
+	return ""
 }

@@ -26,11 +26,12 @@ type spareFinder struct {
 	*facts
 	byID    map[string]*client.ServiceStatus
 	fitness *fitness.Table
+	mirrors []cluster.DRBDMirror
 	quorum  *diagnosis // why the loss of one more voter would end quorum, or nil
 }
 
 func newSpareFinder(f *facts, byID map[string]*client.ServiceStatus) *spareFinder {
-	return &spareFinder{facts: f, byID: byID, fitness: fitness.In(f.State), quorum: f.quorumRisk()}
+	return &spareFinder{facts: f, byID: byID, fitness: fitness.In(f.State), mirrors: cluster.DRBDMirrors(f.State), quorum: f.quorumRisk()}
 }
 
 // assess returns the risk of a service that is served, or nil if there is none.
@@ -52,7 +53,7 @@ func (f *spareFinder) assess(s *service) *risk {
 	if r := f.lackOfSpare(s); r != nil || !isExclusive {
 		return r
 	}
-	if d := cmp.Or(f.quorum, f.fencingRisk(s), f.commitRisk(s)); d != nil {
+	if d := cmp.Or(f.drbdRisk(s), f.quorum, f.fencingRisk(s), f.commitRisk(s)); d != nil {
 		return &risk{diagnosis: *d}
 	}
 	return nil

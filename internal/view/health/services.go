@@ -199,9 +199,9 @@ func findUnpromoted(f *facts) (out []problem) {
 			hint: "the agent may need several monitors to choose; if this persists: ha explain " + p.Service +
 				"; the agent's own reasons are in its node attributes (/run/ha/sbin/crm_mon -1A) and in the system log of each node",
 		}
-		if fence, owner := f.awaitedDRBDCopy(p.Service); owner != "" {
-			x.text = fmt.Sprintf("no instance of %s is promoted: only %s has the newest data", p.ID, owner)
-			x.hint = fmt.Sprintf(`start %s; to lose its last writes instead: /run/ha/sbin/cibadmin --delete --xml-text '<rsc_location id="%s"/>'`, owner, fence)
+		if owner := f.awaitedDRBDCopy(p.Service); owner != "" {
+			x.text = fmt.Sprintf("no instance of %s is promoted: only %s is sure to have the newest data", p.ID, owner)
+			x.hint = fmt.Sprintf("start %s; to give up its last writes instead: ha resource promote %s --accept-loss", owner, p.Service)
 		}
 		out = append(out, x)
 	}

@@ -222,7 +222,7 @@ var table = []kind{
 	{code: "single-copy", severity: warning, delay: failover, flags: unready, find: findSingleCopies,
 		meaning: "By its agent's scores, a promotable clone such as DRBD has no usable second copy; or a volume has only one current copy.", action: "Repair the replication, or wait for the resync. A volume's copy on a new disk, after a split brain or after an accepted loss needs `ha volume rebuild`."},
 	{code: "drbd-fencing", severity: critical, flags: unready, find: findUnfencedDRBD,
-		meaning: "A DRBD resource has no fencing policy, so its primary confirms writes before the cluster knows that the other copy lacks them. A warning with the policy `resource-only`, which does so until its handler succeeds.", action: "[Set the policy and its handlers](../recipes/drbd.md#2-the-disk)."},
+		meaning: "A DRBD resource has no fencing policy, so its primary confirms writes before the cluster knows that the other copy lacks them, and it does not fail over by itself. A warning if it does fail over: with `failover_with_loss`, or with the policy `resource-only`, which confirms such writes until its handler succeeds.", action: "[Set the policy and its handlers](../recipes/drbd.md#2-the-disk)."},
 	{code: "drbd-handler", severity: warning, flags: unready, find: findBrokenDRBDHandlers,
 		meaning: "A node lacks DRBD's fence-peer handler or its tools, so DRBD would refuse a promotion there after a crash.", action: "[Install them](../recipes/drbd.md#2-the-disk)."},
 	{code: "storage", severity: warning, find: findStorageWarnings,

@@ -1,0 +1,39 @@
+package upgrade
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"linuxha/client"
+	"linuxha/internal/cluster"
+	"linuxha/internal/config"
+)
+
+func TestDRBDWithoutAPolicyBlocksTheUpgrade(t *testing.T) {
+	for _, test := range []struct{ noPolicy, acceptsLoss, blocks bool }{{true, false, true}, {true, true, false}, {false, false, false}} {
+		cfg, err := config.Parse(config.Source{Text: fmt.Appendf(nil, `
+cluster "c" { fencing = false }
+resource "r0" {
+  agent  = "ocf:linbit:drbd"
+  params = { drbd_resource = "r0" }
+}
+clone "mirror" {
+  resource   = "r0"
+  promotable = true
+  meta       = { failover_with_loss = %t }
+}`, test.acceptsLoss)})
+		if err != nil {
+			t.Fatal(err)
+		}
+		node := cluster.Member{Name: "a", State: cluster.NodeOnline, Incarnation: cluster.Incarnation{Node: "a", Counter: 1}}
+		state := &cluster.State{Lineage: cluster.Lineage{ID: "l"}, Format: cluster.FormatDRBDLoss - 1, Members: []cluster.Member{node}}
+		state = state.WithConfig(*cfg)
+		report := cluster.SetDRBDReports(state, &node, map[string]cluster.DRBDReport{"r0": {NoPolicy: test.noPolicy}})
+		state, _ = state.Apply(1, &cluster.Entry{Commands: report})
+		obstacles := Check("2", state, &client.Status{}).Obstacles
+		if strings.Contains(codes(obstacles), DRBDFencing) != test.blocks {
+			t.Errorf("%+v: the obstacles are %v", test, obstacles)
+		}
+	}
+}

@@ -1,0 +1,77 @@
+package cluster
+
+import (
+	"fmt"
+	"slices"
+)
+
+// Without a fencing policy, a DRBD primary confirms writes before anybody knows that its peer lacks them.
+// Its loss therefore places the constraint that DRBD's handler would have placed (SAFETY.md 18).
+
+// WaitsForDRBDPrimary reports whether a mirror does not fail over by itself, for lack of a fencing policy.
+func WaitsForDRBDPrimary(s *State, mirror DRBDMirror) bool {
+	lacksPolicy := func(m Member) bool { return DRBDOn(&m, mirror.Resource).NoPolicy }
+	return mirror.OnePrimary && !mirror.AcceptsLoss && slices.ContainsFunc(s.Members, lacksPolicy)
+}
+
+// DRBDFencesOf returns the constraints that keep the outdated copies of a clone from promotion.
+func DRBDFencesOf(c *Config, clone string) []Location {
+	var fences []Location
+	for _, l := range c.Locations {
+		if IsDRBDFence(l) && l.Resource == clone {
+			fences = append(fences, l)
+		}
+	}
+	return fences
+}
+
+// HoldsPromotedRole reports whether a node has the grant of a primitive's promoted role.
+func HoldsPromotedRole(s *State, id, node string) bool {
+	for _, g := range s.GrantsOf(id) {
+		if g.Role == GrantPromoted && g.HeldBy(node) {
+			return true
+		}
+	}
+	return false
+}
+
+// followDRBDPrimaries reserves each such mirror for its primary, if an entry has lost that node. The
+// state before the entry decides, because the end of a boot also ends its grants and reports.
+func (a *applier) followDRBDPrimaries(before *State) {
+	if a.s.FormatInUse() < FormatDRBDLoss {
+		return
+	}
+	for i := range before.Members {
+		was := &before.Members[i]
+		if !hasFailed(was, a.s.memberAt(i, was.Name)) {
+			continue
+		}
+		for _, mirror := range DRBDMirrors(before) {
+			if HoldsPromotedRole(before, mirror.Resource, was.Name) && WaitsForDRBDPrimary(before, mirror) {
+				a.reserveDRBD(mirror, was.Name)
+			}
+		}
+	}
+}
+
+// hasFailed reports whether a member has just been lost or fenced, or has shown another boot.
+func hasFailed(was, is *Member) bool {
+	if is == nil {
+		return false
+	}
+	if is.Incarnation.Boot != was.Incarnation.Boot {
+		return true
+	}
+	return is.State != was.State && (is.State == NodeLost || is.State == NodeFenced)
+}
+
+// reserveDRBD lets only one node be promoted. That node lifts the constraint when both copies are equal.
+func (a *applier) reserveDRBD(mirror DRBDMirror, node string) {
+	config := a.s.Config
+	if config.FindResource(mirror.Clone) == nil || DRBDFencesOf(&config, mirror.Clone) != nil {
+		return
+	}
+	config.Locations = append(slices.Clone(config.Locations), DRBDFenceFor(mirror, node))
+	note := fmt.Sprintf("only %s is sure to have the newest data of %s, because DRBD has no fencing policy", node, mirror.Clone)
+	a.config(&ConfigChange{Config: config, By: "ha", Note: note})
+}
