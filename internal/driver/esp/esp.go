@@ -1,0 +1,79 @@
+// Package esp encrypts the TCP connections of one port between two hosts, by the kernel's IPsec in
+// transport mode. The kernel keeps the rules and the keys, so they outlast the daemon but not the boot.
+//
+// Each direction has its own key, which the sender makes and the receiver accepts first. While a rule
+// has no key, the kernel drops the packets.
+package esp
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"net/netip"
+	"time"
+
+	"github.com/vishvananda/netlink"
+	"golang.org/x/sys/unix"
+)
+
+// Path stands for the connections that either host opens to the port on the other one.
+type Path struct {
+	Own  netip.Addr `json:"own"`
+	Peer netip.Addr `json:"peer"`
+	Port uint16     `json:"port"`
+}
+
+// Reversed returns the path as the peer sees it.
+func (p Path) Reversed() Path { return Path{Own: p.Peer, Peer: p.Own, Port: p.Port} }
+
+// requestID ties the rules of a port to its keys, and tells both from those of other IPsec software,
+// which counts from 1 or 16384. The upper bytes spell "ha".
+func requestID(port uint16) int { return 0x6861<<16 | int(port) }
+
+// isUnsupported reports whether an error shows that the kernel has no IPsec, and so no rule or key.
+func isUnsupported(err error) bool { return errors.Is(err, unix.EPROTONOSUPPORT) }
+
+// Remove deletes the rules and the keys of a port.
+func Remove(port uint16) error {
+	if _, err := (Path{Port: port}).Enforce(Rules{}); err != nil {
+		return err
+	}
+	states, err := statesOf(port)
+	if isUnsupported(err) {
+		return nil
+	}
+	return errors.Join(err, deleteStates(states))
+}
+
+// probeTime is how long a probe waits for an answer. It needs none, but its packet may have to wait for ARP.
+const probeTime = 300 * time.Millisecond
+
+// Probe sends a packet with the current key, and leaves all other connections as they are. HasReceived
+// shows on the peer whether it has arrived. The packet opens a TCP connection to the port, so that a
+// firewall treats it as it would treat the real ones.
+func (p Path) Probe(ctx context.Context) error {
+	source, err := freePort(p.Own)
+	if err != nil {
+		return err
+	}
+	target := netip.AddrPortFrom(p.Peer, p.Port)
+	policy := p.policy(selector{netlink.XFRM_DIR_OUT, host(p.Own), host(p.Peer), source.Port, int(p.Port)})
+	if err := netlink.XfrmPolicyUpdate(policy); err != nil {
+		return fmt.Errorf("add an IPsec policy: %w", err)
+	}
+	dialer := net.Dialer{LocalAddr: source, Timeout: probeTime}
+	if conn, err := dialer.DialContext(ctx, "tcp", target.String()); err == nil {
+		conn.Close()
+	}
+	return deletePolicy(policy)
+}
+
+func freePort(address netip.Addr) (*net.TCPAddr, error) {
+	listener, err := net.ListenTCP("tcp", net.TCPAddrFromAddrPort(netip.AddrPortFrom(address, 0)))
+	if err != nil {
+		return nil, err
+	}
+	defer listener.Close()
+	return listener.Addr().(*net.TCPAddr), nil
+}
