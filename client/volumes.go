@@ -8,6 +8,8 @@ type Volume struct {
 	// Frozen is true while the primary's writes wait for the cluster to exclude the other copy.
 	Frozen bool         `json:"frozen,omitempty"`
 	Copies []VolumeCopy `json:"copies"`
+	// Encrypted is true if the replication is encrypted.
+	Encrypted bool `json:"encrypted,omitempty"`
 }
 
 // VolumeCopy is the half of a volume on one node.
@@ -53,6 +55,8 @@ type VolumeRequest struct {
 	Disks []VolumeDisk `json:"disks,omitempty"`
 	Link  int          `json:"link,omitempty"` // for a dry run of VolumeCreate, if the configuration does not have the volume yet
 	Data  *VolumeData  `json:"data,omitempty"` // for VolumeCopyIn and VolumeCopyOut
+	// Encryption is for the same dry run as Link. It is "esp" unless it is set.
+	Encryption string `json:"encryption,omitempty"`
 }
 
 // VolumeAction is what a VolumeRequest asks for.

@@ -45,7 +45,7 @@ var (
 func volumeWith(blocks string, alpha, beta volume.Copy, then ...func(*world)) func(*world) {
 	return func(w *world) {
 		alpha.Node, alpha.ID, beta.Node, beta.ID = "alpha", "1", "beta", "2"
-		record := volume.Record{Resource: "data", Serial: 1, Port: 7800, Copies: [2]volume.Copy{alpha, staleCopy}}
+		record := volume.Record{Resource: "data", Serial: 1, Port: 7800, Encrypted: true, Copies: [2]volume.Copy{alpha, staleCopy}}
 		record.Copies[1].Node = "beta"
 		w.change(func(s *cluster.State) { s.Volumes = []volume.Record{record} })
 		w.add(volumeBlock + blocks)
@@ -100,6 +100,15 @@ func servesWithoutQuorum(w *world) {
 	w.local.Own = w.state.Member("alpha").History
 }
 
+func withoutESP(w *world) {
+	w.change(func(s *cluster.State) { s.Volumes[0].Encrypted = false })
+	volumeReportOn("alpha", cluster.VolumeReport{EncryptionFault: volume.ESPName + " does not pass from alpha to beta"})(w)
+}
+
+func volumeWithUtilities(version string) func(*world) {
+	return volumeWith(shopOnVolume, currentCopy, currentCopy, volumeReportOn("beta", cluster.VolumeReport{Utilities: version}))
+}
+
 func betaIsOff(w *world) { w.silence("beta", cluster.NodeOffline, "fenced") }
 
 func stopVolume(w *world) {
@@ -131,6 +140,10 @@ var volumeSituations = []situation{
 	{name: "a volume is mirrored", pair: true, cause: wholeVolume, grade: healthy, site: "ok here", primary: true},
 	{name: "a volume is frozen", pair: true, cause: volumeWith(shopOnVolume, currentCopy, currentCopy, volumeReportOn("alpha", cluster.VolumeReport{Frozen: true})),
 		grade: critical, problems: "volume-frozen", alerts: "volume-frozen", site: "ok here", primary: true},
+	{name: "ESP does not pass after an upgrade", pair: true, cause: volumeWith(shopOnVolume, currentCopy, currentCopy, withoutESP),
+		grade: warning, problems: "volume-encryption", alerts: "volume-encryption", site: "ok here", primary: true},
+	{name: "a node has faulty utilities", pair: true, cause: volumeWithUtilities("9.34.0"),
+		grade: warning, problems: "volume-utilities", alerts: "volume-utilities", site: "ok here", primary: true, unready: true},
 	{name: "an unused volume is stopped", pair: true, cause: volumeWith("", currentCopy, currentCopy, stopVolume),
 		grade: healthy, site: "ok here", primary: true},
 	singleCopy("a volume is synchronising", syncingVolume, ""),
@@ -167,7 +180,9 @@ func TestScreensShowAVolumeWithItsService(t *testing.T) {
 		{"they wait without its fence device", "ready shop --without beta,power", wholeVolume, "manual recovery writes to data wait", "unaffected"},
 		{"unless that copy is excluded already", "ready shop --without beta,power", syncingVolume, "unaffected", "wait until"},
 		{"a pair is warned of that", "ready", wholeVolume, "Writes to data wait if the spare and its fence device fail together", "is down"},
-		{"the volume does not hold its service", "explain shop", wholeVolume, "Volume data: mirrored on alpha and beta. beta could run it.", "must run with"},
+		{"the volume does not hold its service", "explain shop", wholeVolume, "Volume data: mirrored on alpha and beta, encrypted. beta could run it.", "must run with"},
+		{"other utilities are not verified", "ready shop", volumeWithUtilities("9.36.0"), "data with drbd-utils 9.36.0", "is down"},
+		{"the tested ones are", "ready shop", volumeWithUtilities("9.22.0"), "ha drill shop", "drbd-utils"},
 		{"a stale copy does", "explain shop", syncingVolume, "beta is unfit: its copy of data is not current", "must run with"},
 		{"a drill stays on the new node", "drill shop --dry-run", wholeVolume, "shop moves to beta", "Afterwards"},
 		{"a drill lists the service once", "drill shop --dry-run", wholeVolume, "shop moves to beta", "data-clone"},

@@ -17,6 +17,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cli/protect"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/config"
 )
 
@@ -74,6 +75,7 @@ func newProtect() *cobra.Command {
 	checks := f.StringArray("check", nil, "check this `URL` in place of the front pages, or run this command as a check; can be repeated")
 	data := f.StringArray("data", nil, "a `DIRECTORY` with the service's data, on storage that all nodes can use unless --disk is given; can be repeated")
 	disks := f.StringArray("disk", nil, "move the data to a volume that mirrors this blank `DEVICE` of two nodes; NODE=DEVICE names that of one node")
+	f.StringVar(&r.Encryption, "encryption", "", "of the replication of --disk: esp, the default, or none for a link that is private or already encrypted")
 	f.BoolVar(&r.Softdog, "softdog", false, "if the cluster cannot fence, give it the kernel's software watchdog")
 	f.BoolVar(&r.NoData, "no-data", false, "a failover may leave the service's files behind")
 	f.MarkHidden("allow-removal")
@@ -90,6 +92,10 @@ func newProtect() *cobra.Command {
 			return usage("--takeover is fence or vrrp, not %q", r.Takeover)
 		case len(*disks) > 0 && len(*data) == 0:
 			return usage("--disk needs --data with each directory that is to be mirrored")
+		case r.Encryption != "" && len(*disks) == 0:
+			return usage("--encryption needs --disk")
+		case r.Encryption != "" && builtin.CheckVolumeEncryption(r.Encryption) != nil:
+			return usage("--encryption is esp or none, not %q", r.Encryption)
 		case *o.within > 0:
 			return usage("--confirm-within cannot be used here: a rollback would stop the unit")
 		}

@@ -55,7 +55,8 @@ func (o *proposal) checkMove(r protect.Request, p *protect.Proposal, units []pro
 	var blank []client.VolumeDisk
 	data := &client.VolumeData{Directories: p.Move.Directories}
 	if !isCreated(state, p.Volume) {
-		answer, err := askVolume(ctx, p.Move.Node, client.VolumeRequest{ID: p.Volume, Do: client.VolumeCreate, Disks: r.Disks, Link: r.Link, DryRun: true})
+		creation := client.VolumeRequest{ID: p.Volume, Do: client.VolumeCreate, Disks: r.Disks, Link: r.Link, Encryption: r.Encryption, DryRun: true}
+		answer, err := askVolume(ctx, p.Move.Node, creation)
 		if err != nil {
 			return err
 		}

@@ -203,7 +203,7 @@ in use or not blank is refused before anything changes. If the command is interr
 			return err
 		}
 		request := client.VolumeRequest{ID: v.ID, Do: client.VolumeCreate}
-		done, err := c.carryOut(v.Copies[0].Node, request, "These blank disks will be formatted and mirrored. Replication is not encrypted.")
+		done, err := c.carryOut(v.Copies[0].Node, request, "These blank disks will be formatted and mirrored.")
 		if !done {
 			return err
 		}

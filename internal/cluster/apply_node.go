@@ -249,6 +249,9 @@ func (a *applier) format(c *FormatChange) *Rejection {
 	if a.s.FormatInUse() < FormatFailedDevices && c.Format >= FormatFailedDevices {
 		a.nameFailedDevices()
 	}
+	if a.s.FormatInUse() < FormatEncryption && c.Format >= FormatEncryption {
+		a.scheduleEncryption()
+	}
 	if a.s.Format = c.Format; c.Facts != nil {
 		a.s.Facts, a.s.FalseReports = *c.Facts, nil
 	}

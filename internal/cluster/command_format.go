@@ -19,6 +19,7 @@ const (
 	noAlerts           = "alerts are not sent before every node runs a version of ha that knows them: upgrade the others"
 	noClusterStop      = "some node has an older version of ha, which cannot stop the whole cluster: update it, or stop the daemons one after the other"
 	noDrillWatch       = "some node runs an older version of ha, whose drills do not watch the service: upgrade it first"
+	noEncryption       = "some node runs an older version of ha, whose volumes have no encryption: upgrade it first"
 	noPostgres         = "some node runs an older version of ha, which has no built-in PostgreSQL: upgrade it first"
 	noRepairs          = "some node runs an older version of ha: upgrade it first, or confirm the repair by renaming the device"
 	noRestarts         = "some node runs an older version of ha, so the cluster cannot complete a restart by itself: upgrade it, or use 'ha resource restart'"
@@ -31,6 +32,7 @@ const (
 // configRequirements are the formats that a change of the configuration may need. The newest come
 // first, which saves searching the configuration for the features of older formats.
 var configRequirements = []requirement{
+	since(FormatEncryption, noEncryption).whenConfig(usesEncryptionParam),
 	since(FormatVolumes, noVolumes).whenConfig(usesVolumes),
 	since(FormatSoftdog, `some node runs an older version of ha, which does not know the watchdog device "softdog": upgrade it first`).
 		whenConfig(usesSoftdog),

@@ -57,7 +57,8 @@ var commandTable = []commandKind{
 	declareCommand(func(c *Command) *StorageRecord { return c.Storage }, (*applier).recordStorage, anyRequest,
 		since(FormatStorage, upgradeFirst)),
 	declareCommand(func(c *Command) *VolumeChange { return c.Volume }, (*applier).volumeChange, volumePermission,
-		since(FormatVolumes, noVolumes)),
+		since(FormatVolumes, noVolumes),
+		since(FormatEncryption, noEncryption).when(changesEncryption)),
 
 	// Fencing.
 	declareCommand(func(c *Command) *FenceBegin { return c.Fence }, (*applier).fenceBegin, leaderOnly,

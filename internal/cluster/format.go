@@ -109,5 +109,6 @@ const (
 
 	FormatQuotedData = 20 // the meta attribute data can have directories in quotes
 
-	FormatDRBDLoss = 20 // the loss of a DRBD primary without a fencing policy keeps the other copy from promotion
+	FormatDRBDLoss   = 20 // the loss of a DRBD primary without a fencing policy keeps the other copy from promotion
+	FormatEncryption = 20 // the replication of volumes is encrypted
 )

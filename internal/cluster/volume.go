@@ -112,6 +112,7 @@ func mayWriteAlone(s *State, id, node string) bool {
 
 func volumeContext(s *State, id, node string) volume.Context {
 	ctx := volume.Context{Promoted: mayWriteAlone(s, id, node), Configured: IsVolume(s, id)}
+	ctx.MayBeClear = encryptionOf(s, id) == volume.EncryptionNone
 	for i := range s.Members {
 		m := &s.Members[i]
 		// A node that has not reported may run the instance without a grant.
@@ -206,6 +207,10 @@ func (a *applier) volumeEvent(c *VolumeChange, before, next volume.Record) {
 	case kind == volume.Forget:
 		e.Severity = "warning"
 		e.Text = fmt.Sprintf("%s deletes the record of volume %s; its data stays on the disks", c.By, id)
+	case kind == volume.Encrypt:
+		e.Text = fmt.Sprintf("the replication of %s is encrypted", id)
+	case kind == volume.Decrypt:
+		e.Text = fmt.Sprintf("the replication of %s is no longer encrypted, as configured", id)
 	case kind == volume.WriteAlone && peerWasCurrent(before, node):
 		e.Text = fmt.Sprintf("%s has one current copy, on %s", id, node)
 	case volume.IsWhole(next) && !volume.IsWhole(before):

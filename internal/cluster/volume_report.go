@@ -21,6 +21,11 @@ type VolumeReport struct {
 	DiskHangs bool `json:"disk_hangs,omitempty"`
 	// Diverged is true if DRBD has refused a connection because of a split brain.
 	Diverged bool `json:"diverged,omitempty"`
+	// Stage is how far the node encrypts the replication, and EncryptionFault is what keeps it from that.
+	Stage           volume.Stage `json:"stage,omitempty"`
+	EncryptionFault string       `json:"encryption_fault,omitempty"`
+	// Utilities is the version of the node's drbd-utils.
+	Utilities string `json:"utilities,omitempty"`
 }
 
 // VolumeReportOn returns what m has reported of a volume.

@@ -9,13 +9,23 @@ import (
 
 // This file lets commands write and change a volume block, of which a configuration has only the parts.
 
-// NewVolume returns the parts of a block without directories. disks has the path for each node.
-func NewVolume(id string, disks []cluster.NVPair, link int) *cluster.Config {
+// NewVolume returns the parts of a block without directories. disks has the path for each node, and
+// encryption may be empty.
+func NewVolume(id string, disks []cluster.NVPair, link int, encryption string) *cluster.Config {
 	b := &volumeBlock{name: id, disks: disks}
 	if link > 1 {
 		b.options = []cluster.NVPair{{Name: "link", Value: strconv.Itoa(link)}}
 	}
+	if encryption != "" {
+		b.options = append(b.options, cluster.NVPair{Name: cluster.EncryptionParam, Value: encryption})
+	}
 	return b.expand()
+}
+
+// SetVolumeEncryption sets that option of a volume, in a configuration from Editable.
+func SetVolumeEncryption(cfg *cluster.Config, id, encryption string) {
+	r := cfg.FindResource(id)
+	r.Params, _ = setPair(r.Params, cluster.NVPair{Name: cluster.EncryptionParam, Value: encryption})
 }
 
 // VolumeMounts returns the name of the group that mounts a volume and its directories.

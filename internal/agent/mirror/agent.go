@@ -38,6 +38,7 @@ type Agent struct {
 
 	transfers transferJobs
 	guards    hostGuards
+	utilities installedUtilities
 
 	mu        sync.Mutex
 	instances map[string]*instance
@@ -85,6 +86,7 @@ func (a *Agent) instance(id string) (*instance, error) {
 	in := newInstance(a.host, id)
 	a.instances[id] = in
 	a.loops.Go(func() { in.loop(a.ctx) })
+	a.loops.Go(func() { in.encryptor.loop(a.ctx) })
 	return in, nil
 }
 
@@ -116,16 +118,23 @@ func (a *Agent) refresh(state *cluster.State, _ *event.Local, routine bool) {
 			continue
 		}
 		a.guardHost(state, routine)
+		if routine {
+			a.utilities.refresh(a.ctx)
+		}
 		if _, err := a.instance(record.Resource); err != nil && a.ctx.Err() == nil {
 			a.host.Log.Error("cannot watch a volume", "volume", record.Resource, "error", err)
 		}
 	}
 }
 
-func (a *Agent) collect(_ *cluster.State, self *cluster.Member) []cluster.Command {
+func (a *Agent) collect(state *cluster.State, self *cluster.Member) []cluster.Command {
 	reports := map[string]cluster.VolumeReport{}
 	for id, in := range a.running() {
-		if report := in.report(); report != (cluster.VolumeReport{}) {
+		report := in.report()
+		if own, _ := volume.CopiesOf(cluster.VolumeRecord(state, id), a.host.Node); own.Node != "" {
+			report.Utilities = a.utilities.get()
+		}
+		if report != (cluster.VolumeReport{}) {
 			reports[id] = report
 		}
 	}
@@ -251,7 +260,7 @@ func (a *Agent) monitor(ctx context.Context, id string) event.Result {
 	return event.Result{Code: monitorCodes[condition], Reason: reason}
 }
 
-// reload applies a new resync_rate.
+// reload applies a new resync_rate. The encryptor follows the configuration by itself.
 func (a *Agent) reload(ctx context.Context, id string) error {
 	in, err := a.instance(id)
 	if err != nil {

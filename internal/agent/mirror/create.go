@@ -69,6 +69,9 @@ func (c creation) checkBlank(ctx context.Context, disk string) (b blankDisk, err
 	if err := loadModule(ctx); err != nil {
 		return b, err
 	}
+	if err := checkUtilities(ctx); err != nil {
+		return b, err
+	}
 	if err := checkDRBDUnits(ctx); err != nil {
 		return b, err
 	}
@@ -163,9 +166,14 @@ func (c creation) layout(r client.VolumeRequest) (builtin.VolumeParams, error) {
 	}
 	if r.DryRun && r.Disks != nil && !c.host.Configured(c.id) {
 		link := strconv.Itoa(max(r.Link, 1))
-		return parseParams([]cluster.NVPair{{Name: "disks", Value: strings.Join(requested, " ")}, {Name: "link", Value: link}})
+		return parseParams([]cluster.NVPair{
+			{Name: "disks", Value: strings.Join(requested, " ")}, {Name: "link", Value: link}, {Name: cluster.EncryptionParam, Value: r.Encryption},
+		})
 	}
 	params, err := c.params()
+	if r.DryRun && r.Encryption != "" {
+		params.Encrypted = r.Encryption != volume.EncryptionNone
+	}
 	isChanged := func(disk client.VolumeDisk) bool { return params.DiskOn(disk.Node) != disk.Path }
 	if err == nil && slices.ContainsFunc(r.Disks, isChanged) {
 		return params, fmt.Errorf("the configuration of %s does not have the disks %s", c.id, strings.Join(requested, " and "))
@@ -193,6 +201,9 @@ func (c creation) plan(ctx context.Context, params builtin.VolumeParams) (p plan
 			p.peer = client.VolumeDisk{Node: disk.Node, Path: disk.Path}
 		}
 	}
+	if c.host.State().FormatInUse() < cluster.FormatEncryption {
+		return p, errors.New("some node runs an older version of ha, which cannot encrypt a volume's replication: upgrade it first")
+	}
 	own, err := c.checkBlank(ctx, p.own.Path)
 	if err != nil {
 		return p, err
@@ -204,10 +215,11 @@ func (c creation) plan(ctx context.Context, params builtin.VolumeParams) (p plan
 	p.own.Size, p.peer.Size = own.Size, other.Blank.Size
 	p.size = usableSize(min(p.own.Size, p.peer.Size))
 	p.change = volume.Change{Kind: volume.Create, Node: c.host.Node, ID: newCopyID(c.id), Peer: p.peer.Node, PeerID: newCopyID(c.id)}
+	p.change.Encrypted = params.Encrypted
 	if p.change.Minor, p.change.Port, err = chooseNumbers(c.host.State().Volumes, params.Port, own, other.Blank); err != nil {
 		return p, err
 	}
-	return p, checkPort(ctx, c.host, p.peer.Node, portTest{Link: params.Link, Port: p.change.Port})
+	return p, checkPort(ctx, c.host, p.peer.Node, portTest{Link: params.Link, Port: p.change.Port, Encrypted: params.Encrypted})
 }
 
 // format writes to both disks. Nothing uses them until the record is committed.

@@ -2,7 +2,6 @@ package mirror
 
 import (
 	"context"
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -237,15 +236,9 @@ func (d *drbd) describe(record volume.Record, disk string) (f resourceFile, err 
 	if strings.ContainsAny(d.host.Program+d.host.Run, `"'\`) {
 		return f, fmt.Errorf("DRBD cannot call %s with %s, because a path has a quote or backslash", d.host.Program, d.host.Run)
 	}
-	// Both nodes derive the same secret from the cluster's key, so that it is stored nowhere else.
-	secrets := d.host.Secrets("volume " + d.id)
-	if len(secrets) == 0 {
-		return f, errors.New("this node has no cluster key")
-	}
 	_, peer := volume.CopiesOf(record, d.host.Node)
 	f = resourceFile{
 		name: d.name, minor: record.Minor, disk: disk, resyncRate: params.ResyncRate,
-		secret:     hex.EncodeToString(secrets[0][:24]), // DRBD accepts 63 characters.
 		fencePeer:  fmt.Sprintf("exec '%s' %s '%s' '%s'", d.host.Program, HandlerCommand, socketPath(d.host), d.id),
 		splitBrain: fmt.Sprintf("echo %s >'%s'", peer.ID, d.file(divergedSuffix)),
 	}
@@ -286,8 +279,8 @@ func (d *drbd) writeResourceFile(record volume.Record) error {
 	return d.write(resourceSuffix, f.text())
 }
 
-// perform carries out an action of the driver. The actions that give something up need neither the
-// configuration nor the resource file, because a stop must always work.
+// perform carries out an action of the driver, except Connect. The actions that give something up need
+// neither the configuration nor the resource file, because a stop must always work.
 func (d *drbd) perform(ctx context.Context, action volume.Action, record volume.Record) error {
 	switch action {
 	case volume.AttachDisk:
@@ -296,11 +289,6 @@ func (d *drbd) perform(ctx context.Context, action volume.Action, record volume.
 		return d.write(markerSuffix, "yes")
 	case volume.RemoveMarker:
 		return removeIfExists(d.file(markerSuffix))
-	case volume.Connect:
-		if err := d.writeResourceFile(record); err != nil {
-			return err
-		}
-		return d.adm(ctx, "connect")
 	case volume.Disconnect:
 		return d.disconnect(ctx)
 	case volume.MakePrimary:

@@ -21,8 +21,18 @@ import (
 // This file keeps systemd from harming a volume: no unit starts on an empty mount point, and no unit of
 // drbd-utils takes the device down.
 
-// drbdUnits unmount or demote every DRBD device of the host when they stop.
-var drbdUnits = []string{"drbd.service", "drbd-graceful-shutdown.service", "drbd-graceful-disconnect.service"}
+// drbdUnits returns those that unmount, demote or disconnect every DRBD device of the host when they stop.
+// The known ones are included even if they are not installed, because an upgrade of drbd-utils may add them.
+func drbdUnits() []string {
+	units := []string{"drbd.service", "drbd-graceful-shutdown.service", "drbd-graceful-disconnect.service", "drbd-graceful-down.service"}
+	for _, directory := range []string{"/lib/systemd/system", "/usr/lib/systemd/system"} {
+		installed, _ := filepath.Glob(directory + "/drbd-graceful-*.service") // The pattern is valid.
+		for _, path := range installed {
+			units = append(units, filepath.Base(path))
+		}
+	}
+	return units
+}
 
 // mountConditionPath is permanent, and outlasts the package, because the data is still on the volume then.
 func mountConditionPath(unit, volume string) string {
@@ -156,7 +166,7 @@ func maskDRBDUnits() (changed bool, err error) {
 	if ownResources() != nil {
 		return false, nil // The creation of a volume has refused a host that runs them with those units.
 	}
-	for _, unit := range drbdUnits {
+	for _, unit := range drbdUnits() {
 		result := os.Symlink(os.DevNull, filepath.Join("/run/systemd/system", unit))
 		if !os.IsExist(result) {
 			changed, err = true, errors.Join(err, result)

@@ -42,7 +42,8 @@ type instance struct {
 	lastError    string
 	recordedSize int64 // of the mirror at the last recordDiskSize of this connection
 
-	probe diskProbe
+	probe     diskProbe
+	encryptor *encryptor
 
 	mu          sync.Mutex
 	seen        kernelStatus
@@ -50,7 +51,9 @@ type instance struct {
 }
 
 func newInstance(host plugin.Host, id string) *instance {
-	return &instance{drbd: newDRBD(host, id), began: time.Now(), tasks: make(chan func()), wake: make(chan struct{}, 1)}
+	in := &instance{drbd: newDRBD(host, id), began: time.Now(), tasks: make(chan func()), wake: make(chan struct{}, 1)}
+	in.encryptor = &encryptor{in: in, wake: make(chan struct{}, 1)}
+	return in
 }
 
 // poke makes the loop look at DRBD again.
@@ -88,7 +91,25 @@ func (d device) Inspect() (volume.Status, error) {
 
 func (d device) Perform(action volume.Action, record volume.Record) error {
 	d.in.host.Log.Info("change a volume", "volume", d.in.id, "action", action, "serial", record.Serial)
+	if action == volume.Connect {
+		return d.in.connectEncrypted(d.ctx, record)
+	}
 	return d.in.perform(d.ctx, action, record)
+}
+
+// connectEncrypted lets DRBD connect only after the kernel has the rules for the volume's packets.
+func (in *instance) connectEncrypted(ctx context.Context, record volume.Record) error {
+	if err := in.writeResourceFile(record); err != nil {
+		return err
+	}
+	ends, err := in.ends(record)
+	if err != nil {
+		return err
+	}
+	if err := in.encryptor.prepare(ends); err != nil {
+		return err
+	}
+	return in.connect(ctx, ends)
 }
 
 // loop keeps the mirror whole, and runs the tasks, until ctx ends.
@@ -365,11 +386,15 @@ func (in *instance) report() cluster.VolumeReport {
 		DiskIsSlow:    in.probe.waited() >= slowTime,
 		DiskHangs:     in.probe.waited() >= hangTime,
 	}
+	r.Stage, r.EncryptionFault = in.encryptor.report()
 	if in.resyncTotal > 0 {
 		r.Percent = int(100 * (in.resyncTotal - in.seen.outOfSync) / in.resyncTotal)
 	}
 	return r
 }
+
+// noAnswer is the error of a question that has not reached the other node, or has timed out.
+type noAnswer struct{ error }
 
 // ask puts a question to the agent of another node.
 func ask(ctx context.Context, host plugin.Host, node string, q question) (r reply, err error) {
@@ -378,7 +403,7 @@ func ask(ctx context.Context, host plugin.Host, node string, q question) (r repl
 		return r, fmt.Errorf("%s is not a member of the cluster", node)
 	}
 	if err := plugin.Ask(ctx, host.Daemon, m, stream.ProtocolVolume, q, &r); err != nil {
-		return r, fmt.Errorf("cannot ask %s: %w", node, err)
+		return r, noAnswer{fmt.Errorf("cannot ask %s: %w", node, err)}
 	}
 	if r.Error != "" {
 		return r, fmt.Errorf("on %s: %s", node, r.Error)

@@ -75,15 +75,31 @@ func TestUnsupportedKernelsAreRefused(t *testing.T) {
 	if err := checkVersion("9.2.12"); err == nil || !strings.Contains(err.Error(), "only 8.4") {
 		t.Errorf("DRBD 9: %v", err)
 	}
+	for text, want := range map[string]string{
+		"version: 8.4.11 (api:1/proto:86-101)\nsrcversion: 96ED19D4\n":    "8.4.11",
+		"version: 8.4.11 (api:1/proto:86-101) (compat 8.4) core: 9.3.5\n": "9.3.5",
+		"version: 9.3.0 (api:2/proto:86-123) (compat 8.4)\n":              "9.3.0",
+	} {
+		if got := loadedVersion(text); got != want {
+			t.Errorf("%q has the version %q", text, got)
+		}
+	}
 	if err := checkHelper("disabled"); err == nil {
 		t.Error("a module that calls no handler was accepted")
 	}
 }
 
-func TestErrorsHideTheSecret(t *testing.T) {
-	_, err := run(t.Context(), nil, "sh", "-c", `echo "Command 'drbdsetup connect --shared-secret=0123abcd' terminated" >&2; false`)
-	if err == nil || strings.Contains(err.Error(), "0123abcd") {
-		t.Errorf("got %v", err)
+func TestFaultyUtilitiesGetNoNewVolume(t *testing.T) {
+	for version, isRefused := range map[string]bool{"9.22.0": false, "9.3.0": false, "9.33.0": true, "9.35.1": true, "9.36.0": false} {
+		directory := t.TempDir()
+		t.Setenv("PATH", directory)
+		script := "#!/bin/sh\necho DRBDADM_VERSION_CODE=0; echo DRBDADM_VERSION=" + version + "\n"
+		if err := os.WriteFile(filepath.Join(directory, "drbdadm"), []byte(script), 0o755); err != nil {
+			t.Fatal(err)
+		}
+		if err := checkUtilities(t.Context()); isRefused != (err != nil) {
+			t.Errorf("%s: %v", version, err)
+		}
 	}
 }
 

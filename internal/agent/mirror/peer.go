@@ -22,6 +22,8 @@ const (
 	aboutMetadata topic = "metadata" // has it write the metadata of a new volume
 	aboutPort     topic = "port"     // has it take part in the test of a new volume's port
 	aboutAccounts topic = "accounts" // whether the owners of some files have the same IDs there
+	aboutKey      topic = "key"      // has it accept a new key for ESP
+	aboutProbe    topic = "probe"    // whether a packet with that key has arrived
 )
 
 type question struct {
@@ -35,6 +37,7 @@ type question struct {
 
 	Port     portTest          `json:"port,omitzero"`
 	Accounts map[string]string `json:"accounts,omitempty"`
+	Offer    *keyOffer         `json:"offer,omitempty"`
 }
 
 type reply struct {
@@ -42,6 +45,8 @@ type reply struct {
 	Role  volume.Answer `json:"role,omitzero"`
 	Size  int64         `json:"size,omitempty"` // in KiB
 	Blank blankDisk     `json:"blank,omitzero"`
+	// Arrived answers aboutProbe.
+	Arrived bool `json:"arrived,omitempty"`
 }
 
 // serve answers the other node of a volume.
@@ -67,6 +72,9 @@ func (a *Agent) answer(ctx context.Context, peer string, q question) (r reply, e
 		return r, err
 	case aboutPort:
 		return r, q.Port.run(ctx, a.host, peer)
+	case aboutKey, aboutProbe:
+		r.Arrived, err = a.answerOffer(ctx, q)
+		return r, err
 	case aboutAccounts:
 		return r, storage.CheckAccounts(q.Accounts)
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"linuxha/internal/agent/plugin"
+	"linuxha/internal/cluster/volume"
 	"linuxha/internal/host/cadence"
 )
 
@@ -19,6 +20,8 @@ const portTime = 4 * time.Second
 type portTest struct {
 	Link int `json:"link"`
 	Port int `json:"port"`
+	// Encrypted adds a test of ESP.
+	Encrypted bool `json:"encrypted,omitempty"`
 }
 
 // checkPort runs the test on this node and on its peer at once.
@@ -35,13 +38,28 @@ func checkPort(ctx context.Context, host plugin.Host, peer string, test portTest
 	return own
 }
 
-// run listens until the peer has connected, and fails if this node cannot connect to the peer.
+// run tests the direction from this node to the peer.
 func (t portTest) run(ctx context.Context, host plugin.Host, peer string) error {
 	own, ownErr := linkAddress(host.State(), host.Node, t.Link, t.Port)
 	other, otherErr := linkAddress(host.State(), peer, t.Link, t.Port)
 	if err := errors.Join(ownErr, otherErr); err != nil {
 		return err
 	}
+	if err := releasePort(host, own.Port()); err != nil {
+		return err
+	}
+	if err := t.tryTCP(ctx, host.Node, peer, own, other); err != nil || !t.Encrypted {
+		return err
+	}
+	err := tryESP(ctx, host, peer, linkEnds{own, other}.path())
+	if err == nil || errors.As(err, new(noAnswer)) {
+		return err
+	}
+	return fmt.Errorf("the replication cannot be encrypted: %w; %s (for 'ha protect': --encryption none)", err, volume.ESPAdvice(t.Link))
+}
+
+// tryTCP listens until the peer has connected, and fails if this node cannot connect to the peer.
+func (t portTest) tryTCP(ctx context.Context, node, peer string, own, other netip.AddrPort) error {
 	listener, err := net.ListenTCP("tcp", net.TCPAddrFromAddrPort(own))
 	if err != nil {
 		return err
@@ -50,7 +68,7 @@ func (t portTest) run(ctx context.Context, host plugin.Host, peer string) error 
 	ctx, cancel := context.WithTimeout(ctx, portTime)
 	defer cancel()
 	if !connects(ctx, own.Addr(), other) {
-		return fmt.Errorf("%s cannot connect to %s at %s; open TCP port %d between the two nodes, in both directions", host.Node, peer, other, t.Port)
+		return fmt.Errorf("%s cannot connect to %s at %s; open TCP port %d between the two nodes, in both directions", node, peer, other, t.Port)
 	}
 	// The peer reports its own failure.
 	listener.SetDeadline(time.Now().Add(portTime))

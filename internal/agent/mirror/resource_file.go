@@ -9,13 +9,13 @@ import (
 )
 
 // resourceFile is the whole configuration that drbdadm gets for one volume. DRBD's files in /etc do not apply.
+// The options of the connection are in connect.go.
 type resourceFile struct {
 	name     string // in the kernel
 	hostname string
 	minor    int
 	disk     string
 	linkEnds
-	secret     string
 	resyncRate int   // in MiB per second
 	size       int64 // in KiB; 0: all of the disk
 	// The handlers are shell commands.
@@ -38,10 +38,6 @@ func (f resourceFile) text() string {
 	// drbdadm finds its own section by the host's name, which need not be the node's.
 	line(`  on "%s" { address %s; }`, f.hostname, drbdAddress(f.own))
 	line(`  on "peer-of-%s" { address %s; }`, f.hostname, drbdAddress(f.peer))
-	line("  net {")
-	line("    protocol C; connect-int 1; ping-int 1; ping-timeout 30; timeout 30; ko-count 3; max-buffers 8000;")
-	line(`    verify-alg sha256; cram-hmac-alg sha256; shared-secret "%s";`, f.secret)
-	line("  }")
 	line("  disk {")
 	line("    fencing resource-and-stonith; on-io-error detach;")
 	line("    c-fill-target 1M; c-min-rate %dM; c-max-rate %dM;", min(minResyncRate, f.resyncRate), f.resyncRate)

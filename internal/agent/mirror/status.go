@@ -99,11 +99,13 @@ func parseSetup(output string) (s kernelSetup) {
 }
 
 // connects reports whether the connection has these two ends.
-func (s kernelSetup) connects(ends linkEnds) bool {
+func (s kernelSetup) connects(ends linkEnds) bool { return ends == s.ends() }
+
+func (s kernelSetup) ends() linkEnds {
 	parse := func(end string) netip.AddrPort {
 		_, text, _ := strings.Cut(end, ":")
 		address, _ := netip.ParseAddrPort(text) // An invalid one equals no link's address.
 		return address
 	}
-	return ends == linkEnds{parse(s.own), parse(s.peer)}
+	return linkEnds{parse(s.own), parse(s.peer)}
 }

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"regexp"
+	"slices"
 	"strings"
 
 	"linuxha/internal/host/spawn"
@@ -32,15 +32,9 @@ func run(ctx context.Context, lock *os.File, args ...string) (string, error) {
 		job.Stdin = lock
 	}
 	if err := spawn.Run(ctx, job); err != nil {
-		return "", fmt.Errorf("%s: %w: %s", args[0], err, withoutSecret(stderr.String()))
+		return "", fmt.Errorf("%s: %w: %s", args[0], err, strings.Join(strings.Fields(stderr.String()), " "))
 	}
 	return stdout.String(), nil
-}
-
-// withoutSecret returns an error message on one line. drbdadm repeats a failed command with all its options.
-func withoutSecret(message string) string {
-	message = regexp.MustCompile(`shared-secret[= ]\S+`).ReplaceAllString(message, "shared-secret=...")
-	return strings.Join(strings.Fields(message), " ")
 }
 
 func moduleIsLoaded() bool {
@@ -66,8 +60,7 @@ func checkHost(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	version, _, _ := strings.Cut(strings.TrimPrefix(string(text), "version: "), " ")
-	if err := checkVersion(version); err != nil {
+	if err := checkVersion(loadedVersion(string(text))); err != nil {
 		return err
 	}
 	helper, err := os.ReadFile(helperSetting)
@@ -75,6 +68,18 @@ func checkHost(ctx context.Context) error {
 		return err
 	}
 	return checkHelper(strings.TrimSpace(string(helper)))
+}
+
+// loadedVersion returns the version in the text of /proc/drbd. DRBD 9 can be built to pass for 8.4 there
+// and in modinfo, and then has its own version only after "core:".
+func loadedVersion(text string) string {
+	words := strings.Fields(text)
+	for _, label := range []string{"core:", "version:"} {
+		if i := slices.Index(words, label); i >= 0 && i+1 < len(words) {
+			return words[i+1]
+		}
+	}
+	return ""
 }
 
 func checkVersion(version string) error {

@@ -81,6 +81,9 @@ func (d *draft) mirrorData(signs []string) error {
 	if err != nil {
 		return err
 	}
+	if d.Encryption != "" && d.cfg.FindResource(volume) != nil {
+		config.SetVolumeEncryption(d.cfg, volume, d.Encryption)
+	}
 	var taken []string
 	for _, disk := range d.Disks {
 		taken = append(taken, config.MirroredDirectories(d.cfg, disk.Node)...)
@@ -145,7 +148,7 @@ func (d *draft) addVolume(service *cluster.Resource, added *cluster.Config) {
 		for _, disk := range d.Disks {
 			disks = append(disks, cluster.NVPair{Name: disk.Node, Value: disk.Path})
 		}
-		volume := config.NewVolume(move.Volume, disks, d.Link)
+		volume := config.NewVolume(move.Volume, disks, d.Link, d.Encryption)
 		added.Resources = append(added.Resources, volume.Resources...)
 		added.Locations = append(added.Locations, volume.Locations...)
 		added.Colocations = append(added.Colocations, volume.Colocations...)
@@ -170,7 +173,7 @@ func (p *Proposal) Result() string {
 // DescribeMove adds what happens to the disks, which are nil if the volume exists, and to size bytes of data.
 func (p *Proposal) DescribeMove(blank []client.VolumeDisk, size int64) {
 	if blank != nil {
-		p.say("These blank disks will be formatted and mirrored. Replication is not encrypted.")
+		p.say("These blank disks will be formatted and mirrored.")
 	}
 	for _, disk := range blank {
 		p.say("%s", strings.TrimRight(fmt.Sprintf("  %s  %s  %s  %s", disk.Node, disk.Path, DiskSize(disk.Size), disk.Model), " "))

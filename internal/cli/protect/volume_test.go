@@ -48,6 +48,8 @@ func TestTheFirstStepOfAVolume(t *testing.T) {
 	for want, change := range map[string]func(*Request, *Unit){
 		`location "db-data-until-copied" { resource = "db-group" score = -infinity rule = "node ne a"`: func(*Request, *Unit) {},
 		`!directories`:                   func(*Request, *Unit) {},
+		`!encryption`:                    func(*Request, *Unit) {},
+		`encryption = "none"`:            func(r *Request, _ *Unit) { r.Encryption = "none" },
 		`!data = `:                       func(*Request, *Unit) {},
 		`data = "!/var/lib/x"`:           func(_ *Request, u *Unit) { u.Hosts[0].DataSigns = []string{"/srv/db/a", "/var/lib/x"} },
 		"must name a disk there":         func(r *Request, _ *Unit) { r.Disks[0].Node = "c" },
@@ -71,6 +73,20 @@ func TestADirectoryOfAnotherVolumeIsRefusedBeforeTheCopy(t *testing.T) {
   disks       = { b = "/dev/sdx", c = "/dev/sdx" }
 }`, u)
 	expect(t, got, "error: --data /srv/db overlaps /srv/db/logs")
+}
+
+func TestARepetitionChangesTheEncryption(t *testing.T) {
+	r, u := withLocalData()
+	p, err := Propose(r, []Unit{u}, &cluster.Config{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i := range u.Hosts {
+		u.Hosts[i].Data[0].Resource = "db-data-at-srv-db"
+	}
+	r.Encryption = "none"
+	_, got := propose(t, r, p.Result(), u)
+	expect(t, got, `volume "db-data"`, `encryption = "none"`)
 }
 
 func TestAMoveThereAndBack(t *testing.T) {

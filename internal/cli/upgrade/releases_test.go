@@ -56,18 +56,7 @@ func TestFromEachRelease(t *testing.T) {
 }
 
 // build returns a directory with the release's source, and its program as "old".
-func (r release) build(t *testing.T) string {
-	if exec.Command("git", "cat-file", "-e", r.commit).Run() != nil {
-		t.Skip("earlier releases are built from the history, which this copy of the repository lacks")
-	}
-	dir := t.TempDir()
-	const script = `git -C ../../.. archive "$0" | tar -x -C "$1"; cd "$1"
-		CGO_ENABLED=0 go build -trimpath -ldflags "-s -X linuxha/internal/cli.Version=$2" -o old ./cmd/ha`
-	if said, err := exec.Command("sh", "-ec", script, r.commit, dir, r.version).CombinedOutput(); err != nil {
-		t.Fatalf("build %s: %v\n%s", r.commit, err, said)
-	}
-	return dir
-}
+func (r release) build(t *testing.T) string { return labtest.BuildRelease(t, r.version, r.commit) }
 
 // site is a cluster with the programs "old" and "ha", the new one, on its shared disk,
 // where scripts begin.

@@ -9,7 +9,9 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/cluster/fencesafety"
+	"linuxha/internal/cluster/volume"
 	"linuxha/internal/core/fencing"
 	"linuxha/internal/ops"
 	"linuxha/internal/policy/placement"
@@ -75,6 +77,7 @@ func Check(version string, state *cluster.State, status *client.Status) *Report 
 			r.note("configuration", "it stays in force, but a new cluster would refuse it", "%s: %s", p.At, p.Text)
 		}
 	}
+	r.noteEncryption(state)
 	r.noteLastNode()
 	return r
 }
@@ -174,6 +177,18 @@ func (r *Report) checkPlan(state *cluster.State, status *client.Status) {
 	}
 	for _, m := range ops.NewPlan(state, &state.Config, plan).Moves {
 		r.obstacle("would-act", "if that is in progress, wait; otherwise this version's 'ha simulate' shows why", "version %s would %s %s", r.Version, m.What, m.Instance)
+	}
+}
+
+// noteEncryption announces that the volumes of an older version will need another rule in the firewall.
+func (r *Report) noteEncryption(state *cluster.State) {
+	if r.FormatInUse >= cluster.FormatEncryption {
+		return
+	}
+	for _, id := range cluster.VolumeIDs(state) {
+		hint := volume.ESPAdvice(builtin.VolumeLink(&state.Config, id)) + " within that time"
+		r.note("volume-encryption", hint, "%.0f minutes after the last node is upgraded, the replication of %s becomes encrypted by %s, without a disconnect",
+			volume.EncryptionDelay.Minutes(), id, volume.ESPName)
 	}
 }
 

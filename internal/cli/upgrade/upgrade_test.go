@@ -48,6 +48,16 @@ func TestCheck(t *testing.T) {
 	}
 }
 
+func TestTheEncryptionOfAVolumeIsAnnounced(t *testing.T) {
+	cfg := config.NewVolume("data", []cluster.NVPair{{Name: "a", Value: "/dev/sdb"}, {Name: "b", Value: "/dev/sdb"}}, 1, "")
+	for format, want := range map[int]string{cluster.FormatVolumes: "volume-encryption", cluster.FormatEncryption: ""} {
+		r := &Report{FormatInUse: format}
+		if r.noteEncryption((&cluster.State{Format: format}).WithConfig(*cfg)); codes(r.Notes) != want {
+			t.Errorf("in format %d: %v", format, r.Notes)
+		}
+	}
+}
+
 func device(agent, params string) string {
 	return fmt.Sprintf("fence_device \"d\" {\nagent = %q\nparams = { %s }\nmeta = { target_role = \"stopped\" }\n}", agent, params)
 }

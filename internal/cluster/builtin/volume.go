@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/volume"
 )
 
 // Volume describes ha:volume.
@@ -21,6 +22,8 @@ var Volume = declare(Description{
 			{Name: "link", Type: "integer", Default: "1", Short: "Number of the cluster link that carries the replication"},
 			{Name: "port", Type: "integer", Short: "TCP port of the replication; by default the first free one from 7800", Long: "It is fixed when the volume is created."},
 			{Name: "resync_rate", Type: "string", Default: "1GB", Reloadable: true, Short: "Upper limit of a resync per second, in MB or GB"},
+			{Name: cluster.EncryptionParam, Type: "string", Default: volume.EncryptionESP, Reloadable: true, Short: "Encryption of the replication: esp or none",
+				Long: "ESP is IP protocol 50, which must pass between the nodes. Set none only for a link that is private or already encrypted."},
 		},
 		Actions: []cluster.AdvisedAction{
 			{Name: "start", Timeout: time.Minute},

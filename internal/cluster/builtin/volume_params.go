@@ -9,6 +9,7 @@ import (
 	"unicode"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/volume"
 )
 
 // VolumeParams are the parameters of ha:volume.
@@ -18,6 +19,7 @@ type VolumeParams struct {
 	Port  int // 0: any free one
 	// ResyncRate is in MiB per second.
 	ResyncRate int
+	Encrypted  bool
 }
 
 // VolumeDisk is one entry of the parameter disks.
@@ -68,7 +70,19 @@ func ParseVolume(pairs []cluster.NVPair) (p VolumeParams, name string, err error
 	if p.ResyncRate, err = parseResyncRate(value("resync_rate")); err != nil {
 		return p, "resync_rate", err
 	}
+	if err := CheckVolumeEncryption(value(cluster.EncryptionParam)); err != nil {
+		return p, cluster.EncryptionParam, err
+	}
+	p.Encrypted = value(cluster.EncryptionParam) == volume.EncryptionESP
 	return p, "", nil
+}
+
+// CheckVolumeEncryption returns why a text cannot be the parameter encryption, or nil.
+func CheckVolumeEncryption(text string) error {
+	if text != volume.EncryptionESP && text != volume.EncryptionNone {
+		return fmt.Errorf("%q is neither esp nor none", text)
+	}
+	return nil
 }
 
 func parseVolumeDisks(text string) (disks []VolumeDisk, err error) {

@@ -26,6 +26,12 @@ const (
 	Confirm ChangeKind = "confirm"
 )
 
+// The changes that either node proposes when both send ESP, and accept clear packets too.
+const (
+	Encrypt ChangeKind = "encrypt"
+	Decrypt ChangeKind = "decrypt"
+)
+
 // The changes that an administrator requests.
 const (
 	// Create makes the record. The node's copy must already be formatted, and begins alone.
@@ -53,10 +59,11 @@ type Change struct {
 	ID string `json:"id,omitempty"`
 
 	// The remaining fields are for Create.
-	Peer   string `json:"peer,omitempty"`
-	PeerID string `json:"peer_id,omitempty"`
-	Port   int    `json:"port,omitempty"`
-	Minor  int    `json:"minor,omitempty"`
+	Peer      string `json:"peer,omitempty"`
+	PeerID    string `json:"peer_id,omitempty"`
+	Port      int    `json:"port,omitempty"`
+	Minor     int    `json:"minor,omitempty"`
+	Encrypted bool   `json:"encrypted,omitempty"`
 }
 
 // IsAdministrative reports whether a change comes from an administrator, and not from a Driver.
@@ -72,6 +79,8 @@ type Context struct {
 	Active []string
 	// Configured is true if the configuration has the volume.
 	Configured bool
+	// MayBeClear is true if the configuration turns the volume's encryption off.
+	MayBeClear bool
 	// Others are the records of all other volumes.
 	Others []Record
 }
@@ -104,6 +113,10 @@ func Apply(r Record, c Change, ctx Context) (Record, error) {
 		err = errors.New("it was not created")
 	case c.Kind == Forget:
 		err = forget(&next, ctx)
+	case c.Kind == Encrypt:
+		next.Encrypted, next.EncryptAt = true, 0
+	case c.Kind == Decrypt:
+		err = decrypt(&next, ctx)
 	case c.Kind == Rebuild:
 		err = rebuild(&next, c, ctx)
 	default:
@@ -221,7 +234,7 @@ func create(r *Record, c Change, ctx Context) error {
 	case c.Minor < 0 || c.Minor > maxMinor:
 		return fmt.Errorf("minor number %d is out of range", c.Minor)
 	}
-	r.Port, r.Minor = c.Port, c.Minor
+	r.Port, r.Minor, r.Encrypted = c.Port, c.Minor, c.Encrypted
 	r.Copies[0] = Copy{Node: c.Node, ID: c.ID, Current: true, Alone: true}
 	r.Copies[1] = Copy{Node: c.Peer, ID: c.PeerID}
 	return checkNumbers(*r, ctx.Others)

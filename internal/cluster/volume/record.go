@@ -17,6 +17,11 @@ type Record struct {
 	Primary string `json:"primary,omitempty"`
 	// Copies are the two halves of the mirror.
 	Copies [2]Copy `json:"copies"`
+
+	// Encrypted means that both nodes send only ESP, and connect in no other way.
+	Encrypted bool `json:"encrypted,omitempty"`
+	// EncryptAt is when a volume of an older format is to become encrypted, in Unix seconds.
+	EncryptAt int64 `json:"encrypt_at,omitempty"`
 }
 
 // Copy is what the record holds about the disk of one node.

@@ -95,10 +95,14 @@ func TestVolumeByOneCommandSurvivesAPowerCut(t *testing.T) {
 	v.expect("host1", "systemctl start redis-server; systemctl is-active redis-server || true", "inactive")
 }
 
+// The other link admits no ESP here.
 func TestVolumeByOneCommandAvoidsTheLinkOfTheClients(t *testing.T) {
 	tier.Release(t)
 	v := newRedisWithData(t, 2)
-	v.protect("host1", protectRedis)
+	v.on("host2", blockESP)
+	v.refuses("host1", protectRedis, "ESP (IP protocol 50) does not pass")
+	v.protect("host1", protectRedis+" --encryption none")
+	v.on("host1", "ha status | grep 'mirrored on host1 and host2, not encrypted'")
 	v.on(lab.Client, redisWriter)
 	v.awaitWrites()
 

@@ -20,6 +20,7 @@ const (
 	onLocalDisk         = "Local disk"
 	onRecipe            = "OCF recipe"
 	onVolume            = "Volume"
+	onClearVolume       = "Volume, not encrypted"
 	onVolumeAndWatchdog = "Volume, watchdogs"
 )
 
@@ -32,6 +33,7 @@ const (
 	spareStall    = "Write stall after a crash of the spare"
 	syncMedian    = "`fsync`, median"
 	syncTail      = "`fsync`, 99th percentile"
+	bulkWrite     = "Writing and syncing 64 MiB"
 	resyncMedian  = "`fsync` during a resync, median"
 	resyncTail    = "`fsync` during a resync, 99th percentile"
 )
@@ -66,9 +68,17 @@ func BenchmarkVolumes(b *testing.B) {
 			s.crashSpare()
 		}
 	})
+	run("clear", onClearVolume, func(s *storageBench) {
+		s.form(lab.Spec{})
+		s.createVolume(clearVolumeConfig)
+		for s.b.Loop() {
+			primary, _ := s.awaitMirror()
+			s.measureSyncs(primary)
+		}
+	})
 	run("volume", onVolume, func(s *storageBench) {
 		s.form(lab.Spec{})
-		s.createVolume()
+		s.createVolume(volumeConfig)
 		for s.b.Loop() {
 			primary, _ := s.awaitMirror()
 			s.measureSyncs(primary)
@@ -79,7 +89,7 @@ func BenchmarkVolumes(b *testing.B) {
 	})
 	run("watchdogs", onVolumeAndWatchdog, func(s *storageBench) {
 		s.form(lab.Spec{Watchdog: true})
-		s.createVolume()
+		s.createVolume(volumeConfig)
 		for s.b.Loop() {
 			s.crashSpare()
 		}
@@ -91,10 +101,10 @@ func BenchmarkVolumes(b *testing.B) {
 type volumeResults map[[2]string][]time.Duration
 
 func (r volumeResults) table() string {
-	columns := []string{onLocalDisk, onRecipe, onVolume, onVolumeAndWatchdog}
+	columns := []string{onLocalDisk, onRecipe, onClearVolume, onVolume, onVolumeAndWatchdog}
 	text := fmt.Sprintf("\nMedian (worst) of the rounds, with a dead time of %v:\n\n", cluster.Presets[benchDetection].DeadTime)
 	text += "| | " + strings.Join(columns, " | ") + " |\n|---" + strings.Repeat("|---", len(columns)) + "|\n"
-	for _, row := range []string{primaryOutage, ownSteps, promotionStep, mountStep, spareStall, syncMedian, syncTail, resyncMedian, resyncTail} {
+	for _, row := range []string{primaryOutage, ownSteps, promotionStep, mountStep, spareStall, syncMedian, syncTail, bulkWrite, resyncMedian, resyncTail} {
 		text += "| " + row + " |"
 		for _, column := range columns {
 			text += " " + medianAndWorst(r[[2]string{row, column}]) + " |"
@@ -165,8 +175,8 @@ func (s *storageBench) form(spec lab.Spec) {
 	s.on("host2", redisSettings)
 }
 
-func (s *storageBench) createVolume() {
-	s.must(s.lab.Apply(s.b.Context(), s.lab.BaseConfig(benchDetection)+volumeConfig))
+func (s *storageBench) createVolume(config string) {
+	s.must(s.lab.Apply(s.b.Context(), s.lab.BaseConfig(benchDetection)+config))
 	s.on("host1", "ha volume create data --yes --wait 4m")
 }
 
@@ -380,6 +390,11 @@ func (s *storageBench) measureSyncs(host string) {
 	middle, tail := s.syncTimes(host, "3")
 	s.record(syncMedian, middle)
 	s.record(syncTail, tail)
+
+	began := time.Now()
+	s.on(host, "dd if=/dev/zero of=/var/lib/redis/bulk bs=1M count=64 conv=fsync status=none")
+	s.record(bulkWrite, time.Since(began))
+	s.on(host, "rm /var/lib/redis/bulk; sync")
 }
 
 // measureResync rebuilds the spare's copy, so that the whole disk is copied at the default rate.

@@ -80,11 +80,15 @@ func newVolumeLab(t *testing.T, spec lab.Spec, config string) volumeLab {
 	spec.Links, spec.Kernel = 2, labtest.Kernel(t)
 	v := volumeLab{t, labtest.UpWithSystemd(t, spec)}
 	t.Cleanup(v.explainFailure)
-	v.must(v.lab.Form(t.Context(), "patient"))
+	v.form(config)
+	return v
+}
+
+func (v volumeLab) form(config string) {
+	v.must(v.lab.Form(v.t.Context(), "patient"))
 	v.on("host1", redisSettings)
 	v.on("host2", redisSettings)
 	v.apply(config)
-	return v
 }
 
 func (v volumeLab) apply(config string) {

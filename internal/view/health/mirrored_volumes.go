@@ -8,6 +8,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
+	"linuxha/internal/cluster/volume"
 	"linuxha/internal/view/status"
 )
 
@@ -123,8 +124,11 @@ func (f *facts) toBringBackCopy(v client.Volume, c client.VolumeCopy) string {
 }
 
 func (f *facts) replicationPath(v client.Volume) string {
-	port := cluster.VolumeRecord(f.State, v.ID).Port
-	return fmt.Sprintf("link %d and TCP port %d between the nodes", builtin.VolumeLink(&f.State.Config, v.ID), port)
+	link, port := builtin.VolumeLink(&f.State.Config, v.ID), cluster.VolumeRecord(f.State, v.ID).Port
+	if v.Encrypted {
+		return fmt.Sprintf("link %d, TCP port %d and %s between the nodes", link, port, volume.ESPName)
+	}
+	return fmt.Sprintf("link %d and TCP port %d between the nodes", link, port)
 }
 
 // blockedVolumeBelow returns the problem of a volume that keeps a top-level resource down, or nil.

@@ -140,6 +140,10 @@ var table = []kind{
 		meaning: "A [volume](volumes.md) was not created, or no copy that can run is known to have every acknowledged write.", action: "Run `ha volume create`, or [bring back the copy that it names](volumes.md#when-no-copy-can-be-promoted)."},
 	{code: "volume-frozen", severity: critical, delay: failover, flags: harmsClients, find: findFrozenVolumes,
 		meaning: "The primary of a volume has lost the other copy, and has not been allowed to write alone yet.", action: "If it lasts, read the daemon's log on that node."},
+	{code: "volume-encryption", severity: warning, delay: failover, find: findEncryptionFaults,
+		meaning: "ESP does not pass between the nodes of a volume, or a kernel lacks it. A volume that is not [encrypted](volumes.md#encryption) yet goes on replicating in clear.", action: "Allow IP protocol 50 between the nodes, or set `encryption = \"none\"` for a private link."},
+	{code: "volume-utilities", severity: warning, flags: unready, find: findFaultyUtilities,
+		meaning: "A node of a volume has drbd-utils 9.33 to 9.35, which can leave the copies different after a crash of the primary.", action: "Install another release while the node is in standby, and run `ha volume verify`."},
 
 	// Services.
 	{code: ServiceDown, severity: outage, delay: failover, flags: quietWarning, find: findServicesDown,

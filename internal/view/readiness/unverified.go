@@ -8,6 +8,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/report"
 	"linuxha/internal/cluster/settings"
+	"linuxha/internal/cluster/volume"
 	"linuxha/internal/policy/fitness"
 )
 
@@ -56,8 +57,23 @@ func (m *Model) unverifiedPart(id string) (all []report.Unverified) {
 	if cluster.IsDRBDAgent(agent) {
 		add("monitor the latency of that disk; this entry stays", "a hang of the disk below %s (it causes no failover)")
 	}
+	if agent == cluster.VolumeAgent {
+		all = append(all, m.untestedUtilities(id)...)
+	}
 	if m.agreed.IsReplicated(id) && m.copyReport(id, m.State.Replicated(id).Primary.Node).Archive != nil {
 		add("test the archive command on each replica; this entry stays", "whether the replicas of %s can archive WAL (only a primary tests that)")
+	}
+	return all
+}
+
+// untestedUtilities returns an entry for each release of drbd-utils below a volume, except the tested one.
+func (m *Model) untestedUtilities(id string) (all []report.Unverified) {
+	for _, c := range cluster.VolumeRecord(m.State, id).Copies {
+		version := cluster.VolumeReportOn(m.State.Member(c.Node), id).Utilities
+		if version != "" && !volume.UtilitiesAreTested(version) {
+			text := fmt.Sprintf("%s with drbd-utils %s (volumes are tested with %s)", id, version, volume.TestedUtilities)
+			all = append(all, report.Unverified{Text: text, Remedy: "install that release; until then this entry stays"})
+		}
 	}
 	return all
 }

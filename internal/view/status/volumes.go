@@ -19,6 +19,7 @@ func (v *View) volumes() (out []client.Volume) {
 			continue
 		}
 		x := client.Volume{ID: id, Primary: record.Primary}
+		x.Encrypted = record.Encrypted
 		x.Frozen = cluster.VolumeReportOn(v.State.Member(record.Primary), id).Frozen || v.freezesWithoutQuorum(record)
 		for _, c := range record.Copies {
 			x.Copies = append(x.Copies, v.volumeCopy(record, c))
@@ -112,12 +113,19 @@ func VolumeText(x client.Volume) string {
 	isHealthy := func(c client.VolumeCopy) bool { return c.State == client.VolumeCopyCurrent && c.Problem == "" }
 	text := VolumeCopyText(first) + "; " + VolumeCopyText(second)
 	if isHealthy(first) && isHealthy(second) {
-		text = "mirrored on " + first.Node + " and " + second.Node
+		text = "mirrored on " + first.Node + " and " + second.Node + ", " + encryptionText(x)
 	}
 	if x.Frozen {
 		text += "; writes are frozen"
 	}
 	return text
+}
+
+func encryptionText(x client.Volume) string {
+	if x.Encrypted {
+		return "encrypted"
+	}
+	return "not encrypted"
 }
 
 // VolumeCopyText describes one copy.

@@ -1,0 +1,223 @@
+package acceptance
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"linuxha/client"
+	"linuxha/internal/testbed/lab"
+	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/tier"
+)
+
+const (
+	blockESP = "tc qdisc add dev link2 clsact; tc filter add dev link2 ingress protocol ip u32 match ip protocol 50 0xff action drop"
+	admitESP = "tc qdisc delete dev link2 clsact"
+
+	listKeys = `ip xfrm state | grep -o 'spi 0x[0-9a-f]*' | sort`
+
+	// logDRBDCommands records the command lines that the kernel's DRBD gets from drbdsetup and drbdadm.
+	logDRBDCommands = `cd /lib/drbd; mkdir real; mv drbdsetup-84 real
+		printf '#!/bin/sh\necho "$@" >>/run/drbd-commands\nexec /lib/drbd/real/drbdsetup-84 "$@"\n' >drbdsetup-84; chmod +x drbdsetup-84`
+)
+
+var clearVolumeConfig = strings.Replace(volumeConfig, "  link ", "  encryption = \"none\"\n  link ", 1)
+
+// eavesdropper appends a byte to /run/readable for each frame on the replication's link that has the name of
+// the client's key, which is in each block that Redis appends. It also notes ESP, in /run/esp.
+const eavesdropper = `
+import socket
+ALL_PROTOCOLS, SO_RCVBUFFORCE, ESP = 3, 33, 50
+tap = socket.socket(socket.AF_PACKET, socket.SOCK_RAW)
+tap.setsockopt(socket.SOL_SOCKET, SO_RCVBUFFORCE, 16 << 20)
+tap.bind(("link2", ALL_PROTOCOLS))
+readable, esp, count = open("/run/readable", "ab", 0), open("/run/esp", "ab", 0), 0
+while True:
+    frame = tap.recv(1 << 17)
+    if b"numbers" in frame: readable.write(b"x")
+    if frame[20 if frame[14] >> 4 == 6 else 23] == ESP:
+        count += 1
+        if count % 10 == 0: esp.write(b"x")
+`
+
+// tap starts the eavesdropper on host1, which must remain the primary.
+func (v volumeLab) tap() {
+	v.on("host1", "systemd-run python3 -c '"+eavesdropper+"'")
+	v.eventually("host1", "test -e /run/esp")
+}
+
+// takeCapture reports what the eavesdropper has seen since the last call.
+func (v volumeLab) takeCapture() (hasBlock, hasESP bool) {
+	seen := v.on("host1", "find /run/readable /run/esp -size +0; truncate --size 0 /run/readable /run/esp")
+	return strings.Contains(seen, "readable"), strings.Contains(seen, "esp")
+}
+
+// expectSecret fails if a written block was readable since the last look at the capture.
+func (v volumeLab) expectSecret(after string) {
+	v.t.Helper()
+	v.awaitWrites()
+	if hasBlock, hasESP := v.takeCapture(); hasBlock || !hasESP {
+		v.t.Fatalf("after %s: a block is readable: %v; there is ESP: %v", after, hasBlock, hasESP)
+	}
+	v.t.Logf("nothing is readable after %s", after)
+}
+
+// expectClear also shows that the capture can find a block.
+func (v volumeLab) expectClear() {
+	v.t.Helper()
+	labtest.Eventually(v.t, volumePatience, "the capture has a written block", func() bool {
+		time.Sleep(time.Second)
+		hasBlock, _ := v.takeCapture()
+		return hasBlock
+	})
+}
+
+// awaitEncryption discards what was captured before.
+func (v volumeLab) awaitEncryption(isEncrypted bool) {
+	v.t.Helper()
+	v.await("the encryption has changed", func(_ *client.Status, x client.Volume) bool { return x.Encrypted == isEncrypted })
+	v.takeCapture()
+}
+
+// connections returns how often DRBD has connected on host1.
+func (v volumeLab) connections() int {
+	console, err := os.ReadFile(v.lab.Console("host1"))
+	v.must(err)
+	return strings.Count(string(console), "Handshake successful")
+}
+
+func (v volumeLab) expectConnections(want int) {
+	v.t.Helper()
+	if got := v.connections(); got != want || got == 0 {
+		v.t.Fatalf("DRBD has connected %d times, and earlier %d times", got, want)
+	}
+}
+
+func TestVolumeEncryptionOfANewVolume(t *testing.T) {
+	tier.Release(t)
+	Need(t, "python3")
+	v := newBlankVolume(t)
+	v.tap()
+
+	v.on("host2", blockESP)
+	v.refuses("host1", "ha volume create data --yes", "ESP (IP protocol 50) does not pass from host1 to host2")
+	v.expect("host1", "wipefs "+lab.DataDisk, "")
+	v.on("host2", admitESP+"\n"+logDRBDCommands)
+	v.create()
+	v.expectSecret("the creation")
+	v.on("host1", "ha status | grep 'mirrored on host1 and host2, encrypted'")
+
+	v.eventually("host1", "systemctl is-enabled drbd-graceful-down.service | grep masked")
+
+	secret := v.on("host2", `drbdsetup show ha-data | sed -n 's/.*shared-secret.*"\(.*\)".*/\1/p'`)
+	commands := v.on("host2", "cat /run/drbd-commands; mv /lib/drbd/real/drbdsetup-84 /lib/drbd; sync")
+	if secret == "" || strings.Contains(commands, secret) || !strings.Contains(commands, "attach") {
+		t.Fatalf("the secret is %q, and the command lines were:\n%s", secret, commands)
+	}
+
+	connections := v.connections()
+	renewsKeys := func(command string) {
+		t.Helper()
+		v.on("host1", listKeys+" >/run/keys; "+command)
+		v.eventually("host1", listKeys+" | grep -vxFf /run/keys")
+		v.expectSecret(command)
+	}
+	renewsKeys("systemctl kill --kill-whom=main --signal=KILL ha")
+	v.awaitMirror()
+	renewsKeys("ha keys rotate --revoke-ca")
+
+	v.apply(clearVolumeConfig)
+	v.awaitEncryption(false)
+	v.expectClear()
+	v.apply(volumeConfig)
+	v.awaitEncryption(true)
+	v.expectSecret("the option was removed again")
+	v.expectConnections(connections)
+
+	// A host that boots has neither rules nor keys, and must not fall back although ESP is now blocked.
+	v.on("host1", blockESP)
+	v.must(v.lab.Crash("host2"))
+	v.awaitSingleCopy("host2")
+	v.restore()
+	v.eventually("host2", "grep cs:WFConnection /proc/drbd")
+	v.eventually("host1", "ha status | grep 'TCP port 7800 and ESP'")
+	labtest.Holds(t, 15*time.Second, "the nodes do not connect without ESP", func() bool {
+		time.Sleep(time.Second)
+		return v.connections() == connections
+	})
+	v.on("host1", admitESP)
+	v.awaitMirror()
+	v.expectSecret("a boot behind a firewall")
+
+	v.on("host2", "ip xfrm state flush; ip xfrm policy flush")
+	v.eventually("host2", "test $(ip xfrm policy | grep -c tmpl) = 4")
+	v.awaitMirror()
+	v.expectSecret("another program has flushed the spare's IPsec")
+
+	// DRBD keeps its addresses until it connects again.
+	v.on("host1", "ha link change 2 --yes host1=fd00:77:0:2::1 host2=fd00:77:0:2::2 host3=fd00:77:0:2::3 || test $? = 3")
+	renewsKeys("systemctl reload ha")
+	v.cutReplication("host2")
+	v.awaitSingleCopy("host2")
+	v.restore()
+	v.awaitMirror()
+	v.on("host1", "drbdsetup show ha-data | grep fd00:77:0:2::2")
+	v.expectSecret("a change to IPv6")
+
+	// The primary writes alone only after drbdsetup has found the connection by its addresses, and ended it.
+	v.cutReplication("host2")
+	v.awaitSingleCopy("host2")
+}
+
+func TestVolumeEncryptionAfterAnUpgrade(t *testing.T) {
+	tier.Release(t)
+	Need(t, "drbd-utils", "dmsetup", "udev", "redis-server", "python3")
+	const lastClearRelease, itsCommit = "0.8.0", "d1f58fa8"
+	old := filepath.Join(labtest.BuildRelease(t, lastClearRelease, itsCommit), "old")
+	v := newBareHosts(t, lab.Spec{Nodes: 3, Witness: true, Links: 2})
+	old = labtest.Share(t, v.lab, old)
+	for _, node := range v.lab.Nodes() {
+		v.on(node, "mkdir /opt/new; mv /usr/sbin/ha /opt/new; cp "+old+" /usr/sbin/ha")
+	}
+	v.form(volumeConfig)
+	v.tap()
+	v.create()
+	v.expectClear()
+	const showOptions = "drbdsetup show ha-data"
+	connections, options := v.connections(), v.on("host2", showOptions)
+
+	v.on("host1", "/opt/new/ha upgrade check | grep '10 minutes after the last node is upgraded, the replication of data becomes encrypted'")
+	v.on("host2", blockESP)
+	for _, node := range []string{"host2", "host1", "host3"} {
+		v.on(node, "mv /opt/new/ha /usr/sbin/ha; systemctl reload ha; ha upgrade wait --timeout 4m")
+	}
+	v.eventually("host1", "ha events | grep 'every node knows format' | grep -v 'format 19'")
+	labtest.Holds(t, 10*time.Second, "the nodes wait before they try ESP", func() bool {
+		time.Sleep(time.Second)
+		return v.on("host1", "ip xfrm state") == ""
+	})
+
+	for _, node := range []string{"host1", "host2"} {
+		v.on(node, "date --set '+10 minutes'")
+	}
+	v.eventually("host1", `ha status | grep 'data is not encrypted: ESP (IP protocol 50) does not pass from host1 to host2'`)
+	v.takeCapture()
+	v.expectClear()
+
+	v.on("host2", admitESP)
+	v.awaitEncryption(true)
+	v.expectSecret("the upgrade")
+	v.eventually("host1", "! ha status | grep ESP")
+	v.expectConnections(connections)
+
+	// The request that the daemon sends to DRBD has the same effect as that of drbdadm.
+	v.on("host1", "ha node standby --wait 4m host2")
+	v.awaitSingleCopy("host2")
+	v.on("host1", "ha node online host2")
+	v.awaitMirror()
+	v.expect("host2", showOptions, options)
+	v.expectSecret("a new connection")
+}
