@@ -35,21 +35,26 @@ func HoldsPromotedRole(s *State, id, node string) bool {
 	return false
 }
 
-// followDRBDPrimaries reserves each such mirror for its primary, if an entry has lost that node. The
-// state before the entry decides, because the end of a boot also ends its grants and reports.
-func (a *applier) followDRBDPrimaries(before *State) {
-	if a.s.FormatInUse() < FormatDRBDLoss {
-		return
+// DRBDMirrorsLostWith returns the mirrors that the loss of a node would reserve for it.
+func DRBDMirrorsLostWith(s *State, node string) []DRBDMirror {
+	if s.FormatInUse() < FormatDRBDLoss {
+		return nil
 	}
+	return slices.DeleteFunc(DRBDMirrors(s), func(mirror DRBDMirror) bool {
+		return !HoldsPromotedRole(s, mirror.Resource, node) || !WaitsForDRBDPrimary(s, mirror)
+	})
+}
+
+// followDRBDPrimaries reserves those mirrors for each node that an entry has lost. The state before
+// the entry decides, because the end of a boot also ends its grants and reports.
+func (a *applier) followDRBDPrimaries(before *State) {
 	for i := range before.Members {
 		was := &before.Members[i]
 		if !hasFailed(was, a.s.memberAt(i, was.Name)) {
 			continue
 		}
-		for _, mirror := range DRBDMirrors(before) {
-			if HoldsPromotedRole(before, mirror.Resource, was.Name) && WaitsForDRBDPrimary(before, mirror) {
-				a.reserveDRBD(mirror, was.Name)
-			}
+		for _, mirror := range DRBDMirrorsLostWith(before, was.Name) {
+			a.reserveDRBD(mirror, was.Name)
 		}
 	}
 }

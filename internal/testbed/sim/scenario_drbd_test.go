@@ -2,9 +2,11 @@ package sim
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/report"
 	"linuxha/internal/core/event"
 )
 
@@ -58,6 +60,10 @@ func TestDRBDWithoutAPolicyWaitsForItsPrimary(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			play(t, test.world, func(s *stage) {
 				primary := s.withoutDRBDPolicy("false")
+				outcome := s.forecast().WhatIf(report.Fault("node:" + s.host(primary).name))
+				if effect := outcome.On("p"); len(effect.To) > 0 || !strings.Contains(effect.Why, "no fencing policy") {
+					t.Errorf("%v: the forecast is %+v", s, effect)
+				}
 				test.fault(s, primary)
 				s.never(60, "another copy is promoted", s.promotedBeside(primary))
 				if m := s.member(primary); !m.Off() {

@@ -27,7 +27,7 @@ func (r *recovery) explain(v *cluster.Service, f *fate) report.Effect {
 		}
 		return e
 	}
-	if lack := r.lackOfCopy(v); lack != nil && maintained == nil {
+	if lack := cmp.Or(r.lackOfCopy(v), r.lackOfDRBDPrimary(v)); lack != nil && maintained == nil {
 		return *lack
 	}
 	part, reason := r.obstacle(v)

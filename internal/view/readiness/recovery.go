@@ -60,6 +60,8 @@ type recovery struct {
 	fates  map[*cluster.Service]*fate
 	fences bool   // a plan has a node fenced that the damage has left alive
 	stuck  string // why a fencing does not end
+
+	reserved []reservation
 }
 
 // fate is what happens to one service in a recovery.
@@ -90,6 +92,7 @@ func (m *Model) recover(d *damage) *recovery {
 	r.revoke()
 	r.loseDatabases()
 	r.excludeCopies()
+	r.reserveMirrors()
 	for _, u := range d.unplugged {
 		status.Migrations = nil // holding a guest would lift this ban
 		config.Locations = append(config.Locations, ban(fmt.Sprintf("the loss of link %d", u.link), u.Place))
