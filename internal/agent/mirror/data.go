@@ -177,6 +177,9 @@ func (t *transfer) run(ctx context.Context, progress *transferProgress) (err err
 			return err
 		}
 	}
+	if err := dircopy.Complete(ctx, t.copies...); err != nil {
+		return err
+	}
 	for _, c := range t.copies {
 		if err := t.compare(ctx, c, progress); err != nil {
 			return err

@@ -6,9 +6,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 
 	"golang.org/x/sys/unix"
@@ -19,41 +21,49 @@ const chunkSize = 1 << 20
 // Compare fails unless what Write has written equals Source. It calls progress with the number of bytes
 // of each part that it has read.
 func (c Copy) Compare(ctx context.Context, progress func(int64)) error {
-	cmp := comparison{progress: progress, ours: make([]byte, chunkSize), theirs: make([]byte, chunkSize)}
+	cmp := comparison{top: c.staging(), progress: progress, ours: make([]byte, chunkSize), theirs: make([]byte, chunkSize)}
 	return cmp.entry(ctx, c.Source, c.staging())
 }
 
 type comparison struct {
+	top          string // of the copy
 	progress     func(int64)
 	ours, theirs []byte
 }
 
-// attributes are what a copy must keep of a file, besides its content.
-type attributes struct {
-	mode, uid, gid uint32
-	size           int64
-	modified       int64 // in seconds, because file systems differ in precision
-	device         uint64
-	link           string
-	extended       string
+// attributes are what a copy must keep of a file, besides its content. Their keys name them in messages.
+type attributes map[string]string
+
+const flagsAttribute = "the flags of chattr"
+
+// difference returns the first attribute that differs, or "".
+func (a attributes) difference(b attributes) string {
+	if maps.Equal(a, b) {
+		return ""
+	}
+	names := slices.Concat(slices.Collect(maps.Keys(a)), slices.Collect(maps.Keys(b)))
+	return slices.Min(slices.DeleteFunc(names, func(name string) bool { return a[name] == b[name] }))
 }
 
 func (c comparison) entry(ctx context.Context, original, copy string) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
-	want, err := attributesOf(original)
+	want, mode, err := attributesOf(original)
 	if err != nil {
-		return fmt.Errorf("%q: %w", original, err)
+		return err
 	}
-	got, err := attributesOf(copy)
+	got, _, err := attributesOf(copy)
 	if err != nil {
-		return fmt.Errorf("%q: %w", copy, err)
+		return err
 	}
-	if got != want {
-		return differs(original, "attributes")
+	if copy == c.top { // Finish sets its flags.
+		got[flagsAttribute] = want[flagsAttribute]
 	}
-	switch want.mode & unix.S_IFMT {
+	if name := want.difference(got); name != "" {
+		return differs(original, "attributes ("+name+")")
+	}
+	switch mode & unix.S_IFMT {
 	case unix.S_IFDIR:
 		return c.directory(ctx, original, copy)
 	case unix.S_IFREG:
@@ -134,44 +144,60 @@ func readChunk(file *os.File, buffer []byte) ([]byte, error) {
 	return buffer[:n], err
 }
 
-func attributesOf(path string) (a attributes, err error) {
-	var stat unix.Stat_t
-	if err := unix.Lstat(path, &stat); err != nil {
-		return a, err
+func attributesOf(path string) (a attributes, mode uint32, err error) {
+	stat, err := lstatx(path)
+	if err != nil {
+		return nil, 0, err
 	}
-	a = attributes{mode: stat.Mode, uid: stat.Uid, gid: stat.Gid, modified: stat.Mtim.Sec, device: stat.Rdev}
-	switch stat.Mode & unix.S_IFMT {
+	mode = uint32(stat.Mode)
+	a = attributes{
+		"the type and permissions": fmt.Sprint(mode),
+		"the owner":                fmt.Sprint(stat.Uid, stat.Gid),
+		"the time of modification": fmt.Sprint(stat.Mtime.Sec), // File systems differ in precision.
+		"the device number":        fmt.Sprint(stat.Rdev_major, stat.Rdev_minor),
+	}
+	if hasFlags(mode) {
+		a[flagsAttribute] = fmt.Sprint(stat.Attributes & keptFlags)
+	}
+	switch mode & unix.S_IFMT {
 	case unix.S_IFREG:
-		a.size = stat.Size
+		a["the size"] = fmt.Sprint(stat.Size)
 	case unix.S_IFLNK:
-		if a.link, err = os.Readlink(path); err != nil {
-			return a, err
+		if a["the target"], err = os.Readlink(path); err != nil {
+			return nil, 0, err
 		}
 	}
-	a.extended, err = extendedAttributes(path)
-	return a, err
+	if err := a.addExtended(path); err != nil {
+		return nil, 0, fmt.Errorf("%q: %w", path, err)
+	}
+	return a, mode, nil
 }
 
-// extendedAttributes returns all of them as one text. They include the ACLs.
-func extendedAttributes(path string) (string, error) {
+// uncopiedPrefixes begin the extended attributes that cp skips, by the default /etc/xattr.conf. They belong to
+// one file system or are derived by the kernel. XFS, for example, shows each ACL under a second name.
+var uncopiedPrefixes = []string{"trusted.SGI_", "xfsroot.", "security.evm", "afs.", "user.Beagle."}
+
+// addExtended adds the extended attributes, which include the ACLs.
+func (a attributes) addExtended(path string) error {
 	list, err := readSized(func(buffer []byte) (int, error) { return unix.Llistxattr(path, buffer) })
 	if errors.Is(err, unix.ENOTSUP) {
-		return "", nil
+		return nil
 	}
 	if err != nil {
-		return "", err
+		return err
 	}
-	names := strings.FieldsFunc(list, func(r rune) bool { return r == 0 })
-	slices.Sort(names)
-	var all strings.Builder
-	for _, name := range names {
+	for name := range strings.FieldsFuncSeq(list, func(r rune) bool { return r == 0 }) {
+		if slices.ContainsFunc(uncopiedPrefixes, func(prefix string) bool { return strings.HasPrefix(name, prefix) }) {
+			continue
+		}
 		value, err := readSized(func(buffer []byte) (int, error) { return unix.Lgetxattr(path, name, buffer) })
 		if err != nil {
-			return "", err
+			return err
 		}
-		fmt.Fprintf(&all, "%q=%q ", name, value)
+		// The quotes tell an empty value from a missing one.
+		a["the extended attribute "+strconv.Quote(name)] = strconv.Quote(value)
 	}
-	return all.String(), nil
+	return nil
 }
 
 // readSized calls a function of the kernel that returns the size of its result if it gets no buffer.

@@ -30,7 +30,15 @@ type Copy struct {
 func (c Copy) staging() string { return c.Target + stagingSuffix }
 
 // Discard deletes what an unfinished copy has written.
-func (c Copy) Discard() error { return os.RemoveAll(c.staging()) }
+func (c Copy) Discard() error {
+	if err := os.RemoveAll(c.staging()); !errors.Is(err, unix.EPERM) {
+		return err
+	}
+	if err := clearFlags(c.staging()); err != nil {
+		return err
+	}
+	return os.RemoveAll(c.staging())
+}
 
 // Write copies the files to a directory beside Target, and syncs them.
 func (c Copy) Write(ctx context.Context) error {
@@ -48,6 +56,10 @@ func (c Copy) Write(ctx context.Context) error {
 		firstLine, _, _ := strings.Cut(output.String(), "\n")
 		return fmt.Errorf("copy %s: %w: %s", c.Source, err, firstLine)
 	}
+	return c.sync()
+}
+
+func (c Copy) sync() error {
 	directory, err := os.Open(c.staging())
 	if err != nil {
 		return err
@@ -69,7 +81,11 @@ func (c Copy) Finish() error {
 	if err := os.Rename(c.staging(), c.Target); err != nil {
 		return err
 	}
-	return atomicfile.SyncDir(filepath.Dir(c.Target))
+	original, err := lstatx(c.Source)
+	if err != nil {
+		return err
+	}
+	return errors.Join(copyFlags(c.Target, original), atomicfile.SyncDir(c.Target), atomicfile.SyncDir(filepath.Dir(c.Target)))
 }
 
 // FormerName returns an unused name under which a directory can be set aside.

@@ -37,10 +37,10 @@ func TestAComparisonFindsEachDifference(t *testing.T) {
 	for change, want := range map[string]string{
 		"true": "",
 		"printf 0123456789 | dd of=sub/large bs=1 seek=2999990 conv=notrunc" + keepTimes: "content",
-		"echo more >>small" + keepTimes:     "attributes",
-		"chmod 600 small":                   "attributes",
-		"touch small":                       "attributes",
-		"ln -sfn pipe symbolic" + keepTimes: "attributes",
+		"echo more >>small" + keepTimes:     "attributes (the size)",
+		"chmod 600 small":                   "attributes (the type and permissions)",
+		"touch small":                       "attributes (the time of modification)",
+		"ln -sfn pipe symbolic" + keepTimes: "attributes (the target)",
 		"touch sub/new" + keepTimes:         "files",
 		"rm pipe" + keepTimes:               "files",
 	} {

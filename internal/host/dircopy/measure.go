@@ -1,5 +1,6 @@
 // Package dircopy copies a directory to another file system with all its attributes, and proves that the
-// copy is equal. It holds the names of one directory at a time, so its memory does not grow with the data.
+// copy is equal. It holds the names of one directory at a time, so its memory grows only with the files
+// that have several names.
 package dircopy
 
 import (
@@ -26,11 +27,12 @@ type Usage struct {
 	Stamp uint64
 }
 
-// Add measures a directory. A file with several names counts for each of them in part.
+// Add measures a directory. A file with several names in it counts once, as in its copy.
 func (u *Usage) Add(ctx context.Context, directory string) error {
 	if u.UIDs == nil {
 		u.UIDs, u.GIDs = map[string]bool{}, map[string]bool{}
 	}
+	counted := map[inode]bool{}
 	return filepath.WalkDir(directory, func(path string, entry fs.DirEntry, err error) error {
 		var stat unix.Stat_t
 		if err == nil {
@@ -42,11 +44,13 @@ func (u *Usage) Add(ctx context.Context, directory string) error {
 		if err != nil {
 			return fmt.Errorf("%q: %w", path, err)
 		}
-		bytes := stat.Blocks * 512
-		if !entry.IsDir() {
-			bytes /= max(int64(stat.Nlink), 1)
+		id := inode{stat.Dev, stat.Ino}
+		if !counted[id] {
+			u.Bytes += stat.Blocks * 512
 		}
-		u.Bytes += bytes
+		if stat.Nlink > 1 && !entry.IsDir() {
+			counted[id] = true
+		}
 		u.Files++
 		u.Stamp += uint64(stat.Ctim.Nano())
 		u.UIDs[fmt.Sprint(stat.Uid)], u.GIDs[fmt.Sprint(stat.Gid)] = true, true
