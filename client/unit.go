@@ -81,6 +81,8 @@ type UnitFacts struct {
 	Accounts  map[string]string `json:"accounts,omitempty"`   // "UID:GID" by name, of the users that it runs as
 
 	HasSoftdog bool `json:"has_softdog,omitempty"` // the host's kernel has that module; it is set only with FindData
+	// Hypervisor is systemd's name for it, "none" on a physical machine, or "" if it is unknown. It is set only with FindData.
+	Hypervisor string `json:"hypervisor,omitempty"`
 }
 
 // DataPath is a directory with a unit's data, and the file system that holds it on one node.

@@ -35,6 +35,9 @@ var (
 // By primitive, in Unix seconds. Apply derives it from the results that the node reports.
 var failedStartReport = declareReport("#start-failed-", jsonCodec[int64](), causesPlan|outlastsBoot)
 
+// By what the node has not been able to verify of itself.
+var unverifiedReport = declareReport("#private-#unverified-", flagCodec, noPlan)
+
 // By imageKey. There is none until the node's first attempt to get the image has ended.
 var imageReport = declareReport("#image-", imageCodec, causesPlan)
 

@@ -209,7 +209,7 @@ func (b *body) watchdog() *cluster.Watchdog {
 	if !b.has("watchdog") {
 		return nil
 	}
-	w := &cluster.Watchdog{Device: "/dev/watchdog", Timeout: 5 * time.Second}
+	w := &cluster.Watchdog{Device: "/dev/watchdog", Timeout: cluster.DefaultWatchdogTimeout}
 	for _, e := range b.entries("watchdog") {
 		switch e.name {
 		case "device":

@@ -28,6 +28,7 @@ func (r Root) Socket() string { return client.SocketPath(string(r)) }
 
 func (r Root) run() string            { return r.path("run/ha") }
 func (r Root) tools() string          { return r.path("run/ha/sbin") }
+func (r Root) softdogRecord() string  { return r.path("run/ha/softdog.json") }
 func (r Root) settings() string       { return r.path("etc/ha/node.json") }
 func (r Root) key(name string) string { return r.path("etc/ha/keys", name) }
 func (r Root) state() string          { return r.path("var/lib/ha/state.db") }

@@ -51,12 +51,17 @@ func (l *life) armWatchdog() {
 		l.post(event.WatchdogState{Err: errors.New("no watchdog is configured any more")})
 		return
 	}
-	device, err := watchdog.Arm(wanted.Device, wanted.Timeout)
+	var device *watchdog.Device
+	path, unverified, err := watchdog.Prepare(wanted.Device, l.d.root.softdogRecord())
+	if err == nil {
+		device, err = watchdog.Arm(path, wanted.Timeout)
+	}
 	if err != nil {
 		l.d.log.Error("there is no watchdog: without quorum this host cannot reset itself", "error", err)
 		l.post(event.WatchdogState{Err: err})
 		return
 	}
+	l.watchdogUnverified.Store(unverified)
 	l.watchdog.Store(device)
 	l.d.log.Info("the watchdog is armed", "device", wanted.Device, "timeout", device.Timeout())
 	l.post(event.WatchdogState{Armed: true, Timeout: device.Timeout()})

@@ -55,9 +55,11 @@ type life struct {
 
 	spare    atomic.Pointer[spare.Findings]  // nil until the first inspection
 	watchdog atomic.Pointer[watchdog.Device] // nil: none is armed
-	links    *link.Links                     // nil until the incarnation is durable
-	beats    atomic.Pointer[link.Links]      // links, for readers outside the loop
-	streams  *stream.Streams                 // likewise
+	// watchdogUnverified is set if the options of the armed watchdog are unknown.
+	watchdogUnverified atomic.Bool
+	links              *link.Links                // nil until the incarnation is durable
+	beats              atomic.Pointer[link.Links] // links, for readers outside the loop
+	streams            *stream.Streams            // likewise
 
 	tiebreaker *caller.Caller
 	reportNow  chan struct{} // wakes publishReports

@@ -44,7 +44,7 @@ func (l *life) reportChanges(state *cluster.State, m *cluster.Member) []cluster.
 	if state.FormatInUse() < cluster.FormatChecks { // the oldest of these reports
 		return nil
 	}
-	var commands []cluster.Command
+	commands := cluster.SetUnverifiedWatchdog(m, l.watchdogUnverified.Load())
 	for _, duties := range l.duties {
 		if duties.Collect != nil {
 			commands = append(commands, duties.Collect(state, m)...)

@@ -3,14 +3,13 @@ package protect
 import (
 	"errors"
 	"fmt"
-	"time"
+	"slices"
+	"strings"
 
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/view/readiness"
 )
-
-// softdogTimeout is the default of a watchdog.
-const softdogTimeout = 5 * time.Second
 
 const waysToVote = `two nodes need a third vote to use watchdogs. Add one of these, and repeat this command, which then offers the kernel's softdog:
   - A witness, on a small third host. Run 'ha token' here, and the command that it prints on that host. Then add this with 'ha config edit':
@@ -46,7 +45,12 @@ func (d *draft) chooseTakeover() error {
 // addSoftdog gives the cluster watchdogs, or returns what the administrator has to do first.
 func (d *draft) addSoftdog() error {
 	lacking := names(d.units[0].Hosts, func(h Host) bool { return !h.HasSoftdog })
+	mayBePaused := names(d.units[0].Hosts, func(h Host) bool { return h.Hypervisor != "none" })
+	hasSharedDisk := d.Data != nil && slices.ContainsFunc(d.holder().Data, d.isOnSharedDisk)
 	switch {
+	case hasSharedDisk && mayBePaused != nil:
+		return fmt.Errorf("softdog cannot guard a shared disk on %s: a virtual machine that was paused would write to it after the failover. "+
+			"Add a fence device for the hypervisor, or mirror the data with --disk", readiness.List(mayBePaused))
 	case !d.HasThirdVote:
 		return errors.New(waysToVote)
 	case d.cfg.Watchdog != nil:
@@ -54,11 +58,17 @@ func (d *draft) addSoftdog() error {
 	case lacking != nil:
 		return fmt.Errorf("first add a fence device or watchdogs; for a software watchdog, install the kernel module softdog on %s", readiness.List(lacking))
 	}
-	d.cfg.Watchdog = &cluster.Watchdog{Device: cluster.Softdog, Timeout: softdogTimeout}
+	timeout := max(cluster.DefaultWatchdogTimeout, cluster.LeastWatchdogTimeout(d.cfg.Detection))
+	d.cfg.Watchdog = &cluster.Watchdog{Device: cluster.Softdog, Timeout: timeout}
 	d.p.Softdog, d.p.unfenced = true, nil
-	d.p.say("The cluster gets the kernel's software watchdog: a node that loses quorum, or whose daemon hangs for %s, resets itself.", softdogTimeout)
+	d.p.say("The cluster gets the kernel's software watchdog: a node that loses quorum, or whose daemon hangs for %s, resets itself.", timeout)
 	d.p.say("That does not cover a paused virtual machine, which answers its clients until the reset after it resumes.")
 	return nil
+}
+
+// isOnSharedDisk is false for data on DRBD, whose copies each belong to one node, and for data that moves to a volume.
+func (d *draft) isOnSharedDisk(data client.DataPath) bool {
+	return data.Disk && d.Disks == nil && !strings.HasPrefix(data.Source, "/dev/drbd")
 }
 
 func (d *draft) refuseUnfenced(hasDisk bool, remedy error) error {

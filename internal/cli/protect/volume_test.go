@@ -163,3 +163,18 @@ func TestTheReplicationAvoidsTheInterfaceOfTheClients(t *testing.T) {
 		}
 	}
 }
+
+func TestSoftdogGuardsNoSharedDiskOfAVirtualMachine(t *testing.T) {
+	for hypervisor, want := range map[string]string{
+		"none": `device = "softdog", timeout = "13s"`,
+		"kvm":  "softdog cannot guard a shared disk on b",
+		"":     "softdog cannot guard a shared disk on b",
+	} {
+		r, u := withLocalData()
+		r.Disks, r.Softdog, r.Format = nil, true, cluster.Format
+		u.Hosts[0].Data[0] = client.DataPath{Path: "/srv/db", Resolved: "/srv/db", MountPoint: "/srv", Source: "/dev/sdb", FSType: "ext4", Disk: true, SharedWith: []string{"b"}}
+		u.Hosts[0].Hypervisor, u.Hosts[1].Hypervisor, u.Hosts[1].CanFence = "none", hypervisor, false
+		_, got := propose(t, r, `cluster "c" { detection = "patient" }`, u)
+		expect(t, got, want)
+	}
+}

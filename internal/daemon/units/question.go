@@ -19,6 +19,7 @@ import (
 	"linuxha/internal/core/event"
 	"linuxha/internal/driver/sockets"
 	"linuxha/internal/driver/watchdog"
+	"linuxha/internal/host/platform"
 	"linuxha/internal/view/coverage"
 )
 
@@ -37,7 +38,9 @@ func (u *Units) Answer(ctx context.Context, by string, q *client.UnitQuestion) (
 	facts.ID, facts.Static, facts.Wrapper, facts.StartTimeout, facts.ListensUDP = s.ID, s.Static, s.Wrapper, s.StartTimeout, s.ListensUDP
 	facts.Parts, facts.TriggeredBy, facts.Triggers, facts.Dependents = s.Parts, s.TriggeredBy, s.Triggers, s.Dependents
 	facts.ConfigDirectory = sites.ConfigDirectory(s.Command)
-	facts.HasSoftdog = q.FindData && watchdog.HasSoftdog(ctx)
+	if q.FindData {
+		facts.HasSoftdog, facts.Hypervisor = watchdog.HasSoftdog(ctx), platform.Hypervisor(ctx)
+	}
 	if err := u.o.Runner.Storage().FindData(ctx, q, facts, u.o.AskHost); err != nil {
 		return nil, err
 	}

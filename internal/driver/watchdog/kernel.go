@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"strings"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -34,7 +33,7 @@ func setUp(file *os.File, timeout time.Duration) (time.Duration, error) {
 		return 0, fmt.Errorf("query its capabilities: %w", err)
 	}
 	if info.Options&unix.WDIOF_MAGICCLOSE == 0 && !staysArmed(file) {
-		return 0, errors.New("its driver stops it when the daemon dies; load the driver with nowayout=1")
+		return 0, errors.New("its driver stops it when the daemon dies; use softdog, or load the driver with nowayout=1, after which each stop of ha resets the host")
 	}
 	get := func() (int, error) { return unix.IoctlGetInt(fd, unix.WDIOC_GETTIMEOUT) }
 	set := func(seconds int) error { return unix.IoctlSetPointerInt(fd, unix.WDIOC_SETTIMEOUT, seconds) }
@@ -43,17 +42,18 @@ func setUp(file *os.File, timeout time.Duration) (time.Duration, error) {
 }
 
 // staysArmed tells whether nothing ever stops the device.
-func staysArmed(file *os.File) bool {
+func staysArmed(file *os.File) bool { return readWord(sysfsDirectory(file.Name())+"/nowayout") == "1" }
+
+// sysfsDirectory returns the directory that describes a watchdog device. For another path, it returns one that does not exist.
+func sysfsDirectory(device string) string {
+	const miscMajor, watchdogMinor = 10, 130
 	var stat unix.Stat_t
-	if err := unix.Fstat(int(file.Fd()), &stat); err != nil {
-		return false
+	_ = unix.Stat(device, &stat) // No device has the number 0.
+	major, minor := unix.Major(stat.Rdev), unix.Minor(stat.Rdev)
+	if major == miscMajor && minor == watchdogMinor { // /dev/watchdog is another name of the first one.
+		return "/sys/class/watchdog/watchdog0"
 	}
-	dir := fmt.Sprintf("/sys/dev/char/%d:%d", unix.Major(stat.Rdev), unix.Minor(stat.Rdev))
-	if unix.Major(stat.Rdev) == 10 { // /dev/watchdog is another name of the first one
-		dir = "/sys/class/watchdog/watchdog0"
-	}
-	value, err := os.ReadFile(dir + "/nowayout")
-	return err == nil && strings.TrimSpace(string(value)) == "1"
+	return fmt.Sprintf("/sys/dev/char/%d:%d", major, minor)
 }
 
 // setTimeout sets the time-out in whole seconds, rounded up: the device must not be
@@ -79,8 +79,14 @@ func (k *kernel) feed() error {
 	return err
 }
 
-func (k *kernel) release() error { return disarm(k.file) }
-func (k *kernel) close() error   { return k.file.Close() }
+func (k *kernel) release() error {
+	if staysArmed(k.file) {
+		return errors.New("its driver has the option nowayout, so it cannot be stopped")
+	}
+	return disarm(k.file)
+}
+
+func (k *kernel) close() error { return k.file.Close() }
 
 // disarm writes the letter after which closing stops the countdown.
 func disarm(file *os.File) error {

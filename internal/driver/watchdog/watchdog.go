@@ -9,8 +9,6 @@ import (
 	"net"
 	"os"
 	"time"
-
-	"linuxha/internal/cluster"
 )
 
 // Device is an armed watchdog. When its holder dies, it stays armed.
@@ -28,16 +26,9 @@ type device interface {
 	close() error
 }
 
-// Arm begins the countdown of the device at path. The device decides what
+// Arm begins the countdown of the device at path, which is from Prepare. The device decides what
 // time-out it really has: Timeout tells.
 func Arm(path string, timeout time.Duration) (*Device, error) {
-	if path == cluster.Softdog {
-		device, err := loadSoftdog()
-		if err != nil {
-			return nil, fmt.Errorf("arm the watchdog: %w", err)
-		}
-		path = device
-	}
 	info, err := os.Stat(path)
 	if err != nil {
 		return nil, fmt.Errorf("arm the watchdog: %w", err)

@@ -28,10 +28,24 @@ func (m *Model) unverified(s *report.Service) (all []report.Unverified) {
 	for _, id := range parts {
 		all = append(all, m.unverifiedPart(id)...)
 	}
+	all = append(all, m.unverifiedWatchdogs(v)...)
 	if m.isLarge() {
 		return all
 	}
 	return append(all, m.unverifiedNodes(v)...)
+}
+
+// unverifiedWatchdogs returns an entry for each node that runs a service, and whose watchdog may not reset it.
+func (m *Model) unverifiedWatchdogs(v *cluster.Service) (all []report.Unverified) {
+	for _, node := range m.State.Facts.Service(v).On {
+		if n := m.State.Member(node); n != nil && cluster.HasUnverifiedWatchdog(n) {
+			all = append(all, report.Unverified{
+				Text:   fmt.Sprintf("whether the watchdog of %s resets it (the options of its softdog are unknown)", node),
+				Remedy: "reboot " + node + ", as 'ha cluster reboot' does",
+			})
+		}
+	}
+	return all
 }
 
 // unverifiedPart returns the entries of a primitive that apply to all nodes.
