@@ -10,7 +10,6 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"slices"
 	"testing"
 	"time"
 
@@ -88,13 +87,6 @@ func TestAReleasedSnapshotGivesTheSameAvailability(t *testing.T) {
 // digestWithFacts covers the state without its events and history.
 func digestWithFacts(s cluster.State) string {
 	s.Events, s.Chronicle = nil, cluster.Chronicle{}
-	// The simulator of 0.8 pretends an upgrade to the next format, and could not know what that gives to volumes.
-	if s.FormatInUse() >= cluster.FormatEncryption {
-		s.Volumes = slices.Clone(s.Volumes)
-		for i := range s.Volumes {
-			s.Volumes[i].EncryptAt = 0
-		}
-	}
 	return hash(s)
 }
 
