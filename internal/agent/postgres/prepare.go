@@ -52,12 +52,12 @@ func (a *Agent) prepare(ctx context.Context, op event.Operation) []cluster.Agent
 		return problems
 	}
 	if rivals := db.rivals(); rivals != nil {
-		return slices.Concat(refuse(rivals...), db.previewBesideServer(ctx), db.checkTLSFiles())
+		return slices.Concat(refuse(rivals...), db.previewBesideServer(ctx), db.checkTLSFiles(), db.checkTrust())
 	}
 	if replaces {
 		return db.checkReplacement(ctx)
 	}
-	return slices.Concat(db.checkData(ctx), db.checkWALDirectory(), db.checkTLSFiles(), db.checkGate())
+	return slices.Concat(db.checkData(ctx), db.checkWALDirectory(), db.checkTLSFiles(), db.checkTrust(), db.checkGate())
 }
 
 // checkGate only warns: the database runs without a gate, and a fence device may cover the node.

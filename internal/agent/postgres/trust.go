@@ -12,6 +12,7 @@ import (
 
 	"linuxha/internal/agent/postgres/certs"
 	"linuxha/internal/agent/postgres/conf"
+	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/replication"
 )
 
@@ -30,6 +31,30 @@ func trustOfChain(chain []*x509.Certificate) (replication.Trust, error) {
 	return certs.TrustOf(chain, roots)
 }
 
+func (db database) trustHint() string {
+	return "append the certificates of its CAs, including the root, to " + db.tlsFile("ssl_cert_file")
+}
+
+// checkTrust refuses a certificate that replicas could not verify. One that this node uses already is
+// only reported, by inspectTrust, so that it blocks no other change.
+func (db database) checkTrust() []cluster.AgentProblem {
+	inUse, _ := db.Dir.Read(filepath.Join(db.Dir.Aside(), conf.ServerFile))
+	if !db.config.HasOwnCertificate() || conf.Value(string(inUse), "ssl_cert_file") == db.config.Settings["ssl_cert_file"] {
+		return nil
+	}
+	// A file that the server cannot load is refused by checkStart, or comes with the data.
+	text, _ := db.Dir.Read(db.tlsFile("ssl_cert_file"))
+	certificates, _ := certs.Decode(text)
+	chain, err := x509.ParseCertificates(bytes.Join(certificates, nil))
+	if err != nil || len(chain) == 0 {
+		return nil
+	}
+	if _, err := trustOfChain(chain); err != nil {
+		return refuse(cluster.AgentProblem{Parameter: "settings", Text: "replicas could not verify the TLS certificate: " + err.Error(), Hint: db.trustHint()})
+	}
+	return nil
+}
+
 // inspectTrust reports how this node's certificate is verified, and records that for all nodes.
 func (db database) inspectTrust(report *replication.Report) {
 	if !db.config.HasOwnCertificate() {
@@ -41,7 +66,7 @@ func (db database) inspectTrust(report *replication.Report) {
 		if time.Now().After(served.parsed.NotAfter) {
 			trust = replication.Trust{}
 		} else if served.untrusted != nil {
-			hint := "append the certificates of its CAs, including the root, to " + db.tlsFile("ssl_cert_file") + ", and " + db.reloadHint()
+			hint := db.trustHint() + ", and " + db.reloadHint()
 			report.Findings = append(report.Findings, notInForce(hint, "replicas cannot verify the TLS certificate: %v", served.untrusted))
 		}
 		report.Trust = &trust

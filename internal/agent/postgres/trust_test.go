@@ -117,6 +117,15 @@ func TestReplicasVerifyAnAdministratorsCertificate(t *testing.T) {
 	if count := a.acceptedBy(b); count != 3 {
 		t.Errorf("only %d clients accept the server", count)
 	}
+	if got := a.agent.Prepare(t.Context(), a.op("prepare")); got != nil {
+		t.Errorf("the stored certificate blocks other changes: %+v", got)
+	}
+	stored := a.params["settings"]
+	a.params["settings"] = strings.ReplaceAll(stored, "/own.pem", "/./own.pem")
+	if got := a.agent.Prepare(t.Context(), a.op("prepare")); len(got) != 1 || !strings.Contains(got[0].Text, "could not verify") {
+		t.Errorf("a plan with such a certificate finds %+v", got)
+	}
+	a.params["settings"] = stored
 	a.putCertificate(&whole)
 	a.wantReload("")
 	if r := a.report(); r.Found(replication.NotInForce) != nil || r.Trust.Name != "a.example" {
