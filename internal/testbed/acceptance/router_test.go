@@ -72,9 +72,16 @@ func upRouters(t *testing.T) vrrpPair {
 	return p
 }
 
+// addOutsideAddresses gives the routers the addresses for their advertisements on the outside.
+func (p vrrpPair) addOutsideAddresses() {
+	p.run("host1", "ip address replace 10.77.2.1/24 dev link2")
+	p.run("host2", "ip address replace 10.77.2.2/24 dev link2")
+}
+
 func TestRouterRecipe(t *testing.T) {
 	tier.Release(t)
 	p := upRouters(t)
+	p.addOutsideAddresses()
 	Follow(t, p.Lab, "router.md")
 	const routed = "ping -c 1 -W 1 198.51.100.1"
 	holder := p.settled()
@@ -104,9 +111,9 @@ func TestRouterRecipe(t *testing.T) {
 	t.Log("an address or a route that no host could have is refused, also beside a host in standby")
 	p.run("host1", "ha node standby "+peerOf(holder))
 	for edit, why := range map[string]string{
-		"s|30@link2|30@link2 10.9.0.1/24@vlan9|": "there is no interface vlan9",
-		"s|30@link2|30@vlan9|":                   "there is no interface vlan9",
-		"s|via 192.0.2.1|via 192.0.3.1|":         "is in no network",
+		`s|= "link2"|&\nvrrp_addresses = "10.9.0.1/24@vlan9"|`: "there is no interface vlan9",
+		`s|link2|vlan9|`:                 "there is no interface vlan9",
+		"s|via 192.0.2.1|via 192.0.3.1|": "is in no network",
 	} {
 		p.run("host1", "ha config show | sed '"+edit+"' >/root/wrong.hcl; ! ha apply --yes /root/wrong.hcl", why)
 	}
@@ -126,7 +133,7 @@ func TestRouterRecipe(t *testing.T) {
 
 	t.Log("a silent outside link, after which a former holder carries the download")
 	failsOver(func(host string) { p.must(p.Cut(lab.Cut{Host: host, Link: 2, Direction: lab.Both})) }, func(host string) {
-		p.await("host1", "ha status | grep '"+host+" has given up gateway, because it got no answer from its gateway'")
+		p.await("host1", "ha status | grep '"+host+" has given up uplink, because it got no answer from its gateway'")
 		p.run("host1", "! ha node standby --if-safe "+peerOf(host))
 		p.run(host, "systemctl reload ha; ha wait") // an upgrade must not hand the addresses to the dead link
 		p.await("host1", hasOneBackup)
@@ -134,11 +141,11 @@ func TestRouterRecipe(t *testing.T) {
 		p.holds(host, 5*time.Second, "! "+holdsAddress)
 		downloads()
 		p.must(p.Heal(""))
-		p.run("host1", "ha resource cleanup gateway")
+		p.run("host1", "ha resource cleanup uplink")
 	})
 
 	t.Log("the holder restores what a restart of its network removes")
-	for _, command := range []string{"ip address flush dev link2", "ip route del default"} {
+	for _, command := range []string{"ip address del 192.0.2.2/30 dev link2", "ip route del default"} {
 		p.run(holder, command)
 		p.await(lab.Client, routed)
 		downloads()
@@ -150,7 +157,7 @@ func TestRouterRecipe(t *testing.T) {
 	p.await(lab.Client, "ping -c 1 -W 1 10.77.1.100")
 	p.must(p.Heal(""))
 	p.await(lab.Client, routed)
-	p.await("host1", "ha resource cleanup gateway && sleep 2 && "+filesSettled) // the holder may still be giving way
+	p.await("host1", "ha resource cleanup uplink && sleep 2 && "+filesSettled) // the holder may still be giving way
 	holder = p.settled()
 
 	t.Log("without a carrier on both, nobody has the inside address")
@@ -175,6 +182,18 @@ func TestRouterRecipe(t *testing.T) {
 		holder = p.settled()
 	}
 
+	t.Log("the holder keeps the addresses if the third host cannot tell whose inside link is silent")
+	p.run(lab.Client, "nft 'add table ip dead; add chain ip dead in { type filter hook input priority 0; }; add rule ip dead in icmp type echo-request drop'")
+	p.must(p.Cut(lab.Cut{Host: peerOf(holder), Link: 1, Direction: lab.Both}))
+	for _, host := range routers {
+		p.await(host, "ha status | grep 'fails its health check'")
+	}
+	p.holds(lab.Client, 10*time.Second, routed)
+	p.run(peerOf(holder), "! "+holdsAddress)
+	p.run(lab.Client, "nft delete table ip dead")
+	p.must(p.Heal(""))
+	holder = p.settled()
+
 	for _, fault := range []string{"sysctl net.ipv4.ip_forward=0", "nft flush table ip nat", "nft delete table inet filter"} {
 		t.Log(fault)
 		p.run(holder, fault)
@@ -197,6 +216,7 @@ func TestRouterRecipe(t *testing.T) {
 func TestRouterRecipeWithIPv6(t *testing.T) {
 	tier.Release(t)
 	p := upRouters(t)
+	p.addOutsideAddresses()
 	Follow(t, p.Lab, "router.md")
 	p.run(provider, "ip address add 2001:db8::1/64 dev link2 nodad; ip route add 2001:db8:1::/64 via 2001:db8::2")
 	p.run(lab.Client, "ip address add 2001:db8:1::9/64 dev link1 nodad; ip -6 route replace default via 2001:db8:1::1")
@@ -255,8 +275,7 @@ func TestARouterThatCannotAddItsRouteYields(t *testing.T) {
 func TestAPreemptingRouterAvoidsADeadLink(t *testing.T) {
 	tier.Release(t)
 	p := upRouters(t)
-	p.run("host1", "ip address add 10.77.2.1/24 dev link2") // for the outside's advertisements
-	p.run("host2", "ip address add 10.77.2.2/24 dev link2")
+	p.addOutsideAddresses()
 	p.form()
 	const common = `takeover = "vrrp", vrrp_group = "FW", vrrp_preempt = true, vrrp_priority = "host1=150 host2=100"`
 	p.apply(`resource "LAN" {
