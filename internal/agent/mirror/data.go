@@ -66,7 +66,7 @@ func (t *transfer) check(ctx context.Context, units []string) (usage dircopy.Usa
 	}
 	needs := map[string]dircopy.Room{} // by a directory of each file system that is written
 	for _, c := range t.copies {
-		if err := storage.CheckCopyable(c.Source, units); err != nil {
+		if err := t.checkSource(c, units); err != nil {
 			return usage, err
 		}
 		before := usage.Room
@@ -82,6 +82,14 @@ func (t *transfer) check(ctx context.Context, units []string) (usage dircopy.Usa
 		}
 	}
 	return usage, nil
+}
+
+// checkSource also looks ahead, because the volume is mounted on the source of an inward copy.
+func (t *transfer) checkSource(c dircopy.Copy, units []string) error {
+	if err := storage.CheckCopyable(c.Source, units); err != nil || !t.inward {
+		return err
+	}
+	return storage.CheckMountable(c.Source, units)
 }
 
 func (t *transfer) checkMounted() error {
@@ -219,7 +227,7 @@ func (t *transfer) checkUnchanged(ctx context.Context, before dircopy.Usage) err
 	}
 	var after dircopy.Usage
 	for _, c := range t.copies {
-		if err := errors.Join(storage.CheckCopyable(c.Source, nil), after.Add(ctx, c.Source)); err != nil {
+		if err := errors.Join(t.checkSource(c, nil), after.Add(ctx, c.Source)); err != nil {
 			return err
 		}
 	}

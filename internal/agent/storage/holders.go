@@ -88,13 +88,17 @@ func fileLinks(pid int) []string {
 
 // processesWith returns those that have a matching file or directory open or mapped.
 func processesWith(matches func(unix.Statx_t) bool) []int {
-	leadsToMatch := func(link string) bool {
+	return processesLinking(func(link string) bool {
 		file, err := statCached(link)
 		return err == nil && matches(file)
-	}
+	})
+}
+
+// processesLinking returns those that have a matching link in /proc to a file or directory.
+func processesLinking(matches func(link string) bool) []int {
 	return slices.DeleteFunc(processes(), func(pid int) bool {
 		directories := []string{procFile(pid, "cwd"), procFile(pid, "root")}
-		return !slices.ContainsFunc(slices.Concat(directories, fileLinks(pid)), leadsToMatch)
+		return !slices.ContainsFunc(slices.Concat(directories, fileLinks(pid)), matches)
 	})
 }
 

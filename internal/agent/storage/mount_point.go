@@ -90,13 +90,27 @@ func readMountPoint(path string, table mountTable, base baseline) mountPoint {
 	return p
 }
 
-// users names the first processes that have one of its files or directories open, under any path. A shell
-// on a terminal does not count: one that an administrator has forgotten there must not prevent a failover.
+// users names the first processes that have one of its files or directories open, under any path.
 func (p mountPoint) users() []string {
 	if len(p.inodes) == 0 {
 		return nil
 	}
-	pids := processesWith(func(file unix.Statx_t) bool { return p.inodes[inodeOf(file)] })
+	return obstaclesAmong(processesWith(func(file unix.Statx_t) bool { return p.inodes[inodeOf(file)] }))
+}
+
+// CheckMountable fails if a process outside some units would prevent a mount on a directory. It lets a
+// command refuse before it stops those units.
+func CheckMountable(directory string, units []string) error {
+	pids := slices.DeleteFunc(processesLinking(leadsInto(directory)), func(pid int) bool { return belongsTo(pid, units) })
+	if users := obstaclesAmong(pids); users != nil {
+		return errors.New(mountPointInUse(directory, users))
+	}
+	return nil
+}
+
+// obstaclesAmong names the first users of a mount point that prevent a mount. A shell on a terminal does
+// not count: one that an administrator has forgotten there must not prevent a failover.
+func obstaclesAmong(pids []int) []string {
 	pids = slices.DeleteFunc(pids, isOwnProgram)
 	return describeProcesses(slices.DeleteFunc(pids, isInteractiveShell))
 }
@@ -189,8 +203,5 @@ func (in *inspection) checkMountPoint() {
 	}
 	p := readMountPoint(directory, in.table, in.Baseline)
 	in.found.BelowMount = printable(p.unexpected)
-	// The scripts of a package end by themselves.
-	if users := p.users(); users != nil && !readInstallations().cover(time.Now()) {
-		in.found.MountPointUsers = users
-	}
+	in.found.MountPointUsers = p.users()
 }

@@ -114,12 +114,16 @@ func TestNothingIsMountedOverAProcess(t *testing.T) {
 		if err := user.Start(); err != nil {
 			t.Fatal(err)
 		}
-		found := inspectMountPoint(spare)
+		writeText(t, dpkgLogs[0], dpkgLine(time.Minute, "half-configured")) // The start would fail all the same.
+		found, beforeStop := inspectMountPoint(spare), CheckMountable(spare.Mount.Directory, nil)
 		_, err := clearMountPoint(spare, nil)
 		user.Process.Kill()
 		user.Wait()
 		if err == nil || !strings.Contains(err.Error(), `in use by "sleep"`) || len(found.MountPointUsers) != 1 {
 			t.Errorf("with %s in use: %v, %+v", use, err, found)
+		}
+		if beforeStop == nil || CheckMountable(spare.Mount.Directory, nil) != nil {
+			t.Errorf("with %s in use, a check before the stop finds %v, or still refuses afterwards", use, beforeStop)
 		}
 		if _, err := os.Stat(rows); err != nil {
 			t.Errorf("with %s in use, the files were moved: %v", use, err)

@@ -27,11 +27,7 @@ func CheckCopyable(directory string, units []string) error {
 			return fmt.Errorf("%q is a mount point; name the directories on it, or unmount it", m.Mountpoint)
 		}
 	}
-	isInside := func(link string) bool {
-		path, _ := os.Readlink(link)
-		return cluster.PathWithin(path, directory)
-	}
-	writers := slices.DeleteFunc(writersOf(isInside), func(pid int) bool { return belongsTo(pid, units) })
+	writers := slices.DeleteFunc(writersOf(leadsInto(directory)), func(pid int) bool { return belongsTo(pid, units) })
 	if len(writers) > 0 {
 		return fmt.Errorf("files in %s are open for writing by %s; stop that, or name its unit too", directory, strings.Join(describeProcesses(writers), ", "))
 	}
@@ -53,6 +49,14 @@ func CheckUnwritten(mountPoint string) error {
 		return fmt.Errorf("files on the volume are open for writing by %s; stop that", strings.Join(describeProcesses(writers), ", "))
 	}
 	return nil
+}
+
+// leadsInto returns a function that matches the links in /proc to a directory and its contents.
+func leadsInto(directory string) func(link string) bool {
+	return func(link string) bool {
+		path, _ := os.Readlink(link)
+		return cluster.PathWithin(path, directory)
+	}
 }
 
 // writersOf returns the processes that write to a file whose link in /proc matches.
