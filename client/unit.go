@@ -80,6 +80,10 @@ type UnitFacts struct {
 	Data      []DataPath        `json:"data,omitempty"`       // one for each of the question's, in that order
 	Accounts  map[string]string `json:"accounts,omitempty"`   // "UID:GID" by name, of the users that it runs as
 
+	// These are set only with FindData, for an active unit.
+	Engine           string   `json:"engine,omitempty"`            // the container engine that runs its service
+	ForeignListeners []string `json:"foreign_listeners,omitempty"` // its checked ports that other programs serve
+
 	HasSoftdog bool `json:"has_softdog,omitempty"` // the host's kernel has that module; it is set only with FindData
 	// Hypervisor is systemd's name for it, "none" on a physical machine, or "" if it is unknown. It is set only with FindData.
 	Hypervisor string `json:"hypervisor,omitempty"`

@@ -11,7 +11,7 @@ func (r *Runner) Storage() *storage.Inspector { return r.storage }
 
 func (r *Runner) newInspector() *storage.Inspector {
 	return storage.New(storage.Host{
-		Host: r.host, Footprint: r.systemd.Footprint, MountUnits: r.systemd.MountUnits, Manages: r.manages,
+		Host: r.host, Footprint: r.systemd.Footprint, Outside: r.systemd.Outside, MountUnits: r.systemd.MountUnits, Manages: r.manages,
 		Baselines:   r.o.MountBaselines,
 		IsWebServer: func(c systemd.Command) bool { return sites.Recognize(c) != nil },
 	})

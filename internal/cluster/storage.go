@@ -34,11 +34,18 @@ type StorageReport struct {
 	HostNamed []string `json:"host_named,omitempty"` // paths in its data that contain this host's name
 	Openers   []string `json:"openers,omitempty"`    // processes that would keep the provider of its disk from stopping
 
+	// On that node, the parts of its service that the inspection cannot see:
+	Engine           string   `json:"engine,omitempty"`            // the container engine that runs it
+	ForeignListeners []string `json:"foreign_listeners,omitempty"` // its checked ports that other programs serve
+
 	// On a spare. If it could not use the storage, it reports the primitive as unprepared instead.
 	Verified   bool   `json:"verified,omitempty"`
 	Unverified string `json:"unverified,omitempty"`  // the reason
 	BelowMount string `json:"below_mount,omitempty"` // a file that something has written to the empty mount point
 }
+
+// EngineRemedy tells what to do about a unit whose service a container engine runs.
+const EngineRemedy = "run each container as an ha:container resource; if they keep no data: ha protect UNIT --no-data"
 
 // AutomaticMountRemedy tells how to end the automatic mount of a report.
 func AutomaticMountRemedy(r StorageReport) string {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"maps"
+	"net/netip"
 	"reflect"
 	"slices"
 	"sync"
@@ -28,6 +29,7 @@ const (
 type Host struct {
 	plugin.Host
 	Footprint   func(ctx context.Context, unit string) (systemd.Footprint, error)
+	Outside     func(ctx context.Context, unit string, ports []uint16) (systemd.Outside, error)
 	MountUnits  func(context.Context) ([]systemd.MountUnit, error)
 	Manages     func(cluster.AgentUse) bool // the cluster has started or found it here
 	IsWebServer func(systemd.Command) bool
@@ -155,6 +157,7 @@ func (i *Inspector) inspectHeld(ctx context.Context, t task, w *watch) {
 	}
 	if searchDue {
 		w.searched = time.Now()
+		i.findOutside(ctx, t, w)
 		t.Unit.Directories = append(t.Unit.Directories, w.LocalData...) // a file may be open only now and then
 		t.FindData = !t.Unit.Started.IsZero() && !i.host.IsWebServer(t.Unit.Command)
 	}
@@ -181,7 +184,21 @@ func (i *Inspector) inspectHeld(ctx context.Context, t task, w *watch) {
 		w.openers.note(found.Openers)
 	}
 	found.Openers = w.openers.lasting
+	found.Engine, found.ForeignListeners = w.Engine, w.ForeignListeners
 	w.findings = found
+}
+
+// findOutside looks for the parts of a unit's service in which the search for data cannot look.
+func (i *Inspector) findOutside(ctx context.Context, t task, w *watch) {
+	cfg := &i.host.State().Config
+	resource := cfg.FindResource(t.Resource)
+	if resource == nil {
+		return
+	}
+	ports := cfg.ServedPorts(resource, netip.Addr{})
+	if outside, err := i.host.Outside(ctx, t.use.Agent.Type, ports); err == nil {
+		w.Engine, w.ForeignListeners = outside.Engine, outside.Listeners
+	}
 }
 
 func (i *Inspector) inspectSpare(ctx context.Context, t task, w *watch) {

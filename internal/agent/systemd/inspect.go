@@ -92,12 +92,19 @@ func byPort(list []netip.AddrPort) []netip.AddrPort {
 func socketsOf(group string) map[string]bool {
 	inodes := map[string]bool{}
 	for _, pid := range processesOf(group) {
-		files, _ := filepath.Glob(fmt.Sprintf("/proc/%d/fd/*", pid))
-		for _, file := range files {
-			target, _ := os.Readlink(file)
-			if inode, ok := strings.CutPrefix(target, "socket:["); ok {
-				inodes[strings.TrimSuffix(inode, "]")] = true
-			}
+		for _, inode := range socketsOfProcess(pid) {
+			inodes[inode] = true
+		}
+	}
+	return inodes
+}
+
+func socketsOfProcess(pid int) (inodes []string) {
+	files, _ := filepath.Glob(fmt.Sprintf("/proc/%d/fd/*", pid))
+	for _, file := range files {
+		target, _ := os.Readlink(file)
+		if inode, ok := strings.CutPrefix(target, "socket:["); ok {
+			inodes = append(inodes, strings.TrimSuffix(inode, "]"))
 		}
 	}
 	return inodes

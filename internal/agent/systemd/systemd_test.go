@@ -280,6 +280,7 @@ func testUnits(t *testing.T) {
 	t.Run("end after a reload", testEndAfterReload)
 	t.Run("a unit that relies on Restart=", testOwnRestart)
 	t.Run("restart by hand", testRestartByHand)
+	t.Run("outside", testOutside)
 	t.Run("wrapper", testWrapper)
 	t.Run("incomplete wrapper", testIncompleteWrapper)
 	t.Run("triggers", testTriggers)

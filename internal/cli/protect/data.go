@@ -33,12 +33,13 @@ func (d *draft) placeData() error {
 	d.convertMounts()
 	signs := d.undeclaredSigns()
 	onlyWebServers := !slices.ContainsFunc(d.units, func(u Unit) bool { return !u.isWebServer() })
+	unseen := d.describeUnseenData()
 	switch {
 	case d.Disks != nil:
 		return d.mirrorData(signs)
 	case d.Data != nil:
 		return d.shareData(signs)
-	case len(signs) == 0 && !d.Stateless && !d.NoData && slices.ContainsFunc(d.units, d.isNew):
+	case len(signs) == 0 && !unseen && !d.Stateless && !d.NoData && slices.ContainsFunc(d.units, d.isNew):
 		d.p.say("No data was found on its node's disks. If it keeps any, name the directories with --data.")
 	case len(signs) == 0, d.Stateless && d.p.Repeats:
 	case !slices.ContainsFunc(d.units, d.lacksDeclaration):
@@ -66,11 +67,7 @@ func quoted(paths []string) string {
 // shares already or leaves behind.
 func (d *draft) undeclaredSigns() (signs []string) {
 	for _, u := range d.units {
-		data := ""
-		if !d.isNew(u) {
-			data = declaredData(d.cfg.FindResource(ResourceOf(d.cfg, u.Name)))
-		}
-		needsNone := data == cluster.NoData && d.Data == nil
+		needsNone := d.declaresNoData(u) && d.Data == nil
 		if !needsNone {
 			signs = append(signs, coverage.DataSigns(u.Active()[0].UnitFacts)...)
 		}

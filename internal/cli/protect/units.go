@@ -66,6 +66,9 @@ func (d *draft) checkUnits() error {
 		if !d.Stateless && h.Name != d.holder().Name {
 			return fmt.Errorf("%s runs on %s, but %s on %s; start all units on the same node", d.Unit, d.holder().Name, u.Name, h.Name)
 		}
+		if err := d.checkEngine(u); err != nil {
+			return err
+		}
 		if d.Stateless && lacksProcess(h) {
 			if d.isNew(u) {
 				return d.refuseWithoutProcess(u)
@@ -227,6 +230,7 @@ func (d *draft) configure(u Unit) error {
 	}
 	d.p.Resources = append(d.p.Resources, resource.ID)
 	d.declareData(resource)
+	d.blockFailedStop(u, resource)
 	if IsTrigger(u.Name) && u.Name != d.units[0].Name {
 		return nil
 	}

@@ -16,6 +16,7 @@ import (
 	"linuxha/internal/agent/sites"
 	"linuxha/internal/agent/systemd"
 	"linuxha/internal/cluster"
+	"linuxha/internal/config"
 	"linuxha/internal/core/event"
 	"linuxha/internal/driver/sockets"
 	"linuxha/internal/driver/watchdog"
@@ -44,6 +45,11 @@ func (u *Units) Answer(ctx context.Context, by string, q *client.UnitQuestion) (
 	if err := u.o.Runner.Storage().FindData(ctx, q, facts, u.o.AskHost); err != nil {
 		return nil, err
 	}
+	if q.FindData && s.Active {
+		if err := u.findOutside(ctx, q, facts); err != nil {
+			return nil, err
+		}
+	}
 	if q.Address == "" && !q.OwnAddress {
 		return facts, nil
 	}
@@ -66,6 +72,24 @@ func (u *Units) Answer(ctx context.Context, by string, q *client.UnitQuestion) (
 	}
 	facts.FailedCommands = tryCommands(ctx, q.Commands, s.Active)
 	return facts, u.surveySites(ctx, q, s, address.Addr(), facts)
+}
+
+// findOutside adds to facts what serves a unit's checked ports, and the pages of a question, in place of
+// the unit's own processes.
+func (u *Units) findOutside(ctx context.Context, q *client.UnitQuestion, facts *client.UnitFacts) error {
+	var ports []uint16
+	for _, url := range q.URLs {
+		ports = append(ports, coverage.Port(cluster.Check{HTTP: url}))
+	}
+	state, _ := u.o.Daemon.State()
+	for _, use := range config.Uses(&state.Config) {
+		if use.Agent.MayBeUnit() && systemd.Unit(use.Agent.Type) == systemd.Unit(q.Name) {
+			ports = append(ports, state.Config.ServedPorts(state.Config.FindResource(use.Resource), netip.Addr{})...)
+		}
+	}
+	outside, err := u.o.Runner.Systemd().Outside(ctx, q.Name, ports)
+	facts.Engine, facts.ForeignListeners = outside.Engine, outside.Listeners
+	return err
 }
 
 // surveySites adds the sites of a unit to facts, and the test of its configuration.

@@ -122,13 +122,13 @@ func (t *Table) dataAssurances(m *cluster.Member, id string, agent cluster.Agent
 	if agent.Class == "systemd" {
 		remedy = "ha protect " + settings.QuoteIfNeeded(agent.Type) + " --data DIRECTORY"
 	}
-	switch named := t.hostNameDoubts(id); {
-	case !hasStorage:
-		return nil
+	switch doubts := t.holderDoubts(id); {
 	case text != "":
-		return append(named, doubt(Copy, id, remedy, "%s", text))
-	case named != nil:
-		return named
+		return append(doubts, doubt(Copy, id, remedy, "%s", text))
+	case !cluster.InspectsStorage(t.s, id), cluster.InstanceOn(t.s, m, id).Serves():
+		return nil
+	case doubts != nil || !hasStorage:
+		return doubts
 	}
 	return Fitness{passed(Copy, id)}
 }

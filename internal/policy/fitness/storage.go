@@ -31,16 +31,27 @@ func (t *Table) storageDoubt(m *cluster.Member, id string, agent cluster.Agent) 
 	return "", shares
 }
 
-// hostNameDoubts returns one for each path in a primitive's data that contains the name of the node that serves.
-func (t *Table) hostNameDoubts(id string) (f Fitness) {
-	const remedy = "give the service a name that is the same on all nodes, and move its data to that name"
+// holderDoubts returns what the node that serves a primitive has found: a part of the service in which it
+// cannot look for data, and the paths in the data that contain its name.
+func (t *Table) holderDoubts(id string) (f Fitness) {
+	const (
+		rename       = "give the service a name that is the same on all nodes, and move its data to that name"
+		protectOwner = "protect the unit of that program, with --data or --no-data"
+	)
 	for _, node := range t.s.Facts.Service(t.s.Agreed().ServiceOf(id)).On {
 		m := t.s.Member(node)
 		if m == nil {
 			continue
 		}
-		for _, path := range cluster.StorageOn(m, id).HostNamed {
-			f = append(f, doubt(Copy, id, remedy, "whether %s finds its data on another host (%s is named after %s)", id, path, node))
+		r := cluster.StorageOn(m, id)
+		if r.Engine != "" {
+			f = append(f, doubt(Copy, id, cluster.EngineRemedy, "the data of %s (it is unknown, because %s runs its containers)", id, r.Engine))
+		}
+		for _, listener := range r.ForeignListeners {
+			f = append(f, doubt(Copy, id, protectOwner, "the data of %s (it is unknown, because %s)", id, listener))
+		}
+		for _, path := range r.HostNamed {
+			f = append(f, doubt(Copy, id, rename, "whether %s finds its data on another host (%s is named after %s)", id, path, node))
 		}
 	}
 	return f

@@ -130,6 +130,16 @@ func findMountPointFiles(f *facts) []problem {
 	})
 }
 
+// findContainerEngines reports the units that 'ha protect' would refuse.
+func findContainerEngines(f *facts) []problem {
+	return f.eachStorage(func(id, _ string, r cluster.StorageReport) []problem {
+		return when(r.Engine != "", problem{
+			text: fmt.Sprintf("%s runs the containers of %s: their volumes may stay behind in a failover, and a restart policy starts them on a spare", r.Engine, id),
+			hint: cluster.EngineRemedy,
+		})
+	})
+}
+
 // findStorageWarnings reports the results of path checks that cause no recovery.
 func findStorageWarnings(f *facts) (out []problem) {
 	f.eachFinding(func(id, node string, x cluster.Finding) {

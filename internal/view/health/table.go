@@ -223,6 +223,8 @@ var table = []kind{
 		meaning: "A unit writes files that a failover would leave behind.", action: "[Share them](../recipes/application.md), or add `!DIRECTORY` to the meta attribute `data`."},
 	{code: "mount-point-files", severity: warning, delay: failover, find: findMountPointFiles,
 		meaning: "Something other than a package's scripts has [written to a mount point](shared-storage.md#files-in-a-mount-point) while the disk was not mounted there.", action: "Save what the service needs, and delete the files."},
+	{code: "container-engine", severity: warning, flags: unready, find: findContainerEngines,
+		meaning: "An exclusive unit has Docker or Podman run its service, so the cluster neither sees its volumes nor controls its starts.", action: "Use [`ha:container`](containers.md), or declare that it has [no data](protect.md#containers)."},
 	{code: "single-copy", severity: warning, delay: failover, flags: unready, find: findSingleCopies,
 		meaning: "By its agent's scores, a promotable clone such as DRBD has no usable second copy; or a volume has only one current copy.", action: "Repair the replication, or wait for the resync. A volume's copy on a new disk, after a split brain or after an accepted loss needs `ha volume rebuild`."},
 	{code: "drbd-fencing", severity: critical, flags: unready, find: findUnfencedDRBD,
