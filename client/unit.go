@@ -109,6 +109,14 @@ type DataPath struct {
 	Obstacles []string `json:"obstacles,omitempty"`
 
 	HostNamed []string `json:"host_named,omitempty"` // paths in it that contain the name of this host
+
+	Links []DataLink `json:"links,omitempty"` // in it, whose targets may be data outside it and on this host only
+}
+
+// DataLink is a symbolic link.
+type DataLink struct {
+	Path   string `json:"path"`
+	Target string `json:"target"` // without symbolic links
 }
 
 // Site is a port or virtual host of a unit, and how it has answered a request from its own node.

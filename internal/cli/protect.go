@@ -77,6 +77,7 @@ func newProtect() *cobra.Command {
 	disks := f.StringArray("disk", nil, "move the data to a volume that mirrors this blank `DEVICE` of two nodes; NODE=DEVICE names that of one node")
 	f.StringVar(&r.Encryption, "encryption", "", "of the replication of --disk: esp, the default, or none for a link that is private or already encrypted")
 	f.BoolVar(&r.Softdog, "softdog", false, "if the cluster cannot fence, give it the kernel's software watchdog")
+	left := f.StringArray("leave-behind", nil, "with --data: a `PATH` that each node may keep for itself, although a link in the data leads there; can be repeated")
 	f.BoolVar(&r.NoData, "no-data", false, "a failover may leave the service's files behind")
 	f.MarkHidden("allow-removal")
 	f.MarkHidden("confirm-within")
@@ -99,7 +100,7 @@ func newProtect() *cobra.Command {
 		case *o.within > 0:
 			return usage("--confirm-within cannot be used here: a rollback would stop the unit")
 		}
-		if err := cmp.Or(checkUnitNames(units), checkFront(cmd, r), readChecks(&r, *checks), readData(&r, *data)); err != nil {
+		if err := cmp.Or(checkUnitNames(units), checkFront(cmd, r), readChecks(&r, *checks), readData(&r, *data), readLeftBehind(&r, *left)); err != nil {
 			return err
 		}
 		return o.protect(r, units, *disks)
@@ -153,6 +154,26 @@ func isCommand(check string) bool {
 		return err == nil
 	}
 	return true
+}
+
+// readLeftBehind follows readData.
+func readLeftBehind(r *protect.Request, paths []string) error {
+	if len(paths) > 0 && r.Data == nil {
+		return usage("--leave-behind needs --data; to leave all files behind, use --no-data")
+	}
+	for _, name := range paths {
+		left, err := cluster.CleanDirectory(name)
+		if err != nil {
+			return usage("--leave-behind: %v", err)
+		}
+		for _, dir := range r.Data {
+			if cluster.PathWithin(left, dir) || cluster.PathWithin(dir, left) {
+				return usage("--leave-behind %s overlaps with --data %s", left, dir)
+			}
+		}
+		r.LeftBehind = append(r.LeftBehind, left)
+	}
+	return nil
 }
 
 func readData(r *protect.Request, dirs []string) error {

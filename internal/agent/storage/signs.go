@@ -25,10 +25,13 @@ const webRoot = "/var/www"
 // dispensable reports whether a path is for logs, caches, temporary files or the system itself.
 func dispensable(path string) bool {
 	roots := []string{"/var/log", "/var/cache", "/var/tmp", "/var/lib/sss", "/tmp", "/run", "/dev", "/proc", "/sys", "/etc"}
+	return slices.ContainsFunc(roots, func(root string) bool { return cluster.PathWithin(path, root) }) || hasDispensableName(path)
+}
+
+func hasDispensableName(path string) bool {
 	names := []string{"log", "logs", "cache", ".cache", "tmp"}
-	return slices.ContainsFunc(roots, func(root string) bool { return cluster.PathWithin(path, root) }) ||
-		slices.Contains(names, filepath.Base(path)) ||
-		slices.Contains([]string{".log", ".pid", ".lock", ".tmp"}, filepath.Ext(path))
+	extensions := []string{".log", ".pid", ".lock", ".tmp"}
+	return slices.Contains(names, filepath.Base(path)) || slices.Contains(extensions, filepath.Ext(path))
 }
 
 // signsOf returns the outermost directories in which a unit seems to keep data.
@@ -123,19 +126,25 @@ func directoriesOf(users []*user.User, roots []string) (found []string) {
 const mostEntries = 1000
 
 func entriesOf(directory string) (paths []string) {
+	for _, entry := range readEntries(directory, mostEntries) {
+		paths = append(paths, filepath.Join(directory, entry.Name()))
+	}
+	return paths
+}
+
+// readEntries returns none for a directory that cannot be read.
+func readEntries(directory string, limit int) []fs.DirEntry {
 	file, err := os.OpenFile(directory, os.O_RDONLY|unix.O_DIRECTORY, 0)
 	if err != nil {
 		return nil
 	}
 	defer file.Close()
-	names, _ := file.Readdirnames(mostEntries)
-	for _, name := range names {
-		paths = append(paths, filepath.Join(directory, name))
-	}
-	return paths
+	entries, _ := file.ReadDir(limit)
+	return entries
 }
 
-// localData returns the undeclared signs in which the unit has written files that no other node has.
+// localData returns the undeclared signs in which the unit has written files that no other node has,
+// and the local targets of the links in its data.
 func (in *inspection) localData() (directories []string) {
 	const most = 8
 	declared := slices.Concat(in.Data, in.Left) // a local one of the first kind has its own report
@@ -151,6 +160,12 @@ func (in *inspection) localData() (directories []string) {
 		isOpen := slices.ContainsFunc(open, func(file string) bool { return cluster.PathWithin(file, sign) && local(file) })
 		if len(directories) < most && (isOpen || changedSince(sign, in.Unit.Started, local)) {
 			directories = append(directories, printable(sign))
+		}
+	}
+	for _, target := range in.linkedData(local) {
+		isListed := slices.ContainsFunc(directories, func(dir string) bool { return cluster.PathWithin(printable(target), dir) })
+		if len(directories) < most && !isListed {
+			directories = append(directories, printable(target))
 		}
 	}
 	return directories

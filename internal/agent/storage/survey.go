@@ -37,10 +37,18 @@ func survey(t task) (client.UnitFacts, error) {
 	for _, u := range usersOfUnit(t.Unit) {
 		facts.Accounts[u.Username] = u.Uid + ":" + u.Gid
 	}
+	table, err := readMounts()
+	if err != nil {
+		return facts, err
+	}
+	staysBehind := func(path string) bool { return !isNetwork(table.holding(path).FSType) }
 	for _, path := range t.Data {
 		p := locate(path, t.Mounts)
 		if p.Problem == "" && t.Unit.PIDs != nil {
 			p.HostNamed = hostNamed([]string{path}, t.Unit.PIDs)
+		}
+		if p.Problem == "" {
+			p.Links = leavingLinks(path, linkSearchOfSurvey, staysBehind)
 		}
 		facts.Data = append(facts.Data, p)
 	}

@@ -30,6 +30,11 @@ func (d *draft) placeData() error {
 			return fmt.Errorf("--data: %w", err)
 		}
 	}
+	for _, dir := range d.LeftBehind {
+		if err := d.checkDeclarable(dir); err != nil {
+			return fmt.Errorf("--leave-behind: %w", err)
+		}
+	}
 	d.convertMounts()
 	signs := d.undeclaredSigns()
 	onlyWebServers := !slices.ContainsFunc(d.units, func(u Unit) bool { return !u.isWebServer() })
@@ -72,6 +77,10 @@ func (d *draft) undeclaredSigns() (signs []string) {
 			signs = append(signs, coverage.DataSigns(u.Active()[0].UnitFacts)...)
 		}
 	}
+	signs = append(signs, d.linkTargets()...)
+	for _, dir := range d.LeftBehind {
+		signs = outside(signs, dir)
+	}
 	d.cfg.EachPath(func(path []*cluster.Resource) {
 		member, own := path[len(path)-1], path[0].ID == d.Service
 		isMount := cluster.IsMountAgent(member.Agent) && directoryOf(*member) != ""
@@ -113,17 +122,24 @@ func (d *draft) shareData(signs []string) error {
 		d.warnOfHostNames(data)
 		signs = outside(signs, data.MountPoint)
 	}
-	d.leaveBehind(signs)
+	if err := d.leaveBehind(signs); err != nil {
+		return err
+	}
 	// An outer mount comes first.
 	slices.SortFunc(d.mounts, func(a, b cluster.Resource) int { return cmp.Compare(directoryOf(a), directoryOf(b)) })
 	return d.compareAccounts()
 }
 
-func (d *draft) leaveBehind(signs []string) {
+// leaveBehind accepts the signs outside the shared directories, unless a link shows that one is data.
+func (d *draft) leaveBehind(signs []string) error {
+	if err := d.checkLinks(signs); err != nil {
+		return err
+	}
 	if len(signs) > 0 {
 		d.warnOfUnshared(signs)
-		d.leftBehind = signs
+		d.unsharedSigns = signs
 	}
+	return nil
 }
 
 func directoryOf(mount cluster.Resource) string { return cluster.Value(mount.Params, "directory") }
@@ -249,10 +265,15 @@ func (d *draft) declareData(unit *cluster.Resource) {
 	if d.p.Move == nil { // Otherwise the end of the move declares them.
 		dirs = withDirectories(dirs, d.Data)
 	}
-	for _, dir := range d.leftBehind {
+	for _, dir := range d.unsharedSigns {
 		// A repeated command accepts no directory that has appeared since.
 		if first && d.checkDeclarable(dir) == nil {
 			dirs = append(dirs, cluster.LeftBehindPrefix+dir)
+		}
+	}
+	for _, dir := range d.LeftBehind {
+		if word := cluster.LeftBehindPrefix + dir; !slices.Contains(dirs, word) {
+			dirs = append(dirs, word)
 		}
 	}
 	if len(dirs) == 0 && d.NoData {

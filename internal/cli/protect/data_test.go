@@ -25,6 +25,7 @@ func TestData(t *testing.T) {
 		running     string
 	}
 	nfs := func(d *client.DataPath) { d.Network, d.Source, d.MountPoint = true, "nas:/x", "/srv" }
+	journal := []client.DataLink{{Path: "/srv/db/journal", Target: "/var/journal"}}
 	const group = mount + `group "g" { members = ["fs"] }`
 	for want, change := range map[string]func(*world){
 		`members = ["db-data", "db", "db-ip"]`:      func(*world) {},
@@ -55,15 +56,18 @@ group "g" { members = ["fs", "ip"] }`
 			w.running = "resource \"db\" {\nagent = \"systemd:db\"\nmeta = { data = \"/srv/db !/var/lib/x\" }\n}\n"
 			w.Data, w.a.DataSigns = nil, []string{"/home/new", "/srv/db", "/var/lib/x"}
 		},
-		"If it is local, move the data":             func(w *world) { w.here.SharedWith, w.here.Obstacles = nil, []string{"missing"} },
-		"No data was found":                         func(w *world) { w.Data, w.a.DataSigns = nil, nil },
-		`also keeps files in "/var/lib/\x1b"`:       func(w *world) { w.a.DataSigns = []string{"/var/lib/\x1b"} },
-		"error: --data /srv/db: it is on the local": func(w *world) { w.here.Disk = false },
-		"error: --data /srv/db: on a: missing":      func(w *world) { w.here.Problem = "missing" },
-		"b has not shown that it sees the disk":     func(w *world) { w.here.SharedWith = nil },
-		"cannot take over /dev/sdb: fstab":          func(w *world) { w.here.Obstacles = []string{"fstab"} },
-		"error: the cluster cannot fence b":         func(w *world) { w.b.CanFence, w.Takeover = false, Fence },
-		"create the same symbolic link":             func(w *world) { w.here.Resolved, w.here.MountPoint = "/mnt/db", "/mnt" },
+		`error: symbolic links lead out of the data of db`: func(w *world) { w.here.Links = journal },
+		`data = "/srv/db !/var/journal"`:                   func(w *world) { w.here.Links, w.LeftBehind = journal, []string{"/var/journal"} },
+		"!symbolic links":                                  func(w *world) { w.here.Links = []client.DataLink{{Path: "/srv/db/journal", Target: "/srv/journal"}} },
+		"If it is local, move the data":                    func(w *world) { w.here.SharedWith, w.here.Obstacles = nil, []string{"missing"} },
+		"No data was found":                                func(w *world) { w.Data, w.a.DataSigns = nil, nil },
+		`also keeps files in "/var/lib/\x1b"`:              func(w *world) { w.a.DataSigns = []string{"/var/lib/\x1b"} },
+		"error: --data /srv/db: it is on the local":        func(w *world) { w.here.Disk = false },
+		"error: --data /srv/db: on a: missing":             func(w *world) { w.here.Problem = "missing" },
+		"b has not shown that it sees the disk":            func(w *world) { w.here.SharedWith = nil },
+		"cannot take over /dev/sdb: fstab":                 func(w *world) { w.here.Obstacles = []string{"fstab"} },
+		"error: the cluster cannot fence b":                func(w *world) { w.b.CanFence, w.Takeover = false, Fence },
+		"create the same symbolic link":                    func(w *world) { w.here.Resolved, w.here.MountPoint = "/mnt/db", "/mnt" },
 		"error: the user db has the IDs 1:1": func(w *world) {
 			w.a.Accounts, w.b.Accounts = map[string]string{"db": "1:1"}, map[string]string{"db": "2:1"}
 		},

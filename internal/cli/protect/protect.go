@@ -33,6 +33,7 @@ type Request struct {
 	Checks         []string // URLs to check in place of the front pages
 	Commands       []string // further checks
 	Data           []string // directories
+	LeftBehind     []string // paths that each node keeps for itself
 	NoData         bool
 	Disks          []client.VolumeDisk // of a volume for Data
 	Link           int                 // that carries its replication
@@ -106,8 +107,8 @@ type draft struct {
 	mounts  []cluster.Resource // of the disks to adopt
 	members []cluster.Resource // of the units that are new to the cluster
 
-	providers  []string // resources outside the service that mount its data
-	leftBehind []string // signs of data outside the shared directories
+	providers     []string // resources outside the service that mount its data
+	unsharedSigns []string // signs of data outside the shared directories
 }
 
 // Propose returns the change for a request that has been completed, or why the units cannot be taken

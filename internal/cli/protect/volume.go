@@ -106,7 +106,9 @@ func (d *draft) mirrorData(signs []string) error {
 		d.warnOfHostNames(data)
 		signs = outside(signs, data.Path)
 	}
-	d.leaveBehind(signs)
+	if err := d.leaveBehind(signs); err != nil {
+		return err
+	}
 	d.p.Volume = volume
 	if move.Directories != nil {
 		d.p.Move = move

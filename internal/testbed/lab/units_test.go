@@ -162,3 +162,27 @@ func TestAnAgentIsRemovedWhileItsResourceRuns(t *testing.T) {
 	u.on("host1", "mv /root/Dummy "+agent+"; ha resource cleanup thing")
 	u.await("host2", runs+"; ! ha status --json | grep agent-missing")
 }
+
+func TestALinkThatLeavesTheDataIsData(t *testing.T) {
+	tier.Release(t)
+	labtest.NeedPrograms(t, "dpkg")
+	u := unitLab{t, labtest.UpWithSystemd(t, lab.Spec{Nodes: 2, Links: 1, DataDisk: 64})}
+	for _, host := range u.lab.Nodes() {
+		u.on(host, appPackage+installApp+"; mkdir /srv/app")
+	}
+	must(t, u.lab.Form(t.Context(), "patient"))
+	u.apply("")
+	labtest.MoveToSharedDisk(t, u.lab, "host1", "/srv/app")
+	u.on("host1", "mkdir /srv/app/deep /srv/journal /srv/later; ln -s ../../journal /srv/app/deep; ln -s /var/log /usr/bin /srv/app; systemctl start app")
+	const protect = "ha protect app --address 10.77.1.100 --check 'test -d /srv/app/deep' --data /srv/app --yes"
+	refusal := u.on("host1", "! "+protect+" 2>&1")
+	if !strings.Contains(refusal, `"/srv/app/deep/journal" leads to "/srv/journal"`) || strings.Count(refusal, "leads to") != 1 {
+		t.Errorf("the refusal is:\n%s", refusal)
+	}
+	t.Log(u.on("host1", protect+" --leave-behind /srv/journal"))
+	u.await("host1", "ha ready | grep 'can do without /srv/journal'")
+
+	u.on("host1", "ln -s /srv/later /srv/app")
+	u.await("host1", "ha status | grep 'app writes files in /srv/later on host1'")
+	u.on("host1", "! ha node standby host1 --if-safe")
+}
