@@ -91,6 +91,7 @@ type Runner struct {
 	orphans   []event.Operation
 	builtins  map[cluster.Agent]plugin.Agent
 	systemd   *systemd.Agent
+	timers    *timerReporter
 	storage   *storage.Inspector
 	metadata  metadataCache
 	validated sync.Map      // of verdict, by resource
@@ -163,7 +164,11 @@ func (r *Runner) open(gone bool) (err error) {
 		Changed:    r.host.NoteFinding,
 		Granted:    o.Granted,
 		IsResource: r.ConfiguresUnit,
+
+		LastTimerRuns: func(id string) cluster.TimerRuns { return cluster.LastTimerRuns(r.host.State(), id) },
+		IsPlannedStop: r.isRequestedStop,
 	})
+	r.timers = &timerReporter{daemon: r.host.Daemon, systemd: r.systemd}
 	if o.Checks != nil {
 		o.Checks.FollowUpgrades(r.upgrading)
 	}
@@ -426,10 +431,10 @@ func (r *Runner) carryOut(ctx context.Context, op event.Operation, record *recor
 	case "lsb":
 		return r.runLSB(ctx, op, record)
 	case "systemd":
-		return closedBy(ctx, r.systemd.Run(ctx, op))
+		return r.runUnit(ctx, op)
 	case "service":
 		if r.isUnit(ctx, op.Agent) {
-			return closedBy(ctx, r.systemd.Run(ctx, op))
+			return r.runUnit(ctx, op)
 		}
 		return r.runLSB(ctx, op, record)
 	case "stonith":

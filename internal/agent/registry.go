@@ -82,7 +82,7 @@ func (r *Runner) Builtin(name cluster.Agent) plugin.Agent { return r.builtins[na
 
 // Features returns the parts of the runner that have work outside of operations.
 func (r *Runner) Features() []plugin.Feature {
-	features := []plugin.Feature{&conditionReporter{runner: r}}
+	features := []plugin.Feature{&conditionReporter{runner: r}, r.timers}
 	for _, entry := range r.registry() {
 		if feature, ok := r.builtins[entry.Agent].(plugin.Feature); ok {
 			features = append(features, feature)

@@ -12,6 +12,12 @@ import (
 // Systemd returns the agent of systemd's units.
 func (r *Runner) Systemd() *systemd.Agent { return r.systemd }
 
+func (r *Runner) runUnit(ctx context.Context, op event.Operation) event.Result {
+	result := closedBy(ctx, r.systemd.Run(ctx, op))
+	r.timers.reportAfter(ctx, op)
+	return result
+}
+
 // upgrading reports whether the package manager has stopped a resource's unit.
 func (r *Runner) upgrading(id string) bool { return slices.Contains(r.systemd.Upgrading(), id) }
 

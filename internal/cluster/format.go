@@ -111,4 +111,6 @@ const (
 
 	FormatDRBDLoss   = 20 // the loss of a DRBD primary without a fencing policy keeps the other copy from promotion
 	FormatEncryption = 20 // the replication of volumes is encrypted
+
+	FormatTimerRuns = 20 // nodes report the last runs of systemd timers, and a boot keeps those reports
 )

@@ -38,6 +38,9 @@ var failedStartReport = declareReport("#start-failed-", jsonCodec[int64](), caus
 // By what the node has not been able to verify of itself.
 var unverifiedReport = declareReport("#private-#unverified-", flagCodec, noPlan)
 
+// By primitive (FormatTimerRuns). A job must not run again because the node that ran it has rebooted.
+var timerRunsReport = declareReport("#private-#timers-", jsonCodec[TimerRuns](), noPlan|outlastsBoot)
+
 // By imageKey. There is none until the node's first attempt to get the image has ended.
 var imageReport = declareReport("#image-", imageCodec, causesPlan)
 

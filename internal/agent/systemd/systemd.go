@@ -27,6 +27,11 @@ type Options struct {
 	Changed    func()                     // Upgrading may have changed; it must not block
 	Granted    func(event.Operation) bool // whether this node may start the instance again in place; may be nil
 	IsResource func(unit string) bool     // whether the configuration names a unit; may be nil
+
+	// LastTimerRuns returns when the timers of a resource have last run on any node. It may be nil.
+	LastTimerRuns func(resource string) cluster.TimerRuns
+	// IsPlannedStop reports whether a stop may take its time: it is no recovery, and the node has quorum. It may be nil.
+	IsPlannedStop func(event.Operation) bool
 }
 
 // Agent runs the operations of class systemd. It connects when it is first needed.
@@ -48,7 +53,8 @@ type Agent struct {
 	upgrades   map[string]upgrade   // the latest of each resource
 	reloads    map[string]ownReload // the latest of each unit
 
-	withoutProcess map[string]bool // by resource; mu guards it too
+	withoutProcess map[string]bool     // by resource; mu guards it too
+	timers         map[string][]string // the timer units of each resource; mu guards it too
 }
 
 // New returns the agent. One that runs no operations needs no options.
@@ -57,6 +63,7 @@ func New(o Options) *Agent {
 		o: o, connecting: make(chan struct{}, 1),
 		watched: map[string]string{}, endedByJob: map[string]bool{}, lifted: map[string]bool{}, upgrades: map[string]upgrade{},
 		withoutProcess: map[string]bool{},
+		timers:         map[string][]string{},
 		reloads:        map[string]ownReload{},
 	}
 	a.life, a.end = context.WithCancel(context.Background())
@@ -168,6 +175,10 @@ func (a *Agent) start(ctx context.Context, op event.Operation, unit string) even
 	if _, err := a.writeDropIn(unit); err != nil {
 		return failed(err)
 	}
+	a.noteTimers(op.Resource, s)
+	if err := a.restoreTimerRuns(op.Resource); err != nil {
+		return failed(err)
+	}
 	if err := a.prepareStart(ctx, s); err != nil {
 		return failed(err)
 	}
@@ -228,6 +239,7 @@ func (a *Agent) stop(ctx context.Context, op event.Operation, unit string) event
 	if err != nil {
 		return failed(err)
 	}
+	a.noteTimers(op.Resource, s)
 	s.forgetParts()
 	s.noteStopEvidence()
 	// The drop-in goes first: at a shutdown, a unit that has it could not stop until the
@@ -240,6 +252,9 @@ func (a *Agent) stop(ctx context.Context, op event.Operation, unit string) event
 		return failed(err)
 	}
 	for _, m := range family {
+		if s.isJobOfTimer(m) {
+			a.awaitJobOfTimer(ctx, op, m)
+		}
 		if result := a.stopUnit(ctx, m); result.Code != cluster.CodeOK {
 			return result
 		}
@@ -287,6 +302,7 @@ func (a *Agent) monitor(ctx context.Context, op event.Operation, unit string) ev
 	if err != nil {
 		return failed(err)
 	}
+	a.noteTimers(op.Resource, s)
 	a.endUpgrade(op.Resource, unit)
 	if !s.hasFailed() {
 		return a.foundRunning(ctx, op, s)

@@ -284,6 +284,8 @@ func testUnits(t *testing.T) {
 	t.Run("wrapper", testWrapper)
 	t.Run("incomplete wrapper", testIncompleteWrapper)
 	t.Run("triggers", testTriggers)
+	t.Run("timer runs", testTimerRuns)
+	t.Run("running job", testRunningJob)
 	t.Run("guard", testGuard)
 	t.Run("package upgrade", testUpgrade)
 	t.Run("daemon-reexec", testReexec)

@@ -186,3 +186,47 @@ func TestALinkThatLeavesTheDataIsData(t *testing.T) {
 	u.await("host1", "ha status | grep 'app writes files in /srv/later on host1'")
 	u.on("host1", "! ha node standby host1 --if-safe")
 }
+
+// The timer of this test has missed a run on both hosts, so it starts its job unless it learns of that run.
+func TestATimersLastRunMovesWithIt(t *testing.T) {
+	tier.Release(t)
+	const stamp = "/var/lib/systemd/timers/stamp-invoices.timer"
+	const forget = "mkdir -p /var/lib/systemd/timers; touch -d 2001-01-01 " + stamp
+	u := newUnitLab(t)
+	for _, host := range u.lab.Nodes() {
+		u.on(host, `printf '[Service]\nType=oneshot\nExecStart=/bin/touch /root/ran\n' >/etc/systemd/system/invoices.service
+printf '[Timer]\nOnCalendar=yearly\nAccuracySec=1ms\nPersistent=true\n' >/etc/systemd/system/invoices.timer
+systemctl daemon-reload; `+forget)
+	}
+	u.on("host1", "systemctl start invoices.timer")
+	u.await("host1", "rm /root/ran")
+	u.apply(`resource "invoices" { agent = "systemd:invoices.timer" }`)
+	expectLastRun := func(host, want string) {
+		t.Helper()
+		u.await(host, "systemctl is-active invoices.timer")
+		if got := u.on(host, "stat -c %y "+stamp+"; test ! -e /root/ran"); got != want {
+			t.Fatalf("the last run on %s is %s, want %s", host, got, want)
+		}
+	}
+	lastRun := u.on("host1", "stat -c %y "+stamp)
+	u.on("host1", `printf '[Service]\nType=oneshot\nExecStart=/bin/sh -c "while systemctl is-active invoices.timer; do sleep 0.1; done; sleep 2; touch /root/ended"\n' >/run/job
+cp /etc/systemd/system/invoices.service /root; cp /run/job /etc/systemd/system/invoices.service
+systemctl daemon-reload; systemctl start --no-block invoices.service
+ha resource move invoices host2; ha wait; ha resource clear invoices; test -e /root/ended
+cp /root/invoices.service /etc/systemd/system; systemctl daemon-reload`)
+	expectLastRun("host2", lastRun)
+
+	t.Log("a run just before the stop counts, also on a node that leaves")
+	u.on("host2", `printf '[Unit]\nBindsTo=invoices.timer\nAfter=invoices.timer\n[Service]\nExecStart=/bin/sleep infinity\nExecStop=/bin/touch `+stamp+`\n' >/run/systemd/system/late.service
+systemctl daemon-reload; systemctl start late; systemctl stop ha`)
+	expectLastRun("host1", u.on("host2", "stat -c %y "+stamp))
+
+	t.Log("a run before a crash counts")
+	u.on("host2", forget+"; systemctl start ha; ha wait host2 online; ha wait")
+	lastRun = u.on("host1", "touch "+stamp+"; stat -c %y "+stamp)
+	reported := strings.TrimRight(u.on("host1", "date -u -r "+stamp+" +%FT%T.%N"), "0") + "Z"
+	u.await("host2", "curl -s --unix-socket /run/ha/ha.sock http://localhost/v1/state | grep -F "+reported)
+	must(t, u.lab.Crash("host1"))
+	u.await("host2", "ha events | grep 'host1 is fenced'; ha wait; ha resource move invoices host2")
+	expectLastRun("host2", lastRun)
+}
