@@ -63,6 +63,8 @@ var storageSituations = []situation{
 		grade: warning, problems: "mount-point-files", alerts: "mount-point-files", site: "degraded here", primary: true},
 	{name: "Docker runs the service of a unit", cause: storageOn("alpha", cluster.StorageReport{Engine: "Docker"}),
 		grade: warning, problems: "container-engine", alerts: "container-engine", site: "degraded here", primary: true, unready: true},
+	{name: "a wrapper runs without a part", cause: storageOn("alpha", cluster.StorageReport{MissingPart: "a@main.service"}),
+		grade: critical, problems: "part-missing", alerts: "part-missing", site: "degraded here", primary: true, unready: true},
 	{name: "DRBD has two copies", pair: true, cause: drbdMirror("", "10000"), grade: healthy, site: "ok here", primary: true},
 	{name: "DRBD has scores of its own", pair: true, cause: drbdMirror(`adjust_master_score = "0 0 5 10"`, "10"), grade: healthy, site: "ok here", primary: true},
 	{name: "DRBD's replica has no disk", pair: true, cause: drbdMirror("", "10"),

@@ -33,6 +33,8 @@ type StorageReport struct {
 	LocalData []string `json:"local_data,omitempty"` // undeclared ones
 	HostNamed []string `json:"host_named,omitempty"` // paths in its data that contain this host's name
 	Openers   []string `json:"openers,omitempty"`    // processes that would keep the provider of its disk from stopping
+	// MissingPart is a part of its wrapper unit that it had on another node, and lacks here.
+	MissingPart string `json:"missing_part,omitempty"`
 
 	// On that node, the parts of its service that the inspection cannot see:
 	Engine           string   `json:"engine,omitempty"`            // the container engine that runs it

@@ -177,6 +177,7 @@ func (i *Inspector) inspectHeld(ctx context.Context, t task, w *watch) {
 	} else {
 		found.Record = w.Record
 	}
+	found.MissingPart = t.missingPart(found.Record, w.MissingPart)
 	if !t.FindData {
 		found.LocalData, found.HostNamed = w.LocalData, w.HostNamed
 	}
@@ -214,11 +215,11 @@ func (i *Inspector) inspectSpare(ctx context.Context, t task, w *watch) {
 	if w.openers.lasting != nil {
 		found.Obstacle, found.Verified = cmp.Or(found.Obstacle, mountPointInUse(t.Mount.Directory, w.openers.lasting)), false
 	}
-	foreign, missing, err := i.compareParts(ctx, t)
+	fatal, missing, err := i.compareParts(ctx, t)
 	if err != nil {
 		found.Unverified, found.Verified = cmp.Or(found.Unverified, err.Error()), false
 	}
-	if why := cmp.Or(foreign, missing); why != "" {
+	if why := cmp.Or(fatal, missing); why != "" {
 		found.Obstacle, found.Verified = cmp.Or(found.Obstacle, why), false
 	}
 	w.findings = found

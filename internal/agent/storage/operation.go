@@ -87,12 +87,12 @@ func (i *Inspector) start(ctx context.Context, state *cluster.State, t task, for
 	if found.Obstacle != "" {
 		return refusal(found.Obstacle)
 	}
-	foreign, _, err := i.compareParts(ctx, t) // without a missing part, the others can still serve
+	difference, _, err := i.compareParts(ctx, t)
 	if err != nil {
 		return refusal(err.Error())
 	}
-	if foreign != "" {
-		return refusal(foreign + acceptance(state, t.Resource))
+	if difference != "" {
+		return refusal(difference + acceptance(state, t.Resource))
 	}
 	if found.Mounted && former.Stray != "" && t.Record.MountedTwice != "" {
 		return refusal(t.Mount.Device + " was mounted here while another node wrote to it; check it with fsck")

@@ -30,9 +30,10 @@ func (t task) partsToRecord(state *cluster.State, self string) (parts []string, 
 	return here, self
 }
 
-// compareParts describes a part that the unit has here but did not last serve with, and one that it
-// lacks here. A change on the recorded node is the administrator's, who has converted the data there.
-func (i *Inspector) compareParts(ctx context.Context, t task) (foreign, missing string, err error) {
+// compareParts describes a difference from the parts with which the unit last served. fatal forbids a
+// start. With only missing, the node is the last resort, because the other parts can still serve. A change
+// on the recorded node is the administrator's, who has converted the data there.
+func (i *Inspector) compareParts(ctx context.Context, t task) (fatal, missing string, err error) {
 	recorded, node := t.Record.Parts, t.Record.PartsOf
 	if len(recorded) == 0 || node == i.host.Node || !t.use.Agent.MayBeUnit() {
 		return "", "", nil
@@ -43,12 +44,23 @@ func (i *Inspector) compareParts(ctx context.Context, t task) (foreign, missing 
 	}
 	here := unit.Units[1:]
 	if part := firstNotIn(here, recorded); part != "" {
-		foreign = fmt.Sprintf("its unit has the part %s, which it did not have on %s, and which may open outdated data", part, node)
+		fatal = fmt.Sprintf("its unit has the part %s, which it did not have on %s, and which may open outdated data", part, node)
 	}
 	if part := firstNotIn(recorded, here); part != "" {
 		missing = fmt.Sprintf("its unit lacks the part %s, which it had on %s", part, node)
 	}
-	return foreign, missing, nil
+	if len(here) == 0 { // The empty wrapper would be active, and serve nothing.
+		fatal = missing
+	}
+	return fatal, missing, nil
+}
+
+// missingPart returns a part of the record that the unit lacks on this node, which serves.
+func (t task) missingPart(record cluster.StorageRecord, known string) string {
+	if t.Unit.Units == nil { // systemd has not answered, or was not asked
+		return known
+	}
+	return firstNotIn(record.Parts, t.Unit.Units)
 }
 
 func firstNotIn(these, those []string) string {

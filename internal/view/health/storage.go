@@ -130,6 +130,15 @@ func findMountPointFiles(f *facts) []problem {
 	})
 }
 
+func findMissingParts(f *facts) []problem {
+	return f.eachStorage(func(id, node string, r cluster.StorageReport) []problem {
+		return when(r.MissingPart != "", problem{
+			text: fmt.Sprintf("%s runs on %s without its part %s", id, node, r.MissingPart),
+			hint: fmt.Sprintf("add and start that part there, or move the service back; to do without it, run 'ha resource cleanup %s' while the service is stopped", id),
+		})
+	})
+}
+
 // findContainerEngines reports the units that 'ha protect' would refuse.
 func findContainerEngines(f *facts) []problem {
 	return f.eachStorage(func(id, _ string, r cluster.StorageReport) []problem {

@@ -223,6 +223,8 @@ var table = []kind{
 		meaning: "A unit writes files that a failover would leave behind.", action: "[Share them](../recipes/application.md), or add `!DIRECTORY` to the meta attribute `data`."},
 	{code: "mount-point-files", severity: warning, delay: failover, find: findMountPointFiles,
 		meaning: "Something other than a package's scripts has [written to a mount point](shared-storage.md#files-in-a-mount-point) while the disk was not mounted there.", action: "Save what the service needs, and delete the files."},
+	{code: "part-missing", severity: critical, flags: unready | harmsClients, find: findMissingParts,
+		meaning: "A [wrapper unit](systemd.md#a-service-with-several-units) runs on a node that lacks one of its parts.", action: "Add and start that part there, or move the service back."},
 	{code: "container-engine", severity: warning, flags: unready, find: findContainerEngines,
 		meaning: "An exclusive unit has Docker or Podman run its service, so the cluster neither sees its volumes nor controls its starts.", action: "Use [`ha:container`](containers.md), or declare that it has [no data](protect.md#containers)."},
 	{code: "single-copy", severity: warning, delay: failover, flags: unready, find: findSingleCopies,
