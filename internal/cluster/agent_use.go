@@ -59,6 +59,8 @@ type AgentProblem struct {
 	Breaks bool `json:"breaks,omitempty"`
 	// Lacks marks a remark about a prerequisite without which a start would fail now.
 	Lacks Prerequisite `json:"lacks,omitempty"`
+	// Path is the missing file, if only a mount of one of its directories could supply that.
+	Path string `json:"path,omitempty"`
 	// Code identifies the problems that a command handles itself.
 	Code string `json:"code,omitempty"`
 }

@@ -1,6 +1,7 @@
 package config
 
 import (
+	"path/filepath"
 	"slices"
 
 	"linuxha/internal/cluster"
@@ -13,7 +14,24 @@ func PreventsStart(cfg *cluster.Config, p cluster.AgentProblem) bool {
 		return !p.Remark || p.Lacks == cluster.FromAdministrator
 	}
 	providers, _ := Prerequisites(cfg, p.Resource)
-	return len(providers) == 0
+	return !slices.ContainsFunc(providers, func(id string) bool { return mayProvide(cfg, id, p.Path) })
+}
+
+// mayProvide reports whether a resource may supply a file. An empty path stands for any prerequisite.
+func mayProvide(cfg *cluster.Config, id, path string) bool {
+	r := cfg.FindResource(id)
+	if r == nil || path == "" {
+		return true
+	}
+	agent, _ := cfg.FenceParams(r)
+	directory := cfg.Param(r, "directory")
+	switch {
+	case agent == cluster.VolumeAgent, cluster.IsDRBDAgent(agent): // These supply only a device.
+		return false
+	case cluster.MountsDirectly(agent) && directory != "":
+		return cluster.PathWithin(path, filepath.Clean(directory))
+	}
+	return true
 }
 
 // Prerequisites returns what starts before a resource and may provide its files or devices, and

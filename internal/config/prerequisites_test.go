@@ -47,3 +47,22 @@ func TestPreventsStart(t *testing.T) {
 		}
 	}
 }
+
+func TestAMountSuppliesOnlyTheFilesInIt(t *testing.T) {
+	cfg, err := Parse(Source{Text: []byte(`
+resource "disk" {
+  agent  = "ha:mount"
+  params = { device = "/dev/sdb", directory = "/srv/shop/", fstype = "ext4" }
+}
+resource "app" { agent = "systemd:app" }
+group "shop" { members = ["disk", "app"] }`)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for path, want := range map[string]bool{"/etc/shop.env": true, "/srv/shop.env": true, "/srv/shop/env": false, "/srv/shop": false, "": false} {
+		p := cluster.AgentProblem{Resource: "app", Remark: true, Lacks: cluster.FromResource, Path: path}
+		if got := PreventsStart(cfg, p); got != want {
+			t.Errorf("without %q: %v", path, got)
+		}
+	}
+}

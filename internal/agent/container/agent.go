@@ -12,7 +12,6 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 
@@ -96,7 +95,7 @@ func (a *Agent) Adopt(l spawn.Left) (bool, error) {
 	return a.process.Adopt(l)
 }
 
-// Prepare checks the parameters, the engine, the volumes and the image. It pulls nothing, because
+// Prepare checks the parameters, the engine, the paths on the host and the image. It pulls nothing, because
 // it is also called for configurations that are only proposed.
 func (a *Agent) Prepare(ctx context.Context, op event.Operation) (problems []cluster.AgentProblem) {
 	spec, err := parse(op.Params)
@@ -113,17 +112,30 @@ func (a *Agent) Prepare(ctx context.Context, op event.Operation) (problems []clu
 	if why := a.images.lacks(ctx, op.Resource, spec.Image); why != "" {
 		problems = append(problems, cluster.AgentProblem{Parameter: cluster.ImageParam, Text: "it lacks its image (" + why + ")", Remark: true, Lacks: cluster.FromAdministrator})
 	}
-	for _, volume := range spec.Volumes {
-		if source, _, _ := strings.Cut(volume, ":"); filepath.IsAbs(source) && !exists(source) {
-			problems = append(problems, cluster.AgentProblem{Parameter: "volumes", Text: fmt.Sprintf("%q does not exist", source), Remark: true, Lacks: plugin.SourceOf(source),
-				Hint: "create it, unless a resource that starts earlier mounts it"})
-		}
-	}
+	problems = append(problems, missingHostPaths(spec)...)
 	for _, name := range spec.NamedVolumes() {
 		problems = append(problems, cluster.AgentProblem{Parameter: "volumes", Text: fmt.Sprintf("the named volume %q stays on its node: its data does not follow a failover", name), Remark: true,
 			Hint: "use a path on shared or replicated storage"})
 	}
 	return slices.Concat(problems, a.checkImageVolumes(ctx, op.Name, spec), a.process.Prepare(ctx, asProcess(op, "podman")))
+}
+
+// missingHostPaths reports the paths that the parameters name, and that this node lacks.
+func missingHostPaths(spec builtin.ContainerSpec) (problems []cluster.AgentProblem) {
+	for _, p := range spec.HostPaths() {
+		if exists(p.Path) {
+			continue
+		}
+		hint := "create it, unless a resource that starts earlier mounts it"
+		if p.Writable {
+			hint = "put it on storage that all nodes have, unless a resource that starts earlier mounts it; a new directory would lack the data"
+		}
+		problems = append(problems, cluster.AgentProblem{
+			Parameter: p.Parameter, Text: fmt.Sprintf("%q does not exist", p.Path), Hint: hint,
+			Remark: true, Lacks: plugin.SourceOf(p.Path), Path: plugin.PlainPath(p.Path),
+		})
+	}
+	return problems
 }
 
 // checkImageVolumes remarks on those that no configured volume covers, if this node has the image.

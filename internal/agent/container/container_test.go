@@ -153,3 +153,37 @@ func TestTheGoodTagMovesOnlyToAProvenImage(t *testing.T) {
 		}
 	}
 }
+
+func TestEachMissingPathOfTheHostIsReported(t *testing.T) {
+	dir := t.TempDir()
+	if err := os.Symlink("/elsewhere", dir+"/link"); err != nil {
+		t.Fatal(err)
+	}
+	for options, want := range map[string]string{
+		"--env-file ~/env":                              "~/env",
+		"--label-file=~/labels --env-file ~":            "~/labels",
+		"--mount type=bind,src=~/conf,dst=/conf,ro":     "~/conf",
+		"--device ~/tty:/dev/tty9:rw":                   "~/tty",
+		"--security-opt seccomp=~/calls.json":           "~/calls.json",
+		"--network ns:~/net":                            "~/net",
+		"--cidfile ~/ids/shop --conmon-pidfile ~/pid":   "~/ids",
+		"--decryption-key ~/key:passphrase":             "~/key",
+		"--workdir ~/app -e A=~/a --tmpfs ~/t":          "",
+		"--security-opt seccomp=unconfined --pid=host":  "",
+		"--mount type=volume,src=rows,dst=~/rows":       "",
+		"--security-opt mask=~/hidden --device gpu=all": "",
+	} {
+		spec, bad := builtin.ParseContainer(map[string]string{"options": strings.ReplaceAll(options, "~", dir)})
+		var got []string
+		for _, p := range missingHostPaths(spec) {
+			got = append(got, strings.Replace(p.Path, dir, "~", 1))
+		}
+		if len(bad) > 0 || strings.Join(got, " ") != want {
+			t.Errorf("%s: %q %v, want %q", options, got, bad, want)
+		}
+	}
+	linked := missingHostPaths(builtin.ContainerSpec{Volumes: []string{dir + "/link/rows:/data"}})
+	if len(linked) != 1 || linked[0].Parameter != "volumes" || linked[0].Path != "" {
+		t.Errorf("any mount may supply a path behind a link: %+v", linked)
+	}
+}

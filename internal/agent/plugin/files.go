@@ -1,6 +1,7 @@
 package plugin
 
 import (
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -16,4 +17,18 @@ func SourceOf(path string) cluster.Prerequisite {
 		return cluster.FromAdministrator
 	}
 	return cluster.FromResource
+}
+
+// PlainPath returns the path of a missing file for cluster.AgentProblem.Path. It returns "" for a device,
+// and if a symbolic link may lead the path into any mount.
+func PlainPath(path string) string {
+	if cluster.PathWithin(path, "/dev") {
+		return ""
+	}
+	for part := path; part != filepath.Dir(part); part = filepath.Dir(part) {
+		if _, err := os.Readlink(part); err == nil {
+			return ""
+		}
+	}
+	return path
 }

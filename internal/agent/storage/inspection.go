@@ -57,7 +57,7 @@ var (
 
 func newInspectionJob(name string, inspect func(*inspection)) job[task, findings] {
 	return newJob(name, func(t task) (findings, error) {
-		for _, path := range t.Data {
+		for _, path := range slices.Concat(t.Data, t.Volumes) {
 			_ = unix.Statfs(path, new(unix.Statfs_t)) // triggers an automount, and waits for the server
 		}
 		table, err := readMounts()
@@ -100,14 +100,9 @@ func (in *inspection) asHolder() {
 	in.checkAutomaticMounts()
 	in.checkMountPoint()
 	for _, path := range in.Data {
-		identity := in.dataIdentity(resolve(path))
-		identities[path] = cmp.Or(identity, in.Record.FileSystems[path])
-		if identity == "" {
-			in.found.Unshared = append(in.found.Unshared, path)
-		} else {
-			in.checkWritable(path, true)
-		}
+		in.identifyData(path, identities)
 	}
+	in.identifyVolumes(identities)
 	if in.Identify && in.usesStorage() && (in.found.Mounted || in.Mount == nil) && in.found.Unshared == nil {
 		in.found.Record = cluster.StorageRecord{Resource: in.Resource, FileSystems: identities}
 		in.found.Record.Accounts = accountsOf(slices.Concat(in.Unit.Users, []string{in.User}), in.Data)
@@ -120,6 +115,17 @@ func (in *inspection) asHolder() {
 		if disk := deviceBehind(in.table.at(in.Mount.Directory)); in.hasProvider(disk) {
 			in.found.Openers = describeProcesses(openersOf(disk))
 		}
+	}
+}
+
+// identifyData adds the identity of a path that has to be on shared storage, or reports that it is not.
+func (in *inspection) identifyData(path string, identities map[string]string) {
+	identity := in.dataIdentity(resolve(path))
+	identities[path] = cmp.Or(identity, in.Record.FileSystems[path])
+	if identity == "" {
+		in.found.Unshared = append(in.found.Unshared, path)
+	} else {
+		in.checkWritable(path, true)
 	}
 }
 
@@ -207,6 +213,7 @@ func (in *inspection) atStart() {
 	for _, path := range in.Data {
 		in.checkData(path)
 	}
+	in.checkVolumes(in.checkData)
 }
 
 func (in *inspection) asSpare() {
@@ -219,6 +226,7 @@ func (in *inspection) asSpare() {
 	for _, path := range in.Data {
 		in.checkSpareData(path)
 	}
+	in.checkVolumes(in.checkSpareData)
 	if why := accounts(in.Record.Accounts).mismatch(); why != "" {
 		in.object("%s", why)
 	}

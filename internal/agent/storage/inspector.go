@@ -161,7 +161,7 @@ func (i *Inspector) inspectHeld(ctx context.Context, t task, w *watch) {
 		t.Unit.Directories = append(t.Unit.Directories, w.LocalData...) // a file may be open only now and then
 		t.FindData = !t.Unit.Started.IsZero() && !i.host.IsWebServer(t.Unit.Command)
 	}
-	if ctx.Err() != nil || t.Mount == nil && t.Data == nil && !t.Identify && !t.FindData {
+	if ctx.Err() != nil || t.Mount == nil && !t.hasData() && !t.Identify && !t.FindData {
 		return
 	}
 	t.FindOpeners = t.Identify && w.openers.isDue()
@@ -178,7 +178,7 @@ func (i *Inspector) inspectHeld(ctx context.Context, t task, w *watch) {
 		found.Record = w.Record
 	}
 	found.MissingPart = t.missingPart(found.Record, w.MissingPart)
-	if !t.FindData {
+	if !t.FindData && t.Volumes == nil {
 		found.LocalData, found.HostNamed = w.LocalData, w.HostNamed
 	}
 	if t.FindOpeners {

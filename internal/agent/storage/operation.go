@@ -149,7 +149,7 @@ func (i *Inspector) awaitStrays(ctx context.Context, t task) (node string) {
 func (i *Inspector) uniqueObject() string { return fmt.Sprint(i.objects.Add(1)) }
 
 func (i *Inspector) verify(ctx context.Context, state *cluster.State, t task) findings {
-	if t.Data == nil && t.Record.FileSystems[""] == "" {
+	if !t.hasData() && t.Record.FileSystems[""] == "" {
 		return findings{}
 	}
 	// Several resources may verify one mount at once. The fail count limits the starts that hang.

@@ -14,9 +14,11 @@ import (
 // subject is an exclusive primitive that has, or may have, storage.
 type subject struct {
 	Resource string
+	Node     string   // on which it is inspected
 	Mount    *Mount   // that it mounts
 	Data     []string // its declared directories
 	Left     []string // those that are declared to stay behind
+	Volumes  []string // of a container: the other paths on the host to which it may write
 	After    []string // the mount resources that start before it
 	User     string   // its parameter of that name
 	// Provided: an earlier resource may provide its device or its directories, as for DRBD, LVM and ZFS.
@@ -28,7 +30,9 @@ type subject struct {
 
 func (s *subject) hasDisk() bool { return s.Mount != nil && s.Mount.isDisk() }
 
-func (s *subject) usesStorage() bool { return s.Mount != nil || s.Data != nil || s.After != nil }
+func (s *subject) hasData() bool { return s.Data != nil || s.Volumes != nil }
+
+func (s *subject) usesStorage() bool { return s.Mount != nil || s.hasData() || s.After != nil }
 
 // mayHaveLocalData reports whether it is a unit, which may write outside of its declared directories.
 func (s *subject) mayHaveLocalData() bool {
@@ -86,7 +90,7 @@ func (i *Inspector) layoutOf(ctx context.Context, state *cluster.State) *layout 
 	uses := config.Uses(&state.Config)
 	hasMounts := slices.ContainsFunc(uses, func(u config.Use) bool { return cluster.IsMountAgent(u.Agent) })
 	for _, use := range uses {
-		s := subject{Resource: use.Resource, use: use, Mount: i.mountOf(ctx, use.Resource, use.Agent, use.Params)}
+		s := subject{Resource: use.Resource, Node: i.host.Node, use: use, Mount: i.mountOf(ctx, use.Resource, use.Agent, use.Params)}
 		s.User, _, _ = strings.Cut(param(use.Params, "user"), ":")
 		if s.Mount != nil {
 			l.mounts = append(l.mounts, *s.Mount)
@@ -98,7 +102,8 @@ func (i *Inspector) layoutOf(ctx context.Context, state *cluster.State) *layout 
 			continue
 		}
 		s.Data, s.Left = cluster.DataDirectories(state, use.Resource), cluster.LeftBehind(state, use.Resource)
-		if s.Mount != nil || s.Data != nil || use.Agent.MayBeUnit() || hasMounts && s.User != "" {
+		s.Volumes = s.containerData()
+		if s.Mount != nil || s.hasData() || use.Agent.MayBeUnit() || hasMounts && s.User != "" {
 			s.findProviders(&state.Config)
 			s.Banned = !use.MayRun(i.host.Node)
 			l.index[s.Resource] = len(l.subjects)

@@ -16,8 +16,9 @@ func (t *Table) storageDoubt(m *cluster.Member, id string, agent cluster.Agent) 
 		return "", false
 	}
 	isMount := cluster.IsMountAgent(agent)
-	shares := isMount || cluster.DataDirectories(t.s, id) != nil
 	r, left := cluster.StorageOn(m, id), cluster.LeftBehind(t.s, id)
+	hasVolumes := agent == cluster.ContainerAgent && (r.Verified || r.Unverified != "") // Only the node knows which hold data.
+	shares := isMount || hasVolumes || cluster.DataDirectories(t.s, id) != nil
 	switch {
 	case shares && !r.Verified && m.IsUnprepared(id):
 		return "", false // that fault has the reason
@@ -64,7 +65,7 @@ func (t *Table) hasMount(v *cluster.Service) bool {
 	})
 }
 
-// dataStaysBehind finds a primitive with declared data, of whose files some are only on the departing node.
+// dataStaysBehind finds a container, or a primitive with declared data, of whose files some are only on the departing node.
 func (d departure) dataStaysBehind(id string) string {
 	m := d.s.Member(d.Node)
 	if m == nil || !cluster.InspectsStorage(d.s, id) {
@@ -72,7 +73,8 @@ func (d departure) dataStaysBehind(id string) string {
 	}
 	report := cluster.StorageOn(m, id)
 	unshared := report.Unshared
-	if !d.Purpose.restarts() && cluster.DataDirectories(d.s, id) != nil {
+	isContainer := d.s.Config.FindResource(id).Agent == cluster.ContainerAgent
+	if !d.Purpose.restarts() && (isContainer || cluster.DataDirectories(d.s, id) != nil) {
 		unshared = slices.Concat(unshared, report.LocalData)
 	}
 	if len(unshared) == 0 {

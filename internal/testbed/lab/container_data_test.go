@@ -63,3 +63,54 @@ tar -c . | podman import -q -c 'VOLUME /db/data' -c 'VOLUME /spool' -c 'VOLUME /
 		}
 	})
 }
+
+// TestAContainerDoesNotLeaveItsData gives a container a directory that each host has on its own disk.
+func TestAContainerDoesNotLeaveItsData(t *testing.T) {
+	tier.Release(t)
+	labtest.NeedPrograms(t, lab.ContainerPrograms...)
+	c := containerLab{t, labtest.Up(t, lab.Spec{Nodes: 2, Links: 1, DataDisk: 64})}
+	c.must(c.ConfigurePodman(t.Context()))
+	c.must(c.Form(t.Context(), "patient"))
+	c.must(c.StartRegistry(t.Context(), ""))
+	c.must(c.PushImage(t.Context(), "shop:1", "one"))
+	c.on("host1", "mkdir /srv/rows; echo row >/srv/rows/table; touch /etc/shop.env")
+	c.on("host2", "mkdir /srv/rows; touch /etc/shop.env")
+	c.shows("ha node standby host2") // Otherwise the first start could be on either host.
+	container := shop(`image = "`+shopImage+`", volumes = "/srv/rows:/data /var/log:/log", options = "--env-file /etc/shop.env"`) + shopOnHost1
+	c.write(container)
+	c.apply()
+	c.await("host1", askShop, "one")
+	c.shows("ha node online host2")
+	c.await("host1", "ha status", "shop writes files in /srv/rows on host1")
+	c.await("host1", "ha ready", "the local disk of host2, not the local disk of host1")
+	c.shows("ha node standby host1 --if-safe", "nothing was changed")
+	c.shows("ha resource restart shop; ha wait")
+	c.serve("one -")
+
+	t.Log("not even the last resort serves an empty directory")
+	c.shows("ha node standby host1 --wait 0")
+	c.await("host1", "ha events", "start of shop failed on host2")
+	c.serve("- -")
+	c.shows("ha node online host1")
+	c.await("host1", askShop, "one")
+
+	t.Log("on a shared disk, the data follows")
+	c.shows("ha resource stop shop; ha wait; ha resource cleanup shop")
+	labtest.MoveToSharedDisk(t, c.Lab, "host1", "/srv/rows")
+	c.on("host1", "umount /srv/rows; rm /srv/rows/table")
+	c.write(container + `resource "disk" {
+  agent  = "ha:mount"
+  params = { device = "` + lab.SharedDevice + `", directory = "/srv/rows", fstype = "ext4" }
+}
+group "store" { members = ["disk", "shop"] }
+`)
+	c.apply()
+	c.shows("ha resource start shop; ha wait")
+	c.await("host1", "ha ready && echo spare-ok", "spare-ok")
+	c.on("host2", "mv /etc/shop.env /root")
+	c.await("host1", "ha ready", `"/etc/shop.env" does not exist`)
+	c.on("host2", "mv /root/shop.env /etc")
+	c.await("host1", "ha ready && echo spare-ok", "spare-ok")
+	c.shows("ha node standby host1 --if-safe; ha wait")
+	c.await("host2", "podman exec ha-shop sh -c 'read row </data/table; echo $row.'", "row.")
+}

@@ -122,6 +122,7 @@ func TestContainerRecovers(t *testing.T) {
     environment  = "WORD='a b'"
     stop_timeout = "2s"
   }
+  meta = { data = "!/srv/shop" } # Each host has its own, for the file of the signal.
   op "monitor" { interval = "1h" }
 }
 ` + shopOnHost1)

@@ -220,7 +220,7 @@ var table = []kind{
 	{code: "data-unshared", severity: critical, flags: unready, find: findUnsharedData,
 		meaning: "A directory in the meta attribute `data` of a running resource is on a local disk.", action: "Stop it, save those files, and mount its storage."},
 	{code: "local-data", severity: warning, flags: unready, find: findLocalData,
-		meaning: "A unit writes files that a failover would leave behind.", action: "[Share them](../recipes/application.md), or add `!DIRECTORY` to the meta attribute `data`."},
+		meaning: "A unit or container writes files that a failover would leave behind.", action: "[Share them](../recipes/application.md), or add `!DIRECTORY` to the meta attribute `data`."},
 	{code: "mount-point-files", severity: warning, delay: failover, find: findMountPointFiles,
 		meaning: "Something other than a package's scripts has [written to a mount point](shared-storage.md#files-in-a-mount-point) while the disk was not mounted there.", action: "Save what the service needs, and delete the files."},
 	{code: "part-missing", severity: critical, flags: unready | harmsClients, find: findMissingParts,

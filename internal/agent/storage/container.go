@@ -1,0 +1,73 @@
+package storage
+
+import (
+	"slices"
+	"strings"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/builtin"
+)
+
+// The paths on the host to which an exclusive container may write are its data, without a declaration.
+// Unlike a declared directory, such a path may be on a host's own disk. The container then starts on that
+// host only, because any other would serve other files.
+
+// localIdentity begins the recorded identity of such a path. The name of the node follows.
+const localIdentity = "the local disk of "
+
+// containerData returns those paths of a subject, except the ones that its meta attribute data names.
+func (s *subject) containerData() (paths []string) {
+	if s.use.Agent != cluster.ContainerAgent {
+		return nil
+	}
+	values := map[string]string{}
+	for _, p := range s.use.Params {
+		values[p.Name] = p.Value
+	}
+	spec, _ := builtin.ParseContainer(values) // The agent reports an invalid parameter.
+	for _, p := range spec.HostPaths() {
+		contains := func(directory string) bool { return cluster.PathWithin(p.Path, directory) }
+		isCovered := slices.ContainsFunc(slices.Concat(s.Data, s.Left, paths), contains)
+		if p.Writable && !isCovered && !dispensable(p.Path) && !isInstalled(p.Path) {
+			paths = append(paths, p.Path)
+		}
+	}
+	return paths
+}
+
+// volumesWithData returns the container's paths that are files or directories here, or may become that.
+func (in *inspection) volumesWithData() []string {
+	return slices.DeleteFunc(slices.Clone(in.Volumes), func(path string) bool { return !mayBeData(resolve(path)) })
+}
+
+// mustBeShared reports whether one of those paths is on shared storage, is meant to be, or was when the
+// container last served.
+func (in *inspection) mustBeShared(path string) bool {
+	resolved, recorded := resolve(path), in.Record.FileSystems[path]
+	wasShared := recorded != "" && !strings.HasPrefix(recorded, localIdentity)
+	_, isManaged := managerOf(in.Mounts, resolved)
+	return wasShared || isManaged || in.dataIdentity(resolved) != ""
+}
+
+// identifyVolumes adds the identities of a running container's paths, and reports those that are local.
+func (in *inspection) identifyVolumes(identities map[string]string) {
+	for _, path := range in.volumesWithData() {
+		if in.mustBeShared(path) {
+			in.identifyData(path, identities)
+			continue
+		}
+		identities[path] = localIdentity + in.Node
+		in.found.LocalData = append(in.found.LocalData, printable(path))
+	}
+}
+
+// checkVolumes objects to a start with other files than those that the container last had.
+func (in *inspection) checkVolumes(checkShared func(path string)) {
+	for _, path := range in.volumesWithData() {
+		if in.mustBeShared(path) {
+			checkShared(path)
+		} else {
+			in.compare(path, path, localIdentity+in.Node)
+		}
+	}
+}
