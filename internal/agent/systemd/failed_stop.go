@@ -27,23 +27,35 @@ func (m member) stopEvidence() string {
 	return string(text)
 }
 
+func (m member) remainsAfterExit() bool { return m.properties["RemainAfterExit"] == true }
+
 // noteStopEvidence looks at the units that systemd keeps active after their command has exited. A unit
-// that has had a process since its start is judged by its cgroup, because the stop script of a server
-// that has died often fails.
+// that has left a process in its cgroup is judged by that until its next start, because the stop script
+// of a server that has died often fails.
 func (s service) noteStopEvidence() {
 	for _, m := range s {
-		staysActive := m.state() == "active" && m.properties["RemainAfterExit"] == true
-		if !staysActive {
+		known := m.stopEvidence()
+		if m.state() != "active" || !m.remainsAfterExit() || known == byEmptyCgroup {
 			continue
 		}
-		evidence := byStopCommands
-		if m.partNames() != nil || processesOf(m.text("ControlGroup")) != nil {
-			evidence = byEmptyCgroup
-		}
-		if known := m.stopEvidence(); known != evidence && known != byEmptyCgroup {
+		if evidence := m.presentEvidence(); evidence != known && evidence != "" {
 			_ = writeRunFile(evidencePath(m.name), evidence) // The next monitor tries again.
 		}
 	}
+}
+
+// presentEvidence returns "" while the start command of an active unit runs, which may be a server or not.
+func (m member) presentEvidence() string {
+	commandRuns := m.properties["MainPID"] != uint32(0) && m.text("Type") != "forking"
+	switch {
+	case m.engine() != "":
+		return byStopCommands
+	case commandRuns:
+		return ""
+	case processesOf(m.text("ControlGroup")) != nil:
+		return byEmptyCgroup
+	}
+	return byStopCommands
 }
 
 func (s service) forgetStopEvidence() {
@@ -63,7 +75,7 @@ func (m member) failedAfterStart() bool {
 // need not have been the cluster's own.
 func (s service) unprovenStop() string {
 	for _, m := range s {
-		if m.failedAfterStart() && m.stopEvidence() == byStopCommands {
+		if m.remainsAfterExit() && m.failedAfterStart() && m.stopEvidence() == byStopCommands {
 			return fmt.Sprintf("the stop command of %s has failed (%s), so what it has started may still run; "+
 				"end that, and run 'systemctl reset-failed %[1]s'", m.name, m.text("Result"))
 		}

@@ -38,7 +38,7 @@ func isJob(property any) bool {
 }
 
 func (m member) isWrapper() bool {
-	return strings.HasSuffix(m.name, ".target") || m.text("Type") == "oneshot" && m.properties["RemainAfterExit"] == true
+	return strings.HasSuffix(m.name, ".target") || m.text("Type") == "oneshot" && m.remainsAfterExit()
 }
 
 // isTask reports whether the unit ends when its command does.

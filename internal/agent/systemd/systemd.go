@@ -169,6 +169,11 @@ func (a *Agent) start(ctx context.Context, op event.Operation, unit string) even
 	}
 	reclaim(unit)
 	s.forgetStopEvidence()
+	for _, m := range s {
+		if err := a.removeEmptyStart(ctx, m.name); err != nil {
+			return failed(err)
+		}
+	}
 	if err := a.hold(unit); err != nil {
 		return failed(err)
 	}
@@ -190,7 +195,7 @@ func (a *Agent) start(ctx context.Context, op event.Operation, unit string) even
 	if result.Code != cluster.CodeOK {
 		return result
 	}
-	if len(s) > 1 || s[0].properties["RemainAfterExit"] == true {
+	if len(s) > 1 || s[0].remainsAfterExit() {
 		if s, err = a.settled(ctx, unit); err != nil {
 			return failed(err)
 		}
@@ -257,6 +262,14 @@ func (a *Agent) stop(ctx context.Context, op event.Operation, unit string) event
 		}
 		if result := a.stopUnit(ctx, m); result.Code != cluster.CodeOK {
 			return result
+		}
+	}
+	for _, m := range s {
+		if !m.skipsStopCommands() {
+			continue
+		}
+		if err := a.undoFailedStart(ctx, m); err != nil {
+			return failed(err)
 		}
 	}
 	return a.confirmStop(ctx, s)
