@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"slices"
 
 	"linuxha/internal/cluster"
 )
@@ -32,35 +33,58 @@ ExecStart=/bin/true
 ExecStartPost=
 `
 
+// hasEmptyStart reports whether that drop-in is on the disk or in effect. Outside a stop, this means that a
+// daemon has died during undoFailedStart. The unit may then be active although it runs nothing.
+func (m member) hasEmptyStart() bool {
+	path := emptyStartPath(m.name)
+	return checkExists(path) == nil || slices.Contains(names(m.properties, "DropInPaths"), path)
+}
+
 // skipsStopCommands reports whether a unit's start was left incomplete, and its cgroup cannot show what runs.
 func (m member) skipsStopCommands() bool {
 	stops, _ := m.properties["ExecStop"].([][]any)
 	if !m.remainsAfterExit() || len(stops) == 0 || m.stopEvidence() == byEmptyCgroup {
 		return false
 	}
-	commandFailed := m.properties["ExecMainStatus"] != int32(0)
-	startFailed := m.state() == "failed" && (!m.failedAfterStart() || commandFailed)
+	stopCommandsRan, _ := m.commandResults("ExecStop")
+	crashed := m.commandFailed() && !stopCommandsRan
+	startFailed := m.state() == "failed" && (!m.failedAfterStart() || crashed)
 	return startFailed || m.state() == "activating"
 }
 
-// undoFailedStart runs the stop commands of a stopped unit. m is the unit before its stop. Their result
-// counts only if the unit is known to work outside its cgroup: the script of an ordinary server often
-// fails if there is nothing to stop, and that must not fence the host.
+// pendingStop returns why a service needs a stop although it may look running or stopped, or "".
+func (s service) pendingStop() string {
+	for _, m := range s {
+		failedAfterWork := m.state() == "failed" && m.stopEvidence() == byStopCommands
+		if m.hasEmptyStart() || failedAfterWork && m.skipsStopCommands() {
+			return fmt.Sprintf("unit %s has failed, and its stop is incomplete", m.name)
+		}
+	}
+	return ""
+}
+
+// undoFailedStart runs the stop commands of a stopped unit. m is the unit before its stop. confirmStop
+// counts their failure only if the unit had been active, or if they time out. Whatever has failed the start,
+// such as a missing file, usually fails them too, and that must not fence the host.
 func (a *Agent) undoFailedStart(ctx context.Context, m member) error {
-	resultCounts := m.stopEvidence() == byStopCommands || m.engine() != ""
-	if resultCounts {
+	// A unit that an earlier daemon has left active has just run its stop commands.
+	wasActivated := m.runs() || a.startEmpty(ctx, m.name) == nil
+	if result := a.stopUnit(ctx, m); result.Code != cluster.CodeOK {
+		return errors.New(result.Reason)
+	}
+	stopped, err := a.properties(ctx, m.name)
+	if err != nil {
+		return err
+	}
+	if wasActivated && stopped["Result"] == "timeout" {
 		if err := writeRunFile(evidencePath(m.name), byStopCommands); err != nil {
 			return err
 		}
 	}
-	err := a.startEmpty(ctx, m.name)
-	if result := a.stopUnit(ctx, m); result.Code != cluster.CodeOK {
-		return errors.New(result.Reason)
+	if err := removeIfExists(emptyStartPath(m.name)); err != nil {
+		return err
 	}
-	if err != nil && resultCounts {
-		return fmt.Errorf("run the stop commands of %s after its failed start: %w", m.name, err)
-	}
-	return nil
+	return a.reload(ctx)
 }
 
 // startEmpty makes a unit active without running its commands, or starting another unit.
@@ -68,21 +92,9 @@ func (a *Agent) startEmpty(ctx context.Context, unit string) error {
 	if err := writeRunFile(emptyStartPath(unit), emptyStartText); err != nil {
 		return err
 	}
-	err := a.reload(ctx)
-	if err == nil {
-		a.resetFailed(ctx, unit)
-		err = a.loadJob(ctx, "start", unit, queueUnorderedStart)
-	}
-	return errors.Join(err, a.removeEmptyStart(ctx, unit))
-}
-
-// removeEmptyStart also precedes each start, in case a daemon was killed during startEmpty.
-func (a *Agent) removeEmptyStart(ctx context.Context, unit string) error {
-	if checkExists(emptyStartPath(unit)) != nil {
-		return nil
-	}
-	if err := removeIfExists(emptyStartPath(unit)); err != nil {
+	if err := a.reload(ctx); err != nil {
 		return err
 	}
-	return a.reload(ctx)
+	a.resetFailed(ctx, unit)
+	return a.loadJob(ctx, "start", unit, queueUnorderedStart)
 }

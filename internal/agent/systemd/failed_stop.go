@@ -6,6 +6,9 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"time"
+
+	"golang.org/x/sys/unix"
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
@@ -31,31 +34,39 @@ func (m member) remainsAfterExit() bool { return m.properties["RemainAfterExit"]
 
 // noteStopEvidence looks at the units that systemd keeps active after their command has exited. A unit
 // that has left a process in its cgroup is judged by that until its next start, because the stop script
-// of a server that has died often fails.
-func (s service) noteStopEvidence() {
+// of a server that has died often fails. A command that has run for longer than startTime is a server.
+func (s service) noteStopEvidence(startTime time.Duration) {
 	for _, m := range s {
 		known := m.stopEvidence()
-		if m.state() != "active" || !m.remainsAfterExit() || known == byEmptyCgroup {
+		if m.state() != "active" || !m.remainsAfterExit() || m.hasEmptyStart() || known == byEmptyCgroup {
 			continue
 		}
-		if evidence := m.presentEvidence(); evidence != known && evidence != "" {
+		if evidence := m.presentEvidence(startTime); evidence != known && evidence != "" {
 			_ = writeRunFile(evidencePath(m.name), evidence) // The next monitor tries again.
 		}
 	}
 }
 
-// presentEvidence returns "" while the start command of an active unit runs, which may be a server or not.
-func (m member) presentEvidence() string {
+// presentEvidence returns "" while the command of an active unit may still fail, or detach its work.
+func (m member) presentEvidence(startTime time.Duration) string {
 	commandRuns := m.properties["MainPID"] != uint32(0) && m.text("Type") != "forking"
 	switch {
+	case commandRuns && m.commandAge() < startTime:
+		return ""
 	case m.engine() != "":
 		return byStopCommands
-	case commandRuns:
-		return ""
-	case processesOf(m.text("ControlGroup")) != nil:
+	case commandRuns || processesOf(m.text("ControlGroup")) != nil:
 		return byEmptyCgroup
 	}
 	return byStopCommands
+}
+
+// commandAge returns the time since the start of a unit's main process.
+func (m member) commandAge() time.Duration {
+	var now unix.Timespec
+	_ = unix.ClockGettime(unix.CLOCK_MONOTONIC, &now) // Linux always has this clock.
+	began, _ := m.properties["ExecMainStartTimestampMonotonic"].(uint64)
+	return time.Duration(now.Nano()) - time.Duration(began)*time.Microsecond
 }
 
 func (s service) forgetStopEvidence() {
@@ -71,11 +82,39 @@ func (m member) failedAfterStart() bool {
 	return m.state() == "failed" && becameActive >= startBegan
 }
 
+// commandResults reports whether any command of a setting such as ExecStop has ended since the unit's
+// start, and whether one has failed. systemd forgets both at a daemon-reload.
+func (m member) commandResults(setting string) (anyEnded, anyFailed bool) {
+	const mayFail, code, status = 2, 8, 9 // These are positions in systemd's description of a command.
+	commands, _ := m.properties[setting].([][]any)
+	for _, c := range commands {
+		if len(c) > status && c[code] != int32(0) {
+			anyEnded = true
+			anyFailed = anyFailed || c[status] != int32(0) && c[mayFail] != true
+		}
+	}
+	return anyEnded, anyFailed
+}
+
+// stopCommandsFailed reports whether a unit has failed because of its stop commands. It also fails if its
+// main process ends badly, as 'docker run' does after a successful 'docker stop'.
+func (m member) stopCommandsFailed() bool {
+	_, stopFailed := m.commandResults("ExecStop")
+	_, cleanupFailed := m.commandResults("ExecStopPost")
+	mainIsTheCause := m.commandFailed()
+	if m.text("Result") == "timeout" {
+		mainIsTheCause = m.properties["ExecMainStatus"] == int32(unix.SIGKILL)
+	}
+	return m.failedAfterStart() && (stopFailed || cleanupFailed || !mainIsTheCause)
+}
+
+func (m member) commandFailed() bool { return m.properties["ExecMainStatus"] != int32(0) }
+
 // unprovenStop returns why something that a stopped service has started may still run, or "". The stop
 // need not have been the cluster's own.
 func (s service) unprovenStop() string {
 	for _, m := range s {
-		if m.remainsAfterExit() && m.failedAfterStart() && m.stopEvidence() == byStopCommands {
+		if m.remainsAfterExit() && m.stopCommandsFailed() && m.stopEvidence() == byStopCommands {
 			return fmt.Sprintf("the stop command of %s has failed (%s), so what it has started may still run; "+
 				"end that, and run 'systemctl reset-failed %[1]s'", m.name, m.text("Result"))
 		}

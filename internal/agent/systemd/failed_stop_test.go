@@ -8,7 +8,17 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
 )
+
+// monitorEvery runs a recurring monitor once, and expects the unit to be active.
+func (h *host) monitorEvery(unit string, interval time.Duration) {
+	h.Helper()
+	op := event.Operation{Name: unit, Agent: cluster.Agent{Class: "systemd", Type: unit}, Action: "monitor", Interval: interval}
+	if r := h.agent.Run(h.Context(), op); r.Code != cluster.CodeOK {
+		h.Errorf("monitor %s: %+v", unit, r)
+	}
+}
 
 // testFailedStop runs under the systemd of TestUnits.
 func testFailedStop(t *testing.T) {
@@ -64,10 +74,77 @@ func testFailedStop(t *testing.T) {
 
 	// The start of this unit ends while its command still runs.
 	h.expect("simple", "start", cluster.CodeOK)
+	h.monitorEvery("simple", time.Minute)
 	h.must(os.WriteFile("/run/detached", nil, 0o644))
 	h.until("the command has exited", func() bool { return processesOf("/system.slice/simple.service") == nil })
 	h.expect("simple", "monitor", cluster.CodeOK)
 	h.expect("simple", "stop", cluster.CodeError)
+}
+
+// testForegroundCommand runs under the systemd of TestUnits. Its docker runs until the file /run/front/NAME
+// is removed, and then exits with the given status.
+func testForegroundCommand(t *testing.T) {
+	const remains = "[Service]\nRemainAfterExit=yes\nWorkingDirectory=/run/front\n"
+	const docker = "#!/bin/sh\ntouch $1\nwhile test -e $1; do sleep 0.05; done\nexit $2\n"
+	h := newHost(t, map[string]string{
+		"attached.service": remains + "ExecStart=/opt/front/docker %N 143\nExecStop=/bin/rm %N\nExecStop=/bin/sleep 0.5\n",
+		"refusing.service": remains + "ExecStart=/opt/front/docker %N 143\nExecStop=/bin/false\n",
+		"detached.service": remains + "ExecStart=/opt/front/docker %N 0\nExecStop=/bin/false\n",
+		"mistyped.service": remains + "ExecStart=/opt/front/docker %N 1\nExecStop=/bin/false\n",
+		"plain.service":    remains + "ExecStart=/bin/sh /opt/front/docker %N 0\nExecStop=/bin/kill $MAINPID\n",
+	})
+	h.must(errors.Join(os.Mkdir("/run/front", 0o755), os.Mkdir("/opt/front", 0o755)))
+	h.must(os.WriteFile("/opt/front/docker", []byte(docker), 0o755))
+	start := func(unit string, interval time.Duration) {
+		t.Helper()
+		h.expect(unit, "start", cluster.CodeOK)
+		h.until("the command runs", func() bool { return checkExists("/run/front/"+unit) == nil })
+		h.monitorEvery(unit, interval)
+	}
+	end := func(unit string) {
+		t.Helper()
+		h.must(os.Remove("/run/front/" + unit))
+		h.until("the command has exited", func() bool {
+			s, err := h.agent.withParts(t.Context(), Unit(unit))
+			return err == nil && s[0].properties["MainPID"] == uint32(0) && !s.changing()
+		})
+	}
+	const outlasted = time.Microsecond
+
+	start("attached", outlasted)
+	h.expect("attached", "stop", cluster.CodeOK)
+	h.expect("attached", "monitor", cluster.CodeNotRunning)
+	start("attached", outlasted)
+	h.systemctl("stop", "attached")
+	h.expect("attached", "stop", cluster.CodeOK)
+
+	// The client is killed, and its container remains.
+	start("attached", outlasted)
+	h.kill("attached", "KILL")
+	h.expect("attached", "monitor", cluster.CodeError)
+	h.expect("attached", "stop", cluster.CodeOK)
+	if checkExists("/run/front/attached") == nil {
+		t.Error("the container still runs")
+	}
+
+	start("refusing", time.Minute)
+	h.expect("refusing", "stop", cluster.CodeError)
+	h.systemctl("daemon-reload")
+	h.expect("refusing", "monitor", cluster.CodeError)
+	h.expect("refusing", "stop", cluster.CodeError)
+
+	start("detached", outlasted)
+	end("detached")
+	h.expect("detached", "stop", cluster.CodeError)
+
+	start("mistyped", time.Minute)
+	end("mistyped")
+	h.expect("mistyped", "stop", cluster.CodeOK)
+
+	start("plain", outlasted)
+	end("plain")
+	h.monitorEvery("plain", time.Minute)
+	h.expect("plain", "stop", cluster.CodeOK)
 }
 
 // testFailedStart runs under the systemd of TestUnits. The file /run/outside/NAME stands for a container.
@@ -78,6 +155,8 @@ func testFailedStart(t *testing.T) {
 		"half.service":     outside + "ExecStart=/bin/test ! -e broken\n" + down,
 		"compose.service":  outside + "ExecStart=/run/outside/docker\n" + down,
 		"unending.service": outside + "ExecStart=/bin/sleep 600\n" + down,
+		"homeless.service": outside + "ExecStart=/run/outside/docker\nWorkingDirectory=/missing\n" + down,
+		"stuck.service":    outside + "ExecStart=/bin/false\nExecStop=/bin/sleep 600\nTimeoutStopSec=100ms\n",
 		"ordinary.service": wrapper + "ExecStart=/bin/false\nExecStop=/bin/false\n",
 	})
 	expectEnded := func(unit string) {
@@ -101,8 +180,25 @@ func testFailedStart(t *testing.T) {
 	h.until("its start has begun", func() bool { return checkExists("/run/outside/unending") == nil })
 	expectEnded("unending")
 
-	h.expect("ordinary", "start", cluster.CodeError)
-	h.expect("ordinary", "stop", cluster.CodeOK)
+	for unit, want := range map[string]int{"ordinary": cluster.CodeOK, "homeless": cluster.CodeOK, "stuck": cluster.CodeError} {
+		h.expect(unit, "start", cluster.CodeError)
+		h.expect(unit, "stop", want)
+	}
+	h.expect("stuck", "monitor", cluster.CodeError)
+
+	// A daemon dies after each of these steps of a stop.
+	for _, interrupt := range []func(unit string) error{
+		func(unit string) error { return writeRunFile(emptyStartPath(unit), emptyStartText) },
+		func(unit string) error { return h.agent.startEmpty(t.Context(), unit) },
+	} {
+		for _, unit := range []string{"half", "ordinary"} {
+			h.expect(unit, "start", cluster.CodeError)
+			h.must(interrupt(Unit(unit)))
+			h.expect(unit, "monitor", cluster.CodeError)
+			expectEnded(unit)
+			h.expect(unit, "monitor", cluster.CodeNotRunning)
+		}
+	}
 
 	// A typing error fails both commands, also in a restart by hand.
 	h.must(os.Remove("/run/outside/broken"))
@@ -113,5 +209,5 @@ func testFailedStart(t *testing.T) {
 	}
 	h.expect("half", "stop", cluster.CodeError)
 	h.expect("compose", "start", cluster.CodeError)
-	h.expect("compose", "stop", cluster.CodeError)
+	h.expect("compose", "stop", cluster.CodeOK) // It has never been active.
 }

@@ -3,6 +3,7 @@
 package systemd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -169,11 +170,6 @@ func (a *Agent) start(ctx context.Context, op event.Operation, unit string) even
 	}
 	reclaim(unit)
 	s.forgetStopEvidence()
-	for _, m := range s {
-		if err := a.removeEmptyStart(ctx, m.name); err != nil {
-			return failed(err)
-		}
-	}
 	if err := a.hold(unit); err != nil {
 		return failed(err)
 	}
@@ -199,7 +195,7 @@ func (a *Agent) start(ctx context.Context, op event.Operation, unit string) even
 		if s, err = a.settled(ctx, unit); err != nil {
 			return failed(err)
 		}
-		s.noteStopEvidence()
+		s.noteStopEvidence(unlimited)
 	}
 	if len(s) > 1 && s.hasFailed() { // a wrapper's job succeeds even if those of its parts fail
 		return event.Result{Code: cluster.CodeError, Reason: s.fault()}
@@ -246,7 +242,7 @@ func (a *Agent) stop(ctx context.Context, op event.Operation, unit string) event
 	}
 	a.noteTimers(op.Resource, s)
 	s.forgetParts()
-	s.noteStopEvidence()
+	s.noteStopEvidence(0)
 	// The drop-in goes first: at a shutdown, a unit that has it could not stop until the
 	// daemon has ended, which waits for the unit.
 	if err := errors.Join(a.unhold(unit), a.removeDropIn(ctx, unit)); err != nil {
@@ -265,7 +261,7 @@ func (a *Agent) stop(ctx context.Context, op event.Operation, unit string) event
 		}
 	}
 	for _, m := range s {
-		if !m.skipsStopCommands() {
+		if !m.skipsStopCommands() && !m.hasEmptyStart() {
 			continue
 		}
 		if err := a.undoFailedStart(ctx, m); err != nil {
@@ -317,11 +313,12 @@ func (a *Agent) monitor(ctx context.Context, op event.Operation, unit string) ev
 	}
 	a.noteTimers(op.Resource, s)
 	a.endUpgrade(op.Resource, unit)
-	if !s.hasFailed() {
+	pending := s.pendingStop()
+	if !s.hasFailed() && pending == "" {
 		return a.foundRunning(ctx, op, s)
 	}
 	a.watch(op.Name, nil)
-	if why := s.unprovenStop(); why != "" {
+	if why := cmp.Or(s.unprovenStop(), pending); why != "" {
 		return event.Result{Code: cluster.CodeError, Reason: why}
 	}
 	if op.Interval == 0 && !s.partlyRuns() { // no stop follows such a probe
@@ -350,7 +347,7 @@ func (a *Agent) foundRunning(ctx context.Context, op event.Operation, s service)
 	a.watch(op.Name, s)
 	a.noteProcesses(op.Resource, s)
 	s.noteRunningParts()
-	s.noteStopEvidence()
+	s.noteStopEvidence(cmp.Or(op.Interval, unlimited)) // The first recurring monitor directly follows the start.
 	if fault := s.fault(); fault != "" {
 		return event.Result{Code: cluster.CodeDegraded, Reason: fault + "; start or disable it"}
 	}

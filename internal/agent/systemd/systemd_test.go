@@ -276,6 +276,7 @@ func testUnits(t *testing.T) {
 	t.Run("timeouts", testTimeouts)
 	t.Run("remaining processes", testRemainingProcesses)
 	t.Run("failed stop", testFailedStop)
+	t.Run("foreground command", testForegroundCommand)
 	t.Run("failed start", testFailedStart)
 	t.Run("failed requirement", testFailedRequirement)
 	t.Run("end after a reload", testEndAfterReload)
