@@ -166,7 +166,6 @@ func (r *Runner) open(gone bool) (err error) {
 		IsResource: r.ConfiguresUnit,
 
 		LastTimerRuns: func(id string) cluster.TimerRuns { return cluster.LastTimerRuns(r.host.State(), id) },
-		IsPlannedStop: r.isRequestedStop,
 	})
 	r.timers = &timerReporter{daemon: r.host.Daemon, systemd: r.systemd}
 	if o.Checks != nil {

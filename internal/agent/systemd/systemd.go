@@ -31,8 +31,6 @@ type Options struct {
 
 	// LastTimerRuns returns when the timers of a resource have last run on any node. It may be nil.
 	LastTimerRuns func(resource string) cluster.TimerRuns
-	// IsPlannedStop reports whether a stop may take its time: it is no recovery, and the node has quorum. It may be nil.
-	IsPlannedStop func(event.Operation) bool
 }
 
 // Agent runs the operations of class systemd. It connects when it is first needed.
@@ -252,10 +250,8 @@ func (a *Agent) stop(ctx context.Context, op event.Operation, unit string) event
 	if err != nil {
 		return failed(err)
 	}
+	a.withdrawRuns(ctx, family)
 	for _, m := range family {
-		if s.isJobOfTimer(m) {
-			a.awaitJobOfTimer(ctx, op, m)
-		}
 		if result := a.stopUnit(ctx, m); result.Code != cluster.CodeOK {
 			return result
 		}

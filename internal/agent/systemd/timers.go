@@ -1,7 +1,6 @@
 package systemd
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,8 +12,6 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/core/event"
-	"linuxha/internal/host/cadence"
 )
 
 // A timer with Persistent=true starts its job at once if that was due since its last run. systemd takes the
@@ -100,29 +97,25 @@ func advanceStamp(path string, ran time.Time) error {
 	return os.Chtimes(path, ran, ran)
 }
 
-// awaitJobOfTimer lets a run end by itself in a planned stop, because the next node will not repeat it.
-// It waits for at most the job's TimeoutStopSec, and leaves half of the time for the stop itself.
-func (a *Agent) awaitJobOfTimer(ctx context.Context, op event.Operation, job member) {
-	timeout := timeoutsOf(job.properties)["stop"]
-	limit := cmp.Or(timeout.Step, timeout.Default)
-	if deadline, bounded := ctx.Deadline(); bounded {
-		limit = min(limit, time.Until(deadline)/2)
-	}
-	ctx, cancel := context.WithTimeout(ctx, limit)
-	defer cancel()
-	for a.o.IsPlannedStop != nil && a.o.IsPlannedStop(op) {
-		properties, err := a.properties(ctx, job.name)
-		job.properties = properties
-		hasEnded := job.stopped() && !job.changing() || job.text("SubState") == "exited"
-		if err != nil || hasEnded || !cadence.Sleep(ctx, pollPause) {
-			return
+// withdrawnRun is the stamp of a timer whose last run was interrupted. It lies before any real run, so the
+// next start finds the job overdue. systemd would take the year 1970 for no stamp.
+var withdrawnRun = time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)
+
+// withdrawRuns takes back the stamps of the runs that the stop of a family is about to interrupt.
+// A failure only loses the run, which must not fail the stop and fence the host.
+func (a *Agent) withdrawRuns(ctx context.Context, family []member) {
+	for _, m := range family {
+		isPersistentTimer := isTimer(m.name) && m.properties["Persistent"] == true
+		endsItsJob := slices.Contains(namesOf(family), m.text("Unit"))
+		if isPersistentTimer && endsItsJob && a.isInRun(ctx, m) {
+			_ = os.Chtimes(stampPath(m.name), withdrawnRun, withdrawnRun)
 		}
 	}
 }
 
-// isJobOfTimer reports whether a timer among the units of a service starts m.
-func (s service) isJobOfTimer(m member) bool {
-	return slices.ContainsFunc(s, func(timer member) bool {
-		return isTimer(timer.name) && slices.Contains(names(timer.properties, "Triggers"), m.name)
-	})
+// isInRun reports whether a timer has started its job, and that has not ended. A job that was started by
+// hand leaves the timer waiting, and one with RemainAfterExit keeps it running after its end.
+func (a *Agent) isInRun(ctx context.Context, timer member) bool {
+	units, _ := a.load(ctx, []string{timer.name, timer.text("Unit")}) // The stop meets the same error.
+	return len(units) == 2 && units[0].text("SubState") == "running" && units[1].text("SubState") != "exited"
 }

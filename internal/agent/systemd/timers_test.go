@@ -55,21 +55,52 @@ func testTimerRuns(t *testing.T) {
 
 // testRunningJob runs under the systemd of TestUnits.
 func testRunningJob(t *testing.T) {
-	const timer = "[Timer]\nOnActiveSec=1h\n"
+	const yearly = "[Timer]\nOnCalendar=yearly\nAccuracySec=1ms\nPersistent=true\n"
 	h := newHost(t, map[string]string{
-		"bill.timer": timer, "backup.timer": timer,
-		// This job ends only after the stop of its timer.
-		"bill.service":   "[Service]\nType=oneshot\nExecStart=/bin/sh -c 'while systemctl is-active bill.timer; do sleep 0.1; done; sleep 1; touch /run/billed'\n",
-		"backup.service": server + "TimeoutStopSec=500ms\n",
+		"bill.timer": yearly, "bill.service": task + "ExecStart=/bin/sh -c 'touch /run/billing; test -e /run/quick || sleep 600'\n",
+		"once.timer": yearly, "once.service": wrapper,
 	})
-	h.agent.o.IsPlannedStop = func(event.Operation) bool { return true }
-	for _, job := range []string{"bill", "backup"} {
-		h.expect(job+".timer", "start", cluster.CodeOK)
-		h.systemctl("start", "--no-block", job)
-		h.expect(job+".timer", "stop", cluster.CodeOK)
-		h.expectStopped(true, job)
+	longAgo := time.Date(2001, 1, 1, 0, 0, 0, 0, time.UTC)
+	awaitState := func(unit, want string) {
+		t.Helper()
+		h.until(unit+" is "+want, func() bool {
+			state, _ := h.agent.property(t.Context(), unit, "SubState")
+			return state == want
+		})
 	}
-	h.must(checkExists("/run/billed"))
+	awaitRun := func() {
+		t.Helper()
+		h.until("the job runs", func() bool { return os.Remove("/run/billing") == nil })
+	}
+	expectStop := func(timer string, runCounts bool) {
+		t.Helper()
+		h.expect(timer, "stop", cluster.CodeOK)
+		if ran := h.agent.TimerRuns()[""][timer]; ran.IsZero() || ran.After(longAgo) != runCounts {
+			t.Errorf("%s reports the run %v", timer, ran)
+		}
+	}
+	h.must(advanceStamp(stampPath("bill.timer"), longAgo))
+	h.expect("bill.timer", "start", cluster.CodeOK)
+	awaitRun()
+	expectStop("bill.timer", false)
+	h.expectStopped(true, "bill")
+
+	// The next start makes the run up.
+	h.must(os.WriteFile("/run/quick", nil, 0o644))
+	h.expect("bill.timer", "start", cluster.CodeOK)
+	awaitRun()
+	awaitState("bill.timer", "waiting")
+
+	// A job that was started by hand is no run of the timer.
+	h.must(os.Remove("/run/quick"))
+	h.systemctl("start", "--no-block", "bill")
+	awaitRun()
+	expectStop("bill.timer", true)
+
+	h.must(advanceStamp(stampPath("once.timer"), longAgo))
+	h.expect("once.timer", "start", cluster.CodeOK)
+	awaitState("once.service", "exited")
+	expectStop("once.timer", true)
 }
 
 func TestAStampOnlyAdvancesAndStaysInThePast(t *testing.T) {

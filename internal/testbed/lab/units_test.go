@@ -209,11 +209,26 @@ systemctl daemon-reload; `+forget)
 		}
 	}
 	lastRun := u.on("host1", "stat -c %y "+stamp)
-	u.on("host1", `printf '[Service]\nType=oneshot\nExecStart=/bin/sh -c "while systemctl is-active invoices.timer; do sleep 0.1; done; sleep 2; touch /root/ended"\n' >/run/job
-cp /etc/systemd/system/invoices.service /root; cp /run/job /etc/systemd/system/invoices.service
-systemctl daemon-reload; systemctl start --no-block invoices.service
-ha resource move invoices host2; ha wait; ha resource clear invoices; test -e /root/ended
-cp /root/invoices.service /etc/systemd/system; systemctl daemon-reload`)
+	u.on("host1", "ha wait; ha resource move invoices host2; ha wait")
+	expectLastRun("host2", lastRun)
+
+	t.Log("a run that a move interrupts is made up")
+	u.on("host1", forget)
+	u.on("host2", `cp /etc/systemd/system/invoices.service /root
+printf '[Service]\nType=oneshot\nExecStart=/bin/sleep 600\n' >/etc/systemd/system/invoices.service
+systemctl daemon-reload; ha resource stop invoices; ha wait; `+forget)
+	awaitReport := func(condition string) {
+		t.Helper()
+		u.await("host1", "curl -s --unix-socket /run/ha/ha.sock http://localhost/v1/state >/run/state && "+condition)
+	}
+	awaitReport(`test "$(grep -o 2001-01-01T /run/state | wc -l)" -ge 2`)
+	u.on("host2", "ha resource start invoices; ha wait")
+	u.await("host2", "systemctl is-active invoices.service | grep activating")
+	awaitReport("grep -F " + strings.TrimRight(u.on("host2", "date -u -r "+stamp+" +%FT%T.%N"), "0") + "Z /run/state")
+	u.on("host2", "ha resource move invoices host1; ha wait; cp /root/invoices.service /etc/systemd/system; systemctl daemon-reload")
+	u.await("host1", "rm /root/ran")
+	lastRun = u.on("host1", "stat -c %y "+stamp)
+	u.on("host1", "ha resource move invoices host2; ha wait; ha resource clear invoices")
 	expectLastRun("host2", lastRun)
 
 	t.Log("a run just before the stop counts, also on a node that leaves")
