@@ -30,7 +30,7 @@ type encryptor struct {
 
 	// These belong to the loop.
 	offeredAt time.Time
-	keyEpoch  [32]byte // of the last offer; zero if a new key is due
+	keyEpoch  [32]byte // of the last key that has reached the peer; zero if a new key is due
 	port      uint16   // 0 while this node has no copy
 
 	mu        sync.Mutex
@@ -232,21 +232,24 @@ func (e *encryptor) currentEpoch() [32]byte {
 	return [32]byte{}
 }
 
+// send changes the key and probes with it. After a failure, a new key stays due.
 func (e *encryptor) send(ctx context.Context, offer keyOffer, peer string) error {
 	epoch := e.currentEpoch()
+	e.keyEpoch = [32]byte{}
 	if err := offer.send(ctx, e.in.host, peer, e.in.id); err != nil {
 		return err
 	}
-	e.offeredAt, e.keyEpoch = time.Now(), epoch
+	e.offeredAt = time.Now()
+	if err := offer.probe(ctx, e.in.host, peer); err != nil {
+		return err
+	}
+	e.keyEpoch = epoch
 	return nil
 }
 
 // try finds out whether ESP reaches the peer of a volume that is not encrypted yet, and acts on that.
 func (e *encryptor) try(ctx context.Context, offer keyOffer, peer string) error {
 	err := e.send(ctx, offer, peer)
-	if err == nil {
-		err = offer.probe(ctx, e.in.host, peer)
-	}
 	if errors.As(err, new(noAnswer)) {
 		return err
 	}

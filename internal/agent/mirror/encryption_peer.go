@@ -19,9 +19,10 @@ import (
 // This file has what the two nodes of a volume ask each other about ESP, over the cluster's TLS.
 
 const (
-	// probeAttempts allows for lost packets, and arrivalTime is how long the peer waits for each one.
-	probeAttempts = 4
-	arrivalTime   = 500 * time.Millisecond
+	// probeAttempts allows for lost packets, and for those that discover the path's MTU.
+	probeAttempts = 5
+	// arrivalTime is how long the peer waits for each one.
+	arrivalTime = 500 * time.Millisecond
 	// trialKeyLifetime lets the kernel clean up after the test of a volume that is never created.
 	trialKeyLifetime = time.Minute
 )
@@ -49,19 +50,41 @@ func (o keyOffer) send(ctx context.Context, host plugin.Host, peer, id string) e
 	return nil
 }
 
-// probe fails unless a packet with the key reaches the peer.
+// probe fails unless a packet with the key reaches the peer, which then deletes the former keys. The packet
+// has the full size, because a tunnel that relies on clamping TCP's MSS cannot do that inside ESP.
 func (o keyOffer) probe(ctx context.Context, host plugin.Host, peer string) error {
+	fullArrives, err := o.arrives(ctx, host, peer, esp.Full)
+	if err != nil || fullArrives {
+		return err
+	}
+	smallArrives, err := o.arrives(ctx, host, peer, esp.Small)
+	if err != nil {
+		return err
+	}
+	if !smallArrives {
+		return fmt.Errorf("%s does not pass from %s to %s", volume.ESPName, host.Node, peer)
+	}
+	mtu, err := o.Path.MTU()
+	if err != nil {
+		return fmt.Errorf("on %s: %w", host.Node, err)
+	}
+	return fmt.Errorf("%s passes from %s to %s, but not at the MTU of %d bytes; lower the MTU to that of the path",
+		volume.ESPName, host.Node, peer, mtu)
+}
+
+// arrives sends packets of one size until the peer has received one with the key.
+func (o keyOffer) arrives(ctx context.Context, host plugin.Host, peer string, size esp.Size) (bool, error) {
 	sent := keyOffer{Path: o.Path, Key: esp.Key{ID: o.Key.ID}}
 	for range probeAttempts {
-		if err := o.Path.Probe(ctx); err != nil {
-			return fmt.Errorf("on %s: %w", host.Node, err)
+		if err := o.Path.Probe(size); err != nil {
+			return false, fmt.Errorf("on %s: %w", host.Node, err)
 		}
 		answer, err := ask(ctx, host, peer, question{About: aboutProbe, Offer: &sent})
 		if err != nil || answer.Arrived {
-			return err
+			return answer.Arrived, err
 		}
 	}
-	return fmt.Errorf("%s does not pass from %s to %s", volume.ESPName, host.Node, peer)
+	return false, nil
 }
 
 // answerOffer is the other end of send and probe. It needs no instance, because a volume is tested
@@ -78,7 +101,10 @@ func (a *Agent) answerOffer(ctx context.Context, q question) (arrived bool, err 
 			arrived, err = path.HasReceived(q.Offer.Key.ID)
 			return arrived, err
 		})
-		return arrived, err
+		if err != nil || !arrived {
+			return false, err
+		}
+		return true, path.AcceptOnly(q.Offer.Key.ID)
 	}
 	if err := path.Accept(q.Offer.Key, q.Offer.InUse); err != nil {
 		return false, err

@@ -6,14 +6,9 @@
 package esp
 
 import (
-	"context"
 	"errors"
-	"fmt"
-	"net"
 	"net/netip"
-	"time"
 
-	"github.com/vishvananda/netlink"
 	"golang.org/x/sys/unix"
 )
 
@@ -44,36 +39,4 @@ func Remove(port uint16) error {
 		return nil
 	}
 	return errors.Join(err, deleteStates(states))
-}
-
-// probeTime is how long a probe waits for an answer. It needs none, but its packet may have to wait for ARP.
-const probeTime = 300 * time.Millisecond
-
-// Probe sends a packet with the current key, and leaves all other connections as they are. HasReceived
-// shows on the peer whether it has arrived. The packet opens a TCP connection to the port, so that a
-// firewall treats it as it would treat the real ones.
-func (p Path) Probe(ctx context.Context) error {
-	source, err := freePort(p.Own)
-	if err != nil {
-		return err
-	}
-	target := netip.AddrPortFrom(p.Peer, p.Port)
-	policy := p.policy(selector{netlink.XFRM_DIR_OUT, host(p.Own), host(p.Peer), source.Port, int(p.Port)})
-	if err := netlink.XfrmPolicyUpdate(policy); err != nil {
-		return fmt.Errorf("add an IPsec policy: %w", err)
-	}
-	dialer := net.Dialer{LocalAddr: source, Timeout: probeTime}
-	if conn, err := dialer.DialContext(ctx, "tcp", target.String()); err == nil {
-		conn.Close()
-	}
-	return deletePolicy(policy)
-}
-
-func freePort(address netip.Addr) (*net.TCPAddr, error) {
-	listener, err := net.ListenTCP("tcp", net.TCPAddrFromAddrPort(netip.AddrPortFrom(address, 0)))
-	if err != nil {
-		return nil, err
-	}
-	defer listener.Close()
-	return listener.Addr().(*net.TCPAddr), nil
 }

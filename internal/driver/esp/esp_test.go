@@ -58,8 +58,11 @@ func TestRulesWithoutKeysPassNothing(t *testing.T) {
 		if err := Remove(path.Port); err != nil {
 			t.Fatal(err)
 		}
-		if err := path.Probe(t.Context()); err != nil {
-			t.Fatal(err)
+		if err := path.Probe(Full); err == nil {
+			t.Error("a probe was sent without a key")
+		}
+		if mtu, err := path.MTU(); mtu != 1500 || err != nil {
+			t.Errorf("the MTU is %d, %v", mtu, err)
 		}
 		if left, err := netlink.XfrmPolicyList(netlink.FAMILY_ALL); len(left) > 0 || err != nil {
 			t.Errorf("after the removal and a probe: %v, %v", left, err)

@@ -41,11 +41,23 @@ func NewKey() Key {
 }
 
 // Accept lets the peer send with a new key. Of its former keys, only the one with the ID inUse stays, so
-// that no packet is lost during the change.
+// that no packet is lost during the change. AcceptOnly ends the change.
 func (p Path) Accept(key Key, inUse uint32) error {
 	return p.Reversed().addKey(key, func(state netlink.XfrmState) bool {
 		return p.Reversed().isSentBy(state) && uint32(state.Spi) != inUse
 	})
+}
+
+// AcceptOnly deletes the peer's other keys. The peer must already send with this one.
+func (p Path) AcceptOnly(id uint32) error {
+	states, err := statesOf(p.Port)
+	if err != nil {
+		return err
+	}
+	return deleteStates(slices.DeleteFunc(states, func(state netlink.XfrmState) bool {
+		isFormer := p.Reversed().isSentBy(state) && uint32(state.Spi) != id
+		return !isFormer
+	}))
 }
 
 // SendWith replaces this host's key with one that the peer has accepted. It also deletes the keys of the

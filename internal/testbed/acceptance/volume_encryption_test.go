@@ -14,8 +14,18 @@ import (
 )
 
 const (
-	blockESP = "tc qdisc add dev link2 clsact; tc filter add dev link2 ingress protocol ip u32 match ip protocol 50 0xff action drop"
+	blockESP = "tc qdisc add dev link2 clsact; tc filter add dev link2 ingress priority 1 protocol ip u32 match ip protocol 50 0xff action drop"
 	admitESP = "tc qdisc delete dev link2 clsact"
+
+	// blockOnlyFullESP replaces blockESP. It drops the packets of 1472 to 1535 bytes without ICMP, like a
+	// tunnel that only clamps TCP's MSS.
+	blockOnlyFullESP = "tc filter add dev link2 ingress priority 2 protocol ip u32 match ip protocol 50 0xff match u16 0x05c0 0xffc0 at 2 action drop; " +
+		"tc filter delete dev link2 ingress priority 1"
+	fullESPIsLost = "ESP (IP protocol 50) passes from host1 to host2, but not at the MTU of 1500 bytes"
+
+	// narrowRouter makes a host a router to host2 that reports its smaller MTU by ICMP.
+	narrowRouter = `cd /proc/sys/net/ipv4; echo 1 >ip_forward; echo 0 >conf/all/send_redirects; echo 0 >conf/link2/send_redirects
+		ip route add 10.77.2.2 dev link2 mtu lock 1400`
 
 	listKeys = `ip xfrm state | grep -o 'spi 0x[0-9a-f]*' | sort`
 
@@ -82,6 +92,16 @@ func (v volumeLab) awaitEncryption(isEncrypted bool) {
 	v.takeCapture()
 }
 
+// awaitOneKeyEachWay waits until neither host accepts a key with which the other no longer sends.
+func (v volumeLab) awaitOneKeyEachWay() {
+	v.t.Helper()
+	labtest.Eventually(v.t, volumePatience, "both hosts have the same two keys", func() bool {
+		time.Sleep(time.Second)
+		keys := v.on("host1", listKeys)
+		return strings.Count(keys, "spi") == 2 && keys == v.on("host2", listKeys)
+	})
+}
+
 // connections returns how often DRBD has connected on host1.
 func (v volumeLab) connections() int {
 	console, err := os.ReadFile(v.lab.Console("host1"))
@@ -104,10 +124,17 @@ func TestVolumeEncryptionOfANewVolume(t *testing.T) {
 
 	v.on("host2", blockESP)
 	v.refuses("host1", "ha volume create data --yes", "ESP (IP protocol 50) does not pass from host1 to host2")
+	v.on("host2", blockOnlyFullESP)
+	v.refuses("host1", "ha volume create data --yes", fullESPIsLost)
 	v.expect("host1", "wipefs "+lab.DataDisk, "")
 	v.on("host2", admitESP+"\n"+logDRBDCommands)
+
+	// A smaller MTU does no harm if the hosts can discover it.
+	v.on("host3", narrowRouter)
+	v.on("host1", "ip route add 10.77.2.2 via 10.77.2.3")
 	v.create()
 	v.expectSecret("the creation")
+	v.on("host1", "ip route get 10.77.2.2 | grep 'mtu 1400'; ip route delete 10.77.2.2")
 	v.on("host1", "ha status | grep 'mirrored on host1 and host2, encrypted'")
 
 	v.eventually("host1", "systemctl is-enabled drbd-graceful-down.service | grep masked")
@@ -123,11 +150,16 @@ func TestVolumeEncryptionOfANewVolume(t *testing.T) {
 		t.Helper()
 		v.on("host1", listKeys+" >/run/keys; "+command)
 		v.eventually("host1", listKeys+" | grep -vxFf /run/keys")
+		v.awaitOneKeyEachWay()
 		v.expectSecret(command)
 	}
 	renewsKeys("systemctl kill --kill-whom=main --signal=KILL ha")
 	v.awaitMirror()
+	v.on("host2", listKeys+" >/run/keys")
 	renewsKeys("ha keys rotate --revoke-ca")
+	for _, host := range []string{"host1", "host2"} {
+		v.eventually(host, "! "+listKeys+" | grep -xFf /run/keys")
+	}
 
 	v.apply(clearVolumeConfig)
 	v.awaitEncryption(false)
@@ -144,6 +176,7 @@ func TestVolumeEncryptionOfANewVolume(t *testing.T) {
 	v.restore()
 	v.eventually("host2", "grep cs:WFConnection /proc/drbd")
 	v.eventually("host1", "ha status | grep 'TCP port 7800 and ESP'")
+	v.eventually("host1", "ha status | grep 'cannot replicate with encryption: ESP (IP protocol 50) does not pass from host2 to host1'")
 	labtest.Holds(t, 15*time.Second, "the nodes do not connect without ESP", func() bool {
 		time.Sleep(time.Second)
 		return v.connections() == connections
@@ -151,6 +184,7 @@ func TestVolumeEncryptionOfANewVolume(t *testing.T) {
 	v.on("host1", admitESP)
 	v.awaitMirror()
 	v.expectSecret("a boot behind a firewall")
+	v.eventually("host1", "! ha status | grep ESP")
 
 	v.on("host2", "ip xfrm state flush; ip xfrm policy flush")
 	v.eventually("host2", "test $(ip xfrm policy | grep -c tmpl) = 4")
@@ -166,6 +200,8 @@ func TestVolumeEncryptionOfANewVolume(t *testing.T) {
 	v.awaitMirror()
 	v.on("host1", "drbdsetup show ha-data | grep fd00:77:0:2::2")
 	v.expectSecret("a change to IPv6")
+	renewsKeys("systemctl reload ha")
+	v.eventually("host1", "! ha status | grep ESP")
 
 	// The primary writes alone only after drbdsetup has found the connection by its addresses, and ended it.
 	v.cutReplication("host2")
@@ -204,6 +240,11 @@ func TestVolumeEncryptionAfterAnUpgrade(t *testing.T) {
 		v.on(node, "date --set '+10 minutes'")
 	}
 	v.eventually("host1", `ha status | grep 'data is not encrypted: ESP (IP protocol 50) does not pass from host1 to host2'`)
+	v.takeCapture()
+	v.expectClear()
+
+	v.on("host2", blockOnlyFullESP)
+	v.eventually("host1", "ha status | grep 'data is not encrypted: "+fullESPIsLost+"'")
 	v.takeCapture()
 	v.expectClear()
 
