@@ -61,13 +61,15 @@ func TestDRBDWithoutAFencingPolicy(t *testing.T) {
 	m.on("host2", `eventually 'mountpoint /srv/data'; eventually 'ha resource move data host1'`)
 	m.on("host1", `eventually 'mountpoint /srv/data'; ha resource clear data
 		eventually "ha status --json | grep 'mirror does not fail over by itself'"
-		eventually "ha ready | grep 'mirror.* stays down'"
+		eventually "ha ready | grep 'If host1 fails now, mirror and data stay down'"
 		eventually "ha upgrade check | grep 'blocker: .* no fencing policy'"
 		eventually "! `+drbdIsFenced+`"`)
 
-	// The primary is lost before it can tell that its peer lacks a write. It boots when it is fenced, and is to stay away.
-	m.must(m.lab.Cut(lab.Cut{Host: "host1", Direction: lab.Both}))
-	m.on("host1", `echo newest >/srv/data/file`)
+	// The primary confirms a write alone, and its paused daemon cannot report that.
+	m.on("host1", `kill -STOP $(pgrep -f '^[^ ]*ha daemon')
+		drbdadm disconnect r0
+		echo newest >/srv/data/file; sync -f /srv/data`)
+	m.must(m.lab.Cut(lab.Cut{Host: "host1", Direction: lab.Both})) // it boots when it is fenced, and is to stay away
 	m.must(m.lab.Crash("host1"))
 	_, err := m.lab.Await(m.t.Context(), patience, "host1 is fenced", func(s *client.Status) bool { return s.Nodes[0].State == "offline" })
 	m.must(err)
