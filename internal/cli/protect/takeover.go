@@ -27,6 +27,10 @@ func (d *draft) chooseTakeover() error {
 		if err := d.addSoftdog(); err != nil {
 			return d.refuseUnfenced(hasDisk, err)
 		}
+	} else if d.Softdog && d.hasOnlySoftdog() {
+		if err := d.checkSoftdogGuardsTheDisk(); err != nil {
+			return err
+		}
 	}
 	switch p := d.p; {
 	case (d.Takeover == VRRP || d.unattached != nil) && !d.Stateless:
@@ -45,12 +49,10 @@ func (d *draft) chooseTakeover() error {
 // addSoftdog gives the cluster watchdogs, or returns what the administrator has to do first.
 func (d *draft) addSoftdog() error {
 	lacking := names(d.units[0].Hosts, func(h Host) bool { return !h.HasSoftdog })
-	mayBePaused := names(d.units[0].Hosts, func(h Host) bool { return h.Hypervisor != "none" })
-	hasSharedDisk := d.Data != nil && slices.ContainsFunc(d.holder().Data, d.isOnSharedDisk)
+	if err := d.checkSoftdogGuardsTheDisk(); err != nil {
+		return err
+	}
 	switch {
-	case hasSharedDisk && mayBePaused != nil:
-		return fmt.Errorf("softdog cannot guard a shared disk on %s: a virtual machine that was paused would write to it after the failover. "+
-			"Add a fence device for the hypervisor, or mirror the data with --disk", readiness.List(mayBePaused))
 	case !d.HasThirdVote:
 		return errors.New(waysToVote)
 	case d.cfg.Watchdog != nil:
@@ -64,6 +66,22 @@ func (d *draft) addSoftdog() error {
 	d.p.say("The cluster gets the kernel's software watchdog: a node that loses quorum, or whose daemon hangs for %s, resets itself.", timeout)
 	d.p.say("That does not cover a paused virtual machine, which answers its clients until the reset after it resumes.")
 	return nil
+}
+
+func (d *draft) hasOnlySoftdog() bool {
+	hasSoftdog := d.cfg.Watchdog != nil && d.cfg.Watchdog.Device == cluster.Softdog
+	return hasSoftdog && len(d.cfg.FenceDevices()) == 0
+}
+
+// checkSoftdogGuardsTheDisk takes a host for a virtual machine unless it is known to be none.
+func (d *draft) checkSoftdogGuardsTheDisk() error {
+	mayBePaused := names(d.units[0].Hosts, func(h Host) bool { return h.Hypervisor != "none" })
+	hasSharedDisk := d.Data != nil && slices.ContainsFunc(d.holder().Data, d.isOnSharedDisk)
+	if !hasSharedDisk || mayBePaused == nil {
+		return nil
+	}
+	return fmt.Errorf("softdog cannot guard a shared disk on %s: a virtual machine that was paused would write to it after the failover. "+
+		"Add a fence device for the hypervisor, or mirror the data with --disk", readiness.List(mayBePaused))
 }
 
 // isOnSharedDisk is false for data on DRBD, whose copies each belong to one node, and for data that moves to a volume.

@@ -176,5 +176,10 @@ func TestSoftdogGuardsNoSharedDiskOfAVirtualMachine(t *testing.T) {
 		u.Hosts[0].Hypervisor, u.Hosts[1].Hypervisor, u.Hosts[1].CanFence = "none", hypervisor, false
 		_, got := propose(t, r, `cluster "c" { detection = "patient" }`, u)
 		expect(t, got, want)
+		if hypervisor != "none" {
+			u.Hosts[1].CanFence = true
+			_, got = propose(t, r, `cluster "c" { watchdog = { device = "softdog" } }`, u)
+			expect(t, got, want)
+		}
 	}
 }
