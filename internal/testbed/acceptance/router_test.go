@@ -145,8 +145,9 @@ func TestRouterRecipe(t *testing.T) {
 	})
 
 	t.Log("the holder restores what a restart of its network removes")
-	for _, command := range []string{"ip address del 192.0.2.2/30 dev link2", "ip route del default"} {
+	for _, command := range []string{"ip address flush dev link2", "ip route del default"} {
 		p.run(holder, command)
+		p.addOutsideAddresses() // The host's network configuration does that.
 		p.await(lab.Client, routed)
 		downloads()
 	}
