@@ -1,10 +1,12 @@
 package storage
 
 import (
+	"context"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
+	"time"
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
@@ -19,14 +21,17 @@ const (
 	linkSearchOfHolder = 20_000
 )
 
+// linkTimeOfHolder keeps a slow file system from costing the holder's inspection all its other findings.
+const linkTimeOfHolder = time.Second
+
 // mostLinks bounds the links that a search returns.
 const mostLinks = 16
 
 // leavingLinks returns the links in a directory that lead to data for which staysBehind is true. Of
 // several links into one directory, it returns one.
-func leavingLinks(directory string, limit int, staysBehind func(target string) bool) (links []client.DataLink) {
+func leavingLinks(ctx context.Context, directory string, limit int, staysBehind func(target string) bool) (links []client.DataLink) {
 	root := resolve(directory)
-	for _, path := range linksIn(root, limit) {
+	for _, path := range linksIn(ctx, root, limit) {
 		target, err := filepath.EvalSymlinks(path)
 		if err != nil { // The link dangles, so it has no data to lose.
 			continue
@@ -63,8 +68,11 @@ func isInstalled(path string) bool {
 }
 
 // linksIn returns the symbolic links below a directory, the outer ones first.
-func linksIn(root string, limit int) (links []string) {
+func linksIn(ctx context.Context, root string, limit int) (links []string) {
 	for directories := []string{root}; len(directories) > 0 && limit > 0; directories = directories[1:] {
+		if ctx.Err() != nil {
+			break
+		}
 		entries := readEntries(directories[0], limit)
 		limit -= len(entries)
 		for _, entry := range entries {
@@ -83,8 +91,10 @@ func linksIn(root string, limit int) (links []string) {
 
 // linkedData returns the targets of the links in a unit's data directories that no other node has.
 func (in *inspection) linkedData(isLocal func(path string) bool) (targets []string) {
+	ctx, cancel := context.WithTimeout(context.Background(), linkTimeOfHolder)
+	defer cancel()
 	for _, directory := range in.Data {
-		for _, link := range leavingLinks(directory, linkSearchOfHolder, isLocal) {
+		for _, link := range leavingLinks(ctx, directory, linkSearchOfHolder, isLocal) {
 			targets = append(targets, link.Target)
 		}
 	}

@@ -26,7 +26,7 @@ func TestLinksThatLeaveTheData(t *testing.T) {
 	space := client.DataLink{Path: data + "/base/tables/space", Target: state}
 	expect := func(limit int, shared string, want ...client.DataLink) {
 		t.Helper()
-		if got := leavingLinks(data, limit, func(target string) bool { return target != shared }); !slices.Equal(got, want) {
+		if got := leavingLinks(t.Context(), data, limit, func(target string) bool { return target != shared }); !slices.Equal(got, want) {
 			t.Errorf("got %v, want %v", got, want)
 		}
 	}

@@ -48,7 +48,7 @@ func survey(t task) (client.UnitFacts, error) {
 			p.HostNamed = hostNamed([]string{path}, t.Unit.PIDs)
 		}
 		if p.Problem == "" {
-			p.Links = leavingLinks(path, linkSearchOfSurvey, staysBehind)
+			p.Links = leavingLinks(context.Background(), path, linkSearchOfSurvey, staysBehind)
 		}
 		facts.Data = append(facts.Data, p)
 	}

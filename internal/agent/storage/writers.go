@@ -55,7 +55,13 @@ func CheckUnwritten(mountPoint string) error {
 func leadsInto(directory string) func(link string) bool {
 	return func(link string) bool {
 		path, _ := os.Readlink(link)
-		return cluster.PathWithin(path, directory)
+		if !cluster.PathWithin(path, directory) {
+			return false
+		}
+		// In a container, the same path may name another file.
+		open, _ := statCached(link)
+		here, _ := statCached(path)
+		return inodeOf(open) == inodeOf(here) || strings.HasSuffix(path, " (deleted)")
 	}
 }
 
