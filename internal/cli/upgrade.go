@@ -31,8 +31,8 @@ func newUpgradeCheck() *cobra.Command {
 		Short: "Check whether anything blocks an upgrade to this binary's version",
 		Long: `Show each node's version, and anything that blocks an upgrade to this binary's version: no quorum; a
 node that is lost, joining or leaving; a service that is starting, or that this version would stop,
-restart or move; a fence device that this version would not use; or a DRBD resource that it would
-not fail over.
+restart or move; a fence device that this version would not use; or a DRBD resource or a container
+that it would not fail over.
 
 Run the new binary as root on any node; it need not be installed. Nothing is changed. The exit code
 is 3 if the upgrade is blocked.`,
@@ -97,7 +97,8 @@ func checkUpgrade(ctx context.Context) (*upgrade.Report, error) {
 // upgradeAwaits says why the turn of the node that was asked is not over.
 func upgradeAwaits(r *upgrade.Report) error {
 	for _, obstacle := range r.Obstacles {
-		if obstacle.Code != upgrade.DRBDFencing { // the option that accepts it needs the new version
+		concernsConfiguration := obstacle.Code == upgrade.DRBDFencing || obstacle.Code == upgrade.ContainerData
+		if !concernsConfiguration {
 			return errors.New(obstacle.Text)
 		}
 	}

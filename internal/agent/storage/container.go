@@ -6,6 +6,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
+	"linuxha/internal/config"
 )
 
 // The paths on the host to which an exclusive container may write are its data, without a declaration.
@@ -33,6 +34,21 @@ func (s *subject) containerData() (paths []string) {
 		}
 	}
 	return paths
+}
+
+// UndeclaredVolumes returns those paths of a container that no mount of the cluster provides. Only the
+// hosts know whether they share them in another way.
+func UndeclaredVolumes(state *cluster.State, use config.Use) []string {
+	if use.Agent != cluster.ContainerAgent || !cluster.InspectsStorage(state, use.Resource) {
+		return nil
+	}
+	s := subject{use: use, Data: cluster.DataDirectories(state, use.Resource), Left: cluster.LeftBehind(state, use.Resource)}
+	for _, other := range config.Uses(&state.Config) {
+		if directory := param(other.Params, "directory"); cluster.IsMountAgent(other.Agent) && directory != "" {
+			s.Data = append(slices.Clip(s.Data), directory)
+		}
+	}
+	return s.containerData()
 }
 
 // volumesWithData returns the container's paths that are files or directories here, or may become that.

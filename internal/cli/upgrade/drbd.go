@@ -5,7 +5,7 @@ import (
 	"linuxha/internal/view/health"
 )
 
-// DRBDFencing is the code of the one obstacle that does not concern the turn of a node.
+// DRBDFencing is the code of a DRBD resource that would stop failing over.
 const DRBDFencing = "drbd-fencing"
 
 // checkDRBD finds the DRBD resources that versions before 0.9 have failed over, and this one does not.

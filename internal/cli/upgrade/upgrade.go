@@ -72,6 +72,7 @@ func Check(version string, state *cluster.State, status *client.Status) *Report 
 	r.checkFenceDevices(state, status)
 	r.checkTiebreaker(state, status)
 	r.checkDRBD(state)
+	r.checkContainers(state)
 	for _, p := range ops.Problems(state, &state.Config) {
 		if !p.Remark {
 			r.note("configuration", "it stays in force, but a new cluster would refuse it", "%s: %s", p.At, p.Text)
