@@ -55,7 +55,7 @@ func (w *Watcher) keepFences(ctx context.Context) {
 	for mirrors := w.await(ctx); mirrors != nil; mirrors = w.await(ctx) {
 		var err error
 		for _, m := range mirrors {
-			if m.OnePrimary && isVersion8() {
+			if m.OnePrimary {
 				err = errors.Join(err, w.updateFence(ctx, m))
 			}
 		}
@@ -70,16 +70,31 @@ func (w *Watcher) keepFences(ctx context.Context) {
 	}
 }
 
+// awaitsLift reports whether a mirror has a constraint that none of DRBD's handlers would lift, because
+// the cluster placed it for lack of a fencing policy.
+func awaitsLift(state *cluster.State, m cluster.DRBDMirror) bool {
+	return cluster.WaitsForDRBDPrimary(state, m) && cluster.DRBDFencesOf(&state.Config, m.Clone) != nil
+}
+
+// updateFence leaves the other constraints of a later version than 8 to DRBD's handlers.
 func (w *Watcher) updateFence(ctx context.Context, m cluster.DRBDMirror) error {
 	state, local := w.daemon.State()
 	if plugin.ReportingMember(state, local) == nil {
+		return nil
+	}
+	isOwnTask := isVersion8()
+	if !isOwnTask && !awaitsLift(state, m) {
 		return nil
 	}
 	now, err := readStatus(ctx, m.Name)
 	if err != nil {
 		return err
 	}
-	switch next := nextStep(state, local.Node, m, now); next {
+	next := nextStep(state, local.Node, m, now)
+	if !isOwnTask && next != lift {
+		return nil
+	}
+	switch next {
 	case place:
 		return w.daemon.Commit(ctx, fenceCommand(next, state, local.Node, m))
 	case lift:

@@ -132,3 +132,16 @@ func TestACopyThatItsPrimaryHasOutlivedIsNotPromoted(t *testing.T) {
 		}
 	}
 }
+
+func TestQuorumTakesThePlaceOfAFencingPolicy(t *testing.T) {
+	for settings, want := range map[string]bool{
+		"fencing dont-care; # default":                            true,
+		"quorum off; # default\n    fencing dont-care; # default": true,
+		"quorum majority;\n    fencing dont-care; # default":      false,
+		"fencing resource-and-stonith;":                           false,
+	} {
+		if lacksPolicy(settings) != want {
+			t.Errorf("%q lacks a policy: want %v", settings, want)
+		}
+	}
+}

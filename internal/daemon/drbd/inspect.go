@@ -21,9 +21,13 @@ const inspectionPause = 10 * time.Second
 var handlerPath = []string{"/sbin", "/usr/sbin", "/bin", "/usr/bin"}
 
 var (
-	lacksPolicy  = regexp.MustCompile(`(?m)^\s*fencing\s+dont-care;`).MatchString
+	fencesNobody = regexp.MustCompile(`(?m)^\s*fencing\s+dont-care;`).MatchString
+	hasQuorum    = regexp.MustCompile(`(?m)^\s*quorum\s+(majority|all);`).MatchString
 	keepsWriting = regexp.MustCompile(`(?m)^\s*fencing\s+resource-only;`).MatchString
 )
+
+// lacksPolicy is false under DRBD 9's quorum, with which a primary that is cut off confirms no write.
+func lacksPolicy(settings string) bool { return fencesNobody(settings) && !hasQuorum(settings) }
 
 func (w *Watcher) collect(state *cluster.State, self *cluster.Member) []cluster.Command {
 	reports := w.reports.Load()
@@ -67,6 +71,8 @@ func inspect(ctx context.Context, mirrors []cluster.DRBDMirror) (map[string]clus
 		}
 		if lacksPolicy(settings) {
 			reports[m.Resource] = cluster.DRBDReport{NoPolicy: true}
+		} else if fencesNobody(settings) { // It needs no handler.
+			reports[m.Resource] = cluster.DRBDReport{}
 		} else {
 			reports[m.Resource] = cluster.DRBDReport{KeepsWriting: keepsWriting(settings), HandlerFault: handlerFault(ctx, m)}
 		}
