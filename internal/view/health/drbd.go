@@ -11,10 +11,15 @@ import (
 // DRBDPolicyHint is the remedy for a DRBD resource that lacks the right fencing policy.
 const DRBDPolicyHint = "set 'fencing resource-and-stonith' and the handlers, as in the manual's DRBD recipe, and run 'drbdadm adjust' on both nodes"
 
+// waitsForPrimary is false during an upgrade, because the older nodes still fail the mirror over.
+func waitsForPrimary(s *cluster.State, mirror cluster.DRBDMirror) bool {
+	return s.FormatInUse() >= cluster.FormatDRBDLoss && cluster.WaitsForDRBDPrimary(s, mirror)
+}
+
 // drbdRisk returns the DRBD resource that a service needs and that does not fail over by itself, or nil.
 func (f *spareFinder) drbdRisk(s *service) *diagnosis {
 	for _, mirror := range f.mirrors {
-		if !cluster.WaitsForDRBDPrimary(f.State, mirror) {
+		if !waitsForPrimary(f.State, mirror) {
 			continue
 		}
 		if slices.Contains(f.withNeeds(s), f.State.Agreed().ServiceOf(mirror.Clone)) {
@@ -41,7 +46,7 @@ func findUnfencedDRBD(f *facts) (out []problem) {
 			hint: DRBDPolicyHint,
 		}
 		switch {
-		case cluster.WaitsForDRBDPrimary(f.State, mirror):
+		case waitsForPrimary(f.State, mirror):
 			p.text = fmt.Sprintf("DRBD has no fencing policy for %s on %s, so it does not fail over by itself", mirror.Clone, readiness.List(without))
 		case without != nil:
 			if mirror.AcceptsLoss {
