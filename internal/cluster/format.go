@@ -113,4 +113,6 @@ const (
 	FormatEncryption = 20 // the replication of volumes is encrypted
 
 	FormatTimerRuns = 20 // nodes report the last runs of systemd timers, and a boot keeps those reports
+
+	FormatContainerData = 20 // all nodes take the writable paths of an exclusive container for its data
 )

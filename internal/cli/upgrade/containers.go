@@ -11,7 +11,7 @@ const ContainerData = "container-data"
 
 // checkContainers finds the containers that versions before 0.9 have failed over without their files.
 func (r *Report) checkContainers(state *cluster.State) {
-	if state.FormatInUse() >= cluster.Format { // The nodes have inspected the paths, and the status has the result.
+	if state.FormatInUse() >= cluster.FormatContainerData { // The nodes have inspected the paths, and the status has the result.
 		return
 	}
 	for _, use := range config.Uses(&state.Config) {
