@@ -245,9 +245,10 @@ func defaults(option *string, value string) {
 func (r *Runner) Run(op event.Operation) {
 	op = r.asStarted(op)
 	least, byUnit := r.timeoutOf(op)
-	limit, perform := least, r.perform
-	if op.Timeout = least; byUnit {
-		limit, perform = max(least, cluster.MaxUnitTimeout), r.performByUnit
+	op.Timeout = least
+	limit, perform := r.performerOf(op, byUnit, least)
+	if mounts := r.mountsLeavingWith(op); mounts != nil {
+		limit, perform = limit+syncTime, r.afterSync(mounts, limit, perform)
 	}
 	ctx, ok := r.begin(op.ID, limit)
 	if !ok {
@@ -262,7 +263,11 @@ func (r *Runner) Run(op event.Operation) {
 		r.end(op, started, notRun(fmt.Errorf("not started: %w", err)))
 		return
 	}
-	go func() { r.end(op, started, perform(ctx, op, record)) }()
+	go func() {
+		ordered := record.Begun
+		result := perform(ctx, op, record)
+		r.end(op, started.Add(record.Begun-ordered), result) // The service still ran during a sync.
+	}()
 }
 
 // begin returns the context of an operation, or false if it must not run.

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"linuxha/internal/agent/plugin"
-	"linuxha/internal/cluster"
 	"linuxha/internal/host/spawn"
 )
 
@@ -63,10 +62,8 @@ func (r *Runner) resume(rec *record, p *spawn.Process) error {
 	if rec.Begun == 0 { // older versions did not record it
 		rec.Begun = bootClock()
 	}
-	limit, perform := max(rec.Deadline-bootClock(), time.Millisecond), r.perform
-	if _, byUnit := r.timeoutOf(op); byUnit && rec.Process == nil {
-		limit, perform = max(limit, cluster.MaxUnitTimeout), r.performByUnit
-	}
+	_, byUnit := r.timeoutOf(op)
+	limit, perform := r.performerOf(op, byUnit && rec.Process == nil, max(rec.Deadline-bootClock(), time.Millisecond))
 	ctx, ok := r.begin(op.ID, limit)
 	if !ok {
 		out.Close()

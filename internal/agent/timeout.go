@@ -36,6 +36,21 @@ func (r *Runner) timeoutOf(op event.Operation) (least time.Duration, byUnit bool
 	return least, r.mayBeUnit(op.Agent) && (op.Action == "start" && marked || op.Action == "stop" && (marked || unplanned))
 }
 
+// performer carries out an operation.
+type performer func(context.Context, event.Operation, *record) event.Result
+
+// performerOf returns what carries out an operation that has some time left, and the limit of its
+// context. That limit is longer if the performer enforces a timeout of its own.
+func (r *Runner) performerOf(op event.Operation, byUnit bool, left time.Duration) (time.Duration, performer) {
+	switch {
+	case byUnit:
+		return max(left, cluster.MaxUnitTimeout), r.performByUnit
+	case builtin.IsUnmount(op.Agent, op.Action) && r.isPlanned(op):
+		return builtin.LongestRun(op.Agent, op.Action, left), r.performWhileWriting
+	}
+	return left, r.perform
+}
+
 // mayBeUnit reports whether systemd is asked for an agent. For service:NAME an init script
 // comes first, as in Pacemaker.
 func (r *Runner) mayBeUnit(agent cluster.Agent) bool {
@@ -76,13 +91,18 @@ func (r *Runner) performByUnit(ctx context.Context, op event.Operation, rec *rec
 		go r.yieldToFitNode(ctx, op, cancel)
 		op.Timeout = max(op.Timeout, lastStartTime)
 	}
-	rec.Deadline = rec.Begun + op.Timeout
-	if err := r.records.Put(op.ID, *rec); err != nil {
-		r.o.Log.Error("cannot record the timeout of an operation; a restarted daemon would not wait for it that long", "resource", op.Name, "error", err)
-	}
+	r.setDeadline(rec, rec.Begun+op.Timeout)
 	ctx, cancel := context.WithTimeoutCause(ctx, rec.Deadline-bootClock(), errTimeout)
 	defer cancel()
 	return r.perform(ctx, op, rec)
+}
+
+// setDeadline also records the deadline for the next daemon.
+func (r *Runner) setDeadline(rec *record, deadline time.Duration) {
+	rec.Deadline = deadline
+	if err := r.records.Put(rec.Operation.ID, *rec); err != nil {
+		r.o.Log.Error("cannot record the timeout of an operation; a restarted daemon would not wait for it that long", "resource", rec.Operation.Name, "error", err)
+	}
 }
 
 func (r *Runner) isLastResort(op event.Operation) bool {

@@ -41,7 +41,8 @@ func (e *Evaluation) monitor(r *Resource) (m Monitor) {
 		}
 	}
 	if m.Timeout <= 0 {
-		m.Timeout = settings.OperationTimeout
+		agent, _ := e.config.FenceParams(r)
+		m.Timeout = DefaultTimeout(agent, "monitor")
 	}
 	return m
 }

@@ -45,6 +45,8 @@ type Inspector struct {
 	objects   atomic.Uint64
 	units     atomic.Pointer[[]systemd.MountUnit] // systemd's last answer
 
+	writeOuts writeOuts
+
 	// turn is held during a routine inspection, which would keep a file system busy during its stop.
 	turn sync.Mutex
 

@@ -73,7 +73,10 @@ func (i *Inspector) stopAndRelease(ctx context.Context, t task, run func() event
 // release unmounts a disk in all namespaces, and ends its users if it may. It returns once the disk
 // can be opened exclusively, and so has had its last write, or when ctx ends.
 func (i *Inspector) release(ctx context.Context, t task, disk device) error {
+	end := i.beginUnmount(ctx, t.Resource, disk)
+	defer end()
 	e := eviction{claim: t.claimOn(disk)}
+	var previous evictionOutcome
 	failure := fmt.Errorf("cannot unmount %s: %w", t.Mount.Device, errHangs)
 	var began time.Time    // after the first attempt, which may have had much to write
 	var lastUsed time.Time // when a process last had the disk in use
@@ -90,6 +93,10 @@ func (i *Inspector) release(ctx context.Context, t task, disk device) error {
 		case err != errHangs:
 			failure = fmt.Errorf("cannot unmount %s: %w", t.Mount.Device, err)
 		}
+		if !outcome.waitsForWrites(previous, e.ToUsers) {
+			i.writeOuts.change(t.Resource, func(w *writeOut) { w.obstacles++ })
+		}
+		previous = outcome
 		if began.IsZero() {
 			began = time.Now()
 			i.host.Log.Warn("a disk is not released yet", "resource", t.Resource, "found", failure)

@@ -44,7 +44,12 @@ type Capabilities struct {
 
 var all []*Description // by name
 
+// declare gives each action its default timeout, so that an agent cannot advise another one.
 func declare(d Description) *Description {
+	d.Actions = slices.Clone(d.Actions)
+	for i := range d.Actions {
+		d.Actions[i].Timeout = cluster.DefaultTimeout(d.Agent, d.Actions[i].Name)
+	}
 	all = append(all, &d)
 	slices.SortFunc(all, func(a, b *Description) int { return strings.Compare(a.Agent.Type, b.Agent.Type) })
 	return &d

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"linuxha/internal/cluster"
 )
@@ -35,5 +36,20 @@ func TestOnlyBuiltInAgentsHaveCapabilities(t *testing.T) {
 		if Describe(agent) != nil || CapabilitiesOf(agent) != (Capabilities{}) {
 			t.Errorf("%q is taken for a built-in agent", agent)
 		}
+	}
+}
+
+func TestAdvisedTimeoutsAreTheDefaults(t *testing.T) {
+	for _, d := range All() {
+		r := cluster.Resource{ID: "r", Kind: cluster.Primitive, Agent: d.Agent}
+		cfg := cluster.Config{Resources: []cluster.Resource{r}}
+		for _, action := range d.Actions {
+			if got, _ := cfg.At(time.Time{}).Timeout(&r, action.Name); got != action.Timeout {
+				t.Errorf("%s advises %v for %s, and gets %v", d.Agent, action.Timeout, action.Name, got)
+			}
+		}
+	}
+	if Mount.Action("stop").Timeout != 2*time.Minute || Volume.Action("stop").Timeout != time.Minute {
+		t.Error("the parts of a volume lack the time to stop")
 	}
 }

@@ -37,10 +37,7 @@ var Container = declare(Description{
 			{Name: "stop_timeout", Type: "second", Default: "10s", Short: "Time after which it is killed"},
 			{Name: "log", Type: "string", Short: "File for its output; default a bounded file in the daemon's run directory"},
 		}),
-		Actions: append([]cluster.AdvisedAction{
-			{Name: "start", Timeout: cluster.DefaultTimeout(cluster.ContainerAgent, "start")},
-			{Name: "stop", Timeout: cluster.DefaultTimeout(cluster.ContainerAgent, "stop")},
-		}, processActions[2:]...),
+		Actions: processActions,
 	},
 })
 

@@ -56,12 +56,12 @@ var IP = declare(Description{
 					"By default, switches with ARP inspection disable a port at 15 frames per second. Without such a switch, and with more than five addresses that move together, 0 is faster."},
 		}, takeoverParameters...),
 		Actions: []cluster.AdvisedAction{
-			{Name: "start", Timeout: 20 * time.Second},
-			{Name: "stop", Timeout: 20 * time.Second},
-			{Name: "monitor", Timeout: 20 * time.Second, Interval: 10 * time.Second},
-			{Name: "validate-all", Timeout: 20 * time.Second},
-			{Name: "reload-agent", Timeout: 20 * time.Second},
-			{Name: "meta-data", Timeout: 5 * time.Second},
+			{Name: "start"},
+			{Name: "stop"},
+			{Name: "monitor", Interval: 10 * time.Second},
+			{Name: "validate-all"},
+			{Name: "reload-agent"},
+			{Name: "meta-data"},
 		},
 	},
 })

@@ -29,11 +29,28 @@ var Mount = declare(Description{
 				Long: "They get SIGTERM, and SIGKILL after 3 seconds. Otherwise the stop fails, which normally fences the node."},
 		},
 		Actions: []cluster.AdvisedAction{
-			{Name: "start", Timeout: 2 * time.Minute},
-			{Name: "stop", Timeout: 2 * time.Minute},
-			{Name: "monitor", Timeout: 40 * time.Second, Interval: 10 * time.Second},
-			{Name: "validate-all", Timeout: 20 * time.Second},
-			{Name: "meta-data", Timeout: 5 * time.Second},
+			{Name: "start"},
+			{Name: "stop"},
+			{Name: "monitor", Interval: 10 * time.Second},
+			{Name: "validate-all"},
+			{Name: "meta-data"},
 		},
 	},
 })
+
+// longestUnmount bounds a stop that keeps writing.
+const longestUnmount = 24 * time.Hour
+
+// LongestRun returns how long an operation with a timeout can take. The timeout of an unmount counts
+// from its last progress, which only its node sees.
+func LongestRun(agent cluster.Agent, action string, timeout time.Duration) time.Duration {
+	if IsUnmount(agent, action) {
+		return max(timeout, longestUnmount)
+	}
+	return timeout
+}
+
+// IsUnmount reports whether an operation is the stop of ha:mount.
+func IsUnmount(agent cluster.Agent, action string) bool {
+	return agent == cluster.MountAgent && action == "stop"
+}

@@ -46,10 +46,10 @@ var processControl = []cluster.AgentParameter{
 }
 
 var processActions = []cluster.AdvisedAction{
-	{Name: "start", Timeout: 30 * time.Second},
-	{Name: "stop", Timeout: 30 * time.Second},
-	{Name: "monitor", Timeout: 20 * time.Second, Interval: 10 * time.Second},
-	{Name: "validate-all", Timeout: 20 * time.Second},
-	{Name: "reload-agent", Timeout: 20 * time.Second},
-	{Name: "meta-data", Timeout: 5 * time.Second},
+	{Name: "start"},
+	{Name: "stop"},
+	{Name: "monitor", Interval: 10 * time.Second},
+	{Name: "validate-all"},
+	{Name: "reload-agent"},
+	{Name: "meta-data"},
 }

@@ -31,7 +31,7 @@ var (
 	Interval = newSpan(OperationOptions, 0, Option{Name: "interval", By: Core, Default: "once",
 		Meaning: "How often a monitor runs."})
 	Timeout = newSpan(OperationOptions, OperationTimeout, Option{Name: "timeout", By: Both,
-		Meaning: "How long it may take before it counts as failed. The start and stop of a systemd unit default to the unit's own timeouts instead."})
+		Meaning: "How long it may take before it counts as failed. The start and stop of a systemd unit default to the unit's own timeouts instead, and a built-in agent has the defaults that `ha agent show` prints."})
 	OnFailure = newChoice(OperationOptions, OnFail(""), Option{Name: "on-fail", By: Scheduler, Default: "restart; for a stop: fence, or block if fencing is off",
 		Meaning: "The response to a failure.",
 		Choices: []Choice{

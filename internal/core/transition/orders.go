@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/core/event"
 )
 
@@ -30,6 +31,11 @@ const (
 	// and what may wait before it on the node.
 	answerSlack = time.Minute
 )
+
+// answerTime is how long a node may take to answer an order.
+func answerTime(op *event.Operation) time.Duration {
+	return builtin.LongestRun(op.Agent, op.Action, op.Timeout) + answerSlack
+}
 
 // changes tells whether what the order does may change its resource.
 func (o *order) changes() bool {
@@ -76,7 +82,7 @@ func (e *Engine) Reported(now event.Time, from cluster.Incarnation, report *even
 	}
 	for _, sent := range report.Orders {
 		if e.orders[sent.Number] == nil {
-			end := now.Mono + sent.Operation.Timeout + answerSlack
+			end := now.Mono + answerTime(&sent.Operation)
 			e.orders[sent.Number] = &order{number: sent.Number, to: from, sent: sent, again: end, limit: end}
 		}
 	}
@@ -171,7 +177,7 @@ func (e *Engine) order(now event.Time, s *step, m *cluster.Member, grant uint64)
 	}
 	o := &order{
 		number: e.next, to: m.Incarnation, sent: event.Order{Number: e.next, Action: s.ID, Grant: grant, Operation: op},
-		action: s.ID, since: now.Mono, wait: resendFirst, again: now.Mono + resendFirst, limit: now.Mono + op.Timeout + answerSlack,
+		action: s.ID, since: now.Mono, wait: resendFirst, again: now.Mono + resendFirst, limit: now.Mono + answerTime(&op),
 	}
 	e.next++
 	e.settleEnds(&op)
