@@ -209,6 +209,10 @@ func (a *Agent) Run(ctx context.Context, op event.Operation) event.Result {
 	}
 	goal, isGoal := goals[op.Action]
 	switch {
+	case op.Action == "monitor" && a.lacksCopy(op.Resource):
+		return event.Result{Code: cluster.CodeNotRunning}
+	case op.Action == "stop" && a.lacksCopy(op.Resource):
+		return event.Result{}
 	case op.Action == "monitor":
 		return a.monitor(ctx, op.Resource)
 	case op.Action == "validate-all":
@@ -225,6 +229,23 @@ func (a *Agent) Run(ctx context.Context, op event.Operation) event.Result {
 		return resultOf(ctx, err)
 	}
 	return resultOf(ctx, in.interrupt(ctx, func() error { return in.reach(ctx, goal) }))
+}
+
+// lacksCopy reports whether the record lists no copy on this node, so that no instance can run here. That
+// needs none of DRBD's programs, whose timeout on a busy host would get the node fenced.
+func (a *Agent) lacksCopy(id string) bool {
+	if a.host.Daemon == nil {
+		return false
+	}
+	state, local := a.host.Daemon.State()
+	// A state from before this daemon's join may lack the record by which its predecessor attached a disk.
+	if self := state.Member(a.host.Node); self == nil || self.Incarnation != local.Incarnation {
+		return false
+	}
+	own, _ := volume.CopiesOf(cluster.VolumeRecord(state, id), a.host.Node)
+	// The record can also lose a copy that is attached, when quorum is forced.
+	attachedID, _ := newDRBD(a.host, id).attached()
+	return own.Node == "" && attachedID == ""
 }
 
 func resultOf(ctx context.Context, err error) event.Result {
