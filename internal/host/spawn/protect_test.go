@@ -17,9 +17,17 @@ import (
 	"golang.org/x/sys/unix"
 )
 
+// printNiceness is the argument with which the test binary does only that.
+const printNiceness = "print-niceness"
+
 func TestMain(m *testing.M) {
 	if os.Args[0] == Launcher {
 		os.Exit(Launch(os.Args))
+	}
+	if os.Args[len(os.Args)-1] == printNiceness {
+		attr, _ := unix.SchedGetAttr(0, 0)
+		fmt.Print(attr.Nice)
+		return
 	}
 	os.Exit(m.Run())
 }
@@ -128,6 +136,16 @@ func TestChildrenInheritNothing(t *testing.T) {
 	gate.Close()
 	if waiting.Wait(); err != nil || out.String() != "0 0\n" {
 		t.Errorf("a released child has %q (%v)", &out, err)
+	}
+}
+
+func TestAStorageCheckHasThePriorityOfTheWorkers(t *testing.T) {
+	if !isolated(t, nil) {
+		return
+	}
+	protected(t, "CAP_SYS_NICE")
+	if out, err := Self(t.Context(), printNiceness).Output(); string(out) != strconv.Itoa(niceness) {
+		t.Errorf("its niceness is %q (%v)", out, err)
 	}
 }
 

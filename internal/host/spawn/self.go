@@ -12,8 +12,11 @@ import (
 // selfPath is the running binary, even after an upgrade has replaced its file.
 const selfPath = "/proc/self/exe"
 
-// Self is Command for this binary.
-func Self(ctx context.Context, args ...string) *exec.Cmd { return Command(ctx, selfPath, args...) }
+// Self prepares this binary for one piece of I/O. Like a Worker, the process keeps the daemon's
+// priority. Otherwise the workers of a busy host would starve it, and that would look like a hung disk.
+func Self(ctx context.Context, args ...string) *exec.Cmd {
+	return exec.CommandContext(ctx, selfPath, args...)
+}
 
 // SelfInBackground prepares this binary to outlive the calling command line, in a session of its own.
 func SelfInBackground(args ...string) (*exec.Cmd, error) {
