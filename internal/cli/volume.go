@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -155,33 +154,6 @@ func (c *volumeCommand) await(id string, wanted func(client.Volume) bool) error 
 		return nil
 	}
 	return awaitVolume(c.Context(), c.OutOrStdout(), id, *c.wait, c.index, wanted)
-}
-
-// awaitVolume ignores a status whose index is lower than the given one.
-func awaitVolume(ctx context.Context, out io.Writer, id string, limit time.Duration, index uint64, wanted func(client.Volume) bool) error {
-	var shown string
-	var shownAt time.Time
-	var failure error
-	err := waitStatus(ctx, limit, func(s *client.Status) bool {
-		if s.Index < index {
-			return false
-		}
-		v := status.Volume(s, id)
-		if v == nil {
-			failure = errRemoved
-			return true
-		}
-		text, done := status.VolumeText(*v), wanted(*v)
-		if done || text != shown && time.Since(shownAt) >= progressInterval {
-			fmt.Fprintf(out, "volume %s: %s\n", id, text)
-			shown, shownAt = text, time.Now()
-		}
-		return done
-	})
-	if err = cmp.Or(err, failure); err != nil {
-		return fmt.Errorf("wait for volume %s: %w", id, err)
-	}
-	return nil
 }
 
 func isMirrored(v client.Volume) bool {
