@@ -10,6 +10,8 @@ type Volume struct {
 	Copies []VolumeCopy `json:"copies"`
 	// Encrypted is true if the replication is encrypted.
 	Encrypted bool `json:"encrypted,omitempty"`
+	// Different is the number of bytes in the blocks in which the copies are known to differ.
+	Different int64 `json:"different,omitempty"`
 }
 
 // VolumeCopy is the half of a volume on one node.

@@ -15,9 +15,9 @@ type VolumeReport struct {
 	Inconsistent bool `json:"inconsistent,omitempty"`
 	// Frozen is true while the node's writes wait for the exclusion of the other copy.
 	Frozen bool `json:"frozen,omitempty"`
-	// DiskIsSlow is true while a read from the node's backing disk takes seconds.
+	// DiskIsSlow is true while the node's backing disk has had requests for seconds, and completes no write.
 	DiskIsSlow bool `json:"disk_is_slow,omitempty"`
-	// DiskHangs is true while that read is overdue.
+	// DiskHangs is true when that has lasted too long.
 	DiskHangs bool `json:"disk_hangs,omitempty"`
 	// Diverged is true if DRBD has refused a connection because of a split brain.
 	Diverged bool `json:"diverged,omitempty"`
@@ -26,6 +26,8 @@ type VolumeReport struct {
 	EncryptionFault string       `json:"encryption_fault,omitempty"`
 	// Utilities is the version of the node's drbd-utils.
 	Utilities string `json:"utilities,omitempty"`
+	// Different is the number of bytes in the blocks in which the primary has found the copies to differ.
+	Different int64 `json:"different,omitempty"`
 }
 
 // VolumeReportOn returns what m has reported of a volume.

@@ -87,6 +87,7 @@ func (a *Agent) instance(id string) (*instance, error) {
 	a.instances[id] = in
 	a.loops.Go(func() { in.loop(a.ctx) })
 	a.loops.Go(func() { in.encryptor.loop(a.ctx) })
+	a.loops.Go(func() { in.watchDifferences(a.ctx) })
 	return in, nil
 }
 

@@ -44,6 +44,7 @@ type instance struct {
 
 	probe     diskProbe
 	encryptor *encryptor
+	rechecks  rechecks
 
 	mu          sync.Mutex
 	seen        kernelStatus
@@ -325,7 +326,7 @@ func (in *instance) watch(ctx context.Context) {
 	in.watchedDisk = disk
 	in.watchers.Go(func() { in.followEvents(ctx) })
 	if disk != "" {
-		in.watchers.Go(func() { in.probe.run(ctx, disk) })
+		in.watchers.Go(func() { in.probe.run(ctx, disk, in.peerDiskIsSlow) })
 	}
 }
 
@@ -385,6 +386,7 @@ func (in *instance) report() cluster.VolumeReport {
 		Diverged:      in.seen.SplitBrain,
 		DiskIsSlow:    in.probe.waited() >= slowTime,
 		DiskHangs:     in.probe.waited() >= hangTime,
+		Different:     in.different(),
 	}
 	r.Stage, r.EncryptionFault = in.encryptor.report()
 	if in.resyncTotal > 0 {

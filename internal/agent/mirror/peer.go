@@ -38,6 +38,7 @@ type question struct {
 	Port     portTest          `json:"port,omitzero"`
 	Accounts map[string]string `json:"accounts,omitempty"`
 	Offer    *keyOffer         `json:"offer,omitempty"`
+	Blocks   []comparedBlock   `json:"blocks,omitempty"`
 }
 
 type reply struct {
@@ -47,6 +48,8 @@ type reply struct {
 	Blank blankDisk     `json:"blank,omitzero"`
 	// Arrived answers aboutProbe.
 	Arrived bool `json:"arrived,omitempty"`
+
+	Blocks []comparedBlock `json:"blocks,omitempty"`
 }
 
 // serve answers the other node of a volume.
@@ -81,6 +84,9 @@ func (a *Agent) answer(ctx context.Context, peer string, q question) (r reply, e
 	in := a.running()[q.Volume]
 	if in == nil {
 		return r, fmt.Errorf("this node has no copy of %.60q", q.Volume)
+	}
+	if q.About == aboutBlocks || q.About == aboutSaveBlocks {
+		return in.answerRecheck(ctx, q)
 	}
 	ctx, cancel := context.WithTimeout(ctx, questionTime)
 	defer cancel()

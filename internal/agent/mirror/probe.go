@@ -4,26 +4,30 @@ import (
 	"context"
 	"io"
 	"os"
-	"sync/atomic"
+	"sync"
 	"time"
 
-	"golang.org/x/sys/unix"
-
 	"linuxha/internal/agent/plugin"
+	"linuxha/internal/host/blockstat"
 	"linuxha/internal/host/cadence"
 	"linuxha/internal/host/spawn"
 )
 
 // DRBD detaches a disk that fails, but waits for one that hangs. A hang on either node stops the
-// primary's writes, so only a read from the backing disk itself shows whose disk it is.
+// primary's writes, so only the backing disk itself shows whose disk it is. The kernel counts the writes
+// that the disk has accepted. A read finds a disk that accepts nothing, or that is given nothing to write.
 
 const (
-	// slowTime is how long a read may take before the node asks for no new connection.
+	// slowTime is how long a disk may be stalled before the node asks for no new connection.
 	slowTime = 3 * time.Second
-	// hangTime is how long a read may take before the disk counts as hung.
+	// hangTime is how long a disk may be stalled before it counts as hung.
 	hangTime = 20 * time.Second
+)
 
-	probeSize = 4096
+// The requests to the worker.
+const (
+	probeRead  = 'r'
+	probeFlush = 'f' // also has the disk write out its cache
 )
 
 // probeWorker reads in a process of its own, because a thread that hangs would keep the daemon from exiting.
@@ -31,19 +35,18 @@ var probeWorker = spawn.Worker{Name: "ha-volume-probe", Dir: "/", Env: []string{
 
 func init() { probeWorker.Main() }
 
-// serveProbes reads from the disk once for each byte that it gets, and then returns that byte.
+// serveProbes carries out each request that it gets, and then returns it. An error is an answer too.
+// DRBD gets the same one, and detaches the disk.
 func serveProbes(socket *os.File, args []string) {
-	aligned, err := unix.Mmap(-1, 0, probeSize, unix.PROT_READ|unix.PROT_WRITE, unix.MAP_ANON|unix.MAP_PRIVATE)
-	if err != nil {
-		return
-	}
 	for request := make([]byte, 1); ; {
 		if _, err := socket.Read(request); err != nil {
 			return
 		}
-		// An error is an answer too. DRBD gets the same one, and detaches the disk.
-		if disk, err := os.OpenFile(args[0], os.O_RDONLY|unix.O_DIRECT, 0); err == nil {
-			_, _ = disk.Read(aligned)
+		if disk, err := openDirect(args[0]); err == nil {
+			_, _ = readBlocks(disk, []int64{0})
+			if request[0] == probeFlush {
+				_ = disk.Sync()
+			}
 			disk.Close()
 		}
 		if _, err := socket.Write(request); err != nil {
@@ -52,47 +55,121 @@ func serveProbes(socket *os.File, args []string) {
 	}
 }
 
-// diskProbe times the reads from one disk.
-type diskProbe struct {
-	began atomic.Pointer[time.Time] // nil between two reads
+// diskActivity is what the probes and the counters of one disk have shown.
+type diskActivity struct {
+	probedSince time.Time // zero between two probes
+
+	counters  blockstat.Counters
+	writtenAt time.Time // when the counters last showed a newly completed write
+
+	// pendingSince is when the counters first showed pending writes after writtenAt. It is zero without any.
+	pendingSince time.Time
+	readsThen    uint64
+	pendingFor   time.Duration
 }
 
-// waited returns for how long the read under way has taken.
-func (p *diskProbe) waited() time.Duration {
-	if began := p.began.Load(); began != nil {
-		return time.Since(*began)
+// note takes the counters of a moment.
+func (a *diskActivity) note(now time.Time, counters blockstat.Counters) {
+	hasWritten := counters.Written != a.counters.Written
+	a.counters = counters
+	if hasWritten {
+		a.writtenAt = now
 	}
-	return 0
+	if hasWritten || counters.PendingWrites == 0 {
+		a.pendingSince, a.pendingFor = time.Time{}, 0
+	}
+	switch {
+	case counters.PendingWrites == 0:
+	case a.pendingSince.IsZero():
+		a.pendingSince, a.readsThen = now, counters.Reads
+	case counters.Reads != a.readsThen: // Counters that miss the probes are turned off, and miss the writes too.
+		a.pendingFor = now.Sub(a.pendingSince)
+	}
 }
 
-// run probes until ctx ends.
-func (p *diskProbe) run(ctx context.Context, disk string) {
+// stalledFor returns for how long a write or a probe has waited while the disk completed no write. A
+// saturated disk may starve a single request, but it completes others.
+func (a *diskActivity) stalledFor(now time.Time) time.Duration {
+	if a.probedSince.IsZero() {
+		return a.pendingFor
+	}
+	return max(a.pendingFor, min(now.Sub(a.probedSince), now.Sub(a.writtenAt)))
+}
+
+// diskProbe watches one disk.
+type diskProbe struct {
+	mu       sync.Mutex
+	activity diskActivity
+}
+
+func (p *diskProbe) update(change func(*diskActivity)) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	change(&p.activity)
+}
+
+// waited returns for how long the disk has been stalled.
+func (p *diskProbe) waited() time.Duration {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.activity.stalledFor(time.Now())
+}
+
+// peerDiskIsSlow reports whether the other node may soon be fenced in favour of this one.
+func (in *instance) peerDiskIsSlow() bool { return in.peerReport(in.host.State()).DiskIsSlow }
+
+// run probes until ctx ends. While mustShowWrites is true, the probes flush the disk too. A primary
+// whose disk hangs on DRBD's activity log sends no write that could show the same hang here.
+func (p *diskProbe) run(ctx context.Context, disk string, mustShowWrites func() bool) {
+	defer p.update(func(a *diskActivity) { *a = diskActivity{} })
+	var counting sync.WaitGroup
+	defer counting.Wait()
+	counting.Go(func() { p.followCounters(ctx, disk) })
 	for ctx.Err() == nil {
 		if worker, err := probeWorker.Start(disk); err == nil {
-			p.useWorker(ctx, worker)
+			p.useWorker(ctx, worker, mustShowWrites)
 		}
 		cadence.Sleep(ctx, plugin.ReportPause)
 	}
 }
 
-func (p *diskProbe) useWorker(ctx context.Context, worker *os.File) {
+func (p *diskProbe) followCounters(ctx context.Context, disk string) {
+	for awaitTick(ctx) {
+		counters, _ := blockstat.OfPath(disk) // Without counters, no write is pending, and the probes decide.
+		p.update(func(a *diskActivity) { a.note(time.Now(), counters) })
+	}
+}
+
+func (p *diskProbe) useWorker(ctx context.Context, worker *os.File, mustShowWrites func() bool) {
 	defer worker.Close()
 	stop := context.AfterFunc(ctx, func() { worker.Close() })
 	defer stop()
-	for request := make([]byte, 1); ; {
-		if _, err := worker.Write(request); err != nil {
+	for {
+		request, wantsFlush := []byte{probeRead}, mustShowWrites()
+		p.update(func(a *diskActivity) {
+			a.probedSince = time.Now()
+			// A flush that overtakes pending writes would hide that those hang.
+			if wantsFlush && a.counters.PendingWrites == 0 {
+				request[0] = probeFlush
+			}
+		})
+		_, err := worker.Write(request)
+		if err == nil {
+			_, err = io.ReadFull(worker, request)
+		}
+		p.update(func(a *diskActivity) { a.probedSince = time.Time{} })
+		if err != nil || !awaitTick(ctx) {
 			return
 		}
-		p.began.Store(new(time.Now()))
-		_, err := io.ReadFull(worker, request)
-		p.began.Store(nil)
-		if err != nil {
-			return
-		}
-		select {
-		case <-cadence.Next(plugin.ReportPause):
-		case <-ctx.Done():
-			return
-		}
+	}
+}
+
+// awaitTick waits for the daemon's next routine wakeup. It returns false if ctx ends first.
+func awaitTick(ctx context.Context) bool {
+	select {
+	case <-cadence.Next(plugin.ReportPause):
+		return true
+	case <-ctx.Done():
+		return false
 	}
 }

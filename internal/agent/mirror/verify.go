@@ -11,6 +11,11 @@ import (
 	"linuxha/internal/host/cadence"
 )
 
+// isMirrored reports whether both disks are UpToDate, and neither a resync nor a comparison runs.
+func (s kernelStatus) isMirrored() bool {
+	return s.replication == "Established" && s.Disk == volume.UpToDate && s.PeerDisk == volume.UpToDate
+}
+
 // servedMirror returns the record, if this node serves from two current copies.
 func (in *instance) servedMirror(ctx context.Context) (volume.Record, error) {
 	record := in.view().Record
@@ -37,11 +42,15 @@ func (in *instance) verify(ctx context.Context, r client.VolumeRequest) (*client
 	if err != nil {
 		return nil, err
 	}
-	isMirrored := status.replication == "Established" && status.Disk == volume.UpToDate && status.PeerDisk == volume.UpToDate
-	if !isMirrored || in.view().Record != record {
+	if !status.isMirrored() || in.view().Record != record {
 		return nil, fmt.Errorf("the comparison was interrupted by a change of %s; repeat it when both copies are current", in.id)
 	}
-	answer := &client.VolumeAnswer{Different: status.outOfSync << 10}
+	answer := &client.VolumeAnswer{}
+	// A failure to save the blocks is in the event, and must not keep a repair from the administrator.
+	answer.Different, err = in.recheck(ctx)
+	if err != nil && answer.Different == 0 {
+		return nil, err
+	}
 	if !r.Repair || answer.Different == 0 {
 		return answer, nil
 	}

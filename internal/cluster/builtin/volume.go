@@ -38,3 +38,7 @@ var Volume = declare(Description{
 		},
 	},
 })
+
+// SavedBlocks returns the directory in which each node of a volume keeps both versions of the blocks that
+// have differed. It is outside the cluster's own directories, which an administrator may delete.
+func SavedBlocks(id string) string { return "/var/lib/ha-saved-blocks/" + id }

@@ -25,7 +25,7 @@ func TestVolumeCommands(t *testing.T) {
 	v.create()
 	v.refuses("host1", "ha volume create data --yes", "was created already")
 
-	v.runCases([]volumeCase{
+	v.runCases(append([]volumeCase{
 		{"grow", func(v volumeLab, primary, spare string) {
 			v.must(v.lab.ResizeDataDisk(v.t.Context(), primary, 320<<20))
 			v.must(v.lab.ResizeDataDisk(v.t.Context(), spare, 320<<20))
@@ -71,17 +71,54 @@ func TestVolumeCommands(t *testing.T) {
 			v.awaitMirror()
 			v.on(spare, "drbdsetup show ha-data | grep /dev/renamed")
 		}},
-		{"repair a damaged block", func(v volumeLab, primary, spare string) {
-			v.on(spare, "dd if=/dev/urandom of="+lab.DataDisk+" bs=4k seek=60000 count=1 oflag=direct status=none")
-			report := v.on(spare, "ha volume verify data || test $? = 3")
-			if !strings.Contains(report, "differ in 4 KiB") {
-				v.t.Fatalf("the comparison reports: %s", report)
-			}
-			v.refuses(spare, "ha volume verify data --repair", "--yes")
-			v.on(spare, "ha volume verify data --repair --yes --wait 4m")
-			v.on(spare, "ha volume verify data")
-		}},
-	})
+	}, volumeRepairs...))
+}
+
+// volumeRepairs are the commands for a damaged disk.
+var volumeRepairs = []volumeCase{
+	{"repair a damaged block", func(v volumeLab, primary, spare string) {
+		v.on(spare, "dd if=/dev/urandom of="+lab.DataDisk+" bs=4k seek=60000 count=1 oflag=direct status=none")
+		report := v.on(spare, "ha volume verify data || test $? = 3")
+		if !strings.Contains(report, "differ in 4 KiB") {
+			v.t.Fatalf("the comparison reports: %s", report)
+		}
+		v.eventually(spare, "ha status | grep 'at risk.*the copies of data differ in 4 KiB'; ! ha check")
+		v.on(primary, "systemctl reload ha")
+		v.awaitMirror()
+		v.eventually(primary, "ha status | grep 'the copies of data differ in 4 KiB'")
+		v.on(spare, "test $(ha events | grep -c 'differ in 4 KiB; both versions are saved') = 1")
+		saved := "/var/lib/ha-saved-blocks/data/60000-*."
+		for _, host := range []string{primary, spare} {
+			v.on(host, "dd if="+lab.DataDisk+" bs=4k skip=60000 count=1 iflag=direct status=none | cmp - "+saved+host)
+			v.on(host, "cmp "+saved+primary+" "+saved+spare+" | grep differ")
+		}
+		v.refuses(spare, "ha volume verify data --repair", "--yes")
+		v.on(spare, "ha volume verify data --repair --yes --wait 4m")
+		v.on(spare, "ha volume verify data")
+		v.await("the difference is gone", func(_ *client.Status, x client.Volume) bool { return x.Different == 0 })
+	}},
+	{"a block that was written again no longer differs", func(v volumeLab, primary, spare string) {
+		const write = "dd if=/dev/urandom of=/var/lib/redis/block bs=4k count=1 oflag=direct conv=notrunc,fsync status=none"
+		number := v.on(primary, write+`; filefrag -b4096 -e /var/lib/redis/block | awk '$1 == "0:" { print $4 + 0 }'`)
+		v.on(spare, "dd if=/dev/zero of="+lab.DataDisk+" bs=4k seek="+number+" count=1 oflag=direct status=none")
+		v.on(spare, "ha volume verify data | grep 'differ in 4 KiB'")
+		v.on(primary, write)
+		v.on(spare, "ha volume verify data")
+		v.await("the difference is gone", func(_ *client.Status, x client.Volume) bool { return x.Different == 0 })
+	}},
+	{"stop waiting for a disk that hangs", func(v volumeLab, primary, spare string) {
+		speedUp := v.slowDownResync()
+		v.on(primary, "ha node standby --wait 4m "+spare)
+		v.awaitCopy(spare, client.VolumeCopyStale)
+		v.on(spare, "wipefs --all "+lab.DataDisk+"; dd if=/dev/zero bs=4096 count=1 conv=fsync of="+lab.DataDisk)
+		v.on(primary, "ha node online "+spare+" || test $? = 3")
+		v.on(primary, "(ha volume rebuild data --yes "+spare+" || echo exit $?) >/tmp/rebuild 2>&1 &")
+		v.awaitCopy(spare, client.VolumeCopySynchronising)
+		v.must(v.lab.HangDataDisk(v.t.Context(), spare))
+		v.eventually(primary, "grep 'wait for volume data: .*its disk does not respond' /tmp/rebuild; grep 'exit 1' /tmp/rebuild")
+		v.must(v.lab.RepairDataDisk(v.t.Context(), spare))
+		speedUp()
+	}},
 }
 
 // TestVolumeOnANewHost replaces the spare's host, and finally creates another volume of the same name.

@@ -226,10 +226,34 @@ func (f *facts) toRepairCopy(v client.Volume, c client.VolumeCopy) (hint string,
 	return "if no resync begins, check " + f.replicationPath(v), nil
 }
 
-// lackOfCopy returns the risk of a service on a volume that has one current copy, or nil.
+func findDifferingVolumes(f *facts) (out []problem) {
+	for _, v := range f.Volumes {
+		if p, found := f.differingVolume(v); found {
+			out = append(out, p)
+		}
+	}
+	return out
+}
+
+// differingVolume offers no fix, because the primary's version may be the damaged one.
+func (f *facts) differingVolume(v client.Volume) (p problem, found bool) {
+	if v.Different == 0 {
+		return p, false
+	}
+	text := fmt.Sprintf("the copies of %s differ in %d KiB", v.ID, v.Different>>10)
+	hint := fmt.Sprintf("compare the versions in %s; to keep those of %s, run: ha volume verify %s --repair", builtin.SavedBlocks(v.ID), v.Primary, v.ID)
+	return f.volumeProblem(v, text, hint), true
+}
+
+// lackOfCopy returns the risk of a service on a volume that has one current copy, or two that differ, or nil.
 func (f *facts) lackOfCopy(s *service) *diagnosis {
 	for _, volume := range cluster.VolumesBelow(f.State, s.Main) {
-		if p, found := f.singleVolumeCopy(*status.Volume(&f.Status, volume.ID)); found {
+		v := *status.Volume(&f.Status, volume.ID)
+		p, found := f.singleVolumeCopy(v)
+		if !found {
+			p, found = f.differingVolume(v)
+		}
+		if found {
 			return &diagnosis{reason: p.text, remedy: p.hint, fix: p.fix}
 		}
 	}

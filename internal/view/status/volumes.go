@@ -20,7 +20,8 @@ func (v *View) volumes() (out []client.Volume) {
 		}
 		x := client.Volume{ID: id, Primary: record.Primary}
 		x.Encrypted = record.Encrypted
-		x.Frozen = cluster.VolumeReportOn(v.State.Member(record.Primary), id).Frozen || v.freezesWithoutQuorum(record)
+		report := cluster.VolumeReportOn(v.State.Member(record.Primary), id)
+		x.Frozen, x.Different = report.Frozen || v.freezesWithoutQuorum(record), report.Different
 		for _, c := range record.Copies {
 			x.Copies = append(x.Copies, v.volumeCopy(record, c))
 		}
@@ -114,6 +115,9 @@ func VolumeText(x client.Volume) string {
 	text := VolumeCopyText(first) + "; " + VolumeCopyText(second)
 	if isHealthy(first) && isHealthy(second) {
 		text = "mirrored on " + first.Node + " and " + second.Node + ", " + encryptionText(x)
+	}
+	if x.Different > 0 {
+		text += "; the copies differ in " + strconv.FormatInt(x.Different>>10, 10) + " KiB"
 	}
 	if x.Frozen {
 		text += "; writes are frozen"
