@@ -81,6 +81,16 @@ var volumeFaults = []volumeCase{
 		v.on(primary, "ha resource move --wait 4m cache "+spare+"; ha resource clear cache")
 		v.awaitFailover(spare)
 	}},
+	{"the primary's disk hangs only on writes", func(v volumeLab, primary, spare string) {
+		v.hangWrites(primary)
+		v.awaitFailover(spare)
+		v.restore()
+	}},
+	{"the spare's disk hangs only on writes", withoutRestart(func(v volumeLab, _, spare string) {
+		v.hangWrites(spare)
+		v.awaitSingleCopy(spare)
+		v.must(v.lab.RepairDataDisk(v.t.Context(), spare))
+	})},
 }
 
 // witnessedVolumeFaults have a known outcome only if a third node decides.
@@ -122,20 +132,22 @@ var volumeOperations = []volumeCase{
 		v.restore()
 	}))},
 	{"both disks hang", func(v volumeLab, primary, spare string) {
-		boot := v.on(primary, readBoot)
-		v.must(v.lab.HangDataDisk(v.t.Context(), primary))
-		v.must(v.lab.HangDataDisk(v.t.Context(), spare))
-		v.await("both disks have a problem", func(_ *client.Status, x client.Volume) bool {
-			return x.Copies[0].Problem != "" && x.Copies[1].Problem != ""
+		v.outlastHungDisks(primary, spare, func() {
+			v.must(v.lab.HangDataDisk(v.t.Context(), primary))
+			v.must(v.lab.HangDataDisk(v.t.Context(), spare))
 		})
-		v.staysSecondary(spare)
-		v.must(v.lab.RepairDataDisk(v.t.Context(), primary))
-		v.must(v.lab.RepairDataDisk(v.t.Context(), spare))
-		v.awaitWrites()
-		if v.on(primary, readBoot) != boot {
-			v.t.Fatal("the primary was fenced")
-		}
 	}},
+	{"both disks hang only on writes", func(v volumeLab, primary, spare string) {
+		v.outlastHungDisks(primary, spare, func() {
+			v.hangWrites(primary)
+			// The spare gets no further write, because the file system waits for its journal.
+			v.eventually(primary, "awk '$2 == 0 { exit 1 }' /sys/block/dm-0/inflight; ! timeout 2 redis-cli ping")
+			v.hangWrites(spare)
+		})
+	}},
+	{"the primary's disk is saturated", withoutRestart(saturatePrimary)},
+	{"a switchover with much to write", syncBeforeSwitchover},
+	{"an unmount outlasts its timeout", outlastUnmountTimeout},
 	{"the link is cut in maintenance", withoutRestart(func(v volumeLab, primary, spare string) {
 		v.on(primary, "ha maintenance on")
 		v.cutReplication(spare)

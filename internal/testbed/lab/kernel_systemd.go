@@ -9,6 +9,7 @@ import (
 	"os/exec"
 	"strings"
 	"syscall"
+	"time"
 )
 
 // A host with both its own kernel and systemd is the closest to a real one. Its first process
@@ -93,7 +94,14 @@ func (l *Lab) HangDataDisk(ctx context.Context, host string) error {
 	return l.changeDataDisk(ctx, host, "dmsetup suspend --nolockfs --noflush "+dataDiskName)
 }
 
-// RepairDataDisk ends a failure or a hang. The disk has the data that it had before.
+// DelayDataDisk makes each read and each write of a host's DataDisk take a time, until RepairDataDisk or
+// the next boot. A flush counts as a write.
+func (l *Lab) DelayDataDisk(ctx context.Context, host string, read, write time.Duration) error {
+	target := fmt.Sprintf("delay /dev/ubdb 0 %d /dev/ubdb 0 %d", read.Milliseconds(), write.Milliseconds())
+	return l.loadDataDisk(ctx, host, "modprobe dm-delay; sed 's|linear.*|"+target+"|' "+dataDiskTable)
+}
+
+// RepairDataDisk ends a failure, a delay or a hang. The disk has the data that it had before.
 func (l *Lab) RepairDataDisk(ctx context.Context, host string) error {
 	return l.loadDataDisk(ctx, host, "cat "+dataDiskTable)
 }
