@@ -326,7 +326,7 @@ func (in *instance) watch(ctx context.Context) {
 	in.watchedDisk = disk
 	in.watchers.Go(func() { in.followEvents(ctx) })
 	if disk != "" {
-		in.watchers.Go(func() { in.probe.run(ctx, disk, in.peerDiskIsSlow) })
+		in.watchers.Go(func() { in.probe.run(ctx, disk, in) })
 	}
 }
 

@@ -4,6 +4,8 @@ import (
 	"context"
 	"io"
 	"os"
+	"regexp"
+	"slices"
 	"sync"
 	"time"
 
@@ -15,7 +17,7 @@ import (
 
 // DRBD detaches a disk that fails, but waits for one that hangs. A hang on either node stops the
 // primary's writes, so only the backing disk itself shows whose disk it is. The kernel counts the writes
-// that the disk has accepted. A read finds a disk that accepts nothing, or that is given nothing to write.
+// that are pending on it. A read finds a disk that is given nothing to write.
 
 const (
 	// slowTime is how long a disk may be stalled before the node asks for no new connection.
@@ -115,37 +117,68 @@ func (p *diskProbe) waited() time.Duration {
 	return p.activity.stalledFor(time.Now())
 }
 
+// diskUser is what a probe needs to know of the volume.
+type diskUser interface {
+	peerDiskIsSlow() bool
+	awaitsDiskWrites() bool
+}
+
 // peerDiskIsSlow reports whether the other node may soon be fenced in favour of this one.
 func (in *instance) peerDiskIsSlow() bool { return in.peerReport(in.host.State()).DiskIsSlow }
 
-// run probes until ctx ends. While mustShowWrites is true, the probes flush the disk too. A primary
+// awaitsDiskWrites reports whether DRBD has writes pending on the disk. The disk's own counters miss
+// those that a thin pool or another target of device-mapper holds back.
+func (in *instance) awaitsDiskWrites() bool {
+	s := in.lastSeen()
+	text, _ := os.ReadFile(procDRBD) // Without it, no request is pending.
+	if !hasLocalRequests(string(text), s.minor) {
+		return false
+	}
+	// DRBD's number includes reads. A secondary reads only for a comparison, or as the source of a resync.
+	if !s.Primary {
+		return !slices.Contains([]string{"VerifyS", "VerifyT", "SyncSource"}, s.replication)
+	}
+	counters, _ := blockstat.OfPath("/dev/drbd" + s.minor)
+	return counters.PendingWrites > 0
+}
+
+// hasLocalRequests reads the number "lo" of a device from /proc/drbd.
+func hasLocalRequests(text, minor string) bool {
+	found := regexp.MustCompile(`(?m)^ *` + minor + `: cs:.*\n.* lo:(\d+) `).FindStringSubmatch(text)
+	return found != nil && found[1] != "0"
+}
+
+// run probes until ctx ends. While the peer's disk is slow, the probes flush the disk too. A primary
 // whose disk hangs on DRBD's activity log sends no write that could show the same hang here.
-func (p *diskProbe) run(ctx context.Context, disk string, mustShowWrites func() bool) {
+func (p *diskProbe) run(ctx context.Context, disk string, user diskUser) {
 	defer p.update(func(a *diskActivity) { *a = diskActivity{} })
 	var counting sync.WaitGroup
 	defer counting.Wait()
-	counting.Go(func() { p.followCounters(ctx, disk) })
+	counting.Go(func() { p.followCounters(ctx, disk, user) })
 	for ctx.Err() == nil {
 		if worker, err := probeWorker.Start(disk); err == nil {
-			p.useWorker(ctx, worker, mustShowWrites)
+			p.useWorker(ctx, worker, user)
 		}
 		cadence.Sleep(ctx, plugin.ReportPause)
 	}
 }
 
-func (p *diskProbe) followCounters(ctx context.Context, disk string) {
+func (p *diskProbe) followCounters(ctx context.Context, disk string, user diskUser) {
 	for awaitTick(ctx) {
-		counters, _ := blockstat.OfPath(disk) // Without counters, no write is pending, and the probes decide.
+		counters, _ := blockstat.OfPath(disk) // Without counters, the probes decide.
+		if user.awaitsDiskWrites() {
+			counters.PendingWrites++
+		}
 		p.update(func(a *diskActivity) { a.note(time.Now(), counters) })
 	}
 }
 
-func (p *diskProbe) useWorker(ctx context.Context, worker *os.File, mustShowWrites func() bool) {
+func (p *diskProbe) useWorker(ctx context.Context, worker *os.File, user diskUser) {
 	defer worker.Close()
 	stop := context.AfterFunc(ctx, func() { worker.Close() })
 	defer stop()
 	for {
-		request, wantsFlush := []byte{probeRead}, mustShowWrites()
+		request, wantsFlush := []byte{probeRead}, user.peerDiskIsSlow()
 		p.update(func(a *diskActivity) {
 			a.probedSince = time.Now()
 			// A flush that overtakes pending writes would hide that those hang.

@@ -43,3 +43,18 @@ func TestWhenADiskHasHung(t *testing.T) {
 		}
 	}
 }
+
+func TestLocalRequests(t *testing.T) {
+	const text = `version: 8.4.11 (api:1/proto:86-101)
+
+100: cs:Connected ro:Primary/Secondary ds:UpToDate/UpToDate C r-----
+    ns:20560 nr:0 dw:392688 dr:839694 al:14 bm:0 lo:7 pe:0 ua:0 ap:7 ep:1 wo:f oos:0
+101: cs:Connected ro:Secondary/Primary ds:UpToDate/UpToDate C r-----
+    ns:0 nr:20560 dw:20560 dr:0 al:0 bm:0 lo:0 pe:0 ua:0 ap:0 ep:1 wo:f oos:0
+`
+	for minor, want := range map[string]bool{"100": true, "101": false, "0": false, "": false} {
+		if got := hasLocalRequests(text, minor); got != want {
+			t.Errorf("minor %q: got %v", minor, got)
+		}
+	}
+}

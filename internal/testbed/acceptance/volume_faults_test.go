@@ -84,6 +84,7 @@ var volumeFaults = []volumeCase{
 	{"the primary's disk hangs only on writes", func(v volumeLab, primary, spare string) {
 		v.hangWrites(primary)
 		v.awaitFailover(spare)
+		v.on(spare, "ha events | grep 'fencing of .* begun' | tail -n 1 | grep 'its disk of volume data does not respond'")
 		v.restore()
 	}},
 	{"the spare's disk hangs only on writes", withoutRestart(func(v volumeLab, _, spare string) {
@@ -141,7 +142,7 @@ var volumeOperations = []volumeCase{
 		v.outlastHungDisks(primary, spare, func() {
 			v.hangWrites(primary)
 			// The spare gets no further write, because the file system waits for its journal.
-			v.eventually(primary, "awk '$2 == 0 { exit 1 }' /sys/block/dm-0/inflight; ! timeout 2 redis-cli ping")
+			v.eventually(primary, "awk '$2 == 0 { exit 1 }' /sys/block/drbd100/inflight; ! timeout 2 redis-cli ping")
 			v.hangWrites(spare)
 		})
 	}},
