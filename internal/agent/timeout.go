@@ -45,7 +45,7 @@ func (r *Runner) performerOf(op event.Operation, byUnit bool, left time.Duration
 	switch {
 	case byUnit:
 		return max(left, cluster.MaxUnitTimeout), r.performByUnit
-	case builtin.IsUnmount(op.Agent, op.Action) && r.isPlanned(op):
+	case builtin.IsUnmount(op.Agent, op.Action) && r.isPlanned(op) && !r.isRecovery(op.Resource):
 		return builtin.LongestRun(op.Agent, op.Action, left), r.performWhileWriting
 	}
 	return left, r.perform

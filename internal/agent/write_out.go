@@ -31,6 +31,17 @@ func (r *Runner) hasQuorum() bool {
 	return local.Quorate
 }
 
+// isRecovery reports whether a mount stops only because it, or a resource on it, has failed here. A
+// failover must not wait for a disk that is about to die.
+func (r *Runner) isRecovery(mount string) bool {
+	state := r.host.State()
+	self := state.Member(r.o.Node)
+	ids := append(state.Config.Dependents()(mount), mount)
+	isAffected := func(failing string) bool { return slices.Contains(ids, cluster.ConfiguredID(failing)) }
+	isVacated := func(id string) bool { return state.Vacates(r.o.Node, id) }
+	return self != nil && slices.ContainsFunc(cluster.FailingOn(self), isAffected) && !slices.ContainsFunc(ids, isVacated)
+}
+
 // performWhileWriting is perform for an unmount, whose timeout begins again whenever it has made
 // progress. Without quorum it does not, because other nodes may be waiting for the disk.
 func (r *Runner) performWhileWriting(ctx context.Context, op event.Operation, rec *record) event.Result {
@@ -38,7 +49,7 @@ func (r *Runner) performWhileWriting(ctx context.Context, op event.Operation, re
 	watched := make(chan struct{})
 	go func(extended record) {
 		defer close(watched)
-		hasProgressed := r.storage.WatchUnmount(op.Resource)
+		hasProgressed := r.storage.WatchUnmount(op.Resource, op.Timeout)
 		for cadence.Sleep(ctx, min(progressPause, extended.Deadline-bootClock())) {
 			if hasProgressed() && r.hasQuorum() {
 				r.setDeadline(&extended, bootClock()+op.Timeout)

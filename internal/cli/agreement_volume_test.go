@@ -146,6 +146,8 @@ var volumeSituations = []situation{
 		grade: warning, problems: "volume-utilities", alerts: "volume-utilities", site: "ok here", primary: true, unready: true},
 	{name: "the copies of a volume differ", pair: true, cause: volumeWith(shopOnVolume, currentCopy, currentCopy, volumeReportOn("alpha", cluster.VolumeReport{Different: 4096})),
 		grade: warning, problems: "volume-differs", alerts: "volume-differs", site: "ok here", primary: true, unready: true},
+	{name: "a resync has overwritten blocks that differed", pair: true, cause: volumeWith(shopOnVolume, currentCopy, currentCopy, volumeReportOn("beta", cluster.VolumeReport{Unsettled: true})),
+		grade: warning, problems: "volume-differs", alerts: "volume-differs", site: "ok here", primary: true, unready: true},
 	{name: "an unused volume is stopped", pair: true, cause: volumeWith("", currentCopy, currentCopy, stopVolume),
 		grade: healthy, site: "ok here", primary: true},
 	singleCopy("a volume is synchronising", syncingVolume, ""),

@@ -28,6 +28,8 @@ type VolumeReport struct {
 	Utilities string `json:"utilities,omitempty"`
 	// Different is the number of bytes in the blocks in which the primary has found the copies to differ.
 	Different int64 `json:"different,omitempty"`
+	// Unsettled is true while the node has saved such blocks, and no administrator has chosen a version.
+	Unsettled bool `json:"unsettled,omitempty"`
 }
 
 // VolumeReportOn returns what m has reported of a volume.

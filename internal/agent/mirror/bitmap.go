@@ -15,7 +15,7 @@ const (
 	// bitmapTime is how long DRBD may take to write its bitmap after a comparison, and drbdmeta to read it.
 	bitmapTime = time.Minute
 	// maxDump is enough for the first maxRechecked blocks, however they are spread.
-	maxDump = 1 << 20
+	maxDump = 8 << 20
 )
 
 // markedBlocks returns the numbers of the first blocks that DRBD has marked as out of sync.

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strconv"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"linuxha/internal/cluster"
@@ -27,8 +28,12 @@ import (
 const (
 	// differentSuffix is that of the file with the number of bytes that differ, which outlasts the daemon.
 	differentSuffix = ".different"
-	// maxRechecked bounds the blocks that are read again and saved. Any further ones count as different.
-	maxRechecked = 1024
+	// maxRechecked and maxSaved bound the blocks that are read again, and those that are saved. Any
+	// further ones count as different.
+	maxRechecked = 32768
+	maxSaved     = 1024
+	// settledFile lies among the saved blocks once an administrator has chosen a version.
+	settledFile = "repaired"
 	// recheckPause is the time after which marked blocks are read again.
 	recheckPause = 5 * time.Minute
 	recheckTime  = 3 * time.Minute
@@ -38,6 +43,7 @@ const (
 const (
 	aboutBlocks     topic = "blocks"      // what the node's disk has in some blocks
 	aboutSaveBlocks topic = "save-blocks" // has it save both versions of blocks that differ
+	aboutRepair     topic = "repair"      // tells it that an administrator has chosen a version
 )
 
 // comparedBlock is one block of both copies, which are in the order of the record.
@@ -57,6 +63,11 @@ type rechecks struct {
 	mu     sync.Mutex
 	marked int64 // in KiB
 	at     time.Time
+	// isHarmless is true if no marked block has differed again.
+	isHarmless bool
+
+	// hasUnsettled is true while this node has saved blocks that no repair has followed. It needs no lock.
+	hasUnsettled atomic.Bool
 }
 
 // different returns the number of bytes in which the copies are known to differ.
@@ -68,12 +79,15 @@ func (d *drbd) different() int64 {
 // watchDifferences also finds the marks of a comparison whose command was interrupted, or that preceded a reboot.
 func (in *instance) watchDifferences(ctx context.Context) {
 	for awaitTick(ctx) {
+		in.rechecks.hasUnsettled.Store(hasUnsettledBlocks(builtin.SavedBlocks(in.id)))
 		switch s := in.lastSeen(); {
 		case !s.Exists:
 		case !s.Primary || s.outOfSync == 0 || s.Connection != volume.Established:
 			in.forgetDifferences()
 		case s.isMirrored() && volume.IsWhole(in.view().Record) && in.rechecks.isDue(s.outOfSync):
-			_, _ = in.recheck(ctx) // It logs its failure.
+			if _, err := in.recheck(ctx); err != nil && ctx.Err() == nil {
+				in.host.Log.Warn("cannot recheck and save the blocks that differ", "volume", in.id, "error", err)
+			}
 		}
 	}
 }
@@ -81,7 +95,7 @@ func (in *instance) watchDifferences(ctx context.Context) {
 func (r *rechecks) isDue(marked int64) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return marked != r.marked || time.Since(r.at) >= recheckPause
+	return marked != r.marked || !r.isHarmless && time.Since(r.at) >= recheckPause
 }
 
 func (in *instance) forgetDifferences() {
@@ -93,14 +107,14 @@ func (in *instance) forgetDifferences() {
 	_ = removeIfExists(in.file(differentSuffix)) // The next look tries again.
 }
 
-// recheck returns the number of bytes that differ, and has the cluster report that. After an error, all
-// marked blocks count.
+// recheck returns the number of bytes that differ, saves those blocks, and has the cluster report them.
+// If it cannot read them, the previous result stays.
 func (in *instance) recheck(ctx context.Context) (int64, error) {
 	in.rechecks.mu.Lock()
 	defer in.rechecks.mu.Unlock()
-	limited, cancel := context.WithTimeout(ctx, recheckTime)
+	ctx, cancel := context.WithTimeout(ctx, recheckTime)
 	defer cancel()
-	status, err := in.kernelStatus(limited)
+	status, err := in.kernelStatus(ctx)
 	if err != nil {
 		return 0, err
 	}
@@ -108,46 +122,77 @@ func (in *instance) recheck(ctx context.Context) (int64, error) {
 		return 0, fmt.Errorf("the mirror of %s has changed; repeat the comparison when both copies are current", in.id)
 	}
 	record := in.view().Record
-	different, err := in.saveDifferences(limited, record, status.outOfSync<<10)
-	if ctx.Err() != nil {
-		return different, ctx.Err()
-	}
-	if err != nil {
-		in.host.Log.Warn("cannot recheck and save the blocks that differ", "volume", in.id, "error", err)
-	}
+	blocks, different, err := in.findDifferences(ctx, record, status.outOfSync<<10)
 	in.rechecks.marked, in.rechecks.at = status.outOfSync, time.Now()
+	in.rechecks.isHarmless = err == nil && different == 0
+	if err != nil {
+		return 0, fmt.Errorf("DRBD has marked %d KiB of %s as different, which cannot be read again: %w", status.outOfSync, in.id, err)
+	}
+	if err = in.saveOnBothNodes(ctx, record, blocks); err != nil {
+		err = fmt.Errorf("the copies of %s differ in %d KiB, and saving both versions has failed: %w", in.id, different>>10, err)
+	}
 	if different > in.different() {
-		in.announceDifferences(ctx, different, err)
+		in.announceDifferences(ctx, different, len(blocks), err)
 	}
 	return different, errors.Join(err, in.write(differentSuffix, strconv.FormatInt(different, 10)))
 }
 
-// saveDifferences returns how many of the marked bytes may still differ, also with an error.
-func (in *instance) saveDifferences(ctx context.Context, record volume.Record, marked int64) (int64, error) {
+// findDifferences returns the first blocks that still differ, and how many of the marked bytes may do so.
+func (in *instance) findDifferences(ctx context.Context, record volume.Record, marked int64) (blocks []comparedBlock, different int64, err error) {
 	if marked == 0 {
-		return 0, nil
+		return nil, 0, nil
 	}
 	numbers, err := in.markedBlocks(ctx, record.Minor, int(min(marked/blockSize, maxRechecked)))
 	if err != nil {
-		return marked, err
+		return nil, 0, err
 	}
-	first, err := in.compareBlocks(ctx, record, numbers)
-	if err != nil {
-		return marked, err
+	different = marked
+	for batch := range slices.Chunk(numbers, maxSaved) {
+		first, err := in.compareBlocks(ctx, record, batch)
+		if err != nil {
+			return nil, 0, err
+		}
+		second, err := in.compareBlocks(ctx, record, batch)
+		if err != nil {
+			return nil, 0, err
+		}
+		lasting := lastingDifferences(first, second)
+		different -= int64(len(batch)-len(lasting)) * blockSize
+		if blocks = append(blocks, lasting...); len(blocks) >= maxSaved {
+			return blocks[:maxSaved], different, nil
+		}
 	}
-	second, err := in.compareBlocks(ctx, record, numbers)
-	if err != nil {
-		return marked, err
-	}
-	blocks := lastingDifferences(first, second)
-	different := marked - int64(len(numbers)-len(blocks))*blockSize
+	return blocks, different, nil
+}
+
+// saveOnBothNodes provides for the loss of either host.
+func (in *instance) saveOnBothNodes(ctx context.Context, record volume.Record, blocks []comparedBlock) error {
 	if len(blocks) == 0 {
-		return different, nil
+		return nil
 	}
-	// Either host may be the one that survives.
 	_, peer := volume.CopiesOf(record, in.host.Node)
-	_, err = ask(ctx, in.host, peer.Node, question{Volume: in.id, About: aboutSaveBlocks, Blocks: blocks})
-	return different, errors.Join(err, saveBlocks(ctx, builtin.SavedBlocks(in.id), record, blocks))
+	_, err := ask(ctx, in.host, peer.Node, question{Volume: in.id, About: aboutSaveBlocks, Blocks: blocks})
+	return errors.Join(err, saveBlocks(ctx, builtin.SavedBlocks(in.id), record, blocks))
+}
+
+// settleOnBothNodes ends the warning of the saved blocks, and keeps them.
+func (in *instance) settleOnBothNodes(ctx context.Context, record volume.Record) error {
+	_, peer := volume.CopiesOf(record, in.host.Node)
+	_, err := ask(ctx, in.host, peer.Node, question{Volume: in.id, About: aboutRepair})
+	return errors.Join(err, settleBlocks(builtin.SavedBlocks(in.id)))
+}
+
+func settleBlocks(directory string) error {
+	if !hasUnsettledBlocks(directory) {
+		return nil
+	}
+	return atomicfile.Write(filepath.Join(directory, settledFile), nil, 0o600)
+}
+
+func hasUnsettledBlocks(directory string) bool {
+	entries, _ := os.ReadDir(directory) // Without the directory, there are none.
+	isSettled := slices.ContainsFunc(entries, func(e os.DirEntry) bool { return e.Name() == settledFile })
+	return len(entries) > 0 && !isSettled
 }
 
 // lastingDifferences leaves out a block that was written between two readings. A write under way may
@@ -201,8 +246,11 @@ func (in *instance) addOwnVersions(ctx context.Context, record volume.Record, bl
 // answerRecheck is the spare's part of a recheck.
 func (in *instance) answerRecheck(ctx context.Context, q question) (reply, error) {
 	record := in.view().Record
-	if q.About == aboutSaveBlocks {
+	switch q.About {
+	case aboutSaveBlocks:
 		return reply{}, saveBlocks(ctx, builtin.SavedBlocks(in.id), record, q.Blocks)
+	case aboutRepair:
+		return reply{}, settleBlocks(builtin.SavedBlocks(in.id))
 	}
 	return reply{Blocks: q.Blocks}, in.addOwnVersions(ctx, record, q.Blocks)
 }
@@ -211,6 +259,9 @@ func (in *instance) answerRecheck(ctx context.Context, q question) (reply, error
 // overwrites no version, and a repeated recheck adds no file.
 func saveBlocks(ctx context.Context, directory string, record volume.Record, blocks []comparedBlock) error {
 	if err := os.MkdirAll(directory, 0o700); err != nil {
+		return err
+	}
+	if err := removeIfExists(filepath.Join(directory, settledFile)); err != nil {
 		return err
 	}
 	for _, block := range blocks {
@@ -230,15 +281,12 @@ func saveBlocks(ctx context.Context, directory string, record volume.Record, blo
 }
 
 // announceDifferences records an event, which remains when a resync has overwritten one version.
-func (in *instance) announceDifferences(ctx context.Context, different int64, notSaved error) {
-	saved := "both versions are saved in " + builtin.SavedBlocks(in.id)
-	switch {
-	case notSaved != nil:
-		saved = fmt.Sprintf("saving both versions has failed: %v", notSaved)
-	case different > maxRechecked*blockSize:
-		saved = "both versions of the first blocks are saved in " + builtin.SavedBlocks(in.id)
+func (in *instance) announceDifferences(ctx context.Context, different int64, saved int, notSaved error) {
+	text := fmt.Sprintf("the copies of %s differ in %d KiB; both versions of %d KiB are saved in %s",
+		in.id, different>>10, saved*blockSize>>10, builtin.SavedBlocks(in.id))
+	if notSaved != nil {
+		text = notSaved.Error()
 	}
-	text := fmt.Sprintf("the copies of %s differ in %d KiB; %s", in.id, different>>10, saved)
 	event := cluster.Event{Kind: "resource", Severity: "warning", Node: in.host.Node, Resource: in.id, Text: text}
 	if err := in.host.Daemon.Commit(ctx, cluster.Command{Event: &event}); err != nil {
 		in.host.Log.Warn("cannot record an event", "event", text, "error", err)

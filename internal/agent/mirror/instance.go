@@ -387,6 +387,7 @@ func (in *instance) report() cluster.VolumeReport {
 		DiskIsSlow:    in.probe.waited() >= slowTime,
 		DiskHangs:     in.probe.waited() >= hangTime,
 		Different:     in.different(),
+		Unsettled:     in.rechecks.hasUnsettled.Load(),
 	}
 	r.Stage, r.EncryptionFault = in.encryptor.report()
 	if in.resyncTotal > 0 {

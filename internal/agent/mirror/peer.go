@@ -85,7 +85,7 @@ func (a *Agent) answer(ctx context.Context, peer string, q question) (r reply, e
 	if in == nil {
 		return r, fmt.Errorf("this node has no copy of %.60q", q.Volume)
 	}
-	if q.About == aboutBlocks || q.About == aboutSaveBlocks {
+	if q.About == aboutBlocks || q.About == aboutSaveBlocks || q.About == aboutRepair {
 		return in.answerRecheck(ctx, q)
 	}
 	ctx, cancel := context.WithTimeout(ctx, questionTime)

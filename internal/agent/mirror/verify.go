@@ -46,9 +46,7 @@ func (in *instance) verify(ctx context.Context, r client.VolumeRequest) (*client
 		return nil, fmt.Errorf("the comparison was interrupted by a change of %s; repeat it when both copies are current", in.id)
 	}
 	answer := &client.VolumeAnswer{}
-	// A failure to save the blocks is in the event, and must not keep a repair from the administrator.
-	answer.Different, err = in.recheck(ctx)
-	if err != nil && answer.Different == 0 {
+	if answer.Different, err = in.recheck(ctx); err != nil {
 		return nil, err
 	}
 	if !r.Repair || answer.Different == 0 {
@@ -63,6 +61,9 @@ func (in *instance) verify(ctx context.Context, r client.VolumeRequest) (*client
 	}
 	if err := in.interrupt(ctx, repair); err != nil {
 		return nil, err
+	}
+	if err := in.settleOnBothNodes(ctx, record); err != nil {
+		in.host.Log.Warn("the warning of the saved blocks outlasts their repair", "volume", in.id, "error", err)
 	}
 	// The caller waits for two current copies, and must not take the old record for that.
 	return answer, cadence.Poll(ctx, func() (bool, error) { return in.view().Record != record, nil })

@@ -94,7 +94,7 @@ func (i *Inspector) release(ctx context.Context, t task, disk device) error {
 			failure = fmt.Errorf("cannot unmount %s: %w", t.Mount.Device, err)
 		}
 		if !outcome.waitsForWrites(previous, e.ToUsers) {
-			i.writeOuts.change(t.Resource, func(w *writeOut) { w.obstacles++ })
+			i.writeOuts.change(t.Resource, func(w *writeOut) { w.obstructedAt = time.Now() })
 		}
 		previous = outcome
 		if began.IsZero() {

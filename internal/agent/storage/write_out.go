@@ -20,8 +20,8 @@ type writeOut struct {
 
 	// The fields are those of the unmount under way.
 	disk device // 0 if there is none
-	// obstacles counts the attempts that have failed for another reason than outstanding writes.
-	obstacles int
+	// obstructedAt is when an attempt last failed for another reason than outstanding writes.
+	obstructedAt time.Time
 }
 
 func (w *writeOut) isSyncing() bool {
@@ -70,14 +70,15 @@ func syncMount(m Mount) (none struct{}, err error) {
 	return none, unix.Syncfs(int(directory.Fd()))
 }
 
-// MountedDisks returns the resources that have mounted a disk on this node. It does not block.
+// MountedDisks returns the resources of ha:mount that have mounted a disk on this node. It does not block.
+// Other agents are left out, because their unmount would find the file system busy with the sync.
 func (i *Inspector) MountedDisks() (ids []string) {
 	l := i.layout.Load()
 	if l == nil {
 		return nil
 	}
 	for _, s := range l.subjects {
-		if s.hasDisk() && i.host.Manages(s.use.AgentUse) {
+		if s.hasDisk() && s.Mount.Builtin && i.host.Manages(s.use.AgentUse) {
 			ids = append(ids, s.Resource)
 		}
 	}
@@ -139,20 +140,28 @@ func (o evictionOutcome) waitsForWrites(previous evictionOutcome, sent unix.Sign
 	return o.Left.Where == ""
 }
 
+// unmountWatch follows one unmount.
+type unmountWatch struct {
+	// calm is how long ago the last obstructed attempt must be. An attempt can take seconds on a busy host.
+	calm    time.Duration
+	disk    device
+	written uint64
+}
+
+// hasProgressed takes the writes of a process that keeps the file system mounted for no progress.
+func (u *unmountWatch) hasProgressed(now time.Time, w writeOut, written uint64) bool {
+	hasWritten := w.disk == u.disk && written != u.written
+	u.disk, u.written = w.disk, written
+	return hasWritten && now.Sub(w.obstructedAt) >= u.calm
+}
+
 // WatchUnmount returns a function that reports whether the unmount of a resource has made progress since
-// the previous call. The writes of a process that keeps the file system mounted are no progress.
-func (i *Inspector) WatchUnmount(mount string) (hasProgressed func() bool) {
-	var before writeOut
-	var writtenBefore uint64
+// the previous call.
+func (i *Inspector) WatchUnmount(mount string, timeout time.Duration) (hasProgressed func() bool) {
+	watch := unmountWatch{calm: timeout / 4}
 	return func() bool {
-		now := i.writeOuts.get(mount)
-		counters, err := blockstat.Of(uint64(now.disk))
-		if err != nil {
-			return false
-		}
-		isUnobstructed := now.disk == before.disk && now.obstacles == before.obstacles
-		hasWritten := counters.Written != writtenBefore
-		before, writtenBefore = now, counters.Written
-		return isUnobstructed && hasWritten
+		w := i.writeOuts.get(mount)
+		counters, err := blockstat.Of(uint64(w.disk))
+		return err == nil && watch.hasProgressed(time.Now(), w, counters.Written)
 	}
 }

@@ -1,6 +1,7 @@
 package acceptance
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -86,7 +87,7 @@ var volumeRepairs = []volumeCase{
 		v.on(primary, "systemctl reload ha")
 		v.awaitMirror()
 		v.eventually(primary, "ha status | grep 'the copies of data differ in 4 KiB'")
-		v.on(spare, "test $(ha events | grep -c 'differ in 4 KiB; both versions are saved') = 1")
+		v.on(spare, "test $(ha events | grep -c 'differ in 4 KiB; both versions of 4 KiB are saved') = 1")
 		saved := "/var/lib/ha-saved-blocks/data/60000-*."
 		for _, host := range []string{primary, spare} {
 			v.on(host, "dd if="+lab.DataDisk+" bs=4k skip=60000 count=1 iflag=direct status=none | cmp - "+saved+host)
@@ -95,7 +96,9 @@ var volumeRepairs = []volumeCase{
 		v.refuses(spare, "ha volume verify data --repair", "--yes")
 		v.on(spare, "ha volume verify data --repair --yes --wait 4m")
 		v.on(spare, "ha volume verify data")
-		v.await("the difference is gone", func(_ *client.Status, x client.Volume) bool { return x.Different == 0 })
+		v.await("the difference is gone", func(s *client.Status, _ client.Volume) bool {
+			return !slices.ContainsFunc(s.Problems, func(p client.Warning) bool { return p.Code == "volume-differs" })
+		})
 	}},
 	{"a block that was written again no longer differs", func(v volumeLab, primary, spare string) {
 		const write = "dd if=/dev/urandom of=/var/lib/redis/block bs=4k count=1 oflag=direct conv=notrunc,fsync status=none"
@@ -104,7 +107,10 @@ var volumeRepairs = []volumeCase{
 		v.on(spare, "ha volume verify data | grep 'differ in 4 KiB'")
 		v.on(primary, write)
 		v.on(spare, "ha volume verify data")
-		v.await("the difference is gone", func(_ *client.Status, x client.Volume) bool { return x.Different == 0 })
+		v.eventually(spare, "ha status | grep 'the copies of data have differed'")
+		v.on(primary, "rm -r /var/lib/ha-saved-blocks/data")
+		v.on(spare, "rm -r /var/lib/ha-saved-blocks/data")
+		v.eventually(spare, "! ha status | grep 'the copies of data .*differ'")
 	}},
 	{"stop waiting for a disk that hangs", func(v volumeLab, primary, spare string) {
 		speedUp := v.slowDownResync()

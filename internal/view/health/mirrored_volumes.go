@@ -228,11 +228,27 @@ func (f *facts) toRepairCopy(v client.Volume, c client.VolumeCopy) (hint string,
 
 func findDifferingVolumes(f *facts) (out []problem) {
 	for _, v := range f.Volumes {
-		if p, found := f.differingVolume(v); found {
+		p, found := f.differingVolume(v)
+		if !found {
+			p, found = f.unsettledVolume(v)
+		}
+		if found {
 			out = append(out, p)
 		}
 	}
 	return out
+}
+
+// unsettledVolume outlasts the resync after a failover or move, which may have kept the damaged version.
+func (f *facts) unsettledVolume(v client.Volume) (p problem, found bool) {
+	for _, c := range v.Copies {
+		if cluster.VolumeReportOn(f.State.Member(c.Node), v.ID).Unsettled {
+			text := fmt.Sprintf("the copies of %s have differed, and the damaged version may have been kept", v.ID)
+			hint := fmt.Sprintf("compare the versions in %s on %s, and then delete that directory on both nodes", builtin.SavedBlocks(v.ID), c.Node)
+			return f.volumeProblem(v, text, hint), true
+		}
+	}
+	return p, false
 }
 
 // differingVolume offers no fix, because the primary's version may be the damaged one.
