@@ -67,9 +67,5 @@ func (p *timerReporter) report(ctx context.Context) (committed bool) {
 
 // isRequestedStop reports whether an administrator has caused a stop, and this node still has quorum.
 func (r *Runner) isRequestedStop(op event.Operation) bool {
-	if r.o.Daemon == nil || op.TransitionKey == "" || op.Abrupt {
-		return false
-	}
-	state, local := r.o.Daemon.State()
-	return local.Quorate && state.Vacates(r.o.Node, op.Resource)
+	return r.isPlanned(op) && r.hasQuorum() && r.host.State().Vacates(r.o.Node, op.Resource)
 }
