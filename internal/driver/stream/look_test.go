@@ -5,6 +5,7 @@ import (
 	"crypto/tls"
 	"net"
 	"net/netip"
+	"reflect"
 	"testing"
 	"time"
 
@@ -55,7 +56,7 @@ func TestLook(t *testing.T) {
 			addresses = append(addresses, netip.MustParseAddrPort(a))
 		}
 		x.want.Node = x.node
-		if got := Look(t.Context(), identity, x.node, addresses); got != x.want {
+		if got := Look(t.Context(), identity, x.node, addresses); !reflect.DeepEqual(got, x.want) {
 			t.Errorf("%s: got %+v, want %+v", x.what, got, x.want)
 		}
 	}
