@@ -3,6 +3,7 @@ package postgres
 import (
 	"context"
 	"errors"
+	"maps"
 	"strconv"
 	"strings"
 	"time"
@@ -60,14 +61,14 @@ func (in *instance) loginBy(w way, database string) (string, error) {
 	case asOwner:
 		options["user"] = s.User
 	case byCertificate:
-		options["host"] = strings.Replace(in.agent.listen, "*", "127.0.0.1", 1)
-		options["connect_timeout"] = "5"                       // a firewall must not turn a refusal into a hang
-		admin, _ := readAdminLogin(in.agent.host.Run, in.name) // without it, the server refuses
-		for _, variable := range admin.Env {
-			if name, value, _ := strings.Cut(variable, "="); strings.HasPrefix(name, "PGSSL") {
-				options[strings.ToLower(name[len("PG"):])] = value
-			}
+		run, host := in.agent.host.Run, strings.Replace(in.agent.listen, "*", "127.0.0.1", 1)
+		// The agent learns of an administrator's certificate only through a session, so it cannot expect one here.
+		var verification conf.Verification
+		if admin, _ := readAdminLogin(run, in.name); admin.TrustDir == "" {
+			verification.RootsFile = adminFile(run, in.name, ".crt")
 		}
+		maps.Copy(options, verification.Options([]string{host}, adminFile(run, in.name, ".pem")))
+		options["connect_timeout"] = "5" // a firewall must not turn a refusal into a hang
 	}
 	return conf.ConnectionString(options), nil
 }
