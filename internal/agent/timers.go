@@ -64,8 +64,3 @@ func (p *timerReporter) report(ctx context.Context) (committed bool) {
 	}
 	return p.daemon.Report(ctx, state, cluster.ReportTimerRuns(state, m, p.systemd.TimerRuns()))
 }
-
-// isRequestedStop reports whether an administrator has caused a stop, and this node still has quorum.
-func (r *Runner) isRequestedStop(op event.Operation) bool {
-	return r.isPlanned(op) && r.hasQuorum() && r.host.State().Vacates(r.o.Node, op.Resource)
-}
