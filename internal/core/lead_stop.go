@@ -103,12 +103,7 @@ func (c *Core) votesAreBack() bool {
 			heard++
 		}
 	}
-	var left []uint64
-	for i := range c.state.Members {
-		if m := &c.state.Members[i]; m.State == cluster.NodeOffline && m.Voted && !m.Voter && c.state.Config.MayVote(m.Name) && !c.state.IsWitness(m) {
-			left = append(left, m.RaftID)
-		}
-	}
+	left := c.formerVoters()
 	add := membership.Target(voters+len(left)) - voters
 	for add > 0 && !cluster.IsMajority(heard, voters+add) {
 		add--
@@ -124,6 +119,31 @@ func (c *Core) votesAreBack() bool {
 		c.trace("%v", err)
 	}
 	return false
+}
+
+// formerVoters returns the nodes that have given up their votes by leaving, and last a witness that has
+// lost its vote to that. The witness thus gets it back only if all of them do, and they are even in number.
+func (c *Core) formerVoters() []uint64 {
+	var nodes []uint64
+	var witness *cluster.Member
+	witnessVotes := false
+	for i := range c.state.Members {
+		m := &c.state.Members[i]
+		hasLostItsVote := m.Voted && !m.Voter && c.state.Config.MayVote(m.Name)
+		switch {
+		case c.state.IsWitness(m) && m.Voter:
+			witnessVotes = true
+		case !hasLostItsVote:
+		case c.state.IsWitness(m):
+			witness = m
+		case m.State == cluster.NodeOffline:
+			nodes = append(nodes, m.RaftID)
+		}
+	}
+	if nodes == nil || witness == nil || witnessVotes {
+		return nodes
+	}
+	return append(nodes, witness.RaftID)
 }
 
 // leadAgain ends the stop when a majority of the voters are daemons that were started since:

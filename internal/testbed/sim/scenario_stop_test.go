@@ -65,6 +65,22 @@ func TestWhoLeftBeforeStartsAgain(t *testing.T) {
 	})
 }
 
+// With n4 gone, three nodes vote and the witness does not. Both need their votes back, or their site
+// could not start the cluster.
+func TestTheWitnessGetsItsVoteBackAtAStop(t *testing.T) {
+	play(t, watchdogs(witnessed(shape(5))), func(s *stage) {
+		s.await(60, "all five hosts vote", func() bool { return s.voters() == 5 })
+		s.stopInOrder(4)
+		s.await(20, "three vote", func() bool { return s.voters() == 3 })
+		s.stopCluster(1)
+		s.await(20, "all daemons end", s.ended(1, 2, 3, 4, 5))
+		s.begin(3, 4, 5)
+		s.await(20, "one site serves with the witness", s.goesOn)
+		s.begin(1, 2)
+		s.pass(5)
+	})
+}
+
 // TestNothingChangesWhileItStops: nobody is let in, and people change nothing, until the
 // order is taken back.
 func TestNothingChangesWhileItStops(t *testing.T) {
