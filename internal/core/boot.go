@@ -31,7 +31,7 @@ type certainty struct {
 	looked    time.Duration    // when they were last looked for
 	many      bool             // a majority of the members that have ever voted is met
 	awaited   []event.Awaited
-	removed   string // the member that says that this node was removed
+	removed   bool // a member has told this daemon that the node was removed, so it does not campaign
 }
 
 // sign is the newest that is known of a member which is not heard.
@@ -70,7 +70,7 @@ func (c *Core) makeSure() {
 		c.identity.Unheard, c.disk.identity = "", true
 	}
 	if c.leaderHeard() {
-		b.removed = ""
+		b.removed = false
 		c.storeRemoval("")
 		if !c.sure() && !c.raft.Leads() {
 			c.becomeSure("") // who leads was sure
@@ -350,7 +350,7 @@ func (c *Core) lookedAt(e event.Looked) {
 	}
 	s := c.signAt(e.Node)
 	if c.provesRemoval(e) && !c.leaderHeard() {
-		c.boot.removed = e.Node
+		c.boot.removed = true
 		c.storeRemoval(e.Node)
 	}
 	if e.Sign != event.SignAsks && s.Sign == event.SignAsks && c.now.Mono-s.at < signHolds {

@@ -105,7 +105,7 @@ func (c *Core) elect() {
 			return
 		}
 	}
-	if !c.raft.IsVoter(c.identity.RaftID) || !c.hearsMajority() || c.leave.asked && !c.allLeave() || !c.sure() || c.boot.removed != "" {
+	if !c.raft.IsVoter(c.identity.RaftID) || !c.hearsMajority() || c.leave.asked && !c.allLeave() || !c.sure() || c.boot.removed {
 		e.due = 0
 		return
 	}

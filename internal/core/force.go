@@ -75,7 +75,7 @@ func (c *Core) mayNotForce() *event.Refusal {
 	switch {
 	case c.lead.active || c.leaderHeard():
 		return event.Refuse(cluster.RefusedConflict, "the cluster has quorum: there is nothing to force")
-	case c.boot.removed != "" || c.removed(c.identity.RaftID) || c.state.Member(c.self.Node) == nil:
+	case c.identity.RemovedBy != "" || c.removed(c.identity.RaftID) || c.state.Member(c.self.Node) == nil:
 		return event.Refuse(cluster.RefusedConflict, "%s is no longer a member: empty its state, and join it again", c.self.Node)
 	case c.fork != nil:
 		return event.Refuse(cluster.RefusedConflict, "it is already in progress")

@@ -167,7 +167,9 @@ func (c *Core) soloEnded(end cluster.FenceEnd, targets []cluster.Incarnation) {
 }
 
 // mayFenceAlone tells whether this node is in a state to fence without a majority.
-func (c *Core) mayFenceAlone() bool { return !c.leave.asked && !c.frozen() && c.boot.removed == "" }
+func (c *Core) mayFenceAlone() bool {
+	return !c.leave.asked && !c.frozen() && c.identity.RemovedBy == ""
+}
 
 // soloTargets returns whom this node may fence by itself now.
 func (c *Core) soloTargets() []cluster.Incarnation {

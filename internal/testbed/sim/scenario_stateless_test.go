@@ -522,8 +522,32 @@ func TestARemovalOutlastsABoot(t *testing.T) {
 		s.pass(30)
 		s.wantBegun(ops)
 		s.wantHealth(3, client.LevelFailing, "removed")
+		s.refused(s.wish(3, event.Request{ForceQuorum: true}), cluster.RefusedConflict, "forcing quorum on a removed node")
 		s.heal(3)
 		s.startAfresh(3)
+	})
+}
+
+// A daemon that restarts in the same boot may still decide alone, and its log still has two voters.
+func TestARemovedNodeFencesNobody(t *testing.T) {
+	play(t, shape(2), func(s *stage) {
+		s.devices[0].apart = map[int]bool{0: true, 1: true}
+		s.isolate(2)
+		s.pass(10)
+		s.force(1)
+		s.await(60, "n1 goes on alone", func() bool { return s.alone(1) })
+		s.wish(1, event.Request{Commands: []cluster.Command{{Remove: &cluster.Remove{Node: "n2", RaftID: s.member(2).RaftID}}}})
+		s.heal(2)
+		s.await(30, "n2 knows that it was removed", func() bool { return s.host(2).daemon != nil && s.host(2).daemon.local.Removed != "" })
+		s.isolate(2)
+		s.restart(2, time.Second)
+		s.pass(2)
+		since := s.boots()
+		s.devices[0].apart = nil
+		s.pass(90)
+		s.noShots(since, 1)
+		s.heal(2)
+		s.startAfresh(2)
 	})
 }
 
