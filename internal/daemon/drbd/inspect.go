@@ -2,10 +2,12 @@ package drbd
 
 import (
 	"context"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -39,16 +41,48 @@ func (w *Watcher) collect(state *cluster.State, self *cluster.Member) []cluster.
 
 func (w *Watcher) keepInspecting(ctx context.Context) {
 	for mirrors := w.await(ctx); mirrors != nil; mirrors = w.await(ctx) {
+		started := w.startedHere(mirrors)
 		reports, err := inspect(ctx, mirrors)
-		if err == nil {
-			w.reports.Store(&reports)
+		if err != nil {
+			cadence.Sleep(ctx, plugin.ReportPause)
+			continue
 		}
-		pause := inspectionPause
-		if len(reports) < len(mirrors) { // until a mirror's policy is known, the loss of its primary fails over
-			pause = plugin.ReportPause
+		if former := w.reports.Swap(&reports); former == nil || !maps.Equal(*former, reports) {
+			w.daemon.Wake(plugin.Reports)
 		}
-		cadence.Sleep(ctx, pause)
+		w.awaitNextInspection(ctx, mirrors, started)
 	}
+}
+
+// awaitNextInspection ends its pause when this node starts or stops a mirror. Until the cluster knows that
+// a mirror lacks a policy, the loss of its primary fails over, so that report must precede the first write.
+func (w *Watcher) awaitNextInspection(ctx context.Context, mirrors []cluster.DRBDMirror, started []string) {
+	ctx, cancel := context.WithTimeout(ctx, inspectionPause)
+	defer cancel()
+	state, _ := w.daemon.State()
+	for ctx.Err() == nil {
+		changed := w.daemon.Changed()
+		now, _ := w.daemon.State()
+		if now.Revision != state.Revision || !slices.Equal(w.startedHere(mirrors), started) {
+			return
+		}
+		select {
+		case <-changed:
+		case <-ctx.Done():
+		}
+	}
+}
+
+// startedHere returns the primitives of the mirrors that run on this node.
+func (w *Watcher) startedHere(mirrors []cluster.DRBDMirror) (started []string) {
+	state, local := w.daemon.State()
+	self := state.Member(local.Node)
+	for _, m := range mirrors {
+		if self != nil && cluster.InstanceOn(state, self, m.Resource).Runs() {
+			started = append(started, m.Resource)
+		}
+	}
+	return started
 }
 
 // inspect asks DRBD about the mirrors that are up on this node.
