@@ -27,7 +27,7 @@ func (d *draft) chooseTakeover() error {
 		if err := d.addSoftdog(); err != nil {
 			return d.refuseUnfenced(hasDisk, err)
 		}
-	} else if d.Softdog && d.hasOnlySoftdog() {
+	} else if d.hasOnlySoftdog() && (d.Softdog || d.mounts != nil) {
 		if err := d.checkSoftdogGuardsTheDisk(); err != nil {
 			return err
 		}

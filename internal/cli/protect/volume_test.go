@@ -178,8 +178,10 @@ func TestSoftdogGuardsNoSharedDiskOfAVirtualMachine(t *testing.T) {
 		expect(t, got, want)
 		if hypervisor != "none" {
 			u.Hosts[1].CanFence = true
-			_, got = propose(t, r, `cluster "c" { watchdog = { device = "softdog" } }`, u)
-			expect(t, got, want)
+			for _, r.Softdog = range []bool{true, false} {
+				_, got = propose(t, r, `cluster "c" { watchdog = { device = "softdog" } }`, u)
+				expect(t, got, want)
+			}
 		}
 	}
 }

@@ -31,7 +31,8 @@ const slowSoftdog = `cluster "shop" {
   watchdog  = { device = "softdog", timeout = "20s" }
 }`
 
-// protectApplication follows docs/recipes/application.md, with softdog in place of a fence device.
+// protectApplication follows docs/recipes/application.md, with a watchdog in place of a fence device. The
+// guests are never paused, so their administrator may load softdog and name its device by hand.
 func (c *cluster) protectApplication() writer {
 	c.t.Helper()
 	c.apply(slowSoftdog)
@@ -43,7 +44,12 @@ umount /mnt
 mount /dev/vdb /var/lib/redis
 systemctl start redis-server`)
 	c.run("vm2", "udevadm trigger --settle /dev/vdb")
-	c.protect("redis-server", "--address "+applicationAddress+" --data /var/lib/redis")
+	flags := "--address " + applicationAddress + " --data /var/lib/redis"
+	c.until("vm1", "(ha protect redis-server --dry-run "+flags+" 2>&1 || true) | grep 'softdog cannot guard a shared disk'")
+	c.onGuests("echo softdog >/etc/modules-load.d/softdog.conf")
+	c.apply(strings.Replace(slowSoftdog, `"softdog"`, `"/dev/watchdog"`, 1))
+	c.awaitGreen()
+	c.protect("redis-server", flags)
 	return c.startWriter(redis)
 }
 
