@@ -1,6 +1,7 @@
 package storage
 
 import (
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -10,8 +11,8 @@ import (
 )
 
 // The paths on the host to which an exclusive container may write are its data, without a declaration.
-// Unlike a declared directory, such a path may be on a host's own disk. The container then starts on that
-// host only, because any other would serve other files.
+// So are its named volumes. Unlike a declared directory, such a path may be on a host's own disk. The
+// container then starts on that host only, because any other would serve other files.
 
 // localIdentity begins the recorded identity of such a path. The name of the node follows.
 const localIdentity = "the local disk of "
@@ -26,11 +27,23 @@ func (s *subject) containerData() (paths []string) {
 		values[p.Name] = p.Value
 	}
 	spec, _ := builtin.ParseContainer(values) // The agent reports an invalid parameter.
-	for _, p := range spec.HostPaths() {
+	for _, p := range slices.Concat(spec.HostPaths(), namedVolumePaths(spec)) {
 		contains := func(directory string) bool { return cluster.PathWithin(p.Path, directory) }
 		isCovered := slices.ContainsFunc(slices.Concat(s.Data, s.Left, paths), contains)
 		if p.Writable && !isCovered && !dispensable(p.Path) && !isInstalled(p.Path) {
 			paths = append(paths, p.Path)
+		}
+	}
+	return paths
+}
+
+// podmanVolumes is where podman keeps named volumes by default.
+const podmanVolumes = "/var/lib/containers/storage/volumes"
+
+func namedVolumePaths(spec builtin.ContainerSpec) (paths []builtin.HostPath) {
+	for _, m := range spec.Mounts() {
+		if m.Keeps && !filepath.IsAbs(m.Source) {
+			paths = append(paths, builtin.HostPath{Path: filepath.Join(podmanVolumes, m.Source), Writable: true})
 		}
 	}
 	return paths

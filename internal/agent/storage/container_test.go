@@ -12,10 +12,10 @@ func TestTheDataOfAContainer(t *testing.T) {
 	s := subject{Data: []string{"/srv/declared"}, Left: []string{"/srv/own"}}
 	s.use.Agent = cluster.ContainerAgent
 	s.use.Params = []cluster.NVPair{
-		{Name: "volumes", Value: "/srv/db/:/db:z /srv/db/wal:/wal /srv/www:/www:ro named:/n /srv/declared/a:/a /srv/own:/o /var/log/db:/log /run/db:/s"},
+		{Name: "volumes", Value: "/srv/db/:/db:z /srv/db/wal:/wal /srv/www:/www:ro named:/n read:/r:ro cache:/c /srv/declared/a:/a /srv/own:/o /var/log/db:/log /run/db:/s"},
 		{Name: "options", Value: "--mount type=bind,src=/srv/uploads,dst=/u --env-file /srv/env"},
 	}
-	if got := s.containerData(); !slices.Equal(got, []string{"/srv/db", "/srv/uploads"}) {
+	if got := s.containerData(); !slices.Equal(got, []string{"/srv/db", "/srv/uploads", podmanVolumes + "/named"}) {
 		t.Errorf("got %v", got)
 	}
 }

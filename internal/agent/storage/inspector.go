@@ -89,12 +89,26 @@ func (i *Inspector) Refresh(ctx context.Context) (changed bool) {
 	l := i.layoutOf(ctx, i.host.State())
 	if former := i.refreshed.Swap(l); former != nil && former != l {
 		i.dropBaselines(former.mounts, l.mounts)
+		changed = i.dropFormerSubjects(l)
 	}
 	for _, s := range l.subjects {
 		before, after := i.refresh(ctx, s.Resource, diskPause)
 		changed = changed || !reflect.DeepEqual(before, after)
 	}
 	return changed
+}
+
+// dropFormerSubjects forgets the findings of resources that have nothing left to inspect, as after a
+// declaration that their files may stay behind. It reports whether there were any.
+func (i *Inspector) dropFormerSubjects(l *layout) bool {
+	i.mu.Lock()
+	defer i.mu.Unlock()
+	count := len(i.watched)
+	maps.DeleteFunc(i.watched, func(id string, _ watch) bool {
+		_, isSubject := l.index[id]
+		return !isSubject
+	})
+	return len(i.watched) < count
 }
 
 // refresh inspects one resource. It reads from its device unless it has done so within maxAge.

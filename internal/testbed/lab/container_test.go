@@ -252,7 +252,9 @@ func TestContainerImages(t *testing.T) {
 func TestLocalContainerImage(t *testing.T) {
 	tier.Release(t)
 	c := newContainerLab(t, labtest.Up)
-	c.write(shop(`image = "localhost/shop:1", volumes = "data:/data"`))
+	const namedVolume = "/var/lib/containers/storage/volumes/data"
+	withVolume := shop(`image = "localhost/shop:1", volumes = "data:/data"`)
+	c.write(withVolume)
 	c.shows("ha plan "+containerConfig, "no node has it", "podman load", "exit 2")
 	c.must(c.BuildImage(t.Context(), "host2", "localhost/shop:1", "one"))
 	c.apply("on host1, host3: it lacks its image", `the named volume "data" stays on its node`)
@@ -260,6 +262,9 @@ func TestLocalContainerImage(t *testing.T) {
 	c.await("host1", "ha ready || echo unready", "unready")
 	c.on("host2", "podman save -o "+lab.SharedDisk+"/shop.tar localhost/shop:1")
 	c.on("host3", "podman load -i "+lab.SharedDisk+"/shop.tar")
+	c.await("host1", "ha status", namedVolume+" is not the file system that last served")
+	c.write(strings.Replace(withVolume, "{\n", "{\n meta = { data = \"!"+namedVolume+"\" }\n", 1))
+	c.apply()
 	c.await("host3", "ha resource move shop host3; ha wait; "+askShop+" | sed s,^,serves.,", "serves.one")
 
 	c.must(c.BuildImage(t.Context(), "host3", "localhost/shop:1", "two"))
