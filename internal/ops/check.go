@@ -171,7 +171,7 @@ func addsUnsafeDevice(state *cluster.State, cfg *cluster.Config, id string) bool
 
 // Problems are those of a configuration that can be seen without asking the nodes.
 func Problems(state *cluster.State, cfg *cluster.Config) []config.Problem {
-	return slices.Concat(config.Validate(cfg), config.CheckAgents(cfg), config.CheckAddresses(cfg), config.CheckOrders(cfg), config.CheckOptionalOrders(cfg), config.CheckMonitors(cfg), config.CheckARPRate(cfg), config.CheckStopTimeouts(cfg), config.CheckUnits(cfg), config.CheckWatchdog(cfg), config.CheckData(cfg, state), config.CheckVirtualDomains(cfg), config.CheckPAF(cfg), config.CheckLiveMigration(cfg), config.CheckMembers(cfg, state.Members), config.CheckVotes(cfg, state.Members), config.CheckJoins(cfg, state.Members), config.CheckTiebreaker(cfg, state.Members), config.CheckStateless(cfg, state), config.CheckDatabases(cfg, state), config.CheckVolumes(cfg, state))
+	return slices.Concat(config.Validate(cfg), config.CheckAgents(cfg), config.CheckAddresses(cfg), config.CheckOrders(cfg), config.CheckOptionalOrders(cfg), config.CheckMonitors(cfg), config.CheckARPRate(cfg), config.CheckStopTimeouts(cfg), config.CheckUnits(cfg), config.CheckWatchdog(cfg), config.CheckData(cfg, state), config.CheckVirtualDomains(cfg), config.CheckPAF(cfg), config.CheckLiveMigration(cfg), config.CheckMembers(cfg, state.Members), config.CheckVotes(cfg, state.Members), config.CheckJoins(cfg, state.Members), config.CheckTiebreaker(cfg, state.Members), config.CheckStateless(cfg, state), config.CheckDatabases(cfg, state), config.CheckVolumes(cfg, state), config.CheckMounts(cfg, state))
 }
 
 // TooNew returns the problem of a configuration that the log would refuse until all nodes are upgraded.
