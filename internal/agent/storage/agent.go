@@ -8,7 +8,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"time"
 
 	"golang.org/x/sys/unix"
 
@@ -20,16 +19,10 @@ import (
 	"linuxha/internal/host/spawn"
 )
 
-// deviceTime is how long a start waits for its device, whose name udev may be about to create, and for its directory.
-const deviceTime = 10 * time.Second
-
-var (
-	mountedJob = newJob("mounted", func(t task) (device, error) {
-		table, err := readMounts()
-		return mountedDisk(t, table), err
-	})
-	prepareJob = newJob("prepare", prepareMount)
-)
+var mountedJob = newJob("mounted", func(t task) (device, error) {
+	table, err := readMounts()
+	return mountedDisk(t, table), err
+})
 
 // mountAgent is ha:mount. It keeps no records, because the kernel's mount table has all of its state.
 type mountAgent struct{ *Inspector }
@@ -52,7 +45,6 @@ func (a mountAgent) Run(ctx context.Context, op event.Operation) event.Result {
 	state := a.host.State()
 	t, _ := a.layoutOf(ctx, state).task(state, op.Resource)
 	t.Mount = a.mountOf(ctx, op.Resource, op.Agent, op.Params)
-	t.Baseline = a.baselineOf(t.Mount)
 	isOwnGrant := func(g cluster.Grant) bool { return g.Resource == op.Resource && g.HeldBy(a.host.Node) }
 	t.Started = op.Action != "start" && slices.ContainsFunc(state.Grants, isOwnGrant)
 
@@ -164,56 +156,6 @@ func (a mountAgent) mount(ctx context.Context, t task) error {
 		return errors.New(result.Reason)
 	}
 	return nil
-}
-
-// prepare waits until the source and the directory are free, and reports the files that were in the way.
-func (a mountAgent) prepare(ctx context.Context, t task) error {
-	for end := time.Now().Add(deviceTime); ; {
-		cleared, err := prepareJob.run(ctx, &a.workers, t.Resource, t)
-		if err == nil {
-			a.reportClearance(ctx, t, cleared)
-			return nil
-		}
-		if time.Now().After(end) || !cadence.Sleep(ctx, releasePause) {
-			return err
-		}
-	}
-}
-
-func (a mountAgent) reportClearance(ctx context.Context, t task, c clearance) {
-	if c == (clearance{}) {
-		return
-	}
-	e := &cluster.Event{Kind: "resource", Node: a.host.Node, Resource: t.Resource}
-	e.Text = fmt.Sprintf("%s moves the files in the mount point %s to %s", a.host.Node, t.Mount.Directory, c.MovedTo)
-	if c.Failure != "" {
-		e.Text = fmt.Sprintf("%s mounts over the earlier files in %s, because it cannot move them: %s", a.host.Node, t.Mount.Directory, c.Failure)
-	}
-	if c.Unexpected || c.Failure != "" {
-		e.Severity = "warning"
-	}
-	a.host.Log.Warn(e.Text, "resource", t.Resource)
-	if a.host.Daemon != nil {
-		_ = a.host.Daemon.Commit(ctx, cluster.Command{Event: e}) // The journal has it too, and the start must go on.
-	}
-}
-
-func prepareMount(t task) (clearance, error) {
-	table, err := readMounts()
-	if err != nil {
-		return clearance{}, err
-	}
-	prepareSource := prepareDisk
-	if t.Mount.isBind() {
-		prepareSource = checkBindSource
-	}
-	if err := prepareSource(t, table); err != nil {
-		return clearance{}, err
-	}
-	if other := table.at(t.Mount.Directory); other != nil {
-		return clearance{}, fmt.Errorf("another file system (%s) is mounted at %s; unmount it", printable(other.Source), t.Mount.Directory)
-	}
-	return clearMountPoint(t, table)
 }
 
 // prepareDisk fails unless the disk is free.

@@ -18,7 +18,7 @@ import (
 type baseline string
 
 func (i *Inspector) baselineOf(m *Mount) baseline {
-	if m == nil || !m.Builtin || i.host.Baselines == "" {
+	if m == nil || !m.clearsMountPoint() || i.host.Baselines == "" {
 		return ""
 	}
 	// A digest fits into a file name, however long the path is.
@@ -42,7 +42,7 @@ func (b baseline) advance(to time.Time) { _ = os.Chtimes(string(b), to, to) }
 // dropBaselines forgets the mount points that the configuration has lost. A service may write to them again.
 func (i *Inspector) dropBaselines(before, now []Mount) {
 	for _, m := range before {
-		isKept := slices.ContainsFunc(now, func(other Mount) bool { return other.Builtin && other.Directory == m.Directory })
+		isKept := slices.ContainsFunc(now, func(other Mount) bool { return other.clearsMountPoint() && other.Directory == m.Directory })
 		if b := i.baselineOf(&m); b != "" && !isKept {
 			_ = os.Remove(string(b)) // It may never have been set.
 		}

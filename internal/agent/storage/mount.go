@@ -30,6 +30,16 @@ func (m Mount) isDisk() bool {
 	return devicePath(m.Device) != "" && cluster.WritesWholeDisk(m.Options) && !isNetwork(m.Type) && m.Type != "none"
 }
 
+// clearsMountPoint reports whether the files in its directory are set aside before it is mounted. The other
+// kinds of mount, such as an overlay, may be meant to use those files.
+func (m Mount) clearsMountPoint() bool {
+	if m.Builtin {
+		return true
+	}
+	hasOwnFiles := m.isDisk() || isNetwork(m.Type)
+	return hasOwnFiles && !slices.Contains(systemDirectories, filepath.Clean(m.Directory))
+}
+
 var networkTypes = []string{
 	"nfs", "nfs4", "cifs", "smb3", "ceph", "ceph-fuse", "glusterfs", "lustre", "beegfs", "gpfs", "cvfs",
 	"gfs2", "ocfs2", "juicefs", "mfs", "sshfs", "virtiofs", "9p",
@@ -64,6 +74,9 @@ func (t mountTable) at(directory string) *mountinfo.Info {
 	}
 	return nil
 }
+
+// isMountPoint takes a resolved path. Unlike at, it counts an automount, which any access would trigger.
+func (t mountTable) isMountPoint(path string) bool { return t.holding(path).Mountpoint == path }
 
 // resolve follows the symbolic links in a path. Their targets may be missing, as on a spare.
 func resolve(path string) string {

@@ -17,7 +17,7 @@ import (
 	"linuxha/internal/host/dircopy"
 )
 
-// A mount hides the files in its directory, and whatever a process goes on writing there. So ha:mount sets
+// A mount hides the files in its directory, and whatever a process goes on writing there. So a start sets
 // those files aside, and does not mount over such a process. Workers run the code of this file.
 
 // unexpectedSuffix ends the name of a directory that was set aside with writes that its service may miss.
@@ -54,7 +54,7 @@ func readMountPoint(path string, table mountTable, base baseline) mountPoint {
 		if err != nil {
 			return nil // The entry has vanished, or the directory has yet to be created.
 		}
-		if entry.IsDir() && name != path && table.holding(name).Mountpoint == name {
+		if entry.IsDir() && name != path && table.isMountPoint(name) {
 			p.hasFiles = true
 			return fs.SkipDir
 		}
@@ -190,15 +190,15 @@ func setAsideBeside(directory string) (found []string) {
 	return found
 }
 
-// checkMountPoint finds what is, or has been, in the way of a start of ha:mount.
+// checkMountPoint finds what is, or has been, in the way of a mount.
 func (in *inspection) checkMountPoint() {
-	if in.Mount == nil || !in.Mount.Builtin || in.Banned {
+	if in.Mount == nil || !in.Mount.clearsMountPoint() || in.Banned {
 		return
 	}
 	directory := resolve(in.Mount.Directory)
 	in.found.SetAside = setAsideBeside(directory)
 	in.Baseline.time() // The first inspection sets it, also on the node that has the mount.
-	if !in.SearchMountPoint || in.table.at(directory) != nil {
+	if !in.SearchMountPoint || in.table.isMountPoint(directory) {
 		return
 	}
 	p := readMountPoint(directory, in.table, in.Baseline)

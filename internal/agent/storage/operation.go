@@ -22,7 +22,8 @@ func (i *Inspector) Around(ctx context.Context, op event.Operation, run func() e
 	}
 	state := i.host.State()
 	t, found := i.layoutOf(ctx, state).task(state, op.Resource)
-	if removed := state.Config.FindResource(op.Resource) == nil; !found && !removed {
+	removed := state.Config.FindResource(op.Resource) == nil
+	if !found && !removed {
 		return run()
 	}
 	if t.Mount == nil || !op.Agent.MayBeUnit() { // rules, or a change since the start, give it other parameters
@@ -43,6 +44,8 @@ func (i *Inspector) Around(ctx context.Context, op event.Operation, run func() e
 	switch {
 	case op.Action == "start":
 		return i.start(ctx, state, t, former, run)
+	case removed && i.hasHeir(ctx, t):
+		return event.Result{}
 	case t.hasDisk() && !t.Mount.Builtin:
 		return i.stopAndRelease(ctx, t, run)
 	}
@@ -99,6 +102,11 @@ func (i *Inspector) start(ctx context.Context, state *cluster.State, t task, for
 	}
 	if node := i.awaitStrays(ctx, t); node != "" {
 		return refusal("its disk is mounted on " + node + " outside the cluster's control; unmount it there")
+	}
+	if t.Mount != nil && !t.Mount.Builtin && t.Mount.clearsMountPoint() { // ha:mount prepares its own start.
+		if err := i.prepare(ctx, t); err != nil {
+			return refusal(err.Error())
+		}
 	}
 	result := run()
 	if succeeded(result) && t.hasDisk() { // the device may only just have appeared

@@ -12,6 +12,7 @@ const (
 	mountParams  = `params = { device = "/dev/shared", directory = "/srv/data", fstype = "ext4" }`
 	byMountAgent = `agent = "ha:mount"` + "\n" + mountParams
 	byFilesystem = `agent = "ocf:heartbeat:Filesystem"` + "\n" + mountParams
+	byMountUnit  = `agent = "systemd:srv-data.mount"`
 )
 
 // mountFunctions precede the scripts of these tests. A sandbox has a private copy of the mount.
@@ -79,7 +80,13 @@ func TestSharedDiskIsReleasedAndRecognized(t *testing.T) {
 
 func TestSharedDiskHidesNoFilesAndNoProcess(t *testing.T) {
 	tier.Release(t)
-	on := handWritten(t, byMountAgent)
+	for name, mount := range map[string]string{"ha:mount": byMountAgent, "Filesystem": byFilesystem, "unit": byMountUnit} {
+		t.Run(name, func(t *testing.T) { hidesNoFilesAndNoProcess(t, mount) })
+	}
+}
+
+func hidesNoFilesAndNoProcess(t *testing.T, mount string) {
+	on := handWritten(t, mount)
 	on("host2", `systemd-run -q -u writer -p Type=exec sh -c 'exec >/srv/data/stray; echo written; exec sleep infinity'
 		shows status 'mount point /srv/data is in use by "sleep"'
 		shows status '/srv/data/stray on host2 was written'
@@ -99,6 +106,32 @@ func TestSharedDiskHidesNoFilesAndNoProcess(t *testing.T) {
 		systemctl stop terminal; rm -r /srv/data.set-aside
 		ha node online host1
 		shows "`+labtest.Check+`" OK`)
+}
+
+// The new resource adopts the mount, and the stop of the removed one follows when the maintenance ends.
+func TestSharedDiskIsReplacedInMaintenance(t *testing.T) {
+	tier.Release(t)
+	on := handWritten(t, byFilesystem)
+	on("host1", `cd /root/cluster.d
+		pid=$(systemctl show -P MainPID app)
+		mount=$(findmnt -no ID /srv/data)
+		sed '/^resource "app"/,$d; s/"data"/"disk"/; s/ocf:heartbeat:Filesystem/ha:mount/' app.hcl >disk.hcl
+		(ha apply --yes . 2>&1 && exit 1; true) | grep 'also mounts /dev/shared on /srv/data'
+		mv disk.hcl /root
+		ha maintenance on
+		echo 'resource "app" { agent = "systemd:app" }' >app.hcl
+		ha apply --yes --allow-removal .
+		mv /root/disk.hcl .
+		echo 'group "service" { members = ["disk", "app"] }' >>app.hcl
+		ha apply --yes .
+		shows status 'disk .*host1'
+		ha maintenance off
+		ha wait
+		shows events 'data stopped'
+		test $mount = $(findmnt -no ID /srv/data)
+		test $pid = $(systemctl show -P MainPID app)
+		ha resource move --wait 1m service host2
+		released`)
 }
 
 func TestSharedDiskWithTheFilesystemAgent(t *testing.T) {
@@ -167,7 +200,7 @@ func TestSharedDiskAfterALazyUnmount(t *testing.T) {
 
 func TestSharedDiskWithAMountUnit(t *testing.T) {
 	tier.Release(t)
-	on := handWritten(t, `agent = "systemd:srv-data.mount"`)
+	on := handWritten(t, byMountUnit)
 	on("host1", `sandbox busy /srv/data
 		ha resource stop service || true
 		shows events 'still mounted at /srv/data .* in use by "sleep"'
