@@ -22,6 +22,8 @@ type NamedService struct {
 	NeedsAction bool `json:"needs_action,omitempty"`
 	// Partial is set if it serves only some of its sites. It is at risk then.
 	Partial bool `json:"partial,omitempty"`
+	// SitesDown are the sorted names of the checks whose sites are down, while it serves others.
+	SitesDown []string `json:"sites_down,omitempty"`
 }
 
 // ClientState is what the clients of a service get. A node without quorum can only report what it

@@ -39,3 +39,30 @@ tests:
         exp_samples:
           - {labels: '{alertname="HAServiceOutage",name="db"}', value: 1}
           - {labels: '{alertname="HAServiceAtRisk",name="web"}', value: 1}
+  - name: a further failed site and an outage are new alerts
+    interval: 1m
+    input_series:
+      - {series: 'ha_quorate{job="c",instance="a"}', values: 1+0x19}
+      - {series: 'ha_service_needs_action{job="c",instance="a",name="web"}', values: 1+0x19}
+      - {series: 'ha_service_state{job="c",instance="a",name="web",state="at-risk"}', values: 1+0x14 0+0x4}
+      - {series: 'ha_service_state{job="c",instance="a",name="web",state="down"}', values: 0+0x14 1+0x4}
+      - {series: 'ha_service_site_down{job="c",instance="a",name="web",site="blog"}', values: _x5 1+0x9 stale}
+      - {series: 'ha_service_site_down{job="c",instance="a",name="web",site="shop"}', values: _x10 1+0x4 stale}
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: HAServiceOutage
+        exp_alerts:
+          - exp_labels: {job: c, name: web, severity: critical, state: at-risk}
+            exp_annotations: {summary: "web fails some of its clients: see ha status"}
+      - eval_time: 14m
+        alertname: HAServiceOutage
+        exp_alerts:
+          - exp_labels: {job: c, name: web, severity: critical, state: at-risk, site: blog}
+            exp_annotations: {summary: "blog of web is down: see ha status"}
+          - exp_labels: {job: c, name: web, severity: critical, state: at-risk, site: shop}
+            exp_annotations: {summary: "shop of web is down: see ha status"}
+      - eval_time: 19m
+        alertname: HAServiceOutage
+        exp_alerts:
+          - exp_labels: {job: c, name: web, severity: critical, state: down}
+            exp_annotations: {summary: "web is down: see ha status"}

@@ -23,6 +23,8 @@ func (a *applier) outbox(c *OutboxChange) *Rejection {
 		}
 	case c.Service != nil:
 		a.serviceNews(c.Service)
+	case c.Relay != nil:
+		a.notify(*c.Relay)
 	case c.Begin != nil:
 		d := a.delivery(c.Begin.ID)
 		if d == nil || d.Through != c.Begin.Through || d.Sender != c.Begin.Replaces {
@@ -81,7 +83,7 @@ func (a *applier) trimOutbox() []Destination {
 	o.Deliveries = deliveries
 	for ; len(o.Notices) > 0; o.Notices = o.Notices[1:] {
 		for i, d := range destinations {
-			if oldest := o.Notices[0]; oldest.Number <= deliveries[i].Through || !d.Alert.Selects(oldest) {
+			if oldest := o.Notices[0]; oldest.Number <= deliveries[i].Through || !d.gets(oldest) {
 				continue
 			}
 			if len(o.Notices) <= OutboxLimit {

@@ -74,8 +74,13 @@ var configRequirements = []requirement{
 }
 
 func hasServiceNews(c *Command) bool { return c.Outbox.Service != nil }
+func relaysAlert(c *Command) bool    { return c.Outbox.Relay != nil }
 func parksCluster(c *Command) bool   { return c.Config.Park }
 func setsDeadline(c *Command) bool   { return c.Config.Deadline != nil || c.Config.Trial != nil }
+
+func hasAlertLabels(c *Command) bool {
+	return hasServiceNews(c) && c.Outbox.Service.Notice.Labels != Labels{}
+}
 
 func usesHealthPort(c *Config) bool { return len(c.HealthPorts()) > 0 }
 func usesFiles(c *Config) bool      { return len(c.Files) > 0 }

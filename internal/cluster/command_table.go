@@ -99,6 +99,8 @@ var commandTable = []commandKind{
 	// Events and alerts.
 	declareCommand(func(c *Command) *Event { return c.Event }, (*applier).recordEvent, anyRequest),
 	declareCommand(func(c *Command) *OutboxChange { return c.Outbox }, (*applier).outbox, anyRequest,
+		since(FormatAlertRelays, upgradeFirst).when(relaysAlert),
+		since(FormatAlertLabels, upgradeFirst).when(hasAlertLabels),
 		since(FormatServiceNews, noServiceNews).when(hasServiceNews),
 		since(FormatAlerts, noAlerts)),
 }

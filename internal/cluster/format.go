@@ -112,6 +112,9 @@ const (
 	FormatDRBDLoss   = 20 // the loss of a DRBD primary without a fencing policy keeps the other copy from promotion
 	FormatEncryption = 20 // the replication of volumes is encrypted
 
+	FormatAlertLabels = 20 // the state of a service and its failed sites identify its alert
+	FormatAlertRelays = 20 // a node can pass a message of its own on to the outbox
+
 	FormatTimerRuns = 20 // nodes report the last runs of systemd timers, and a boot keeps those reports
 
 	FormatContainerData = 20 // all nodes take the writable paths of an exclusive container for its data

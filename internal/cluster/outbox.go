@@ -56,9 +56,20 @@ type Notice struct {
 	On          []string  `json:"on,omitempty"`    // the nodes at which its clients arrive
 	NeedsAction bool      `json:"needs_action,omitempty"`
 	Replaces    *Replaced `json:"replaces,omitempty"`
+	Labels      Labels    `json:"labels,omitzero"`
+
+	// To is the ID of the only destination that gets it, or "" if it is for all that select it (format 20).
+	To string `json:"to,omitempty"`
 
 	// Details are named as the variables of Pacemaker's alert agents, without CRM_alert_.
 	Details map[string]string `json:"details,omitempty"`
+}
+
+// Labels tell an alert of a service from its others of the same severity (format 20). Each notice keeps
+// its own, because an alert can only be repeated and ended with the labels that have opened it.
+type Labels struct {
+	State string `json:"state,omitempty"`
+	Sites string `json:"sites,omitempty"` // those that are down, separated by ", "
 }
 
 // Replaced identifies the previous notice of a service.
@@ -67,11 +78,12 @@ type Replaced struct {
 	State    string    `json:"state"`
 	Severity string    `json:"severity"`
 	SeenFrom string    `json:"seen_from,omitempty"`
+	Labels   Labels    `json:"labels,omitzero"`
 }
 
 // Replacing returns how the successor of a service's notice refers to it.
 func Replacing(n *Notice) *Replaced {
-	return &Replaced{Time: n.Time, State: n.State, Severity: n.Severity, SeenFrom: n.SeenFrom}
+	return &Replaced{Time: n.Time, State: n.State, Severity: n.Severity, SeenFrom: n.SeenFrom, Labels: n.Labels}
 }
 
 // Repeating returns the notice that gives an open trouble the text and the remedy of a later one. The
@@ -102,13 +114,15 @@ type Delivery struct {
 	Dropped uint64      `json:"dropped,omitempty"` // notices that it will never get
 }
 
-// OutboxChange is one of: a trouble begins or is resolved, a service changes, or a delivery begins or ends.
+// OutboxChange is one of: a trouble begins or is resolved, a service changes, a delivery begins or
+// ends, or a node passes on a message.
 type OutboxChange struct {
 	Trouble  *Notice        `json:"trouble,omitempty"`
 	Resolved *Notice        `json:"resolved,omitempty"`
 	Begin    *DeliveryBegin `json:"begin,omitempty"`
 	End      *DeliveryEnd   `json:"end,omitempty"`
 	Service  *ServiceNews   `json:"service,omitempty"`
+	Relay    *Notice        `json:"relay,omitempty"` // a node's own message, which it could not deliver (format 20)
 }
 
 // ServiceNews is the next notice of a service (format 19).
@@ -148,11 +162,17 @@ func (o *Outbox) Delivery(id string) Delivery {
 func (o *Outbox) Waiting(d Destination) (out []*Notice) {
 	through := o.Delivery(d.ID).Through
 	for _, n := range o.Notices {
-		if n.Number > through && d.Alert.Selects(n) {
+		if n.Number > through && d.gets(n) {
 			out = append(out, n)
 		}
 	}
 	return out
+}
+
+// gets reports whether a notice is meant for the destination.
+func (d Destination) gets(n *Notice) bool {
+	isAddressed := n.To == "" || n.To == d.ID
+	return isAddressed && d.Alert.Selects(n)
 }
 
 // Alerting tells whether there are alerts, and all members know how to keep their messages.

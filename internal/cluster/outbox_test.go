@@ -36,3 +36,17 @@ func TestOutboxIsBounded(t *testing.T) {
 		t.Errorf("%d notices wait for an alert that is gone", n)
 	}
 }
+
+func TestLabelsAndRelaysWaitForAllNodes(t *testing.T) {
+	for name, change := range map[string]*OutboxChange{
+		"labels": {Service: &ServiceNews{Notice: Notice{Kind: NoticeService, Labels: Labels{State: "down"}}}},
+		"relay":  {Relay: &Notice{Kind: NoticeResolved, To: "log"}},
+	} {
+		for format, isAccepted := range map[int]bool{19: false, 20: true} {
+			_, rejections := withAlert(format).Apply(1, &Entry{Commands: []Command{{Outbox: change}}})
+			if (rejections[0] == nil) != isAccepted {
+				t.Errorf("%s in format %d: %v", name, format, rejections[0])
+			}
+		}
+	}
+}

@@ -2,8 +2,8 @@
 // webhook, chat, PagerDuty, Alertmanager, or a script that was written for Pacemaker.
 //
 // What is to be told waits in the replicated cluster.Outbox. The leader adds the troubles
-// and the states of services that it sees, sends what waits, and commits how far it has come. A node
-// without quorum cannot commit, so it sends what it sees directly.
+// and the states of services that it sees. The nodes take turns to send what waits, the leader first,
+// and commit how far they have come. A node without quorum cannot commit, so it sends what it sees directly.
 package alert
 
 import (

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"log/slog"
@@ -37,6 +38,8 @@ type world struct {
 	removedBy string
 	now       time.Time
 	notes     []byte
+	cutOff    []string       // the nodes whose attempts fail
+	attempts  map[string]int // by node
 
 	mu     sync.Mutex
 	status int // that the server answers
@@ -44,7 +47,7 @@ type world struct {
 }
 
 func newWorld(t *testing.T) *world {
-	w := &world{leader: "a", now: time.Now(), status: http.StatusOK}
+	w := &world{leader: "a", now: time.Now(), status: http.StatusOK, attempts: map[string]int{}}
 	server := httptest.NewServer(http.HandlerFunc(func(out http.ResponseWriter, r *http.Request) {
 		w.mu.Lock()
 		defer w.mu.Unlock()
@@ -102,7 +105,13 @@ func (w *world) Request(_ context.Context, r event.Request) (reply event.Reply) 
 }
 
 func (w *world) courier(name string) *courier {
-	read := func(path string) (string, error) { return "from " + path, nil }
+	read := func(path string) (string, error) { // each attempt reads the token
+		w.attempts[name]++
+		if slices.Contains(w.cutOff, name) {
+			return "", errors.New("the token is missing")
+		}
+		return "from " + path, nil
+	}
 	d := &Dispatcher{Node: node{w, name}, Log: slog.New(slog.DiscardHandler), ReadFile: read, Notes: w}
 	return &courier{id: "hook/1", Dispatcher: d, told: d.recall()}
 }

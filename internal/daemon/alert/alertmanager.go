@@ -9,10 +9,12 @@ import (
 	"linuxha/internal/cluster/settings"
 )
 
-// Alertmanager forgets an alert that is not repeated, and all of them when it restarts.
+// Alertmanager reports an alert as resolved when its lifetime is over. A repetition never shortens that time.
 const (
-	repeatPause = time.Minute
-	lifetime    = 5 * time.Minute
+	// openLifetime lets an open alert outlast a night in which all hosts are dead.
+	openLifetime = 24 * time.Hour
+	// shortLifetime is for what merely happened, and for an alert that may have ended without the sender's knowledge.
+	shortLifetime = 5 * time.Minute
 )
 
 // postableAlert is what Alertmanager's API takes. The labels are its identity.
@@ -24,10 +26,10 @@ type postableAlert struct {
 }
 
 // postAlerts hands a message to Alertmanager.
-func postAlerts(ctx context.Context, address string, params settings.Values, m message) error {
+func postAlerts(ctx context.Context, address string, params settings.Values, m message, isQuorate bool) error {
 	var alerts []postableAlert
 	for _, part := range m.parts() {
-		alerts = append(alerts, postableAlerts(part)...)
+		alerts = append(alerts, postableAlerts(part, time.Now().Add(lifetime(part, isQuorate)))...)
 	}
 	if alerts == nil {
 		return nil
@@ -36,10 +38,19 @@ func postAlerts(ctx context.Context, address string, params settings.Values, m m
 	return post(ctx, strings.TrimSuffix(strings.TrimSuffix(address, "/"), path)+path, params, m.ID, alerts)
 }
 
+func lifetime(m message, isQuorate bool) time.Duration {
+	lasts := m.Kind == cluster.NoticeTrouble || m.Kind == cluster.NoticeService
+	isFirstHand := isQuorate || m.SeenFrom != ""
+	if lasts && isFirstHand {
+		return openLifetime
+	}
+	return shortLifetime
+}
+
 // postableAlerts translates one notice. A trouble fires until it is resolved, and a service until its
 // next message. What merely happened has a label of its own, and ends with its lifetime.
-func postableAlerts(m message) (alerts []postableAlert) {
-	firing := newPostableAlert(m, m.Time, time.Now().Add(lifetime))
+func postableAlerts(m message, expires time.Time) (alerts []postableAlert) {
+	firing := newPostableAlert(m, m.Time, expires)
 	switch m.Kind {
 	case cluster.NoticeTrouble:
 		return []postableAlert{firing}
@@ -48,10 +59,10 @@ func postableAlerts(m message) (alerts []postableAlert) {
 	case cluster.NoticeService:
 		if endsReplaced(&m.Notice) {
 			former := m
-			former.Severity, former.SeenFrom = m.Replaces.Severity, m.Replaces.SeenFrom
+			former.Severity, former.SeenFrom, former.Labels = m.Replaces.Severity, m.Replaces.SeenFrom, m.Replaces.Labels
 			alerts = append(alerts, newPostableAlert(former, m.Replaces.Time, m.Time))
 		}
-		if isOpen(&m.Notice) {
+		if opensAlert(&m.Notice) {
 			alerts = append(alerts, firing)
 		}
 		return alerts
@@ -72,8 +83,10 @@ func newPostableAlert(m message, starts, ends time.Time) postableAlert {
 		Annotations: map[string]string{"summary": m.Summary, "description": m.Hint, "runbook": m.runbook(), "service": m.Service, "state": m.State},
 		StartsAt:    starts, EndsAt: ends,
 	}
-	if m.SeenFrom != "" {
-		a.Labels["seen_from"] = m.SeenFrom
+	for name, value := range map[string]string{"seen_from": m.SeenFrom, "state": m.Labels.State, "sites": m.Labels.Sites} {
+		if value != "" {
+			a.Labels[name] = value
+		}
 	}
 	return a
 }

@@ -23,16 +23,15 @@ type courier struct {
 	id   string
 	busy sync.Mutex // held by who calls step
 
-	outcome  *cluster.DeliveryEnd // that is not committed yet
-	awaited  cluster.Delivery     // of another sender
-	awaiting time.Time            // since when
+	outcome *cluster.DeliveryEnd // that is not committed yet
+	turn    turn
 
 	backoff  time.Duration
 	retry    time.Time
 	revision uint64 // of the configuration that has failed
 
 	told     *told
-	repeated time.Time
+	repeated repetition
 }
 
 // step does the next thing that is due, and tells whether more may be.
@@ -42,66 +41,44 @@ func (c *courier) step(ctx context.Context, news localNews, now time.Time) bool 
 		if !c.commit(ctx, cluster.OutboxChange{End: c.outcome}) {
 			return false
 		}
+		c.turn.end(local.Node, c.outcome, now)
 		c.outcome = nil
 		return true
 	}
 	all := state.Config.Destinations()
 	i := slices.IndexFunc(all, func(d cluster.Destination) bool { return d.ID == c.id })
-	if i < 0 || now.Before(c.retry) && state.Revision == c.revision {
+	if i < 0 {
 		return false
 	}
 	to := all[i]
+	waiting := state.Outbox.Waiting(to)
+	if len(waiting) > 0 && waiting[0].Number != c.turn.notice {
+		c.turn.begin(waiting[0].Number, now)
+		c.backoff, c.retry = 0, time.Time{}
+	}
+	hasTurn := len(waiting) > 0 && c.turn.hasCome(state, local, to, now)
+	if now.Before(c.retry) && state.Revision == c.revision {
+		return false
+	}
 	switch own := c.nextLocal(state, local, to, news, now); {
 	case own != nil:
-		over, _ := c.try(ctx, state, to, now, own)
-		if over {
-			c.told.record(c.id, own)
-		}
-		return over
-	case leads(local) && len(state.Outbox.Waiting(to)) > 0:
+		return c.sendLocal(ctx, state, local, to, own, now)
+	case hasTurn:
+		c.turn.standsIn = !leads(local)
 		return c.deliver(ctx, state, to, local.Incarnation, now)
-	case to.Alert.Path == cluster.Alertmanager && now.Sub(c.repeated) >= repeatPause:
-		c.repeatOpen(ctx, state, leads(local), to, now)
+	case len(waiting) > 0 && local.Quorate: // a repetition must not overtake those messages
+	case to.Alert.Path == cluster.Alertmanager:
+		c.repeatOpen(ctx, state, local, to, now)
 	}
 	return false
-}
-
-// repeatOpen keeps the open alerts alive in Alertmanager. A node without quorum repeats the leader's
-// too: nothing shows that they have ended, and Alertmanager would report them as resolved.
-func (c *courier) repeatOpen(ctx context.Context, state *cluster.State, isLeader bool, to cluster.Destination, now time.Time) {
-	own := c.told.of(c.id)
-	if own == nil && !isLeader {
-		return
-	}
-	var open []*cluster.Notice
-	for _, n := range slices.Concat(own, state.Outbox.Open, state.Outbox.Services) {
-		if to.Alert.Selects(n) && (n.Kind != cluster.NoticeService || isOpen(n)) {
-			repeated := *n
-			repeated.Replaces = nil
-			open = append(open, &repeated)
-		}
-	}
-	if c.repeated = now; open != nil {
-		c.try(ctx, state, to, now, open...)
-	}
 }
 
 // deliver sends the next message from the outbox, after it is committed that this node does.
 func (c *courier) deliver(ctx context.Context, state *cluster.State, to cluster.Destination, self cluster.Incarnation, now time.Time) bool {
 	delivery := state.Outbox.Delivery(c.id)
-	if m := state.Member(delivery.Sender.Node); m != nil && delivery.Sender != self && m.Incarnation == delivery.Sender && !m.Off() && m.State != cluster.NodeLost {
-		// A former leader is still at it, and will say how it went.
-		if c.awaited.Sender != delivery.Sender || c.awaited.Through != delivery.Through {
-			c.awaited, c.awaiting = delivery, now
-		}
-		if now.Sub(c.awaiting) < state.Config.At(now).Alert(to).Timeout+2*commitTime {
-			return false
-		}
-	}
 	if !c.commit(ctx, cluster.OutboxChange{Begin: &cluster.DeliveryBegin{ID: c.id, Through: delivery.Through, Sender: self, Replaces: delivery.Sender}}) {
 		return false
 	}
-	c.awaited = cluster.Delivery{}
 	notices := state.Outbox.Waiting(to)
 	c.outcome = &cluster.DeliveryEnd{ID: c.id, Sender: self}
 	if covered(state, to, notices[0]) {

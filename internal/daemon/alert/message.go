@@ -38,6 +38,7 @@ type message struct {
 // compose makes one message of notices: a digest if they are several.
 func compose(name string, notices ...*cluster.Notice) message {
 	m := message{Cluster: name, Notice: *notices[0]}
+	m.To = "" // only the outbox needs it
 	if len(notices) > 1 {
 		last := notices[len(notices)-1]
 		m.Notice = cluster.Notice{
@@ -136,7 +137,8 @@ func (d *Dispatcher) send(ctx context.Context, state *cluster.State, to cluster.
 	case cluster.AlertWebhook:
 		err = post(ctx, recipient, params, m.ID, m)
 	case cluster.Alertmanager:
-		err = postAlerts(ctx, recipient, params, m)
+		_, local := d.Node.State()
+		err = postAlerts(ctx, recipient, params, m, local.Quorate)
 	case cluster.AlertSlack:
 		err = postSlack(ctx, recipient, params, m)
 	case cluster.AlertTeams:

@@ -28,11 +28,11 @@ func pagerDutyEvents(m message) (events []object) {
 	case cluster.NoticeResolved:
 		return []object{resolveEvent(m.Trouble)}
 	case cluster.NoticeService:
-		// PagerDuty pages nobody for a trigger of an open alert, so a new severity first resolves it.
+		// PagerDuty pages nobody for a trigger of an open alert, so a new state first resolves it.
 		if endsReplaced(&m.Notice) {
 			events = append(events, resolveEvent(serviceKey(m, m.Replaces.SeenFrom)))
 		}
-		if isOpen(&m.Notice) {
+		if opensAlert(&m.Notice) {
 			events = append(events, triggerEvent(serviceKey(m, m.SeenFrom), m))
 		}
 		return events
@@ -55,6 +55,6 @@ func triggerEvent(key string, m message) object {
 		"severity": strings.Replace(cmp.Or(m.Severity, "info"), "error", "critical", 1),
 		"source":   cmp.Or(m.Node, m.SeenFrom, m.Cluster), "timestamp": m.Time,
 		"component": m.Object, "group": m.Cluster, "class": m.Code,
-		"custom_details": object{"summary": m.Summary, "hint": m.Hint, "runbook": m.runbook(), "service": m.Service, "state": m.State},
+		"custom_details": object{"summary": m.Summary, "hint": m.Hint, "runbook": m.runbook(), "service": m.Service, "state": m.State, "sites": m.Labels.Sites},
 	}}
 }

@@ -29,7 +29,7 @@ func scriptEnvironment(ctx context.Context, tools, recipient string, params sett
 		"kind": string(m.Kind), "node": m.Node, "node_sequence": fmt.Sprint(m.Number), "recipient": recipient, "version": interfaceVersion,
 		"timestamp": timestamp(ctx, m.Time, options.TimestampFormat), "timestamp_epoch": fmt.Sprint(m.Time.Unix()), "timestamp_usec": fmt.Sprint(m.Time.Nanosecond() / 1000),
 		"desc": m.Summary, "id": m.ID, "code": m.Code, "object": m.Object, "severity": m.Severity,
-		"service": m.Service, "state": m.State, "hint": oneLine(m.Hint),
+		"service": m.Service, "state": m.State, "sites": m.Labels.Sites, "hint": oneLine(m.Hint),
 	}
 	maps.Copy(facts, m.Details)
 	facts["desc"] = oneLine(facts["desc"]) // scripts put it into the headers of mails

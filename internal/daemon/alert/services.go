@@ -45,6 +45,7 @@ func (w *serviceWatch) look(s *cluster.State, services []client.NamedService, se
 	for _, service := range services {
 		x := before[service.Name]
 		alert := health.ServiceAlert{NamedService: service, Outage: w.outages[service.Name], SeenFrom: seenFrom}
+		alert.HasLabels = s.FormatInUse() >= cluster.FormatAlertLabels
 		alert.Spread = cluster.NamedServiceOf(s, service.Name).Front().IsPlainClone()
 		if alert.Key() != x.Key() {
 			x.since = now
@@ -99,8 +100,23 @@ func serviceNews(outbox *cluster.Outbox, states []serviceState, now time.Time) (
 // isOpen reports whether the notice of a service keeps an alert open in PagerDuty and Alertmanager.
 func isOpen(n *cluster.Notice) bool { return n.Severity != "info" }
 
+// opensAlert reports whether the notice of a service is to open its alert. One that replaces the view of a
+// node without quorum only ends that view's alert, because the leader's notices open their own.
+func opensAlert(n *cluster.Notice) bool {
+	isHandOver := n.Replaces != nil && n.Replaces.SeenFrom != n.SeenFrom
+	return isOpen(n) && !isHandOver
+}
+
 // endsReplaced reports whether the notice of a service ends an open alert other than its own.
 func endsReplaced(n *cluster.Notice) bool {
-	r := n.Replaces
-	return r != nil && r.Severity != "info" && (r.Severity != n.Severity || r.SeenFrom != n.SeenFrom)
+	if n.Replaces == nil || n.Replaces.Severity == "info" {
+		return false
+	}
+	return !isSameAlert(*n.Replaces, *cluster.Replacing(n))
+}
+
+// isSameAlert reports whether two notices of one service differ only in what pages nobody again.
+func isSameAlert(a, b cluster.Replaced) bool {
+	a.Time = b.Time
+	return a == b
 }

@@ -10,8 +10,10 @@ import (
 	"testing"
 	"time"
 
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/view/health"
 )
 
 // shop is a world with the stateless service web on both nodes, and a dispatcher on the node a.
@@ -209,7 +211,7 @@ var pagers = map[string]func(open map[string]string, body []byte) error{
 		err := json.Unmarshal(body, &alerts)
 		for _, a := range alerts {
 			identity := fmt.Sprint(a.Labels)
-			if open[identity] = a.Labels["severity"]; a.EndsAt.Before(time.Now().Add(lifetime / 2)) {
+			if open[identity] = a.Labels["severity"]; a.EndsAt.Before(time.Now().Add(shortLifetime / 2)) {
 				delete(open, identity)
 			}
 		}
@@ -244,6 +246,42 @@ func TestPagersKeepOneAlertForEachService(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestWhatPagesAgain(t *testing.T) {
+	inState := func(state client.ClientState, node string, sites ...string) health.ServiceAlert {
+		return health.ServiceAlert{HasLabels: true, NamedService: client.NamedService{
+			Name: "web", State: state, On: strings.Fields(node), NeedsAction: true, SitesDown: sites,
+		}}
+	}
+	now := time.Now()
+	last := inState(client.StateAtRisk, "a", "blog", "shop").Notice(nil, now)
+	for name, c := range map[string]struct {
+		next   health.ServiceAlert
+		atOnce bool
+		events string
+	}{
+		"an outage":       {inState(client.StateDown, ""), true, "resolve trigger"},
+		"a further site":  {inState(client.StateAtRisk, "a", "blog", "shop", "wiki"), true, "resolve trigger"},
+		"another site":    {inState(client.StateAtRisk, "a", "blog", "wiki"), true, "resolve trigger"},
+		"a repaired site": {inState(client.StateAtRisk, "a", "blog"), false, "resolve trigger"},
+		"a move":          {inState(client.StateAtRisk, "b", "blog", "shop"), true, "trigger"},
+	} {
+		if c.next.IsDue(last, now) != c.atOnce || !c.next.IsDue(last, now.Add(time.Minute)) {
+			t.Errorf("%s: it should be sent at once: %t", name, c.atOnce)
+		}
+		m := compose("c", c.next.Notice(last, now))
+		var actions []string
+		for _, e := range pagerDutyEvents(m) {
+			actions = append(actions, fmt.Sprint(e["event_action"]))
+		}
+		if got := strings.Join(actions, " "); got != c.events {
+			t.Errorf("%s: PagerDuty gets %q, want %q", name, got, c.events)
+		}
+		if slices.Contains(c.next.SitesDown, "wiki") && !strings.Contains(m.Text, "wiki") {
+			t.Errorf("%s: the message does not name the site: %s", name, m.Text)
+		}
 	}
 }
 

@@ -1,11 +1,13 @@
 package alert
 
 import (
+	"context"
 	"slices"
 	"time"
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/core/heartbeat"
 	"linuxha/internal/view/health"
 	"linuxha/internal/view/status"
 )
@@ -37,7 +39,7 @@ type localNews struct {
 	isQuorate  bool
 	isComplete bool // a problem that is missing from present has ended
 	present    []subject
-	troubles   []*cluster.Notice // only on one node of a partition
+	troubles   []*cluster.Notice // only on the nodes that report for a partition
 	// services are likewise. With quorum, they are there for as long as this node has open messages of its own.
 	services []serviceState
 }
@@ -52,6 +54,14 @@ func tellsFirst(s *cluster.State, l *event.Local, peer string) bool {
 		return satellite
 	}
 	return peer < l.Node
+}
+
+// reportsForPartition reports whether this node is the first of those that it reaches, or holds a VRRP
+// address. Nodes without quorum cannot take turns, and a router's backup has no route to the outside.
+func reportsForPartition(s *cluster.State, l *event.Local) bool {
+	goesFirst := func(p event.PeerView) bool { return p.Reachable && tellsFirst(s, l, p.Node) }
+	isHeldHere := func(v *cluster.Service) bool { return v.VRRP && slices.Contains(l.Holds, heartbeat.AddressOf(v.ID)) }
+	return !slices.ContainsFunc(l.Peers, goesFirst) || slices.ContainsFunc(s.Agreed().Services(), isHeldHere)
 }
 
 // look returns the news. hasOpen is whether messages that this node has sent are still open.
@@ -76,8 +86,7 @@ func (w *localWatch) look(s *cluster.State, l *event.Local, hasOpen bool, now ti
 	for key := range w.problems {
 		w.result.present = append(w.result.present, key)
 	}
-	goesFirst := func(p event.PeerView) bool { return p.Reachable && tellsFirst(s, l, p.Node) }
-	if w.result.isComplete && !slices.ContainsFunc(l.Peers, goesFirst) {
+	if w.result.isComplete && (hasOpen || reportsForPartition(s, l)) {
 		w.result.troubles, w.result.services = troubles, services
 	}
 	return w.result
@@ -117,6 +126,22 @@ func (w *localWatch) followProblems(alerts []health.Alert, now time.Time) (lasti
 		}
 	}
 	return lasting
+}
+
+// sendLocal sends a message that does not come from the outbox, and reports whether it is done with.
+// With quorum, one that fails here goes into the outbox, because another node may reach the recipient.
+func (c *courier) sendLocal(ctx context.Context, s *cluster.State, l *event.Local, to cluster.Destination, n *cluster.Notice, now time.Time) bool {
+	isDone, _ := c.try(ctx, s, to, now, n)
+	canRelay := l.Quorate && s.FormatInUse() >= cluster.FormatAlertRelays
+	if !isDone && canRelay {
+		relayed := *n
+		relayed.To = c.id
+		isDone = c.commit(ctx, cluster.OutboxChange{Relay: &relayed})
+	}
+	if isDone {
+		c.told.record(c.id, n)
+	}
+	return isDone
 }
 
 // nextLocal returns the next message that does not come from the outbox, or nil.

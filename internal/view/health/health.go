@@ -98,6 +98,7 @@ type problem struct {
 	fix        *client.Mend
 	checkCode  string     // replaces the kind's alias in 'ha check'
 	causedBy   string     // the code of the problem whose runbook applies, if this one is its symptom
+	site       string     // the name of the check that it concerns
 	siteDown   bool       // its alert comes with one of ServiceDown, because its own may be open already
 	headline   *headline  // replaces text and hint in the verdict
 	cause      *diagnosis // replaces them in the state of its service

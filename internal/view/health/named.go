@@ -138,6 +138,7 @@ func (r *Report) Services() []client.NamedService {
 		}
 		if p := r.harmToClients(s); p != nil && x.On != nil {
 			x.State, x.Partial = client.StateAtRisk, p.siteDown
+			x.SitesDown = r.sitesDown(s)
 			p.diagnosis().fill(&x)
 		}
 		if x.Runbook == "" && (x.State == client.StateDown || x.State == client.StateAtRisk) {

@@ -19,6 +19,29 @@ type ServiceAlert struct {
 	SeenFrom string                // the node that reports it without quorum, or ""
 	// Spread is set for a clone without an address, whose instances come and go without moving it.
 	Spread bool
+	// HasLabels is set once every node knows labels. An older one could not end an alert that has them.
+	HasLabels bool
+}
+
+const siteSeparator = ", "
+
+// sitesDown returns the names of the checks whose sites are down.
+func (r *Report) sitesDown(s *service) []string {
+	var sites []string
+	for _, p := range r.problemsOf(s) {
+		if p.siteDown {
+			sites = append(sites, p.site)
+		}
+	}
+	slices.Sort(sites)
+	return slices.Compact(sites)
+}
+
+func (a ServiceAlert) labels() cluster.Labels {
+	if !a.HasLabels {
+		return cluster.Labels{}
+	}
+	return cluster.Labels{State: string(a.State), Sites: strings.Join(a.SitesDown, siteSeparator)}
 }
 
 // repeatPause is the least time between two messages of which the second is no more urgent, as in a crash loop.
@@ -42,13 +65,14 @@ func (a ServiceAlert) Key() string {
 	if a.Spread {
 		nodes = nil
 	}
-	return fmt.Sprint(a.State, a.severity(), nodes, a.NeedsAction, a.outageEnded().UnixNano(), remedy)
+	return fmt.Sprint(a.State, a.labels(), a.severity(), nodes, a.NeedsAction, a.outageEnded().UnixNano(), remedy)
 }
 
 // IsNews reports whether recipients who have got the notice last are to get another one.
 func (a ServiceAlert) IsNews(last *cluster.Notice) bool {
 	hasNewState := string(a.State) != last.State || a.severity() != last.Severity
-	if hasNewState || a.hasMoved(last) || a.endedOutageAfter(last) {
+	hasOtherSites := a.labels().Sites != last.Labels.Sites
+	if hasNewState || hasOtherSites || a.hasMoved(last) || a.endedOutageAfter(last) {
 		return true
 	}
 	hasNewRemedy := a.SeenFrom != "" && last.SeenFrom != "" && a.Remedy != last.Hint
@@ -61,7 +85,17 @@ func (a ServiceAlert) IsDue(last *cluster.Notice, now time.Time) bool {
 	isAlike := a.severity() == last.Severity && a.NeedsAction == last.NeedsAction && !a.hasMoved(last)
 	isStopOrStart := (a.State == client.StateStopped) != (last.State == string(client.StateStopped))
 	mustWait := isAlike && !isStopOrStart && now.Sub(last.Time) < repeatPause
-	return a.IsNews(last) && !mustWait
+	return a.IsNews(last) && (!mustWait || a.failsMoreClients(last))
+}
+
+// failsMoreClients reports whether the service or one of its sites has gone down since the notice last.
+func (a ServiceAlert) failsMoreClients(last *cluster.Notice) bool {
+	if last.State == string(client.StateDown) {
+		return false
+	}
+	known := strings.Split(last.Labels.Sites, siteSeparator)
+	isNew := func(site string) bool { return a.HasLabels && !slices.Contains(known, site) }
+	return a.State == client.StateDown || slices.ContainsFunc(a.SitesDown, isNew)
 }
 
 func (a ServiceAlert) hasMoved(last *cluster.Notice) bool {
@@ -88,7 +122,10 @@ func (a ServiceAlert) Notice(last *cluster.Notice, since time.Time) *cluster.Not
 	n := &cluster.Notice{
 		Time: since, Kind: cluster.NoticeService, Code: string(cluster.NoticeService), Object: a.Name, Severity: a.severity(),
 		Summary: a.Summary, Hint: a.Remedy, State: string(a.State), On: a.On, NeedsAction: a.NeedsAction, SeenFrom: a.SeenFrom,
-		Details: runbookDetails(a.Runbook),
+		Labels: a.labels(), Details: runbookDetails(a.Runbook),
+	}
+	if len(a.SitesDown) > 1 { // the reason names only one
+		n.Summary += " The sites " + readiness.List(a.SitesDown) + " are down."
 	}
 	if last != nil {
 		n.Replaces = cluster.Replacing(last)
@@ -131,5 +168,5 @@ func (a ServiceAlert) changesSince(last *cluster.Notice) (text string) {
 // LastNoticeOf ends the messages about a service. why completes a sentence that begins with its name.
 func LastNoticeOf(last *cluster.Notice, why string, now time.Time) *cluster.Notice {
 	gone := client.NamedService{Name: last.Object, State: client.StateStopped, Summary: last.Object + " " + why + "."}
-	return ServiceAlert{NamedService: gone}.Notice(last, now)
+	return ServiceAlert{NamedService: gone, HasLabels: last.Labels != cluster.Labels{}}.Notice(last, now)
 }

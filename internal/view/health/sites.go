@@ -14,7 +14,7 @@ import (
 // problem for all nodes, with an object of its own, so that its alert hides no later one.
 
 func siteProblem(p status.Primitive, c client.CheckStatus) problem {
-	return problem{object: c.Name + " of " + p.ID, resource: p.ID}
+	return problem{object: c.Name + " of " + p.ID, resource: p.ID, site: c.Name}
 }
 
 // nodesWith returns the nodes on which a check is in a state, and their first reason.

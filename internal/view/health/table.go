@@ -408,7 +408,7 @@ var table = []kind{
 	// no-spare follows the problems that cause it, because 'ha check' prints only the first few.
 	{code: "no-spare", severity: warning, delay: failover, find: findLostSpares,
 		meaning: "A service has lost its last fit spare, although another node is online. It is not raised for a service that is configured without a spare, or by a rolling reboot.", action: "Fix the cause that it names. `ha ready SERVICE` shows each node."},
-	{code: AlertFails, severity: warning, find: findFailingAlerts,
+	{code: AlertFails, severity: warning, delay: failover, find: findFailingAlerts,
 		meaning: "A recipient of an alert is unreachable.", action: "Run `ha alert list` and `ha alert test`."},
 	{code: "alerts-wait", severity: warning, find: findWaitingAlerts,
 		meaning: "A node's version does not support alerts.", action: "Finish the [upgrade](../operate/upgrade.md)."},
