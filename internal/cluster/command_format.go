@@ -33,6 +33,8 @@ const (
 // first, which saves searching the configuration for the features of older formats.
 var configRequirements = []requirement{
 	since(FormatEncryption, noEncryption).whenConfig(usesEncryptionParam),
+	since(FormatVRRPFollows, "some node runs an older version of ha, which does not know vrrp_follows: upgrade it first").
+		whenConfig(usesVRRPFollows),
 	since(FormatVolumes, noVolumes).whenConfig(usesVolumes),
 	since(FormatSoftdog, `some node runs an older version of ha, which does not know the watchdog device "softdog": upgrade it first`).
 		whenConfig(usesSoftdog),
@@ -101,6 +103,11 @@ func (c *Config) usesChecks() bool {
 
 func (c *Config) usesVRRPChecksum() bool {
 	sets := func(r Resource) bool { return namesParam(r.Params, "vrrp_checksum") }
+	return slices.ContainsFunc(c.Resources, sets) || slices.ContainsFunc(c.Templates, sets)
+}
+
+func usesVRRPFollows(c *Config) bool {
+	sets := func(r Resource) bool { return namesParam(r.Params, FollowsParam) }
 	return slices.ContainsFunc(c.Resources, sets) || slices.ContainsFunc(c.Templates, sets)
 }
 

@@ -4,6 +4,10 @@ package cluster
 // part of a group would keep its peers from taking the rest.
 const SyncGroupParam = "vrrp_group"
 
+// FollowsParam names the VRRP address whose holder is preferred for another one. Unlike in a sync
+// group, a fault of the follower does not move the address that it follows.
+const FollowsParam = "vrrp_follows"
+
 // SyncGroups returns for each address in a sync group the members of that group.
 func (c *Config) SyncGroups() map[string][]string {
 	groupOf, members := map[string]string{}, map[string][]string{}

@@ -14,7 +14,7 @@ func (v *validator) virtualIPs() {
 	for _, ip := range v.cfg.VirtualIPs() {
 		r := v.resources[ip.ID]
 		at := title(r)
-		for _, name := range []string{"serves", "gateway", cluster.BalanceParam, cluster.DrainParam} {
+		for _, name := range []string{"serves", "gateway", cluster.BalanceParam, cluster.DrainParam, cluster.FollowsParam} {
 			if !isLiteral(r.Params, name) {
 				v.add(at, ParamMember(name), "write its value in params", "%s cannot depend on a rule or come from a file", name)
 			}
@@ -24,6 +24,7 @@ func (v *validator) virtualIPs() {
 		}
 		if v.claims(ip); ip.VRRP {
 			routers = v.distinctRouter(ip, routers)
+			v.follows(r)
 		}
 		if ip.Serves == "" && ip.Balance == "" && ip.Drain == "" {
 			continue

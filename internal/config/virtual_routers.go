@@ -54,3 +54,28 @@ func (v *validator) distinctRouter(ip cluster.VirtualIP, earlier []virtualRouter
 	}
 	return append(earlier, router)
 }
+
+// follows refuses a vrrp_follows that names no VRRP address, or that could keep addresses moving.
+func (v *validator) follows(r *cluster.Resource) {
+	name := v.cfg.Param(r, cluster.FollowsParam)
+	if name == "" {
+		return
+	}
+	refuse := func(hint, format string, args ...any) {
+		v.add(title(r), ParamMember(cluster.FollowsParam), hint, "vrrp_follows: "+format, args...)
+	}
+	followed, group := v.resources[name], v.cfg.SyncGroups()[r.ID]
+	differs := slices.IndexFunc(group, func(id string) bool { return v.cfg.Param(v.resources[id], cluster.FollowsParam) != name })
+	switch {
+	case followed == nil:
+		refuse(cmp.Or(nearest(name, v.copyNames()), "name the resource of a VRRP address, or remove vrrp_follows"), "there is no resource %q", name)
+	case !v.cfg.UsesVRRP(followed):
+		refuse("name the resource of a VRRP address", `%s is no virtual IP with takeover = "vrrp"`, name)
+	case followed == r || slices.Contains(group, name):
+		refuse("remove vrrp_follows", "%s always has the same holder as this address", name)
+	case v.cfg.Param(followed, cluster.FollowsParam) != "":
+		refuse("name an address that follows no other", "%s follows %s itself", name, v.cfg.Param(followed, cluster.FollowsParam))
+	case differs >= 0:
+		refuse("set it alike in all resources of the vrrp_group", "%s is in the same vrrp_group, but does not follow %s", group[differs], name)
+	}
+}

@@ -25,3 +25,25 @@ func TestRouterIDsAreUniqueOnALink(t *testing.T) {
 		}
 	}
 }
+
+func TestWhatAnAddressMayFollow(t *testing.T) {
+	const vrrp = `takeover = "vrrp", `
+	for _, c := range []struct{ a, b, c, want string }{
+		{vrrp + `vrrp_follows = "b"`, vrrp + `vrrp_group = "g"`, vrrp + `vrrp_group = "g"`, "<nil>"},
+		{vrrp + `vrrp_follows = "c", vrrp_group = "g"`, vrrp + `vrrp_follows = "c", vrrp_group = "g"`, vrrp, "<nil>"},
+		{vrrp + `vrrp_follows = "gateway"`, vrrp, vrrp, `there is no resource "gateway"`},
+		{vrrp + `vrrp_follows = "b"`, "", vrrp, "b is no virtual IP with takeover"},
+		{vrrp + `vrrp_follows = "a"`, vrrp, vrrp, "a always has the same holder"},
+		{vrrp + `vrrp_follows = "b", vrrp_group = "g"`, vrrp + `vrrp_group = "g"`, vrrp, "b always has the same holder"},
+		{vrrp + `vrrp_follows = "b"`, vrrp + `vrrp_follows = "a"`, vrrp, "b follows a itself"},
+		{vrrp + `vrrp_follows = "c", vrrp_group = "g"`, vrrp + `vrrp_group = "g"`, vrrp, "b is in the same vrrp_group, but does not follow c"},
+	} {
+		text := ""
+		for i, params := range []string{c.a, c.b, c.c} {
+			text += fmt.Sprintf("resource \"%c\" {\nagent = \"ha:ip\"\nparams = { address = \"10.0.0.%d/24\", %s }\n}\n", 'a'+i, 10+i, params)
+		}
+		if _, err := readSite(text); !strings.Contains(fmt.Sprint(err), c.want) {
+			t.Errorf("%+v: got %v", c, err)
+		}
+	}
+}

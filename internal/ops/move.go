@@ -174,6 +174,9 @@ func (c *Change) mayStopSpeakers(id string, group []*cluster.Service) error {
 		if preempts, _ := settings.AgentBool(s.Config.Param(r, "vrrp_preempt")); preempts {
 			return refusal(cluster.RefusedInvalid, "%s is not moved: with vrrp_preempt, the node with the highest vrrp_priority would take it back; %s", id, byBan)
 		}
+		if followed := s.Config.Param(r, cluster.FollowsParam); followed != "" {
+			return refusal(cluster.RefusedInvalid, "%s is not moved: it follows %s, whose holder would take it back; move that address, or %s", id, followed, byBan)
+		}
 		// The speaker of a node in maintenance cannot be stopped, and may win.
 		speakers, _ := s.Serving(v)
 		for _, node := range speakers {

@@ -82,6 +82,7 @@ func TestRefusedMovesOfAVRRPAddress(t *testing.T) {
 		text  string
 	}{
 		{func(w *world) { w.setParam("front", "vrrp_preempt", "true") }, cluster.RefusedInvalid, "would take it back"},
+		{func(w *world) { w.setParam("front", "vrrp_follows", "gateway") }, cluster.RefusedInvalid, "it follows gateway"},
 		{func(w *world) { w.s.Format = cluster.FormatVRRPMoves - 1 }, cluster.RefusedInvalid, "only when all nodes are upgraded"},
 		{func(w *world) { w.give(client.Order{Do: "standby", Node: "b"}) }, cluster.RefusedConflict, "front stays on a: b is in standby"},
 		{func(w *world) { w.give(client.Order{Do: "maintenance", Node: "c"}) }, cluster.RefusedConflict, "in maintenance on c"},

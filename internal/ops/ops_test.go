@@ -410,10 +410,12 @@ func TestRoutesNeedTheirFormat(t *testing.T) {
 	}
 }
 
-func TestTheVRRPChecksumNeedsItsFormat(t *testing.T) {
-	ip := cluster.Resource{ID: "ip", Params: cluster.Overriding(cluster.NVPair{Name: "vrrp_checksum", Value: "rfc9568"})}
-	change := cluster.Command{Config: &cluster.ConfigChange{Config: cluster.Config{Resources: []cluster.Resource{ip}}}}
-	if newWorld(t, cluster.FormatVRRPChecksum-1, "").s.TooNew(&change) == nil {
-		t.Error("it is accepted beside an older node")
+func TestVRRPParametersNeedTheirFormats(t *testing.T) {
+	for name, format := range map[string]int{"vrrp_checksum": cluster.FormatVRRPChecksum, cluster.FollowsParam: cluster.FormatVRRPFollows} {
+		ip := cluster.Resource{ID: "ip", Params: cluster.Overriding(cluster.NVPair{Name: name, Value: "any"})}
+		change := cluster.Command{Config: &cluster.ConfigChange{Config: cluster.Config{Resources: []cluster.Resource{ip}}}}
+		if newWorld(t, format-1, "").s.TooNew(&change) == nil {
+			t.Errorf("%s is accepted beside an older node", name)
+		}
 	}
 }

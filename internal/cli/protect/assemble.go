@@ -182,7 +182,7 @@ func (d *draft) synchronize(address, first *cluster.Resource) {
 		setParam(first, cluster.SyncGroupParam, first.ID)
 		d.p.say("To form a sync group, the VRRP speakers of %s restart: it is down for a few seconds at most, and may move.", first.ID)
 	}
-	for _, name := range []string{cluster.SyncGroupParam, "vrrp_interval", "vrrp_priority", "vrrp_preempt", "vrrp_preempt_delay", "vrrp_unhealthy"} {
+	for _, name := range []string{cluster.SyncGroupParam, "vrrp_interval", "vrrp_priority", "vrrp_preempt", "vrrp_preempt_delay", "vrrp_unhealthy", cluster.FollowsParam} {
 		setParam(address, name, d.cfg.Param(first, name))
 	}
 }

@@ -39,6 +39,8 @@ var takeoverParameters = []cluster.AgentParameter{
 	{Name: "vrrp_unadvertised", Type: "string", Short: "Addresses that move with the others but are not listed in advertisements",
 		Long: "They are written as in vrrp_addresses, and may be of either family."},
 	{Name: "vrrp_group", Type: "string", Short: "Name of a sync group: the virtual routers of a group are held by the same node"},
+	{Name: cluster.FollowsParam, Type: "string", Reloadable: true, Short: "Resource of another VRRP address, whose holder takes this one too while it is healthy",
+		Long: "A fault of this address or of its service never moves the other one."},
 	{Name: "vrrp_notify_master", Type: "string", Reloadable: true, Short: "Command to run when this node becomes the holder",
 		Long: "Every notify parameter takes one command per line, split into words as the command of ha:process. Commands run one at a time, for at most a minute each, and never delay a takeover."},
 	{Name: "vrrp_notify_backup", Type: "string", Reloadable: true, Short: "Command to run when this node becomes a backup"},

@@ -11,6 +11,8 @@ const (
 	Resigning = 0
 	// Lowest is the priority of a degraded router. Every fit router preempts it.
 	Lowest = 1
+	// Highest is the greatest priority of a router that does not own its addresses.
+	Highest = 254
 
 	// missed is how many intervals an advertisement is valid for.
 	missed = 3

@@ -15,6 +15,9 @@ const provider = "host3"
 
 var routers = []string{"host1", "host2"}
 
+// routingSections are those of the recipe that every router needs.
+var routingSections = []string{"1. The firewall", "2. conntrackd", "3. The cluster"}
+
 // vrrpPair is host1 and host2, which share the lab's service address.
 type vrrpPair struct{ filesLab }
 
@@ -82,7 +85,7 @@ func TestRouterRecipe(t *testing.T) {
 	tier.Release(t)
 	p := upRouters(t)
 	p.addOutsideAddresses()
-	Follow(t, p.Lab, "router.md")
+	Follow(t, p.Lab, "router.md", routingSections...)
 	const routed = "ping -c 1 -W 1 198.51.100.1"
 	holder := p.settled()
 	p.await(lab.Client, routed)
@@ -120,6 +123,11 @@ func TestRouterRecipe(t *testing.T) {
 	p.run("host1", "ha node online "+peerOf(holder))
 	p.settled()
 	downloads()
+
+	t.Log("the checks do not depend on the wording of a rule")
+	for _, host := range routers {
+		p.run(host, "sed -i 's/ accept$/ counter accept/' /etc/nftables.conf; systemctl reload nftables; check-router")
+	}
 
 	t.Log("a power cut")
 	failsOver(func(host string) { p.must(p.Crash(host)) }, func(host string) {
@@ -195,7 +203,7 @@ func TestRouterRecipe(t *testing.T) {
 	p.must(p.Heal(""))
 	holder = p.settled()
 
-	for _, fault := range []string{"sysctl net.ipv4.ip_forward=0", "nft flush table ip nat", "nft delete table inet filter"} {
+	for _, fault := range []string{"sysctl net.ipv4.ip_forward=0", "nft flush table ip nat", "nft flush table inet filter", "nft delete table inet filter"} {
 		t.Log(fault)
 		p.run(holder, fault)
 		p.await(peerOf(holder), holdsAddress)
@@ -218,7 +226,7 @@ func TestRouterRecipeWithIPv6(t *testing.T) {
 	tier.Release(t)
 	p := upRouters(t)
 	p.addOutsideAddresses()
-	Follow(t, p.Lab, "router.md")
+	Follow(t, p.Lab, "router.md", routingSections...)
 	p.run(provider, "ip address add 2001:db8::1/64 dev link2 nodad; ip route add 2001:db8:1::/64 via 2001:db8::2")
 	p.run(lab.Client, "ip address add 2001:db8:1::9/64 dev link1 nodad; ip -6 route replace default via 2001:db8:1::1")
 	for _, host := range routers {

@@ -383,10 +383,16 @@ func (e *explainer) whyHolder(address *client.Resource, holder string) string {
 	if address.Takeover != cluster.TakeoverVRRP {
 		return e.whyThere(address, holder, others)
 	}
-	preempts, _ := settings.AgentBool(e.state.Config.Param(e.state.Config.FindResource(address.ID), "vrrp_preempt"))
+	param := func(name string) string { return e.state.Config.Param(e.state.Config.FindResource(address.ID), name) }
+	preempts, _ := settings.AgentBool(param("vrrp_preempt"))
+	followed := param(cluster.FollowsParam)
 	switch {
 	case !slices.ContainsFunc(others, obstacle.isNone):
 		return "the cluster can move it to no other node"
+	case followed != "" && e.state.Member(holder).HoldsAddress(followed):
+		return "it follows " + followed + ", which is there too"
+	case followed != "":
+		return "it won the last VRRP election, and keeps it until the holder of " + followed + " can take it"
 	case preempts:
 		return "with vrrp_preempt the healthy node with the highest vrrp_priority takes it"
 	}

@@ -170,6 +170,9 @@ func TestWhatKeepsAServiceFromComingBack(t *testing.T) {
 		{"process", 2, power + web, nil, "process:web", "restarts [n1]|detect 10s"},
 		{"threshold", 2, power + `resource "web" {; agent = "ocf:x:web"; meta = { migration_threshold = 1 }; };` + prefers, nil, "process:web", "moves [n2]"},
 		{"a stateless spare in standby", 2, vrrp + `node "n2" { standby = true }`, nil, "node:n1", "stops|in standby|ha node online n2"},
+		{"a VRRP address that follows another", 3, strings.Replace(vrrp, `serves = "pool"`, `serves = "pool", vrrp_follows = "gw"`, 1) + `
+			resource "gw" {; agent = "ha:ip"; params = { address = "10.0.1.1/24", takeover = "vrrp" }; };
+			location "no-gw" {; resource = "gw"; node = "n2"; score = -infinity; }`, nil, "node:n1", "moves [n3]"},
 		{"an unhealthy spare", 2, vrrp, attribute("#check-nginx", "", "failed 500"), "node:n1", "stops|n2 is unfit: nginx fails its health check: 500"},
 		{"a banned VRRP backup", 2, vrrp + `location "cli-ban-web-on-n2" {; resource = "web"; node = "n2"; score = -infinity; }`, nil, "node:n1", "stops|ha resource clear web n2"},
 		{"the network of a VRRP address", 2, vrrp, nil, "network:1 network:2", "stops|by link 1"},

@@ -12,7 +12,8 @@ import (
 )
 
 // holder returns the node that has a VRRP address by up: the present holder if it is still fit, else the
-// first node with a speaker and an instance of all that its sync group serves. Priorities may choose another.
+// first node with a speaker and an instance of all that its sync group serves, beginning with the holder
+// of the address that it follows. Priorities may choose another.
 func (m *Model) holder(v *cluster.Service, up map[Place]cluster.Presence) []string {
 	fit := m.instances(v, up)
 	_, balanced := m.State.Behind(v.ID)
@@ -31,6 +32,11 @@ func (m *Model) holder(v *cluster.Service, up map[Place]cluster.Presence) []stri
 	}
 	if i := slices.IndexFunc(fit, func(node string) bool { return slices.Contains(m.Holders[v.ID], node) }); i >= 0 {
 		return fit[i : i+1]
+	}
+	if followed := m.agreed.ServiceOf(m.param(v, cluster.FollowsParam)); followed != nil {
+		if beside := m.holder(followed, up); len(beside) > 0 && slices.Contains(fit, beside[0]) {
+			return beside
+		}
 	}
 	return fit[:min(len(fit), 1)]
 }

@@ -42,6 +42,7 @@ type Config struct {
 	unhealthy    vrrp.Fitness     // while a check fails
 	preempt      bool
 	preemptDelay time.Duration
+	follows      string       // the resource whose holder is preferred
 	foreign      bool         // the peers are not just the cluster's members
 	multicast    netip.Addr   // invalid: unicast only
 	peers        []netip.Addr // listed ones
@@ -85,6 +86,7 @@ func Parse(resource string, primary netip.Addr, params []cluster.NVPair) (Config
 		{"vrrp_priority", c.setPriorities},
 		{"vrrp_unhealthy", c.setUnhealthy},
 		{"vrrp_preempt", c.setPreempt},
+		{cluster.FollowsParam, c.setFollows},
 		{"vrrp_preempt_delay", c.setPreemptDelay},
 	} {
 		if err := field.set(values[field.name]); err != nil {
@@ -261,7 +263,7 @@ func (c *Config) setPriorities(text string) error {
 			node, number = "", word
 		}
 		priority, err := strconv.Atoi(number)
-		if err != nil || priority <= vrrp.Lowest || priority > 254 || named && node == "" {
+		if err != nil || priority <= vrrp.Lowest || priority > vrrp.Highest || named && node == "" {
 			return fmt.Errorf("%q is neither a number from 2 to 254 nor NODE=NUMBER", word)
 		}
 		if c.priorities[node] != 0 {
@@ -310,9 +312,18 @@ func (c *Config) setPreempt(text string) error {
 	return nil
 }
 
+func (c *Config) setFollows(text string) error {
+	if text != "" && c.preempt {
+		return errors.New("it cannot be combined with vrrp_preempt, which prefers a fixed node")
+	}
+	c.follows = text
+	return nil
+}
+
 func (c *Config) setPreemptDelay(text string) (err error) {
-	if c.preemptDelay, err = settings.ParseSeconds(cmp.Or(text, "0")); err == nil && c.preemptDelay != 0 && !c.preempt {
-		return errors.New("it has no effect without vrrp_preempt = true")
+	preempts := c.preempt || c.follows != ""
+	if c.preemptDelay, err = settings.ParseSeconds(cmp.Or(text, "0")); err == nil && c.preemptDelay != 0 && !preempts {
+		return errors.New("it has no effect without vrrp_preempt = true or vrrp_follows")
 	}
 	return err
 }

@@ -48,6 +48,7 @@ func TestBadParameters(t *testing.T) {
 		"priority=alpha=1":                   "2 to 254",
 		"priority=alpha=5 alpha=6":           "alpha has two",
 		"preempt_delay=5s":                   "without vrrp_preempt",
+		"preempt=true;follows=gateway":       "cannot be combined with vrrp_preempt",
 		"unhealthy=stop":                     "neither yield nor fault",
 		"track_links=eth0 a/b":               "not the name of an interface",
 		"notify=/bin/true\n/bin/echo 'hello": "not closed",

@@ -20,13 +20,16 @@ type Tenure struct {
 }
 
 // pause ends the election of a fit holder without a resignation, if the daemon only restarts and a
-// handover could interrupt the clients: a claim takes time, and only a holder can test its routes.
+// handover could interrupt the clients: a claim takes time, only a holder can test its routes, and a
+// follower may need those of the address that it follows.
 // Otherwise it does nothing, and keeps nothing.
 func (e *election) pause() Tenure {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	now := gate.Now()
-	movesAtACost := func(s *speaker) bool { return s.config.routed || len(s.addresses.Routes()) > 0 }
+	movesAtACost := func(s *speaker) bool {
+		return s.config.routed || len(s.addresses.Routes()) > 0 || s.config.follows != ""
+	}
 	mustResign := func(s *speaker) bool {
 		holds := s.router.HoldsUntil() > now && e.group.Priority(&s.router) != vrrp.Lowest
 		return !holds || s.config.advert.Version == 2 // its backups accept no other interval

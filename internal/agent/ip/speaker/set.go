@@ -84,7 +84,7 @@ func (set *Set) Start(c Config, addresses Addresses, former Tenure) error {
 		socket.close()
 		return err
 	}
-	s := &speaker{timer: timer, host: set.host, log: set.host.Log.With("resource", c.Resource), election: set.electionOf(c), socket: socket, config: c, addresses: addresses,
+	s := &speaker{set: set, timer: timer, host: set.host, log: set.host.Log.With("resource", c.Resource), election: set.electionOf(c), socket: socket, config: c, addresses: addresses,
 		virtual: c.addresses(), condition: "starting"}
 	s.router.Interval = c.advert.Interval
 	s.keeper = &keeper{s: s, notifier: newNotifier(s.log, set.recorderFor(c.Resource)),
@@ -172,6 +172,7 @@ func (set *Set) Reload(c Config, addresses Addresses) {
 		s.election.update(func() {
 			s.addresses, s.config.serves, s.config.unhealthy, s.config.notify = addresses, c.serves, c.unhealthy, c.notify
 			s.config.priorities, s.config.preempt, s.config.preemptDelay = c.priorities, c.preempt, c.preemptDelay
+			s.config.follows = c.follows
 		})
 		s.setRouteFailure("") // the routes may have been corrected
 		s.keeper.refresh()

@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"net/netip"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"linuxha/internal/agent/plugin"
@@ -39,6 +40,8 @@ type speaker struct {
 	gate     *gate.Gate   // nil if the kernel has none
 	keeper   *keeper
 	virtual  []netip.Addr // its addresses, which no reload changes
+	set      *Set
+	holds    atomic.Bool // the outcome for its followers, whose elections have other mutexes
 
 	// The election's mutex guards these.
 	config       Config
@@ -83,6 +86,9 @@ func (s *speaker) assess() vrrp.Fitness {
 	s.router.Settings = vrrp.Settings{Source: s.route.source, Priority: s.config.priority(s.host.Node, s.members),
 		Interval: s.config.advert.Interval, PreemptDelay: s.config.preemptDelay, Foreign: s.config.foreign}
 	s.router.Preempt = s.config.preempt && s.verdict == traffic.Passes // after a tie the address stays
+	if s.config.follows != "" {
+		s.follow()
+	}
 	if s.verdict == traffic.Ties {
 		s.router.Patience = tiePatience
 	}
@@ -92,6 +98,17 @@ func (s *speaker) assess() vrrp.Fitness {
 			vrrp.Fit: "this node can hold the virtual IP"}[fitness], "reason", condition)
 	}
 	return fitness
+}
+
+// follow lets the holder of the followed address outrank and preempt all other nodes. A node that is
+// not fit advertises the lowest priority anyway.
+func (s *speaker) follow() {
+	followed := s.set.get(s.config.follows)
+	if followed != nil && followed.holds.Load() {
+		s.router.Priority, s.router.Preempt = vrrp.Highest, true
+		return
+	}
+	s.router.Priority = min(s.router.Priority, vrrp.Highest-1)
 }
 
 func sameMember(a, b plugin.Member) bool { return a.Name == b.Name && slices.Equal(a.Links, b.Links) }
@@ -243,6 +260,7 @@ func (s *speaker) publish(state vrrp.State, fitness vrrp.Fitness, noLink bool) {
 		Unfit:     state != vrrp.Master && fitness != vrrp.Fit,
 		NoLink:    noLink,
 	}
+	s.holds.Store(held.Holds)
 	if now := (outcome{held, state, s.router.Announcements(), s.isolated}); now != s.outcome {
 		s.outcome = now
 		s.keeper.wake()
