@@ -152,13 +152,16 @@ func TestRouterRecipe(t *testing.T) {
 		p.run("host1", "ha resource cleanup uplink")
 	})
 
-	t.Log("the holder restores what a restart of its network removes")
-	for _, command := range []string{"ip address flush dev link2", "ip route del default"} {
+	t.Log("the holder restores an address or a route that another program removes")
+	for _, command := range []string{"ip address del 192.0.2.2/30 dev link2", "ip route del default"} {
 		p.run(holder, command)
-		p.addOutsideAddresses() // The host's network configuration does that.
+		p.await(holder, holdsAddress+" && "+routed)
 		p.await(lab.Client, routed)
 		downloads()
 	}
+
+	t.Log("a restart of its network also removes the source of its advertisements, so it resigns")
+	failsOver(running("ip address flush dev link2"), func(string) { p.addOutsideAddresses() })
 
 	t.Log("the provider is silent for both")
 	p.must(p.Cut(lab.Cut{Host: provider, Link: 2, Direction: lab.Both}))
