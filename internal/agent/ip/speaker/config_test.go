@@ -2,6 +2,7 @@ package speaker
 
 import (
 	"fmt"
+	"log/slog"
 	"net/netip"
 	"strings"
 	"testing"
@@ -180,6 +181,28 @@ func TestFitnessOfAServiceThatFailsACheck(t *testing.T) {
 		}}
 		if got, why := s.fitness(); got != c.want {
 			t.Errorf("%+v: got %d, %s", c, got, why)
+		}
+	}
+}
+
+func TestAFollowerPreemptsOnlyBesideItsAddress(t *testing.T) {
+	config, err := parse("10.0.0.100", "follows=gateway;priority=254;preempt_delay=5s")
+	if err != nil {
+		t.Fatal(err)
+	}
+	gateway := &speaker{}
+	s := speaker{addresses: claimable{}, config: config, set: &Set{speakers: map[string]*speaker{"gateway": gateway}}, host: plugin.Host{
+		Daemon:      plugintest.New("a", "b"),
+		Health:      func(string) plugin.Health { return plugin.Healthy },
+		Compare:     func(string, string) traffic.Judgement { return traffic.Judgement{} },
+		GatewayLost: func(string) (bool, bool) { return false, false },
+	}}
+	s.log, s.members = slog.New(slog.DiscardHandler), plugin.Members(s.host.Daemon)
+	for isBeside, priority := range map[bool]uint8{true: 254, false: 253} {
+		gateway.holds.Store(isBeside)
+		s.assess()
+		if s.router.Priority != priority || s.router.Preempt != isBeside {
+			t.Errorf("beside the gateway (%t), it has %+v", isBeside, s.router.Settings)
 		}
 	}
 }
