@@ -86,11 +86,13 @@ func (m member) failedAfterStart() bool {
 // start, and whether one has failed. systemd forgets both at a daemon-reload.
 func (m member) commandResults(setting string) (anyEnded, anyFailed bool) {
 	const mayFail, code, status = 2, 8, 9 // These are positions in systemd's description of a command.
+	const exited = int32(1)               // CLD_EXITED
 	commands, _ := m.properties[setting].([][]any)
 	for _, c := range commands {
 		if len(c) > status && c[code] != int32(0) {
 			anyEnded = true
-			anyFailed = anyFailed || c[status] != int32(0) && c[mayFail] != true
+			isExcused := c[mayFail] == true && c[code] == exited // A command that was killed has timed out.
+			anyFailed = anyFailed || c[status] != int32(0) && !isExcused
 		}
 	}
 	return anyEnded, anyFailed

@@ -85,10 +85,11 @@ func testFailedStop(t *testing.T) {
 // is removed, and then exits with the given status.
 func testForegroundCommand(t *testing.T) {
 	const remains = "[Service]\nRemainAfterExit=yes\nWorkingDirectory=/run/front\n"
-	const docker = "#!/bin/sh\ntouch $1\nwhile test -e $1; do sleep 0.05; done\nexit $2\n"
+	const docker = "#!/bin/sh\ntest $1 != hanging || trap '' TERM\ntouch $1\nwhile test -e $1; do sleep 0.05; done\nexit $2\n"
 	h := newHost(t, map[string]string{
 		"attached.service": remains + "ExecStart=/opt/front/docker %N 143\nExecStop=/bin/rm %N\nExecStop=/bin/sleep 0.5\n",
 		"refusing.service": remains + "ExecStart=/opt/front/docker %N 143\nExecStop=/bin/false\n",
+		"hanging.service":  remains + "ExecStart=/opt/front/docker %N 0\nExecStop=-/bin/sleep 600\nTimeoutStopSec=100ms\n",
 		"detached.service": remains + "ExecStart=/opt/front/docker %N 0\nExecStop=/bin/false\n",
 		"mistyped.service": remains + "ExecStart=/opt/front/docker %N 1\nExecStop=/bin/false\n",
 		"plain.service":    remains + "ExecStart=/bin/sh /opt/front/docker %N 0\nExecStop=/bin/kill $MAINPID\n",
@@ -132,6 +133,9 @@ func testForegroundCommand(t *testing.T) {
 	h.systemctl("daemon-reload")
 	h.expect("refusing", "monitor", cluster.CodeError)
 	h.expect("refusing", "stop", cluster.CodeError)
+
+	start("hanging", time.Minute)
+	h.expect("hanging", "stop", cluster.CodeError)
 
 	start("detached", outlasted)
 	end("detached")
