@@ -250,7 +250,7 @@ func (a *Agent) stop(ctx context.Context, op event.Operation, unit string) event
 	if err != nil {
 		return failed(err)
 	}
-	a.withdrawRuns(ctx, family)
+	defer a.withdrawRuns(ctx, a.timersInRun(ctx, family))
 	for _, m := range family {
 		if result := a.stopUnit(ctx, m); result.Code != cluster.CodeOK {
 			return result

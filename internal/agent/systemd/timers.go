@@ -101,13 +101,25 @@ func advanceStamp(path string, ran time.Time) error {
 // next start finds the job overdue. systemd would take the year 1970 for no stamp.
 var withdrawnRun = time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)
 
-// withdrawRuns takes back the stamps of the runs that the stop of a family is about to interrupt.
-// A failure only loses the run, which must not fail the stop and fence the host.
-func (a *Agent) withdrawRuns(ctx context.Context, family []member) {
+// timersInRun returns the persistent timers whose job the stop of a family is about to end.
+func (a *Agent) timersInRun(ctx context.Context, family []member) (timers []member) {
 	for _, m := range family {
 		isPersistentTimer := isTimer(m.name) && m.properties["Persistent"] == true
 		endsItsJob := slices.Contains(namesOf(family), m.text("Unit"))
 		if isPersistentTimer && endsItsJob && a.isInRun(ctx, m) {
+			timers = append(timers, m)
+		}
+	}
+	return timers
+}
+
+// withdrawRuns takes back the stamps of those timers after the stop, unless their job has completed
+// meanwhile. A failure only loses the run, which must not fail the stop and fence the host.
+func (a *Agent) withdrawRuns(ctx context.Context, timers []member) {
+	for _, m := range timers {
+		job, _ := a.properties(ctx, m.text("Unit"))
+		hasCompleted := job["Type"] == "oneshot" && job["ActiveState"] == "inactive" // SIGTERM fails only this type.
+		if !hasCompleted {
 			_ = os.Chtimes(stampPath(m.name), withdrawnRun, withdrawnRun)
 		}
 	}

@@ -58,6 +58,7 @@ func testRunningJob(t *testing.T) {
 	const yearly = "[Timer]\nOnCalendar=yearly\nAccuracySec=1ms\nPersistent=true\n"
 	h := newHost(t, map[string]string{
 		"bill.timer": yearly, "bill.service": task + "ExecStart=/bin/sh -c 'touch /run/billing; test -e /run/quick || sleep 600'\n",
+		"patient.timer": yearly, "patient.service": task + "ExecStart=/bin/sh -c 'trap \"exit 0\" TERM; touch /run/billing; sleep 600 & wait'\n",
 		"once.timer": yearly, "once.service": wrapper,
 	})
 	longAgo := time.Date(2001, 1, 1, 0, 0, 0, 0, time.UTC)
@@ -96,6 +97,12 @@ func testRunningJob(t *testing.T) {
 	h.systemctl("start", "--no-block", "bill")
 	awaitRun()
 	expectStop("bill.timer", true)
+
+	// A job that completes its work after SIGTERM must not run again.
+	h.must(advanceStamp(stampPath("patient.timer"), longAgo))
+	h.expect("patient.timer", "start", cluster.CodeOK)
+	awaitRun()
+	expectStop("patient.timer", true)
 
 	h.must(advanceStamp(stampPath("once.timer"), longAgo))
 	h.expect("once.timer", "start", cluster.CodeOK)
