@@ -16,6 +16,10 @@ type diskMount struct{ device, directory string }
 // service, or they would mount it on two nodes. A pair that the cluster already has only gets a remark, so
 // that it blocks no other change.
 func CheckMounts(cfg *cluster.Config, running *cluster.State) (out []Problem) {
+	stored := map[string]diskMount{}
+	for _, use := range Uses(&running.Config) {
+		stored[use.Resource], _ = diskMountOf(use)
+	}
 	earlier := map[diskMount][]Use{}
 	for _, use := range Uses(cfg) {
 		mount, isDisk := diskMountOf(use)
@@ -27,7 +31,7 @@ func CheckMounts(cfg *cluster.Config, running *cluster.State) (out []Problem) {
 			if !slices.ContainsFunc(running.Members, mayRunBoth) {
 				continue
 			}
-			isStored := running.Config.FindResource(use.Resource) != nil && running.Config.FindResource(other.Resource) != nil
+			isStored := stored[use.Resource] == mount && stored[other.Resource] == mount
 			out = append(out, Problem{
 				At: use.At, Remark: isStored,
 				Text: fmt.Sprintf("%s also mounts %s on %s", other.Resource, mount.device, mount.directory),

@@ -28,6 +28,7 @@ func TestTwoResourcesForOneMount(t *testing.T) {
 	} {
 		cfg := withChecks(t, c.text)
 		running := &cluster.State{Members: []cluster.Member{{Name: "a"}, {Name: "b"}}}
+		running.Config = *withChecks(t, first+mount("disk", "ha:mount", "/dev/sdd", "/opt"))
 		if got := CheckMounts(cfg, running); (len(got) == 1 && !got[0].Remark) != c.conflict {
 			t.Errorf("%s: got %+v", name, got)
 		}
