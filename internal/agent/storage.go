@@ -1,9 +1,13 @@
 package agent
 
 import (
+	"context"
+
+	"linuxha/internal/agent/container"
 	"linuxha/internal/agent/sites"
 	"linuxha/internal/agent/storage"
 	"linuxha/internal/agent/systemd"
+	"linuxha/internal/cluster"
 )
 
 // Storage returns the inspector of this node's mounts and data directories.
@@ -14,5 +18,8 @@ func (r *Runner) newInspector() *storage.Inspector {
 		Host: r.host, Footprint: r.systemd.Footprint, Outside: r.systemd.Outside, MountUnits: r.systemd.MountUnits, Manages: r.manages,
 		Baselines:   r.o.MountBaselines,
 		IsWebServer: func(c systemd.Command) bool { return sites.Recognize(c) != nil },
+		ImageVolumes: func(ctx context.Context, use cluster.AgentUse) []string {
+			return r.Builtin(cluster.ContainerAgent).(*container.Agent).ImageVolumes(ctx, use)
+		},
 	})
 }

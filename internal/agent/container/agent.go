@@ -140,21 +140,38 @@ func missingHostPaths(spec builtin.ContainerSpec) (problems []cluster.AgentProbl
 
 // checkImageVolumes remarks on those that no configured volume covers, if this node has the image.
 func (a *Agent) checkImageVolumes(ctx context.Context, instance string, spec builtin.ContainerSpec) (problems []cluster.AgentProblem) {
+	for _, target := range a.uncoveredVolumes(ctx, spec) {
+		problems = append(problems, cluster.AgentProblem{Parameter: cluster.ImageParam, Remark: true,
+			Text: fmt.Sprintf("the image's VOLUME %s stays on its node, in the volume %s: its data does not follow a failover", target, volumeName(nameOf(instance), target)),
+			Hint: "add it to volumes, with a path on shared or replicated storage; if the data is disposable, add --tmpfs=" + target + " to options"})
+	}
+	return problems
+}
+
+// ImageVolumes names the volumes that an exclusive container gets for its image, if this node has that.
+func (a *Agent) ImageVolumes(ctx context.Context, use cluster.AgentUse) (names []string) {
+	spec, _ := parse(use.Params) // A start reports the error.
+	for _, target := range a.uncoveredVolumes(ctx, spec) {
+		names = append(names, volumeName(nameOf(use.Resource), target))
+	}
+	return names
+}
+
+// uncoveredVolumes returns each VOLUME of the image that no configured mount keeps.
+func (a *Agent) uncoveredVolumes(ctx context.Context, spec builtin.ContainerSpec) (paths []string) {
 	id := a.images.knownID(spec.Image)
 	if id == "" {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, freshAge)
 	defer cancel()
-	image, _ := a.images.config(ctx, id) // a start reports the error
+	image, _ := a.images.config(ctx, id) // A start reports the error.
 	for _, v := range imageVolumes(spec, image) {
 		if !v.inside.Keeps {
-			problems = append(problems, cluster.AgentProblem{Parameter: cluster.ImageParam, Remark: true,
-				Text: fmt.Sprintf("the image's VOLUME %s stays on its node, in the volume %s: its data does not follow a failover", v.path, volumeName(nameOf(instance), v.path)),
-				Hint: "add it to volumes, with a path on shared or replicated storage; if the data is disposable, add --tmpfs=" + v.path + " to options"})
+			paths = append(paths, v.path)
 		}
 	}
-	return problems
+	return paths
 }
 
 func exists(path string) bool {

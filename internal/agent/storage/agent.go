@@ -43,7 +43,7 @@ func (mountAgent) Prepare(_ context.Context, op event.Operation) []cluster.Agent
 
 func (a mountAgent) Run(ctx context.Context, op event.Operation) event.Result {
 	state := a.host.State()
-	t, _ := a.layoutOf(ctx, state).task(state, op.Resource)
+	t, _ := a.taskOf(ctx, state, op.Resource)
 	t.Mount = a.mountOf(ctx, op.Resource, op.Agent, op.Params)
 	isOwnGrant := func(g cluster.Grant) bool { return g.Resource == op.Resource && g.HeldBy(a.host.Node) }
 	t.Started = op.Action != "start" && slices.ContainsFunc(state.Grants, isOwnGrant)
@@ -133,15 +133,16 @@ func (a mountAgent) monitor(ctx context.Context, t task) event.Result {
 	return resultOf(ctx, err)
 }
 
-// mount leaves the options to mount(8), which knows those that are not for the kernel.
 func (a mountAgent) mount(ctx context.Context, t task) error {
 	disk, err := persist(ctx, a.Inspector, mountedJob, t)
 	if err != nil || disk != 0 {
 		return err
 	}
-	if err := a.prepare(ctx, t); err != nil {
-		return err
-	}
+	return a.withClearDirectory(ctx, t, func() error { return a.mountDisk(ctx, t) })
+}
+
+// mountDisk leaves the options to mount(8), which knows those that are not for the kernel.
+func (a mountAgent) mountDisk(ctx context.Context, t task) error {
 	m := t.Mount
 	args := []string{"mount", "--types", m.Type, "--source", devicePath(m.Device), "--target", m.Directory}
 	args = append(args, "--read-write") // otherwise mount(8) falls back to read-only

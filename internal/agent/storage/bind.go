@@ -104,11 +104,10 @@ func (a mountAgent) mountBind(ctx context.Context, t task) error {
 	if err != nil || disk != 0 {
 		return err
 	}
-	if err := a.prepare(ctx, t); err != nil {
+	return a.withClearDirectory(ctx, t, func() error {
+		_, err := bindJob.run(ctx, &a.workers, t.Resource, t)
 		return err
-	}
-	_, err = bindJob.run(ctx, &a.workers, t.Resource, t)
-	return err
+	})
 }
 
 func checkBindSource(t task, table mountTable) error {

@@ -18,16 +18,13 @@ import (
 const localIdentity = "the local disk of "
 
 // containerData returns those paths of a subject, except the ones that its meta attribute data names.
-func (s *subject) containerData() (paths []string) {
-	if s.use.Agent != cluster.ContainerAgent {
-		return nil
-	}
+func (s *subject) containerData(imageVolumes []string) (paths []string) {
 	values := map[string]string{}
 	for _, p := range s.use.Params {
 		values[p.Name] = p.Value
 	}
 	spec, _ := builtin.ParseContainer(values) // The agent reports an invalid parameter.
-	for _, p := range slices.Concat(spec.HostPaths(), namedVolumePaths(spec)) {
+	for _, p := range slices.Concat(spec.HostPaths(), volumePaths(spec, imageVolumes)) {
 		contains := func(directory string) bool { return cluster.PathWithin(p.Path, directory) }
 		isCovered := slices.ContainsFunc(slices.Concat(s.Data, s.Left, paths), contains)
 		if p.Writable && !isCovered && !dispensable(p.Path) && !isInstalled(p.Path) {
@@ -37,14 +34,20 @@ func (s *subject) containerData() (paths []string) {
 	return paths
 }
 
-// podmanVolumes is where podman keeps named volumes by default.
-const podmanVolumes = "/var/lib/containers/storage/volumes"
+// PodmanVolumes is where podman keeps named volumes by default. A directory there counts as local, because
+// podman mounts any shared storage below it, and only while the container runs.
+const PodmanVolumes = "/var/lib/containers/storage/volumes"
 
-func namedVolumePaths(spec builtin.ContainerSpec) (paths []builtin.HostPath) {
+// volumePaths returns the directories of a container's named volumes, and of those for its image.
+func volumePaths(spec builtin.ContainerSpec, imageVolumes []string) (paths []builtin.HostPath) {
+	names := slices.Clone(imageVolumes)
 	for _, m := range spec.Mounts() {
 		if m.Keeps && !filepath.IsAbs(m.Source) {
-			paths = append(paths, builtin.HostPath{Path: filepath.Join(podmanVolumes, m.Source), Writable: true})
+			names = append(names, m.Source)
 		}
+	}
+	for _, name := range names {
+		paths = append(paths, builtin.HostPath{Path: filepath.Join(PodmanVolumes, name), Writable: true})
 	}
 	return paths
 }
@@ -61,7 +64,7 @@ func UndeclaredVolumes(state *cluster.State, use config.Use) []string {
 			s.Data = append(slices.Clip(s.Data), directory)
 		}
 	}
-	return s.containerData()
+	return s.containerData(nil)
 }
 
 // volumesWithData returns the container's paths that are files or directories here, or may become that.

@@ -15,7 +15,7 @@ func TestTheDataOfAContainer(t *testing.T) {
 		{Name: "volumes", Value: "/srv/db/:/db:z /srv/db/wal:/wal /srv/www:/www:ro named:/n read:/r:ro cache:/c /srv/declared/a:/a /srv/own:/o /var/log/db:/log /run/db:/s"},
 		{Name: "options", Value: "--mount type=bind,src=/srv/uploads,dst=/u --env-file /srv/env"},
 	}
-	if got := s.containerData(); !slices.Equal(got, []string{"/srv/db", "/srv/uploads", podmanVolumes + "/named"}) {
+	if got := s.containerData([]string{"ha-db-1"}); !slices.Equal(got, []string{"/srv/db", "/srv/uploads", PodmanVolumes + "/ha-db-1", PodmanVolumes + "/named"}) {
 		t.Errorf("got %v", got)
 	}
 }

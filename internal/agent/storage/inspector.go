@@ -34,6 +34,9 @@ type Host struct {
 	Manages     func(cluster.AgentUse) bool // the cluster has started or found it here
 	IsWebServer func(systemd.Command) bool
 	Baselines   string // a directory that outlasts a boot, or "" outside a daemon
+
+	// ImageVolumes names the volumes that a container gets for its image, once the node has that.
+	ImageVolumes func(context.Context, cluster.AgentUse) []string
 }
 
 // Inspector watches the storage of a node's resources, and guards their starts and stops.
@@ -116,7 +119,7 @@ func (i *Inspector) refresh(ctx context.Context, id string, maxAge time.Duration
 	i.turn.Lock()
 	defer i.turn.Unlock()
 	state := i.host.State()
-	t, found := i.layoutOf(ctx, state).task(state, id)
+	t, found := i.taskOf(ctx, state, id)
 	m := state.Member(i.host.Node)
 	i.mu.Lock()
 	w, paused := i.watched[id], i.changing[id] || i.unmounting > 0
@@ -250,7 +253,7 @@ func (i *Inspector) mountedElsewhere(state *cluster.State, t task) bool {
 // Prepare reports why this node could not use the storage of a resource.
 func (i *Inspector) Prepare(ctx context.Context, use cluster.AgentUse) []cluster.AgentProblem {
 	state := i.host.State()
-	t, found := i.layoutOf(ctx, state).task(state, use.Resource)
+	t, found := i.taskOf(ctx, state, use.Resource)
 	differs := func(name string) bool { return param(t.use.Params, name) != param(use.Params, name) }
 	otherMount := t.Mount != nil && (differs("device") || differs("directory"))
 	if !found || t.use.Agent != use.Agent || otherMount {
@@ -274,7 +277,8 @@ func (i *Inspector) IsFull(ctx context.Context, id string) bool {
 	state := i.host.State()
 	return slices.ContainsFunc(i.layoutOf(ctx, state).subjects, func(s subject) bool {
 		mountsForIt := s.Mount != nil && slices.Contains(state.Config.Dependents()(s.Resource), id)
-		if !mountsForIt && (s.Resource != id || !s.usesStorage()) {
+		mayUseStorage := s.usesStorage() || s.use.Agent == cluster.ContainerAgent
+		if !mountsForIt && (s.Resource != id || !mayUseStorage) {
 			return false
 		}
 		_, now := i.refresh(ctx, s.Resource, diskPause)

@@ -95,33 +95,37 @@ func (p mountPoint) users() []string {
 	if len(p.inodes) == 0 {
 		return nil
 	}
-	return obstaclesAmong(processesWith(func(file unix.Statx_t) bool { return p.inodes[inodeOf(file)] }))
+	return describeProcesses(obstacles(func(link string) bool {
+		file, err := statCached(link)
+		return err == nil && p.inodes[inodeOf(file)]
+	}))
 }
 
 // CheckMountable fails if a process outside some units would prevent a mount on a directory. It lets a
 // command refuse before it stops those units.
 func CheckMountable(directory string, units []string) error {
-	pids := slices.DeleteFunc(processesLinking(leadsInto(directory)), func(pid int) bool { return belongsTo(pid, units) })
-	if users := obstaclesAmong(pids); users != nil {
-		return errors.New(mountPointInUse(directory, users))
+	pids := slices.DeleteFunc(obstacles(leadsInto(directory)), func(pid int) bool { return belongsTo(pid, units) })
+	if len(pids) > 0 {
+		return errors.New(mountPointInUse(directory, describeProcesses(pids)))
 	}
 	return nil
 }
 
-// obstaclesAmong names the first users of a mount point that prevent a mount. A shell on a terminal does
-// not count: one that an administrator has forgotten there must not prevent a failover.
-func obstaclesAmong(pids []int) []string {
-	pids = slices.DeleteFunc(pids, isOwnProgram)
-	return describeProcesses(slices.DeleteFunc(pids, isInteractiveShell))
+// obstacles returns the processes that prevent a mount, given which links in /proc lead into its directory.
+// A terminal that an administrator has forgotten there must not prevent a failover.
+func obstacles(leadsIn func(link string) bool) []int {
+	return slices.DeleteFunc(processesLinking(leadsIn), func(pid int) bool {
+		hasFileOpen := slices.ContainsFunc(fileLinks(pid), leadsIn)
+		return isOwnProgram(pid) || !hasFileOpen && usesTerminal(pid)
+	})
 }
 
-func isInteractiveShell(pid int) bool {
-	input, _ := os.Readlink(procFile(pid, "fd/0"))
-	isTerminal := strings.HasPrefix(input, "/dev/pts/") || strings.HasPrefix(input, "/dev/tty")
-	program, _ := os.Readlink(procFile(pid, "exe"))
-	shells, _ := os.ReadFile("/etc/shells")
-	isProgram := func(shell string) bool { return resolve(shell) == strings.TrimSuffix(program, " (deleted)") }
-	return isTerminal && slices.ContainsFunc(strings.Fields(string(shells)), isProgram)
+// usesTerminal reports whether a process has a terminal open, as a shell, sudo and the server of tmux have.
+func usesTerminal(pid int) bool {
+	return slices.ContainsFunc(fileLinks(pid), func(link string) bool {
+		path, _ := os.Readlink(link)
+		return path == "/dev/ptmx" || strings.HasPrefix(path, "/dev/pts/") || strings.HasPrefix(path, "/dev/tty")
+	})
 }
 
 func mountPointInUse(directory string, users []string) string {

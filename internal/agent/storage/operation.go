@@ -21,7 +21,7 @@ func (i *Inspector) Around(ctx context.Context, op event.Operation, run func() e
 		return run()
 	}
 	state := i.host.State()
-	t, found := i.layoutOf(ctx, state).task(state, op.Resource)
+	t, found := i.taskOf(ctx, state, op.Resource)
 	removed := state.Config.FindResource(op.Resource) == nil
 	if !found && !removed {
 		return run()
@@ -77,7 +77,7 @@ func (i *Inspector) beginChange(id string, unmounts bool) (former findings, done
 func (i *Inspector) start(ctx context.Context, state *cluster.State, t task, former findings, run func() event.Result) event.Result {
 	refusal := func(why string) event.Result { return event.Result{Code: cluster.CodeError, Reason: why} }
 	for _, id := range t.After { // a probe may have adopted it without a start
-		earlier, _ := i.layoutOf(ctx, state).task(state, id)
+		earlier, _ := i.taskOf(ctx, state, id)
 		if !earlier.hasDisk() || !i.host.Manages(earlier.use.AgentUse) {
 			continue
 		}
@@ -103,12 +103,7 @@ func (i *Inspector) start(ctx context.Context, state *cluster.State, t task, for
 	if node := i.awaitStrays(ctx, t); node != "" {
 		return refusal("its disk is mounted on " + node + " outside the cluster's control; unmount it there")
 	}
-	if t.Mount != nil && !t.Mount.Builtin && t.Mount.clearsMountPoint() { // ha:mount prepares its own start.
-		if err := i.prepare(ctx, t); err != nil {
-			return refusal(err.Error())
-		}
-	}
-	result := run()
+	result := i.startOnClearDirectory(ctx, t, run)
 	if succeeded(result) && t.hasDisk() { // the device may only just have appeared
 		if found := i.verify(ctx, state, t); found.Obstacle != "" {
 			return refusal(found.Obstacle)

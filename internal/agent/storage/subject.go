@@ -47,11 +47,16 @@ type layout struct {
 	mounts   []Mount
 }
 
-func (l *layout) task(state *cluster.State, id string) (t task, found bool) {
+// taskOf adds a container's paths to the layout's subject, because its image may arrive at any time.
+func (i *Inspector) taskOf(ctx context.Context, state *cluster.State, id string) (t task, found bool) {
+	l := i.layoutOf(ctx, state)
 	t = task{subject: subject{Resource: id}, Mounts: l.mounts, Record: cluster.StorageRecordOf(state, id)}
 	n, found := l.index[id]
 	if found {
 		t.subject = l.subjects[n]
+	}
+	if t.use.Agent == cluster.ContainerAgent {
+		t.Volumes = t.containerData(i.host.ImageVolumes(ctx, t.use.AgentUse))
 	}
 	return t, found
 }
@@ -102,8 +107,8 @@ func (i *Inspector) layoutOf(ctx context.Context, state *cluster.State) *layout 
 			continue
 		}
 		s.Data, s.Left = cluster.DataDirectories(state, use.Resource), cluster.LeftBehind(state, use.Resource)
-		s.Volumes = s.containerData()
-		if s.Mount != nil || s.hasData() || use.Agent.MayBeUnit() || hasMounts && s.User != "" {
+		mayHaveData := use.Agent.MayBeUnit() || use.Agent == cluster.ContainerAgent
+		if s.Mount != nil || s.hasData() || mayHaveData || hasMounts && s.User != "" {
 			s.findProviders(&state.Config)
 			s.Banned = !use.MayRun(i.host.Node)
 			l.index[s.Resource] = len(l.subjects)

@@ -94,9 +94,8 @@ func hidesNoFilesAndNoProcess(t *testing.T, mount string) {
 		ha wait || true
 		released
 		systemctl stop writer
-		# An administrator's shell prevents no mount.
-		systemd-run -q -u terminal -p Type=exec python3 -c 'import pty; pty.spawn(["env", "-C", "/srv/data", "bash"])'
-		until [ -n "$(find /proc/[0-9]*/cwd -maxdepth 0 -lname /srv/data)" ]; do sleep 0.1; done
+		# An administrator's terminal prevents no mount.
+		systemd-run -q -u terminal -p Type=forking --working-directory /srv/data tmux new-session -d 'su root'
 		ha resource cleanup service
 		ha wait service started
 		test -e /srv/data/rows
@@ -132,6 +131,26 @@ func TestSharedDiskIsReplacedInMaintenance(t *testing.T) {
 		test $pid = $(systemctl show -P MainPID app)
 		ha resource move --wait 1m service host2
 		released`)
+}
+
+func TestAFailedMountLeavesItsDirectoryAlone(t *testing.T) {
+	tier.Release(t)
+	on := handWritten(t, byMountAgent)
+	for _, host := range []string{"host2", "host1"} {
+		on(host, "mkdir /srv/uploads; echo picture >/srv/uploads/one")
+	}
+	on("host1", `cat >/root/cluster.d/uploads.hcl <<END
+resource "uploads" {
+  agent  = "ocf:heartbeat:Filesystem"
+  params = { device = "/dev/mistyped", directory = "/srv/uploads", fstype = "ext4" }
+}
+END
+		ha apply --yes /root/cluster.d || true
+		shows events 'the earlier files are back in /srv/uploads'
+		ha wait || true`)
+	for _, host := range []string{"host1", "host2"} {
+		on(host, "grep picture /srv/uploads/one; test ! -e /srv/uploads.before-ha")
+	}
 }
 
 func TestSharedDiskWithTheFilesystemAgent(t *testing.T) {

@@ -49,6 +49,7 @@ tar -c . | podman import -q -c 'VOLUME /db/data' -c 'VOLUME /spool' -c 'VOLUME /
 	run("any other VOLUME is kept on the node", func(c containerLab) {
 		c.shows("ha resource logs store", "spool: job job.")
 		c.shows("sed 's,/srv/db:/db,&:rw,' "+containerConfig+" >/root/next.hcl; ha plan /root/next.hcl", "VOLUME /spool", "does not follow a failover")
+		c.await("host1", "ha status", "store writes files in /srv/db and /var/lib/containers/storage/volumes/ha-store-")
 	})
 	run("the image's command is process 1", func(c containerLab) {
 		c.shows("ha resource logs store", "process 1,")
