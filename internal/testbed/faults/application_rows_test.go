@@ -22,7 +22,7 @@ const (
 var applicationFaults = []faults.Row{
 	// The server and its host.
 	{Name: "killed", On: onHolder, Do: "systemctl kill -s KILL notes", Undo: "revive", FailsOver: true},
-	{Name: "frozen", On: onHolder, Do: "systemctl kill -s STOP notes", Undo: "revive", FailsOver: true},
+	{Name: "frozen", On: onHolder, Do: "systemctl kill -s STOP notes", Undo: "revive", FailsOver: true, Detection: hungApplication},
 	{Name: "power-cut", On: onHolder, PowerCut: true, Undo: "revive", FailsOver: true},
 
 	// The disk under the server.

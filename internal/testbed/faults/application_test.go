@@ -32,8 +32,10 @@ func TestApplicationFaults(t *testing.T) {
 
 // notes is a server with SQLite on a shared disk. The reference host has a disk of its own.
 var notes = faults.Service{
-	Nodes:    2,
-	DataDisk: 32,
+	Name:      "notes",
+	Nodes:     2,
+	Detection: failedCheck,
+	DataDisk:  32,
 	Functions: `
 if $CLUSTERED; then DISK=/dev/shared; else DISK=/dev/local; fi
 begin() {
@@ -65,9 +67,8 @@ ln -s /srv/disk/notes /var/lib/notes
 printf '[Service]\nUser=notes\nExecStart=/usr/local/bin/notes\n' >/usr/lib/systemd/system/notes.service
 systemctl daemon-reload`
 	},
-	Start:    "begin",
-	Protect:  "begin; ha protect notes --address $ADDRESS --data /var/lib/notes --check 'curl -sf --noproxy 127.0.0.1 127.0.0.1:8080' --yes",
-	Interval: 500 * time.Millisecond,
+	Start:   "begin",
+	Protect: "begin; ha protect notes --address $ADDRESS --data /var/lib/notes --check 'curl -sf --noproxy 127.0.0.1 127.0.0.1:8080' --yes",
 	Requests: map[string]faults.Request{"row": func(ctx context.Context, dial faults.Dial, serial int) error {
 		_, err := askNotes(ctx, dial, strconv.Itoa(serial))
 		return err

@@ -19,6 +19,7 @@ type Survivors struct {
 	Nodes                  []string
 	Reference              string // no longer needed, so a backup can be restored there
 	ToCluster, ToReference Dial
+	DialTo                 func(address string) Dial
 	Run                    func(script string, on ...string)
 }
 
@@ -33,17 +34,21 @@ type Audit struct {
 }
 
 // audit records what has been lost of the writes so far, unless a loss is known already.
-func (o *observer) audit() {
-	if o.service.Audit == nil || o.lost != "" {
+func (o *operator) audit() {
+	if o.service.Audit == nil || o.Lost != "" {
 		return
 	}
-	o.collect()
-	found := o.service.Audit(Survivors{o.t, o.lab, o.running(o.nodes), o.reference, o.toCluster, o.toReference, o.run})
-	o.lost = found.lostData(o.acknowledged)
-	o.collect()
+	o.Collect()
+	acknowledged := maps.Clone(o.Acknowledged)
+	if o.service.Stateless { // only a service beside it stores data
+		maps.DeleteFunc(acknowledged, func(name string, _ []int) bool { return o.service.Requests[name] != nil })
+	}
+	found := o.service.Audit(Survivors{o.t, o.lab, o.running(o.nodes), o.reference, o.toCluster, o.toReference, o.DialTo, o.run})
+	o.Lost = found.lostData(acknowledged)
+	o.Collect()
 }
 
-// lostData returns the evidence against KeepsData, if there is any.
+// lostData returns the evidence against judge.KeepsData, if there is any.
 func (a Audit) lostData(acknowledged Writes) string {
 	if a.Err != nil {
 		return a.Err.Error()
@@ -68,8 +73,9 @@ func (a Audit) lostData(acknowledged Writes) string {
 func (w Writes) without(other Writes) Writes {
 	rest := Writes{}
 	for name, serials := range w {
+		present := slices.Sorted(slices.Values(other[name]))
 		for _, serial := range serials {
-			if !slices.Contains(other[name], serial) {
+			if _, found := slices.BinarySearch(present, serial); !found {
 				rest[name] = append(rest[name], serial)
 			}
 		}

@@ -7,7 +7,9 @@ import (
 	"testing"
 
 	"linuxha/client"
+	"linuxha/internal/testbed/judge"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/observer"
 )
 
 // In this mode the serving host of a healthy cluster dies, and stays off and unfenced. The cluster
@@ -27,9 +29,12 @@ type setup struct {
 type trial struct {
 	name  string
 	setup setup
+	limit judge.Limits
+	// verdict outlasts a cluster, because the trial may be repeated on the next.
+	verdict *verdict
 	// rehearse runs before the host dies. It may be nil.
-	rehearse func(*observer)
-	play     func(*observer)
+	rehearse func(*operator)
+	play     func(*operator)
 }
 
 // RunBesideDeadHost runs rows while one host is dead. It leaves out those that cut the power of a
@@ -38,11 +43,11 @@ func RunBesideDeadHost(t *testing.T, s Service, takeover Takeover, rows []Row) {
 	var trials []trial
 	for _, row := range rows {
 		for _, place := range placesBesideDeadHost(s, row) {
-			x := trial{name: row.Name + "." + string(place), setup: setup{prepare: row.Prepare, spareDies: row.NeedsFirstHost}}
+			x := trial{name: row.Name + "." + string(place), limit: row.Limit, setup: setup{prepare: row.Prepare, spareDies: row.NeedsFirstHost}}
 			if row.Spoils || row.Prepare != "" {
 				x.setup.only = x.name
 			}
-			x.play = func(o *observer) { o.playRow(row, place) }
+			x.play = func(o *operator) { o.playRow(row, place) }
 			trials = append(trials, x)
 		}
 	}
@@ -69,28 +74,25 @@ func (s Service) leavesSpare() bool { return s.Nodes > 2 }
 func (s Service) survivesFurtherLoss() bool { return s.leavesSpare() && !s.NeedsSpare }
 
 // playRow applies the usual rules, except where the service has nothing left to fall back on.
-func (o *observer) playRow(row Row, place Place) {
+func (o *operator) playRow(row Row, place Place) {
 	row.FailsOver = row.FailsOver && o.service.survivesFurtherLoss()
-	o.checkTimeout = max(row.Timeout, o.configuredTimeout())
 	struck := o.aim(Fault{row, place})
 	o.strike(row, struck)
 	if !o.undo(struck) {
 		o.reportIdleSurvivor()
 	}
-	verdict := judge(o.record)
 	if o.service.NeedsSpare && place == Spare {
-		delete(verdict, NoWorse) // the configuration asks the service to wait for that node
+		o.Held = 0 // unlike the reference host, the service is configured to wait for that node
 	}
-	o.announce(verdict, row.Limit)
 	o.cleanUp()
 	o.run("systemctl stop 'run-*'", o.withService()...)
 }
 
 // cleanUp keeps the fail counts of many rows from adding up. The cluster also forgets which ports have
 // answered, so the next row must not close one before it has been probed again.
-func (o *observer) cleanUp() {
+func (o *operator) cleanUp() {
 	o.run("ha resource cleanup", o.nodes[0])
-	labtest.Eventually(o.t, greenWithin, "the ports are probed again", func() bool {
+	labtest.Eventually(o.t, judge.GreenWithin, "the ports are probed again", func() bool {
 		evidence, _ := o.output(o.nodes[0], "ha", "ready")
 		return !strings.Contains(evidence, "yet to be probed")
 	})
@@ -98,6 +100,9 @@ func (o *observer) cleanUp() {
 
 // runTrials gives each setup its own cluster, and a new one after each failure.
 func runTrials(t *testing.T, s Service, takeover Takeover, trials []trial) {
+	for i, x := range trials {
+		trials[i].verdict = newVerdict(t.Name()+"/"+x.name, x.limit)
+	}
 	for len(trials) > 0 {
 		first := trials[0]
 		sharesCluster := func(x trial) bool { return x.setup == first.setup }
@@ -115,9 +120,9 @@ func runTrials(t *testing.T, s Service, takeover Takeover, trials []trial) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			for len(group) > 0 {
-				played := 0
+				played, repeated := 0, group[0].verdict.repetitions
 				t.Run("cluster", func(t *testing.T) { playOnOneCluster(t, s, takeover, group, &played) })
-				if played == 0 { // the cluster could not be made
+				if played == 0 && group[0].verdict.repetitions == repeated { // the cluster could not be made
 					return
 				}
 				group = group[played:]
@@ -126,7 +131,7 @@ func runTrials(t *testing.T, s Service, takeover Takeover, trials []trial) {
 	}
 }
 
-// playOnOneCluster plays trials until one fails. It counts them in played, because a fatal error
+// playOnOneCluster plays trials until one fails, or has to be repeated. It counts them in played, because a fatal error
 // would lose a result.
 func playOnOneCluster(t *testing.T, s Service, takeover Takeover, trials []trial, played *int) {
 	o := start(t, s, takeover, Row{Prepare: trials[0].setup.prepare})
@@ -147,40 +152,46 @@ func playOnOneCluster(t *testing.T, s Service, takeover Takeover, trials []trial
 	o.loseHost()
 	for _, x := range trials {
 		*played++
-		if !t.Run(x.name, func(t *testing.T) { o.playIn(t, x) }) {
+		var mustRepeat bool
+		passed := t.Run(x.name, func(t *testing.T) { mustRepeat = o.playIn(t, x) })
+		if mustRepeat {
+			*played--
+		}
+		if mustRepeat || !passed {
 			return
 		}
 	}
 	o.audit()
-	if o.lost != "" {
-		t.Errorf("%s: %s", KeepsData, o.lost)
+	if o.Lost != "" {
+		t.Errorf("%s: %s", judge.KeepsData, o.Lost)
 	}
 }
 
-// playIn lends the cluster to a subtest.
-func (o *observer) playIn(t *testing.T, x trial) {
-	owner := o.t
-	defer func() { o.t = owner }()
-	o.t = t
-	o.collect()
-	o.reset()
+// playIn plays a trial in a subtest.
+func (o *operator) playIn(t *testing.T, x trial) (mustRepeat bool) {
+	defer o.lendTo(t)()
+	o.begin(x.verdict.row)
 	x.play(o)
+	if x.verdict.announce(o) {
+		return true
+	}
+	x.verdict.requireLimits(t)
+	return false
 }
 
 // loseHost cuts the power of the dead host, and waits until the others have taken over.
-func (o *observer) loseHost() {
+func (o *operator) loseHost() {
 	o.must(o.lab.Crash(o.dead))
 	o.nodes = slices.DeleteFunc(slices.Clone(o.nodes), func(node string) bool { return node == o.dead })
-	o.collect()
-	o.reset()
-	labtest.Eventually(o.t, servedWithin, o.dead+" is lost", func() bool {
+	labtest.Eventually(o.t, judge.ServedWithin, o.dead+" is lost", func() bool {
 		status, err := o.lab.StatusOn(o.t.Context(), o.nodes[0])
 		return err == nil && isLost(status, o.dead)
 	})
-	o.undone = o.now()
-	if !o.watch(o.undone+servedWithin, func() bool { return o.servedSinceUndo(baseline) }) {
+	lost := o.Now()
+	if !o.watch(lost+judge.ServedWithin, func() bool { return o.servedLately(lost, baseline) }) {
 		o.t.Fatalf("the client is not served after the crash of %s", o.dead)
 	}
+	o.awaitPager()
 	o.ignorePresentProblems()
 }
 
@@ -191,7 +202,7 @@ func isLost(status *client.Status, node string) bool {
 var problemCode = regexp.MustCompile(`\[([a-z-]+)\]`)
 
 // ignorePresentProblems makes 'ha check' count as OK while it reports only what the dead host has caused.
-func (o *observer) ignorePresentProblems() {
+func (o *operator) ignorePresentProblems() {
 	for _, node := range o.nodes {
 		for {
 			text, err := o.output(node, strings.Fields("ha "+o.check)...)
@@ -209,13 +220,13 @@ func (o *observer) ignorePresentProblems() {
 }
 
 // idleSurvivor returns a node that does not serve a stateless service at its own address, or "".
-func (o *observer) idleSurvivor() string {
+func (o *operator) idleSurvivor() string {
 	if !o.service.Stateless {
 		return ""
 	}
 	for _, node := range o.nodes {
 		for _, request := range o.service.Requests {
-			if send(o.t.Context(), request, dialer(o.namespace, o.addressOf(node)), 0) != nil {
+			if observer.Send(o.t.Context(), request, o.DialTo(o.addressOf(node)), 0) != "" {
 				return node
 			}
 		}
@@ -223,8 +234,8 @@ func (o *observer) idleSurvivor() string {
 	return ""
 }
 
-func (o *observer) reportIdleSurvivor() {
+func (o *operator) reportIdleSurvivor() {
 	if node := o.idleSurvivor(); node != "" {
-		o.t.Errorf("%s: %s does not serve %v after the undo", Recovers, node, greenWithin)
+		o.t.Errorf("%s: %s does not serve %v after the undo", judge.Recovers, node, judge.GreenWithin)
 	}
 }

@@ -190,11 +190,11 @@ var commonTasks = []faults.Task{
 		Power: func(p faults.Power) { p.Reboot(p.Serving) },
 	},
 	{
-		Name: "power-cycle-spare", NeedsSpare: true, Outage: faults.OutageWithoutSpare,
+		Name: "power-cycle-spare", NeedsSpare: true, Unplanned: true, Outage: faults.OutageWithoutSpare,
 		Power: func(p faults.Power) { p.Cycle(p.Spare) },
 	},
 	{
-		Name: "power-cycle-serving", Outage: faults.OutageWithoutSpare,
+		Name: "power-cycle-serving", Unplanned: true, Outage: faults.OutageWithoutSpare,
 		Power: func(p faults.Power) { p.Cycle(p.Serving) },
 	},
 

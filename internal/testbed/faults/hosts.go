@@ -14,6 +14,7 @@ import (
 	"linuxha/internal/cluster/settings"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/observer"
 )
 
 const (
@@ -26,7 +27,7 @@ const (
 	commandTimeout = 2 * time.Minute
 )
 
-const network = `
+const routedNetwork = `
 $CLUSTERED || ip address add $ADDRESS/24 dev link1
 ip route add default via $ROUTER
 `
@@ -40,6 +41,10 @@ const fenceDevice = `
 ha apply --yes /root/cluster.hcl
 ha wait`
 
+const addPager = `
+{ ha config show; echo '` + observer.AlertBlocks + `'; } >/root/with-pager.hcl
+ha apply --yes /root/with-pager.hcl`
+
 // booting admits one lab at a time: a boot takes the CPU that running trials need.
 var booting sync.Mutex
 
@@ -49,9 +54,9 @@ type hosts struct {
 	lab       *lab.Lab
 	service   Service
 	nodes     []string // those that have the service, without a dead one
-	reference string
-	witness   string // empty if there is none
-	dead      string // the host that stays off and unfenced; empty if there is none
+	reference string   // empty if there is none
+	witness   string   // empty if there is none
+	dead      string   // the host that stays off and unfenced; empty if there is none
 	takeover  Takeover
 }
 
@@ -62,22 +67,41 @@ func boot(t *testing.T, s Service, takeover Takeover) hosts {
 	}
 	booting.Lock()
 	defer booting.Unlock()
-	spec := lab.Spec{Nodes: s.Nodes + 1, Links: 1, Systemd: true, DataDisk: s.DataDisk}
+	spec := lab.Spec{Nodes: s.Nodes, Links: 1, Systemd: true, DataDisk: s.DataDisk}
+	if !s.NoReference {
+		spec.Nodes++
+	}
 	if s.Witness {
 		spec.Nodes++
 	}
 	l := labtest.Up(t, spec)
-	h := hosts{t: t, lab: l, service: s, nodes: l.Nodes()[:s.Nodes], reference: l.Nodes()[s.Nodes], takeover: takeover}
+	h := hosts{t: t, lab: l, service: s, nodes: l.Nodes()[:s.Nodes], takeover: takeover}
+	if !s.NoReference {
+		h.reference = l.Nodes()[s.Nodes]
+	}
 	if s.Witness {
-		h.witness = l.Nodes()[s.Nodes+1]
+		h.witness = l.Nodes()[spec.Nodes-1]
 	}
 	h.run("ip address add "+clientAddress+"/32 dev lo", lab.Client)
-	h.run(network+s.Install(t, l), h.withService()...)
+	h.run(h.network()+s.Install(t, l), h.withService()...)
 	return h
 }
 
 // withService returns the nodes and the reference host.
-func (h hosts) withService() []string { return append(slices.Clone(h.nodes), h.reference) }
+func (h hosts) withService() []string {
+	if h.reference == "" {
+		return h.nodes
+	}
+	return append(slices.Clone(h.nodes), h.reference)
+}
+
+// network returns the script that follows each boot.
+func (h hosts) network() string {
+	if h.reference == "" {
+		return ""
+	}
+	return routedNetwork
+}
 
 // members returns the nodes and the witness.
 func (h hosts) members() []string {
@@ -102,7 +126,7 @@ func (h hosts) powerOn(among []string) {
 	for _, host := range among {
 		if !slices.Contains(running, host) {
 			h.must(h.lab.Start(host))
-			h.run(network, host)
+			h.run(h.network(), host)
 		}
 	}
 }
@@ -116,7 +140,7 @@ func (h hosts) must(err error) {
 
 // form runs the commands of the README.
 func (h hosts) form() {
-	invite := "ha init --name faults --link " + lab.Address(1, 1).String()
+	invite := fmt.Sprintf("ha init --name faults --detection %s --link %s", h.service.preset(), lab.Address(1, 1))
 	for _, node := range h.members()[1:] {
 		h.run(regexp.MustCompile(`ha join .*`).FindString(labtest.Shell(h.t, h.lab, h.nodes[0], invite)), node)
 		invite = "ha token"
@@ -158,8 +182,15 @@ func (h hosts) configuredTimeout() time.Duration {
 // run runs a script on several hosts at once, as a playbook would.
 func (h hosts) run(script string, on ...string) {
 	h.t.Helper()
+	if err := h.try(script, on...); err != nil {
+		h.t.Fatalf("%s\n%v", script, err)
+	}
+}
+
+// try is run for a script that may fail.
+func (h hosts) try(script string, on ...string) error {
 	if script == "" {
-		return
+		return nil
 	}
 	failures := make([]error, len(on))
 	var running sync.WaitGroup
@@ -176,9 +207,7 @@ func (h hosts) run(script string, on ...string) {
 		})
 	}
 	running.Wait()
-	if err := errors.Join(failures...); err != nil {
-		h.t.Fatalf("%s\n%v", script, err)
-	}
+	return errors.Join(failures...)
 }
 
 func (h hosts) output(host string, args ...string) (string, error) {
@@ -213,7 +242,11 @@ func (h hosts) getsTraffic(node string) bool {
 	if h.takeover == HealthPort {
 		return node == h.balancedTo()
 	}
-	return labtest.Output(h.t, h.lab, node, "ip", "address", "show", "to", virtualIP) != ""
+	return h.holds(node, virtualIP)
+}
+
+func (h hosts) holds(node, address string) bool {
+	return labtest.Output(h.t, h.lab, node, "ip", "address", "show", "to", address) != ""
 }
 
 // describe returns the view of the first node that runs.

@@ -52,6 +52,8 @@ func siteWithLogins(t *testing.T) faults.Service {
 	must(t, err)
 	s.Requests["login"] = get(nil, "https://staff:secret@"+loginHost+"/", "front")
 	s.Requests["client certificate"] = get(nil, "https://"+mutualHost+"/", "front", own)
+	s.Detection = failedPage(5)
+	s.Sites["login"], s.Sites["client certificate"] = loginHost, mutualHost
 	return s
 }
 

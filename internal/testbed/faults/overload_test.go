@@ -66,7 +66,7 @@ func TestLongOverloadOfApache(t *testing.T) {
 		t.Skip(err)
 	}
 	apache := faults.Service{
-		Nodes: 2, Interval: time.Second, Stateless: true, BalancedPort: 80,
+		Name: "apache2", Nodes: 2, Stateless: true, BalancedPort: 80, Detection: hungPage(1),
 		Install:  func(*testing.T, *lab.Lab) string { return installApache },
 		Protect:  protectUnit("apache2"),
 		Requests: map[string]faults.Request{"front page": get(nil, "http://www/", "front")},

@@ -55,9 +55,11 @@ func RandomPair(table []Row, seed uint64) Pair {
 // RunPair is Run for two faults. The reference host gets both.
 func RunPair(t *testing.T, s Service, p Pair) {
 	both := Row{
-		Prepare:  p.First.Prepare + "\n" + p.Second.Prepare,
-		Timeout:  max(p.First.Timeout, p.Second.Timeout),
-		Harmless: p.First.Harmless && p.Second.Harmless,
+		Name:      p.String(),
+		Prepare:   p.First.Prepare + "\n" + p.Second.Prepare,
+		Timeout:   max(p.First.Timeout, p.Second.Timeout),
+		Detection: max(p.First.Detection, p.Second.Detection),
+		Harmless:  p.First.Harmless && p.Second.Harmless,
 	}
 	play(t, s, p.Takeover, both, p.First, p.Second)
 }

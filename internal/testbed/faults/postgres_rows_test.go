@@ -86,7 +86,7 @@ var databaseFaults = []faults.Row{
 			test -e /run/killed`,
 	},
 	{
-		Name: "postmaster-hangs", On: serving, Timeout: hangTimeout, FailsOver: true,
+		Name: "postmaster-hangs", On: serving, Timeout: hangTimeout, Detection: hungPrimary, FailsOver: true,
 		Report: "https://github.com/patroni/patroni/issues/1371",
 		Do:     suspend("head -1 $DATA/postmaster.pid"),
 		Undo:   resume,
@@ -114,13 +114,13 @@ var databaseFaults = []faults.Row{
 
 	// Disks
 	{
-		Name: "wal-disk-hangs", On: serving, Timeout: hangTimeout, FailsOver: true, Freezes: "/srv/wal", NeedsFirstHost: true,
+		Name: "wal-disk-hangs", On: serving, Timeout: hangTimeout, Detection: hungDisk, FailsOver: true, Freezes: "/srv/wal", NeedsFirstHost: true,
 		Prepare: walDisk,
 		Do:      "fsfreeze --freeze /srv/wal; touch /run/frozen",
 		Undo:    "[ ! -e /run/frozen ] || fsfreeze --unfreeze /srv/wal",
 	},
 	{
-		Name: "disk-full", On: serving, FailsOver: true,
+		Name: "disk-full", On: serving, Detection: fullDisk, FailsOver: true,
 		Report:  "https://github.com/patroni/patroni/issues/1732",
 		Prepare: smallDisk,
 		Do: fill("/var/lib/postgresql") + `
@@ -159,7 +159,7 @@ var databaseFaults = []faults.Row{
 	},
 
 	// Network
-	{Name: "port-closed", On: spare, Do: drop("iifname link1 tcp dport 5432"), Undo: openFirewall},
+	{Name: "port-closed", On: spare, Detection: closedPort, Do: drop("iifname link1 tcp dport 5432"), Undo: openFirewall},
 	{Name: "replication-blocked", On: spare, Harmless: true, Do: drop("iifname link1 tcp sport 5432"), Undo: openFirewall},
 
 	// The archive

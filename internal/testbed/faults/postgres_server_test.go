@@ -4,7 +4,6 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
-	"time"
 
 	"golang.org/x/sys/unix"
 
@@ -123,13 +122,14 @@ func postgres(t *testing.T) faults.Service {
 		requests[database] = commit(database, value)
 	}
 	return faults.Service{
+		Name: "db", Detection: failedMonitor,
 		Functions: postgresFunctions,
 		Install: func(t *testing.T, l *lab.Lab) string {
 			must(t, os.Link(image, filepath.Join(l.SharedDir(), "image.tar")))
 			return "SELF=" + labtest.Share(t, l, self) + preparePostgres + installPostgres
 		},
 		Start: "unit start", Protect: adoptPostgres,
-		Requests: requests, Interval: time.Second,
-		Audit: auditPostgres,
+		Requests: requests,
+		Audit:    auditPostgres,
 	}
 }

@@ -60,7 +60,7 @@ func (p Power) AwaitReboots(nodes ...string) {
 			next = slices.IndexFunc(left, p.hasRebooted)
 			return next >= 0
 		})
-		h.run(network, left[next])
+		h.run(h.network(), left[next])
 		left = slices.Delete(left, next, next+1)
 	}
 }

@@ -140,7 +140,7 @@ func siteWith(t *testing.T, files map[string]string) faults.Service {
 	roots := x509.NewCertPool()
 	roots.AppendCertsFromPEM([]byte(files["ca.pem"]))
 	return faults.Service{
-		Nodes: 2, Interval: 500 * time.Millisecond, Stateless: true, BalancedPort: 443,
+		Name: "nginx", Nodes: 2, Stateless: true, BalancedPort: 443, Detection: failedPage(3),
 		Functions: "PHP=" + strings.TrimSuffix(filepath.Base(php[0]), ".service"),
 		Install: func(t *testing.T, l *lab.Lab) string {
 			for name, text := range files {
@@ -154,6 +154,7 @@ func siteWith(t *testing.T, files map[string]string) faults.Service {
 			"download":   get(roots, "https://"+filesHost+"/download", "download"),
 			"shop":       get(roots, "https://"+shopHost+"/", "shop"),
 		},
+		Sites: map[string]string{"front page": appHost, "download": filesHost, "shop": shopHost},
 	}
 }
 

@@ -26,17 +26,21 @@ type Load struct {
 	Request Request
 }
 
-// loadTimeout is the patience of a client that causes load.
-const loadTimeout = 15 * time.Second
+const (
+	// loadTimeout is the patience of a client that causes load.
+	loadTimeout = 15 * time.Second
+	// loadInterval is the least time between two of its requests.
+	loadInterval = 500 * time.Millisecond
+)
 
 // repeat calls each function in a loop of its own, until stop is called or the test ends.
-func (o *observer) repeat(timeout time.Duration, loops ...func(context.Context)) (stop func()) {
+func (o *operator) repeat(timeout time.Duration, loops ...func(context.Context)) (stop func()) {
 	ctx, cancel := context.WithCancel(o.t.Context())
 	var running sync.WaitGroup
 	for _, loop := range loops {
 		running.Go(func() {
 			for ctx.Err() == nil {
-				next := time.Now().Add(o.service.Interval)
+				next := time.Now().Add(loadInterval)
 				once, done := context.WithTimeout(ctx, timeout)
 				loop(once)
 				done()
@@ -51,7 +55,7 @@ func (o *observer) repeat(timeout time.Duration, loops ...func(context.Context))
 }
 
 // apply puts the same load on the cluster and on the reference host.
-func (o *observer) apply(load Load) (stop func()) {
+func (o *operator) apply(load Load) (stop func()) {
 	var clients []func(context.Context)
 	for _, dial := range slices.Repeat([]Dial{o.toCluster, o.toReference}, load.Clients) {
 		clients = append(clients, func(ctx context.Context) { _ = load.Request(ctx, dial, 0) })
@@ -60,7 +64,7 @@ func (o *observer) apply(load Load) (stop func()) {
 }
 
 // watchStability counts moves and restarts until stop is called, which records any excess.
-func (o *observer) watchStability(limits *Stability) (stop func()) {
+func (o *operator) watchStability(limits *Stability) (stop func()) {
 	if limits == nil {
 		return func() {}
 	}
@@ -78,22 +82,22 @@ func (o *observer) watchStability(limits *Stability) (stop func()) {
 			return
 		}
 		if node != last {
-			times = append(times, o.now())
-			moves = append(moves, fmt.Sprintf("to %s at %.0f s", node, o.now().Seconds()))
+			times = append(times, o.Now())
+			moves = append(moves, fmt.Sprintf("to %s at %.0f s", node, o.Now().Seconds()))
 		}
 		last, answered = node, true
 	})
 	return func() {
 		stopAsking()
-		o.moved = times
+		o.Moves = times
 		o.t.Logf("%d moves %q", len(moves), moves)
 		switch {
 		case !answered:
-			o.unstable = "no node has answered"
+			o.Unstable = "no node has answered"
 		case len(moves) > allowed:
-			o.unstable = fmt.Sprintf("the traffic moved %s; the limit is %d", strings.Join(moves, ", "), allowed)
+			o.Unstable = fmt.Sprintf("the traffic moved %s; the limit is %d", strings.Join(moves, ", "), allowed)
 		case !slices.Equal(before, o.invocations(limits.Unit)):
-			o.unstable = limits.Unit + " was restarted"
+			o.Unstable = limits.Unit + " was restarted"
 		}
 	}
 }

@@ -1,22 +1,30 @@
+// Package faults runs tables of ordinary faults on lab hosts. Each fault strikes a cluster and an
+// unclustered reference host, an observer uses both, and package judge applies the same rules to every
+// row. The package knows no service: the tests supply one, with its client and its table.
 package faults
 
 import (
 	"cmp"
-	"context"
-	"maps"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"linuxha/internal/testbed/judge"
 	"linuxha/internal/testbed/lab"
+	"linuxha/internal/testbed/observer"
 )
 
 // Service is what a table's faults strike. Its scripts, and those of the rows, run under 'sh -e'
 // with $ADDRESS, at which the client uses the service, $ROUTER, the default gateway, and $CLUSTERED,
 // which is false on the reference host.
 type Service struct {
+	Name  string // in 'ha status'
 	Nodes int
+	// Preset is the cluster's detection, if that is not "normal".
+	Preset string
+	// NoReference leaves out the reference host and the router, as a Scenario requires.
+	NoReference bool
 	// Witness adds a host that only votes.
 	Witness bool
 	// NeedsSpare: the service waits while only one node runs it, like a database with synchronous_min = 1.
@@ -33,7 +41,11 @@ type Service struct {
 	Protect string
 	// Requests must all succeed for the client to count as served.
 	Requests map[string]Request
-	Interval time.Duration // between two requests of a kind
+	Sites    map[string]string // the host name of each request that is for one site of several
+	// Beside are further services of the cluster, at addresses of their own.
+	Beside []observer.Target
+	// Detection is the documented time in which a check notices an error of the service.
+	Detection time.Duration
 	// Stateless: every node serves at its own address too, so the client can tell which is the best.
 	Stateless bool
 	// BalancedPort is the port that HAProxy forwards with the takeover HealthPort.
@@ -42,9 +54,18 @@ type Service struct {
 	Audit func(Survivors) Audit
 }
 
-// Request uses the service once. If the service stores data, success means that it has
-// acknowledged a write of the serial number.
-type Request func(ctx context.Context, dial Dial, serial int) error
+// These are the types of a client's requests.
+type (
+	Request = observer.Request
+	Dial    = observer.Dial
+)
+
+func (s Service) preset() string { return cmp.Or(s.Preset, "normal") }
+
+// deadTimes are the documented times in which each preset notices the loss of a host.
+var deadTimes = map[string]time.Duration{"normal": time.Second, "patient": 10 * time.Second}
+
+func (s Service) deadTime() time.Duration { return deadTimes[s.preset()] }
 
 // Place selects the nodes that get a fault.
 type Place string
@@ -90,6 +111,8 @@ type Row struct {
 	Power func(Power)
 	// Freezes is the mount point that Do freezes. If the host is fenced for it, the undo boots it.
 	Freezes string
+	// Detection replaces that of the service, if the manual gives a longer time for such a fault.
+	Detection time.Duration
 	// Timeout is that of the check which detects the fault, if the configuration does not show it.
 	Timeout time.Duration
 	// FailsOver: the cluster must serve again while the fault lasts, unlike the reference host.
@@ -105,8 +128,9 @@ type Row struct {
 	// Listed names the broken part. If 'ha ready' has it in its list of what is not verified, neither a
 	// check nor a failover is expected to cope with the fault.
 	Listed string
-	// Limit lists the rules that the product is known to break. The row fails if it keeps them.
-	Limit []Rule
+	// Limit lists the rules that the product breaks by design. The row fails if it keeps them. What
+	// is yet to be repaired belongs in known_gaps.txt.
+	Limit judge.Limits
 }
 
 // baseline is how long a new cluster must have served before it gets a fault.
@@ -123,50 +147,65 @@ type target struct {
 	hosts []string
 }
 
-// play takes Do and Undo from the faults, and all else from the row.
-// A crash would wipe out the state from which the cluster has to
-// recover, so the failover under the fault gets a cluster of its own.
+// play takes Do and Undo from the faults, and all else from the row. A crash would wipe out the state
+// from which the cluster has to recover, so each failover under the fault gets a cluster of its own.
 func play(t *testing.T, s Service, takeover Takeover, row Row, faults ...Fault) {
-	broken := map[Rule]string{}
-	trial := func(name string, undo bool) (ready bool) {
-		t.Run(name, func(t *testing.T) {
+	v := newVerdict(t.Name(), row.Limit)
+	var wasReady bool
+	trial := func(name string, finish func(*operator, []target)) {
+		v.try(t, name, func(t *testing.T) *operator {
 			o := start(t, s, takeover, row)
+			o.begin(v.row)
 			struck := o.aim(faults...)
-			first := o.at(Serving)[0]
-			ready = o.strike(row, struck)
-			o.collect()
-			if undo && o.undo(struck) || !undo && ready {
-				if undo && o.at(Serving)[0] != first {
-					o.audit() // a failover back to the first node could repair the archive
-				}
-				o.failOver()
-			}
-			if !undo && s.Audit != nil {
-				o.powerOn([]string{o.reference})
-				for _, x := range struck {
-					o.run(x.Undo, o.running(x.hosts)...) // a restore needs the archive to work again
-				}
-			}
+			wasReady = o.strike(row, struck)
+			finish(o, struck)
 			o.audit()
-			verdict := judge(o.record)
-			maps.Copy(broken, verdict)
-			o.announce(verdict, row.Limit)
+			return o
 		})
-		return ready
 	}
-	lasting := slices.ContainsFunc(faults, func(f Fault) bool { return f.Undo != "" })
-	if trial("undo", true) && lasting {
-		trial("failover", false)
-	}
-	for _, rule := range row.Limit {
-		if broken[rule] == "" && !t.Failed() {
-			t.Errorf("%s: this holds, so remove the limit", rule)
+	loseUnderFault := func(place Place) func(*operator, []target) {
+		return func(o *operator, struck []target) {
+			if wasReady {
+				o.failOver(place)
+			}
+			o.repairArchive(struck)
 		}
+	}
+
+	trial("undo", (*operator).undoAndFailOver)
+	isLasting := slices.ContainsFunc(faults, func(f Fault) bool { return f.Undo != "" })
+	if wasReady && isLasting {
+		trial("failover", loseUnderFault(Serving))
+		if s.leavesSpare() {
+			trial("loss-of-spare", loseUnderFault(Spare))
+		}
+	}
+	v.requireLimits(t)
+}
+
+func (o *operator) undoAndFailOver(struck []target) {
+	if !o.undo(struck) {
+		return
+	}
+	if o.at(Serving)[0] != o.firstServing {
+		o.audit() // a failover back to the first node could repair the archive
+	}
+	o.failOver(Serving)
+}
+
+// repairArchive undoes the fault on the hosts that are left, because a restore needs the archive.
+func (o *operator) repairArchive(struck []target) {
+	if o.service.Audit == nil {
+		return
+	}
+	o.powerOn([]string{o.reference})
+	for _, x := range struck {
+		o.run(x.Undo, o.running(x.hosts)...)
 	}
 }
 
 // aim selects the hosts of each fault.
-func (o *observer) aim(faults ...Fault) (targets []target) {
+func (o *operator) aim(faults ...Fault) (targets []target) {
 	for _, f := range faults {
 		on := append(o.at(f.Place), o.reference)
 		o.t.Logf("%s strikes %v", f.Name, on)
@@ -175,34 +214,10 @@ func (o *observer) aim(faults ...Fault) (targets []target) {
 	return targets
 }
 
-// announce fails the test for each broken rule that is not a known limit.
-func (o *observer) announce(verdict map[Rule]string, limits []Rule) {
-	for _, rule := range slices.Sorted(maps.Keys(verdict)) {
-		if slices.Contains(limits, rule) {
-			o.t.Logf("known limit: %s: %s", rule, verdict[rule])
-		} else {
-			o.t.Errorf("%s: %s", rule, verdict[rule])
-		}
-	}
-}
-
-// start returns a new cluster that is green: otherwise rules 2 and 3 would hold trivially.
-func start(t *testing.T, s Service, takeover Takeover, row Row) *observer {
-	h := boot(t, s, takeover)
-	h.run(row.Prepare, h.withService()...)
-	h.run(s.Start, h.reference)
-	h.form()
-	o := observe(h, max(row.Timeout, h.configuredTimeout()))
-	if !o.watch(greenWithin, func() bool { return o.healthy(baseline) }) {
-		t.Fatal("the cluster is not healthy before the fault")
-	}
-	o.reset()
-	return o
-}
-
-// strike keeps the fault until the status must show it. It reports whether any node is then ready.
-func (o *observer) strike(row Row, targets []target) (ready bool) {
+// inflict runs the scripts of the faults, and cuts the power that the row asks for.
+func (o *operator) inflict(row Row, targets []target) {
 	serving, spare := o.at(Serving)[0], o.spare()
+	o.firstServing = serving
 	for _, x := range targets {
 		if x.Freezes != "" {
 			for _, host := range x.hosts {
@@ -219,98 +234,122 @@ func (o *observer) strike(row Row, targets []target) (ready bool) {
 	if row.Power != nil {
 		row.Power(power)
 	}
-	begun := o.now()
+}
+
+// strike keeps the fault until the status and the pager must show it. It reports whether any node is then ready.
+func (o *operator) strike(row Row, targets []target) (ready bool) {
+	o.CheckTimeout = max(row.Timeout, o.configuredTimeout())
+	fault := judge.Step{Text: row.Name, Detection: max(row.Detection, o.service.Detection)}
+	o.Step(fault, func(*judge.Step) { o.inflict(row, targets) })
+	begun := o.Now()
 	defer o.watchStability(row.Stability)()
 	defer o.apply(row.Load)()
 	if o.service.Stateless && !row.FollowsTraffic {
-		o.compare(o.nodes)
-		defer o.compare(nil)
+		o.Compare(o.toNodes())
+		defer o.Compare(nil)
 	}
-	o.watch(begun+max(o.lag()+steady, row.Lasts), func() bool { return false })
-	if settled := func() bool { return !o.owes(o.end - statusLag) }; !settled() {
-		o.watch(o.now()+2*o.toBestNode(), settled)
+	noticed := max(o.Lag(), o.Patience(begun)) + judge.Steady
+	o.watch(begun+max(noticed, row.Lasts), func() bool { return false })
+	if o.OwesMove() {
+		o.watch(o.Now()+2*o.ToBestNode(), func() bool { return !o.OwesMove() })
 	}
-	if limit := o.lag() + servedWithin; row.FailsOver && !o.watch(begun+limit, func() bool { return o.always(o.end-steady, o.end, served) }) {
+	isServed := func() bool { return o.Always(o.End-judge.Steady, o.End, judge.Served) }
+	if limit := o.Lag() + judge.ServedWithin; row.FailsOver && !o.watch(begun+limit, isServed) {
 		o.t.Errorf("no other node served the client within %v", limit)
 	}
-	ready = o.ask("ready", &o.readies) > 0
-	o.listed = row.Listed != "" && o.lists(row.Listed)
-	ready = ready && !o.listed
-	o.collect()
-	o.held = o.end
+	ready = o.ask("ready", &o.Readies) > 0
+	isListed := row.Listed != "" && o.lists(row.Listed)
+	o.LastStep().Unverified = isListed
+	o.awaitPager()
+
+	o.Held = o.End
 	harmless := o.referenceWorks()
 	if row.Load.Clients > 0 { // an overloaded server still answers a request now and then
-		harmless = o.always(begun, o.end, referenceServed)
+		harmless = o.Always(begun, o.End, judge.ReferenceServed)
 	}
 	if harmless != row.Harmless {
 		o.t.Errorf("the row is wrong: it has Harmless: %v, but the reference host shows %v", row.Harmless, harmless)
 	}
-	return ready
+	return ready && !isListed
 }
 
 // lists reports whether the last 'ha ready' of each node has a text in its list of what is not verified.
-func (o *observer) lists(text string) bool {
-	lacksText := func(r report) bool {
-		_, list, _ := strings.Cut(r.text, "\nNot verified:\n")
+func (o *operator) lists(text string) bool {
+	lacksText := func(r judge.Report) bool {
+		_, list, _ := strings.Cut(r.Text, "\nNot verified:\n")
 		list, _, _ = strings.Cut(list, "\n\n")
 		return !strings.Contains(list, text)
 	}
-	return !slices.ContainsFunc(o.readies[len(o.readies)-len(o.nodes):], lacksText)
+	return !slices.ContainsFunc(o.Readies[len(o.Readies)-len(o.nodes):], lacksText)
 }
 
 // undo repairs the fault, and reports whether the cluster has become ready again.
-func (o *observer) undo(targets []target) (ready bool) {
-	for _, x := range targets {
-		if x.Power != nil {
-			o.powerOn(o.lab.Nodes())
+func (o *operator) undo(targets []target) (ready bool) {
+	o.Step(judge.Step{Text: "undo"}, func(*judge.Step) {
+		for _, x := range targets {
+			if x.Power != nil {
+				o.powerOn(o.lab.Nodes())
+			}
+			if x.PowerCut || x.Freezes != "" {
+				o.powerOn(x.hosts)
+			}
+			o.run(x.Undo, x.hosts...)
 		}
-		if x.PowerCut || x.Freezes != "" {
-			o.powerOn(x.hosts)
-		}
-		o.run(x.Undo, x.hosts...)
-	}
-	o.undone = o.now()
-	ready = o.watch(o.undone+greenWithin, func() bool {
-		healthy := o.healthy(steady)
-		o.collect() // the requests during 'ha ready' are judged too
-		return healthy && o.always(o.end-steady, o.end, served)
 	})
+	o.Undone = o.Now()
+	ready = o.watch(o.Undone+judge.GreenWithin, func() bool {
+		healthy := o.healthy(o.Undone, judge.Steady)
+		o.Collect() // the requests during 'ha ready' are judged too
+		return healthy && o.Always(o.End-judge.Steady, o.End, judge.Served)
+	})
+	o.Steps[0].Settled = o.End
 	if !o.referenceWorks() {
 		o.t.Error("the row is wrong: its undo does not repair the reference host")
 	}
+	o.awaitPager()
 	return ready
 }
 
-// failOver cuts the power of the serving node, and waits for the client to be served.
-func (o *observer) failOver() {
-	node := o.at(Serving)[0]
+// failOver cuts the power of a node, and waits for the outcome.
+func (o *operator) failOver(place Place) {
+	o.Collect()
 	// The crash cuts the requests under way, which are no part of the recovery before it.
-	o.crashed = o.end
-	o.must(o.lab.Crash(node))
-	off := o.now()
-	o.watch(o.crashed+servedWithin+steady, func() bool { return o.servedAgain(off, o.end) })
+	o.Crashed = o.End
+	o.crash(o.at(place)[0])
+	o.settle(judge.Steady)
 }
 
-// Soak runs routine commands on the nodes of a healthy cluster, one after another. Any problem,
+// RunRoutine runs routine commands on the nodes of a healthy cluster, one after another. Any problem,
 // any event and any outage fails the test.
-func Soak(t *testing.T, s Service, takeover Takeover, duration time.Duration, routine ...string) {
+func RunRoutine(t *testing.T, s Service, takeover Takeover, duration time.Duration, routine ...string) {
+	v := newVerdict(t.Name(), nil)
+	v.try(t, "cluster", func(t *testing.T) *operator {
+		o := start(t, s, takeover, Row{})
+		o.begin(v.row)
+		o.repeatRoutine(duration, routine)
+		return o
+	})
+}
+
+func (o *operator) repeatRoutine(duration time.Duration, routine []string) {
 	const pause = 10 * time.Second
-	o := start(t, s, takeover, Row{})
+	t := o.t
 	o.run("ha events --last 1 >/run/last-event", o.nodes[0])
-	for i := 0; o.now() < duration; i++ {
+	for i := 0; o.Now() < o.Begin+duration; i++ {
 		o.run(routine[i%len(routine)], o.lab.Nodes()...)
-		if o.watch(o.now()+pause, func() bool { return !allGreen(o.checks, 0, o.end) }) {
+		if o.watch(o.Now()+pause, func() bool { return !judge.AllGreen(o.Checks, o.Begin, o.End) }) {
 			t.Fatal("'ha check' reports a problem")
 		}
-		if o.ask("ready", &o.readies) < len(o.nodes) {
+		if o.ask("ready", &o.Readies) < len(o.nodes) {
 			t.Fatal("'ha ready' is not green")
 		}
 	}
-	for name, samples := range o.requests {
+	for _, c := range o.Clients {
 		// A server may drop a single connection when it reloads, with or without a cluster.
-		for i := 1; i < len(samples); i++ {
-			if samples[i-1 : i+1].all(unserved) {
-				t.Fatalf("the %s was not served at %.1f s", name, samples[i].at.Seconds())
+		requests := c.Requests.Between(o.Begin, o.End)
+		for i := 1; i < len(requests); i++ {
+			if judge.Unserved(requests[i-1]) && judge.Unserved(requests[i]) {
+				t.Fatalf("the %s was not served at %.1f s", c.Name, requests[i].At.Seconds())
 			}
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"linuxha/client"
+	"linuxha/internal/testbed/judge"
 )
 
 // Task is something that an administrator does while one host is dead. Its scripts have the names
@@ -25,6 +26,8 @@ type Task struct {
 	Undo   string // runs where Do ran
 
 	Outage Outage
+	// Unplanned: Power is a fault, so the cluster may call for the administrator meanwhile.
+	Unplanned bool
 	// AlsoHealthy: Do also runs before the host dies, which shows that a refusal has another reason.
 	AlsoHealthy bool
 	// NeedsSpare: the task is left out if only one node survives.
@@ -39,7 +42,7 @@ type Task struct {
 type Outage int
 
 const (
-	// NoOutage allows the time of one failover, as rule 1 does.
+	// NoOutage allows the time of one failover, as the comparison with the reference host does.
 	NoOutage Outage = iota
 	// OutageWithoutSpare is for a task that stops one instance, which the service may not survive.
 	OutageWithoutSpare
@@ -61,20 +64,39 @@ func RunTasks(t *testing.T, s Service, takeover Takeover, tasks []Task) {
 			x.setup.only = task.Name
 		}
 		if task.AlsoHealthy {
-			x.rehearse = func(o *observer) { o.run(o.names()+task.Do, o.at(Serving)[0]) }
+			x.rehearse = func(o *operator) { o.run(o.names()+task.Do, o.at(Serving)[0]) }
 		}
-		x.play = func(o *observer) { o.playTask(task) }
+		x.play = func(o *operator) { o.playTask(task) }
 		trials = append(trials, x)
 	}
 	runTrials(t, s, takeover, trials)
 }
 
 // names returns the first line of a task's scripts.
-func (o *observer) names() string {
+func (o *operator) names() string {
 	return fmt.Sprintf("DEAD=%s SERVING=%s SPARE=%s\n", o.dead, o.at(Serving)[0], o.spare())
 }
 
-func (o *observer) playTask(task Task) {
+func (o *operator) playTask(task Task) {
+	staysUp := task.Outage == NoOutage || task.Outage == OutageWithoutSpare && o.service.survivesFurtherLoss()
+	step := judge.Step{Text: task.Name, Detection: o.service.deadTime(), Planned: staysUp && !task.Unplanned}
+	o.Step(step, func(*judge.Step) { o.perform(task) })
+	if task.Causes != "" {
+		o.check += "," + task.Causes
+	}
+	done := o.Now()
+	if !o.watch(done+judge.GreenWithin, func() bool { return o.healthy(done, judge.Steady) }) {
+		o.reportIdleSurvivor()
+		o.t.Errorf("%s: the cluster is not as healthy as before, %v after the task", judge.Recovers, judge.GreenWithin)
+	}
+	o.awaitPager()
+	o.LastStep().Settled = o.End
+	if staysUp {
+		o.Held = o.End
+	}
+}
+
+func (o *operator) perform(task Task) {
 	names, serving, spare := o.names(), o.at(Serving)[0], o.spare()
 	power := Power{Serving: serving, Spare: spare, Nodes: o.nodes, hosts: o.hosts, bootIDs: map[string]string{}}
 	for _, member := range o.members() {
@@ -94,24 +116,11 @@ func (o *observer) playTask(task Task) {
 		o.awaitOutage()
 	}
 	o.run(names+task.Undo, serving)
-	if task.Causes != "" {
-		o.check += "," + task.Causes
-	}
-	o.undone = o.now()
-	if !o.watch(o.undone+greenWithin, func() bool { return o.healthy(steady) }) {
-		o.reportIdleSurvivor()
-		o.t.Errorf("%s: the cluster is not as healthy as before, %v after the task", Recovers, greenWithin)
-	}
-	staysUp := task.Outage == NoOutage || task.Outage == OutageWithoutSpare && o.service.survivesFurtherLoss()
-	o.held = o.end
-	if evidence := o.worseThanReference(); staysUp && evidence != "" {
-		o.t.Errorf("%s: %s", NoWorse, evidence)
-	}
 }
 
-func (o *observer) awaitOutage() {
-	isDown := func() bool { return o.always(o.end-steady, o.end, unserved) }
-	if !o.watch(o.now()+servedWithin, isDown) {
-		o.t.Errorf("the client is still served %v after the task", servedWithin)
+func (o *operator) awaitOutage() {
+	isDown := func() bool { return o.Always(o.End-judge.Steady, o.End, judge.Unserved) }
+	if !o.watch(o.Now()+judge.ServedWithin, isDown) {
+		o.t.Errorf("the client is still served %v after the task", judge.ServedWithin)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"linuxha/internal/testbed/faults"
+	"linuxha/internal/testbed/judge"
 )
 
 var (
@@ -58,7 +59,7 @@ func unitSettings(lines string) string {
 // overload has twelve clients wait for the five workers of PHP-FPM. One move shows that it is load.
 func overload(lasts time.Duration) faults.Row {
 	return faults.Row{
-		Name: "overload", On: all, With: anyTakeover, Lasts: lasts, FollowsTraffic: true,
+		Name: "overload", On: all, With: anyTakeover, Lasts: lasts, FollowsTraffic: true, Detection: hungPage(3),
 		Report:    "https://github.com/gigascience/gigadb-website/issues/1784",
 		Load:      faults.Load{Clients: 12, Request: get(nil, "https://"+shopHost+"/search.php", "found")},
 		Stability: &faults.Stability{Unit: "nginx", Moves: 1, Server: servingNode},
@@ -197,7 +198,7 @@ var webFaults = []faults.Row{
 		Undo: "rm /run/slow",
 	},
 	{
-		Name: "backend-hangs", On: all, With: both, Touches: "backend",
+		Name: "backend-hangs", On: all, With: both, Touches: "backend", Detection: hungPage(3),
 		Do:   download + "systemctl kill --signal STOP backend",
 		Undo: "systemctl kill --signal CONT backend",
 	},
@@ -216,7 +217,7 @@ var webFaults = []faults.Row{
 		Undo:   "systemctl restart $PHP",
 	},
 	{
-		Name: "php-hangs", On: serving, With: anyTakeover, Touches: "php",
+		Name: "php-hangs", On: serving, With: anyTakeover, Touches: "php", Detection: hungPage(3),
 		Report: "https://github.com/mail-in-a-box/mailinabox/issues/515",
 		Do:     "systemctl kill --signal STOP $PHP",
 		Undo:   "systemctl kill --signal CONT $PHP",
@@ -231,18 +232,18 @@ var webFaults = []faults.Row{
 
 	// Firewalls, routes and addresses
 	{
-		Name: "backend-replies-dropped", On: serving, With: fence, Touches: "firewall",
+		Name: "backend-replies-dropped", On: serving, With: fence, Touches: "firewall", Detection: hungPage(3),
 		Report: "https://byu-se.github.io/idb/incidents/17.html",
 		Do:     drop("tcp sport 9000"),
 		Undo:   openFirewall,
 	},
 	{
-		Name: "port-closed", On: everywhere, With: anyTakeover, Touches: "firewall", Listed: noProber,
+		Name: "port-closed", On: everywhere, With: anyTakeover, Touches: "firewall", Listed: noProber, Detection: closedPort,
 		Do:   drop("iif != lo tcp dport 443"),
 		Undo: openFirewall,
 	},
 	{
-		Name: "address-filtered", On: all, With: both, FollowsTraffic: true, Listed: noProber,
+		Name: "address-filtered", On: all, With: both, FollowsTraffic: true, Listed: noProber, Detection: closedPort,
 		Do:   drop("iif != lo ip daddr $ADDRESS"),
 		Undo: openFirewall,
 	},
@@ -275,13 +276,13 @@ var webFaults = []faults.Row{
 		Undo:   "systemctl start nginx",
 	},
 	{
-		Name: "workers-hang", On: serving, With: vrrp, Touches: "nginx",
+		Name: "workers-hang", On: serving, With: vrrp, Touches: "nginx", Detection: hungPage(3),
 		Report: "https://github.com/GSA/api.data.gov/issues/325",
 		Do:     "kill -STOP $(pgrep --parent $(cat /run/nginx.pid))",
 		Undo:   restart,
 	},
 	{
-		Name: "too-many-open-files", On: all, With: vrrp, Touches: "nginx",
+		Name: "too-many-open-files", On: all, With: vrrp, Touches: "nginx", Detection: hungPage(3),
 		Report: "https://github.com/blekhmanlab/rxivist/issues/210",
 		Do:     "for worker in $(pgrep --parent $(cat /run/nginx.pid)); do setpriv --reuid www-data --regid www-data --clear-groups prlimit --pid $worker --nofile=3; done",
 		Undo:   reload,
@@ -296,7 +297,8 @@ var webFaults = []faults.Row{
 	},
 	{
 		// The cluster could not stop a server that is not in its unit, so it does not adopt one.
-		Name: "started-outside-systemd", On: all, With: vrrp, Spoils: true, Harmless: true, Limit: []faults.Rule{faults.NoWorse, faults.BestNode},
+		Name: "started-outside-systemd", On: all, With: vrrp, Spoils: true, Harmless: true,
+		Limit:  judge.ByDesign(judge.NoWorse, judge.BestNode),
 		Report: "https://github.com/certbot/certbot/issues/5486",
 		Do:     "systemctl stop nginx || true; nginx || true",
 		Undo:   "fuser --kill -TERM 443/tcp || true" + restart,
@@ -310,7 +312,8 @@ var webFaults = []faults.Row{
 	},
 	{
 		// No check requests this page.
-		Name: "one-page-unreadable", On: serving, With: vrrp, Limit: []faults.Rule{faults.HonestCheck, faults.BestNode},
+		Name: "one-page-unreadable", On: serving, With: vrrp,
+		Limit:  judge.ByDesign(judge.NoFalseUp, judge.Messages, judge.Downtime, judge.BestNode),
 		Report: "https://github.com/halfer/php-tutorial-text/issues/29",
 		Do:     "chmod 600 /srv/site/download",
 		Undo:   "chmod 644 /srv/site/download",

@@ -12,9 +12,9 @@ import (
 )
 
 var (
-	soakTime  = flag.Duration("soak", 20*time.Minute, "how long TestHealthySite runs")
-	firstSeed = flag.Uint64("seed", 1, "the first seed of TestRandomWebPairs")
-	pairCount = flag.Uint64("pairs", 30, "how many seeds TestRandomWebPairs runs")
+	routineTime = flag.Duration("routine", 20*time.Minute, "how long TestHealthySite runs")
+	firstSeed   = flag.Uint64("seed", 1, "the first seed of TestRandomWebPairs")
+	pairCount   = flag.Uint64("pairs", 30, "how many seeds TestRandomWebPairs runs")
 )
 
 // sample is the part of the table that CI runs.
@@ -99,7 +99,7 @@ func TestHealthySite(t *testing.T) {
 	for _, takeover := range both {
 		t.Run(string(takeover), func(t *testing.T) {
 			t.Parallel()
-			faults.Soak(t, service, takeover, *soakTime, "systemctl reload nginx", rotateLogs)
+			faults.RunRoutine(t, service, takeover, *routineTime, "systemctl reload nginx", rotateLogs)
 		})
 	}
 }

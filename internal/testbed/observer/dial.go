@@ -1,6 +1,7 @@
-package faults
+package observer
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -18,33 +19,39 @@ import (
 // Dial connects from the client to a TCP port of the service's address.
 type Dial func(port uint16) (net.Conn, error)
 
-// dialer opens sockets in the client's network namespace. lab.Dial would start a process for each.
-func dialer(namespace *os.File, address string) Dial {
+// DialTo returns the way from the client to an address.
+func (o *Observer) DialTo(address string) Dial {
 	return func(port uint16) (conn net.Conn, err error) {
-		done := make(chan struct{})
-		go func() {
-			defer close(done)
-			runtime.LockOSThread()
-			var home *os.File
-			if home, err = os.Open("/proc/thread-self/ns/net"); err != nil {
-				return
-			}
-			defer home.Close()
-			if err = unix.Setns(int(namespace.Fd()), unix.CLONE_NEWNET); err == nil {
-				conn, err = connect(address, port)
-			}
-			if unix.Setns(int(home.Fd()), unix.CLONE_NEWNET) == nil { // otherwise the thread must end
-				runtime.UnlockOSThread()
-			}
-		}()
-		<-done
-		return conn, err
+		failure := o.inClientNetwork(func() { conn, err = connect(o.source, address, port) })
+		return conn, cmp.Or(failure, err)
 	}
+}
+
+// inClientNetwork opens sockets in the client's network namespace. lab.Dial would start a process for each.
+func (o *Observer) inClientNetwork(open func()) (err error) {
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		runtime.LockOSThread()
+		var home *os.File
+		if home, err = os.Open("/proc/thread-self/ns/net"); err != nil {
+			return
+		}
+		defer home.Close()
+		if err = unix.Setns(int(o.namespace.Fd()), unix.CLONE_NEWNET); err == nil {
+			open()
+		}
+		if unix.Setns(int(home.Fd()), unix.CLONE_NEWNET) == nil { // otherwise the thread must end
+			runtime.UnlockOSThread()
+		}
+	}()
+	<-done
+	return err
 }
 
 // connect leaves its timeout to the kernel. A net.Dialer's also expires while this process waits
 // for a CPU, which would look like an outage.
-func connect(address string, port uint16) (net.Conn, error) {
+func connect(source, address string, port uint16) (net.Conn, error) {
 	fd, err := unix.Socket(unix.AF_INET, unix.SOCK_STREAM|unix.SOCK_CLOEXEC, 0)
 	if err != nil {
 		return nil, err
@@ -55,7 +62,7 @@ func connect(address string, port uint16) (net.Conn, error) {
 	timeout := unix.NsecToTimeval(int64(900 * time.Millisecond))
 	if err := errors.Join(
 		unix.SetsockoptTimeval(fd, unix.SOL_SOCKET, unix.SO_SNDTIMEO, &timeout),
-		unix.Bind(fd, &unix.SockaddrInet4{Addr: netip.MustParseAddr(clientAddress).As4()}),
+		unix.Bind(fd, &unix.SockaddrInet4{Addr: netip.MustParseAddr(source).As4()}),
 	); err != nil {
 		return nil, err
 	}
@@ -72,9 +79,9 @@ func connect(address string, port uint16) (net.Conn, error) {
 	}
 }
 
-// openOn opens a path below /proc/PID of a process on a host. That process writes to a socket, and
+// OpenOn opens a path below /proc/PID of a process on a host. That process writes to a socket, and
 // the kernel adds the PID by which this process knows the writer.
-func openOn(ctx context.Context, l *lab.Lab, host, path string) (*os.File, error) {
+func OpenOn(ctx context.Context, l *lab.Lab, host, path string) (*os.File, error) {
 	pair, err := unix.Socketpair(unix.AF_UNIX, unix.SOCK_STREAM|unix.SOCK_CLOEXEC, 0)
 	if err != nil {
 		return nil, err
