@@ -8,7 +8,7 @@ PACKAGES ?= ./...
 TESTFLAGS ?=
 export PACKAGES TESTFLAGS
 
-.PHONY: install package build check formatted test race release-check release-parts release-deps seeds acceptance conformance web demo demo-web bench bench-postgres bench-guests bench-volumes clean
+.PHONY: install package build check formatted test race release-check release-parts release-deps seeds acceptance soak judge conformance web demo demo-web bench bench-postgres bench-guests bench-volumes clean
 build: # one static binary, bin/ha
 	CGO_ENABLED=0 go build -trimpath -ldflags '$(LDFLAGS)' -o bin/ha ./cmd/ha
 
@@ -102,6 +102,20 @@ acceptance: build
 	scripts/test-deps acceptance
 	HA_BINARY=$(CURDIR)/bin/ha HA_ACCEPTANCE_ROUNDS=$(ROUNDS) go test -v -count 1 -parallel 1 -timeout 0 -run '$(SERVICES)' ./internal/testbed/acceptance
 	HA_BINARY=$(CURDIR)/bin/ha HA_ACCEPTANCE_ROUNDS=$(ROUNDS) go test -v -count 1 -timeout 0 -run '^TestKernel.*($(SERVICES))' ./internal/testbed/lab
+
+# Random operations and faults on the README's cluster. SEED=0 takes a new one, and REPLAY the steps.json of a run.
+TIME      ?= 30m
+DETECTION ?= normal
+SEED      ?= 0
+soak: export HA_TIER = release
+soak: build
+	scripts/test-deps
+	HA_BINARY=$${HA_BINARY:-$(CURDIR)/bin/ha} HA_RECORDS=$${HA_RECORDS:-$(CURDIR)/dist/soak-$$(date +%s)} \
+		go test -v -count 1 -timeout 0 -run '^TestSoak$$' ./internal/testbed/faults $(TESTFLAGS) \
+		-soak $(TIME) -detection $(DETECTION) -soak-seed $(SEED) -replay '$(abspath $(REPLAY))'
+
+judge: # the verdict on the saved RECORDS of a fault table or a soak; needs no lab
+	go run ./internal/testbed/judge/rejudge $(RECORDS)
 
 bench-postgres: build # as root, on Debian: the built-in PostgreSQL and Patroni on the same lab hosts
 	scripts/test-deps
