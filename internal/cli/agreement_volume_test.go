@@ -142,6 +142,8 @@ var volumeSituations = []situation{
 		grade: critical, problems: "volume-frozen", alerts: "volume-frozen", site: "ok here", primary: true},
 	{name: "ESP does not pass after an upgrade", pair: true, cause: volumeWith(shopOnVolume, currentCopy, currentCopy, withoutESP),
 		grade: warning, problems: "volume-encryption", alerts: "volume-encryption", site: "ok here", primary: true},
+	{name: "a node cannot block clear packets", pair: true, cause: volumeWith(shopOnVolume, currentCopy, currentCopy, volumeReportOn("alpha", cluster.VolumeReport{GateFault: "no BPF"})),
+		grade: warning, problems: "volume-encryption", alerts: "volume-encryption", site: "ok here", primary: true},
 	{name: "a node has faulty utilities", pair: true, cause: volumeWithUtilities("9.34.0"),
 		grade: warning, problems: "volume-utilities", alerts: "volume-utilities", site: "ok here", primary: true, unready: true},
 	{name: "the copies of a volume differ", pair: true, cause: volumeWith(shopOnVolume, currentCopy, currentCopy, volumeReportOn("alpha", cluster.VolumeReport{Different: 4096})),

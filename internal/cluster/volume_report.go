@@ -24,6 +24,8 @@ type VolumeReport struct {
 	// Stage is how far the node encrypts the replication, and EncryptionFault is what keeps it from that.
 	Stage           volume.Stage `json:"stage,omitempty"`
 	EncryptionFault string       `json:"encryption_fault,omitempty"`
+	// GateFault is why only the IPsec policies keep the node from sending in clear.
+	GateFault string `json:"gate_fault,omitempty"`
 	// Utilities is the version of the node's drbd-utils.
 	Utilities string `json:"utilities,omitempty"`
 	// Different is the number of bytes in the blocks in which the primary has found the copies to differ.

@@ -39,6 +39,7 @@ type encryptor struct {
 	enforced  enforcement
 	ruleFault error
 	keyFault  error
+	gate      clearGate
 }
 
 // enforcement is what the kernel was last told.
@@ -58,6 +59,7 @@ func (e linkEnds) path() esp.Path {
 }
 
 func (e *encryptor) loop(ctx context.Context) {
+	defer e.releaseGate()
 	var lastError string
 	for ctx.Err() == nil {
 		err := e.round(ctx)
@@ -71,6 +73,12 @@ func (e *encryptor) loop(ctx context.Context) {
 		case <-ctx.Done():
 		}
 	}
+}
+
+func (e *encryptor) releaseGate() {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	e.gate.release()
 }
 
 // renewKey has the loop offer a new key at once.
@@ -120,6 +128,7 @@ func (e *encryptor) leave() error {
 	}
 	e.mu.Lock()
 	e.passes, e.enforced, e.ruleFault, e.keyFault = false, enforcement{}, nil, nil
+	e.gate.release()
 	e.mu.Unlock()
 	err := releasePort(e.in.host, e.port)
 	if err == nil || errors.Is(err, errPortIsTaken) {
@@ -177,10 +186,9 @@ func (e *encryptor) enforce(path esp.Path) error {
 	if isUnchanged && wanted.stage == volume.SendsClear {
 		return nil
 	}
-	added, err := path.Enforce(rulesOfStage[wanted.stage])
+	added, err := e.apply(wanted)
 	if added && isUnchanged {
-		e.in.host.Log.Error("another program has deleted the IPsec policies of a volume; they are restored, but data may have been sent in clear",
-			"volume", e.in.id)
+		e.in.host.Log.Error("another program has deleted the IPsec policies of a volume; they are restored", "volume", e.in.id)
 	}
 	e.ruleFault = err
 	// A kernel without IPsec must not hold up the end of the encryption.
@@ -189,6 +197,21 @@ func (e *encryptor) enforce(path esp.Path) error {
 		e.enforced = wanted
 	}
 	return err
+}
+
+// apply has the gate in force only within the time of the policies, so that a change loses no connection.
+func (e *encryptor) apply(wanted enforcement) (added bool, err error) {
+	rules := rulesOfStage[wanted.stage]
+	if !rules.Outgoing {
+		if err := e.gate.admit(wanted.path.Port); err != nil {
+			return false, err
+		}
+		return wanted.path.Enforce(rules)
+	}
+	if added, err = wanted.path.Enforce(rules); err == nil {
+		e.gate.block(wanted.path)
+	}
+	return added, err
 }
 
 // keepKeys offers the peer a new key if one is due.

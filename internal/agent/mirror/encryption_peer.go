@@ -12,6 +12,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/volume"
 	"linuxha/internal/driver/esp"
+	"linuxha/internal/driver/gate"
 	"linuxha/internal/driver/sockets"
 	"linuxha/internal/host/cadence"
 )
@@ -127,7 +128,7 @@ func tryESP(ctx context.Context, host plugin.Host, peer string, path esp.Path) e
 
 var errPortIsTaken = errors.New("another volume has just taken the port; try again")
 
-// releasePort deletes the rules and keys that a former volume has left for a port. It fails while a
+// releasePort deletes the gate, rules and keys that a former volume has left for a port. It fails while a
 // socket of that volume may still send.
 func releasePort(host plugin.Host, port uint16) error {
 	if hasCopyAt(host.State(), host.Node, port) {
@@ -148,7 +149,7 @@ func releasePort(host plugin.Host, port uint16) error {
 	if hasRules && isInUse {
 		return fmt.Errorf("a former volume still has a connection on port %d; try again in two minutes", port)
 	}
-	return esp.Remove(port)
+	return errors.Join(gate.AdmitClear(port), esp.Remove(port))
 }
 
 func hasCopyAt(state *cluster.State, node string, port uint16) bool {

@@ -54,6 +54,7 @@ type instance struct {
 func newInstance(host plugin.Host, id string) *instance {
 	in := &instance{drbd: newDRBD(host, id), began: time.Now(), tasks: make(chan func()), wake: make(chan struct{}, 1)}
 	in.encryptor = &encryptor{in: in, wake: make(chan struct{}, 1)}
+	in.encryptor.gate.log = host.Log.With("volume", id)
 	return in
 }
 
@@ -387,6 +388,7 @@ func (in *instance) report() cluster.VolumeReport {
 		DiskIsSlow:    in.probe.waited() >= slowTime,
 		DiskHangs:     in.probe.waited() >= hangTime,
 		Different:     in.different(),
+		GateFault:     in.encryptor.gate.lastFault(),
 		Unsettled:     in.rechecks.hasUnsettled.Load(),
 	}
 	r.Stage, r.EncryptionFault = in.encryptor.report()

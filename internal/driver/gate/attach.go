@@ -7,6 +7,7 @@ import (
 	"maps"
 	"os"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -256,4 +257,32 @@ func Remove(name string) error {
 		err = errors.Join(err, detach(link, name))
 	}
 	return err
+}
+
+// removeWhere deletes the gates whose names match from all interfaces, whichever process attached them.
+func removeWhere(matches func(name string) bool) error {
+	changing.Lock()
+	defer changing.Unlock()
+	links, err := allLinks()
+	for _, link := range links {
+		for _, name := range namesOn(link) {
+			if matches(name) {
+				err = errors.Join(err, detach(link, name))
+			}
+		}
+	}
+	return err
+}
+
+// namesOn returns the name of the gate of each filter on an interface.
+func namesOn(link netlink.Link) (names []string) {
+	for hook := range hookNames {
+		filters, _ := netlink.FilterList(link, hook) // fails if the interface is gone
+		for _, f := range filters {
+			if f, ok := f.(*netlink.BpfFilter); ok && strings.HasPrefix(f.Name, filterPrefix) {
+				names = append(names, strings.TrimPrefix(f.Name, filterPrefix))
+			}
+		}
+	}
+	return names
 }

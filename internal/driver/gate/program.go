@@ -69,6 +69,12 @@ func (a *assembler) label(name string) {
 	delete(a.pending, name)
 }
 
+// rename sends the jumps so far to another label, so that the next match can use the first one again.
+func (a *assembler) rename(from, to string) {
+	a.pending[to] = append(a.pending[to], a.pending[from]...)
+	delete(a.pending, from)
+}
+
 // load reads from the network header into r0, in host byte order.
 func (a *assembler) load(size uint8, offset int32) {
 	a.emit(unix.BPF_LD|unix.BPF_ABS|size, 0, 0, 0, networkHeader+offset)

@@ -1,15 +1,12 @@
 package gate
 
 import (
-	"errors"
 	"log/slog"
 	"net/netip"
 	"slices"
 	"strings"
 	"sync"
 	"time"
-
-	"github.com/vishvananda/netlink"
 )
 
 const (
@@ -168,20 +165,8 @@ func (s *Servers) release(g *Gate) {
 
 // removeServersExcept also finds the gates of earlier processes.
 func removeServersExcept(wanted []Server) error {
-	changing.Lock()
-	defer changing.Unlock()
-	links, err := allLinks()
-	for _, link := range links {
-		for hook := range hookNames {
-			filters, _ := netlink.FilterList(link, hook) // fails if the interface is gone
-			for _, f := range filters {
-				if f, ok := f.(*netlink.BpfFilter); ok {
-					if name, ours := strings.CutPrefix(f.Name, filterPrefix+serverPrefix); ours && indexOf(wanted, name) < 0 {
-						err = errors.Join(err, detach(link, serverPrefix+name))
-					}
-				}
-			}
-		}
-	}
-	return err
+	return removeWhere(func(name string) bool {
+		server, isServer := strings.CutPrefix(name, serverPrefix)
+		return isServer && indexOf(wanted, server) < 0
+	})
 }

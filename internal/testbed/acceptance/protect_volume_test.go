@@ -21,7 +21,7 @@ const (
 func newBareHosts(t *testing.T, spec lab.Spec, directories ...string) volumeLab {
 	Need(t, "drbd-utils", "dmsetup", "udev")
 	spec.Kernel = labtest.Kernel(t)
-	v := volumeLab{t, labtest.UpWithSystemd(t, spec)}
+	v := volumeLab{t: t, lab: labtest.UpWithSystemd(t, spec)}
 	t.Cleanup(v.explainFailure)
 	for _, host := range []string{"host1", "host2"} {
 		for _, directory := range directories {

@@ -25,7 +25,7 @@ type volumeCase struct {
 func (v volumeLab) runCases(cases []volumeCase) {
 	for _, c := range cases {
 		passed := v.t.Run(c.name, func(t *testing.T) {
-			v := volumeLab{t, v.lab}
+			v := volumeLab{t: t, lab: v.lab}
 			primary, spare := v.awaitMirror()
 			c.run(v, primary, spare)
 			v.awaitMirror()

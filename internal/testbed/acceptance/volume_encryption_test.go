@@ -14,8 +14,8 @@ import (
 )
 
 const (
-	blockESP = "tc qdisc add dev link2 clsact; tc filter add dev link2 ingress priority 1 protocol ip u32 match ip protocol 50 0xff action drop"
-	admitESP = "tc qdisc delete dev link2 clsact"
+	blockESP = "tc qdisc replace dev link2 clsact; tc filter add dev link2 ingress priority 1 protocol ip u32 match ip protocol 50 0xff action drop"
+	admitESP = "tc filter delete dev link2 ingress"
 
 	// blockOnlyFullESP replaces blockESP. It drops the packets of 1472 to 1535 bytes without ICMP, like a
 	// tunnel that only clamps TCP's MSS.
@@ -26,6 +26,10 @@ const (
 	// narrowRouter makes a host a router to host2 that reports its smaller MTU by ICMP.
 	narrowRouter = `cd /proc/sys/net/ipv4; echo 1 >ip_forward; echo 0 >conf/all/send_redirects; echo 0 >conf/link2/send_redirects
 		ip route add 10.77.2.2 dev link2 mtu lock 1400`
+
+	// flushIPsec is what IKE daemons do when they start or stop.
+	flushIPsec = "ip xfrm state flush; ip xfrm policy flush"
+	hasNoGate  = "! tc filter show dev link2 egress | grep ha:clear"
 
 	listKeys = `ip xfrm state | grep -o 'spi 0x[0-9a-f]*' | sort`
 
@@ -53,15 +57,16 @@ while True:
         if count % 10 == 0: esp.write(b"x")
 `
 
-// tap starts the eavesdropper on host1, which must remain the primary.
-func (v volumeLab) tap() {
-	v.on("host1", "systemd-run python3 -c '"+eavesdropper+"'")
-	v.eventually("host1", "test -e /run/esp")
+// tap starts the eavesdropper on a host, which must not reboot. It sees both directions.
+func (v *volumeLab) tap(host string) {
+	v.tapped = host
+	v.on(host, "systemd-run python3 -c '"+eavesdropper+"'")
+	v.eventually(host, "test -e /run/esp")
 }
 
 // takeCapture reports what the eavesdropper has seen since the last call.
 func (v volumeLab) takeCapture() (hasBlock, hasESP bool) {
-	seen := v.on("host1", "find /run/readable /run/esp -size +0; truncate --size 0 /run/readable /run/esp")
+	seen := v.on(v.tapped, "find /run/readable /run/esp -size +0; truncate --size 0 /run/readable /run/esp")
 	return strings.Contains(seen, "readable"), strings.Contains(seen, "esp")
 }
 
@@ -120,7 +125,7 @@ func TestVolumeEncryptionOfANewVolume(t *testing.T) {
 	tier.Release(t)
 	Need(t, "python3")
 	v := newBlankVolume(t)
-	v.tap()
+	v.tap("host1")
 
 	v.on("host2", blockESP)
 	v.refuses("host1", "ha volume create data --yes", "ESP (IP protocol 50) does not pass from host1 to host2")
@@ -164,6 +169,8 @@ func TestVolumeEncryptionOfANewVolume(t *testing.T) {
 	v.apply(clearVolumeConfig)
 	v.awaitEncryption(false)
 	v.expectClear()
+	v.eventually("host1", hasNoGate)
+	v.eventually("host2", hasNoGate)
 	v.apply(volumeConfig)
 	v.awaitEncryption(true)
 	v.expectSecret("the option was removed again")
@@ -186,7 +193,7 @@ func TestVolumeEncryptionOfANewVolume(t *testing.T) {
 	v.expectSecret("a boot behind a firewall")
 	v.eventually("host1", "! ha status | grep ESP")
 
-	v.on("host2", "ip xfrm state flush; ip xfrm policy flush")
+	v.on("host2", flushIPsec)
 	v.eventually("host2", "test $(ip xfrm policy | grep -c tmpl) = 4")
 	v.awaitMirror()
 	v.expectSecret("another program has flushed the spare's IPsec")
@@ -208,6 +215,74 @@ func TestVolumeEncryptionOfANewVolume(t *testing.T) {
 	v.awaitSingleCopy("host2")
 }
 
+func TestVolumeEncryptionOnThePrimary(t *testing.T) {
+	tier.Release(t)
+	Need(t, "python3")
+	v := newBlankVolume(t)
+	v.tap("host2")
+	v.create()
+	v.awaitMirror()
+	v.expectSecret("the creation")
+
+	// Both hosts lose their policies, so DRBD could go on in clear. The witness alone can fence neither.
+	withFrozenDaemons := func(script string) {
+		t.Helper()
+		for _, host := range []string{"host1", "host2"} {
+			v.on(host, "systemctl kill --kill-whom=main --signal=STOP ha")
+		}
+		v.on("host1", script)
+		v.on("host2", script+"; sleep 3; test -z \"$(ip xfrm policy)\"")
+		for _, host := range []string{"host1", "host2"} {
+			v.on(host, "systemctl kill --kill-whom=main --signal=CONT ha")
+		}
+		v.eventually("host1", "test $(ip xfrm policy | grep -c tmpl) = 4")
+		v.awaitWrites()
+		v.awaitMirror()
+	}
+	withFrozenDaemons(flushIPsec)
+	v.expectSecret("another program has flushed IPsec")
+
+	// Without the gate, the same flush leaks. The daemon restores the gate too.
+	withFrozenDaemons("tc filter delete dev link2 egress; " + flushIPsec)
+	v.expectClear()
+	v.eventually("host1", "tc filter show dev link2 egress | grep ha:clear")
+
+	v.on("host1", "ip link add odd type dummy")
+	v.eventually("host1", "tc filter delete dev odd egress; tc filter add dev odd egress priority 1 matchall action pass")
+	v.eventually("host1", "ha status | grep 'host1 cannot block the clear packets of data: interface odd'")
+	v.on("host1", "ip link delete odd")
+	v.eventually("host1", "! ha status | grep 'clear packets'")
+
+	// The primary has the only current copy, so it serves again after its boot, and begins with a resync.
+	v.cutReplication("host2")
+	v.awaitSingleCopy("host2")
+	v.takeCapture()
+	checkBoot := v.withoutReboot("host2")
+	v.must(v.lab.Crash("host1"))
+	v.restore()
+	v.awaitWrites()
+	v.awaitPrimary("host1")
+	v.awaitMirror()
+	checkBoot()
+	v.expectSecret("a boot of the only current copy")
+
+	// Now the service fails over, and comes back.
+	v.must(v.lab.Crash("host1"))
+	v.awaitFailover("host2")
+	v.restore()
+	v.awaitMirror()
+	v.on("host1", "ha resource move --wait 4m cache host1")
+	v.awaitFailover("host1")
+	v.awaitMirror()
+	v.expectSecret("a boot of the primary")
+
+	v.apply("")
+	v.on("host1", "ha wait; ha volume forget data --yes")
+	for _, host := range []string{"host1", "host2"} {
+		v.eventually(host, hasNoGate+" && test -z \"$(ip xfrm policy; ip xfrm state)\"")
+	}
+}
+
 func TestVolumeEncryptionAfterAnUpgrade(t *testing.T) {
 	tier.Release(t)
 	Need(t, "drbd-utils", "dmsetup", "udev", "redis-server", "python3")
@@ -219,7 +294,7 @@ func TestVolumeEncryptionAfterAnUpgrade(t *testing.T) {
 		v.on(node, "mkdir /opt/new; mv /usr/sbin/ha /opt/new; cp "+old+" /usr/sbin/ha")
 	}
 	v.form(volumeConfig)
-	v.tap()
+	v.tap("host1")
 	v.create()
 	v.expectClear()
 	const showOptions = "drbdsetup show ha-data"

@@ -67,6 +67,8 @@ const volumePatience = 4 * time.Minute
 type volumeLab struct {
 	t   *testing.T
 	lab *lab.Lab
+	// tapped is the host that captures the replication, if any.
+	tapped string
 }
 
 // newBlankVolume returns a lab whose volume is configured, but not created.
@@ -78,7 +80,7 @@ func newBlankVolume(t *testing.T) volumeLab {
 func newVolumeLab(t *testing.T, spec lab.Spec, config string) volumeLab {
 	Need(t, "drbd-utils", "dmsetup", "udev", "redis-server")
 	spec.Links, spec.Kernel = 2, labtest.Kernel(t)
-	v := volumeLab{t, labtest.UpWithSystemd(t, spec)}
+	v := volumeLab{t: t, lab: labtest.UpWithSystemd(t, spec)}
 	t.Cleanup(v.explainFailure)
 	v.form(config)
 	return v

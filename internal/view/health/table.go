@@ -141,7 +141,7 @@ var table = []kind{
 	{code: "volume-frozen", severity: critical, delay: failover, flags: harmsClients, find: findFrozenVolumes,
 		meaning: "The primary of a volume has lost the other copy, and has not been allowed to write alone yet.", action: "If it lasts, read the daemon's log on that node."},
 	{code: "volume-encryption", severity: warning, delay: failover, find: findEncryptionFaults,
-		meaning: "ESP does not pass between the nodes of a volume, or a kernel lacks it. A volume that is not [encrypted](volumes.md#encryption) yet goes on replicating in clear.", action: "Allow IP protocol 50 between the nodes, or set `encryption = \"none\"` for a private link."},
+		meaning: "ESP does not pass between the nodes of a volume, or a kernel lacks it. A volume that is not [encrypted](volumes.md#encryption) yet goes on replicating in clear. Or a node cannot attach the filter that blocks clear packets.", action: "Allow IP protocol 50 between the nodes, or set `encryption = \"none\"` for a private link. For the filter, fix the cause that it names."},
 	{code: "volume-utilities", severity: warning, flags: unready, find: findFaultyUtilities,
 		meaning: "A node of a volume has drbd-utils 9.33 to 9.35, which can leave the copies different after a crash of the primary.", action: "Install another release while the node is in standby, and run `ha volume verify`."},
 	{code: "volume-differs", severity: warning, flags: unready, find: findDifferingVolumes,
