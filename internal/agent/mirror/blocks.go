@@ -21,9 +21,14 @@ func openDirect(path string) (*os.File, error) {
 	return os.OpenFile(path, os.O_RDONLY|unix.O_DIRECT, 0)
 }
 
+// alignedBlock returns zeros in memory that suits direct I/O. The caller unmaps it.
+func alignedBlock() ([]byte, error) {
+	return unix.Mmap(-1, 0, blockSize, unix.PROT_READ|unix.PROT_WRITE, unix.MAP_ANON|unix.MAP_PRIVATE)
+}
+
 // readBlocks may hang, so only workers call it.
 func readBlocks(disk *os.File, numbers []int64) (contents [][]byte, err error) {
-	aligned, err := unix.Mmap(-1, 0, blockSize, unix.PROT_READ|unix.PROT_WRITE, unix.MAP_ANON|unix.MAP_PRIVATE)
+	aligned, err := alignedBlock()
 	if err != nil {
 		return nil, err
 	}

@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"slices"
 	"testing"
+	"time"
 
 	"linuxha/internal/cluster/volume"
 )
@@ -64,5 +65,52 @@ func TestALaterDifferenceOverwritesNoSavedVersion(t *testing.T) {
 	}
 	if slices.Sort(got); !slices.Equal(got, []string{"bad", "worse"}) {
 		t.Errorf("got %q", got)
+	}
+}
+
+func TestSavedBlocksWarnUntilARepair(t *testing.T) {
+	directory := filepath.Join(t.TempDir(), "data")
+	record := volume.Record{Copies: [2]volume.Copy{{Node: "alpha"}, {Node: "beta"}}}
+	save := func() error { return saveBlocks(t.Context(), directory, record, []comparedBlock{block(7, "a", "b")}) }
+	settle := func() error { return settleBlocks(directory) }
+	for _, step := range []struct {
+		name  string
+		do    func() error
+		warns bool
+		files int
+	}{
+		{"a repair without saved blocks", settle, false, 0},
+		{"a difference", save, true, 2},
+		{"its repair", settle, false, 2},
+		{"the same difference again", save, true, 2},
+		{"the deletion of the directory", func() error { return os.RemoveAll(directory) }, false, 0},
+	} {
+		if err := step.do(); err != nil {
+			t.Fatalf("%s: %v", step.name, err)
+		}
+		files, _ := filepath.Glob(filepath.Join(directory, "7-*"))
+		if warns := hasUnsettledBlocks(directory); warns != step.warns || len(files) != step.files {
+			t.Errorf("after %s, there is a warning: %v, and the files are %v", step.name, warns, files)
+		}
+	}
+}
+
+func TestWhenMarkedBlocksAreReadAgain(t *testing.T) {
+	for _, tt := range []struct {
+		name       string
+		marked     int64
+		age        time.Duration
+		isHarmless bool
+		want       bool
+	}{
+		{"they have just differed", 8, 0, false, false},
+		{"they differed a while ago", 8, recheckPause, false, true},
+		{"none differed again", 8, 24 * time.Hour, true, false},
+		{"there are more marks", 12, 0, true, true},
+	} {
+		last := rechecks{marked: 8, at: time.Now().Add(-tt.age), isHarmless: tt.isHarmless}
+		if got := last.isDue(tt.marked); got != tt.want {
+			t.Errorf("%s: got %v", tt.name, got)
+		}
 	}
 }

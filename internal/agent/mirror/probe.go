@@ -1,13 +1,18 @@
 package mirror
 
 import (
+	"bytes"
 	"context"
+	"encoding/binary"
+	"errors"
 	"io"
 	"os"
 	"regexp"
 	"slices"
 	"sync"
 	"time"
+
+	"golang.org/x/sys/unix"
 
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/host/blockstat"
@@ -29,7 +34,7 @@ const (
 // The requests to the worker.
 const (
 	probeRead  = 'r'
-	probeFlush = 'f' // also has the disk write out its cache
+	probeWrite = 'w' // also writes, and has the disk write out its cache
 )
 
 // probeWorker reads in a process of its own, because a thread that hangs would keep the daemon from exiting.
@@ -44,17 +49,56 @@ func serveProbes(socket *os.File, args []string) {
 		if _, err := socket.Read(request); err != nil {
 			return
 		}
-		if disk, err := openDirect(args[0]); err == nil {
-			_, _ = readBlocks(disk, []int64{0})
-			if request[0] == probeFlush {
-				_ = disk.Sync()
-			}
-			disk.Close()
-		}
+		_ = probeDisk(args[0], request[0])
 		if _, err := socket.Write(request); err != nil {
 			return
 		}
 	}
+}
+
+func probeDisk(path string, request byte) error {
+	disk, err := openDirect(path)
+	if err != nil {
+		return err
+	}
+	defer disk.Close()
+	blocks, err := readBlocks(disk, []int64{0})
+	if err != nil || request != probeWrite {
+		return err
+	}
+	// A flush alone proves nothing of a disk without a write cache, because the kernel does not pass it on.
+	if hasUnusedSector(blocks[0]) {
+		err = zeroFirstSector(path)
+	}
+	return errors.Join(err, disk.Sync())
+}
+
+// sectorSize is what a probe writes.
+const sectorSize = 512
+
+// hasUnusedSector reports whether a disk's first block is that of ext4, with zeros in the sector that
+// ext4 leaves to a boot loader. Writing zeros there changes nothing, in any order with DRBD's writes.
+func hasUnusedSector(first []byte) bool {
+	const magicOffset, magic = 1024 + 56, 0xef53
+	isExt4 := binary.LittleEndian.Uint16(first[magicOffset:]) == magic
+	return isExt4 && bytes.Equal(first[:sectorSize], make([]byte, sectorSize))
+}
+
+// zeroFirstSector bypasses the page cache, which would write the whole block with an old superblock. So it
+// fails on a disk with larger sectors.
+func zeroFirstSector(path string) error {
+	disk, err := os.OpenFile(path, os.O_WRONLY|unix.O_DIRECT, 0)
+	if err != nil {
+		return err
+	}
+	defer disk.Close()
+	zeros, err := alignedBlock()
+	if err != nil {
+		return err
+	}
+	defer unix.Munmap(zeros)
+	_, err = disk.WriteAt(zeros[:sectorSize], 0)
+	return err
 }
 
 // diskActivity is what the probes and the counters of one disk have shown.
@@ -87,6 +131,16 @@ func (a *diskActivity) note(now time.Time, counters blockstat.Counters) {
 	case counters.Reads != a.readsThen: // Counters that miss the probes are turned off, and miss the writes too.
 		a.pendingFor = now.Sub(a.pendingSince)
 	}
+}
+
+// beginProbe returns the request for the worker.
+func (a *diskActivity) beginProbe(now time.Time, peerIsSlow bool) byte {
+	a.probedSince = now
+	// A write that overtakes pending ones would hide that those hang.
+	if peerIsSlow && a.counters.PendingWrites == 0 {
+		return probeWrite
+	}
+	return probeRead
 }
 
 // stalledFor returns for how long a write or a probe has waited while the disk completed no write. A
@@ -131,14 +185,19 @@ func (in *instance) peerDiskIsSlow() bool { return in.peerReport(in.host.State()
 func (in *instance) awaitsDiskWrites() bool {
 	s := in.lastSeen()
 	text, _ := os.ReadFile(procDRBD) // Without it, no request is pending.
-	if !hasLocalRequests(string(text), s.minor) {
+	counters, _ := blockstat.OfPath("/dev/drbd" + s.minor)
+	return hasLocalWrites(s, string(text), counters)
+}
+
+// hasLocalWrites decides by the text of /proc/drbd and the counters of DRBD's own device.
+func hasLocalWrites(s kernelStatus, text string, counters blockstat.Counters) bool {
+	if !hasLocalRequests(text, s.minor) {
 		return false
 	}
 	// DRBD's number includes reads. A secondary reads only for a comparison, or as the source of a resync.
 	if !s.Primary {
 		return !slices.Contains([]string{"VerifyS", "VerifyT", "SyncSource"}, s.replication)
 	}
-	counters, _ := blockstat.OfPath("/dev/drbd" + s.minor)
 	return counters.PendingWrites > 0
 }
 
@@ -148,7 +207,7 @@ func hasLocalRequests(text, minor string) bool {
 	return found != nil && found[1] != "0"
 }
 
-// run probes until ctx ends. While the peer's disk is slow, the probes flush the disk too. A primary
+// run probes until ctx ends. While the peer's disk is slow, the probes write too. A primary
 // whose disk hangs on DRBD's activity log sends no write that could show the same hang here.
 func (p *diskProbe) run(ctx context.Context, disk string, user diskUser) {
 	defer p.update(func(a *diskActivity) { *a = diskActivity{} })
@@ -178,14 +237,8 @@ func (p *diskProbe) useWorker(ctx context.Context, worker *os.File, user diskUse
 	stop := context.AfterFunc(ctx, func() { worker.Close() })
 	defer stop()
 	for {
-		request, wantsFlush := []byte{probeRead}, user.peerDiskIsSlow()
-		p.update(func(a *diskActivity) {
-			a.probedSince = time.Now()
-			// A flush that overtakes pending writes would hide that those hang.
-			if wantsFlush && a.counters.PendingWrites == 0 {
-				request[0] = probeFlush
-			}
-		})
+		request, peerIsSlow := make([]byte, 1), user.peerDiskIsSlow()
+		p.update(func(a *diskActivity) { request[0] = a.beginProbe(time.Now(), peerIsSlow) })
 		_, err := worker.Write(request)
 		if err == nil {
 			_, err = io.ReadFull(worker, request)

@@ -1,9 +1,13 @@
 package mirror
 
 import (
+	"bytes"
+	"os"
+	"path/filepath"
 	"testing"
 	"time"
 
+	"linuxha/internal/cluster/volume"
 	"linuxha/internal/host/blockstat"
 )
 
@@ -44,17 +48,87 @@ func TestWhenADiskHasHung(t *testing.T) {
 	}
 }
 
-func TestLocalRequests(t *testing.T) {
-	const text = `version: 8.4.11 (api:1/proto:86-101)
+const twoDevices = `version: 8.4.11 (api:1/proto:86-101)
 
 100: cs:Connected ro:Primary/Secondary ds:UpToDate/UpToDate C r-----
     ns:20560 nr:0 dw:392688 dr:839694 al:14 bm:0 lo:7 pe:0 ua:0 ap:7 ep:1 wo:f oos:0
 101: cs:Connected ro:Secondary/Primary ds:UpToDate/UpToDate C r-----
     ns:0 nr:20560 dw:20560 dr:0 al:0 bm:0 lo:0 pe:0 ua:0 ap:0 ep:1 wo:f oos:0
 `
+
+func TestLocalRequests(t *testing.T) {
 	for minor, want := range map[string]bool{"100": true, "101": false, "0": false, "": false} {
-		if got := hasLocalRequests(text, minor); got != want {
+		if got := hasLocalRequests(twoDevices, minor); got != want {
 			t.Errorf("minor %q: got %v", minor, got)
+		}
+	}
+}
+
+func TestWritesThatOnlyDRBDCounts(t *testing.T) {
+	primary := volume.Status{Primary: true}
+	for _, tt := range []struct {
+		name          string
+		status        kernelStatus
+		pendingWrites uint64 // on DRBD's device
+		want          bool
+	}{
+		{"a primary writes", kernelStatus{Status: primary, minor: "100"}, 1, true},
+		{"a primary reads", kernelStatus{Status: primary, minor: "100"}, 0, false},
+		{"a primary waits only for its peer", kernelStatus{Status: primary, minor: "101"}, 1, false},
+		{"a secondary writes", kernelStatus{minor: "100", replication: "Established"}, 0, true},
+		{"a secondary receives a resync", kernelStatus{minor: "100", replication: "SyncTarget"}, 0, true},
+		{"a secondary reads for a resync", kernelStatus{minor: "100", replication: "SyncSource"}, 0, false},
+		{"a secondary reads for a comparison", kernelStatus{minor: "100", replication: "VerifyT"}, 0, false},
+		{"a secondary is idle", kernelStatus{minor: "101", replication: "Established"}, 0, false},
+	} {
+		if got := hasLocalWrites(tt.status, twoDevices, blockstat.Counters{PendingWrites: tt.pendingWrites}); got != tt.want {
+			t.Errorf("%s: got %v", tt.name, got)
+		}
+	}
+}
+
+func TestOnlyAnIdleDiskBesideASlowOneGetsAWrite(t *testing.T) {
+	for _, tt := range []struct {
+		peerIsSlow    bool
+		pendingWrites uint64
+		want          byte
+	}{{false, 0, probeRead}, {true, 0, probeWrite}, {true, 1, probeRead}} {
+		a := diskActivity{counters: blockstat.Counters{PendingWrites: tt.pendingWrites}}
+		if got := a.beginProbe(time.Now(), tt.peerIsSlow); got != tt.want {
+			t.Errorf("%+v: got %c", tt, got)
+		}
+	}
+}
+
+func TestAProbeChangesNoByte(t *testing.T) {
+	const magicOffset = 1080
+	firstBlock := func(sector, magic string) []byte {
+		block := bytes.Repeat([]byte{'x'}, blockSize)
+		copy(block, make([]byte, sectorSize))
+		copy(block, sector)
+		copy(block[magicOffset:], magic)
+		return block
+	}
+	for _, tt := range []struct {
+		name       string
+		content    []byte
+		isWritable bool
+	}{
+		{"ext4", firstBlock("", "\x53\xef"), true},
+		{"ext4 with a boot loader", firstBlock("boot", "\x53\xef"), false},
+		{"another format", firstBlock("", ""), false},
+	} {
+		if got := hasUnusedSector(tt.content); got != tt.isWritable {
+			t.Errorf("%s has an unused sector: %v", tt.name, got)
+		}
+		path := filepath.Join(t.TempDir(), "disk")
+		if err := os.WriteFile(path, tt.content, 0o600); err != nil {
+			t.Fatal(err)
+		}
+		// Some file systems refuse direct I/O of one sector, as a disk with larger sectors does.
+		t.Logf("%s: %v", tt.name, probeDisk(path, probeWrite))
+		if after, err := os.ReadFile(path); err != nil || !bytes.Equal(after, tt.content) {
+			t.Errorf("%s has changed (%v)", tt.name, err)
 		}
 	}
 }

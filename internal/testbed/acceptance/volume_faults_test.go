@@ -138,14 +138,8 @@ var volumeOperations = []volumeCase{
 			v.must(v.lab.HangDataDisk(v.t.Context(), spare))
 		})
 	}},
-	{"both disks hang only on writes", func(v volumeLab, primary, spare string) {
-		v.outlastHungDisks(primary, spare, func() {
-			v.hangWrites(primary)
-			// The spare gets no further write, because the file system waits for its journal.
-			v.eventually(primary, "awk '$2 == 0 { exit 1 }' /sys/block/drbd100/inflight; ! timeout 2 redis-cli ping")
-			v.hangWrites(spare)
-		})
-	}},
+	{"both disks hang only on writes", outlastHungWrites(volumeLab.hangWrites)},
+	{"both disks hang only on writes, and have no write cache", outlastHungWrites(volumeLab.hangWritesWithoutCache)},
 	{"the primary's disk is saturated", withoutRestart(saturatePrimary)},
 	{"a switchover with much to write", syncBeforeSwitchover},
 	{"an unmount outlasts its timeout", outlastUnmountTimeout},

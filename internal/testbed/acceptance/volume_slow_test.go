@@ -14,6 +14,10 @@ func (v volumeLab) hangWrites(host string) {
 	v.must(v.lab.DelayDataDisk(v.t.Context(), host, 0, time.Hour))
 }
 
+func (v volumeLab) hangWritesWithoutCache(host string) {
+	v.must(v.lab.HangUncachedDataDisk(v.t.Context(), host))
+}
+
 // withoutReboot fails if a host is fenced before the function that it returns is called.
 func (v volumeLab) withoutReboot(host string) (check func()) {
 	boot := v.on(host, readBoot)
@@ -36,6 +40,17 @@ func (v volumeLab) outlastHungDisks(primary, spare string, hang func()) {
 	v.must(v.lab.RepairDataDisk(v.t.Context(), spare))
 	v.awaitWrites()
 	checkBoot()
+}
+
+func outlastHungWrites(hang func(v volumeLab, host string)) volumeStep {
+	return func(v volumeLab, primary, spare string) {
+		v.outlastHungDisks(primary, spare, func() {
+			hang(v, primary)
+			// The spare gets no further write, because the file system waits for its journal.
+			v.eventually(primary, "awk '$2 == 0 { exit 1 }' /sys/block/drbd100/inflight; ! timeout 2 redis-cli ping")
+			hang(v, spare)
+		})
+	}
 }
 
 // saturatePrimary keeps writes pending at all times, and lets each read wait for longer than a hang takes.

@@ -97,7 +97,17 @@ func (l *Lab) HangDataDisk(ctx context.Context, host string) error {
 // DelayDataDisk makes each read and each write of a host's DataDisk take a time, until RepairDataDisk or
 // the next boot. A flush counts as a write.
 func (l *Lab) DelayDataDisk(ctx context.Context, host string, read, write time.Duration) error {
-	target := fmt.Sprintf("delay /dev/ubdb 0 %d /dev/ubdb 0 %d", read.Milliseconds(), write.Milliseconds())
+	return l.delayDataDisk(ctx, host, read, write, write)
+}
+
+// HangUncachedDataDisk makes only the writes of a host's DataDisk hang. A flush completes at once, as on
+// a disk without a write cache.
+func (l *Lab) HangUncachedDataDisk(ctx context.Context, host string) error {
+	return l.delayDataDisk(ctx, host, 0, time.Hour, 0)
+}
+
+func (l *Lab) delayDataDisk(ctx context.Context, host string, read, write, flush time.Duration) error {
+	target := fmt.Sprintf("delay /dev/ubdb 0 %d /dev/ubdb 0 %d /dev/ubdb 0 %d", read.Milliseconds(), write.Milliseconds(), flush.Milliseconds())
 	return l.loadDataDisk(ctx, host, "modprobe dm-delay; sed 's|linear.*|"+target+"|' "+dataDiskTable)
 }
 

@@ -173,14 +173,18 @@ func (s *stage) reportDisk(n int, found cluster.VolumeReport) {
 	s.wish(n, event.Request{Commands: cluster.SetVolumeReports(s.member(n), reports)})
 }
 
-// TestVolumeLeavesAHungDisk: the primary is fenced without a stop, but only for a copy that can serve.
-// The other host's disk hangs on the same day, and that host is fenced too.
+// TestVolumeLeavesAHungDisk: the primary is fenced without a stop, but only for a copy that can serve,
+// and not for a disk that is only slow. The other host's disk hangs on the same day, and that host is fenced too.
 func TestVolumeLeavesAHungDisk(t *testing.T) {
 	for _, world := range []Shape{volumePair(), volumeWithWitness(), volumeWithTiebreaker()} {
 		play(t, world, func(s *stage) {
 			for range 2 {
 				primary, spare := s.volumeRoles()
 				boots := s.boots()
+				s.reportDisk(primary, cluster.VolumeReport{DiskIsSlow: true})
+				s.pass(10)
+				s.noShots(boots, primary, spare)
+
 				s.reportDisk(spare, cluster.VolumeReport{DiskIsSlow: true})
 				s.reportDisk(primary, cluster.VolumeReport{DiskIsSlow: true, DiskHangs: true})
 				s.pass(30)
