@@ -22,6 +22,8 @@ type portTest struct {
 	Port int `json:"port"`
 	// Encrypted adds a test of ESP.
 	Encrypted bool `json:"encrypted,omitempty"`
+	// IsInUse leaves only that test, because an existing volume has the port.
+	IsInUse bool `json:"is_in_use,omitempty"`
 }
 
 // checkPort runs the test on this node and on its peer at once.
@@ -45,17 +47,26 @@ func (t portTest) run(ctx context.Context, host plugin.Host, peer string) error 
 	if err := errors.Join(ownErr, otherErr); err != nil {
 		return err
 	}
+	path := linkEnds{own, other}.path()
+	if t.IsInUse {
+		path.IsTrial = true
+		return t.explain(tryESP(ctx, host, peer, path), "")
+	}
 	if err := releasePort(host, own.Port()); err != nil {
 		return err
 	}
 	if err := t.tryTCP(ctx, host.Node, peer, own, other); err != nil || !t.Encrypted {
 		return err
 	}
-	err := tryESP(ctx, host, peer, linkEnds{own, other}.path())
+	return t.explain(tryESP(ctx, host, peer, path), " (for 'ha protect': --encryption none)")
+}
+
+// explain adds advice to the failure of tryESP.
+func (t portTest) explain(err error, remark string) error {
 	if err == nil || errors.As(err, new(noAnswer)) {
 		return err
 	}
-	return fmt.Errorf("the replication cannot be encrypted: %w; %s (for 'ha protect': --encryption none)", err, volume.ESPAdvice(t.Link))
+	return fmt.Errorf("the replication cannot be encrypted: %w; %s%s", err, volume.ESPAdvice(t.Link), remark)
 }
 
 // tryTCP listens until the peer has connected, and fails if this node cannot connect to the peer.

@@ -11,6 +11,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/cluster/volume"
 	"linuxha/internal/core/event"
 	"linuxha/internal/host/cadence"
@@ -111,6 +112,13 @@ func (in *instance) rebuild(ctx context.Context, by string, r client.VolumeReque
 	})
 	if err != nil {
 		return nil, err
+	}
+	// Without ESP, the overwritten disk would get no resync.
+	if encryption := in.encryptor.view(); record.Encrypted && encryption.IsWanted {
+		test := portTest{Link: builtin.VolumeLink(&state.Config, in.id), Port: record.Port, Encrypted: true, IsInUse: true}
+		if err := checkPort(ctx, in.host, record.Primary, test); err != nil {
+			return nil, err
+		}
 	}
 	answer := &client.VolumeAnswer{Disks: []client.VolumeDisk{{Node: in.host.Node, Path: disk, Size: content.size}}}
 	if r.DryRun {

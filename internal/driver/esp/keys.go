@@ -50,7 +50,7 @@ func (p Path) Accept(key Key, inUse uint32) error {
 
 // AcceptOnly deletes the peer's other keys. The peer must already send with this one.
 func (p Path) AcceptOnly(id uint32) error {
-	states, err := statesOf(p.Port)
+	states, err := p.states()
 	if err != nil {
 		return err
 	}
@@ -68,7 +68,7 @@ func (p Path) SendWith(key Key) error {
 
 // Keys returns the ID of the key with which this host sends, or 0, and whether it accepts any of the peer.
 func (p Path) Keys() (sending uint32, accepts bool, err error) {
-	states, err := statesOf(p.Port)
+	states, err := p.states()
 	for _, state := range states {
 		if p.isSentBy(state) {
 			sending = uint32(state.Spi)
@@ -88,7 +88,7 @@ func (p Path) HasReceived(id uint32) (bool, error) {
 
 // addKey adds a key for the packets from Own to Peer, and then deletes the port's obsolete keys.
 func (p Path) addKey(key Key, isObsolete func(netlink.XfrmState) bool) error {
-	states, err := statesOf(p.Port)
+	states, err := p.states()
 	if err != nil {
 		return err
 	}
@@ -109,7 +109,7 @@ func (p Path) module() string {
 func (p Path) state(key Key) *netlink.XfrmState {
 	return &netlink.XfrmState{
 		Src: p.Own.AsSlice(), Dst: p.Peer.AsSlice(),
-		Proto: netlink.XFRM_PROTO_ESP, Mode: netlink.XFRM_MODE_TRANSPORT, Reqid: requestID(p.Port),
+		Proto: netlink.XFRM_PROTO_ESP, Mode: netlink.XFRM_MODE_TRANSPORT, Reqid: p.requestID(),
 		Spi: int(key.ID), Aead: &netlink.XfrmStateAlgo{Name: algorithm, Key: key.Secret, ICVLen: tagBits},
 		ESN: true, ReplayWindow: replayWindow,
 		Limits: netlink.XfrmStateLimits{TimeHard: uint64(key.Lifetime / time.Second)},
@@ -123,14 +123,14 @@ func (p Path) isSentBy(state netlink.XfrmState) bool {
 	return from.Unmap() == p.Own && to.Unmap() == p.Peer
 }
 
-// statesOf omits the states without an ID, by which the kernel asks an IKE daemon for a key.
-func statesOf(port uint16) ([]netlink.XfrmState, error) {
+// states omits the states without an ID, by which the kernel asks an IKE daemon for a key.
+func (p Path) states() ([]netlink.XfrmState, error) {
 	states, err := netlink.XfrmStateList(netlink.FAMILY_ALL)
 	if err != nil {
 		return nil, fmt.Errorf("list the ESP keys, which needs the module xfrm_user: %w", err)
 	}
 	return slices.DeleteFunc(states, func(state netlink.XfrmState) bool {
-		return state.Reqid != requestID(port) || state.Spi == 0
+		return state.Reqid != p.requestID() || state.Spi == 0
 	}), nil
 }
 

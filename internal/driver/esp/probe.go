@@ -98,7 +98,7 @@ func (p Path) encryptSocket(_, _ string, socket syscall.RawConn) error {
 		XfrmId: nl.XfrmId{Proto: unix.IPPROTO_ESP},
 		Family: f.number,
 		Mode:   uint8(netlink.XFRM_MODE_TRANSPORT),
-		Reqid:  uint32(requestID(p.Port)),
+		Reqid:  uint32(p.requestID()),
 	}
 	option := string(policy.Serialize()) + string(template.Serialize())
 	var optionErr error

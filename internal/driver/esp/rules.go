@@ -46,7 +46,7 @@ func (p Path) selectors() []selector {
 // Enforce puts the rules in force, and reports whether any was missing. The rules of the port's former
 // addresses stay for as long as their direction does, because a connection may still use them.
 func (p Path) Enforce(rules Rules) (added bool, err error) {
-	policies, err := policiesOf(p.Port)
+	policies, err := p.policies()
 	if isUnsupported(err) && rules == (Rules{}) {
 		return false, nil
 	}
@@ -75,20 +75,20 @@ func (p Path) Enforce(rules Rules) (added bool, err error) {
 
 // HasRules reports whether any rule for a port is in force.
 func HasRules(port uint16) (bool, error) {
-	policies, err := policiesOf(port)
+	policies, err := Path{Port: port}.policies()
 	if isUnsupported(err) {
 		return false, nil
 	}
 	return len(policies) > 0, err
 }
 
-func policiesOf(port uint16) ([]netlink.XfrmPolicy, error) {
+func (p Path) policies() ([]netlink.XfrmPolicy, error) {
 	policies, err := netlink.XfrmPolicyList(netlink.FAMILY_ALL)
 	if err != nil {
 		return nil, fmt.Errorf("list the IPsec policies, which needs the module xfrm_user: %w", err)
 	}
 	return slices.DeleteFunc(policies, func(policy netlink.XfrmPolicy) bool {
-		return len(policy.Tmpls) != 1 || policy.Tmpls[0].Reqid != requestID(port)
+		return len(policy.Tmpls) != 1 || policy.Tmpls[0].Reqid != p.requestID()
 	}), nil
 }
 
@@ -100,7 +100,7 @@ func (p Path) policy(s selector) *netlink.XfrmPolicy {
 	}
 	template := netlink.XfrmPolicyTmpl{
 		Src: from.AsSlice(), Dst: to.AsSlice(),
-		Proto: netlink.XFRM_PROTO_ESP, Mode: netlink.XFRM_MODE_TRANSPORT, Reqid: requestID(p.Port),
+		Proto: netlink.XFRM_PROTO_ESP, Mode: netlink.XFRM_MODE_TRANSPORT, Reqid: p.requestID(),
 	}
 	return &netlink.XfrmPolicy{
 		Dir: s.direction, Proto: unix.IPPROTO_TCP,

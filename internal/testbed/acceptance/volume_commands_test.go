@@ -138,6 +138,10 @@ func TestVolumeOnANewHost(t *testing.T) {
 	const replace = "ha volume rebuild data host3 --yes --wait 4m --disk " + lab.DataDisk
 	v.refuses("host1", replace, "may still be running on host2")
 	v.on("host1", "ha node standby --wait 4m host2")
+	v.on("host3", blockESP)
+	v.refuses("host1", replace, "ESP (IP protocol 50) does not pass from host1 to host3")
+	v.expect("host3", "wipefs "+lab.DataDisk, "")
+	v.on("host3", admitESP)
 	v.on("host1", replace)
 	v.on("host1", "ha resource move --wait 4m cache host3")
 	v.awaitPrimary("host3")
