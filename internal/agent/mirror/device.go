@@ -192,7 +192,8 @@ func (d *drbd) status(ctx context.Context) (kernelStatus, error) {
 	s.HandlerWaits = d.calls.any()
 	// A rebuild gives the peer's copy a new ID, and so ends the split brain.
 	s.SplitBrain = peer.ID != "" && d.read(divergedSuffix) == peer.ID
-	s.Misaddressed = s.Connection == volume.Waiting && d.hasFormerAddresses(ctx, record)
+	s.wantedEnds, _ = d.ends(record) // The next connection reports the error.
+	s.Misaddressed = s.Connection == volume.Waiting && d.hasFormerAddresses(ctx, s.wantedEnds)
 	if s.hasDisk() {
 		if s.CopyID, _ = d.attached(); s.CopyID == "" {
 			s.CopyID, err = d.recallAttached(ctx, record)
@@ -202,9 +203,8 @@ func (d *drbd) status(ctx context.Context) (kernelStatus, error) {
 }
 
 // hasFormerAddresses reports whether the link has changed since DRBD began to connect. In doubt it is false.
-func (d *drbd) hasFormerAddresses(ctx context.Context, record volume.Record) bool {
-	ends, err := d.ends(record)
-	if err != nil {
+func (d *drbd) hasFormerAddresses(ctx context.Context, ends linkEnds) bool {
+	if !ends.peer.IsValid() {
 		return false
 	}
 	setup, err := d.kernelSetup(ctx)

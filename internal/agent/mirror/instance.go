@@ -269,9 +269,9 @@ func (in *instance) answerPeer(ctx context.Context) volume.Answer {
 
 // await sleeps until the driver may have another step, or returns a task. A pause of 0 has no end.
 func (in *instance) await(ctx context.Context, view volume.View, pause time.Duration, tasks <-chan func()) func() {
-	// No event shows the progress of a resync or a link's new address, and none arrives before the watchers run.
+	// No event shows the progress of a resync, and none arrives before the watchers run.
 	seen := in.lastSeen()
-	needsPolling := seen.receivesResync() || seen.Connection == volume.Waiting || tasks == nil
+	needsPolling := seen.receivesResync() || tasks == nil
 	if needsPolling && (pause == 0 || pause > plugin.ReportPause) {
 		pause = plugin.ReportPause
 	}
@@ -284,8 +284,14 @@ func (in *instance) await(ctx context.Context, view volume.View, pause time.Dura
 		if in.view() != view {
 			return nil
 		}
+		var readdressed <-chan time.Time
+		if ends, _ := in.ends(view.Record); seen.Connection == volume.Waiting && ends != seen.wantedEnds {
+			readdressed = cadence.Next(plugin.ReportPause)
+		}
 		select {
 		case <-changed:
+		case <-readdressed:
+			return nil
 		case task := <-tasks:
 			return task
 		case <-in.wake:

@@ -19,6 +19,8 @@ type kernelStatus struct {
 	unacknowledged int64
 	// The amounts are in KiB.
 	size, outOfSync int64
+	// wantedEnds are the addresses that the cluster's state specified at the time. Only drbd.status sets them.
+	wantedEnds linkEnds
 }
 
 func (s kernelStatus) hasDisk() bool { return s.Disk > volume.Diskless }
