@@ -17,7 +17,7 @@ import (
 const (
 	// faultPatience lets the cluster retry a copy that has a fault, and clear the faults of a former disk.
 	faultPatience = 30 * time.Second
-	// idlePatience is how long a command waits while no resync runs. It allows for a fencing and a boot.
+	// idlePatience is how long a command waits while no resync runs, in all. It allows for a fencing and a boot.
 	idlePatience = 5 * time.Minute
 )
 
@@ -61,15 +61,21 @@ type holdupTimer struct {
 	timer    *time.Timer
 	patience time.Duration
 	since    time.Time
+	// spent is the time of the earlier holdups. Without it, a fault that comes and goes would never end the wait.
+	spent time.Duration
 }
 
 func (t *holdupTimer) note(h volumeHoldup) {
 	t.stop()
 	if h.patience != t.patience {
+		if t.patience > 0 {
+			t.spent += time.Since(t.since)
+		}
 		t.patience, t.since = h.patience, time.Now()
 	}
 	if h.patience > 0 {
-		t.timer = time.AfterFunc(h.patience-time.Since(t.since), func() { t.giveUp(h.reason) })
+		patience := min(h.patience, idlePatience-t.spent)
+		t.timer = time.AfterFunc(patience-time.Since(t.since), func() { t.giveUp(h.reason) })
 	}
 }
 

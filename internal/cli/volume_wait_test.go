@@ -46,3 +46,23 @@ func TestAVolumeCommandWaitsOnlyForAResync(t *testing.T) {
 		})
 	}
 }
+
+func TestAFaultThatComesAndGoesEndsAVolumeCommand(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		began, ended := time.Now(), make(chan time.Duration, 1)
+		holdups := holdupTimer{giveUp: func(error) { ended <- time.Since(began) }}
+		const step = 21 * time.Second
+		cycle := []time.Duration{faultPatience, idlePatience, 0}
+		for i := 0; len(ended) == 0 && i < 100; i++ {
+			holdups.note(volumeHoldup{patience: cycle[i%len(cycle)]})
+			time.Sleep(step)
+		}
+		if len(ended) == 0 {
+			t.Fatal("it still waits")
+		}
+		// The seven resyncs do not count.
+		if got, want := <-ended, idlePatience+7*step; got != want {
+			t.Errorf("it ends after %v, want %v", got, want)
+		}
+	})
+}
