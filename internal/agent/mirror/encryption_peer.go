@@ -141,7 +141,9 @@ func releasePort(host plugin.Host, port uint16) error {
 	}
 	isInUse := false
 	err = sockets.Each(sending, func(s sockets.Socket) {
-		isInUse = isInUse || s.Local.Port() == port || s.Remote.Port() == port
+		if maySendOn(s, port) {
+			isInUse = true
+		}
 	})
 	if err != nil {
 		return err
@@ -150,6 +152,14 @@ func releasePort(host plugin.Host, port uint16) error {
 		return fmt.Errorf("a former volume still has a connection on port %d; try again in two minutes", port)
 	}
 	return errors.Join(gate.AdmitClear(port), esp.Remove(port))
+}
+
+// maySendOn ignores a closed socket without a timer. The kernel stops the timers of its own sockets when
+// it closes them, so one of DRBD's whose peer has crashed sends no more, and stays until the next boot.
+func maySendOn(s sockets.Socket, port uint16) bool {
+	hasPort := s.Local.Port() == port || s.Remote.Port() == port
+	isOpen := s.Inode != 0
+	return hasPort && (isOpen || s.HasTimer)
 }
 
 func hasCopyAt(state *cluster.State, node string, port uint16) bool {

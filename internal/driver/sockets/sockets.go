@@ -20,6 +20,7 @@ type Socket struct {
 	Inode         uint32
 	Full          bool // a listener whose accept queue is full, or nearly
 	only6         bool // an IPv6 listener that refuses IPv4
+	HasTimer      bool // the kernel will retransmit or probe
 }
 
 // Each visits the TCP sockets whose state has its bit in states. It does not use
@@ -43,7 +44,7 @@ func each(protocol byte, states uint32, visit func(Socket)) error {
 		err := request.ExecuteIter(unix.NETLINK_SOCK_DIAG, nl.SOCK_DIAG_BY_FAMILY, func(m []byte) bool {
 			if len(m) >= replySize {
 				listens, queued, backlog := m[1] == netlink.TCP_LISTEN, binary.NativeEndian.Uint32(m[56:]), binary.NativeEndian.Uint32(m[60:])
-				visit(Socket{endpoint(m[8:], m[4:]), endpoint(m[24:], m[6:]), binary.NativeEndian.Uint32(m[68:]), listens && queued > backlog*3/4, (listens || protocol == unix.IPPROTO_UDP) && isOnly6(m[replySize:])})
+				visit(Socket{endpoint(m[8:], m[4:]), endpoint(m[24:], m[6:]), binary.NativeEndian.Uint32(m[68:]), listens && queued > backlog*3/4, (listens || protocol == unix.IPPROTO_UDP) && isOnly6(m[replySize:]), m[2] != 0})
 			}
 			return true
 		})

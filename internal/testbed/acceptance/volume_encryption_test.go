@@ -276,6 +276,8 @@ func TestVolumeEncryptionOnThePrimary(t *testing.T) {
 	v.awaitMirror()
 	v.expectSecret("a boot of the primary")
 
+	// The crashes have left closed sockets on host2, which must not keep the port for ever.
+	t.Log(v.on("host2", "ss --tcp --numeric --options --extended | grep :7800"))
 	v.apply("")
 	v.on("host1", "ha wait; ha volume forget data --yes")
 	for _, host := range []string{"host1", "host2"} {
