@@ -68,20 +68,22 @@ func BenchmarkVolumes(b *testing.B) {
 			s.crashSpare()
 		}
 	})
-	run("clear", onClearVolume, func(s *storageBench) {
-		s.form(lab.Spec{})
-		s.createVolume(clearVolumeConfig)
-		for s.b.Loop() {
-			primary, _ := s.awaitMirror()
-			s.measureSyncs(primary)
+	syncsOf := func(config string) func(*storageBench) {
+		return func(s *storageBench) {
+			s.form(lab.Spec{})
+			s.createVolume(config)
+			for s.b.Loop() {
+				primary, _ := s.awaitMirror()
+				s.measureSyncs(primary)
+			}
 		}
-	})
+	}
+	run("syncs-clear", onClearVolume, syncsOf(clearVolumeConfig))
+	run("syncs-encrypted", onVolume, syncsOf(volumeConfig))
 	run("volume", onVolume, func(s *storageBench) {
 		s.form(lab.Spec{})
 		s.createVolume(volumeConfig)
 		for s.b.Loop() {
-			primary, _ := s.awaitMirror()
-			s.measureSyncs(primary)
 			s.measureResync()
 			s.crashPrimary()
 			s.crashSpare()
@@ -105,11 +107,13 @@ func (r volumeResults) table() string {
 	text := fmt.Sprintf("\nMedian (worst) of the rounds, with a dead time of %v:\n\n", cluster.Presets[benchDetection].DeadTime)
 	text += "| | " + strings.Join(columns, " | ") + " |\n|---" + strings.Repeat("|---", len(columns)) + "|\n"
 	for _, row := range []string{primaryOutage, ownSteps, promotionStep, mountStep, spareStall, syncMedian, syncTail, bulkWrite, resyncMedian, resyncTail} {
-		text += "| " + row + " |"
+		var cells []string
 		for _, column := range columns {
-			text += " " + medianAndWorst(r[[2]string{row, column}]) + " |"
+			cells = append(cells, medianAndWorst(r[[2]string{row, column}]))
 		}
-		text += "\n"
+		if wasMeasured := strings.Join(cells, "") != ""; wasMeasured {
+			text += "| " + row + " | " + strings.Join(cells, " | ") + " |\n"
+		}
 	}
 	return text + "\n"
 }
