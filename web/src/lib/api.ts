@@ -178,6 +178,7 @@ export interface Volume {
   id: string;
   primary?: string;
   frozen?: boolean;
+  encrypted?: boolean;
   copies: VolumeCopy[];
 }
 

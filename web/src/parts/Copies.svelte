@@ -42,6 +42,9 @@
     </li>
   {/each}
 </ul>
+{#if volume.copies.some((copy) => copy.state !== 'missing')}
+  <p><small>The replication is {volume.encrypted ? 'encrypted' : 'not encrypted'}.</small></p>
+{/if}
 
 <style>
   progress {
