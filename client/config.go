@@ -29,6 +29,9 @@ type Plan struct {
 	Plan    *Schedule    `json:"plan,omitempty"`
 	// Removes says what is taken away that a person has to allow in words.
 	Removes []string `json:"removes,omitempty"`
+	// Down and WhyDown are as in a Result. Applying such a configuration needs Order.Force.
+	Down    []string          `json:"down,omitempty"`
+	WhyDown map[string]string `json:"why_down,omitempty"`
 	// Remarks are what is accepted, and worth knowing.
 	Remarks []ConfigProblem `json:"remarks,omitempty"`
 	// Images are the references with digests for the containers that have only a tag, by resource.

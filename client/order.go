@@ -16,7 +16,7 @@ type Order struct {
 	For      time.Duration `json:"for,omitempty"` // a hold ends then; a configuration is taken back unless confirmed
 
 	Promoted  bool   `json:"promoted,omitempty"`   // ban only the promoted role
-	Force     bool   `json:"force,omitempty"`      // ban a resource even if it then stops
+	Force     bool   `json:"force,omitempty"`      // accept that a service goes down, or moves to an unfit node
 	IfSafe    bool   `json:"if_safe,omitempty"`    // refuse a standby that would leave a service down
 	Update    bool   `json:"update,omitempty"`     // run the update hooks in a rolling reboot
 	IfNeeded  bool   `json:"if_needed,omitempty"`  // reboot only the hosts that ask for it
@@ -64,11 +64,13 @@ type Result struct {
 	Unchanged bool     `json:"unchanged,omitempty"` // there was nothing to do
 	From      []string `json:"from,omitempty"`      // where the resource of a move, ban or restart was
 	Rolling   []string `json:"rolling,omitempty"`   // the nodes of a rolling restart or reboot, in its order
-	Down      []string `json:"down,omitempty"`      // services that a standby leaves without a node
+	Down      []string `json:"down,omitempty"`      // services that the order takes down, although it does not ask for that
+	// WhyDown has the reason for those of Down that keep a node, such as a database whose commits would wait.
+	WhyDown map[string]string `json:"why_down,omitempty"`
 	// Addresses are the virtual IPs that a move takes to another node, if its clone stays where it runs.
 	Addresses []string `json:"addresses,omitempty"`
-	// Interrupts names the services, or their parts, that serve now and that a stop, restart or ban would take
-	// down. Only a preview has it.
+	// Interrupts names the services, or their parts, that serve now and that the order would take
+	// down, on request or not. Only a preview has it.
 	Interrupts []string `json:"interrupts,omitempty"`
 	// Retried are those of Down that the cluster still tries on a node where their start has failed.
 	Retried []string `json:"retried,omitempty"`
@@ -113,7 +115,7 @@ type Consequences struct {
 	PendingFences []string   `json:"pending_fences,omitempty"`
 	Moves         []PlanMove `json:"moves,omitempty"`
 	Result        Result     `json:"result,omitzero"`
-	// Consent stands for all of that but the times, risks and warnings.
+	// Consent stands for all of that but the times and warnings.
 	Consent string `json:"consent"`
 }
 

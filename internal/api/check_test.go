@@ -49,6 +49,8 @@ func (d *running) Plan(context.Context, *cluster.Config) (*cluster.Plan, error) 
 	return &cluster.Plan{}, nil
 }
 
+func (d *running) Foresee(*cluster.State) (*cluster.Plan, error) { return &cluster.Plan{}, nil }
+
 // CheckAgents finds everything wrong that is called "bad"; beta does not answer.
 func (d *running) CheckAgents(_ context.Context, questions map[string][]cluster.AgentUse) map[string]NodeAnswer {
 	d.asked = nil

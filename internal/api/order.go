@@ -97,6 +97,9 @@ func (s *server) env(ctx context.Context) ops.Env {
 			return s.Foresee(next)
 		},
 		Unable: func(next *cluster.State) ([]string, error) { return s.Forecaster().Unable(ctx, next) },
+		Forecast: func(c *ops.Change, next *cluster.State, v *client.Consequences) error {
+			return s.addForecast(ctx, c, next, v)
+		},
 		Ask: func(node string, use cluster.AgentUse) ([]cluster.AgentProblem, error) {
 			answer := s.CheckAgents(ctx, map[string][]cluster.AgentUse{node: {use}})[node]
 			return answer.Problems, answer.Err
@@ -123,7 +126,7 @@ func (s *server) checkerOf(ctx context.Context, c *ops.Change) ops.Checker {
 	return k
 }
 
-// consequences adds the nodes' checks and the forecast to what the scheduler would do.
+// consequences adds the nodes' checks to the preview of an order.
 func (s *server) consequences(ctx context.Context, o client.Order) (*client.Consequences, error) {
 	if _, local := s.State(); !local.Quorate { // its state may be out of date, and so would be any other answer
 		return nil, event.Refuse(cluster.RefusedNoQuorum, "no forecast is possible: %s has no quorum; see 'ha status'", local.Node)
@@ -139,15 +142,21 @@ func (s *server) consequences(ctx context.Context, o client.Order) (*client.Cons
 			return nil, err
 		}
 	}
-	v, next, err := c.Consequences()
+	v, err := c.Consequences()
 	if err != nil {
 		return nil, err
 	}
+	v.Warnings = warnings
+	return v, nil
+}
+
+// addForecast adds the effects and risks to the consequences of an order that leads to the state next.
+func (s *server) addForecast(ctx context.Context, c *ops.Change, next *cluster.State, v *client.Consequences) error {
 	p, err := s.Forecaster().Preview(ctx, next)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	v.Preview, v.Warnings = client.Preview{Effects: p.Effects, Risks: health.Risks(p.Before, p.After)}, warnings
+	v.Preview = client.Preview{Effects: p.Effects, Risks: health.Risks(p.Before, p.After)}
 	switch {
 	case c.Restarts(): // next is only its first step
 		v.Risks = nil
@@ -159,13 +168,13 @@ func (s *server) consequences(ctx context.Context, o client.Order) (*client.Cons
 		v.Risks = nil
 	case c.Request.Fence != nil: // in next the node is off already, which hides what its loss does to services and quorum
 		err = s.Forecaster().With(ctx, forecast.AskOld, func(facts readiness.Facts) {
-			loss := readiness.New(facts).IfFenced(o.Node)
+			loss := readiness.New(facts).IfFenced(c.Request.Fence.Node)
 			if v.Effects, v.Moves = append([]report.Effect{}, loss.Effects...), nil; !loss.Quorate {
 				v.Risks = health.QuorumRisk(&loss)
 			}
 		})
 	}
-	return v, err
+	return err
 }
 
 // refuseOrder answers with a refusal, and with the problems or mistakes of a configuration.

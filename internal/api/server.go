@@ -231,13 +231,13 @@ func (s *server) plan(w http.ResponseWriter, r *http.Request) {
 		refuseOrder(w, bad)
 		return
 	}
-	p, err := s.planFor(r.Context(), c, pins.ForPlan(cfg))
+	p, outages, err := ops.PlanOf(s.env(r.Context()), pins.ForPlan(cfg))
 	if err != nil {
 		refuse(w, &event.Refusal{Kind: cluster.RefusedInvalid, Text: err.Error()})
 		return
 	}
 	plan := ops.NewPlan(state, &cfg, p)
-	plan.Images = pins.Images
+	plan.Images, plan.Down, plan.WhyDown = pins.Images, outages.Down, outages.WhyDown
 	plan.Removes, plan.Remarks = ops.Removals(state, &cfg), append(remarks, ops.Unmeasured(p)...)
 	if c.Role != cluster.Admin { // these are texts, which quote parameters
 		plan.Config, plan.Remarks = differenceFor(c, &state.Config, &cfg), nil

@@ -69,7 +69,8 @@ records of which replica is current are always kept (promotion scores, other per
 attributes, DRBD's fence constraint); a file supplies them only for a new resource.
 
 Removing the last fence device, all services, or a third of them (at least three) requires
---allow-removal.
+--allow-removal. A change that takes down a service which it neither stops nor removes requires
+--force, also with --yes.
 
 With --confirm-within, the cluster rolls the change back unless you run 'ha config confirm' in time,
 even if this terminal, this host or the leader fails. The rollback needs quorum. Further changes
@@ -190,6 +191,9 @@ func printPlan(out io.Writer, st style, p *client.Plan) {
 	}
 	if len(p.Moves) > 0 {
 		printPlanMoves(out, st, p.Moves)
+	}
+	if len(p.Down) > 0 {
+		fmt.Fprintf(out, "\n%s\n", st.bad("this causes an outage: "+ops.DescribeOutages(p.Down, p.WhyDown)))
 	}
 }
 

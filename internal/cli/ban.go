@@ -28,7 +28,7 @@ ready instance, requires --force.`,
 	}
 	f, lasts := addOrderFlags(cmd), addFor(cmd, true)
 	promoted := cmd.Flags().Bool("promoted", false, "ban only the promoted role of a promotable clone")
-	force := cmd.Flags().Bool("force", false, "ban it even if no other node can take over")
+	force := cmd.Flags().Bool("force", false, "ban it even if a service goes down")
 	wait := cmd.Flags().Duration("wait", time.Minute, "how long to wait until it has left the node; 0: do not wait"+waitsForMigrations)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		ctx, out := cmd.Context(), cmd.OutOrStdout()

@@ -37,7 +37,7 @@ a replica that confirms commits.`,
 	}
 	f := addOrderFlags(cmd)
 	wait := cmd.Flags().Duration("wait", 5*time.Minute, "how long to wait until it has moved; 0: do not wait"+waitsForMigrations)
-	force := cmd.Flags().Bool("force", false, "move it even if NODE is unfit")
+	force := cmd.Flags().Bool("force", false, "move it even if NODE is unfit, or a service goes down")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		order := client.Order{Do: "move", Resource: args[0], Node: strings.Join(args[1:], ""), Force: *force}
 		if *f.dryRun {

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -74,8 +73,8 @@ func printConsequences(out io.Writer, st style, v *client.Consequences) {
 	if len(v.Result.Interrupts) > 0 {
 		problems = append(problems, outageText(v.Result))
 	}
-	if down := hopeless(v.Result); len(down) > 0 {
-		problems = append(problems, "no other node can run "+strings.Join(down, ", "))
+	if why := whyHopeless(v.Result); why != "" {
+		problems = append(problems, why)
 	}
 	if len(v.Result.Stranded) > 0 {
 		problems = append(problems, notTakenOver(v.Result))
@@ -159,7 +158,7 @@ func preview(ctx context.Context, o client.Order) (*client.Consequences, error) 
 	if err != nil {
 		return nil, err
 	}
-	v, _, err := c.Consequences()
+	v, err := c.Consequences()
 	if err == nil {
 		v.Effects = []client.Effect{} // only a daemon can forecast
 	}

@@ -46,8 +46,9 @@ interrupted; 'ha status' shows its progress.`,
 	f := addOrderFlags(cmd)
 	yes := cmd.Flags().BoolP("yes", "y", false, "do not ask for confirmation")
 	wait := cmd.Flags().Duration("wait", 24*time.Hour, "how long to wait until the replica streams again; 0: do not wait")
+	force := cmd.Flags().Bool("force", false, "rebuild a working replica even if commits then wait for it")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		order := client.Order{Do: "rebuild", Resource: args[0], Node: args[1]}
+		order := client.Order{Do: "rebuild", Resource: args[0], Node: args[1], Force: *force}
 		if *f.dryRun {
 			return f.show(order)
 		}

@@ -11,6 +11,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
+	"linuxha/internal/ops"
 )
 
 // proposal is the way of every new configuration, wherever it comes from: it is planned, shown,
@@ -18,6 +19,7 @@ import (
 type proposal struct {
 	cmd                               *cobra.Command
 	asJSON, yes, dryRun, allowRemoval *bool
+	force                             *bool
 	base                              *uint64
 	within                            *time.Duration
 	note                              string // for the event log, in place of a list of changes
@@ -36,6 +38,7 @@ func addProposal(cmd *cobra.Command) *proposal {
 		yes:          f.BoolP("yes", "y", false, "do not ask for confirmation"),
 		dryRun:       f.Bool("dry-run", false, "show the plan, and change nothing"),
 		allowRemoval: f.Bool("allow-removal", false, "allow removing the last fence device, the tie-breaker, or a third or more of the services"),
+		force:        f.Bool("force", false, "accept the outage of a service that the change neither stops nor removes"),
 		base:         f.Uint64("base", 0, "fail unless the running configuration has this revision"),
 		within:       addPeriod(cmd, "confirm-within", "roll back after this time unless 'ha config confirm' is run"),
 	}
@@ -72,6 +75,8 @@ func (o *proposal) apply(name string, doc *config.Document, running *client.Conf
 	case *o.dryRun:
 	case len(p.Removes) > 0 && !*o.allowRemoval:
 		return usage("nothing was changed: %s; if that is intended, add --allow-removal", removes(name, p))
+	case len(p.Down) > 0 && !*o.force:
+		return fmt.Errorf("nothing was changed: %s; to accept the outage, add --force", ops.DescribeOutages(p.Down, p.WhyDown))
 	case p.Trial != nil && !prolongs:
 		return fmt.Errorf("nothing was changed: the change by %s is unconfirmed, and this one would be rolled back with it;\n%s", p.Trial.By, unconfirmedAdvice(o.cmd))
 	case len(p.Config) > 0 || prolongs:
@@ -167,7 +172,8 @@ func (o *proposal) commit(cfg *cluster.Config, p *filePlan) error {
 			return fmt.Errorf("the configuration was not changed: %w", err)
 		}
 	}
-	order := client.Order{Do: "apply", Config: cfg, Base: p.Base, Note: o.note, For: *o.within, AllowRemoval: *o.allowRemoval}
+	order := client.Order{Do: "apply", Config: cfg, Base: p.Base, Note: o.note, For: *o.within, AllowRemoval: *o.allowRemoval, Force: *o.force}
+
 	if *o.within > 0 {
 		p.Trial = &cluster.Trial{Until: time.Now().Add(*o.within).UTC(), By: whoami()}
 	}

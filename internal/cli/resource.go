@@ -150,9 +150,12 @@ func resourceSwitch(use, role, short string) *cobra.Command {
 	if role != "" {
 		cmd.Long = short + ". If that takes a service down, the command prints a warning first, but asks no question."
 	}
-	f := addOrderFlags(cmd)
+	f, force := addOrderFlags(cmd), new(bool)
+	if role == "" {
+		cmd.Flags().BoolVar(force, "force", false, "start it even if that takes another service down")
+	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		order := client.Order{Do: use, Resource: args[0]}
+		order := client.Order{Do: use, Resource: args[0], Force: *force}
 		if *f.dryRun {
 			return f.show(order)
 		}

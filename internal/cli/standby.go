@@ -13,6 +13,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/ops"
 	"linuxha/internal/view/status"
 )
 
@@ -92,8 +93,8 @@ func newStandby() *cobra.Command {
 			fmt.Fprintln(cmd.ErrOrStderr(), "warning:", a.Result.QuorumRisk)
 			result["quorum_risk"] = a.Result.QuorumRisk
 		}
-		if down := hopeless(a.Result); len(down) > 0 {
-			fmt.Fprintf(cmd.ErrOrStderr(), "warning: no other node can run %s, so the standby causes an outage\n", strings.Join(down, ", "))
+		if why := whyHopeless(a.Result); why != "" {
+			fmt.Fprintf(cmd.ErrOrStderr(), "warning: %s, so the standby causes an outage\n", why)
 		} else if *wait <= 0 && *ifSafe && len(ran) > 0 {
 			fmt.Fprintf(cmd.ErrOrStderr(), "warning: with --wait 0, services may still run on %s or fail to start elsewhere; run 'ha wait' and 'ha check' before you reboot it\n", node)
 		}
@@ -182,6 +183,8 @@ func standbyQuestion(ctx context.Context, o client.Order) (string, error) {
 		return "", err
 	case err != nil:
 		return fmt.Sprintf("The preview has failed: %v\nIt is unknown whether the standby of %s causes an outage. Continue?", err, o.Node), nil
+	case len(v.Result.WhyDown) > 0:
+		return fmt.Sprintf("Warning: %s.\nThe standby of %s causes an outage. Continue?", whyHopeless(v.Result), o.Node), nil
 	case len(hopeless(v.Result)) > 0:
 		return fmt.Sprintf("No other node can run %s, so the standby of %s causes an outage. Continue?", strings.Join(hopeless(v.Result), ", "), o.Node), nil
 	case len(v.Result.Retried) > 0:
@@ -195,6 +198,18 @@ func standbyQuestion(ctx context.Context, o client.Order) (string, error) {
 // hopeless returns the services that a standby leaves down without another attempt to start them.
 func hopeless(r client.Result) []string {
 	return slices.DeleteFunc(slices.Clone(r.Down), func(id string) bool { return slices.Contains(r.Retried, id) })
+}
+
+// whyHopeless says why those services are down, or returns "" if there are none.
+func whyHopeless(r client.Result) string {
+	down := hopeless(r)
+	switch {
+	case len(r.WhyDown) > 0:
+		return ops.DescribeOutages(r.Down, r.WhyDown)
+	case len(down) > 0:
+		return "no other node can run " + strings.Join(down, ", ")
+	}
+	return ""
 }
 
 func notTakenOver(r client.Result) string {

@@ -52,7 +52,7 @@ func argumentsOf(o *client.Order) []given {
 		{lasts, o.For != 0, "Nanoseconds after which a ban, standby, maintenance or token ends, or an unconfirmed configuration is rolled back. " +
 			"Of a restart, the time limit of the stop and of the start (2 minutes by default). Of a rolling reboot, that of each step (15 minutes)."},
 		{promoted, o.Promoted, "Ban only the promoted role"},
-		{force, o.Force, "Ban the resource even if it then stops"},
+		{force, o.Force, "Accept that a service goes down, or moves to an unfit node"},
 		{ifSafe, o.IfSafe, "Refuse if a service would be left down"},
 		{withUpdate, o.Update, "Run each host's update hook before its reboot"},
 		{ifNeeded, o.IfNeeded, "Reboot only the hosts that have `/run/reboot-required` or `/run/reboot-needed`"},

@@ -30,7 +30,7 @@ func (c *Change) outcome() (next *cluster.State, plan *cluster.Plan, err error) 
 	if err != nil {
 		return nil, nil, err
 	}
-	next = next.AfterRollouts(&c.env.State.Config)
+	next = c.env.withNewSuccessors(next.AfterRollouts(&c.env.State.Config))
 	if plan, err = c.env.Schedule(next); err != nil {
 		return nil, nil, refusal(cluster.RefusedInvalid, "%v", err)
 	}
@@ -51,24 +51,32 @@ func (c *Change) Restarts() bool {
 	return slices.ContainsFunc(c.Request.Commands, func(x cluster.Command) bool { return x.Restart != nil && x.Restart.ID == 0 })
 }
 
-// Consequences returns what the scheduler would do after the order, and in which state.
-func (c *Change) Consequences() (*client.Consequences, *cluster.State, error) {
+// Consequences returns what the scheduler would do after the order, and what that means for the services.
+func (c *Change) Consequences() (*client.Consequences, error) {
 	s := c.env.State
-	next, scheduled, err := c.outcome()
+	before, after, err := c.futures()
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
+	// The state after a restart's command is only its first step.
+	if !c.Restarts() {
+		if err := c.noteOutages(); err != nil {
+			return nil, err
+		}
+	}
+	next, scheduled := c.next, c.plan
 	plan := NewPlan(s, &next.Config, scheduled)
 	v := &client.Consequences{Moves: plan.Moves, Removes: Removals(s, &next.Config), Result: c.Result}
 	if change := c.configChange(); c.Document != nil || change != nil && change.Trial != nil {
 		v.Config = plan.Config
 	}
+	if t := s.Trial; c.order.Do == "confirm" && t.Before != nil { // A client is not given the former one.
+		v.Config = NewPlan(s.WithConfig(*beforeTrial(s)), &s.Config, &cluster.Plan{}).Config
+	}
 	if c.Restarts() {
 		asRestarts(v.Moves, c.order.Resource)
 	}
-	if c.operation.interrupts {
-		v.Result.Interrupts = c.interrupted(next, scheduled)
-	}
+	v.Result.Interrupts = c.interrupted(before, after)
 	if c.Elects() {
 		v.Moves = c.asElections(v.Moves)
 	}
@@ -78,13 +86,40 @@ func (c *Change) Consequences() (*client.Consequences, *cluster.State, error) {
 	for i, a := range plan.Actions {
 		turn[a.Resource] = i
 	}
-	agreed := fmt.Append(nil, v.Config, v.Removes, v.Fences, v.Result.Loss)
-	for _, m := range v.Moves {
-		agreed = fmt.Appendln(agreed, m.What, m.Instance, m.From, m.To)
-	}
-	v.Consent = hashOf(agreed)[:16]
 	slices.SortStableFunc(v.Moves, func(a, b client.PlanMove) int { return turn[a.Instance] - turn[b.Instance] })
-	return v, next, nil
+	if c.env.Forecast != nil {
+		if err := c.env.Forecast(c, next, v); err != nil {
+			return nil, err
+		}
+	}
+	v.Consent = consentTo(v)
+	return v, nil
+}
+
+// consentTo stands for all that a preview shows, except for times, warnings and the order of its lines.
+func consentTo(v *client.Consequences) string {
+	r := &v.Result
+	shown := []string{fmt.Sprint(v.Config, v.Removes, v.Fences, r.Loss, r.Down, r.Interrupts, r.Gap)}
+	for _, m := range v.Moves {
+		shown = append(shown, fmt.Sprintln(m.What, m.Instance, m.From, m.To))
+	}
+	for _, e := range v.Effects {
+		shown = append(shown, fmt.Sprintln(e.Service, e.Outcome, e.Unfit))
+	}
+	for _, risk := range v.Risks {
+		shown = append(shown, fmt.Sprintln(risk.Code, risk.Text))
+	}
+	slices.Sort(shown)
+	return hashOf(fmt.Append(nil, shown))[:16]
+}
+
+// PlanOf returns what the cluster would do with another configuration, and which services that
+// would take down although it neither stops nor removes them.
+func PlanOf(env Env, cfg *cluster.Config) (*cluster.Plan, client.Result, error) {
+	suppose := func(*Change) (*cluster.State, error) { return env.State.WithConfig(*cfg), nil }
+	c := &Change{env: env, operation: &operation{suppose: suppose}}
+	err := c.noteOutages()
+	return c.plan, c.Result, err
 }
 
 func fenced(plan *client.Plan) (nodes []string) {
@@ -102,7 +137,7 @@ func (c *Change) markPending(v *client.Consequences) {
 		return
 	}
 	s := c.env.State
-	scheduled, err := c.env.Schedule(s)
+	scheduled, err := c.baseline()
 	if err != nil { // then nothing is pending; the order may be the repair
 		return
 	}
@@ -118,7 +153,7 @@ func (c *Change) markPending(v *client.Consequences) {
 }
 
 func (c *Change) checkConsent() error {
-	v, _, err := c.Consequences()
+	v, err := c.Consequences()
 	if err == nil && v.Consent != c.order.Consent {
 		return refusal(client.RefusedChanged, "nothing was done: the cluster has changed since the preview, and the effects would now differ")
 	}

@@ -135,9 +135,55 @@ func keepsDatabaseUp(c *Change) error {
 	return nil
 }
 
-const commitsWouldWait = nothingChanged + "without %s, fewer of the replicas that now confirm the commits of %s would be left than synchronous_min"
+// keepsCommits guards a rebuild. That of an unusable copy is a repair, even if the record still lists
+// the copy because no other one could confirm commits.
+func keepsCommits(c *Change) error {
+	s, id, node := c.env.State, c.database(), c.order.Node
+	isKnownToLag := c.env.report(id, s.Replicated(id).Primary.Node).Role == replication.Primary && c.env.streamTo(id, node) == nil
+	if isKnownToLag || s.OwnCopyFault(s.Member(node), id) != "" {
+		c.dependOnState()
+		return nil
+	}
+	return c.refuseOutages()
+}
 
-// starves reports whether a primitive is a database whose commits would wait without a node.
-func starves(s *cluster.State, id, node string) bool {
-	return slices.Contains(s.Agreed().Replicated(), id) && s.Replicated(id).Needs(node, s.ReplicationContext(id).Policy)
+// streamTo returns a replica's connection as the primary has last reported it, or nil unless it works.
+func (e Env) streamTo(id, node string) *replication.Stream {
+	record := e.State.Replicated(id)
+	for _, stream := range e.report(id, record.Primary.Node).Streams {
+		if stream.Name == record.Member(node).Name(record.Epoch) && !stream.Stalled {
+			return &stream
+		}
+	}
+	return nil
+}
+
+// mostLag is how many bytes a replica may lack and still count as a successor. It fetches them while
+// the database is down.
+const mostLag = 64 << 20
+
+// withNewSuccessors returns next as it will be once the copies that it frees from never_primary confirm
+// commits. Only the primary's report shows whether they keep up, because the record has no such copy in a set.
+func (e Env) withNewSuccessors(next *cluster.State) *cluster.State {
+	supposed := *next
+	supposed.Databases = slices.Clone(next.Databases)
+	for i := range supposed.Databases {
+		id, record := supposed.Databases[i].Resource, &supposed.Databases[i].Record
+		policy := next.ReplicationContext(id).Policy
+		// The former primary has to supply the WAL that they lack.
+		if !record.IsOpen() || !slices.Contains(policy.Nodes, record.Primary.Node) {
+			continue
+		}
+		written := e.report(id, record.Primary.Node).Position.Offset
+		for _, node := range e.State.ReplicationContext(id).NeverPrimary {
+			stream := e.streamTo(id, node)
+			if stream == nil || stream.Flushed+mostLag < written || slices.Contains(policy.NeverPrimary, node) {
+				continue
+			}
+			set := record.Set()
+			set.K, set.Members = max(set.K, 1), append(slices.Clip(set.Members), record.Member(node))
+			record.Sets = []replication.Set{set}
+		}
+	}
+	return &supposed
 }

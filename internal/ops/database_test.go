@@ -140,8 +140,8 @@ func TestChecksOfDatabases(t *testing.T) {
 func TestASafeStandbyKeepsTheReplicasThatCommitsNeed(t *testing.T) {
 	w := withBlock(t, "synchronous_min = 1", "b")
 	for _, node := range []string{"a", "b"} {
-		w.refused(client.Order{Do: "standby", Node: node, IfSafe: true}, cluster.RefusedUnsafe, "commits of pg")
-		w.refused(client.Order{Do: "ban", Resource: "pg", Node: node}, cluster.RefusedUnsafe, "commits of pg")
+		w.refused(client.Order{Do: "standby", Node: node, IfSafe: true}, cluster.RefusedUnsafe, "pg would be down: commits would wait")
+		w.refused(client.Order{Do: "ban", Resource: "pg", Node: node}, cluster.RefusedUnsafe, "pg would be down: commits would wait")
 	}
 	withDatabase(t, "b").give(client.Order{Do: "standby", Node: "b", IfSafe: true})
 }

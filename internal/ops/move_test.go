@@ -103,7 +103,7 @@ func TestTheDryRunOfAVRRPMoveShowsTheAddress(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	v, _, err := c.Consequences()
+	v, err := c.Consequences()
 	own := slices.DeleteFunc(v.Moves, func(m client.PlanMove) bool { return m.Pending })
 	if err != nil || len(own) != 1 || own[0].What != "move" || own[0].Instance != "front" || own[0].To != "c" {
 		t.Errorf("%+v, %v", own, err)

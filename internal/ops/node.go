@@ -54,7 +54,7 @@ func keepsServices(c *Change) error {
 	}
 	next, plan, err := c.outcome()
 	if err == nil {
-		err = c.noteDown(plan)
+		err = c.noteOutages()
 		if why := c.stuckOn(c.order.Node, nil, next, plan); why != "" {
 			c.Result.Problem = c.order.Node + " cannot be drained: " + why
 		}
@@ -70,16 +70,11 @@ func keepsServices(c *Change) error {
 	if c.Result.Problem != "" {
 		return unchanged(cluster.RefusedUnsafe, "%s", c.Result.Problem)
 	}
-	for _, id := range c.env.State.Agreed().Replicated() {
-		if starves(c.env.State, id, c.order.Node) {
-			return refusal(cluster.RefusedUnsafe, commitsWouldWait, c.order.Node, c.env.State.Agreed().ServiceOf(id).ID)
-		}
-	}
 	if err == nil && len(c.Result.Down) == 0 {
 		c.Result.Down, err = c.unableToStart(next, plan)
 	}
 	if err == nil && len(c.Result.Down) > 0 {
-		return unchanged(cluster.RefusedUnsafe, "with %s in standby, no node could run %s; 'ha ready' shows why", c.order.Node, someOf(c.Result.Down))
+		return unchanged(cluster.RefusedUnsafe, "with %s in standby, %s; see 'ha ready'", c.order.Node, DescribeOutages(c.Result.Down, c.Result.WhyDown))
 	}
 	if err != nil {
 		return err
@@ -92,24 +87,6 @@ func keepsServices(c *Change) error {
 	}
 	// Where it last ran does not matter: a takeover can succeed and fail a moment later.
 	return unchanged(cluster.RefusedUnsafe, "%s should run, but is down; see 'ha status', and repair it or run 'ha resource stop %[1]s'", c.Result.Outages[0])
-}
-
-// noteDown notes the services that a standby leaves down, and which of them its plan still tries to start.
-func (c *Change) noteDown(plan *cluster.Plan) error {
-	cautious, err := c.planWithoutUnfitSpares()
-	if err != nil {
-		return err
-	}
-	s, node, table := c.env.State, c.order.Node, fitness.In(c.env.State)
-	unfitIfCautious, unfit := c.leftUnfit(cautious), c.leftUnfit(plan)
-	c.Result.Down = leftDown(s, cautious, func(id string) bool { return unfitIfCautious.Concern(id) || starves(s, id, node) })
-	// An unhealthy instance of a clone is down already, whether or not it is between two starts just now.
-	nowhere := leftDown(s, plan, func(id string) bool {
-		retries := func(node string) bool { return !table.Faults(s.Agreed().ServiceOf(id), node).Diverts() }
-		return placedAs(&s.Config, id).Kind == cluster.Clone && unfit.Concern(id) && !slices.ContainsFunc(plannedOn(plan, id), retries)
-	})
-	c.Result.Retried = slices.DeleteFunc(leftDown(s, cautious, nil), func(id string) bool { return slices.Contains(nowhere, id) })
-	return nil
 }
 
 // unableToStart lists the services of the order's node that their next node could not start. It
@@ -133,26 +110,6 @@ func (c *Change) unableToStart(next *cluster.State, plan *cluster.Plan) ([]strin
 	return slices.DeleteFunc(unable, func(id string) bool {
 		return !slices.Contains(runsOn(s, next.Config.FindResource(id)), c.order.Node)
 	}), err
-}
-
-// leftDown lists the services of which a plan stops a part, or the primary, without a replacement,
-// or of which a part is useless afterwards.
-func leftDown(s *cluster.State, plan *cluster.Plan, useless func(id string) bool) (down []string) {
-	ran, runs := map[string]bool{}, map[string]bool{}
-	for _, g := range s.Grants { // also of what is still starting
-		v := s.Agreed().ServiceOf(g.Resource)
-		ran[g.Resource] = ran[g.Resource] || v != nil && (!v.Promotable || g.Role == cluster.GrantPromoted)
-	}
-	for _, p := range plan.Placements {
-		v := s.Agreed().ServiceOf(p.Resource)
-		runs[p.Resource] = runs[p.Resource] || v != nil && placed(p, v.Promotable)
-	}
-	for _, v := range s.Agreed().Services() {
-		if !v.Stopped && slices.ContainsFunc(v.Parts, func(id string) bool { return ran[id] && (!runs[id] || useless != nil && useless(id)) }) {
-			down = append(down, v.ID)
-		}
-	}
-	return down
 }
 
 // WorksWithoutQuorum reports whether a node can act on a request without a commit. Only the end of

@@ -50,7 +50,7 @@ func TestAnUnhealthyReplicaIsNoSuccessor(t *testing.T) {
 func TestAReplicaMayLeaveAnUnhealthyPrimaryUnlessItIsTheLast(t *testing.T) {
 	w, standby := newWorld(t, cluster.Format, ""), client.Order{Do: "standby", Node: "b", IfSafe: true}
 	w.attribute("a", "#check-db", "starting")
-	w.refused(standby, cluster.RefusedUnsafe, "no node could run dbs")
+	w.refused(standby, cluster.RefusedUnsafe, "db would be left on a, which is unfit")
 	w.addThirdNode()
 	w.result("c", "db", "monitor", cluster.CodeOK)
 	w.give(standby)

@@ -23,6 +23,9 @@ type Env struct {
 	// Unable lists the services that would be down in a state although the scheduler has a node
 	// for them, because that node could not start them. It is nil in a client.
 	Unable func(*cluster.State) ([]string, error)
+	// Forecast adds the effects and risks to the consequences of an order that leads to the state next.
+	// It is nil in a client.
+	Forecast func(c *Change, next *cluster.State, v *client.Consequences) error
 	// Former reads an earlier revision of the configuration. Only a rollback needs it.
 	Former func(revision uint64) (*config.Document, error)
 	// Resolve looks up the tags of images. It is nil in a client.
@@ -67,6 +70,8 @@ type Change struct {
 	next *cluster.State // computed once, by outcome
 	plan *cluster.Plan
 	base *cluster.Plan // computed once, by baseline
+
+	judged bool // noteOutages has filled in the result
 }
 
 // Prepare checks an order and works out its commands. It changes nothing.
@@ -91,6 +96,9 @@ func Prepare(env Env, o client.Order) (*Change, error) {
 	err := op.build(c)
 	if err == nil && op.guard != nil {
 		err = op.guard(c)
+	}
+	if err == nil && op.refusesOutages {
+		err = c.refuseOutages()
 	}
 	if err == nil && o.Consent != "" {
 		err = c.checkConsent()

@@ -136,7 +136,7 @@ func TestEveryOperation(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			v, _, err := c.Consequences()
+			v, err := c.Consequences()
 			if after, _ := cluster.EncodeState(w.s); err != nil || string(after) != string(before) {
 				t.Fatalf("the dry run has failed (%v), or changed the state", err)
 			}
@@ -380,7 +380,7 @@ func TestAPreviewTellsPendingWorkApart(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	v, _, err := c.Consequences()
+	v, err := c.Consequences()
 	if err != nil || len(v.Moves) < 2 || !slices.Equal(v.PendingFences, []string{"b"}) {
 		t.Fatalf("%+v, %v", v, err)
 	}

@@ -67,33 +67,17 @@ func keepsANode(c *Change) error {
 	if o.Force || !slices.Contains(c.Result.From, o.Node) {
 		return nil
 	}
-	if !o.Promoted && starves(c.env.State, c.database(), o.Node) {
-		return refusal(cluster.RefusedUnsafe, commitsWouldWait+"; if that is intended, add --force", o.Node, r.ID)
-	}
-	cautious, err := c.planWithoutUnfitSpares()
-	if err != nil {
+	if err := c.noteOutages(); err != nil {
 		return err
 	}
-	if c.survivesBan(cautious) {
+	if len(c.Result.WhyDown) > 0 { // refuseOutages has the words for these.
+		return nil
+	}
+	if v := c.env.State.Agreed().ServiceOf(r.ID); v == nil || !slices.Contains(c.Result.Down, v.ID) {
 		return c.guardStop(c.leaving(o.Node), "; to accept the outage, add --force")
 	}
 	why := cmp.Or(c.blameUnfitSpare(), fmt.Sprintf("'ha explain %s' shows why", r.ID))
 	return unchanged(cluster.RefusedUnsafe, "no other node can run %s (%s); if that is intended, add --force", r.ID, why)
-}
-
-// survivesBan reports whether a plan has the banned resource, and the rest of its service, work elsewhere.
-func (c *Change) survivesBan(plan *cluster.Plan) bool {
-	s, o, r := c.env.State, &c.order, c.resource()
-	// The first members of a group find a node even if a later one does not.
-	if v := s.Agreed().ServiceOf(r.ID); v != nil && (!v.Promotable || slices.Contains(s.PromotedOn(r), o.Node)) && slices.Contains(leftDown(s, plan, nil), v.ID) {
-		return false
-	}
-	unfit := c.leftUnfit(plan)
-	some := func(is func(cluster.Placement) bool) bool {
-		return slices.ContainsFunc(plan.Placements, func(p cluster.Placement) bool { return r.Contains(p.Resource) && is(p) })
-	}
-	return some(func(p cluster.Placement) bool { return placed(p, o.Promoted) }) &&
-		!some(func(p cluster.Placement) bool { return unfit.Concern(p.Resource) })
 }
 
 // placed reports whether an instance will run, in the promoted role if that is asked for.

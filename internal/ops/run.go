@@ -7,8 +7,9 @@ import (
 	"linuxha/internal/cluster"
 )
 
-// attempts is how often a request is worked out.
-const attempts = 6
+// attempts is how often a request is worked out. Of the guarded ones that are given together, only
+// one succeeds in each round.
+const attempts = 16
 
 // Run prepares an order and has it committed.
 func Run(look func() (Env, error), o client.Order, commit func(*Change) error) (c *Change, err error) {
@@ -17,7 +18,7 @@ func Run(look func() (Env, error), o client.Order, commit func(*Change) error) (
 			return false, err
 		}
 		err = commit(c)
-		return overtaken(err) && o.Base == 0, err
+		return overtaken(err) && (o.Base == 0 || o.Base == env.State.Revision), err
 	})
 	return c, err
 }

@@ -38,10 +38,27 @@ func stranded(s *cluster.State, node string, down []string) (services []string) 
 	return services
 }
 
-// stoppedOnPurpose returns the services that the configuration lets run nowhere, and those that a
-// mandatory order or colocation stops with such a resource.
+// stoppedOnPurpose returns the services that the configuration lets run nowhere, and those that stop with them.
 func stoppedOnPurpose(s *cluster.State, now time.Time) map[*cluster.Service]bool {
 	ideal, err := planWithoutFaults(s, now)
+	return stoppedWith(s, func(id string) bool { return err == nil && len(plannedOn(ideal, id)) == 0 })
+}
+
+// stoppedOnRequest returns the services that have been stopped, or have lost their ticket, and those that
+// stop with them. Constraints that leave a service no node are no such request: they may be a mistake.
+func stoppedOnRequest(s *cluster.State) map[*cluster.Service]bool {
+	return stoppedWith(s, func(id string) bool {
+		return slices.ContainsFunc(s.Config.TicketRules, func(rule cluster.TicketRule) bool {
+			isHeld := func(t cluster.Ticket) bool { return t.ID == rule.Ticket && t.Granted && !t.Standby }
+			r := s.Config.FindResource(rule.Resource)
+			return r != nil && r.Contains(id) && !slices.ContainsFunc(s.Tickets, isHeld)
+		})
+	})
+}
+
+// stoppedWith returns the services of the primitives that are stopped by their target role or that
+// isIdle selects, and those that a mandatory order or colocation stops with such a primitive.
+func stoppedWith(s *cluster.State, isIdle func(id string) bool) map[*cluster.Service]bool {
 	c := s.Config
 	c.Orders = slices.DeleteFunc(slices.Clone(c.Orders), func(o cluster.Order) bool { return strings.EqualFold(o.Kind, "Optional") || o.Score == "0" })
 	for _, k := range c.Colocations {
@@ -49,10 +66,15 @@ func stoppedOnPurpose(s *cluster.State, now time.Time) map[*cluster.Service]bool
 			c.Orders = append(c.Orders, cluster.Order{First: k.With, Then: k.Resource})
 		}
 	}
+	for _, ip := range c.VirtualIPs() {
+		if ip.Serves != "" {
+			c.Orders = append(c.Orders, cluster.Order{First: ip.Serves, Then: ip.ID})
+		}
+	}
 	dependents, stopped := c.Dependents(), map[*cluster.Service]bool{}
 	for _, v := range s.Agreed().Services() {
 		for _, r := range c.FindResource(v.ID).Primitives() {
-			if !v.Stopped && slices.Contains(v.Parts, r.ID) && (err != nil || len(plannedOn(ideal, r.ID)) > 0) {
+			if !v.Stopped && slices.Contains(v.Parts, r.ID) && !isIdle(r.ID) {
 				continue
 			}
 			for _, id := range append(dependents(r.ID), r.ID) {

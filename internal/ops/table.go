@@ -27,8 +27,9 @@ type operation struct {
 	// guard looks at the outcome of what build has added. It may refuse, or add to the result.
 	guard   func(*Change) error
 	refuses string // what build and guard refuse, for the reference
-	// interrupts is set if the operation may take a service down without a question.
-	interrupts bool
+	// refusesOutages is set unless the operation is a repair, asks for an outage, or stops nothing.
+	// It then takes force, by which the caller accepts one.
+	refusesOutages bool
 	// suppose returns the state that the order leads to. By default its commands are applied.
 	suppose func(*Change) (*cluster.State, error)
 
@@ -45,24 +46,24 @@ func operations() []operation {
 	return []operation{
 		{name: "move", command: "ha resource move", role: operator, needs: list{resource}, takes: list{node, force},
 			summary: "Move a resource to a node, or away from its node; of a clone that runs everywhere, its virtual IPs",
-			build:   move, guard: canMove, refuses: "during its restart; to a node that is unfit, or not ready to serve its clients, or during a drill or rolling reboot, unless `force` is set; for a VRRP address with `vrrp_preempt` or in maintenance, or unless a fit node can take it; off a lost node that cannot be fenced; without `node`, unless it runs on one node; for a database, unless the target is a replica that confirms commits",
+			build:   move, guard: canMove, refusesOutages: true, refuses: "during its restart; if it takes a service down, or to a node that is unfit or not ready to serve its clients, or during a drill or rolling reboot, unless `force` is set; for a VRRP address with `vrrp_preempt` or in maintenance, or unless a fit node can take it; off a lost node that cannot be fenced; without `node`, unless it runs on one node; for a database, unless the target is a replica that confirms commits",
 			audit: func(o *client.Order) string { return moveText(&cluster.Move{Resource: o.Resource, Node: o.Node}) }},
 		{name: "ban", command: "ha resource ban", role: operator, needs: list{resource}, takes: list{node, lasts, promoted, force},
 			summary: "Keep a resource, or its promoted role, off a node",
-			build:   ban, interrupts: true, guard: keepsANode, refuses: "if no other node can run it, or none is ready to serve its clients, or during its restart, a drill or a rolling reboot, unless `force` is set",
+			build:   ban, refusesOutages: true, guard: keepsANode, refuses: "if it takes a service down, or no other node is ready to serve its clients, or during its restart, a drill or a rolling reboot, unless `force` is set",
 			note: says("the ban of RESOURCE from NODE begins")},
 		{name: "clear", command: "ha resource clear", role: operator, needs: list{resource}, takes: list{node}, mayBeGone: node,
 			summary: "End the bans and the move of a resource",
 			build:   clearResource, audit: says("clears the bans and the move of RESOURCE")},
 		{name: "restart", command: "ha resource restart", role: operator, needs: list{resource}, takes: list{lasts},
 			summary: "Stop a resource and its dependents, and start them again", newCommand: &cluster.Command{Restart: &cluster.Restart{}},
-			build: restart, interrupts: true, suppose: supposeRestart, guard: canRestart, refuses: "unless it runs and the cluster can stop it; during its drill or a rolling reboot; if `validate` fails; if failures keep a part from starting, or have left one healthy instance that is stateless or behind a virtual IP; while no other instance there is ready; for a database, if a replica has failed, or none runs"},
+			build: restart, suppose: supposeRestart, guard: canRestart, refuses: "unless it runs and the cluster can stop it; during its drill or a rolling reboot; if `validate` fails; if failures keep a part from starting, or have left one healthy instance that is stateless or behind a virtual IP; while no other instance there is ready; for a database, if a replica has failed, or none runs"},
 		{name: "stop", command: "ha resource stop", role: operator, needs: list{resource},
 			summary: "Stop a resource and keep it stopped",
-			build:   stopResource, interrupts: true, note: says("RESOURCE is to be stopped")},
-		{name: "start", command: "ha resource start", role: operator, needs: list{resource},
+			build:   stopResource, note: says("RESOURCE is to be stopped")},
+		{name: "start", command: "ha resource start", role: operator, needs: list{resource}, takes: list{force},
 			summary: "Let a stopped resource run again, and cancel a restart that is stopping it or waits to",
-			build:   start, guard: wouldStart, note: says("RESOURCE is to be started")},
+			build:   start, guard: wouldStart, refusesOutages: true, refuses: "if it takes another service down, unless `force` is set", note: says("RESOURCE is to be started")},
 		{name: "unmanage", command: "ha resource unmanage", role: operator, needs: list{resource},
 			summary: "Neither start, stop nor recover a resource",
 			build:   setMeta(config.Managed, "false"), note: says("RESOURCE is unmanaged")},
@@ -85,9 +86,9 @@ func operations() []operation {
 			summary: "Let a guest start from the images in its definition", newCommand: &cluster.Command{GuestDisks: &cluster.GuestDisksChange{}},
 			build: forgetDisks, refuses: "while the guest may be running", audit: says("deletes the record of the disks of RESOURCE")},
 
-		{name: "rebuild", command: "ha postgres rebuild", role: admin, needs: list{resource, node},
+		{name: "rebuild", command: "ha postgres rebuild", role: admin, needs: list{resource, node}, takes: list{force},
 			summary: "Replace a replica's data with a new copy of the primary", newCommand: &cluster.Command{Replication: &cluster.ReplicationChange{}},
-			build: changeRecord(replication.Record.RequestRebuild), refuses: "for the primary; unless a primary serves"},
+			build: changeRecord(replication.Record.RequestRebuild), guard: keepsCommits, refuses: "for the primary; unless a primary serves; if commits need the replica and it works, unless `force` is set"},
 		{name: "promote-with-loss", command: "ha postgres promote", role: admin, needs: list{resource, node},
 			summary: "Promote a replica that may lack acknowledged commits", newCommand: &cluster.Command{Replication: &cluster.ReplicationChange{}},
 			build: changeRecord(replication.Record.AcceptLoss), guard: notesLoss, refuses: "if there is a primary, or a replica can be promoted without loss"},
@@ -173,12 +174,12 @@ func operations() []operation {
 			summary: "Require a role for that part again",
 			build:   setOpen(false), guard: isAccepted},
 
-		{name: "apply", command: "ha apply", role: admin, takes: list{draft, configuration, base, note, lasts, allowRemoval},
+		{name: "apply", command: "ha apply", role: admin, takes: list{draft, configuration, base, note, lasts, allowRemoval, force},
 			summary: "Replace the configuration by `draft` or `config`",
-			build:   apply, refuses: "if it is invalid; without `for`, while a change is unconfirmed; without `allow_removal`, if it removes the last fence device or many services"},
-		{name: "rollback", command: "ha config rollback", role: admin, needs: list{revision}, takes: list{base, lasts, allowRemoval},
+			build:   apply, refusesOutages: true, refuses: "if it is invalid; without `force`, if it takes a service down that it does not stop or remove; without `for`, while a change is unconfirmed; without `allow_removal`, if it removes the last fence device or many services"},
+		{name: "rollback", command: "ha config rollback", role: admin, needs: list{revision}, takes: list{base, lasts, allowRemoval, force},
 			summary: "Roll back to an earlier revision of the configuration",
-			build:   rollback, refuses: "like `apply`", note: says("back to revision REVISION")},
+			build:   rollback, refusesOutages: true, refuses: "like `apply`", note: says("back to revision REVISION")},
 		{name: "confirm", command: "ha config confirm", role: admin,
 			summary: "Keep an unconfirmed change",
 			build:   endTrial(cluster.TrialChange{End: true}), note: says("it is confirmed")},

@@ -10,39 +10,18 @@ import (
 	"linuxha/internal/policy/fitness"
 )
 
-// planWithoutUnfitSpares returns the plan of the change if nothing starts on an unfit node. Guards go
-// by it, because the scheduler's own plan uses such a node as the last resort.
-func (c *Change) planWithoutUnfitSpares() (*cluster.Plan, error) {
-	next, plan, err := c.outcome()
-	spares := fitness.In(c.env.State).UnfitSpares()
-	if err != nil || len(spares) == 0 {
-		return plan, err
-	}
-	cfg := next.Config
-	cfg.Locations = slices.Clone(cfg.Locations)
-	for _, x := range spares {
-		cfg.Locations = append(cfg.Locations, cluster.Location{ID: "unfit-spare", Resource: x.Resource, Node: x.Node, Score: "-" + cluster.Infinity})
-	}
-	return c.env.Schedule(next.WithConfig(cfg))
-}
-
 // blameUnfitSpare names an unfit spare that the ban's own plan counts on, or returns "". One of
 // another service is to blame only if the ban would pass with it.
 func (c *Change) blameUnfitSpare() (why string) {
 	s := c.env.State
+	passesWithIt := !c.futureOf(c.next, c.plan).outlook(s.Agreed().ServiceOf(c.order.Resource)).Fails()
 	for _, x := range fitness.In(s).UnfitSpares() {
 		own := s.Agreed().ServiceOf(x.Resource) == s.Agreed().ServiceOf(c.order.Resource)
-		if slices.Contains(plannedOn(c.plan, x.Resource), x.Node) && (own || why == "" && c.survivesBan(c.plan)) {
+		if slices.Contains(plannedOn(c.plan, x.Resource), x.Node) && (own || why == "" && passesWithIt) {
 			why = x.Node + " is unfit: " + x.Text
 		}
 	}
 	return why
-}
-
-// leftUnfit returns the primitives of the order's node for which a plan has only unfit nodes.
-func (c *Change) leftUnfit(plan *cluster.Plan) fitness.Objections {
-	all, _ := c.objections(c.leaving(c.order.Node), plan) // guardStop reports the error
-	return all.On(fitness.UnfitSuccessor)
 }
 
 // targetIsFit refuses to move a running service to an unfit node.

@@ -11,6 +11,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
+	"linuxha/internal/core/event"
 	"linuxha/internal/policy/placement"
 	"linuxha/internal/scheduler"
 )
@@ -44,6 +45,8 @@ type world struct {
 
 	inClient bool
 	unable   []string // services that their next node could not start
+	replicas []event.Replica
+	risks    []client.Trouble // that the forecast finds
 }
 
 func newWorld(t *testing.T, format int, more string) *world {
@@ -98,7 +101,7 @@ func (w *world) attribute(node, name, value string) {
 func (w *world) result(node, id, operation string, rc int) {
 	w.Helper()
 	m, instance, expected := w.s.Member(node), id, 0
-	if id == "db" || id == "pg-server" {
+	if id == "db" || id == "pg-server" || id == "data" {
 		instance = fmt.Sprint(id, ":", m.RaftID-1)
 	}
 	if operation == "monitor" {
@@ -121,7 +124,11 @@ func (w *world) env() (Env, error) {
 	if w.inClient {
 		unable = nil
 	}
-	return Env{State: w.s, Now: w.now, Caller: Caller{Name: "user anna", Role: w.role}, InClient: w.inClient, Unable: unable, Ask: w.ask, Schedule: func(s *cluster.State) (*cluster.Plan, error) {
+	forecast := func(_ *Change, _ *cluster.State, v *client.Consequences) error {
+		v.Risks = w.risks
+		return nil
+	}
+	return Env{Replicas: w.replicas, Forecast: forecast, State: w.s, Now: w.now, Caller: Caller{Name: "user anna", Role: w.role}, InClient: w.inClient, Unable: unable, Ask: w.ask, Schedule: func(s *cluster.State) (*cluster.Plan, error) {
 		status := placement.Status(s, w.now)
 		status.Quorate = true
 		return scheduler.Schedule(placement.Config(s), status, w.now, scheduler.Options{Reasons: true})

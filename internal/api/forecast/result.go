@@ -8,6 +8,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/report"
+	"linuxha/internal/policy/fitness"
 	"linuxha/internal/view/readiness"
 	"linuxha/internal/view/status"
 )
@@ -148,9 +149,25 @@ func (f *Forecaster) Preview(ctx context.Context, next *cluster.State) (*Change,
 	return c, f.work(ctx, AskOld, func(view *status.View, facts readiness.Facts) {
 		c.Before = f.assess(view, facts, false).Services
 		m := readiness.New(withTiebreaker(withVoters(factsAfter(ctx, f.daemon, facts, next), view.State), view.State))
-		c.After = m.Assess(convert(next, status.Of(next, view.Local, facts.Now).ServicesIf(m.Serving)), false).Services
+		c.After = withOutlooks(m, m.Assess(convert(next, status.Of(next, view.Local, facts.Now).ServicesIf(m.Serving)), false).Services)
 		c.Effects = append([]report.Effect{}, m.Pending...)
 	})
+}
+
+// withOutlooks corrects the services whose state does not follow from their nodes. It leaves out those
+// that have yet to choose a primary, because no failure can be forecast for them.
+func withOutlooks(m *readiness.Model, services []report.Service) (corrected []report.Service) {
+	for _, x := range services {
+		o := m.Outlook(x.ID)
+		if o.Stalls() && x.State != report.Unmanaged {
+			x.State, x.Worst = report.Away, nil
+			x.Stuck = &report.Effect{Service: x.ID, Outcome: report.Waits, Why: o.Reason}
+		}
+		if o.Prospect != fitness.Starting {
+			corrected = append(corrected, x)
+		}
+	}
+	return corrected
 }
 
 // Unable lists the services that would be down, stuck, or left on an unfit node in a state.

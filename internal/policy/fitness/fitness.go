@@ -1,7 +1,7 @@
 // Package fitness answers one question for each service and node: could this node serve it? It is
 // a pure function of the replicated state. Placement, forecasts and the guards of operations all
-// read that answer, and MayStop decides every planned stop by it. It never
-// overrides a safety rule, and never fences.
+// read that answer, Outlook derives from it the state of a service after a change or failure, and MayStop
+// decides every planned stop. It never overrides a safety rule, and never fences.
 package fitness
 
 import (

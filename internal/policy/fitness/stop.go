@@ -73,11 +73,6 @@ func (all Objections) On(ground Ground) Objections {
 	return slices.DeleteFunc(slices.Clone(all), func(o Objection) bool { return o.Ground != ground })
 }
 
-// Concern reports whether one of them is about a primitive.
-func (all Objections) Concern(id string) bool {
-	return slices.ContainsFunc(all, func(o Objection) bool { return o.Resource == id })
-}
-
 // add appends an objection, unless its text is empty.
 func (all *Objections) add(ground Ground, id, text string) {
 	if text != "" {

@@ -339,7 +339,7 @@ var databaseTasks = []faults.Task{
 	},
 	{
 		Name: "rebuild", Operations: []string{"rebuild"}, NeedsSpare: true, Outage: faults.OutageWithoutSpare,
-		Do: "ha postgres rebuild db $SPARE --yes",
+		Do: "ha postgres rebuild db $SPARE --yes --force",
 	},
 	{
 		Name: "adopt", Operations: []string{"adopt-database"}, Outage: faults.DownUntilUndo,

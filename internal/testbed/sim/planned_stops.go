@@ -70,6 +70,9 @@ type stopWatches []*stopWatch
 
 // decidedBy notes that a request is under way, until settle is called.
 func (all stopWatches) decidedBy(s *cluster.State) (settle func()) {
+	if all == nil {
+		return func() {}
+	}
 	b := &basis{s.Index, all[0].w.now}
 	for _, x := range all {
 		x.pending = append(x.pending, b)

@@ -53,7 +53,7 @@ func (f *spareFinder) assess(s *service) *risk {
 	if r := f.lackOfSpare(s); r != nil || !isExclusive {
 		return r
 	}
-	if d := cmp.Or(f.drbdRisk(s), f.quorum, f.fencingRisk(s), f.commitRisk(s)); d != nil {
+	if d := cmp.Or(f.drbdRisk(s), f.quorum, f.fencingRisk(s), f.databaseRisk(s)); d != nil {
 		return &risk{diagnosis: *d}
 	}
 	return nil
@@ -214,36 +214,6 @@ func (f *facts) fencingRisk(s *service) *diagnosis {
 		}
 	}
 	return nil
-}
-
-// commitRisk returns why a database would take no commits after the loss of one more copy, or nil.
-func (f *facts) commitRisk(s *service) *diagnosis {
-	d := f.Database(s.Main.ID)
-	if d == nil {
-		return nil
-	}
-	streaming := 0
-	var missing []obstacle
-	for _, c := range d.Copies {
-		switch absence := f.absence(f.Member(c.Node)); {
-		case c.State == client.CopyPrimary:
-		case c.State == client.CopyStreaming:
-			streaming++
-		case absence != nil:
-			missing = append(missing, *absence)
-		default:
-			missing = append(missing, obstacle{node: c.Node, state: "not streaming from the primary", fix: command("ha ready " + s.Name)})
-		}
-	}
-	switch {
-	case d.Protected && streaming > f.State.ReplicationContext(d.Resource).SynchronousMin:
-		return nil
-	case missing != nil:
-		return new(joinObstacles(missing))
-	case d.Protected:
-		return &diagnosis{reason: "synchronous_min needs every replica"}
-	}
-	return &diagnosis{reason: "no replica is known to have every commit", fix: command("ha ready " + s.Name)}
 }
 
 // findLostSpares leaves a cluster with a single usable node to last-node, which covers all services.

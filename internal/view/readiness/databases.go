@@ -1,40 +1,48 @@
 package readiness
 
 import (
+	"cmp"
 	"slices"
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/replication"
 	"linuxha/internal/cluster/report"
 	"linuxha/internal/cluster/settings"
+	"linuxha/internal/policy/fitness"
 )
 
-// loseDatabases applies the replication rules, which the scheduler sees only as today's scores: a
-// database stays down if the surviving copies may lack a commit, or are too few to confirm one.
+// loseDatabases keeps the scheduler, which sees only today's scores, from promoting a replica that may
+// lack a commit of a lost primary.
 func (r *recovery) loseDatabases() {
+	var lost []string
+	for _, l := range r.lost {
+		lost = append(lost, l.node)
+	}
 	for _, id := range r.m.agreed.Replicated() {
-		record := r.m.State.Replicated(id)
-		if !record.IsOpen() || len(r.lost) == 0 {
+		v := r.m.agreed.ServiceOf(id)
+		f := r.fates[v]
+		if f == nil || !f.away || !r.m.State.Replicated(id).IsOpen() {
 			continue
 		}
-		context := r.withoutLostReplicas(id)
-		v, primary := r.m.agreed.ServiceOf(id), record.Primary.Node
-		left := slices.DeleteFunc(without(context.Nodes, context.NeverPrimary...), func(node string) bool {
-			return context.Presence[node] != replication.Up || !slices.Contains(r.survivors, node)
-		})
-		var why string
-		if verdict := record.Forecast(primary, context); !slices.Contains(r.survivors, primary) && !verdict.Safe() {
-			why = "no replica could be promoted without a possible loss: " + verdict.String()
-			for _, node := range r.survivors {
-				r.config.Locations = append(r.config.Locations, cluster.Location{
-					ID: "a possible loss of commits", Resource: v.ID, Node: node, Role: settings.RolePromoted.String(), Score: "-" + cluster.Infinity,
-				})
-			}
-		} else if len(left) > 0 && len(left) <= context.SynchronousMin {
-			why = "commits would wait, because fewer replicas are left than synchronous_min"
+		o := r.m.fitness.Outlook(v, layoutOf(r.m.up).Without(lost...))
+		if o.Prospect != fitness.Down || o.Reason == "" {
+			continue
 		}
-		if f := r.fates[v]; why != "" && f != nil && f.waits == "" {
-			f.waits = why
+		f.waits = cmp.Or(f.waits, o.Reason)
+		for _, node := range r.survivors {
+			r.config.Locations = append(r.config.Locations, cluster.Location{
+				ID: "a possible loss of commits", Resource: v.ID, Node: node, Role: settings.RolePromoted.String(), Score: "-" + cluster.Infinity,
+			})
+		}
+	}
+}
+
+// stallDatabases marks the databases whose commits wait at the end of the recovery.
+func (r *recovery) stallDatabases() {
+	for _, id := range r.m.agreed.Replicated() {
+		v := r.m.agreed.ServiceOf(id)
+		if f, o := r.fates[v], r.m.fitness.Outlook(v, layoutOf(r.up)); f != nil && o.Stalls() {
+			f.waits = cmp.Or(f.waits, o.Reason)
 		}
 	}
 }

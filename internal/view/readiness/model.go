@@ -160,6 +160,13 @@ func presenceIn(up map[Place]cluster.Presence) func(*cluster.Member, string) clu
 	return func(n *cluster.Member, part string) cluster.Presence { return up[Place{part, n.Name}] }
 }
 
+func layoutOf(up map[Place]cluster.Presence) fitness.Layout { return fitness.NewLayout(presenceIn(up)) }
+
+// Outlook returns the state of a service once the cluster has done what it is doing.
+func (m *Model) Outlook(id string) fitness.Outlook {
+	return m.fitness.Outlook(m.agreed.ServiceOf(id), layoutOf(m.up))
+}
+
 // without returns the names that are not among others.
 func without(names []string, others ...string) []string {
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return slices.Contains(others, name) })

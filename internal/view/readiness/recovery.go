@@ -119,6 +119,7 @@ func (m *Model) recover(d *damage) *recovery {
 			break
 		}
 	}
+	r.stallDatabases()
 	return r
 }
 

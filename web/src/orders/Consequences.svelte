@@ -18,6 +18,8 @@
     return moves.sort((a, b) => (b.what === 'stop') - (a.what === 'stop'));
   });
 
+  const reasons = $derived(Object.entries(plan.result?.why_down ?? {}));
+
   const where = (move) =>
     move.what === 'move' ? `from ${list(move.from)} to ${move.to}` : `on ${move.to ?? list(move.from)}`;
 </script>
@@ -49,7 +51,8 @@
   <h3>Effects and expected downtime</h3>
   {#if plan.fences}<p class="note bad">This fences {list(plan.fences)}.</p>{/if}
   {#if plan.result?.interrupts}<p class="note bad">This takes {list(plan.result.interrupts)} down.</p>{/if}
-  {#if plan.result?.down}<p class="note bad">No node would run {list(plan.result.down)}.</p>{/if}
+  {#each reasons as [service, why]}<p class="note bad">{service} would be down: {why}.</p>{/each}
+  {#if plan.result?.down && !reasons.length}<p class="note bad">No node would run {list(plan.result.down)}.</p>{/if}
   {#if plan.result?.gap}<p class="note bad">{plan.result.gap}, so the standby causes an outage.</p>{/if}
   {#if plan.result?.problem}<p class="note warn">{plan.result.problem}</p>{/if}
   <Effects effects={plan.effects} none={plan.moves ? '' : 'Nothing starts, stops or moves.'} />
@@ -69,6 +72,8 @@
     <Effects effects={plan.afterwards} none="It stays on its new node." />
   {:else if plan.risks}
     <Some items={plan.risks} first={3} children={warnings} />
+  {:else if plan.result?.interrupts}
+    <p><Mark is="ok" /> No new risks for the other services.</p>
   {:else}
     <p><Mark is="ok" /> No new risks.</p>
   {/if}

@@ -1,6 +1,6 @@
 <!-- Shows what an order would do, and gives it if that is still so. -->
 <script>
-  import { MINUTE, span } from '../lib/format.js';
+  import { MINUTE, list, span } from '../lib/format.js';
   import { Refusal } from '../lib/http.ts';
   import { lasting } from '../lib/words.js';
   import Command from '../parts/Command.svelte';
@@ -19,13 +19,17 @@
   let sworn = $state(false);
   let busy = $state(false);
 
-  const oath = $derived(plan?.removes ? `I mean to remove ${plan.removes.join(' and ')}` : kind.oath);
+  const outages = $derived(kind.forcible && plan?.result?.down);
+  const intents = $derived(
+    [plan?.removes && `remove ${plan.removes.join(' and ')}`, outages && `take ${list(outages)} down`].filter(Boolean),
+  );
+  const oath = $derived(intents.length ? `I mean to ${intents.join(', and to ')}` : kind.oath);
   const command = $derived(`ha ${kind.command.trim()}${lasts ? ` ${kind.deadline.flag} ${lasts / MINUTE}m` : ''}`);
 
   async function look(why = '') {
     [trouble, plan, sworn, busy] = [why, undefined, false, true];
     try {
-      plan = await preview(order);
+      plan = await preview({ ...order, force: kind.forcible });
     } catch (error) {
       trouble = error instanceof Refusal ? error.message : 'The node does not respond. Nothing was done.';
       if (onmistakes && error.mistakes?.length) {
@@ -39,7 +43,7 @@
   async function submit() {
     [trouble, busy] = ['', true];
     try {
-      await give({ ...order, for: lasts, allow_removal: sworn }, plan.consent);
+      await give({ ...order, for: lasts, allow_removal: sworn, force: !!outages }, plan.consent);
       desk.given = kind.title;
       ongiven?.();
       dialog?.close();
@@ -91,7 +95,7 @@
       {#if plan && allowed(order)}
         <button
           class="primary"
-          class:danger={kind.danger || plan.fences || plan.effects.some(lasting)}
+          class:danger={kind.danger || plan.fences || plan.result?.down || plan.effects.some(lasting)}
           disabled={busy || (oath && !sworn)}
           onclick={submit}
         >

@@ -18,6 +18,7 @@ const trial = {
   times: [2 * MINUTE, 5 * MINUTE, 30 * MINUTE],
 };
 
+/** A `forcible` order is previewed with its outages, which the user then has to accept. */
 export function describe(order) {
   const { resource = '', node = '', ticket, revision } = order;
   const whom = resource || node || 'the cluster';
@@ -31,7 +32,7 @@ export function describe(order) {
     ban: {
       title: `Ban ${resource} from ${node}`,
       command: `resource ban ${resource} ${node}`,
-      means: 'It is refused if no other node can run the resource.',
+      means: 'It is refused if it would take a service down.',
       deadline: hold,
     },
     clear: {
@@ -39,7 +40,7 @@ export function describe(order) {
       command: `resource clear ${resource} ${node}`,
       means: `This ends its ${node ? `ban from, or move to, ${node}` : 'bans and its move'}.`,
     },
-    start: { title: `Start ${resource}`, command: `resource start ${resource}` },
+    start: { title: `Start ${resource}`, command: `resource start ${resource}`, forcible: true },
     stop: {
       title: `Stop ${resource}`,
       command: `resource stop ${resource}`,
@@ -151,11 +152,12 @@ export function describe(order) {
       admin: true,
     },
     'ticket-activate': { title: `Activate ${ticket}`, command: `ticket activate ${ticket}`, admin: true },
-    apply: { title: 'Apply the change', command: 'config edit', admin: true, deadline: trial },
+    apply: { title: 'Apply the change', command: 'config edit', admin: true, forcible: true, deadline: trial },
     rollback: {
       title: `Roll back to revision ${revision}`,
       command: `config rollback ${revision}`,
       admin: true,
+      forcible: true,
       deadline: trial,
     },
     confirm: { title: 'Confirm the change', command: 'config confirm', admin: true },
