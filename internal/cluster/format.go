@@ -120,4 +120,6 @@ const (
 	FormatTimerRuns = 20 // nodes report the last runs of systemd timers, and a boot keeps those reports
 
 	FormatContainerData = 20 // all nodes take the writable paths of an exclusive container for its data
+
+	FormatLastGuard = 20 // each guarded entry rejects the guards that were decided before it
 )

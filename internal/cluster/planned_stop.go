@@ -29,7 +29,7 @@ type RolloutStep struct {
 }
 
 func (a *applier) guard(g *Guard) *Rejection {
-	newest := a.s.Revision
+	newest := max(a.s.Revision, a.s.LastGuard)
 	if x := a.s.Reboot; x.Active() {
 		newest = max(newest, x.Serial)
 	}
@@ -43,6 +43,10 @@ func (a *applier) guard(g *Guard) *Rejection {
 	}
 	if newest > g.Index {
 		return reject(RefusedConflict, "another change has begun meanwhile: repeat the command")
+	}
+	// A move or a rebuild leaves no other index in the state.
+	if a.s.FormatInUse() >= FormatLastGuard {
+		a.s.LastGuard = a.s.Index
 	}
 	return nil
 }

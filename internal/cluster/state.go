@@ -35,6 +35,9 @@ type State struct {
 	Rollouts []Rollout     `json:"rollouts,omitempty"` // format 16
 	Reboot   *Reboot       `json:"reboot,omitempty"`   // format 17
 
+	// LastGuard is the Index of the newest entry with a Guard (format 20).
+	LastGuard uint64 `json:"last_guard,omitempty"`
+
 	Reclassified *Reclassified `json:"reclassified,omitempty"` // format 16
 
 	Databases []Database `json:"databases,omitempty"` // of the replicated resources (format 16)

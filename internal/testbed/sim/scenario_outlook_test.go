@@ -33,3 +33,21 @@ func TestTwoSafeStandbysLeaveTheDatabaseItsReplica(t *testing.T) {
 		})
 	}
 }
+
+// Each request is safe by the state that its node has, and a rebuild changes no revision.
+func TestARebuildExcludesASimultaneousRequest(t *testing.T) {
+	for _, other := range []client.Order{{Do: "rebuild", Resource: databaseName}, {Do: "standby", IfSafe: true}} {
+		play(t, needsOneReplica(), func(s *stage) {
+			_, second, third := s.dbHosts()
+			leader := s.host(s.leader())
+			other.Node = s.host(third).name
+			leader.order(client.Order{Do: "rebuild", Resource: databaseName, Node: s.host(second).name})
+			leader.order(other)
+			s.keepsCommitting()
+			if n := s.stats["committed: rebuild"] + s.stats["committed: standby"]; n != 1 {
+				t.Errorf("%v: %d requests were committed beside a %s, want 1", s, n, other.Do)
+			}
+			leader.endOverride()
+		})
+	}
+}
