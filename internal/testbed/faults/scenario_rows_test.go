@@ -166,7 +166,7 @@ var readmeScenarios = []faults.Scenario{
 		repairs("$OTHER", "ha postgres promote db $OTHER --accept-loss --yes"),
 		repairs("$OTHER", "ha config set --yes postgres.db.synchronous_min=0"),
 		boot("$PRIMARY $REPLICA"),
-		repairs("", "ha config set --yes postgres.db.synchronous_min=1"),
+		repairs("", "ha config set --yes postgres.db.synchronous_min=1 --force"), // The replicas have yet to catch up.
 	}},
 	{Name: "loss-of-read-address", Actions: []faults.Action{
 		routine("", "ha config set --yes postgres.db.read_address=10.77.1.102/24; ha wait"),
