@@ -299,7 +299,7 @@ func newVerifyVolume() *cobra.Command {
 	c := newVolumeCommand(&cobra.Command{
 		Use:   "verify VOLUME",
 		Short: "Compare the two copies of a volume while it serves",
-		Long: `Compare all blocks of the two copies, and exit with 3 if they differ. That is a problem until they are equal again.
+		Long: `Compare all blocks of the two copies, and exit with 3 if they differ. That is a problem until a --repair.
 DRBD cannot tell which copy is right, so both nodes save both versions. --repair, or any later resync, overwrites
 the differing blocks with those of the node that is then the primary.`,
 		Example: `  ha volume verify db-data

@@ -107,8 +107,11 @@ func (in *instance) forgetDifferences() {
 	_ = removeIfExists(in.file(differentSuffix)) // The next look tries again.
 }
 
+// savingTime is the part of recheckTime that remains for saving and reporting the blocks.
+const savingTime = 30 * time.Second
+
 // recheck returns the number of bytes that differ, saves those blocks, and has the cluster report them.
-// If it cannot read them, the previous result stays.
+// A marked block that it cannot read again counts as different.
 func (in *instance) recheck(ctx context.Context) (int64, error) {
 	in.rechecks.mu.Lock()
 	defer in.rechecks.mu.Unlock()
@@ -122,14 +125,16 @@ func (in *instance) recheck(ctx context.Context) (int64, error) {
 		return 0, fmt.Errorf("the mirror of %s has changed; repeat the comparison when both copies are current", in.id)
 	}
 	record := in.view().Record
-	blocks, different, err := in.findDifferences(ctx, record, status.outOfSync<<10)
+	reading, endReading := context.WithTimeout(ctx, recheckTime-savingTime)
+	defer endReading()
+	blocks, different, err := in.findDifferences(reading, record, status.outOfSync<<10)
 	in.rechecks.marked, in.rechecks.at = status.outOfSync, time.Now()
-	in.rechecks.isHarmless = err == nil && different == 0
+	in.rechecks.isHarmless = different == 0
 	if err != nil {
-		return 0, fmt.Errorf("DRBD has marked %d KiB of %s as different, which cannot be read again: %w", status.outOfSync, in.id, err)
+		err = fmt.Errorf("DRBD has marked %d KiB of %s as different, which cannot all be read again: %w", status.outOfSync, in.id, err)
 	}
-	if err = in.saveOnBothNodes(ctx, record, blocks); err != nil {
-		err = fmt.Errorf("the copies of %s differ in %d KiB, and saving both versions has failed: %w", in.id, different>>10, err)
+	if unsaved := in.saveOnBothNodes(ctx, record, blocks); unsaved != nil {
+		err = errors.Join(err, fmt.Errorf("the copies of %s differ in %d KiB, and saving both versions has failed: %w", in.id, different>>10, unsaved))
 	}
 	if different > in.different() {
 		in.announceDifferences(ctx, different, len(blocks), err)
@@ -138,23 +143,24 @@ func (in *instance) recheck(ctx context.Context) (int64, error) {
 }
 
 // findDifferences returns the first blocks that still differ, and how many of the marked bytes may do so.
+// After an error, it returns what it knows so far.
 func (in *instance) findDifferences(ctx context.Context, record volume.Record, marked int64) (blocks []comparedBlock, different int64, err error) {
 	if marked == 0 {
 		return nil, 0, nil
 	}
 	numbers, err := in.markedBlocks(ctx, record.Minor, int(min(marked/blockSize, maxRechecked)))
 	if err != nil {
-		return nil, 0, err
+		return nil, marked, err
 	}
 	different = marked
 	for batch := range slices.Chunk(numbers, maxSaved) {
 		first, err := in.compareBlocks(ctx, record, batch)
 		if err != nil {
-			return nil, 0, err
+			return blocks, different, err
 		}
 		second, err := in.compareBlocks(ctx, record, batch)
 		if err != nil {
-			return nil, 0, err
+			return blocks, different, err
 		}
 		lasting := lastingDifferences(first, second)
 		different -= int64(len(batch)-len(lasting)) * blockSize

@@ -46,11 +46,15 @@ func (in *instance) verify(ctx context.Context, r client.VolumeRequest) (*client
 		return nil, fmt.Errorf("the comparison was interrupted by a change of %s; repeat it when both copies are current", in.id)
 	}
 	answer := &client.VolumeAnswer{}
-	if answer.Different, err = in.recheck(ctx); err != nil {
+	// The event of a difference also reports a failure to read or save it, which must not withhold the repair.
+	if answer.Different, err = in.recheck(ctx); err != nil && answer.Different == 0 {
 		return nil, err
 	}
-	if !r.Repair || answer.Different == 0 {
+	if !r.Repair {
 		return answer, nil
+	}
+	if answer.Different == 0 { // A resync has made the copies equal.
+		return answer, in.settleOnBothNodes(ctx, record)
 	}
 	// DRBD copies the marked blocks at its next connection. The driver treats this like any lost one.
 	repair := func() error {

@@ -108,9 +108,10 @@ var volumeRepairs = []volumeCase{
 		v.on(primary, write)
 		v.on(spare, "ha volume verify data")
 		v.eventually(spare, "ha status | grep 'the copies of data have differed'")
-		v.on(primary, "rm -r /var/lib/ha-saved-blocks/data")
 		v.on(spare, "rm -r /var/lib/ha-saved-blocks/data")
+		v.on(spare, "ha volume verify data --repair --yes") // It finds the copies equal.
 		v.eventually(spare, "! ha status | grep 'the copies of data .*differ'")
+		v.on(primary, "rm -r /var/lib/ha-saved-blocks/data")
 	}},
 	{"stop waiting for a disk that hangs", func(v volumeLab, primary, spare string) {
 		speedUp := v.slowDownResync()
