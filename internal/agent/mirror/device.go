@@ -192,8 +192,10 @@ func (d *drbd) status(ctx context.Context) (kernelStatus, error) {
 	s.HandlerWaits = d.calls.any()
 	// A rebuild gives the peer's copy a new ID, and so ends the split brain.
 	s.SplitBrain = peer.ID != "" && d.read(divergedSuffix) == peer.ID
-	s.wantedEnds, _ = d.ends(record) // The next connection reports the error.
-	s.Misaddressed = s.Connection == volume.Waiting && d.hasFormerAddresses(ctx, s.wantedEnds)
+	ends, _ := d.ends(record) // The next connection reports the error.
+	if s.Connection == volume.Waiting {
+		s.wantedEnds, s.Misaddressed = d.compareAddresses(ctx, ends)
+	}
 	if s.hasDisk() {
 		if s.CopyID, _ = d.attached(); s.CopyID == "" {
 			s.CopyID, err = d.recallAttached(ctx, record)
@@ -202,13 +204,17 @@ func (d *drbd) status(ctx context.Context) (kernelStatus, error) {
 	return s, err
 }
 
-// hasFormerAddresses reports whether the link has changed since DRBD began to connect. In doubt it is false.
-func (d *drbd) hasFormerAddresses(ctx context.Context, ends linkEnds) bool {
+// compareAddresses reports whether the link has changed since DRBD began to connect. In doubt it returns
+// no ends as compared, so that the driver looks again.
+func (d *drbd) compareAddresses(ctx context.Context, ends linkEnds) (compared linkEnds, hasChanged bool) {
 	if !ends.peer.IsValid() {
-		return false
+		return ends, false
 	}
 	setup, err := d.kernelSetup(ctx)
-	return err == nil && setup.own != "" && !setup.connects(ends)
+	if err != nil {
+		return linkEnds{}, false
+	}
+	return ends, setup.own != "" && !setup.connects(ends)
 }
 
 // recallAttached reads the ID from the attached disk, after the run directory was emptied.

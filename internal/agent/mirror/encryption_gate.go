@@ -26,7 +26,9 @@ func (g *clearGate) block(path esp.Path) {
 	if g.loaded != nil && g.path == path {
 		return
 	}
-	g.release()
+	if g.loaded != nil { // The fault of an earlier attempt stays until this one has ended.
+		g.release()
+	}
 	restored := func(err error) { g.log.Warn("another program has changed the gate of a volume", "error", err) }
 	loaded, err := gate.BlockClear(gate.Replication{Own: path.Own, Peer: path.Peer, Port: path.Port}, g.noteFault, restored)
 	if err != nil {
