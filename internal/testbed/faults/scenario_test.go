@@ -15,10 +15,10 @@ import (
 var scenarioSample = []string{"site-fails-on-survivor", "second-site-fails"}
 
 func runScenario(t *testing.T, scenario faults.Scenario, service func(*testing.T) faults.Service) {
+	if !tier.IsRelease() && !slices.Contains(scenarioSample, scenario.Name) {
+		return
+	}
 	t.Run(scenario.Name, func(t *testing.T) {
-		if !slices.Contains(scenarioSample, scenario.Name) {
-			tier.Release(t)
-		}
 		t.Parallel()
 		faults.RunScenario(t, service(t), faults.VRRP, scenario)
 	})
