@@ -130,7 +130,7 @@ func (c *Change) noteOutages() error {
 			return err
 		}
 	}
-	requested := stoppedOnRequest(after.State)
+	requested := stoppedOnRequest(after.State, c.env.Now)
 	for _, v := range harmed {
 		if o := after.outlook(v); o.Worsens(before.outlook(v)) && !requested[after.service(v)] {
 			c.noteOutage(v, o, planned)

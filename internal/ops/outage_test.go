@@ -225,3 +225,13 @@ func TestAFrozenVolumeStays(t *testing.T) {
 	w.refused(move, cluster.RefusedConflict, "web cannot move: writes to data are frozen")
 	w.refused(safeStandbyOf("a"), cluster.RefusedUnsafe, mirror+" would be down: writes to data are frozen")
 }
+
+func TestAnApplyThatStopsAllResourcesNeedsNoForce(t *testing.T) {
+	w := newWorld(t, cluster.Format, "")
+	stop := w.applying("")
+	stop.Config.Options = append(stop.Config.Options, cluster.AttrSet{ID: "stop", Pairs: []cluster.NVPair{{Name: "stop-all-resources", Value: "true"}}})
+	w.give(stop)
+	if !w.s.Config.At(w.now).Cluster().StopAll {
+		t.Error("the option is not in force")
+	}
+}

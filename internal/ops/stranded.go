@@ -46,9 +46,10 @@ func stoppedOnPurpose(s *cluster.State, now time.Time) map[*cluster.Service]bool
 
 // stoppedOnRequest returns the services that have been stopped, or have lost their ticket, and those that
 // stop with them. Constraints that leave a service no node are no such request: they may be a mistake.
-func stoppedOnRequest(s *cluster.State) map[*cluster.Service]bool {
+func stoppedOnRequest(s *cluster.State, now time.Time) map[*cluster.Service]bool {
+	stopsAll := s.Config.At(now).Cluster().StopAll
 	return stoppedWith(s, func(id string) bool {
-		return slices.ContainsFunc(s.Config.TicketRules, func(rule cluster.TicketRule) bool {
+		return stopsAll || slices.ContainsFunc(s.Config.TicketRules, func(rule cluster.TicketRule) bool {
 			isHeld := func(t cluster.Ticket) bool { return t.ID == rule.Ticket && t.Granted && !t.Standby }
 			r := s.Config.FindResource(rule.Resource)
 			return r != nil && r.Contains(id) && !slices.ContainsFunc(s.Tickets, isHeld)
