@@ -161,7 +161,11 @@ func (t *tracker) locate(v *Service, ended bool) {
 
 func (t *tracker) edit(v *Service) *ServiceFacts {
 	delete(t.places, v) // Presence reads the facts
-	return t.editService(v.ID)
+	f := t.editService(v.ID)
+	if t.s.FormatInUse() >= FormatWrongClocks && IsFromWrongClock(f.Since, t.time) {
+		f.Since = t.time
+	}
+	return f
 }
 
 func (t *tracker) memberChanged(was, m *Member) {

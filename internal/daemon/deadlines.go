@@ -7,6 +7,7 @@ import (
 	"linuxha/internal/core/event"
 	"linuxha/internal/host/cadence"
 	"linuxha/internal/ops"
+	"linuxha/internal/view/health"
 )
 
 // deadlinePause is how often the leader looks at the deadlines. They are times on the wall
@@ -17,15 +18,41 @@ const deadlinePause = time.Second
 func (l *life) keepDeadlines() {
 	ctx, cancel := l.context()
 	defer cancel()
+	var clock clockWatch
+	began := time.Now()
 	for {
 		select {
 		case <-l.ended:
 			return
 		case <-cadence.Next(deadlinePause):
 		}
+		_, local := l.d.State()
+		now := time.Now()
+		if clock.isInDoubt(now.Round(0), now.Sub(began), local.Apart) {
+			continue
+		}
 		for n := 0; n < deadlinesAtOnce && l.meetDeadline(ctx); n++ {
 		}
 	}
+}
+
+// clockReportTime is how long the other nodes may need to report that they disagree with the leader's clock.
+const clockReportTime = 10 * time.Second
+
+// clockWatch notices when this node's clock is set, or differs from that of the leader whom it may succeed.
+type clockWatch struct {
+	origin       time.Time     // the wall clock's reading at the monotonic clock's zero
+	doubtedUntil time.Duration // on the monotonic clock
+}
+
+func (w *clockWatch) isInDoubt(wall time.Time, monotonic, apart time.Duration) bool {
+	origin := wall.Add(-monotonic)
+	wasSet := !w.origin.IsZero() && origin.Sub(w.origin).Abs() > health.MostClockOffset
+	w.origin = origin
+	if wasSet || apart.Abs() > health.MostClockOffset {
+		w.doubtedUntil = monotonic + clockReportTime
+	}
+	return monotonic < w.doubtedUntil
 }
 
 // deadlinesAtOnce bounds the log entries of one round.

@@ -6,6 +6,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/config"
+	"linuxha/internal/view/health"
 )
 
 // Due returns the commands for one deadline that has passed or one planned stop, or nil. A trial goes
@@ -18,7 +19,7 @@ func Due(s *cluster.State, now time.Time) []cluster.Command {
 		return []cluster.Command{{Config: change}}
 	}
 	for _, d := range s.Deadlines {
-		if !now.Before(d.Until) && s.Config.Has(d.Hold) {
+		if !now.Before(d.Until) && s.Config.Has(d.Hold) && !health.LeaderClockIsOff(s) {
 			change.Config, change.Deadline = *config.Editable(&s.Config), &cluster.DeadlineChange{Hold: d.Hold}
 			change.Note = d.Hold.String() + " has expired"
 			config.SetHold(&change.Config, d.Hold, false)

@@ -22,7 +22,11 @@ func (c *recorder) update(v *cluster.Service, outage *cluster.Span) {
 // instanceEnded is update after an instance on a node has ended, as and when gone says.
 func (c *recorder) instanceEnded(v *cluster.Service, node string, gone *cluster.Span) {
 	c.update(v, gone)
-	if r := c.Service(v); r != nil && gone != nil && (record{r}).ended(len(r.Spans)-1, node, gone.From) {
+	r := c.Service(v)
+	if r == nil || gone == nil || cluster.IsFromLostClock(gone.From, r.Since) {
+		return
+	}
+	if (record{r}).ended(len(r.Spans)-1, node, gone.From) {
 		c.editService(v.ID).retract(len(r.Spans)-1, node, c.unlessStopped(v, *gone))
 	}
 }

@@ -189,9 +189,28 @@ func findFullDisk(h *Host) []problem {
 	})
 }
 
+// MostClockOffset is how much the clocks of two nodes may differ.
+const MostClockOffset = 5 * time.Second
+
+// LeaderClockIsOff reports whether most of the online nodes disagree with the leader's clock.
+func LeaderClockIsOff(s *cluster.State) bool {
+	online, disagreeing := 0, 0
+	for i := range s.Members {
+		m := &s.Members[i]
+		if m.State != cluster.NodeOnline {
+			continue
+		}
+		online++
+		if s.Facts.Node(m.Name).Problem(clocksApart).Code != "" {
+			disagreeing++
+		}
+	}
+	return cluster.IsMajority(disagreeing, online)
+}
+
 func findClockOffset(h *Host) []problem {
 	apart := h.Local.Apart.Abs()
-	return when(apart > 5*time.Second, problem{
+	return when(apart > MostClockOffset, problem{
 		text: fmt.Sprintf("the clocks of %s and %s are %s apart", h.Node, h.Local.Leader, apart.Round(time.Second)),
 		hint: "synchronize all hosts with one time source (chrony, systemd-timesyncd); until then, events have wrong times, and join tokens and date rules expire early or late",
 	})

@@ -34,6 +34,8 @@ const (
 	noHolder          = "no-holder"
 	maintenance       = "maintenance"
 	instanceFails     = "resource"
+	clocksApart       = "clocks-apart"
+	gatewayDown       = "gateway-down"
 	singleFailure     = "at-risk"
 	failedFencing     = "fencing-failed"
 	nodeLost          = "node-lost"
@@ -319,7 +321,7 @@ var table = []kind{
 		meaning: "A node has lost the default route on the interface of a virtual IP. No other node is known to have one, and nothing moves.", action: "Restore the route. If it is not needed, set the parameter `gateway` to `none`."},
 	{code: "link-silent", severity: critical, flags: shared | stableText | unready, onHost: findSilentHolders,
 		meaning: "A VRRP backup no longer gets an ARP or NDP answer from the holder, on an [interface without advertisements](vrrp.md#gateways). Nothing moves.", action: "Check that link on both nodes. If the holder's is dead, put it in standby."},
-	{code: "gateway-down", severity: warning, flags: shared | stableText, onHost: findSilentGateways,
+	{code: gatewayDown, severity: warning, flags: shared | stableText, onHost: findSilentGateways,
 		meaning: "The gateway of a virtual IP has stopped answering a node; or it has never answered one that lacks quorum, or a holder that [alone can have it](vrrp.md#gateways). No other node is known to reach it.", action: "Check that router."},
 	{code: "node-avoided", severity: warning, find: findAvoidedNodes,
 		meaning: "A node [gets no services](../concepts/fencing.md#avoided-nodes) while another can run them.", action: "Fix its disk, or the cause of its fencings."},
@@ -416,8 +418,8 @@ var table = []kind{
 	// The daemon's host.
 	{code: "disk-full", severity: critical, flags: shared, onHost: findFullDisk,
 		meaning: "The disk of `/var/lib/ha` is almost full.", action: "Free space before a write fails."},
-	{code: "clocks-apart", severity: critical, flags: shared, onHost: findClockOffset,
-		meaning: "Clocks differ by more than 5 s.", action: "Synchronise them."},
+	{code: clocksApart, severity: critical, flags: shared, onHost: findClockOffset,
+		meaning: "Clocks differ by more than 5 s. While most nodes report it, no standby, maintenance or ban expires.", action: "Synchronise them."},
 	{code: "cannot-join", severity: critical, flags: shared, onHost: findRefusedNode,
 		meaning: "A host keeps asking to join and is refused.", action: rejoin},
 	{code: "former-cluster", severity: warning, flags: shared, onHost: findStrangers,
