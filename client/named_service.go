@@ -12,7 +12,7 @@ type NamedService struct {
 
 	// Summary is a sentence with the state and its reason.
 	Summary string `json:"summary"`
-	// Reason says why it is at risk or down, or what of a stopped one still runs. Remedy is what an administrator can do about that.
+	// Reason says why it is at risk, down or unknown, or what of a stopped one still runs. Remedy is what an administrator can do about that.
 	Reason string `json:"reason,omitempty"`
 	Remedy string `json:"remedy,omitempty"`
 	Fix    *Mend  `json:"fix,omitempty"` // the command of Remedy, if there is a single one
@@ -36,4 +36,6 @@ const (
 	StateAtRisk  ClientState = "at-risk"
 	StateDown    ClientState = "down"
 	StateStopped ClientState = "stopped" // on request
+	// StateUnknown is a service that no node is known to serve, but that one may. It never counts as up.
+	StateUnknown ClientState = "unknown"
 )

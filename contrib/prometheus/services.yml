@@ -10,7 +10,7 @@ groups:
           or (ha_service_state == 1 unless on (job) ha_quorate == 1)
       - record: job_name:ha_service_down:bool
         expr: |
-          max by (job, name) (instance:ha_service_state:trusted{state="down"})
+          max by (job, name) (instance:ha_service_state:trusted{state=~"down|unknown"})
           unless on (job, name) instance:ha_service_state:trusted{state=~"up|at-risk"}
           or max by (job, name) (ha_service_needs_action == 1 and on (job, instance, name) instance:ha_service_state:trusted{state="at-risk"})
       - record: job_name_state:ha_service_down:bool

@@ -15,6 +15,7 @@ tests:
       - {series: 'ha_service_state{job="c",instance="a",name="web",state="up"}', values: 1+0x9}
       - {series: 'ha_service_state{job="c",instance="a",name="old",state="stopped"}', values: 1+0x9}
       - {series: 'ha_service_state{job="c",instance="a",name="mail",state="down"}', values: 1+0x9}
+      - {series: 'ha_service_state{job="c",instance="a",name="files",state="unknown"}', values: 1+0x9}
       - {series: 'ha_service_state{job="c",instance="a",name="sites",state="at-risk"}', values: 1+0x9}
       - {series: 'ha_service_needs_action{job="c",instance="a",name="sites"}', values: 1+0x9}
     promql_expr_test:
@@ -22,6 +23,7 @@ tests:
         eval_time: 5m
         exp_samples:
           - {labels: '{alertname="HAServiceAtRisk",name="db"}', value: 1}
+          - {labels: '{alertname="HAServiceOutage",name="files"}', value: 1}
           - {labels: '{alertname="HAServiceOutage",name="mail"}', value: 1}
           - {labels: '{alertname="HAServiceOutage",name="sites"}', value: 1}
   - name: without any quorum, a service is down unless some node serves it

@@ -21,7 +21,8 @@ func printHeadline(out io.Writer, st style, s *client.Status) {
 	if hasState(s, client.StateAtRisk) || hasState(s, client.StateStopped) || health.Critical(s.Problems) {
 		paint = st.warn
 	}
-	if hasState(s, client.StateDown) || slices.ContainsFunc(s.NamedServices, func(x client.NamedService) bool { return x.NeedsAction }) {
+	failsClients := func(x client.NamedService) bool { return health.MayBeDown(x.State) || x.NeedsAction }
+	if slices.ContainsFunc(s.NamedServices, failsClients) {
 		paint = st.bad
 	}
 	fmt.Fprintln(out, paint(s.Headline))
@@ -67,7 +68,7 @@ func shownWarnings(s *client.Status) []client.Warning {
 	isDown := map[string]bool{}
 	for _, x := range s.NamedServices {
 		for _, id := range x.Resources {
-			isDown[id] = x.State == client.StateDown
+			isDown[id] = health.MayBeDown(x.State)
 		}
 	}
 	return slices.DeleteFunc(slices.Clone(s.Warnings), func(w client.Warning) bool { return w.Code == health.NotRunning && isDown[w.Service] })
@@ -129,7 +130,7 @@ func serviceState(st style, x client.NamedService) string {
 	switch x.State {
 	case client.StateUp:
 		return st.good(word)
-	case client.StateDown:
+	case client.StateDown, client.StateUnknown:
 		return st.bad(word)
 	}
 	return st.warn(word)

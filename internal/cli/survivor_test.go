@@ -50,11 +50,11 @@ func TestAllOutputsOfALoneSurvivor(t *testing.T) {
 			grade: outage, problems: "no-quorum service-down unhealthy"}, false, "front is down as far as alpha knows, and needs you: nginx fails its health check on alpha"},
 		{situation{name: "nginx is stopped", cause: func(w *world) {
 			w.local.Holds, w.local.Own = nil, slices.DeleteFunc(w.local.Own, func(h cluster.ResourceHistory) bool { return h.ID == "nginx" })
-		}, grade: outage, problems: "no-holder no-quorum service-down"}, false, "front is down as far as alpha knows, and needs you: nginx does not run on alpha"},
+		}, grade: outage, problems: "no-holder no-quorum service-down"}, false, "front may be down, and needs you: nginx does not run on alpha"},
 		{situation{name: "it has only just booted", cause: func(w *world) {
 			w.local.Contact, w.local.Age = -1, time.Second
 			w.local.Holds, w.local.Own = nil, slices.DeleteFunc(w.local.Own, func(h cluster.ResourceHistory) bool { return h.ID == "nginx" })
-		}, grade: outage, problems: "no-holder no-quorum service-down"}, false, "front is down as far as alpha knows, and the cluster is recovering it: nginx has not started yet"},
+		}, grade: outage, problems: "no-holder no-quorum service-down"}, false, "front may be down, and the cluster is recovering it: nginx has not started yet"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			w := newWorld(t, "alpha", "beta")

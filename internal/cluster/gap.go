@@ -29,11 +29,11 @@ func (g Gap) Event(node string) *Event {
 }
 
 // HasHiddenOutages reports whether a service can fail and recover without quorum, which leaves no
-// complete trace in the log. A gate closes and opens again without an operation.
+// complete trace in the log. A gate closes and opens again without an operation, and commits wait without one.
 func (s *State) HasHiddenOutages(v *Service) bool {
 	return v.Stateless || slices.ContainsFunc(v.Parts, func(id string) bool {
 		hasGate := s.Agreed().blockOf(id) != ""
-		return hasGate || len(s.Config.ChecksOf(s.Config.FindResource(id))) > 0
+		return hasGate || s.Agreed().IsReplicated(id) || len(s.Config.ChecksOf(s.Config.FindResource(id))) > 0
 	})
 }
 

@@ -144,3 +144,6 @@ func userName(top *Resource) string {
 	}
 	return top.ID
 }
+
+// IsReadAddress reports whether v is the address of a database's replicas. The database serves without it.
+func IsReadAddress(n *NamedService, v *Service) bool { return v.ID == n.Main.ID+ReadAddressSuffix }

@@ -18,7 +18,7 @@ func (c *Core) beat() {
 		LastIndex: index, LastTerm: term, Interval: t.Interval,
 		Heard: c.detector.AppendHeard(c.scratch.heard[:0], c.now.Mono), Parted: c.hearsParted(),
 		Yielded: c.hasYielded(), DiskFailed: c.disk.failed != nil, Watchful: c.raft.Pair() && c.two.surveys.Watchful(),
-		Unreported: c.state.Reclassified != nil && c.hasUnreported(), Holds: c.holds,
+		Unreported: c.state.Reclassified != nil && c.hasUnreported(), Holds: c.remarks(),
 		Tiebreaker: c.tie.keeper.Reach(),
 	}
 	p.Ancestors = c.ancestors()
@@ -59,3 +59,6 @@ func (c *Core) shorten(p *heartbeat.Packet, peers []string) []event.Note {
 	p.Heard = slices.DeleteFunc(p.Heard, func(h heartbeat.Heard) bool { return !c.watch.names(h.Node) })
 	return notes
 }
+
+// remarks returns what a heartbeat says for the status. It allocates only while the node states something.
+func (c *Core) remarks() []heartbeat.Address { return append(slices.Clip(c.holds), c.stated...) }

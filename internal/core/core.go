@@ -81,6 +81,7 @@ type Core struct {
 	keeper    *autonomy.Keeper // nil unless this node manages stateless resources by itself
 	replicas  *replica.Keeper
 	holds     []heartbeat.Address // that this node's speakers hold
+	stated    []heartbeat.Address // what it says about its services
 	reports   reporting
 	schedule  scheduling
 	requests  requests
@@ -260,6 +261,8 @@ func (c *Core) Step(now event.Time, ev event.Event) {
 		}
 	case event.AddressHeld:
 		c.holds, c.lastLocal = e.Update(c.holds), nil
+	case event.Stated:
+		c.stated, c.lastLocal = e.Flags, nil
 	case event.Requested:
 		c.requested(e)
 	case event.WatchdogState:

@@ -56,7 +56,7 @@ func (c *Core) viewLocal() {
 	l := &event.Local{
 		Node: c.self.Node, Incarnation: c.self, Role: g.role, Term: g.term, Lineage: c.identity.Lineage.ID, Restarted: c.boot.restarted,
 		Leader: g.leader, Quorate: g.quorate, Committed: c.raft.Commit(), InFlight: c.executor.InFlight(), Forked: g.forked, Awaited: c.boot.awaited, Removed: g.removed, Unheard: c.identity.Unheard, Large: c.large(),
-		Disk: c.diskOf(c.self.Node), Calls: c.identity.Calls, Holds: c.holds, Isolated: c.raft.Pair() && c.two.surveys.Isolated(),
+		Disk: c.diskOf(c.self.Node), Calls: c.identity.Calls, Holds: c.remarks(), Isolated: c.raft.Pair() && c.two.surveys.Isolated(),
 		Tiebreaker: c.tiebreakerReport(), RaftID: c.identity.RaftID, Unwritable: g.quorate && c.disksBlockCommits(), AwaitingForce: c.awaitingForce(),
 	}
 	l.ClosedGates, l.Minority = closed, g.minority

@@ -91,12 +91,12 @@ func (s *scrape) health() {
 
 func (s *scrape) services() {
 	var (
-		state       = s.gauge("ha_service_state", "1 for the state of a service with its virtual IPs: up, at-risk, down or stopped.", "name", "state")
+		state       = s.gauge("ha_service_state", "1 for the state of a service with its virtual IPs: up, at-risk, down, unknown or stopped.", "name", "state")
 		needsAction = s.gauge("ha_service_needs_action", "Whether a service fails some or all of its clients, and the cluster is not recovering it.", "name")
 		siteDown    = s.gauge("ha_service_site_down", "1 for each site that is down, while its service serves others.", "name", "site")
 	)
 	for _, x := range s.status.NamedServices {
-		for _, possible := range []client.ClientState{client.StateUp, client.StateAtRisk, client.StateDown, client.StateStopped} {
+		for _, possible := range []client.ClientState{client.StateUp, client.StateAtRisk, client.StateDown, client.StateUnknown, client.StateStopped} {
 			state(truth(x.State == possible), x.Name, string(possible))
 		}
 		needsAction(truth(x.NeedsAction), x.Name)

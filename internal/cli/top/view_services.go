@@ -79,7 +79,7 @@ const (
 
 func urgency(s *client.NamedService) int {
 	switch {
-	case s.State == client.StateDown || s.NeedsAction:
+	case health.MayBeDown(s.State) || s.NeedsAction:
 		return failsClients
 	case s.State == client.StateAtRisk:
 		return lacksSpare
@@ -205,6 +205,6 @@ func (m *model) headlineLines() []line {
 // isDown reports whether a top-level resource belongs to a service that is down.
 func (m *model) isDown(resource string) bool {
 	return slices.ContainsFunc(m.status.NamedServices, func(s client.NamedService) bool {
-		return s.State == client.StateDown && slices.Contains(s.Resources, resource)
+		return health.MayBeDown(s.State) && slices.Contains(s.Resources, resource)
 	})
 }

@@ -77,9 +77,13 @@ type AddressHeld struct {
 	Resource  string
 	Holds     bool
 	Elsewhere bool // it hears a master, which may be a router outside the cluster
+	OnMember  bool // it hears a master, which can only be a member
 	Unfit     bool // it is no master, and its service, checks or interfaces would not serve clients
 	NoLink    bool // an interface of its sync group is missing, down or refuses the address
 }
+
+// Stated replaces what this node's heartbeats say about its services.
+type Stated struct{ Flags []heartbeat.Address }
 
 // FenceCalled is a fence device's answer.
 type FenceCalled struct {
@@ -126,6 +130,7 @@ func (Persisted) isEvent()         {}
 func (OperationDone) isEvent()     {}
 func (ResourceNotice) isEvent()    {}
 func (AddressHeld) isEvent()       {}
+func (Stated) isEvent()            {}
 func (FenceCalled) isEvent()       {}
 func (Scheduled) isEvent()         {}
 func (Requested) isEvent()         {}

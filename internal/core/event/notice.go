@@ -9,4 +9,5 @@ type Notice interface {
 
 func (ResourceNotice) isNotice() {}
 func (AddressHeld) isNotice()    {}
+func (Stated) isNotice()         {}
 func (ReplicaChanged) isNotice() {}

@@ -23,7 +23,7 @@ const wasRemoved = "was removed from the configuration"
 type serviceWatch struct {
 	states map[string]serviceState // by name
 
-	outages   map[string]*timeline.EndedOutage // by name
+	outages   map[string][]timeline.EndedOutage // by name
 	outagesOf *cluster.State
 }
 
@@ -44,7 +44,7 @@ func (w *serviceWatch) look(s *cluster.State, services []client.NamedService, se
 	w.states = map[string]serviceState{}
 	for _, service := range services {
 		x := before[service.Name]
-		alert := health.ServiceAlert{NamedService: service, Outage: w.outages[service.Name], SeenFrom: seenFrom}
+		alert := health.ServiceAlert{NamedService: service, Outages: w.outages[service.Name], SeenFrom: seenFrom}
 		alert.HasLabels = s.FormatInUse() >= cluster.FormatAlertLabels
 		alert.Spread = cluster.NamedServiceOf(s, service.Name).Front().IsPlainClone()
 		if alert.Key() != x.Key() {
@@ -65,9 +65,9 @@ func (w *serviceWatch) readOutages(s *cluster.State) {
 	if w.outagesOf == s {
 		return
 	}
-	w.outagesOf, w.outages = s, map[string]*timeline.EndedOutage{}
+	w.outagesOf, w.outages = s, map[string][]timeline.EndedOutage{}
 	for _, n := range cluster.NamedServices(s) {
-		w.outages[n.Name] = timeline.LastOutage(s, n)
+		w.outages[n.Name] = timeline.EndedOutages(s, n)
 	}
 }
 
@@ -81,7 +81,13 @@ func serviceNews(outbox *cluster.Outbox, states []serviceState, now time.Time) (
 	for _, x := range states {
 		last := known[x.Name]
 		delete(known, x.Name)
-		isFirstStart := last == nil && x.State == client.StateDown && !x.NeedsAction
+		if last != nil && cluster.IsFromWrongClock(last.Time, now) { // No later outage would be news.
+			corrected := *last
+			corrected.Time, corrected.Replaces = now, cluster.Replacing(last)
+			add(cluster.ServiceNews{Notice: corrected, Quiet: true})
+			continue
+		}
+		isFirstStart := last == nil && x.IsRecovering()
 		if isFirstStart || !x.hasSettled() || last != nil && !x.IsDue(last, now) {
 			continue
 		}

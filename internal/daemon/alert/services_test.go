@@ -139,6 +139,19 @@ func TestOneMessageForEachChangeOfAService(t *testing.T) {
 			s.now, s.leader = s.now.Add(-5*time.Second), tracker{}
 			s.pass(600)
 		}, "up"},
+		"a clock was a year ahead": {func(s *shop) {
+			outage := func() {
+				s.result("monitor", 1, "a", "b")
+				s.now = s.now.Add(time.Second)
+				s.result("start", 0, "a", "b")
+				s.pass(60)
+			}
+			s.now = s.now.AddDate(1, 0, 0)
+			outage()
+			s.now, s.leader = s.now.AddDate(-1, 0, 0), tracker{}
+			s.pass(60)
+			outage()
+		}, "up up"},
 		"it crashes every six seconds for a minute": {func(s *shop) {
 			for range 10 {
 				s.result("monitor", 1, "a", "b")

@@ -160,6 +160,18 @@ func (sv *Serving) silentGateways(quorate bool) (gateways []string) {
 	return slices.Compact(gateways)
 }
 
+// addressesWithoutGateway returns the virtual IPs whose gateway is lost here, and is reached by no other node.
+func (sv *Serving) addressesWithoutGateway() (ids []string) {
+	confirmed := sv.lostGateways.Load()
+	for name := range sv.gateways.Lost() {
+		if confirmed != nil && (*confirmed)[name] == "" {
+			ids = append(ids, resourceOfTarget(name))
+		}
+	}
+	slices.Sort(ids)
+	return ids
+}
+
 // GatewayLost tells a VRRP speaker to give way: on one of its interfaces, the gateway is lost, or a
 // default route is missing that another node has. holderOnly is set if a backup cannot test that gateway.
 func (sv *Serving) GatewayLost(id string) (lost, holderOnly bool) {

@@ -22,6 +22,7 @@ import (
 	"linuxha/internal/driver/tickle"
 	"linuxha/internal/policy/fitness"
 	"linuxha/internal/policy/traffic"
+	"linuxha/internal/view/status"
 )
 
 // Options are what the feature needs of the daemon.
@@ -34,6 +35,8 @@ type Options struct {
 	Links   []netip.Addr // this node's address on each link
 	Log     *slog.Logger
 
+	// View returns the status, with the findings that this node cannot commit.
+	View func() *status.View
 	// Spares returns the findings of the last inspection of spares, or nil before the first.
 	Spares func() *spare.Findings
 	// InOrder queues a call behind the operations that the core has ordered so far.
@@ -87,7 +90,7 @@ func (sv *Serving) Connect(runner *agent.Runner, beforeProbes func(context.Conte
 // Duties implements plugin.Feature. The detached tasks wait for the network.
 func (sv *Serving) Duties() plugin.Duties {
 	return plugin.Duties{
-		Tasks:    []plugin.Task{sv.followChecks, sv.followClaims, sv.tickler.Run, sv.announceAfterSurvivors, sv.balancing.keep},
+		Tasks:    []plugin.Task{sv.followChecks, sv.followClaims, sv.tickler.Run, sv.announceAfterSurvivors, sv.balancing.keep, sv.keepStating},
 		Detached: []plugin.Task{sv.watchGateways, sv.watchHolders, sv.probePeers, sv.comparing.keepAsking},
 		Refresh:  sv.refresh,
 		Collect:  sv.reportChanges,

@@ -26,7 +26,9 @@ func (f *facts) sentence(names []string, x client.NamedService) string {
 		return who + " at risk, because " + x.Reason + "."
 	}
 	text := who + " down"
-	if !f.Current() {
+	if x.State == client.StateUnknown {
+		text = subject(names, "may be", "may be") + " down"
+	} else if !f.Current() {
 		text += " as far as " + f.Node + " knows"
 	}
 	if x.NeedsAction {
@@ -56,7 +58,7 @@ func (r *Report) headline(services []client.NamedService) string {
 	var down, atRisk, stopped []client.NamedService
 	for _, x := range services {
 		switch {
-		case x.State == client.StateDown || x.NeedsAction:
+		case MayBeDown(x.State) || x.NeedsAction:
 			down = append(down, x)
 		case x.State == client.StateAtRisk:
 			atRisk = append(atRisk, x)

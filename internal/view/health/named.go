@@ -10,14 +10,15 @@ import (
 	"linuxha/internal/view/status"
 )
 
-// This file gives each service one of four states (rule 10 of docs/concepts/rules.md).
+// This file gives each service one of five states (rule 10 of docs/concepts/rules.md).
 
 // service is a named service with the status of its resources.
 type service struct {
 	*cluster.NamedService
-	main      *client.ServiceStatus
-	addresses []*client.ServiceStatus // those that are meant to run
-	storage   []*client.ServiceStatus // in the order in which they start
+	main        *client.ServiceStatus
+	addresses   []*client.ServiceStatus // those that are meant to run
+	readAddress *client.ServiceStatus   // of a database, which serves without it; nil if there is none
+	storage     []*client.ServiceStatus // in the order in which they start
 
 	risk *risk // nil unless it is served, and at risk
 }
@@ -35,7 +36,9 @@ func (f *facts) services() []*service {
 	for _, n := range cluster.NamedServices(f.State) {
 		s := &service{NamedService: n, main: byID[n.Main.ID]}
 		for _, address := range n.Addresses {
-			if x := byID[address.ID]; x.Wanted {
+			if x := byID[address.ID]; cluster.IsReadAddress(n, address) {
+				s.readAddress = x
+			} else if x.Wanted {
 				s.addresses = append(s.addresses, x)
 			}
 		}
@@ -70,7 +73,8 @@ func (f *facts) isStopped(s *service) bool {
 	if isLeftRunning || slices.ContainsFunc(s.Resources(), heldOutside) {
 		return false
 	}
-	return !s.main.Wanted || len(s.Addresses) > 0 && len(s.addresses) == 0
+	isNeeded := func(address *cluster.Service) bool { return !cluster.IsReadAddress(s.NamedService, address) }
+	return !s.main.Wanted || len(s.addresses) == 0 && slices.ContainsFunc(s.Addresses, isNeeded)
 }
 
 // lacksItsServer reports whether the stopped members of a group leave nothing that clients could use.
@@ -100,12 +104,51 @@ func (f *facts) qualifyStop(s *service) string {
 // firstUnserved returns the first resource of a service that is of no use to clients, or nil.
 func (f *facts) firstUnserved(s *service) *client.ServiceStatus {
 	for _, x := range s.wanted() {
-		isCutOff := !f.Quorate && f.gateIsClosed(x.ID)
-		if x.Wanted && (len(x.On) == 0 || x.State == client.ServiceDown || isCutOff) {
+		if f.isKnownToFail(x) || f.lacksEvidence(x) {
 			return x
 		}
 	}
 	return nil
+}
+
+// isKnownToFail reports whether a wanted resource runs nowhere, or its own node says that it fails.
+func (f *facts) isKnownToFail(x *client.ServiceStatus) bool {
+	switch {
+	case !x.Wanted:
+		return false
+	case x.State == client.ServiceDown:
+		return true
+	case len(x.On) == 0:
+		return !f.mayServeUnseen(x)
+	}
+	isCutOff := !f.Quorate && f.gateIsClosed(x.ID)
+	return isCutOff || f.ownWrites(x).Halted != ""
+}
+
+// mayServeUnseen reports whether a node that this one does not follow may serve a resource.
+func (f *facts) mayServeUnseen(x *client.ServiceStatus) bool {
+	if x.State != client.ServiceUnknown {
+		return false
+	}
+	return !f.Current() || slices.ContainsFunc(x.MaybeOn, func(node string) bool {
+		m := f.State.Member(node)
+		if m.Off() {
+			return m.Detached
+		}
+		return m.State != cluster.NodeOnline || !f.Peer(node).Reachable
+	})
+}
+
+// lacksEvidence reports whether no node is known to serve a wanted resource.
+func (f *facts) lacksEvidence(x *client.ServiceStatus) bool {
+	return x.Wanted && (len(x.On) == 0 || f.ownWrites(x).Unconfirmed)
+}
+
+func (f *facts) ownWrites(x *client.ServiceStatus) status.OwnWrites {
+	if d := f.Database(x.ID); d != nil && f.Primitive(d.Resource).OwnWrites != nil {
+		return *f.Primitive(d.Resource).OwnWrites
+	}
+	return status.OwnWrites{}
 }
 
 // Services returns the state of each service.
@@ -114,7 +157,10 @@ func (r *Report) Services() []client.NamedService {
 	addresses := addressesByService(f.Primitives)
 	var all []client.NamedService
 	for _, s := range f.services() {
-		x := client.NamedService{Name: s.Name}
+		x := r.derive(s)
+		if x.On != nil {
+			r.objection(s).apply(&x)
+		}
 		for _, v := range s.Resources() {
 			x.Resources = append(x.Resources, v.ID)
 			x.Addresses = append(x.Addresses, addresses[v.ID]...)
@@ -122,32 +168,51 @@ func (r *Report) Services() []client.NamedService {
 		for _, volume := range s.Volumes {
 			x.Volumes = append(x.Volumes, volume.ID)
 		}
-		switch unserved := f.firstUnserved(s); {
-		case f.isStopped(s):
-			x.State, x.Reason = client.StateStopped, f.qualifyStop(s)
-		case unserved != nil:
-			x.State = client.StateDown
-			r.explainOutage(s, unserved).fill(&x)
-		case f.lacksItsServer(s):
-			x.State, x.Reason = client.StateStopped, "only "+subject(s.Main.Parts, "still runs", "still run")
-		case s.risk != nil:
-			x.State, x.On = client.StateAtRisk, s.servingNodes()
-			s.risk.fill(&x)
-		default:
-			x.State, x.On = client.StateUp, s.servingNodes()
-		}
-		if p := r.harmToClients(s); p != nil && x.On != nil {
-			x.State, x.Partial = client.StateAtRisk, p.siteDown
-			x.SitesDown = r.sitesDown(s)
-			p.diagnosis().fill(&x)
-		}
-		if x.Runbook == "" && (x.State == client.StateDown || x.State == client.StateAtRisk) {
+		if x.Runbook == "" && (MayBeDown(x.State) || x.State == client.StateAtRisk) {
 			x.Runbook = r.runbookOfService(s)
 		}
 		x.Summary = f.sentence([]string{x.Name}, x)
 		all = append(all, x)
 	}
 	return all
+}
+
+// derive returns the state of a service by the log, and by what the answering node knows of itself.
+func (r *Report) derive(s *service) client.NamedService {
+	f, x := r.facts, client.NamedService{Name: s.Name}
+	switch unserved := f.firstUnserved(s); {
+	case f.isStopped(s):
+		x.State, x.Reason = client.StateStopped, f.qualifyStop(s)
+	case unserved != nil:
+		x.State = client.StateUnknown
+		if slices.ContainsFunc(s.wanted(), f.isKnownToFail) {
+			x.State = client.StateDown
+		}
+		r.explainOutage(s, unserved).fill(&x)
+	case f.lacksItsServer(s):
+		x.State, x.Reason = client.StateStopped, "only "+subject(s.Main.Parts, "still runs", "still run")
+	case s.readAddress != nil && (f.isKnownToFail(s.readAddress) || f.lacksEvidence(s.readAddress)):
+		x.State, x.On = client.StateAtRisk, s.servingNodes()
+		d := r.explainOutage(s, s.readAddress)
+		d.reason = "its read address is not served: " + d.reason
+		d.fill(&x)
+	case s.risk != nil:
+		x.State, x.On = client.StateAtRisk, s.servingNodes()
+		s.risk.fill(&x)
+	default:
+		x.State, x.On = client.StateUp, s.servingNodes()
+	}
+	if p := r.harmToClients(s); p != nil && x.On != nil {
+		x.State, x.Partial = client.StateAtRisk, p.siteDown
+		x.SitesDown = r.sitesDown(s)
+		p.diagnosis().fill(&x)
+	}
+	return x
+}
+
+// MayBeDown reports whether a service is down or unknown, and so does not count as served.
+func MayBeDown(state client.ClientState) bool {
+	return state == client.StateDown || state == client.StateUnknown
 }
 
 func addressesByService(primitives []status.Primitive) map[string][]string {

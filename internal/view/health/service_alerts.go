@@ -15,8 +15,8 @@ import (
 // ServiceAlert is the state of a service for the recipients that select "services".
 type ServiceAlert struct {
 	client.NamedService
-	Outage   *timeline.EndedOutage // the newest one, if it has ended
-	SeenFrom string                // the node that reports it without quorum, or ""
+	Outages  []timeline.EndedOutage // the oldest first
+	SeenFrom string                 // the node that reports it without quorum, or ""
 	// Spread is set for a clone without an address, whose instances come and go without moving it.
 	Spread bool
 	// HasLabels is set once every node knows labels. An older one could not end an alert that has them.
@@ -37,11 +37,22 @@ func (r *Report) sitesDown(s *service) []string {
 	return slices.Compact(sites)
 }
 
+// incident maps unknown to down. The outage of a lost node's service has both states, and is to page once.
+func incident(state client.ClientState) client.ClientState {
+	if MayBeDown(state) {
+		return client.StateDown
+	}
+	return state
+}
+
+// IsRecovering reports whether the service is not known to be served, and the cluster is at work on that.
+func (a ServiceAlert) IsRecovering() bool { return MayBeDown(a.State) && !a.NeedsAction }
+
 func (a ServiceAlert) labels() cluster.Labels {
 	if !a.HasLabels {
 		return cluster.Labels{}
 	}
-	return cluster.Labels{State: string(a.State), Sites: strings.Join(a.SitesDown, siteSeparator)}
+	return cluster.Labels{State: string(incident(a.State)), Sites: strings.Join(a.SitesDown, siteSeparator)}
 }
 
 // repeatPause is the least time between two messages of which the second is no more urgent, as in a crash loop.
@@ -50,13 +61,14 @@ const repeatPause = 30 * time.Second
 // Delay is for how long the state has to last before it is sent. A failover that ends within
 // that time causes only the message of its result.
 func (a ServiceAlert) Delay() time.Duration {
-	if a.State == client.StateDown && !a.NeedsAction {
+	if a.IsRecovering() {
 		return failover
 	}
 	return Settle
 }
 
-// Key is the same for two alerts unless IsNews could tell them apart.
+// Key is the same for two alerts unless IsNews could tell them apart. A change between down and unknown
+// keeps it too, so that it does not delay the page.
 func (a ServiceAlert) Key() string {
 	remedy, nodes := "", a.On
 	if a.SeenFrom != "" {
@@ -65,19 +77,19 @@ func (a ServiceAlert) Key() string {
 	if a.Spread {
 		nodes = nil
 	}
-	return fmt.Sprint(a.State, a.labels(), a.severity(), nodes, a.NeedsAction, a.outageEnded().UnixNano(), remedy)
+	return fmt.Sprint(incident(a.State), a.labels(), a.severity(), nodes, a.NeedsAction, a.outageEnded().UnixNano(), remedy)
 }
 
 // IsNews reports whether recipients who have got the notice last are to get another one.
 func (a ServiceAlert) IsNews(last *cluster.Notice) bool {
-	hasNewState := string(a.State) != last.State || a.severity() != last.Severity
+	isSameOutage := a.IsRecovering() && MayBeDown(client.ClientState(last.State))
+	hasNewState := string(a.State) != last.State && !isSameOutage || a.severity() != last.Severity
 	hasOtherSites := a.labels().Sites != last.Labels.Sites
 	if hasNewState || hasOtherSites || a.hasMoved(last) || a.endedOutageAfter(last) {
 		return true
 	}
 	hasNewRemedy := a.SeenFrom != "" && last.SeenFrom != "" && a.Remedy != last.Hint
-	recoveryHasBegun := a.State == client.StateDown && !a.NeedsAction // the next message has its result
-	return (hasNewRemedy || a.NeedsAction != last.NeedsAction) && !recoveryHasBegun
+	return (hasNewRemedy || a.NeedsAction != last.NeedsAction) && !a.IsRecovering() // The next message has the result.
 }
 
 // IsDue reports whether there is news, and it is time to send it.
@@ -90,12 +102,12 @@ func (a ServiceAlert) IsDue(last *cluster.Notice, now time.Time) bool {
 
 // failsMoreClients reports whether the service or one of its sites has gone down since the notice last.
 func (a ServiceAlert) failsMoreClients(last *cluster.Notice) bool {
-	if last.State == string(client.StateDown) {
+	if MayBeDown(client.ClientState(last.State)) {
 		return false
 	}
 	known := strings.Split(last.Labels.Sites, siteSeparator)
 	isNew := func(site string) bool { return a.HasLabels && !slices.Contains(known, site) }
-	return a.State == client.StateDown || slices.ContainsFunc(a.SitesDown, isNew)
+	return MayBeDown(a.State) || slices.ContainsFunc(a.SitesDown, isNew)
 }
 
 func (a ServiceAlert) hasMoved(last *cluster.Notice) bool {
@@ -103,10 +115,10 @@ func (a ServiceAlert) hasMoved(last *cluster.Notice) bool {
 }
 
 func (a ServiceAlert) outageEnded() time.Time {
-	if a.Outage == nil {
+	if len(a.Outages) == 0 {
 		return time.Time{}
 	}
-	return a.Outage.Began.Add(a.Outage.Took)
+	return a.Outages[len(a.Outages)-1].Ended()
 }
 
 func (a ServiceAlert) endedOutageAfter(last *cluster.Notice) bool {
@@ -136,7 +148,7 @@ func (a ServiceAlert) Notice(last *cluster.Notice, since time.Time) *cluster.Not
 
 func (a ServiceAlert) severity() string {
 	switch {
-	case a.State == client.StateDown || a.NeedsAction:
+	case MayBeDown(a.State) || a.NeedsAction:
 		return critical.word()
 	case a.State == client.StateAtRisk && a.Remedy != "": // the others are configured so, or end by themselves
 		return warning.word()
@@ -156,13 +168,20 @@ func (a ServiceAlert) changesSince(last *cluster.Notice) (text string) {
 		text = " It runs on " + on + "."
 	}
 	if a.endedOutageAfter(last) {
-		length := readiness.Length(a.Outage.Took)
-		if a.Outage.AtMost {
-			length = "up to " + length
-		}
-		text += fmt.Sprintf(" It was down for %s: %s.", length, strings.TrimRight(a.Outage.Why, "."))
+		text += downtime(timeline.Total(a.Outages, last.Time))
 	}
 	return text
+}
+
+func downtime(total timeline.EndedOutage, count int) string {
+	length, why := readiness.Length(total.Took), strings.TrimRight(total.Why, ".")
+	if total.AtMost {
+		length = "up to " + length
+	}
+	if count > 1 {
+		return fmt.Sprintf(" It was down for %s in %d outages, the longest because %s.", length, count, why)
+	}
+	return fmt.Sprintf(" It was down for %s: %s.", length, why)
 }
 
 // LastNoticeOf ends the messages about a service. why completes a sentence that begins with its name.

@@ -46,12 +46,26 @@ func (f *facts) failingSites() (out []problem) {
 				where = "all nodes"
 				x.hint = p.ID + " still serves other pages, and a failover cannot help; repair it, or if this is intended, change its check: ha config edit"
 			}
-			x.siteDown = len(failing) == len(c.Results)
+			x.siteDown = f.failsWhereTrafficIs(p, c)
 			x.text = fmt.Sprintf("%s fails on %s: %s", c.Name, where, reason)
 			out = append(out, x)
 		}
 	}
 	return out
+}
+
+// failsWhereTrafficIs reports whether a check fails on the holder of one of its service's addresses. If the
+// clients are spread over all instances, it has to pass on none. A lost node's result is no evidence.
+func (f *facts) failsWhereTrafficIs(p status.Primitive, c client.CheckStatus) bool {
+	failing, _ := nodesWith(c, client.CheckFailing)
+	for _, ip := range f.State.Config.VirtualIPs() {
+		leadsToOneInstance := ip.Balance == "" && f.serviceOf(ip.Serves) == p.Service
+		if leadsToOneInstance && slices.ContainsFunc(f.Service(ip.ID).On, func(node string) bool { return slices.Contains(failing, node) }) {
+			return true
+		}
+	}
+	unknown, _ := nodesWith(c, client.CheckUnknown)
+	return len(failing)+len(unknown) == len(c.Results)
 }
 
 func findOverload(f *facts) (out []problem) {

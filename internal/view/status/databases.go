@@ -38,6 +38,7 @@ func (v *View) databases() (out []client.Database) {
 			}
 		}
 		p.Writes, d.heldUp = d.writes()
+		p.OwnWrites = d.ownWrites()
 		out = append(out, d.describe())
 	}
 	return out

@@ -30,6 +30,10 @@ type Primitive struct {
 	brief        bool               // that reason is only a pause of the primary behind it
 	FailCounts   map[string]int     // by node
 	Unheard      []string           // of a VRRP address: the nodes with a speaker whose heartbeats do not arrive here
+	Advertised   bool               // There is one such node, and a fit backup hears its advertisements.
+
+	// OwnWrites is set for the answering node's primary while it does not follow the cluster.
+	OwnWrites *OwnWrites
 }
 
 // Up reports whether an instance is known to work; a promoted one, if one is wanted.

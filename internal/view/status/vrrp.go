@@ -31,15 +31,19 @@ func (v *View) WithoutLink(id string) []string { return v.reporting(heartbeat.No
 
 func (v *View) reporting(address heartbeat.Address) (nodes []string) {
 	for _, m := range v.State.Members {
-		holds := v.Local.Holds
-		if m.Name != v.Node {
-			holds = v.Peer(m.Name).Holds
-		}
-		if slices.Contains(holds, address) {
+		if v.Names(m.Name, address) {
 			nodes = append(nodes, m.Name)
 		}
 	}
 	return nodes
+}
+
+// Names reports whether a node's heartbeats have an address or a remark.
+func (v *View) Names(node string, address heartbeat.Address) bool {
+	if node == v.Node {
+		return slices.Contains(v.Local.Holds, address)
+	}
+	return slices.Contains(v.Peer(node).Holds, address)
 }
 
 // describeAddress turns the speakers of a VRRP address, which p has as its instances, into one
@@ -69,9 +73,12 @@ func (d *resourceReader) describeAddress(p *Primitive) {
 		}
 	}
 	since := min(d.Time.Sub(d.State.Facts.Service(d.agreed.ServiceOf(p.ID)).Since).Abs(), d.Time.Sub(d.State.LastOperation(p.ID)).Abs())
+	hearsHolder := func(node string) bool { return d.Names(node, heartbeat.HeardOnMember(p.ID)) }
 	switch {
 	case len(holders) > 0:
 		p.Starting = nil // another speaker, which leaves the address where it is
+	case len(p.Unheard) == 1 && slices.ContainsFunc(p.Backups, hearsHolder):
+		p.Advertised = true
 	case d.Quorate && !p.Stopped && since < cluster.VRRPTimeout(&d.State.Config, p.ID)+electionMargin:
 		p.Starting = slices.Concat(p.Starting, p.Backups, p.Unfit)
 	case len(p.Unheard) == 0 && len(d.reporting(heartbeat.HeardElsewhere(p.ID))) > 0:
@@ -86,6 +93,9 @@ func placeAddress(x *client.ServiceStatus, p Primitive) {
 		if Describe(i).Serves() {
 			x.On = append(x.On, i.Node)
 		}
+	}
+	if p.Advertised {
+		x.On = p.Unheard
 	}
 	if x.On == nil {
 		x.MaybeOn = p.Unheard

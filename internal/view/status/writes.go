@@ -66,3 +66,24 @@ func (d *database) writes() (replication.Writes, string) {
 	}
 	return replication.WritesWork, ""
 }
+
+// OwnWrites is what a primary knows of its commits while it cannot drop a lost replica.
+type OwnWrites struct {
+	Halted      string // why they wait or fail, by the server's own report
+	Unconfirmed bool   // They are slow, or need replicas that still seem to stream although their nodes are not heard.
+}
+
+func (d *database) ownWrites() *OwnWrites {
+	if d.Current() || !d.record.IsOpen() || d.record.Primary.Node != d.Node {
+		return nil
+	}
+	report := d.reports[d.Node].Report
+	anyNode := func(string) bool { return true }
+	writes, why := d.record.Writes(d.context.Policy, report, anyNode)
+	if writes.Halts() || writes == replication.WritesPause { // Only the cluster could end that pause.
+		return &OwnWrites{Halted: why}
+	}
+	isHeard := func(node string) bool { return d.Peer(node).Heard || d.Peer(node).Restarting }
+	writes, _ = d.record.Writes(d.context.Policy, report, isHeard)
+	return &OwnWrites{Unconfirmed: writes != replication.WritesWork}
+}

@@ -137,7 +137,7 @@ export interface NamedService {
   name: string;
   resources: string[];
   volumes?: string[];
-  state: 'up' | 'at-risk' | 'down' | 'stopped';
+  state: 'up' | 'at-risk' | 'down' | 'unknown' | 'stopped';
   on?: string[];
   reason?: string;
   remedy?: string;

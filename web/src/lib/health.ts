@@ -42,7 +42,9 @@ function needyOf(services: ServiceView[]) {
 
 /** Leaves out what the headline and the remedies of the needy services report already. */
 function furtherProblems(status: Status, services: ServiceView[], needy: ServiceView[]) {
-  const down = new Set(services.filter((service) => service.state === 'down').flatMap((service) => service.ids));
+  const down = new Set(
+    services.filter(({ state }) => state === 'down' || state === 'unknown').flatMap((service) => service.ids),
+  );
   const isPartDown = (problem: Warning) => problem.code === 'service-down' && down.has(problem.service ?? '');
   const isReason = (problem: Warning) => needy.some((s) => s.reason === problem.text && s.remedy === problem.hint);
   return (status.problems ?? [])

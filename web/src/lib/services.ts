@@ -33,7 +33,7 @@ export interface ServiceView {
   madeOf: string;
 }
 
-const stateMarks = { up: 'ok', 'at-risk': 'warn', down: 'bad', stopped: 'off' };
+const stateMarks = { up: 'ok', 'at-risk': 'warn', down: 'bad', unknown: 'bad', stopped: 'off' };
 
 function composedOf(resources: ResourceView[], volumes: Volume[] = []) {
   const [main, ...others] = resources;

@@ -254,9 +254,11 @@ func (s *speaker) setGate() {
 
 // publish wakes the keeper if it has work.
 func (s *speaker) publish(state vrrp.State, fitness vrrp.Fitness, noLink bool) {
+	hearsMaster := state != vrrp.Master && s.router.HasRival(gate.Now())
 	held := event.AddressHeld{
 		Holds:     s.router.HoldsUntil() != 0,
-		Elsewhere: state != vrrp.Master && s.config.foreign && s.router.HasRival(gate.Now()),
+		Elsewhere: hearsMaster && s.config.foreign,
+		OnMember:  hearsMaster && !s.config.foreign,
 		Unfit:     state != vrrp.Master && fitness != vrrp.Fit,
 		NoLink:    noLink,
 	}

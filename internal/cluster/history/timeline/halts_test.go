@@ -89,10 +89,10 @@ func TestAHaltAndAMoveAreOneOutage(t *testing.T) {
 	}
 }
 
-// A database with promote_after is unreachable without quorum, and the log learns only of the end of that.
+// Without quorum, commits may wait or a gate may close, and the log learns only of the end of that.
 func TestADatabaseWithoutQuorum(t *testing.T) {
 	for after, want := range map[string]struct{ unobserved, outage time.Duration }{
-		"fencing": {0, time.Second},
+		"fencing": {20 * time.Second, 21 * time.Second},
 		"sealing": {20 * time.Second, 21 * time.Second},
 	} {
 		cfg, err := config.Parse(config.Source{Name: "site.hcl", Text: []byte(`postgres "db" {
@@ -111,7 +111,7 @@ func TestADatabaseWithoutQuorum(t *testing.T) {
 		if got := NamedAvailabilities(s, second(0), second(100), time.Time{})[0].Unobserved; got != want.unobserved {
 			t.Errorf("%s: %v are unobserved, want %v", after, got, want.unobserved)
 		}
-		if got := LastOutage(s, cluster.NamedServices(s)[0]); got.Took != want.outage || got.AtMost != (want.unobserved > 0) {
+		if got := EndedOutages(s, cluster.NamedServices(s)[0])[0]; got.Took != want.outage || got.AtMost != (want.unobserved > 0) {
 			t.Errorf("%s: the last outage is %+v, want %v", after, got, want.outage)
 		}
 	}

@@ -18,7 +18,7 @@ func namedRecord(s *cluster.State, n *cluster.NamedService, asOf time.Time) *clu
 	others := slices.DeleteFunc(slices.Concat([]*cluster.Service{n.Main}, n.Addresses), func(v *cluster.Service) bool { return v == n.Front() })
 	for _, v := range append([]*cluster.Service{n.Front()}, others...) {
 		isUnusedAddress := v != n.Main && v.Stopped && !n.Main.Stopped
-		if r := s.Chronicle.Service(v); isConfigured(r) && !isUnusedAddress {
+		if r := s.Chronicle.Service(v); isConfigured(r) && !isUnusedAddress && !cluster.IsReadAddress(n, v) {
 			records = append(records, observed(s, r, asOf))
 		}
 	}
@@ -105,19 +105,44 @@ type EndedOutage struct {
 	AtMost bool // it may have been shorter
 }
 
-// LastOutage returns the newest outage of a named service if that has ended, and otherwise nil.
-func LastOutage(s *cluster.State, n *cluster.NamedService) *EndedOutage {
+// EndedOutages returns those of a named service, the oldest first.
+func EndedOutages(s *cluster.State, n *cluster.NamedService) (ended []EndedOutage) {
 	r := namedRecord(s, n, time.Time{})
 	if r == nil {
 		return nil
 	}
-	all := outages(r, time.Time{})
-	if len(all) == 0 || all[len(all)-1].Open {
-		return nil
+	hasHiddenOutages := slices.ContainsFunc(n.Resources(), s.HasHiddenOutages)
+	for _, o := range outages(r, time.Time{}) {
+		if o.Open {
+			break
+		}
+		ended = append(ended, EndedOutage{Outage: o})
+		if hasHiddenOutages {
+			ended[len(ended)-1].includeGaps(s.Chronicle.Gaps)
+		}
 	}
-	last := &EndedOutage{Outage: all[len(all)-1]}
-	if slices.ContainsFunc(n.Resources(), s.HasHiddenOutages) {
-		last.includeGaps(s.Chronicle.Gaps)
+	return ended
+}
+
+// Ended returns when the service was served again.
+func (o EndedOutage) Ended() time.Time { return o.Began.Add(o.Took) }
+
+// Total returns the outages that have ended after a moment as one, with the cause of the longest. It also
+// returns their number. Upper limits can overlap, and that time counts once.
+func Total(all []EndedOutage, after time.Time) (total EndedOutage, count int) {
+	var longest time.Duration
+	var counted time.Time // until then
+	for _, o := range all {
+		if !o.Ended().After(after) {
+			continue
+		}
+		count++
+		total.Took += min(o.Took, max(0, o.Ended().Sub(counted)))
+		total.AtMost = total.AtMost || o.AtMost
+		if o.Took >= longest {
+			longest, total.Why = o.Took, o.Why
+		}
+		counted = o.Ended()
 	}
-	return last
+	return total, count
 }

@@ -76,3 +76,13 @@ colocation "web-with-vip" {
 		})
 	}
 }
+
+func TestTheTotalOfOutages(t *testing.T) {
+	outage := func(from, to int, why string) EndedOutage {
+		return EndedOutage{Outage: Outage{Began: second(from), Took: second(to).Sub(second(from)), Why: why}}
+	}
+	all := []EndedOutage{outage(0, 100, "known"), outage(110, 190, "a was lost"), outage(180, 192, "overlapping"), outage(200, 203, "moved")}
+	if total, count := Total(all, second(100)); total.Took != 85*time.Second || total.Why != "a was lost" || count != 3 {
+		t.Errorf("got %+v of %d outages", total, count)
+	}
+}

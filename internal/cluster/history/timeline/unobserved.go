@@ -72,7 +72,7 @@ func mark(spans []Span, g cluster.Gap, outages bool) (out []Span) {
 // includeGaps makes an upper limit of an outage that touches a time without quorum. The log learns of
 // what happened in that time only at its end.
 func (o *EndedOutage) includeGaps(gaps []cluster.Gap) {
-	ended := o.Began.Add(o.Took)
+	ended := o.Ended()
 	for _, g := range slices.Backward(gaps) {
 		if ended.Before(g.From) || o.Began.After(g.To.Add(reportTime)) {
 			continue

@@ -1,0 +1,130 @@
+package cli
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"linuxha/client"
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+	"linuxha/internal/core/heartbeat"
+	"linuxha/internal/view/health"
+)
+
+// serveWithoutQuorum leaves alpha without it for longer than a lease, with its resources and peers.
+func (w *world) serveWithoutQuorum() {
+	w.local.Quorate, w.local.Leader, w.local.Contact = false, "", time.Minute
+	w.local.Own = slices.Clone(w.state.Member("alpha").History)
+}
+
+func (w *world) named(name string) client.NamedService {
+	all := health.Of(w.View(), w.Warnings()).Services()
+	return all[slices.IndexFunc(all, func(x client.NamedService) bool { return x.Name == name })]
+}
+
+func TestUpNeedsTheHoldersStatement(t *testing.T) {
+	says := func(w *world, flags ...heartbeat.Address) {
+		w.peer("beta").Holds = append(w.peer("beta").Holds, flags...)
+	}
+	fallSilent := func(w *world, age time.Duration) {
+		w.peer("beta").Late, w.peer("beta").Links = true, []event.LinkView{{Age: age}}
+	}
+	for name, c := range map[string]struct {
+		cause func(*world)
+		want  string
+	}{
+		"it can commit":       {func(*world) {}, "front is up on beta."},
+		"a heartbeat is late": {func(w *world) { fallSilent(w, time.Second) }, "front is up on beta."},
+		"it has fallen silent": {func(w *world) { fallSilent(w, 3*time.Second) },
+			"front may be down, and the cluster is recovering it: beta has stopped sending heartbeats."},
+		"it has announced a restart": {func(w *world) { fallSilent(w, 3*time.Second); w.peer("beta").Restarting = true }, "front is up on beta."},
+		"its gateway is lost": {func(w *world) { says(w, heartbeat.NoGatewayFor("ip")) },
+			"front is at risk, and needs you: beta gets no answer from its gateway"},
+		"it serves without quorum": {func(w *world) { w.serveWithoutQuorum(); says(w, heartbeat.ServesTheRest) }, "front is up on beta."},
+		"it fails without quorum": {func(w *world) { w.serveWithoutQuorum(); says(w, heartbeat.Fails("front"), heartbeat.ServesTheRest) },
+			"front is down as far as alpha knows, and needs you: beta reports that it does not serve it."},
+		"it fails a site without quorum": {func(w *world) { w.serveWithoutQuorum(); says(w, heartbeat.FailsSome("front"), heartbeat.ServesTheRest) },
+			"front is at risk, and needs you: beta reports that it fails some of its clients."},
+		"it reports to a log that alpha lacks": {(*world).serveWithoutQuorum, "front may be down"},
+		"it runs an older version": {func(w *world) {
+			w.change(func(s *cluster.State) { s.Member("beta").Format = cluster.FormatStatements - 1 })
+			w.serveWithoutQuorum()
+		}, "front is up on beta."},
+		"only its advertisements are heard": {func(w *world) {
+			*w.peer("beta") = event.PeerView{Node: "beta"}
+			w.serveWithoutQuorum()
+			w.local.Holds = []heartbeat.Address{heartbeat.HeardOnMember("ip")}
+		}, "front is up on beta."},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t, "alpha", "beta")
+			w.text = ""
+			w.add(siteConfig)
+			says(w, heartbeat.AddressOf("ip"))
+			c.cause(w)
+			if got := w.named("front").Summary; !strings.HasPrefix(got, c.want) {
+				t.Errorf("got %q, want %q", got, c.want)
+			}
+		})
+	}
+}
+
+func TestAPrimaryWithoutQuorumStatesWhatItKnows(t *testing.T) {
+	loseReplicas := func(w *world) {
+		*w.peer("beta"), *w.peer("gamma") = event.PeerView{Node: "beta"}, event.PeerView{Node: "gamma"}
+	}
+	for name, c := range map[string]struct {
+		cause func(*world)
+		want  client.ClientState
+		says  []heartbeat.Address
+	}{
+		"its replicas are heard":   {func(*world) {}, client.StateAtRisk, nil},
+		"they only seem to stream": {loseReplicas, client.StateUnknown, []heartbeat.Address{heartbeat.CannotTell("orders")}},
+		"commits wait": {func(w *world) {
+			loseReplicas(w)
+			w.local.Replicas[0].Report.Stalled = true
+		}, client.StateDown, []heartbeat.Address{heartbeat.Fails("orders")}},
+		"their streams have ended": {func(w *world) {
+			loseReplicas(w)
+			w.local.Replicas[0].Report.Streams = nil
+		}, client.StateDown, []heartbeat.Address{heartbeat.Fails("orders")}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t, "alpha", "beta", "gamma")
+			w.database("", "beta", "gamma")
+			w.settle()
+			w.serveWithoutQuorum()
+			c.cause(w)
+			if got := w.named("orders"); got.State != c.want {
+				t.Errorf("got %+v, want it %s", got, c.want)
+			}
+			if got := health.Statements(w.View()); !slices.Equal(got, append(c.says, heartbeat.ServesTheRest)) {
+				t.Errorf("it states %v, want %v", got, c.says)
+			}
+		})
+	}
+}
+
+func TestASiteIsDownWhereTheTrafficIs(t *testing.T) {
+	for _, failing := range []string{"alpha", "beta", "gamma"} {
+		w := newWorld(t, "alpha", "beta", "gamma")
+		w.failBlog(false, failing)
+		if got := w.named("pool"); got.Partial != slices.Contains(got.On, failing) {
+			t.Errorf("with the site failing on %s: %+v", failing, got)
+		}
+	}
+}
+
+func TestADatabaseServesWithoutItsReadAddress(t *testing.T) {
+	w := newWorld(t, "alpha", "beta", "gamma")
+	for _, node := range []string{"alpha", "beta", "gamma"} {
+		w.failsOn["start orders-read-address "+node] = true
+	}
+	w.database(`read_address = "10.0.0.10/24"`, "beta", "gamma")
+	w.settle()
+	if got := w.named("orders"); got.State != client.StateAtRisk || !strings.HasPrefix(got.Reason, "its read address is not served") {
+		t.Errorf("got %+v", got)
+	}
+}

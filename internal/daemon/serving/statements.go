@@ -1,0 +1,34 @@
+package serving
+
+import (
+	"context"
+	"slices"
+
+	"linuxha/internal/core/event"
+	"linuxha/internal/core/heartbeat"
+	"linuxha/internal/view/health"
+)
+
+// keepStating has this node's heartbeats say what its clients get, as far as the log cannot.
+func (sv *Serving) keepStating(ctx context.Context) {
+	var stated []heartbeat.Address
+	for {
+		changed := sv.Daemon.Changed()
+		var flags []heartbeat.Address
+		for _, id := range sv.addressesWithoutGateway() {
+			flags = append(flags, heartbeat.NoGatewayFor(id))
+		}
+		if _, local := sv.Daemon.State(); !local.CanCommit() {
+			flags = append(flags, health.Statements(sv.View())...)
+		}
+		if !slices.Equal(flags, stated) {
+			stated = flags
+			sv.Daemon.Notify(event.Stated{Flags: flags})
+		}
+		select {
+		case <-ctx.Done():
+			return
+		case <-changed: // The core refreshes its view at least every heartbeat, or twice a second.
+		}
+	}
+}
