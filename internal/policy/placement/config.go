@@ -46,6 +46,7 @@ func Config(s *cluster.State) *cluster.Config {
 	adaptStateless(s.Agreed(), &c)
 	s.Agreed().AdaptVMs(&c, func(id string) cluster.VMDefinition { return vmSize(s, id) })
 	placeVirtualIPs(s, &c)
+	orderStopsOfFailedPrimaries(s, &c)
 	withRollouts(s, &c) // last, because the steps above read only unconditional parameters
 	for _, m := range s.Moves {
 		for i := range s.Members {
