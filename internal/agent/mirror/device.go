@@ -192,8 +192,8 @@ func (d *drbd) status(ctx context.Context) (kernelStatus, error) {
 	s.HandlerWaits = d.calls.any()
 	// A rebuild gives the peer's copy a new ID, and so ends the split brain.
 	s.SplitBrain = peer.ID != "" && d.read(divergedSuffix) == peer.ID
-	ends, _ := d.ends(record) // The next connection reports the error.
 	if s.Connection == volume.Waiting {
+		ends, _ := d.ends(record) // The next connection reports the error.
 		s.wantedEnds, s.Misaddressed = d.compareAddresses(ctx, ends)
 	}
 	if s.hasDisk() {

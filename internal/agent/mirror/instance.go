@@ -285,8 +285,10 @@ func (in *instance) await(ctx context.Context, view volume.View, pause time.Dura
 			return nil
 		}
 		var readdressed <-chan time.Time
-		if ends, _ := in.ends(view.Record); seen.Connection == volume.Waiting && ends != seen.wantedEnds {
-			readdressed = cadence.Next(plugin.ReportPause)
+		if seen.Connection == volume.Waiting {
+			if ends, _ := in.ends(view.Record); ends != seen.wantedEnds {
+				readdressed = cadence.Next(plugin.ReportPause)
+			}
 		}
 		select {
 		case <-changed:

@@ -52,7 +52,9 @@ func (i *Inspector) withClearDirectory(ctx context.Context, t task, mount func()
 	}
 	err = mount()
 	isOver := ctx.Err() == nil // Otherwise the mount may yet succeed.
-	if err != nil && isOver && cleared.MovedTo != "" && !cleared.Unexpected {
+	hasFailed := err != nil && isOver
+	movedEarlierFiles := cleared.MovedTo != "" && !cleared.Unexpected
+	if hasFailed && movedEarlierFiles {
 		if _, stays := putBackJob.run(ctx, &i.workers, t.Resource, move{cleared.MovedTo, t.Mount.Directory}); stays == nil {
 			return fmt.Errorf("%w; the earlier files are back in %s", err, t.Mount.Directory)
 		}

@@ -42,7 +42,8 @@ func (b baseline) advance(to time.Time) { _ = os.Chtimes(string(b), to, to) }
 // dropBaselines forgets the mount points that the configuration has lost. A service may write to them again.
 func (i *Inspector) dropBaselines(before, now []Mount) {
 	for _, m := range before {
-		isKept := slices.ContainsFunc(now, func(other Mount) bool { return other.clearsMountPoint() && other.Directory == m.Directory })
+		clearsSameDirectory := func(other Mount) bool { return other.clearsMountPoint() && other.Directory == m.Directory }
+		isKept := slices.ContainsFunc(now, clearsSameDirectory)
 		if b := i.baselineOf(&m); b != "" && !isKept {
 			_ = os.Remove(string(b)) // It may never have been set.
 		}

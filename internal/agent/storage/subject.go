@@ -108,7 +108,9 @@ func (i *Inspector) layoutOf(ctx context.Context, state *cluster.State) *layout 
 		}
 		s.Data, s.Left = cluster.DataDirectories(state, use.Resource), cluster.LeftBehind(state, use.Resource)
 		mayHaveData := use.Agent.MayBeUnit() || use.Agent == cluster.ContainerAgent
-		if s.Mount != nil || s.hasData() || mayHaveData || hasMounts && s.User != "" {
+		usesStorage := s.Mount != nil || s.hasData() || mayHaveData
+		mayOwnMountedFiles := hasMounts && s.User != ""
+		if usesStorage || mayOwnMountedFiles {
 			s.findProviders(&state.Config)
 			s.Banned = !use.MayRun(i.host.Node)
 			l.index[s.Resource] = len(l.subjects)
