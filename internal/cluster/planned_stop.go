@@ -29,7 +29,11 @@ type RolloutStep struct {
 }
 
 func (a *applier) guard(g *Guard) *Rejection {
-	newest := max(a.s.Revision, a.s.LastGuard)
+	newest := a.s.Revision
+	// An entry that stops instances on several nodes has a guard for each, and is no rival of itself.
+	if a.s.LastGuard != a.s.Index {
+		newest = max(newest, a.s.LastGuard)
+	}
 	if x := a.s.Reboot; x.Active() {
 		newest = max(newest, x.Serial)
 	}

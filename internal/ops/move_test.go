@@ -7,6 +7,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/config"
 	"linuxha/internal/policy/placement"
 )
 
@@ -56,6 +57,28 @@ func TestAMoveOfASiteStopsTheSpeakersThatMustNotWin(t *testing.T) {
 				t.Errorf("%+v: the move outlasts its transition as %+v", tt, next)
 			}
 		}
+	}
+}
+
+func TestAMoveCollectsAddressesFromSeveralNodes(t *testing.T) {
+	w := shopTrio(t)
+	cfg, err := config.Parse(config.Source{Text: []byte(fmt.Sprintf(shopSite, asUnit) + `
+resource "back" {
+  agent  = "ha:ip"
+  params = { address = "10.0.0.8", serves = "site", takeover = "vrrp" }
+}`)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	w.must(cluster.Command{Config: &cluster.ConfigChange{Base: w.s.Revision, Config: *cfg}})
+	for _, m := range w.s.Members {
+		w.result(m.Name, "back", "start", cluster.CodeOK)
+	}
+	w.must(w.s.Member("b").SetHeld([]string{"back"})...)
+
+	result := w.give(client.Order{Do: "move", Resource: "site", Node: "c"})
+	if !slices.Equal(result.From, []string{"a", "b"}) || len(w.s.Moves) != 2 {
+		t.Errorf("the result is %+v, and the moves are %+v", result, w.s.Moves)
 	}
 }
 
