@@ -115,6 +115,8 @@ func routes() []route {
 			summary: "The status and the events that the caller has not seen; waits 2 s for some"},
 		{pattern: "GET /v1/resources/{resource}/reasons", role: cluster.Viewer, serve: (*server).reasons, out: []cluster.Reason{},
 			summary: "The reasons for a resource's placement"},
+		{pattern: "GET /v1/resources/{resource}/explanation", role: cluster.Viewer, serve: (*server).explanation,
+			out: client.Explanation{}, summary: "Where a service runs and why, in the sentences of 'ha explain'"},
 		{pattern: "GET /v1/resources/{resource}/logs", role: cluster.Admin, class: inquiry, serve: (*server).logs, out: client.LogEntry{}, media: jsonLines,
 			summary: "The log of a resource, from the nodes where it runs or last ran",
 			query:   []parameter{{"lines", "how many of the last lines of each log; by default 50"}, {"node", "only from this node"}, {"follow", "1: continue with new lines"}}},

@@ -86,7 +86,7 @@ func isDatabase(state *cluster.State, s *client.Status, r *client.Resource) bool
 	return s.Database(cluster.ServiceName(state, r.ID)) != nil
 }
 
-func printAccount(out io.Writer, a explain.Account) {
+func printAccount(out io.Writer, a client.Explanation) {
 	fmt.Fprintln(out, strings.Join(a.Placement, "\n"))
 	if len(a.OtherNodes) > 0 {
 		fmt.Fprintf(out, "\n%s\n", strings.Join(a.OtherNodes, "\n"))

@@ -39,6 +39,18 @@ func (w *world) order(line string) {
 	w.settle()
 }
 
+// servedExplanation prints the daemon's own explanation of a resource.
+func (w *world) servedExplanation(resource string) string {
+	w.t.Helper()
+	explanation, err := connect().Explain(w.t.Context(), resource)
+	if err != nil || len(explanation.Placement) == 0 {
+		w.t.Fatalf("%s: %+v, %v", resource, explanation, err)
+	}
+	var text strings.Builder
+	printAccount(&text, *explanation)
+	return text.String()
+}
+
 func TestExplain(t *testing.T) {
 	const worker = `resource "worker" { agent = "systemd:worker" }` + "\n"
 	constraint := func(kind, fields string) string {
@@ -109,6 +121,9 @@ func TestExplain(t *testing.T) {
 		out, err := w.command(strings.Fields("explain " + tt.arguments)...)
 		if err != nil {
 			t.Errorf("%s: %v", tt.name, err)
+		}
+		if served := w.servedExplanation(strings.Fields(tt.arguments)[0]); !strings.HasPrefix(out, served) {
+			t.Errorf("%s: the web UI and 'ha top' get:\n%s\nbut 'ha explain' prints:\n%s", tt.name, served, out)
 		}
 		fmt.Fprintf(&all, "# %s\n$ ha explain %s\n%s\n", tt.name, tt.arguments, out)
 	}

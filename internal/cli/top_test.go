@@ -64,7 +64,7 @@ func TestTopThroughAFailover(t *testing.T) {
 	p.tmux("new", "-d", "-x", "80", "-y", "24", "env", "HA_TOKEN="+token, "HA_AUTHORITY=/tmp/authority.crt", "HA_SERVER="+from+",host1,host2,host3", "ha", "top")
 	p.shows("All services are up.")
 	p.shows("→ next")
-	p.shows("site-web on "+from+":", "Enter")
+	p.shows("site runs on "+from+".", "Enter")
 	p.shows("site moves to", "3")
 	if err := p.lab.Cut(lab.Cut{Host: from, Direction: lab.Both}); err != nil {
 		t.Fatal(err)

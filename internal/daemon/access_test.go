@@ -110,6 +110,7 @@ func (n *node) awaitService(want string) {
 var leastRoles = map[cluster.AccessRole][]string{
 	cluster.Viewer: {
 		"POST /v1/session/code", "POST /v1/session", "DELETE /v1/session", "POST /v1/news",
+		"GET /v1/resources/{resource}/explanation",
 		"GET /v1/resources/{resource}/reasons", "GET /v1/config/text", "GET /v1/config/history/{revision}/changes",
 		"GET /v1/status", "GET /v1/events", "GET /metrics", "GET /v1/alerts", "GET /v1/state",
 		"GET /v1/verdict", "GET /v1/readiness", "GET /v1/whatif", "GET /v1/timeline", "GET /v1/availability", "GET /v1/drills", "GET /v1/operations",

@@ -201,7 +201,7 @@ func (v visit) move() {
 	active, other := v.atRest()
 	v.signIn("host3", "--role", "operator")
 	v.press("site")
-	v.sees("aside", "Why is it there.*belongs on "+active)
+	v.sees("aside", "Why site runs on "+active)
 	v.press("Move to " + other + "…")
 	v.sees("dialog", "site moves to "+other+`.*\d (ms|s)`)
 	v.sees(":focus", "^Cancel$")

@@ -60,6 +60,7 @@ func (v visit) oneName() {
 	v.sees("aside", "^shop Close up on "+holder+".* Parts shop-clone up on host1, host2, host3 .* shop-ip up on "+holder)
 	v.press("Move to " + other + "…")
 	v.give("Move shop to " + other)
+	v.sees("aside", "Why .*"+other+" holds the address 10.77.1.110, because an administrator has moved it there")
 	v.press("shop-ip")
 	v.sees("aside", "^shop-ip Close up on "+other+".* is a virtual IP of shop")
 	v.sees("main li", "shop has moved from "+holder+" to "+other)

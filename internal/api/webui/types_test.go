@@ -16,7 +16,7 @@ import (
 const source = "../../../web/src"
 
 // untypedFiles counts the JavaScript from before svelte-check, which does not check it.
-const untypedFiles = 62
+const untypedFiles = 61
 
 func TestNewSourceIsTyped(t *testing.T) {
 	untyped := 0
@@ -35,7 +35,10 @@ func TestNewSourceIsTyped(t *testing.T) {
 // TestTypesMatchTheAPI fails if api.ts declares a field that the server does not send.
 func TestTypesMatchTheAPI(t *testing.T) {
 	sent := map[string][]string{}
-	for _, response := range []any{client.Answer{}, client.News{}, client.Readiness{}, client.Verdict{}, client.Former{}, client.Timeline{}} {
+	for _, response := range []any{
+		client.Answer{}, client.News{}, client.Readiness{}, client.Verdict{}, client.Former{}, client.Timeline{},
+		client.Explanation{},
+	} {
 		collectFields(reflect.TypeOf(response), sent)
 	}
 	text, err := os.ReadFile(source + "/lib/api.ts")

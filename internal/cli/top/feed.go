@@ -46,14 +46,21 @@ type answer[T any] struct {
 type outlook struct {
 	verdict answer[client.Verdict]
 	ready   answer[client.Readiness]
-	plan    answer[client.Plan]
+	why     explained
 	past    answer[timeline.Timeline]
+}
+
+// explained is the explanation of a resource, or the error that the daemon has returned for it.
+type explained struct {
+	resource string
+	answer[client.Explanation]
 }
 
 // need says for which state an answer is wanted. With the zero need it is not on the screen, and not asked for.
 type need struct {
 	index    uint64
-	warnings int // They also tell of what is not in the log, such as links and quorum.
+	warnings int    // They also tell of what is not in the log, such as links and quorum.
+	resource string // only of an explanation
 }
 
 // question is asked by a goroutine of its own, so that a slow answer holds up no other.
@@ -76,14 +83,14 @@ func (q *question) want(shown bool, n need) {
 
 // feed asks the daemon, and hands the answers over as changes of the model.
 type feed struct {
-	client                     *client.Client
-	updates                    chan func(*model)
-	verdict, ready, plan, past question
+	client                    *client.Client
+	updates                   chan func(*model)
+	verdict, ready, why, past question
 }
 
 func newFeed(client *client.Client) *feed {
 	f := &feed{client: client, updates: make(chan func(*model))}
-	for _, q := range []*question{&f.verdict, &f.ready, &f.plan, &f.past} {
+	for _, q := range []*question{&f.verdict, &f.ready, &f.why, &f.past} {
 		q.wake = make(chan struct{}, 1)
 	}
 	return f
@@ -91,11 +98,12 @@ func newFeed(client *client.Client) *feed {
 
 // serve has the feed ask for what the model shows.
 func (f *feed) serve(m *model) {
-	n := need{m.status.Index, len(m.status.Warnings)}
+	n := need{index: m.status.Index, warnings: len(m.status.Warnings)}
 	f.verdict.want(m.live(), n)
 	f.ready.want(m.live() && m.view <= readyView, n)
-	f.plan.want(m.live() && m.view == mapView && (m.opened || m.sideWidth() > 0), n)
 	f.past.want(m.live() && m.view == outagesView, n)
+	n.resource = m.shownWhy
+	f.why.want(m.live() && m.shownWhy != "", n)
 }
 
 func (f *feed) followPresent(ctx context.Context) {
@@ -139,7 +147,7 @@ func (f *feed) askPresent(ctx context.Context, last present) (present, error) {
 }
 
 // follow asks whenever the need changes, and else after the time that ask returns.
-func (f *feed) follow(ctx context.Context, q *question, ask func(ctx context.Context, index uint64) (func(*model), time.Duration)) {
+func (f *feed) follow(ctx context.Context, q *question, ask func(ctx context.Context, n need) (func(*model), time.Duration)) {
 	for again := time.Second; rest(ctx, again, q.wake); {
 		n, _ := q.need.Load().(need)
 		if n == (need{}) {
@@ -148,7 +156,7 @@ func (f *feed) follow(ctx context.Context, q *question, ask func(ctx context.Con
 		begun := time.Now()
 		limited, cancel := context.WithTimeout(ctx, questionTime)
 		var update func(*model)
-		update, again = ask(limited, n.index)
+		update, again = ask(limited, n)
 		cancel()
 		send(ctx, f.updates, update)
 		if q != &f.verdict { // A large cluster that changes all the time has better things to do than to answer.
@@ -158,14 +166,14 @@ func (f *feed) follow(ctx context.Context, q *question, ask func(ctx context.Con
 }
 
 func (f *feed) followVerdict(ctx context.Context) {
-	f.follow(ctx, &f.verdict, func(ctx context.Context, index uint64) (func(*model), time.Duration) {
+	f.follow(ctx, &f.verdict, func(ctx context.Context, n need) (func(*model), time.Duration) {
 		verdict, err := f.client.Verdict(ctx)
-		return func(m *model) { m.verdict.set(verdict, index, err) }, 2 * time.Second
+		return func(m *model) { m.verdict.set(verdict, n.index, err) }, 2 * time.Second
 	})
 }
 
 func (f *feed) followReady(ctx context.Context) {
-	f.follow(ctx, &f.ready, func(ctx context.Context, index uint64) (func(*model), time.Duration) {
+	f.follow(ctx, &f.ready, func(ctx context.Context, n need) (func(*model), time.Duration) {
 		again := outlookTime
 		ready, err := f.client.Readiness(ctx, false)
 		if err != nil || ready.Stale {
@@ -174,25 +182,23 @@ func (f *feed) followReady(ctx context.Context) {
 		if err == nil {
 			ready.Report = report.ByName(ready.Report)
 		}
-		return func(m *model) { m.ready.set(ready, index, err) }, again
+		return func(m *model) { m.ready.set(ready, n.index, err) }, again
 	})
 }
 
-func (f *feed) followPlan(ctx context.Context) {
-	f.follow(ctx, &f.plan, func(ctx context.Context, index uint64) (func(*model), time.Duration) {
-		var plan *client.Plan
-		running, err := f.client.Config(ctx)
-		if err == nil {
-			plan, err = f.client.Plan(ctx, &running.Config)
-		}
-		return func(m *model) { m.plan.set(plan, index, err) }, 6 * outlookTime
+func (f *feed) followWhy(ctx context.Context) {
+	f.follow(ctx, &f.why, func(ctx context.Context, n need) (func(*model), time.Duration) {
+		explanation, err := f.client.Explain(ctx, n.resource)
+		why := explained{resource: n.resource}
+		why.set(explanation, n.index, err)
+		return func(m *model) { m.why = why }, 6 * outlookTime
 	})
 }
 
 func (f *feed) followPast(ctx context.Context) {
-	f.follow(ctx, &f.past, func(ctx context.Context, index uint64) (func(*model), time.Duration) {
+	f.follow(ctx, &f.past, func(ctx context.Context, n need) (func(*model), time.Duration) {
 		past, err := f.client.NamedTimeline(ctx, time.Now().Add(-pastTime), time.Now().Add(pastTime)) // The clock of the daemon may be ahead.
-		return func(m *model) { m.past.set(past, index, err) }, time.Second                           // Open outages grow.
+		return func(m *model) { m.past.set(past, n.index, err) }, time.Second                         // Open outages grow.
 	})
 }
 

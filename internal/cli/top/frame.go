@@ -19,6 +19,7 @@ const (
 
 // frame returns the whole screen.
 func (m *model) frame() []line {
+	m.shownWhy = ""
 	if m.columns < minColumns || m.rows < minRows {
 		return box(m.columns, m.rows, append(m.banner(), soft.sayf("The rest needs %dx%d.", minColumns, minRows)))
 	}

@@ -33,7 +33,8 @@ func example(text string, resources int) *model {
 	m.ready.set(&client.Readiness{Report: report.Report{Singles: []report.Scenario{{Faults: []report.Fault{"node:a"}, Text: text,
 		Effects: []report.Effect{{Service: "r0", Outcome: report.Moves, Outage: time.Second, Why: text, Mend: mend}}}}}}, 1, nil)
 	m.verdict.set(&client.Verdict{Trouble: trouble, Others: []client.Trouble{trouble}}, 1, nil)
-	m.plan.set(&client.Plan{Plan: &cluster.Plan{Reasons: []cluster.Reason{{Instance: "r0", Summary: text}}}}, 1, nil)
+	m.why.resource = "r0"
+	m.why.set(&client.Explanation{Placement: []string{text}, OtherNodes: []string{text}}, 1, nil)
 	m.past.set(&timeline.Timeline{Outages: []timeline.Outage{{Service: text, Why: text}}, Failovers: []timeline.Failover{{Stages: []timeline.Stage{{Text: text, Took: time.Hour}}}}}, 1, nil)
 	return m
 }
@@ -156,4 +157,11 @@ func TestAnUnknownTimeIsLeftOut(t *testing.T) {
 	m := example("a", 1)
 	expect(t, m, "2", "FOR", "days")
 	expect(t, m, "\r", "online, version", "since")
+}
+
+func TestAnExplanationIsShownOnlyForItsResource(t *testing.T) {
+	m := example("a", 2)
+	m.why.value.Placement = []string{"r0 runs on a."}
+	expect(t, m, "\r", "r0 runs on a.", "Querying")
+	expect(t, m, "1j\r", "Querying", "r0 runs on a.")
 }

@@ -66,6 +66,8 @@ type model struct {
 	scroll int // of detail or help
 	page   int // how many rows the last frame had room for
 	done   bool
+
+	shownWhy string // the resource whose explanation the last frame had a place for, or ""
 }
 
 func (m *model) live() bool { return m.lost == nil && m.now.Sub(m.heard) < liveTime }

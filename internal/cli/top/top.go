@@ -41,7 +41,7 @@ func Run(ctx context.Context, client *client.Client, in, out *os.File, filter st
 	if err := s.terminal.enter(); err != nil {
 		return err
 	}
-	for _, work := range []func(context.Context){s.read, s.feed.followPresent, s.feed.followVerdict, s.feed.followReady, s.feed.followPlan, s.feed.followPast} {
+	for _, work := range []func(context.Context){s.read, s.feed.followPresent, s.feed.followVerdict, s.feed.followReady, s.feed.followWhy, s.feed.followPast} {
 		go func() {
 			defer func() { // A panic here would end the program with the terminal still taken.
 				if fault := recover(); fault != nil {

@@ -67,7 +67,7 @@ func (m *model) resourceRows(r *client.Resource, service string, nodes []client.
 	cells := []line{blanks(2 * depth).and(plain.say(r.ID)), m.resourceState(r)}
 	cells = append(cells, m.placeCells(r, nodes, forecast.next[r.ID])...)
 	cells = append(cells, forecast.risks[r.ID])
-	rows := []row{{r.ID, cells, service + " " + r.Agent + " " + listed(m.hosts(r)), func() []line { return m.why(r, service) }}}
+	rows := []row{{r.ID, cells, service + " " + r.Agent + " " + listed(m.hosts(r)), func() []line { return m.resourceDetail(r, service) }}}
 	rows = append(rows, m.backendRows(r, service, nodes, depth+1)...)
 	for i := range r.Members {
 		rows = append(rows, m.resourceRows(&r.Members[i], service, nodes, forecast, depth+1)...)
@@ -79,7 +79,7 @@ func (m *model) backendRows(r *client.Resource, service string, nodes []client.N
 	if r.Backends == nil {
 		return nil
 	}
-	return []row{{r.ID + " backends", backendCells(r, nodes, depth), service, func() []line { return m.why(r, service) }}}
+	return []row{{r.ID + " backends", backendCells(r, nodes, depth), service, func() []line { return m.resourceDetail(r, service) }}}
 }
 
 // placeCells show where a resource runs, and where it would go next.
@@ -302,8 +302,8 @@ func holds(r *client.Resource, instance string) bool {
 	return r.ID == cluster.ConfiguredID(instance) || slices.ContainsFunc(r.Members, func(member client.Resource) bool { return holds(&member, instance) })
 }
 
-// why says why a resource is where it is, and what failures would do to its service.
-func (m *model) why(r *client.Resource, service string) []line {
+// resourceDetail says why a resource is where it is, and what failures would do to its service.
+func (m *model) resourceDetail(r *client.Resource, service string) []line {
 	title := strong.say(r.ID).and(soft.sayf(" (%s) ", cmp.Or(r.Agent, r.Kind)), m.resourceState(r))
 	if on := m.hosts(r); on != nil {
 		title = title.and(plain.say(" on " + listed(on)))
@@ -311,23 +311,21 @@ func (m *model) why(r *client.Resource, service string) []line {
 	return slices.Concat([]line{title}, m.explanation(service, r), m.eventsOf(func(e *cluster.Event) bool { return holds(r, e.Resource) }))
 }
 
-// explanation has the sections about some resources of a service.
+// explanation has the sections about some resources of a service. The first one is explained.
 func (m *model) explanation(service string, resources ...*client.Resource) []line {
-	var checks, backends, failures, reasons, risks []line
+	var checks, backends, failures, risks []line
 	for _, r := range resources {
 		checks = append(checks, failedChecks(r)...)
 		backends = append(backends, m.backends(r)...)
 		failures = append(failures, m.failures(r)...)
-		reasons = append(reasons, m.reasons(r)...)
 	}
-	reasons = slices.CompactFunc(reasons, slices.Equal) // without quorum or a plan, all resources have the same
 	for _, s := range m.report().Singles {
 		if e := s.On(service); e != nil {
 			risks = append(risks, plain.sayf("If %s: ", s.Text).and(effect(*e)))
 		}
 	}
 	return slices.Concat(section("Health checks", checks), section("Backends", backends), section("Failures", failures),
-		section("Why"+m.dated(m.plan.index), reasons), section("Failure forecast"+m.datedForecast(), risks))
+		m.whySection(resources[0].ID), section("Failure forecast"+m.datedForecast(), risks))
 }
 
 func (m *model) failures(r *client.Resource) (lines []line) {
@@ -342,28 +340,19 @@ func (m *model) failures(r *client.Resource) (lines []line) {
 	return lines
 }
 
-func (m *model) reasons(r *client.Resource) (lines []line) {
-	switch {
-	case !m.status.Quorate && m.stateless(r):
-		return []line{plain.sayf("%s has no quorum. It runs stateless services by itself, and does not know the state of the other nodes.", m.status.Node)}
-	case !m.status.Quorate:
-		return []line{plain.sayf("%s has no quorum, so it starts nothing, and does not know the state of the other nodes.", m.status.Node)}
-	case r.Takeover != "":
-		return []line{plain.sayf("VRRP elects the holder of %s by health and priority.", r.ID)}
-	case m.plan.value == nil || m.plan.value.Plan == nil:
-		return []line{m.plan.missing()}
+// whySection has the sentences of 'ha explain'. It notes the resource, so that the feed asks for them.
+func (m *model) whySection(resource string) []line {
+	m.shownWhy = resource
+	var why answer[client.Explanation]
+	if m.why.resource == resource {
+		why = m.why.answer
 	}
-	for _, reason := range m.plan.value.Plan.Reasons {
-		if !holds(r, reason.Instance) {
-			continue
-		}
-		lines = append(lines, plain.sayf("%s %s", reason.Instance, reason.Summary))
-		if reason.Promotion != "" {
-			lines = append(lines, plain.say("  "+reason.Promotion))
-		}
-		for _, f := range reason.Because {
-			lines = append(lines, soft.sayf("  %-10s %9s  %s", cmp.Or(f.Node, "everywhere"), f.Score, f.Constraint))
-		}
+	if why.value == nil {
+		return section("Why", []line{why.missing()})
 	}
-	return lines
+	var lines []line
+	for _, sentence := range slices.Concat(why.value.Placement, why.value.OtherNodes) {
+		lines = append(lines, plain.say(sentence))
+	}
+	return section("Why"+m.dated(why.index), lines)
 }

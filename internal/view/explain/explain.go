@@ -16,12 +16,6 @@ import (
 	"linuxha/internal/view/status"
 )
 
-// Account explains the placement of one service. Each element is one sentence.
-type Account struct {
-	Placement  []string // where it runs, and why there
-	OtherNodes []string // nodes for which the same holds share a sentence
-}
-
 type explainer struct {
 	state   *cluster.State
 	status  *client.Status
@@ -34,12 +28,12 @@ type explainer struct {
 	main      *client.Resource   // the resource whose placement is explained
 	addresses []*client.Resource // its virtual IPs that are placed on their own
 	storage   []*client.Resource // the parts of its volumes
-	account   Account
+	account   client.Explanation
 }
 
 // Of explains the service to which r belongs. If r is a part that does not run with the rest of
 // its service, it explains that part.
-func Of(state *cluster.State, s *client.Status, plan *cluster.Plan, r *client.Resource) Account {
+func Of(state *cluster.State, s *client.Status, plan *cluster.Plan, r *client.Resource) client.Explanation {
 	e := &explainer{state: state, status: s, plan: plan, fitness: fitness.In(state), reasonsOf: map[string][]cluster.Reason{}}
 	e.choose(r)
 	if !s.Quorate {

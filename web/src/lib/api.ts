@@ -145,6 +145,11 @@ export interface NamedService {
   needs_action?: boolean;
 }
 
+export interface Explanation {
+  placement: string[];
+  other_nodes?: string[];
+}
+
 export interface Database {
   id: string;
   state: string;

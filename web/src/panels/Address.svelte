@@ -5,8 +5,8 @@
   import Mark from '../parts/Mark.svelte';
   import Name from '../parts/Name.svelte';
   import Failures from './Failures.svelte';
-  import Reasons from './Reasons.svelte';
   import ResourceOrders from './ResourceOrders.svelte';
+  import Why from './Why.svelte';
 
   let { address, service }: { address: ResourceView; service: ServiceView } = $props();
 </script>
@@ -16,4 +16,4 @@
 {#if address.unserved}<p class="bad">Its clients are not served: {address.unserved}.</p>{/if}
 <ResourceOrders target={address} />
 <Failures resource={address.id} failures={address.failures} />
-<Reasons resource={address} />
+<Why resource={address.id} />

@@ -11,11 +11,11 @@
   import Some from '../parts/Some.svelte';
   import Availability from './Availability.svelte';
   import Failures from './Failures.svelte';
-  import Reasons from './Reasons.svelte';
   import Replication from './Replication.svelte';
   import ResourceOrders from './ResourceOrders.svelte';
   import Traffic from './Traffic.svelte';
   import Verification from './Verification.svelte';
+  import Why from './Why.svelte';
 
   let { service } = $props();
   const cluster = useCluster();
@@ -67,7 +67,7 @@
 {#if main.database}<Replication database={main.database} />{/if}
 {#each service.resources as { id, failures } (id)}<Failures resource={id} {failures} />{/each}
 <Verification name={service.name} />
-<Reasons resource={main} />
+<Why resource={main.id} />
 <Availability {service} />
 {#if threats?.length}
   <Forecast>
