@@ -45,6 +45,7 @@ const (
 type Copy struct {
 	Node     string    `json:"node"`
 	State    CopyState `json:"state"`
+	Label    Label     `json:"label,omitzero"`
 	Confirms bool      `json:"confirms,omitempty"`  // its confirmation of a commit counts
 	Lag      uint64    `json:"lag_bytes,omitempty"` // WAL that a streaming replica has yet to replay
 	// Done and Total are the bytes of a creation, rewind or rebuild. Total is 0 if it is unknown.

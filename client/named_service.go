@@ -6,6 +6,7 @@ type NamedService struct {
 	// Resources are its entries in Status.Services: the main one, its virtual IPs, and the parts of its volumes.
 	Resources []string    `json:"resources"`
 	State     ClientState `json:"state"`
+	Label     Label       `json:"label,omitzero"`
 	On        []string    `json:"on,omitempty"`        // the nodes at which its clients arrive
 	Addresses []string    `json:"addresses,omitempty"` // its virtual IPs
 	Volumes   []string    `json:"volumes,omitempty"`   // its entries in Status.Volumes

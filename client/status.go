@@ -28,6 +28,8 @@ type Status struct {
 	// for each service. Daemons up to version 0.7 send neither.
 	Headline      string         `json:"headline,omitempty"`
 	NamedServices []NamedService `json:"named_services,omitempty"`
+	// Label has the level of the headline, and a summary that fits into the title of a window.
+	Label Label `json:"label,omitzero"`
 
 	Nodes     []Node          `json:"nodes"`
 	Resources []Resource      `json:"resources"`
@@ -68,6 +70,7 @@ type Stop struct {
 type Node struct {
 	Name        string    `json:"name"`
 	State       string    `json:"state"`
+	Label       Label     `json:"label,omitzero"`
 	Since       time.Time `json:"since"` // zero if the node that answers does not know
 	Reason      string    `json:"reason,omitempty"`
 	Standby     bool      `json:"standby,omitempty"`
@@ -175,6 +178,7 @@ type ServiceStatus struct {
 	Kind      string       `json:"kind"`    // primitive, group, clone, promotable
 	Members   []string     `json:"members"` // the primitives that it needs
 	State     ServiceState `json:"state"`
+	Label     Label        `json:"label,omitzero"`
 	Level     Level        `json:"level,omitempty"`     // by its worst problem
 	Wanted    bool         `json:"wanted"`              // it should run
 	Stateless bool         `json:"stateless,omitempty"` // it needs neither quorum nor fencing

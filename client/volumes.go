@@ -18,6 +18,7 @@ type Volume struct {
 type VolumeCopy struct {
 	Node  string          `json:"node"`
 	State VolumeCopyState `json:"state"`
+	Label Label           `json:"label,omitzero"`
 	// Percent is the progress of a copy that is synchronising.
 	Percent int `json:"percent,omitempty"`
 	// Fault is what is wrong with the copy apart from its state, and Problem says that in words.

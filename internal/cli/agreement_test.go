@@ -270,8 +270,40 @@ func (o outputs) webUI(s *situation) {
 		o.Fatalf("/v1/news: %s", answer.Body)
 	}
 	expectCodes(o.T, "/v1/news", codesOf(news.Status.Problems), s.problems)
+	o.sameWords(news.Status)
 	if site := news.Status.Services[0]; news.Status.Level != s.level || string(site.Level) != strings.Fields(s.site)[0] {
 		o.Errorf("/v1/news: %s and %+v, want %s and %q", news.Status.Level, site, s.level, s.site)
+	}
+}
+
+// sameWords checks that 'ha status' prints the labels that the web UI gets, and that no problem is green there.
+func (o outputs) sameWords(s *client.Status) {
+	var page strings.Builder
+	printStatus(&page, style{}, s)
+	expectRow := func(name string, label client.Label) {
+		row := regexp.MustCompile("(?m)^ *" + regexp.QuoteMeta(name) + " +" + regexp.QuoteMeta(label.String()))
+		if label.Word == "" || label.Level == "" || !row.MatchString(page.String()) {
+			o.Errorf("%s has the label %+v, but 'ha status' prints:\n%s", name, label, &page)
+		}
+	}
+	for _, n := range s.Nodes {
+		expectRow(n.Name, n.Label)
+	}
+	for _, x := range s.NamedServices {
+		expectRow(x.Name, x.Label)
+	}
+	for _, d := range s.Databases {
+		for _, c := range d.Copies {
+			expectRow(c.Node, c.Label)
+		}
+	}
+	for _, x := range s.Services {
+		if x.Label.Level == "" || x.Label.Level == client.LabelOK && x.State != client.ServiceUp {
+			o.Errorf("%s is %s, and has the label %+v", x.ID, x.State, x.Label)
+		}
+	}
+	if s.Label.Level == client.LabelOK && s.Problems != nil {
+		o.Errorf("the headline has the label %+v beside %+v", s.Label, s.Problems)
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"linuxha/client"
+	"linuxha/internal/view/status"
 )
 
 func newPostgres() *cobra.Command {
@@ -146,7 +147,7 @@ func awaitCopy(f orderFlags, order client.Order, a *client.Answer, limit time.Du
 			}
 			if c.State != shown.State || c.Problem != shown.Problem || c.Done != shown.Done && time.Since(shownAt) >= progressInterval {
 				if shown, shownAt = c, time.Now(); !*f.asJSON {
-					fmt.Fprintf(out, "%s on %s: %s\n", d.ID, c.Node, copyText(&c))
+					fmt.Fprintf(out, "%s on %s: %s\n", d.ID, c.Node, status.CopyLabel(d, &c).String()+progressText(&c))
 				}
 				warnOf(f.cmd, client.Result{Problem: c.Problem})
 			}

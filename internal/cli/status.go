@@ -80,7 +80,7 @@ func printStatus(out io.Writer, st style, s *client.Status) {
 	for _, n := range s.Nodes {
 		if n.State == "online" {
 			online++
-		} else if unseen(s, &n) {
+		} else if status.IsUnseen(s, &n) {
 			unknown++
 		}
 	}
@@ -167,11 +167,6 @@ func printTiebreaker(out io.Writer, st style, t *client.Tiebreaker) {
 	fmt.Fprintf(out, "tie-breaker: %s %s\n", paint(t.Summary), st.faint("("+t.Detail()+")"))
 }
 
-// unseen tells whether a node counts as unclean only because the one that answers cannot know better.
-func unseen(s *client.Status, n *client.Node) bool {
-	return n.Unwatched && !s.Quorate && n.State == "unclean"
-}
-
 // mostAlike is how many warnings with the same code are printed. Of more, only fewAlike are, and
 // after the others: so many are usually the effect of one of those.
 const mostAlike, fewAlike = 8, 3
@@ -219,45 +214,18 @@ func repeatFirstWarning(out io.Writer, st style, s *client.Status) {
 	}
 }
 
-func nodeState(st style, n *client.Node) string {
-	word := status.NodeWord(n)
-	paint := st.good
-	switch n.State {
-	case "unclean":
-		paint = st.bad
-	case "offline", "pending":
-		paint = st.warn
+// level returns the colour of a label's level.
+func (st style) level(level client.LabelLevel) func(string) string {
+	switch level {
+	case client.LabelOK:
+		return st.good
+	case client.LabelBad:
+		return st.bad
 	}
-	if n.Bypassed {
-		paint = st.warn
-	}
-	var extra []string
-	if n.Suspect {
-		extra = append(extra, "suspect")
-	}
-	if n.Restarting {
-		extra = append(extra, "daemon restarting")
-	}
-	if n.Leaving {
-		extra = append(extra, "shutting down")
-	}
-	if n.Stale {
-		extra = append(extra, "at last contact")
-	}
-	if n.Standby {
-		extra = append(extra, "standby")
-	}
-	if n.Maintenance {
-		extra = append(extra, "maintenance")
-	}
-	if n.Detached {
-		extra = append(extra, "services left running")
-	}
-	if len(extra) > 0 {
-		return paint(word) + st.warn(" ("+strings.Join(extra, ", ")+")")
-	}
-	return paint(word)
+	return st.warn
 }
+
+func (st style) label(l client.Label) string { return st.level(l.Level)(l.String()) }
 
 // links shows the state of each link to a peer.
 func links(st style, n *client.Node, self string) string {
@@ -455,11 +423,8 @@ func nodeTable(st style, s *client.Status) *table {
 	t.add(st.bold("NODE"), st.bold("STATE"), st.bold("SINCE"), st.bold("LINKS"), st.bold("ROLE"), st.bold("RUNNING"))
 	for i := range s.Nodes {
 		n := &s.Nodes[i]
-		state, since := nodeState(st, n), span(s.Time.Sub(n.Since))
-		if unseen(s, n) {
-			state = st.warn("unknown")
-		}
-		if unseen(s, n) || n.Since.IsZero() {
+		state, since := st.label(status.NodeLabel(s, n)), span(s.Time.Sub(n.Since))
+		if status.IsUnseen(s, n) || n.Since.IsZero() {
 			since = ""
 		}
 		t.add(n.Name, state, since, links(st, n, s.Node), nodeRole(s, n), running(n, unknownOn[n.Name]))

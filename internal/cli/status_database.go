@@ -16,21 +16,17 @@ func printDatabases(out io.Writer, st style, databases []client.Database) {
 		t := &table{}
 		t.add(st.bold("  NODE"), st.bold("STATE"), st.bold("CONFIRMS"), st.bold("LAG"))
 		for _, c := range d.Copies {
-			paint, confirms, lag := st.warn, "", ""
-			switch c.State {
-			case client.CopyStreaming:
+			label, confirms, lag := status.CopyLabel(&d, &c), "", ""
+			if c.State == client.CopyStreaming {
 				if confirms, lag = "no", status.Size(c.Lag); c.Confirms {
 					confirms = "yes"
 				}
-				fallthrough
-			case client.CopyPrimary:
-				paint = st.good
 			}
-			text := copyText(&c)
+			text := label.String() + progressText(&c)
 			if c.State == client.CopyPrimary {
 				text += fmt.Sprintf(", timeline %d", d.Timeline)
 			}
-			t.add("  "+c.Node, paint(text), confirms, lag)
+			t.add("  "+c.Node, st.level(label.Level)(text), confirms, lag)
 		}
 		t.print(out)
 		if d.AddressDown == "" {
@@ -63,13 +59,13 @@ func databaseText(st style, d *client.Database) string {
 	return st.warn(state)
 }
 
-// copyText returns the state of a copy with the progress of its job.
-func copyText(c *client.Copy) string {
+// progressText continues the state of a copy with the progress of its job, if it has one.
+func progressText(c *client.Copy) string {
 	switch {
 	case c.Total > 0:
-		return fmt.Sprintf("%s, %d %% of %s", c.State, min(100, 100*c.Done/c.Total), status.Size(c.Total))
+		return fmt.Sprintf(", %d %% of %s", min(100, 100*c.Done/c.Total), status.Size(c.Total))
 	case c.Done > 0:
-		return fmt.Sprintf("%s, %s", c.State, status.Size(c.Done))
+		return ", " + status.Size(c.Done)
 	}
-	return status.CopyWord(c.State)
+	return ""
 }

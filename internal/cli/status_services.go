@@ -17,15 +17,7 @@ func printHeadline(out io.Writer, st style, s *client.Status) {
 	if s.Headline == "" {
 		return
 	}
-	paint := st.good
-	if hasState(s, client.StateAtRisk) || hasState(s, client.StateStopped) || health.Critical(s.Problems) {
-		paint = st.warn
-	}
-	failsClients := func(x client.NamedService) bool { return health.MayBeDown(x.State) || x.NeedsAction }
-	if slices.ContainsFunc(s.NamedServices, failsClients) {
-		paint = st.bad
-	}
-	fmt.Fprintln(out, paint(s.Headline))
+	fmt.Fprintln(out, st.level(health.HeadlineLabel(s).Level)(s.Headline))
 	steps := nextSteps(s)
 	for _, step := range steps[:min(len(steps), fewAlike)] {
 		fmt.Fprintln(out, "  "+st.bold("next:")+" "+step)
@@ -74,10 +66,6 @@ func shownWarnings(s *client.Status) []client.Warning {
 	return slices.DeleteFunc(slices.Clone(s.Warnings), func(w client.Warning) bool { return w.Code == health.NotRunning && isDown[w.Service] })
 }
 
-func hasState(s *client.Status, state client.ClientState) bool {
-	return slices.ContainsFunc(s.NamedServices, func(x client.NamedService) bool { return x.State == state })
-}
-
 // serviceTable has a row for each service, with its primitives below it. Fence devices come last.
 // 'ha resource list' shows the groups and clones in between.
 func serviceTable(st style, s *client.Status) *table {
@@ -107,7 +95,7 @@ func serviceTable(st style, s *client.Status) *table {
 }
 
 func serviceRows(t *table, st style, s *client.Status, x client.NamedService, parts []*client.Resource) {
-	state := serviceState(st, x) + movedRemark(st, s.Moved, x.Resources...)
+	state := st.label(health.ServiceLabel(&x)) + movedRemark(st, s.Moved, x.Resources...)
 	isSimple := len(parts) == 1 && parts[0].ID == x.Resources[0]
 	if isSimple && x.State == client.StateUp { // a second row would add nothing
 		_, nodes, agent := resourceCells(st, parts[0])
@@ -123,15 +111,4 @@ func serviceRows(t *table, st style, s *client.Status, x client.NamedService, pa
 		}
 		t.add("  "+part.ID, state, nodes, agent)
 	}
-}
-
-func serviceState(st style, x client.NamedService) string {
-	word := status.StateWord(x.State)
-	switch x.State {
-	case client.StateUp:
-		return st.good(word)
-	case client.StateDown, client.StateUnknown:
-		return st.bad(word)
-	}
-	return st.warn(word)
 }

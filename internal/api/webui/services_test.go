@@ -123,6 +123,13 @@ func withoutNamedServices(response *http.Response) error {
 	}
 	if news.Status != nil {
 		news.Status.Headline, news.Status.NamedServices = "", nil
+		news.Status.Label = client.Label{}
+		for i := range news.Status.Nodes {
+			news.Status.Nodes[i].Label = client.Label{}
+		}
+		for i := range news.Status.Services {
+			news.Status.Services[i].Label = client.Label{}
+		}
 	}
 	body, err := json.Marshal(news)
 	response.Body = io.NopCloser(bytes.NewReader(body))

@@ -21,7 +21,7 @@ func (m *model) resourceList() list {
 	} else {
 		l.head = append(l.head, []line{nil, nil}, []line{nil, soft.say("links")})
 		for _, n := range nodes {
-			for i, cell := range []line{strong.sayf("%-*s", markWidth, n.Name), nodeState(n), m.linkMarks(n)} {
+			for i, cell := range []line{strong.sayf("%-*s", markWidth, n.Name), m.nodeState(n), m.linkMarks(n)} {
 				l.head[i] = append(l.head[i], cell)
 			}
 		}
@@ -117,18 +117,12 @@ func copyMark(volume *client.Volume, node string) line {
 		return nil
 	}
 	for _, c := range volume.Copies {
-		switch {
-		case c.Node != node:
-		case volume.Frozen && volume.Primary == node:
-			return bad.say("■ frozen")
-		case c.Fault == client.VolumeDiverged:
-			return bad.say("■ diverged")
-		case c.Fault != "":
-			return bad.say("■ failed")
-		case c.State == client.VolumeCopySynchronising:
+		switch label := status.VolumeCopyLabel(volume, &c); {
+		case c.Node != node || label.Level == client.LabelOK:
+		case label.Level == client.LabelBusy:
 			return warn.sayf("… %d %%", c.Percent)
-		case c.State != client.VolumeCopyCurrent:
-			return warn.say("○ " + string(c.State))
+		default:
+			return labelMark(label).and(levelLook(label.Level).say(label.Word))
 		}
 	}
 	return nil

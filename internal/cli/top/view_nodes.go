@@ -15,16 +15,13 @@ func (m *model) nodeList() list {
 		l.intro = []line{plain.say("  Tie-breaker: ").and(tiebreakerStyle(t).say(t.Summary), soft.say(" ("+t.Detail()+")")), nil}
 	}
 	for _, n := range m.status.Nodes {
-		vote := "no"
-		if n.Voter {
-			vote = "yes"
-		}
+		label := status.NodeLabel(m.status, &n)
 		age := ""
 		if !n.Since.IsZero() {
 			age = lasting(m.status.Time.Sub(n.Since))
 		}
 		l.rows = append(l.rows, row{n.Name, []line{
-			plain.say(n.Name), nodeState(n), plain.say(age), plain.say(vote),
+			plain.say(n.Name), nodeLook(label).say(label.String()), plain.say(age), plain.say(vote(n)),
 			m.linkMarks(n), plain.sayf("%d", len(n.Running)), m.fencePath(n.Name),
 		}, n.State + " " + listed(n.Running), func() []line { return m.nodeDetail(n) }})
 	}
@@ -38,29 +35,33 @@ func tiebreakerStyle(t *client.Tiebreaker) look {
 	return warn
 }
 
-// nodeState is the one word that matters most.
-func nodeState(n client.Node) line {
-	switch {
-	case n.Bypassed:
-		return warn.say("lost")
-	case n.State == "unclean":
-		return bad.say("lost")
-	case n.Detached:
-		return warn.say("detached")
-	case n.State != "online":
-		return warn.say(n.State)
-	case n.Leaving:
-		return warn.say("leaving")
-	case n.Maintenance:
-		return warn.say("maintenance")
-	case n.Standby:
-		return warn.say("standby")
-	case n.Witness:
-		return plain.say("witness")
-	case n.Leader:
-		return plain.say("leader")
+// nodeState has no room for the note of the node's label, and marks a word that may be outdated instead.
+func (m *model) nodeState(n client.Node) line {
+	label := status.NodeLabel(m.status, &n)
+	if n.Stale {
+		label.Word += "?"
 	}
-	return plain.say(n.State)
+	return nodeLook(label).say(label.Word)
+}
+
+// nodeLook leaves a healthy node without a colour, so that the marks of the services stand out.
+func nodeLook(label client.Label) look {
+	if label.Level == client.LabelOK {
+		return plain
+	}
+	return levelLook(label.Level)
+}
+
+func vote(n client.Node) string {
+	switch {
+	case n.Leader:
+		return "leader"
+	case n.Witness:
+		return "witness"
+	case n.Voter:
+		return "yes"
+	}
+	return "no"
 }
 
 // linkMarks shows on which links a node is heard from here. This node's own work where it hears any other.
@@ -103,11 +104,15 @@ func (m *model) fencePath(node string) line {
 }
 
 func (m *model) nodeDetail(n client.Node) []line {
-	state := status.NodeWord(&n)
+	label, since := status.NodeLabel(m.status, &n), ""
 	if !n.Since.IsZero() {
-		state += " since " + moment(n.Since, m.now)
+		since = " since " + moment(n.Since, m.now)
 	}
-	lines := []line{strong.say(n.Name+" ").and(nodeState(n), soft.sayf("  %s, version %s", state, n.Version))}
+	if n.State == "online" && label.Word != n.State { // the time is not that of a standby
+		since = ", online" + since
+	}
+	state := nodeLook(label).say(label.String())
+	lines := []line{strong.say(n.Name+" ").and(state, soft.sayf("%s, version %s", since, n.Version))}
 	if n.Reason != "" {
 		lines = append(lines, plain.say(n.Reason))
 	}

@@ -7,7 +7,6 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/view/health"
-	"linuxha/internal/view/status"
 )
 
 // This file shows the services as the daemon names them. An older daemon names none, and the map
@@ -69,58 +68,40 @@ func (s service) holds(instance string) bool {
 	return slices.ContainsFunc(s.resources, func(r *client.Resource) bool { return holds(r, instance) })
 }
 
-// The urgencies of services, in the order in which a long list shows them.
-const (
-	failsClients = iota
-	lacksSpare
-	isStopped
-	isUp
-)
+func moreUrgent(a, b service) int { return health.MoreUrgent(a.NamedService, b.NamedService) }
 
-func urgency(s *client.NamedService) int {
-	switch {
-	case health.MayBeDown(s.State) || s.NeedsAction:
-		return failsClients
-	case s.State == client.StateAtRisk:
-		return lacksSpare
-	case s.State == client.StateStopped:
-		return isStopped
+func levelLook(level client.LabelLevel) look {
+	switch level {
+	case client.LabelOK:
+		return good
+	case client.LabelBad:
+		return bad
 	}
-	return isUp
+	return warn
 }
 
-func moreUrgent(a, b service) int { return urgency(a.NamedService) - urgency(b.NamedService) }
-
-func urgencyMark(urgency int) line {
-	return [...]line{failsClients: bad.say("■ "), lacksSpare: warn.say("▲ "), isStopped: warn.say("○ "), isUp: good.say("● ")}[urgency]
+var labelSymbols = map[client.LabelLevel]string{
+	client.LabelOK: "● ", client.LabelOff: "○ ", client.LabelBusy: "… ",
+	client.LabelWarn: "▲ ", client.LabelBad: "■ ", client.LabelUnknown: "? ",
 }
 
-func serviceState(s *client.NamedService) line {
-	looks := [...]look{failsClients: bad, lacksSpare: warn, isStopped: warn, isUp: good}
-	return looks[urgency(s)].say(status.StateWord(s.State))
-}
+func labelMark(label client.Label) line { return levelLook(label.Level).say(labelSymbols[label.Level]) }
 
-// headline says what clients get, with the mark of the most urgent service.
+// headline says what clients get.
 func (m *model) headline() line {
-	worst := isUp
-	for i := range m.status.NamedServices {
-		worst = min(worst, urgency(&m.status.NamedServices[i]))
-	}
-	if health.Critical(m.problems()) {
-		worst = min(worst, lacksSpare)
-	}
-	text := strong
-	if worst == failsClients {
+	label, text := health.HeadlineLabel(m.status), strong
+	if label.Level == client.LabelBad {
 		text = bad
 	}
-	return urgencyMark(worst).and(text.say(m.status.Headline))
+	return labelMark(label).and(text.say(m.status.Headline))
 }
 
 // serviceRows returns the row of a service, and those of its primitives. nodes is nil if they have no columns.
 func (m *model) serviceRows(s service, nodes []client.Node, forecast mapForecast) []row {
 	next, parts := forecast.next[s.Name], s.primitives()
 	isSimple := len(parts) == 1 && parts[0] == s.resources[0]
-	cells := []line{strong.say(s.Name), serviceState(s.NamedService)}
+	label := health.ServiceLabel(s.NamedService)
+	cells := []line{strong.say(s.Name), levelLook(label.Level).say(label.Word)}
 	switch {
 	case isSimple: // a second row would add nothing
 		cells = append(cells, m.placeCells(parts[0], nodes, next)...)
@@ -167,7 +148,7 @@ func (m *model) serviceDetail(s service) []line {
 
 // stateLines give the state of a service with its reason and its remedy.
 func stateLines(s *client.NamedService) []line {
-	lines := []line{urgencyMark(urgency(s)).and(strong.say(s.Summary))}
+	lines := []line{labelMark(health.ServiceLabel(s)).and(strong.say(s.Summary))}
 	if s.Remedy != "" {
 		lines = append(lines, nextStep(s))
 	}

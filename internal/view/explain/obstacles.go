@@ -89,24 +89,17 @@ func (e *explainer) excluded(r *client.Resource, node string) string {
 
 // nodeState returns the predicate of a node that takes no service, or "".
 func (e *explainer) nodeState(node string) string {
-	n := e.status.Nodes[slices.Index(e.nodes(), node)]
+	n := &e.status.Nodes[slices.Index(e.nodes(), node)]
+	is := "is " + status.NodePhrase(e.status, n)
 	switch {
 	case n.Witness:
 		return "is only voting, as a witness"
-	case n.State == "unclean" && !e.status.Quorate:
-		return "is unreachable"
-	case n.State == "unclean":
-		return "is lost"
-	case n.State == "pending":
-		return "is joining the cluster"
-	case n.State != "online":
-		return "is " + n.State
-	case n.Leaving:
-		return "is shutting down"
+	case n.State != "online" || n.Leaving:
+		return is
 	case n.Standby:
-		return fmt.Sprintf("is in standby ('%s' ends that)", cluster.Hold{Kind: cluster.HoldStandby, Node: node}.Undo())
+		return fmt.Sprintf("%s ('%s' ends that)", is, cluster.Hold{Kind: cluster.HoldStandby, Node: node}.Undo())
 	case n.Maintenance:
-		return fmt.Sprintf("is in maintenance ('%s' ends that)", cluster.Hold{Kind: cluster.HoldMaintenance, Node: node}.Undo())
+		return fmt.Sprintf("%s ('%s' ends that)", is, cluster.Hold{Kind: cluster.HoldMaintenance, Node: node}.Undo())
 	}
 	return ""
 }

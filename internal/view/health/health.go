@@ -239,6 +239,7 @@ func (r *Report) Status() *client.Status {
 			x.Level = client.LevelUnknown // most of its problems are not looked for
 		}
 	}
+	r.facts.addLabels(&s)
 	return &s
 }
 

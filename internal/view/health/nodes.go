@@ -162,7 +162,8 @@ func (f *facts) places() (p places) {
 			p.missing = append(p.missing, n.Name+" is being rebooted")
 			p.remedies = append(p.remedies, "wait for the rolling reboot")
 		case n.State != "online" && !status.RestartsAsUsual(n):
-			p.missing, p.remedies = append(p.missing, n.Name+" is "+status.NodeWord(n)), append(p.remedies, f.toBringBack(n))
+			p.missing = append(p.missing, n.Name+" is "+status.NodePhrase(&f.Status, n))
+			p.remedies = append(p.remedies, f.toBringBack(n))
 			p.joining = p.joining || m.State == cluster.NodeJoining && n.Reachable && !n.Standby && f.Time.Sub(m.Since).Abs() <= event.UsualRestart
 			failed := m.State == cluster.NodeLost || f.unplannedOff(m) != ""
 			p.unplanned = p.unplanned || failed && !f.State.Standby(n.Name) // else it was no spare anyway
@@ -305,10 +306,7 @@ func findDetached(f *facts) []problem {
 
 func findOffline(f *facts) []problem {
 	return f.eachNode(func(m *cluster.Member, n *client.Node) []problem {
-		text := n.Name + " is " + status.NodeWord(n)
-		if n.Restarting {
-			text += ": its daemon is restarting"
-		}
+		text := n.Name + " is " + status.NodePhrase(&f.Status, n)
 		return when(n.State != "online" && m.State != cluster.NodeLost && f.unplannedOff(m) == "" && !f.outForReboot(n.Name), problem{text: text})
 	})
 }

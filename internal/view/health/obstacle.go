@@ -21,21 +21,21 @@ type obstacle struct {
 
 // absence returns why the cluster starts nothing on a node, or nil.
 func (f *facts) absence(node *client.Node) *obstacle {
-	o := &obstacle{node: node.Name}
+	o := &obstacle{node: node.Name, state: status.NodePhrase(&f.Status, node)}
 	switch {
 	case status.Usable(node):
 		return nil
 	case f.outForReboot(node.Name):
 		o.state = "being rebooted"
 	case node.State != "online" && !status.RestartsAsUsual(node):
-		o.state, o.remedy = status.NodeWord(node), f.toBringBack(node)
+		o.remedy = f.toBringBack(node)
 		if m := f.State.Member(node.Name); node.State == "unclean" || f.unplannedOff(m) != "" {
 			o.causedBy = nodeLost
 		}
 	case node.Standby:
-		o.state, o.fix = "in standby", f.standby(node.Name).fix
+		o.fix = f.standby(node.Name).fix
 	default:
-		o.state, o.fix = "in maintenance", readiness.MendHold(cluster.Hold{Kind: cluster.HoldMaintenance, Node: node.Name})
+		o.fix = readiness.MendHold(cluster.Hold{Kind: cluster.HoldMaintenance, Node: node.Name})
 	}
 	return o
 }

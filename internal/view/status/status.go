@@ -91,6 +91,7 @@ func derive(s *cluster.State, l *event.Local, survey *survey, now time.Time) *Vi
 	v.forgetWorkingDevices()
 	v.noteFailedCalls()
 	v.noteFailedFencings()
+	v.addLabels()
 	for _, h := range s.Config.Holds() {
 		v.Holds = append(v.Holds, cluster.Deadline{Hold: h, Until: s.Until(h)})
 	}

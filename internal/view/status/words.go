@@ -6,28 +6,151 @@ import (
 	"linuxha/client"
 )
 
-// These functions word states for people. JSON and metrics keep the released terms.
+// This file words the states of nodes and copies for people. The status carries the results. The
+// command line calls the same functions, so that it also has words for the status of an older daemon.
 
-// NodeWord returns the state of a node.
-func NodeWord(n *client.Node) string {
-	if n.State == "unclean" {
-		return "lost"
+// NodeLabel returns the state of a node that matters most, with the others in its note.
+func NodeLabel(s *client.Status, n *client.Node) client.Label {
+	label := nodeState(s, n)
+	var notes []string
+	add := func(holds bool, note string) {
+		if holds && note != label.Word {
+			notes = append(notes, note)
+		}
 	}
-	return n.State
+	add(n.Suspect, "suspect")
+	add(n.Restarting, "only its daemon")
+	add(n.Stale, "at last contact")
+	add(n.Standby, wordStandby)
+	add(n.Maintenance, wordMaintenance)
+	add(n.Detached, "services left running")
+	label.Note = strings.Join(notes, ", ")
+	return label
 }
 
-// StateWord returns the state of a named service.
-func StateWord(state client.ClientState) string { return strings.ReplaceAll(string(state), "-", " ") }
+const (
+	wordStandby     = "standby"
+	wordMaintenance = "maintenance"
+)
 
-// CopyWord returns the state of a database's copy.
-func CopyWord(state client.CopyState) string {
-	switch state {
-	case client.CopyRevoked:
-		return "cut off"
-	case client.CopySealed:
-		return "awaiting a primary"
+func nodeState(s *client.Status, n *client.Node) client.Label {
+	switch {
+	case IsUnseen(s, n):
+		return label("unknown", client.LabelUnknown)
+	case n.Bypassed:
+		return label("lost", client.LabelWarn)
+	case n.State == "unclean":
+		return label("lost", client.LabelBad)
+	case n.Stale:
+		return label(n.State, client.LabelUnknown)
+	case n.Detached:
+		return label(n.State, client.LabelWarn)
+	case n.Restarting:
+		return label("restarting", client.LabelBusy)
+	case n.State == "pending":
+		return label(n.State, client.LabelBusy)
+	case n.State != "online":
+		return label(n.State, client.LabelOff)
+	case n.Leaving:
+		return label("shutting down", client.LabelBusy)
+	case n.Standby:
+		return label(wordStandby, client.LabelOff)
+	case n.Maintenance:
+		return label(wordMaintenance, client.LabelWarn)
 	}
-	return string(state)
+	return label(n.State, client.LabelOK)
+}
+
+// IsUnseen reports whether a node counts as unclean only because the answering satellite does not watch it.
+func IsUnseen(s *client.Status, n *client.Node) bool {
+	return n.Unwatched && !s.Quorate && n.State == "unclean"
+}
+
+// NodePhrase returns the label of a node in the form that follows "beta is".
+func NodePhrase(s *client.Status, n *client.Node) string {
+	switch word := nodeState(s, n).Word; {
+	case word == wordStandby || word == wordMaintenance:
+		return "in " + word
+	case n.Restarting:
+		return word + " the daemon"
+	default:
+		return word
+	}
+}
+
+// CopyLabel returns the state of a database's copy.
+func CopyLabel(d *client.Database, c *client.Copy) client.Label {
+	l := copyState(c.State)
+	hasFault := c.Problem != "" || len(c.Findings) > 0
+	switch {
+	case c.State == client.CopyPrimary && d.State == client.DatabaseWaiting:
+		l.Level = client.LabelBad
+	case hasFault && l.Level != client.LabelBad:
+		l.Level = client.LabelWarn
+	}
+	return l
+}
+
+func copyState(state client.CopyState) client.Label {
+	switch state {
+	case client.CopyPrimary, client.CopyStreaming:
+		return label(string(state), client.LabelOK)
+	case client.CopyUnusable, client.CopyFull:
+		return label(string(state), client.LabelBad)
+	case client.CopySuperseded:
+		return label(string(state), client.LabelWarn)
+	case client.CopyRevoked:
+		return label("cut off", client.LabelWarn)
+	case client.CopySealed:
+		return label("awaiting a primary", client.LabelBusy)
+	case client.CopyStopped, client.CopyOffline:
+		return label(string(state), client.LabelOff)
+	case client.CopyUnknown:
+		return label(string(state), client.LabelUnknown)
+	}
+	return label(string(state), client.LabelBusy)
+}
+
+// VolumeCopyLabel returns the state of a volume's copy. A fault takes the place of the state.
+func VolumeCopyLabel(v *client.Volume, c *client.VolumeCopy) client.Label {
+	switch {
+	case v.Frozen && v.Primary == c.Node:
+		return client.Label{Word: "frozen", Note: c.Problem, Level: client.LabelBad}
+	case c.Fault == client.VolumeDiverged:
+		return label("diverged", client.LabelBad)
+	case c.Fault != "":
+		return client.Label{Word: "failed", Note: c.Problem, Level: client.LabelBad}
+	case c.State == client.VolumeCopyCurrent:
+		return label("current", client.LabelOK)
+	case c.State == client.VolumeCopySynchronising:
+		return label("synchronising", client.LabelBusy)
+	case c.State == client.VolumeCopyMissing:
+		return label("missing", client.LabelOff)
+	case c.State == client.VolumeCopySetAside:
+		return label("set aside", client.LabelWarn)
+	}
+	return client.Label{Word: "stale", Note: "it may lack writes", Level: client.LabelWarn}
+}
+
+func label(word string, level client.LabelLevel) client.Label {
+	return client.Label{Word: word, Level: level}
+}
+
+// addLabels labels the nodes and copies. The labels of services depend on their problems, so health adds those.
+func (v *View) addLabels() {
+	for i := range v.Nodes {
+		v.Nodes[i].Label = NodeLabel(&v.Status, &v.Nodes[i])
+	}
+	for _, d := range v.Databases {
+		for i := range d.Copies {
+			d.Copies[i].Label = CopyLabel(&d, &d.Copies[i])
+		}
+	}
+	for _, volume := range v.Volumes {
+		for i := range volume.Copies {
+			volume.Copies[i].Label = VolumeCopyLabel(&volume, &volume.Copies[i])
+		}
+	}
 }
 
 // HasPrimary reports whether a resource is a database or a volume, whose users know a primary, and no promoted instance.

@@ -15,8 +15,8 @@
   );
   // A lack of quorum has its own notice.
   const alarm = $derived.by(() => {
-    const { level, problems } = cluster.health;
-    if (level !== 'failing' || problems[0]?.code === 'no-quorum') return '';
+    const { mark, problems } = cluster.health;
+    if (mark !== 'bad' || problems[0]?.code === 'no-quorum') return '';
     const isOutage = cluster.services.some((service) => service.mark === 'bad');
     return (isOutage && live.status.headline) || problems[0]?.text;
   });

@@ -21,6 +21,7 @@ export interface Status {
   revision: number;
   level?: string;
   headline?: string;
+  label?: Label;
   problems?: Warning[];
   nodes: Node[];
   resources: Resource[];
@@ -33,6 +34,12 @@ export interface Status {
   devices?: Device[];
   restarts?: Restart[];
   tiebreaker?: Tiebreaker;
+}
+
+export interface Label {
+  word: string;
+  note?: string;
+  level: 'ok' | 'off' | 'busy' | 'warn' | 'bad' | 'unknown';
 }
 
 export interface Tiebreaker {
@@ -55,7 +62,9 @@ export interface TiebreakerNode {
 export interface Node {
   name: string;
   state: string;
-  bypassed?: boolean;
+  label?: Label;
+  leader?: boolean;
+  witness?: boolean;
   voter?: boolean;
   reachable: boolean;
   addresses?: string[];
@@ -122,7 +131,7 @@ export interface ServiceStatus {
   id: string;
   kind: string;
   state: string;
-  level?: string;
+  label?: Label;
   stateless?: boolean;
   unmanaged?: boolean;
   unserved?: string;
@@ -138,6 +147,7 @@ export interface NamedService {
   resources: string[];
   volumes?: string[];
   state: 'up' | 'at-risk' | 'down' | 'unknown' | 'stopped';
+  label?: Label;
   on?: string[];
   reason?: string;
   remedy?: string;
@@ -166,6 +176,7 @@ export interface Database {
 export interface Copy {
   node: string;
   state: string;
+  label?: Label;
   confirms?: boolean;
   lag_bytes?: number;
   done_bytes?: number;
@@ -182,7 +193,6 @@ export interface CopyFinding {
 export interface Volume {
   id: string;
   primary?: string;
-  frozen?: boolean;
   encrypted?: boolean;
   copies: VolumeCopy[];
 }
@@ -190,8 +200,8 @@ export interface Volume {
 export interface VolumeCopy {
   node: string;
   state: 'missing' | 'current' | 'stale' | 'synchronising' | 'set-aside';
+  label?: Label;
   percent?: number;
-  problem?: string;
 }
 
 export interface Failure {

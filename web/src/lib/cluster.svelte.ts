@@ -42,7 +42,7 @@ export class Cluster {
   verdict = new Query<Verdict>(() => '/v1/verdict', { every: 5000, pause: 200 });
   readiness = new Query<Readiness>(() => '/v1/readiness?named=1');
 
-  health = $derived(healthOf(live.status, this.services, this.verdict.data));
+  health = $derived(healthOf(live.status, this.services));
   risks = $derived(risksOf(this.verdict.data));
 
   /** The forecast, if there is one. */

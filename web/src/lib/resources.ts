@@ -1,7 +1,7 @@
 // Joins what the status reports about each top-level resource. The daemon decides its health; this only arranges it.
 import type { Backend, CheckStatus, Database, Failure, Resource, ServiceStatus, Status } from './api.ts';
 import { list } from './format.js';
-import { levelMark } from './words.js';
+import { shown } from './labels.ts';
 
 export interface ResourceView extends Omit<Resource, 'on'> {
   health: string;
@@ -34,20 +34,6 @@ export interface ResourceView extends Omit<Resource, 'on'> {
   checks: CheckStatus[];
 }
 
-/** Returns the word and the mark for a resource's state and level. */
-function healthOf({ state, level, stateless }: ServiceStatus) {
-  // Without quorum, a node still knows whether its stateless services work.
-  if (stateless && level === 'unknown' && state === 'up') return { health: state, mark: 'ok' };
-  if (stateless && level === 'unknown' && state === 'degraded') return { health: state, mark: 'warn' };
-  if (stateless && state === 'down') return { health: state, mark: 'bad' };
-  if (stateless && level === 'failing' && state === 'unknown') return { health: 'down', mark: 'bad' };
-  const health = state === 'up' && level && level !== 'ok' ? level : state;
-  if (state === 'unknown' || level === 'unknown') return { health, mark: 'unknown' };
-  if (level === 'ok')
-    return { health, mark: { stopped: 'off', stopping: 'busy', degraded: 'warn', down: 'bad' }[state] ?? 'ok' };
-  return { health, mark: level ? levelMark[level] : 'dot' };
-}
-
 const partsOf = (resource: Resource): Resource[] => [resource, ...(resource.members ?? []).flatMap(partsOf)];
 
 /** Returns the failures of some resources, including those of instances such as "db:1". */
@@ -68,34 +54,15 @@ function placeOn(node: string, service: ServiceStatus, primitives: Resource[]): 
   if (here.length) return 'off';
 }
 
-/** During an upgrade the web UI may switch to a node of 0.4, which reports only resources. */
-function servicesFromResources({ resources, devices }: Status): ServiceStatus[] {
-  return resources
-    .filter((resource) => !devices?.some((device) => device.id === resource.id))
-    .map((resource) => {
-      const active = partsOf(resource).flatMap((part) => part.on?.filter((i) => !i.unknown && !i.failed) ?? []);
-      return { ...resource, on: [...new Set(active.map((i) => i.node))] };
-    });
-}
-
-/** A node that is off may have booted unseen and run a stateless service. The page does not count on that. */
-function withoutNodesOff(service: ServiceStatus, { nodes, quorate }: Status): ServiceStatus {
-  if (!quorate || !service.stateless || service.state !== 'unknown' || !service.maybe_on) return service;
-  const off = nodes.filter(({ state }) => state === 'offline' || state === 'fenced').map(({ name }) => name);
-  const rest = service.maybe_on.filter((name) => !off.includes(name));
-  return { ...service, maybe_on: rest, state: rest.length ? 'unknown' : 'down' };
-}
-
 export function resourcesOf(status: Status): ResourceView[] {
   const resources = new Map(status.resources.flatMap(partsOf).map((resource) => [resource.id, resource]));
-  return (status.services ?? servicesFromResources(status)).map((reported) => {
-    const service = withoutNodesOff(reported, status);
+  return (status.services ?? []).map((service) => {
     const resource = resources.get(service.id)!;
     const parts = partsOf(resource);
     const names = parts.map((part) => part.id);
     const primitives = parts.filter((part) => part.kind === 'primitive');
     const { kind, on = [], stopped_members: stopped } = service;
-    const { health, mark } = healthOf(service);
+    const { word: health, mark } = shown(service);
 
     const places = new Map<string, string>();
     for (const { name } of status.nodes) {

@@ -1,6 +1,7 @@
 // Joins each service that the daemon names with its resources. The daemon decides its state.
 import type { Mend, NamedService, Status, Volume } from './api.ts';
 import { list } from './format.js';
+import { shown } from './labels.ts';
 import type { ResourceView } from './resources.ts';
 
 export interface ServiceView {
@@ -33,8 +34,6 @@ export interface ServiceView {
   madeOf: string;
 }
 
-const stateMarks = { up: 'ok', 'at-risk': 'warn', down: 'bad', unknown: 'bad', stopped: 'off' };
-
 function composedOf(resources: ResourceView[], volumes: Volume[] = []) {
   const [main, ...others] = resources;
   const addresses = others.filter((resource) => !resource.volume);
@@ -47,11 +46,11 @@ function composedOf(resources: ResourceView[], volumes: Volume[] = []) {
 
 function fromNamed(service: NamedService, resources: ResourceView[], volumes?: Volume[]): ServiceView {
   const { name, on = [], reason, remedy, fix, needs_action: needsAction } = service;
-  const state = service.state.replace('-', ' ');
+  const { word: state, mark } = shown(service);
   return {
     name,
     state,
-    mark: needsAction ? 'bad' : stateMarks[service.state],
+    mark,
     isServed: on.length > 0 && !needsAction,
     on,
     text: [on.length ? `${state} on ${list(on)}` : state, ...resources[0].remarks].join(', '),
@@ -66,7 +65,7 @@ function fromNamed(service: NamedService, resources: ResourceView[], volumes?: V
 /** A node of 0.7 names no services. Its forecasts and its history have one entry for each resource, too. */
 function fromResource(resource: ResourceView): ServiceView {
   const { id, health, mark, on, text, unserved } = resource;
-  const isServed = on.length > 0 && mark !== 'bad';
+  const isServed = on.length > 0 && health !== 'down';
   return { name: id, state: health, mark, isServed, on, text, reason: unserved, ...composedOf([resource]) };
 }
 

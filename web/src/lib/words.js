@@ -1,21 +1,8 @@
 // How the API's terms are shown: by a mark, and in words.
 import { list, span } from './format.js';
-import { live } from './live.svelte.js';
 
 /** @type {Record<string, string>} */
 export const levelMark = { ok: 'ok', degraded: 'warn', failing: 'bad' };
-
-export function nodeState(node) {
-  if (node.stale || (node.state === 'unclean' && !live.status.quorate)) return { mark: 'unknown', text: 'unreachable' };
-  if (node.bypassed) return { mark: 'warn', text: 'lost' };
-  if (node.state === 'unclean') return { mark: 'bad', text: node.suspect ? 'suspect' : 'lost' };
-  if (node.state === 'offline') return { mark: 'off', text: node.detached ? 'detached' : 'offline' };
-  if (node.state === 'pending') return { mark: 'busy', text: node.restarting ? 'daemon restarting' : 'joining' };
-  if (node.leaving) return { mark: 'busy', text: 'shutting down' };
-  if (node.maintenance) return { mark: 'warn', text: 'maintenance' };
-  if (node.standby) return { mark: 'off', text: 'standby' };
-  return { mark: 'ok', text: node.witness ? 'witness' : node.leader ? 'leader' : 'online' };
-}
 
 export const placeWords = {
   copy: 'replica',

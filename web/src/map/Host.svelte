@@ -2,8 +2,9 @@
 <script>
   import { useCluster } from '../lib/cluster.svelte.ts';
   import { count, list } from '../lib/format.js';
+  import { shown } from '../lib/labels.ts';
   import { addressesOn, placeOf } from '../lib/services.ts';
-  import { lasting, nodeState, outage, placeWords } from '../lib/words.js';
+  import { lasting, outage, placeWords } from '../lib/words.js';
   import Mark from '../parts/Mark.svelte';
   import Name from '../parts/Name.svelte';
   import Some from '../parts/Some.svelte';
@@ -11,7 +12,7 @@
   let { node, scenario } = $props();
   const cluster = useCluster();
   const lost = $derived(scenario?.lost?.includes(node.name));
-  const condition = $derived(lost ? { mark: 'off', text: 'would be gone' } : nodeState(node));
+  const condition = $derived(lost ? { mark: 'off', text: 'would be gone' } : shown(node));
   const effects = $derived(new Map(scenario?.effects?.map((e) => [e.service, e])));
 
   function look(service) {

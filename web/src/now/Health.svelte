@@ -8,15 +8,16 @@
   import Remedy from '../parts/Remedy.svelte';
 
   const MOST_REMEDIES = 3;
+  const tints: Record<string, string> = { warn: 'degraded', bad: 'failing' };
   const cluster = useCluster();
-  const { mark, level, headline, needy, problems } = $derived(cluster.health);
-  const first = $derived(level === 'ok' || needy.length ? undefined : problems.at(0));
+  const { mark, headline, needy, problems } = $derived(cluster.health);
+  const first = $derived(needy.length ? undefined : problems.at(0));
 </script>
 
-<div class="health {live.stale ? '' : level}" aria-busy={!level}>
+<div class="health {live.stale ? '' : tints[mark]}">
   <Mark is={live.stale ? 'off' : mark} size={18} />
   <div class="grow">
-    <h1>{live.stale ? 'Last known: ' : ''}{headline ?? 'Loading…'}</h1>
+    <h1>{live.stale ? 'Last known: ' : ''}{headline}</h1>
     {#each needy.slice(0, MOST_REMEDIES) as service (service.name)}<Remedy {service} primary />{/each}
     {#if first}
       <div class="bar">

@@ -1,8 +1,8 @@
 <script lang="ts">
   import { useCluster } from '../lib/cluster.svelte.ts';
   import { count } from '../lib/format.js';
+  import { shown } from '../lib/labels.ts';
   import { live } from '../lib/live.svelte.js';
-  import { nodeState } from '../lib/words.js';
   import Mark from '../parts/Mark.svelte';
   import Name from '../parts/Name.svelte';
 
@@ -13,12 +13,13 @@
 
 <ul aria-label="Nodes">
   {#each live.status.nodes as node (node.name)}
-    {@const { mark, text } = nodeState(node)}
+    {@const { mark, text } = shown(node)}
     {@const services = running(node.name)}
+    {@const role = node.witness ? 'witness' : node.leader && 'leader'}
     <li class="note">
       <Mark is={mark} />
       <Name kind="node" name={node.name} />
-      <small>{text}{services ? `, ${count(services, 'service')}` : ''}</small>
+      <small>{[text, role, services && count(services, 'service')].filter(Boolean).join(', ')}</small>
     </li>
   {/each}
 </ul>

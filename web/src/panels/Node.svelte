@@ -1,9 +1,9 @@
 <script>
   import { useCluster } from '../lib/cluster.svelte.ts';
   import { distance, list } from '../lib/format.js';
+  import { shown } from '../lib/labels.ts';
   import { live } from '../lib/live.svelte.js';
   import { placeOf } from '../lib/services.ts';
-  import { nodeState } from '../lib/words.js';
   import Events from '../parts/Events.svelte';
   import Mark from '../parts/Mark.svelte';
   import FenceOrders from '../safety/FenceOrders.svelte';
@@ -14,7 +14,7 @@
 
   let { node } = $props();
   const cluster = useCluster();
-  const { mark, text } = $derived(nodeState(node));
+  const { mark, text } = $derived(shown(node));
   // The daemon sends Go's zero time if it does not know.
   const lasting = $derived(Date.parse(node.since) > 0 ? ` for ${distance(node.since)}` : '');
   const unknown = $derived(cluster.services.filter((s) => placeOf(s, node.name) === 'unknown').map((s) => s.name));

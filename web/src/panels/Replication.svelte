@@ -1,29 +1,10 @@
 <!-- The copies of a database: their roles, their lag, and which of them confirm commits. -->
 <script lang="ts">
   import type { Copy, Database } from '../lib/api.ts';
+  import { shown } from '../lib/labels.ts';
   import Mark from '../parts/Mark.svelte';
 
   let { database }: { database: Database } = $props();
-  const marks: Record<string, string> = {
-    primary: 'ok',
-    streaming: 'ok',
-    unusable: 'bad',
-    full: 'bad',
-    superseded: 'warn',
-    revoked: 'warn',
-    sealed: 'copy',
-    stopped: 'off',
-    offline: 'off',
-    unknown: 'unknown',
-  };
-
-  /** 'ha status' uses the same words. */
-  const words: Record<string, string> = { revoked: 'cut off', sealed: 'awaiting a primary' };
-
-  function markOf({ state, problem, findings }: Copy) {
-    const mark = state === 'primary' && database.state === 'waiting' ? 'bad' : (marks[state] ?? 'busy');
-    return (problem || findings) && mark !== 'bad' ? 'warn' : mark;
-  }
 
   function size(bytes: number) {
     const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];
@@ -36,7 +17,8 @@
     return state === 'streaming' ? `lag ${size(lag)}` : '';
   }
 
-  function remarks({ state, confirms, restart_due: due, problem, findings = [] }: Copy) {
+  function remarks(copy: Copy) {
+    const { state, confirms, restart_due: due, problem, findings = [] } = copy;
     const detail: Record<string, string> = {
       primary: `timeline ${database.timeline}`,
       streaming: confirms ? 'confirms' : 'does not confirm',
@@ -44,7 +26,7 @@
       revoked: 'rejoins as a replica once its server has stopped',
     };
     const restart = due && `needs a restart for ${due.join(', ')}`;
-    return [words[state] ?? state, detail[state], restart, problem, ...findings.map((f) => f.text)]
+    return [shown(copy).text, detail[state], restart, problem, ...findings.map((f) => f.text)]
       .filter(Boolean)
       .join(', ');
   }
@@ -67,7 +49,7 @@
   <ul class="rows">
     {#each database.copies as copy}
       <li>
-        <Mark is={markOf(copy)} />
+        <Mark is={shown(copy).mark} />
         <span class="grow">
           {copy.node}<small>{remarks(copy)}</small>
         </span>

@@ -1,9 +1,10 @@
 <script>
   import { useCluster } from '../lib/cluster.svelte.ts';
   import { distance, list, moment } from '../lib/format.js';
+  import { shown } from '../lib/labels.ts';
   import { live } from '../lib/live.svelte.js';
   import { placeOf } from '../lib/services.ts';
-  import { lasting, nodeState } from '../lib/words.js';
+  import { lasting } from '../lib/words.js';
   import Order from '../orders/Order.svelte';
   import Forecast from '../parts/Forecast.svelte';
   import Mark from '../parts/Mark.svelte';
@@ -23,7 +24,7 @@
     const scenario = cluster.scenario(`node:${node.name}`);
     const runs = cluster.services.filter((s) => placeOf(s, node.name)).map((s) => s.name);
     const stuck = scenario?.effects?.filter(lasting) ?? [];
-    if (node.state !== 'online') return ['off', `It is ${nodeState(node).text}.`, node.reason];
+    if (node.state !== 'online') return ['off', `It is ${shown(node).text}.`, node.reason];
     if (!scenario || cluster.readiness.behind) return ['off', 'Not known now.'];
     if (!scenario.quorate) return ['warn', 'No: quorum needs its vote.', scenario.then];
     if (stuck.length) return ['warn', `Not yet: ${list(stuck.map((e) => e.service))} ${fate(stuck[0])}.`, stuck[0].why];
@@ -61,7 +62,7 @@
       <li>
         <p class="bar">
           <span class="grow"><Name kind="node" name={node.name} /></span><span class="soft">
-            {nodeState(node).text}
+            {shown(node).text}
           </span>
         </p>
         <p class="grow"><Mark is={mark} /> {answer}<small>{why}</small></p>

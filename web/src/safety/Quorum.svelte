@@ -1,8 +1,8 @@
 <script>
   import { useCluster } from '../lib/cluster.svelte.ts';
   import { count } from '../lib/format.js';
+  import { shown } from '../lib/labels.ts';
   import { live } from '../lib/live.svelte.js';
-  import { nodeState } from '../lib/words.js';
   import Order from '../orders/Order.svelte';
   import Mark from '../parts/Mark.svelte';
   import Name from '../parts/Name.svelte';
@@ -18,7 +18,7 @@
     {#each live.status.nodes as node (node.name)}
       <li class="grow" class:voter={node.voter} class:present={node.reachable}>
         <Name kind="node" name={node.name} /><small>
-          {nodeState(node).text}, {!node.voter ? 'has no vote' : node.reachable ? 'votes' : 'its vote is missing'}
+          {shown(node).text}, {!node.voter ? 'has no vote' : node.reachable ? 'votes' : 'its vote is missing'}
         </small>
       </li>
     {/each}
