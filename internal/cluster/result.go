@@ -12,6 +12,7 @@ const (
 	CodeNotRunning       = 7
 	CodePromoted         = 8
 	CodeFailedPromoted   = 9
+	CodeHalfStarted      = 187 // of a stop, our own: it could not undo a failed start, which blocks the resource
 	CodeUnhealthy        = 188 // of a start, our own: it has not passed its checks in time
 	CodeNotReady         = 189 // of a start, our own: what the node lacks comes back by itself, and is told then
 	CodeDegraded         = 190 // as CodeOK, flagged

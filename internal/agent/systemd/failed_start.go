@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"linuxha/internal/cluster"
 )
@@ -55,7 +56,8 @@ func (m member) skipsStopCommands() bool {
 // pendingStop returns why a service needs a stop although it may look running or stopped, or "".
 func (s service) pendingStop() string {
 	for _, m := range s {
-		failedAfterWork := m.state() == "failed" && m.stopEvidence() == byStopCommands
+		mayHaveWorked := m.stopEvidence() == byStopCommands || isHeld(s[0].name)
+		failedAfterWork := m.state() == "failed" && mayHaveWorked
 		if m.hasEmptyStart() || failedAfterWork && m.skipsStopCommands() {
 			return fmt.Sprintf("unit %s has failed, and its stop is incomplete", m.name)
 		}
@@ -63,9 +65,68 @@ func (s service) pendingStop() string {
 	return ""
 }
 
-// undoFailedStart runs the stop commands of a stopped unit. m is the unit before its stop. confirmStop
-// counts their failure only if the unit had been active, or if they time out. Whatever has failed the start,
-// such as a missing file, usually fails them too, and that must not fence the host.
+// isHalfStarted reports whether the stop commands have failed to undo a unit's failed start.
+func (m member) isHalfStarted() bool {
+	return m.state() == "failed" && m.stopEvidence() == byUndoneStart
+}
+
+// halfStarted returns why a part of what a failed start has begun may still run, or "".
+func (s service) halfStarted() string {
+	for _, m := range s {
+		if m.isHalfStarted() {
+			return fmt.Sprintf("both the start and the stop command of %s have failed, so a part of it may run; "+
+				"repair the stop command, or end that part and run 'systemctl reset-failed %[1]s'", m.name)
+		}
+	}
+	return ""
+}
+
+// isSetupFailure reports whether an exit status is one by which systemd tells that it could not execute a
+// command, for example for lack of the program, its user or its directory. See systemd.exec(5).
+func isSetupFailure(status any) bool {
+	number, _ := status.(int32)
+	return number >= 200 && number <= 245
+}
+
+// startedNothing reports whether a failed unit is known to have run none of its start commands. Those of
+// ExecStartPre must leave nothing running. After a daemon-reload, only the status of the main process is known.
+func (m member) startedNothing() bool {
+	commands, _ := m.properties["ExecStart"].([][]any)
+	if m.state() != "failed" || len(commands) == 0 {
+		return false
+	}
+	if len(commands) == 1 && isSetupFailure(m.properties["ExecMainStatus"]) {
+		return true
+	}
+	wasExecuted := func(c []any) bool { return c[commandPID] != uint32(0) && !isSetupFailure(c[commandStatus]) }
+	if slices.ContainsFunc(commands, wasExecuted) {
+		return false
+	}
+	_, preparationFailed := m.commandResults("ExecStartPre")
+	return preparationFailed || m.text("Result") == "resources" || isSetupFailure(commands[0][commandStatus])
+}
+
+// stopsMainProcess reports whether a stop command addresses the unit's main process, which is then its server.
+func (m member) stopsMainProcess() bool {
+	commands, _ := m.properties["ExecStop"].([][]any)
+	return slices.ContainsFunc(commands, func(c []any) bool {
+		arguments, _ := c[commandArguments].([]string)
+		return strings.Contains(strings.Join(arguments, " "), "MAINPID")
+	})
+}
+
+// noteHarmlessFailures records the units whose failed start has left nothing outside their cgroup.
+func (s service) noteHarmlessFailures() {
+	for _, m := range s {
+		isUndecided := m.skipsStopCommands() && m.stopEvidence() == "" && !m.hasEmptyStart()
+		if isUndecided && (m.startedNothing() || m.stopsMainProcess()) {
+			_ = writeRunFile(evidencePath(m.name), byNothing) // Without it, the stop commands count.
+		}
+	}
+}
+
+// undoFailedStart runs the stop commands of a stopped unit, and records how confirmStop is to judge their
+// failure. m is the unit before its stop.
 func (a *Agent) undoFailedStart(ctx context.Context, m member) error {
 	// A unit that an earlier daemon has left active has just run its stop commands.
 	wasActivated := m.runs() || a.startEmpty(ctx, m.name) == nil
@@ -76,10 +137,14 @@ func (a *Agent) undoFailedStart(ctx context.Context, m member) error {
 	if err != nil {
 		return err
 	}
-	if wasActivated && stopped["Result"] == "timeout" {
-		if err := writeRunFile(evidencePath(m.name), byStopCommands); err != nil {
-			return err
-		}
+	switch {
+	case wasActivated && stopped["Result"] == "timeout":
+		err = writeRunFile(evidencePath(m.name), byStopCommands)
+	case m.stopEvidence() == "":
+		err = writeRunFile(evidencePath(m.name), byUndoneStart)
+	}
+	if err != nil {
+		return err
 	}
 	if err := removeIfExists(emptyStartPath(m.name)); err != nil {
 		return err

@@ -23,6 +23,10 @@ func evidencePath(unit string) string { return filepath.Join("/run/ha/stop-evide
 const (
 	byEmptyCgroup  = "its empty cgroup\n"
 	byStopCommands = "its stop commands\n"
+
+	// These two are for a unit whose start has failed.
+	byUndoneStart = "its stop commands, after a failed start\n"
+	byNothing     = "nothing, because its start has left nothing\n"
 )
 
 func (m member) stopEvidence() string {
@@ -82,17 +86,26 @@ func (m member) failedAfterStart() bool {
 	return m.state() == "failed" && becameActive >= startBegan
 }
 
+// These are positions in systemd's description of a command.
+const (
+	commandArguments = 1
+	commandMayFail   = 2
+	commandPID       = 7
+	commandCode      = 8
+	commandStatus    = 9
+)
+
 // commandResults reports whether any command of a setting such as ExecStop has ended since the unit's
 // start, and whether one has failed. systemd forgets both at a daemon-reload.
 func (m member) commandResults(setting string) (anyEnded, anyFailed bool) {
-	const mayFail, code, status = 2, 8, 9 // These are positions in systemd's description of a command.
-	const exited = int32(1)               // CLD_EXITED
+	const exited = int32(1) // CLD_EXITED
 	commands, _ := m.properties[setting].([][]any)
 	for _, c := range commands {
-		if len(c) > status && c[code] != int32(0) {
+		if len(c) > commandStatus && c[commandCode] != int32(0) {
 			anyEnded = true
-			isExcused := c[mayFail] == true && c[code] == exited // A command that was killed has timed out.
-			anyFailed = anyFailed || c[status] != int32(0) && !isExcused
+			// A command that was killed has timed out.
+			isExcused := c[commandMayFail] == true && c[commandCode] == exited
+			anyFailed = anyFailed || c[commandStatus] != int32(0) && !isExcused
 		}
 	}
 	return anyEnded, anyFailed
@@ -126,13 +139,18 @@ func (s service) unprovenStop() string {
 
 // confirmStop returns the result of a stop whose jobs have ended. s is the service before the stop.
 func (a *Agent) confirmStop(ctx context.Context, s service) event.Result {
-	withoutProcess := slices.DeleteFunc(slices.Clone(s), func(m member) bool { return m.stopEvidence() != byStopCommands })
+	withoutProcess := slices.DeleteFunc(slices.Clone(s), func(m member) bool {
+		return m.stopEvidence() != byStopCommands && m.stopEvidence() != byUndoneStart
+	})
 	stopped, err := a.load(ctx, namesOf(withoutProcess))
 	if err != nil {
 		return failed(err)
 	}
 	if why := service(stopped).unprovenStop(); why != "" {
 		return event.Result{Code: cluster.CodeError, Reason: why}
+	}
+	if why := service(stopped).halfStarted(); why != "" {
+		return event.Result{Code: cluster.CodeHalfStarted, Reason: why}
 	}
 	s.forgetStopEvidence()
 	return event.Result{}

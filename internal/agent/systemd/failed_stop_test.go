@@ -143,7 +143,13 @@ func testForegroundCommand(t *testing.T) {
 
 	start("mistyped", time.Minute)
 	end("mistyped")
-	h.expect("mistyped", "stop", cluster.CodeOK)
+	h.expect("mistyped", "stop", cluster.CodeHalfStarted)
+
+	// This server crashes before a monitor has seen it last.
+	start("plain", time.Minute)
+	h.kill("plain", "KILL")
+	h.expect("plain", "stop", cluster.CodeOK)
+	h.must(os.Remove("/run/front/plain"))
 
 	start("plain", outlasted)
 	end("plain")
@@ -154,6 +160,7 @@ func testForegroundCommand(t *testing.T) {
 // testFailedStart runs under the systemd of TestUnits. The file /run/outside/NAME stands for a container.
 func testFailedStart(t *testing.T) {
 	const outside = "[Unit]\nAssertPathExists=/run/ha/units/%n\n[Service]\nType=oneshot\nRemainAfterExit=yes\nWorkingDirectory=/run/outside\nExecStart=/bin/touch %N\n"
+	const remains = "[Service]\nRemainAfterExit=yes\nExecStop=/bin/false\n"
 	const down = "ExecStop=/bin/test ! -e typo\nExecStop=/bin/rm -f %N\n"
 	h := newHost(t, map[string]string{
 		"half.service":     outside + "ExecStart=/bin/test ! -e broken\n" + down,
@@ -162,6 +169,11 @@ func testFailedStart(t *testing.T) {
 		"homeless.service": outside + "ExecStart=/run/outside/docker\nWorkingDirectory=/missing\n" + down,
 		"stuck.service":    outside + "ExecStart=/bin/false\nExecStop=/bin/sleep 600\nTimeoutStopSec=100ms\n",
 		"ordinary.service": wrapper + "ExecStart=/bin/false\nExecStop=/bin/false\n",
+		"absent.service":   remains + "Type=oneshot\nExecStart=/missing pull\nExecStart=/missing up\n",
+		"daemon.service":   remains + "Type=forking\nExecStart=/missing\n",
+		"unready.service":  remains + "Type=oneshot\nExecStartPre=/bin/false\nExecStart=/bin/true\n",
+		"unset.service":    remains + "Type=oneshot\nEnvironmentFile=/missing\nExecStart=/bin/true\n",
+		"late.service":     remains + "Type=oneshot\nExecStart=/bin/true\nExecStart=/missing\n",
 	})
 	expectEnded := func(unit string) {
 		t.Helper()
@@ -184,7 +196,11 @@ func testFailedStart(t *testing.T) {
 	h.until("its start has begun", func() bool { return checkExists("/run/outside/unending") == nil })
 	expectEnded("unending")
 
-	for unit, want := range map[string]int{"ordinary": cluster.CodeOK, "homeless": cluster.CodeOK, "stuck": cluster.CodeError} {
+	for unit, want := range map[string]int{
+		"ordinary": cluster.CodeHalfStarted, "late": cluster.CodeHalfStarted, "stuck": cluster.CodeError,
+		"homeless": cluster.CodeOK, "absent": cluster.CodeOK, "daemon": cluster.CodeOK,
+		"unready": cluster.CodeOK, "unset": cluster.CodeOK,
+	} {
 		h.expect(unit, "start", cluster.CodeError)
 		h.expect(unit, "stop", want)
 	}
@@ -195,7 +211,7 @@ func testFailedStart(t *testing.T) {
 		func(unit string) error { return writeRunFile(emptyStartPath(unit), emptyStartText) },
 		func(unit string) error { return h.agent.startEmpty(t.Context(), unit) },
 	} {
-		for _, unit := range []string{"half", "ordinary"} {
+		for _, unit := range []string{"half", "absent"} {
 			h.expect(unit, "start", cluster.CodeError)
 			h.must(interrupt(Unit(unit)))
 			h.expect(unit, "monitor", cluster.CodeError)
@@ -212,6 +228,18 @@ func testFailedStart(t *testing.T) {
 		t.Error("the restart succeeds")
 	}
 	h.expect("half", "stop", cluster.CodeError)
+
+	// This unit has never been active, but its first command has started something.
 	h.expect("compose", "start", cluster.CodeError)
-	h.expect("compose", "stop", cluster.CodeOK) // It has never been active.
+	for range 2 { // A cleanup probes and stops it again.
+		h.expect("compose", "monitor", cluster.CodeError) // After "not running", it would start elsewhere.
+		h.expect("compose", "stop", cluster.CodeHalfStarted)
+	}
+	h.must(os.Remove("/run/outside/typo"))
+	expectEnded("compose")
+	h.expect("compose", "monitor", cluster.CodeNotRunning)
+
+	h.expect("ordinary", "monitor", cluster.CodeError)
+	h.systemctl("reset-failed", "ordinary")
+	h.expect("ordinary", "monitor", cluster.CodeNotRunning)
 }

@@ -182,6 +182,10 @@ func (a *Agent) start(ctx context.Context, op event.Operation, unit string) even
 		return failed(err)
 	}
 	result := a.job(ctx, "start", unit, (*dbus.Conn).StartUnitContext)
+	if result.Code != cluster.CodeOK {
+		after, _ := a.withParts(ctx, unit) // Without it, the start commands count as executed.
+		after.noteHarmlessFailures()
+	}
 	// The reload comes after the start, so that it does not lengthen a failover.
 	if err := a.loadDropIns(ctx); err != nil && result.Code == cluster.CodeOK {
 		return failed(err)
@@ -241,6 +245,7 @@ func (a *Agent) stop(ctx context.Context, op event.Operation, unit string) event
 	a.noteTimers(op.Resource, s)
 	s.forgetParts()
 	s.noteStopEvidence(0)
+	s.noteHarmlessFailures()
 	// The drop-in goes first: at a shutdown, a unit that has it could not stop until the
 	// daemon has ended, which waits for the unit.
 	if err := errors.Join(a.unhold(unit), a.removeDropIn(ctx, unit)); err != nil {
@@ -257,7 +262,7 @@ func (a *Agent) stop(ctx context.Context, op event.Operation, unit string) event
 		}
 	}
 	for _, m := range s {
-		if !m.skipsStopCommands() && !m.hasEmptyStart() {
+		if !m.skipsStopCommands() && !m.hasEmptyStart() && !m.isHalfStarted() {
 			continue
 		}
 		if err := a.undoFailedStart(ctx, m); err != nil {
@@ -314,7 +319,7 @@ func (a *Agent) monitor(ctx context.Context, op event.Operation, unit string) ev
 		return a.foundRunning(ctx, op, s)
 	}
 	a.watch(op.Name, nil)
-	if why := cmp.Or(s.unprovenStop(), pending); why != "" {
+	if why := cmp.Or(s.unprovenStop(), s.halfStarted(), pending); why != "" {
 		return event.Result{Code: cluster.CodeError, Reason: why}
 	}
 	if op.Interval == 0 && !s.partlyRuns() { // no stop follows such a probe

@@ -69,10 +69,19 @@ func (rn *Run) neverExpires(r *Resource, n *Node) bool {
 	return false
 }
 
-// BlockedBy tells whether e is a failure of an operation written with on-fail=block.
+// IsHalfStarted reports whether e is a stop that could not undo a failed start. One mistake often fails
+// both, and would do so on the next node too, so it fences no node (SAFETY.md 11).
+func IsHalfStarted(e *cluster.HistoryEntry) bool {
+	return e.Operation == TaskStop && e.RC == cluster.CodeHalfStarted
+}
+
+// BlockedBy tells whether e is such a stop, or a failure of an operation written with on-fail=block.
 // It is found by the configured id: histories of numbered instances (old or unique
 // clones) expire all the same (crm_simulate; no recorded case).
 func (r *Resource) BlockedBy(e *cluster.HistoryEntry) bool {
+	if IsHalfStarted(e) {
+		return true
+	}
 	if r.Config == nil || !strings.HasPrefix(e.ID, r.Config.ID+"_") {
 		return false
 	}

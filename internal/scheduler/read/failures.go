@@ -12,6 +12,9 @@ import (
 func (u *historyReader) failed(e *event) {
 	rn, r := u.run, u.resource
 	policy, after := rn.OnFail(r, e.Operation, e.IntervalMS, u.node)
+	if policy == model.FailFence && model.IsHalfStarted(e.HistoryEntry) {
+		policy = model.FailBlock
+	}
 	switch {
 	case e.status == cluster.StatusNotInstalled:
 		if policy == model.FailIgnore {

@@ -52,3 +52,27 @@ func TestAUnitWhoseServiceDockerRuns(t *testing.T) {
 	u.on("host1", answers+"; /usr/bin/docker rm -f shop; systemctl reset-failed shop; ha resource cleanup shop")
 	u.await("host2", answers)
 }
+
+func TestAUnitThatStartsHalfway(t *testing.T) {
+	tier.Release(t)
+	u := newUnitLab(t)
+	// The file /run/container stands for what the first start command leaves outside the cgroup.
+	const unit = `printf '[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/bin/touch /run/container
+ExecStart=/bin/test ! -e /run/typo\nExecStop=/bin/test ! -e /run/typo\nExecStop=/bin/rm /run/container
+' >/etc/systemd/system/shop.service; systemctl daemon-reload`
+	for _, host := range u.lab.Nodes() {
+		u.on(host, unit)
+	}
+	u.on("host2", "ha node standby host2")
+	u.apply("resource \"shop\" {\n agent = \"systemd:shop\"\n}\n")
+	u.await("host1", "systemctl is-active shop")
+	u.on("host2", "ha node online host2; touch /run/typo; ha resource move shop host2 --wait 0")
+
+	const isBlocked = "ha status | tr -s ' \n' ' ' | grep 'shop is blocked.*repair the stop command'"
+	u.await("host1", isBlocked)
+	t.Log(u.on("host1", "ha status || true; ha resource cleanup shop || true"))
+	u.await("host1", isBlocked)
+	u.on("host1", "test ! -e /run/container")
+	u.on("host2", "test -e /run/container; rm /run/typo; ha resource cleanup shop") // A reset would have emptied /run.
+	u.await("host2", "systemctl is-active shop")
+}

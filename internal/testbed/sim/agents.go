@@ -281,6 +281,9 @@ func (a *agents) effect(op event.Operation, fault agentFault, peer target) event
 	if fault == agentRemoved {
 		return event.Result{Code: cluster.CodeNotInstalled, Status: cluster.StatusNotInstalled, Reason: cluster.AgentRemoved + "there is no such file"}
 	}
+	if fault == agentCannotUndo {
+		return event.Result{Code: cluster.CodeHalfStarted, Reason: "a part of it may run"}
+	}
 	delete(a.unnoticed, op.Name)
 	failed := func(why string) event.Result { return event.Result{Code: 1, Reason: why} }
 	if a.modelled(op.Name) && fault != agentFails {

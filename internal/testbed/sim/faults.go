@@ -35,7 +35,8 @@ const (
 	agentSlow
 	agentHangs
 	agentNotInstalled
-	agentRemoved // while its resource runs
+	agentRemoved    // while its resource runs
+	agentCannotUndo // a stop after a failed start
 )
 
 // agentTrouble makes the next matching operation go wrong.

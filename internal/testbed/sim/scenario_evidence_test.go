@@ -92,6 +92,31 @@ func TestTimeProvesNoRepair(t *testing.T) {
 	}
 }
 
+// TestAHalfStartedServiceFencesNoHost: it starts nowhere else either, even after failure_timeout.
+func TestAHalfStartedServiceFencesNoHost(t *testing.T) {
+	block := func(s *stage) (target int) {
+		s.configure(func(c *cluster.Config) { c.ResourceDefaults = attributes("defaults", "failure-timeout", "15s") })
+		target, before := s.next(s.runs("r1")), s.reboots()
+		s.agent = append(s.agent,
+			agentTrouble{host: target - 1, action: "start", fault: agentFails, until: s.now + time.Minute},
+			agentTrouble{host: target - 1, action: "stop", fault: agentCannotUndo, until: s.now + time.Minute})
+		s.wish(target, moveTo(s.host(target).name))
+		s.await(5, "the stop fails", func() bool { return s.member(target).CannotStop("r1") })
+		s.never(60, "the block has ended, or a host was fenced", func() bool {
+			return s.reboots() > before || !s.member(target).CannotStop("r1") || s.hasR1(s.next(target))()
+		})
+		return target
+	}
+	play(t, shape(3), func(s *stage) {
+		s.wish(block(s), cleanUpR1)
+		s.await(10, "r1 runs after the cleanup", s.served)
+	})
+	play(t, shape(3), func(s *stage) {
+		s.crash(block(s))
+		s.await(30, "a crash still causes a failover", s.served)
+	})
+}
+
 // TestARemovedAgentFencesNoHost: the stop fails, and the service stays where it is.
 func TestARemovedAgentFencesNoHost(t *testing.T) {
 	block := func(s *stage, stop func(owner int)) (owner int) {

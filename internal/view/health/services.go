@@ -135,10 +135,21 @@ func findBlocked(f *facts) (out []problem) {
 			if f.NeedsFencing(i.Node) {
 				text += fmt.Sprintf("; no resource on %s is managed until it is fenced, or %s is cleaned up", i.Node, p.ID)
 			}
-			out = append(out, problem{object: p.ID, resource: p.ID, text: text, hint: "stop it manually, then run: ha resource cleanup " + p.ID, fix: cleanup(p.ID)})
+			hint := f.blockedRemedy(p.ID, i.Node) + ", then run: ha resource cleanup " + p.ID
+			out = append(out, problem{object: p.ID, resource: p.ID, text: text, hint: hint, fix: cleanup(p.ID)})
 		}
 	}
 	return out
+}
+
+// blockedRemedy returns what to do on a node where a resource has failed to stop.
+func (f *facts) blockedRemedy(id, node string) string {
+	if m := f.State.Member(node); m != nil {
+		if h := m.HistoryOf(id); h != nil && h.Newest() != nil && h.Newest().RC == cluster.CodeHalfStarted {
+			return h.Newest().ExitReason
+		}
+	}
+	return "stop it manually"
 }
 
 func findFailedInstances(f *facts) (out []problem) {
