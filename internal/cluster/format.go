@@ -115,6 +115,8 @@ const (
 	FormatAlertLabels = 20 // the state of a service and its failed sites identify its alert
 	FormatAlertRelays = 20 // a node can pass a message of its own on to the outbox
 
+	FormatServerTrust = 20 // other nodes can authenticate a database server that has its own certificate
+
 	FormatVRRPFollows = 20 // the parameter vrrp_follows
 
 	FormatTimerRuns = 20 // nodes report the last runs of systemd timers, and a boot keeps those reports

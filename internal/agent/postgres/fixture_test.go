@@ -160,6 +160,9 @@ func newDaemon(name string, notices chan<- event.ResourceNotice) *plugintest.Nod
 		state.Members = []cluster.Member{
 			{Name: "a", Links: []string{"127.0.0.11"}}, {Name: "b", Links: []string{"127.0.0.12"}}, {Name: "c", Links: []string{"127.0.0.13"}},
 		}
+		for i := range state.Members {
+			state.Members[i].Format = cluster.Format
+		}
 	})
 	daemon.Notified = func(n event.Notice) {
 		if notice, ok := n.(event.ResourceNotice); ok {

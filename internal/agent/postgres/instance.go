@@ -13,6 +13,7 @@ import (
 	"sync/atomic"
 
 	"linuxha/internal/agent/plugin"
+	"linuxha/internal/agent/postgres/certs"
 	"linuxha/internal/agent/postgres/conf"
 	"linuxha/internal/agent/postgres/datadir"
 	"linuxha/internal/agent/postgres/layout"
@@ -63,8 +64,9 @@ type instance struct {
 	name  string
 	log   *slog.Logger
 
-	files    sync.Mutex // guards the configuration files, and the next field
+	files    sync.Mutex // guards the configuration files, and the next two fields
 	issued   [][32]byte // the secrets behind the certificates on file
+	password certs.Password
 	accepted acceptance
 
 	findings   findings

@@ -62,10 +62,9 @@ func (in *instance) loginBy(w way, database string) (string, error) {
 		options["user"] = s.User
 	case byCertificate:
 		run, host := in.agent.host.Run, strings.Replace(in.agent.listen, "*", "127.0.0.1", 1)
-		// The agent learns of an administrator's certificate only through a session, so it cannot expect one here.
-		var verification conf.Verification
-		if admin, _ := readAdminLogin(run, in.name); admin.TrustDir == "" {
-			verification.RootsFile = adminFile(run, in.name, ".crt")
+		verification := conf.Verification{RootsFile: adminFile(run, in.name, ".crt")}
+		if admin, _ := readAdminLogin(run, in.name); admin.TrustDir != "" {
+			verification, _ = readVerification(s.Dir.Read, trustFile(admin.TrustDir, in.agent.host.Node)) // or the login fails
 		}
 		maps.Copy(options, verification.Options([]string{host}, adminFile(run, in.name, ".pem")))
 		options["connect_timeout"] = "5" // a firewall must not turn a refusal into a hang

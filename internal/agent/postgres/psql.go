@@ -61,6 +61,10 @@ func Psql(run, resource, node, host string) (path string, env []string, err erro
 			return "", nil, err
 		}
 	}
+	if verification.RootsFile == "" {
+		return "", nil, fmt.Errorf("the TLS certificate of the server on %s cannot be verified; "+
+			"see 'ha status', or run psql on %[1]s as the server's user", node)
+	}
 	env = login.Env
 	for name, value := range verification.Options([]string{host}, adminFile(run, resource, ".pem")) {
 		env = append(env, "PG"+strings.ToUpper(name)+"="+value)

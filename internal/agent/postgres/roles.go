@@ -19,19 +19,29 @@ func (db database) ensureRoles(ctx context.Context, s *session.Session) error {
 		return "exists (select from pg_db_role_setting, unnest(setconfig) s where setrole = to_regrole('" + admin + "') and setdatabase = 0 and " + condition + ")"
 	}
 	owner := db.config.User
-	for _, step := range []struct{ role, done, do string }{
+	type step struct{ role, done, do string }
+	const replicates = "rolcanlogin and rolreplication and rolconnlimit = -1"
+	steps := []step{
 		{admin, "to_regrole('" + admin + "') is not null", "create role " + admin + " login superuser"},
 		{admin, has(admin, "rolcanlogin and rolsuper"), "alter role " + admin + " login superuser"},
 		// What an administrator creates belongs to the usual superuser, as long as that is one.
 		{admin, "not " + has(owner, "rolsuper") + " or " + adminSets("s = "+session.Literal("role="+owner)), "alter role " + admin + " set role = " + session.Literal(owner)},
 		{admin, has(owner, "rolsuper") + " or not " + adminSets("starts_with(s, 'role=')"), "alter role " + admin + " reset role"},
 		{replication, "to_regrole('" + replication + "') is not null", "create role " + replication + " login replication in role pg_checkpoint"},
-		{replication, has(replication, "rolcanlogin and rolreplication and rolconnlimit = -1"), "alter role " + replication + " login replication connection limit -1"},
+		{replication, has(replication, replicates), "alter role " + replication + " login replication connection limit -1"},
 		{replication, "current_database() <> '" + usualDatabase + "' or has_function_privilege('" + replication + "', 'pg_read_binary_file(text)', 'execute')",
 			"grant connect on database " + usualDatabase + " to " + replication + `;
 			grant execute on function pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean),
 				pg_read_binary_file(text), pg_read_binary_file(text, bigint, bigint, boolean) to ` + replication},
-	} {
+	}
+	if role := conf.PasswordRole; db.config.HasOwnCertificate() {
+		steps = append(steps,
+			step{role, has(role, "true"), "create role " + role + " login replication"},
+			step{role, has(role, replicates), "alter role " + role + " login replication connection limit -1"},
+			step{role, "pg_has_role('" + role + "', '" + replication + "', 'usage')",
+				"alter role " + role + " inherit; grant " + replication + " to " + role})
+	}
+	for _, step := range steps {
 		done, err := s.Holds(ctx, "select "+step.done)
 		if err == nil && !done {
 			db.log.Info("setting up a role of the cluster", "role", step.role)
@@ -41,6 +51,9 @@ func (db database) ensureRoles(ctx context.Context, s *session.Session) error {
 		if err != nil {
 			return fmt.Errorf("set up role %s: %w", step.role, err)
 		}
+	}
+	if db.config.HasOwnCertificate() {
+		return db.ensurePassword(ctx, s)
 	}
 	return nil
 }

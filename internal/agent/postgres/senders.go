@@ -16,6 +16,9 @@ import (
 // answerPatience is how long a replica on a loaded host may take to confirm new WAL.
 const answerPatience = 500 * time.Millisecond
 
+// isReplica selects the rows of the cluster's replicas in pg_stat_replication.
+const isReplica = "usename in ('" + conf.ReplicationRole + "', '" + conf.PasswordRole + "')"
+
 // findLaggards returns the cluster's WAL senders that a shutdown should not wait for. It is worth
 // waiting for a replica that has caught up, or that confirms commits and makes progress.
 func findLaggards(ctx context.Context, s *session.Session) (laggards []int, err error) {
@@ -26,7 +29,7 @@ func findLaggards(ctx context.Context, s *session.Session) (laggards []int, err 
 	began, first := time.Now(), map[int]string{}
 	err = cadence.Poll(ctx, func() (bool, error) {
 		behind, err := s.Rows(ctx, fmt.Sprintf(`select pid, flush_lsn, sync_priority > 0 from pg_stat_replication
-			where usename = '%s' and coalesce(flush_lsn, '0/0') < %s`, conf.ReplicationRole, session.Literal(goal[0])))
+			where %s and coalesce(flush_lsn, '0/0') < %s`, isReplica, session.Literal(goal[0])))
 		laggards = nil
 		undecided := false
 		for _, row := range behind {
@@ -54,7 +57,7 @@ func endConsumersIfAlone(ctx context.Context, s *session.Session, laggards []int
 	}
 	return s.Exec(ctx, `select pg_terminate_backend(pid) from pg_stat_replication
 		where current_setting('synchronous_standby_names') <> '' and state in ('catchup', 'streaming')
-		and usename <> `+session.Literal(conf.ReplicationRole))
+		and not `+isReplica)
 }
 
 // endSenders has to be repeated, because a sender with a full socket needs the signal twice.

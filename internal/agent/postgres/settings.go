@@ -107,6 +107,13 @@ func (db database) upkeep() (changed bool, err error) {
 		}
 		db.issued, changed = secrets, true
 	}
+	if db.config.HasOwnCertificate() {
+		admitted, err := db.admitPassword()
+		if err != nil {
+			return changed, err
+		}
+		changed = changed || admitted
+	}
 	file := filepath.Join(db.Dir.Path, conf.AutoFile)
 	auto, _ := db.Dir.Read(file) // a server does without it too
 	rest, disabled := db.config.Guard(string(auto))
@@ -170,6 +177,9 @@ func (db database) issue(secrets [][32]byte) error {
 	}
 	client, err := authority.Client(conf.ReplicationRole)
 	if err != nil {
+		return err
+	}
+	if err := db.issuePassword(secrets[0]); err != nil {
 		return err
 	}
 	return errors.Join(db.writeClientRoots(authority.Roots), db.write(conf.RootsFile, string(authority.Roots)), db.write(conf.ServerKeyFile, string(server)),

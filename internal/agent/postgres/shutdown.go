@@ -144,7 +144,7 @@ func shutDownFast(ctx context.Context, dir datadir.Dir, pid int, laggards []int)
 	if syscall.Kill(pid, syscall.SIGINT) != nil {
 		return
 	}
-	unwanted := sync.OnceValue(func() []int { return append(dir.SendersExcept(conf.ReplicationRole), laggards...) })
+	unwanted := sync.OnceValue(func() []int { return append(dir.SendersExcept(conf.ReplicationRoles), laggards...) })
 	var checkpointed time.Time
 	cadence.Poll(ctx, func() (bool, error) {
 		if checkpointed.IsZero() && !before && dir.ShutDown() {

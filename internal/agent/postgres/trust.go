@@ -19,6 +19,7 @@ import (
 // The cluster's CA cannot vouch for an administrator's certificate. So each node reports how its own is
 // verified, and the others keep that in a file, which outlasts the report. The file's first line is
 // the name to expect, and the rest is the root CA. It is empty if the certificate cannot be verified.
+// Without a root CA, replicas authenticate the server by a password.
 
 func trustFile(dir, node string) string { return filepath.Join(dir, "server-"+node+".crt") }
 
@@ -35,7 +36,7 @@ func (db database) trustHint() string {
 	return "append the certificates of its CAs, including the root, to " + db.tlsFile("ssl_cert_file")
 }
 
-// checkTrust refuses a certificate that replicas could not verify. One that this node uses already is
+// checkTrust refuses a certificate that other nodes could not verify. One that this node uses already is
 // only reported, by inspectTrust, so that it blocks no other change.
 func (db database) checkTrust() []cluster.AgentProblem {
 	inUse, _ := db.Dir.Read(filepath.Join(db.Dir.Aside(), conf.ServerFile))
@@ -50,7 +51,7 @@ func (db database) checkTrust() []cluster.AgentProblem {
 		return nil
 	}
 	if _, err := trustOfChain(chain); err != nil {
-		return refuse(cluster.AgentProblem{Parameter: "settings", Text: "replicas could not verify the TLS certificate: " + err.Error(), Hint: db.trustHint()})
+		return refuse(cluster.AgentProblem{Parameter: "settings", Text: "other nodes could not verify the TLS certificate: " + err.Error(), Hint: db.trustHint()})
 	}
 	return nil
 }
@@ -62,12 +63,12 @@ func (db database) inspectTrust(report *replication.Report) {
 	}
 	if served := db.audited.certificate(); served.parsed != nil {
 		trust := served.trust
-		// An expired certificate is reported already, and must not end the replication as well.
+		// An expired certificate is reported already.
 		if time.Now().After(served.parsed.NotAfter) {
 			trust = replication.Trust{}
 		} else if served.untrusted != nil {
 			hint := db.trustHint() + ", and " + db.reloadHint()
-			report.Findings = append(report.Findings, notInForce(hint, "replicas cannot verify the TLS certificate: %v", served.untrusted))
+			report.Findings = append(report.Findings, notInForce(hint, "other nodes cannot verify the TLS certificate: %v", served.untrusted))
 		}
 		report.Trust = &trust
 	}
@@ -101,10 +102,19 @@ func (db database) verificationOf(node string) (conf.Verification, error) {
 	if !db.config.HasOwnCertificate() {
 		return conf.Verification{RootsFile: filepath.Join(db.config.Dir, conf.RootsFile)}, nil
 	}
+	if db.predatesTrust(node) {
+		return conf.Verification{Impossible: true}, nil
+	}
 	if err := db.recordTrust(node, db.peers()[node].Trust); err != nil {
 		db.log.Debug("cannot record how a server is verified", "node", node, "error", err)
 	}
 	return readVerification(db.Dir.Read, trustFile(db.Dir.Aside(), node))
+}
+
+// predatesTrust reports whether a node has yet to be upgraded to a version that lets others authenticate its server.
+func (db database) predatesTrust(node string) bool {
+	m := db.agent.host.State().Member(node)
+	return m != nil && m.Format < cluster.FormatServerTrust
 }
 
 func readVerification(read func(string) ([]byte, error), file string) (conf.Verification, error) {

@@ -39,15 +39,17 @@ func (n *node) acceptedBy(other *node) (count int) {
 		s.Close()
 		count++
 	}
-	psql, env, err := Psql(other.host.Run, resource, n.name, n.address.String())
-	n.f.must(err)
-	administrator := exec.Command(psql, "-Xc", "select 1")
-	administrator.Env = env
-	replica := exec.Command(psql, "-Xc", "select 1", source)
+	replica := exec.Command(db.Program("psql"), "-Xwc", "select 1", source)
+	clients := []*exec.Cmd{replica}
+	if psql, env, err := Psql(other.host.Run, resource, n.name, n.address.String()); err == nil {
+		administrator := exec.Command(psql, "-Xc", "select 1")
+		administrator.Env = env
+		clients = append(clients, administrator)
+	}
 	if os.Geteuid() == 0 { // libpq checks the owner of a key
 		replica.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: uint32(db.Dir.UID), Gid: uint32(db.Dir.GID)}}
 	}
-	for _, cmd := range []*exec.Cmd{administrator, replica} {
+	for _, cmd := range clients {
 		if output, err := cmd.CombinedOutput(); err == nil {
 			count++
 		} else {
@@ -55,6 +57,16 @@ func (n *node) acceptedBy(other *node) (count int) {
 		}
 	}
 	return count
+}
+
+// present has the server load a certificate behind the agent's back.
+func (n *node) present(c *tls.Certificate) {
+	n.putCertificate(c)
+	n.sql("select pg_reload_conf()")
+	n.f.until("the server presents the certificate", func() bool {
+		chain, err := session.Certificates(n.f.Context(), n.address.String()+":"+n.params["port"])
+		return err == nil && string(chain[0].Raw) == string(c.Certificate[0])
+	})
 }
 
 func TestReplicasVerifyAnAdministratorsCertificate(t *testing.T) {
@@ -80,14 +92,6 @@ func TestReplicasVerifyAnAdministratorsCertificate(t *testing.T) {
 	}
 
 	// Until the agent has seen a new certificate, its server is an impostor to the others.
-	present := func(c *tls.Certificate) {
-		a.putCertificate(c)
-		a.sql("select pg_reload_conf()")
-		f.until("the server presents the certificate", func() bool {
-			chain, err := session.Certificates(t.Context(), a.address.String()+":"+a.params["port"])
-			return err == nil && string(chain[0].Raw) == string(c.Certificate[0])
-		})
-	}
 	for _, x := range []struct {
 		what        string
 		certificate *tls.Certificate
@@ -97,7 +101,7 @@ func TestReplicasVerifyAnAdministratorsCertificate(t *testing.T) {
 		{"a self-signed certificate", f.certify(nil, named("db"), false)},
 		{"another self-signed certificate", f.certify(nil, named("db"), false)},
 	} {
-		present(x.certificate)
+		a.present(x.certificate)
 		if count := a.acceptedBy(b); count != 0 {
 			t.Errorf("%s: %d clients accept an impostor", x.what, count)
 		}
@@ -112,10 +116,10 @@ func TestReplicasVerifyAnAdministratorsCertificate(t *testing.T) {
 	lone := f.certify(issuer, named("a.example"), false)
 	whole := *lone
 	lone.Certificate = lone.Certificate[:1]
-	present(lone)
-	a.wantNotInForce("replicas cannot verify")
-	if count := a.acceptedBy(b); count != 3 {
-		t.Errorf("only %d clients accept the server", count)
+	a.present(lone)
+	a.wantNotInForce("other nodes cannot verify")
+	if count := a.acceptedBy(b); count != 2 { // The administrator's psql has no password.
+		t.Errorf("%d clients accept the server", count)
 	}
 	if got := a.agent.Prepare(t.Context(), a.op("prepare")); got != nil {
 		t.Errorf("the stored certificate blocks other changes: %+v", got)

@@ -13,6 +13,18 @@ const (
 	AdminRole       = "ha_admin"
 )
 
+// PasswordRole stands in for ReplicationRole at a server whose certificate cannot be verified. SCRAM with
+// channel binding proves that the other end of the TLS connection knows this role's secret.
+const PasswordRole = "ha_replication_scram"
+
+// ReplicationRoles are those as which the cluster's replicas log in.
+var ReplicationRoles = []string{ReplicationRole, PasswordRole}
+
+// PasswordRules are the lines of HBAFile for PasswordRole, which needs a client certificate too.
+const PasswordRules = "hostssl replication,postgres " + PasswordRole + " all scram-sha-256 clientcert=verify-ca\n" +
+	"host replication,all " + PasswordRole + " all reject\n" +
+	"local replication,all " + PasswordRole + " reject\n"
+
 // CertifiedRoles are those that only the cluster's CA may certify.
 var CertifiedRoles = []string{ReplicationRole, AdminRole}
 
@@ -30,7 +42,7 @@ func (s Server) HBA() string {
 		"host replication,all " + ReplicationRole + "," + AdminRole + " all reject",
 		"local replication,all " + ReplicationRole + "," + AdminRole + " reject",
 	}
-	return header + strings.Join(append(lines, clients[1:]...), "\n") + "\n"
+	return header + PasswordRules + strings.Join(append(lines, clients[1:]...), "\n") + "\n"
 }
 
 // ClientRules returns the rules of HBAFile without the cluster's own access. The first is the superuser's.

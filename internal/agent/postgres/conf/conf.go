@@ -25,6 +25,7 @@ const (
 	ClientRootsFile = "clients.crt" // RootsFile and client_ca; replicas must not trust the latter
 	ServerKeyFile   = "server.pem"
 	ClientKeyFile   = "replication.pem"
+	PasswordFile    = "replication.pgpass"
 )
 
 // AutoFile, in the data directory, has the settings of ALTER SYSTEM.

@@ -65,7 +65,7 @@ func ParseStandbys(setting string) (k int, names []string) {
 	return k, strings.FieldsFunc(list, func(r rune) bool { return strings.ContainsRune("(, )", r) })
 }
 
-// Source returns the connection string by which ReplicationRole reaches another node's server.
+// Source returns the connection string by which a replica reaches another node's server.
 func (s Server) Source(addresses []netip.Addr, v Verification, application string) string {
 	hosts := make([]string, len(addresses))
 	for i, address := range addresses {
@@ -76,6 +76,9 @@ func (s Server) Source(addresses []netip.Addr, v Verification, application strin
 		"port": strconv.Itoa(s.Port), "user": ReplicationRole, "dbname": "postgres",
 		"application_name": application, "connect_timeout": "2",
 	})
+	if v.needsPassword() {
+		options["user"], options["passfile"] = PasswordRole, filepath.Join(s.Dir, PasswordFile)
+	}
 	return ConnectionString(options)
 }
 
@@ -87,13 +90,20 @@ func (s Server) HasOwnCertificate() bool { return s.Settings["ssl_cert_file"] !=
 
 // Verification is what a client expects of a server's certificate.
 type Verification struct {
-	RootsFile string // Without it, any certificate is accepted.
+	RootsFile string // Without it, the server must prove by SCRAM that it knows the client's secret.
 	Name      string // It is needed if the roots also certify other servers.
+	// Impossible is true for a server under version 0.8 or older, which offers neither. Any server is accepted.
+	Impossible bool
 }
+
+func (v Verification) needsPassword() bool { return v.RootsFile == "" && !v.Impossible }
 
 // Options returns the connection options of a client that has a certificate in keyFile.
 func (v Verification) Options(addresses []string, keyFile string) map[string]string {
 	options := map[string]string{"host": strings.Join(addresses, ","), "sslmode": "require", "sslcert": keyFile, "sslkey": keyFile}
+	if v.needsPassword() {
+		options["channel_binding"] = "require"
+	}
 	if v.RootsFile != "" {
 		options["sslmode"], options["sslrootcert"] = "verify-ca", v.RootsFile
 	}

@@ -6,15 +6,16 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 
 	"linuxha/internal/host/atomicfile"
 )
 
-// SendersExcept returns the WAL senders of all roles but one. It goes by the titles of the processes,
+// SendersExcept returns the WAL senders of all other roles. It goes by the titles of the processes,
 // because a server that is shutting down takes no queries.
-func (d Dir) SendersExcept(role string) (pids []int) {
+func (d Dir) SendersExcept(roles []string) (pids []int) {
 	titles, _ := filepath.Glob("/proc/[0-9]*/cmdline")
 	for _, path := range titles {
 		pid, _ := strconv.Atoi(filepath.Base(filepath.Dir(path)))
@@ -22,7 +23,8 @@ func (d Dir) SendersExcept(role string) (pids []int) {
 			continue
 		}
 		title, _ := os.ReadFile(path)
-		if _, client, is := strings.Cut(string(title), ": walsender "); is && !strings.HasPrefix(client, role+" ") {
+		_, client, isSender := strings.Cut(string(title), ": walsender ")
+		if role, _, _ := strings.Cut(client, " "); isSender && !slices.Contains(roles, role) {
 			pids = append(pids, pid)
 		}
 	}
