@@ -41,9 +41,9 @@ func (g *Gate) Attach(report func(error)) {
 }
 
 // keepAttached calls coverage before it returns and after each change, with nil if the gate is on
-// all interfaces. repaired gets the problems that are already solved.
+// all interfaces that need it. repaired gets the problems that are already solved.
 func (g *Gate) keepAttached(coverage, repaired func(error)) {
-	changes, unwatched := subscribe()
+	changes, unwatched := subscribe(g.changeGroups())
 	if unwatched != nil {
 		unwatched = fmt.Errorf("new interfaces and deleted filters will not be noticed: %w", unwatched)
 	}
@@ -68,13 +68,32 @@ func (g *Gate) keepAttached(coverage, repaired func(error)) {
 	}()
 }
 
-// subscribe returns a socket that receives changes to interfaces and to traffic control.
-func subscribe() (*os.File, error) {
+// changeGroups returns the netlink groups of the changes that can affect a gate's coverage.
+func (g *Gate) changeGroups() uint32 {
+	const interfaces = unix.RTMGRP_LINK | unix.RTMGRP_TC
+	if g.routedLinks == nil {
+		return interfaces
+	}
+	const rules = 1<<(unix.RTNLGRP_IPV4_RULE-1) | 1<<(unix.RTNLGRP_IPV6_RULE-1)
+	return interfaces | rules | unix.RTMGRP_IPV4_ROUTE | unix.RTMGRP_IPV6_ROUTE
+}
+
+// isNeededOn reports whether the packets that a gate discards would now leave by an interface. In doubt they would.
+func (g *Gate) isNeededOn(index int) bool {
+	if g.routedLinks == nil {
+		return true
+	}
+	routed, err := g.routedLinks()
+	return err != nil || slices.Contains(routed, index)
+}
+
+// subscribe returns a socket that receives the changes of some netlink groups.
+func subscribe(groups uint32) (*os.File, error) {
 	fd, err := unix.Socket(unix.AF_NETLINK, unix.SOCK_RAW|unix.SOCK_CLOEXEC|unix.SOCK_NONBLOCK, unix.NETLINK_ROUTE)
 	if err != nil {
 		return nil, os.NewSyscallError("socket", err)
 	}
-	if err := unix.Bind(fd, &unix.SockaddrNetlink{Family: unix.AF_NETLINK, Groups: unix.RTMGRP_LINK | unix.RTMGRP_TC}); err != nil {
+	if err := unix.Bind(fd, &unix.SockaddrNetlink{Family: unix.AF_NETLINK, Groups: groups}); err != nil {
 		unix.Close(fd)
 		return nil, os.NewSyscallError("bind", err)
 	}
@@ -125,7 +144,7 @@ func (g *Gate) cover(covered map[int]bool, report func(error)) error {
 		err := g.attach(link)
 		covered[index] = err == nil
 		switch {
-		case err != nil && !errors.Is(err, unix.ENODEV):
+		case err != nil && !errors.Is(err, unix.ENODEV) && g.isNeededOn(index):
 			errs = append(errs, fmt.Errorf("interface %s: %w", name, err))
 		case err == nil && before[index]:
 			report(fmt.Errorf("interface %s: the filter was deleted and has been restored", name))

@@ -2,8 +2,11 @@ package gate
 
 import (
 	"errors"
+	"fmt"
 	"net"
 	"net/netip"
+	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -70,5 +73,29 @@ func TestClearPacketsAreBlockedUntilTheyAreAdmitted(t *testing.T) {
 		check(true)
 		must(t, AdmitClear(port))
 		check(false)
+	}
+}
+
+func TestOnlyTheInterfaceToThePeerNeedsTheGate(t *testing.T) {
+	const port = 7800
+	connect(t, "eth0", own...)
+	shaped := connect(t, "eth1").near.Attrs().Index
+	obstacle := netlink.QdiscAttrs{LinkIndex: shaped, Parent: netlink.HANDLE_INGRESS}
+	must(t, netlink.QdiscAdd(&netlink.Ingress{QdiscAttrs: obstacle}))
+	for _, self := range own {
+		var fault atomic.Value
+		coverage := func(err error) { fault.Store(fmt.Sprint(err)) }
+		g, err := BlockClear(Replication{Own: self, Peer: self.Next(), Port: port}, coverage, func(error) {})
+		must(t, err)
+		if fault.Load() != "<nil>" {
+			t.Errorf("%v: %v", self, fault.Load())
+		}
+		detour := &netlink.Route{LinkIndex: shaped, Dst: netlink.NewIPNet(self.Next().AsSlice())}
+		must(t, netlink.RouteAdd(detour))
+		eventually(t, "the fault is reported", func() bool { return strings.Contains(fault.Load().(string), "eth1") })
+		must(t, netlink.RouteDel(detour))
+		eventually(t, "the fault has ended", func() bool { return fault.Load() == "<nil>" })
+		g.Release()
+		must(t, AdmitClear(port))
 	}
 }

@@ -43,6 +43,9 @@ type Gate struct {
 	loopback bool           // it also covers the host's own clients
 	page     []byte
 	unwatch  func()
+
+	// routedLinks returns the only interfaces on which a missing filter matters. It may be nil.
+	routedLinks func() ([]int, error)
 }
 
 // Load prepares a gate for at least one address. Its name identifies it across processes.
