@@ -21,6 +21,9 @@ type clearGate struct {
 	fault error
 }
 
+// blockClear is a variable so that a test can make it fail.
+var blockClear = gate.BlockClear
+
 // block reports a failure by lastFault. The replication goes on, because the policies encrypt it.
 func (g *clearGate) block(path esp.Path) {
 	if g.loaded != nil && g.path == path {
@@ -30,7 +33,7 @@ func (g *clearGate) block(path esp.Path) {
 		g.release()
 	}
 	restored := func(err error) { g.log.Warn("another program has changed the gate of a volume", "error", err) }
-	loaded, err := gate.BlockClear(gate.Replication{Own: path.Own, Peer: path.Peer, Port: path.Port}, g.noteFault, restored)
+	loaded, err := blockClear(gate.Replication{Own: path.Own, Peer: path.Peer, Port: path.Port}, g.noteFault, restored)
 	if err != nil {
 		g.noteFault(err)
 	}
@@ -57,7 +60,7 @@ func (g *clearGate) noteFault(err error) {
 	g.fault = err
 }
 
-// lastFault returns why the gate is not on all interfaces, or "".
+// lastFault returns why the gate is not on the interface to the peer, or "".
 func (g *clearGate) lastFault() string {
 	g.mu.Lock()
 	defer g.mu.Unlock()
