@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"slices"
 
 	"linuxha/internal/cluster/volume"
@@ -19,6 +20,8 @@ type VolumeReport struct {
 	DiskIsSlow bool `json:"disk_is_slow,omitempty"`
 	// DiskHangs is true when that has lasted too long.
 	DiskHangs bool `json:"disk_hangs,omitempty"`
+	// DiskWrites is true while the other node's disk is slow, and this one has just completed a write.
+	DiskWrites bool `json:"disk_writes,omitempty"`
 	// Diverged is true if DRBD has refused a connection because of a split brain.
 	Diverged bool `json:"diverged,omitempty"`
 	// Stage is how far the node encrypts the replication, and EncryptionFault is what keeps it from that.
@@ -57,11 +60,12 @@ func HungVolumeOn(s *State, m *Member) (hung string) {
 		}
 		_, peer := volume.CopiesOf(record, m.Name)
 		couldMove := copyCouldServe(s, id, peer) && managesVolume(s, m, id)
+		peerWrites := VolumeReportOn(s.Member(peer.Node), id).DiskWrites // An idle disk may hang unnoticed.
 		switch hangs := volumeReport.Get(m, id).DiskHangs; {
 		case !hangs && !couldMove: // The fencing would stop a volume that works.
 			return ""
-		case hangs && couldMove && hung == "":
-			hung = id
+		case hangs && couldMove && peerWrites:
+			hung = cmp.Or(hung, id)
 		}
 	}
 	return hung

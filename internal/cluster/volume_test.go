@@ -97,6 +97,7 @@ func TestAHungDiskFencesNoNodeWithTheOnlyCopyOfAnotherVolume(t *testing.T) {
 	w := newVolumeWorld(t)
 	w.ok(SetVolumeReports(w.s.Member("a"), map[string]VolumeReport{"data": {DiskHangs: true}})...)
 	w.ok(result(w.s.Member("b").Incarnation, 1, "data:1", "start", 0))
+	w.ok(SetVolumeReports(w.s.Member("b"), map[string]VolumeReport{"data": {DiskWrites: true}})...)
 	w.want("the hung volume", HungVolumeOn(w.s, w.s.Member("a")), "data")
 
 	cfg := volumeConfig().Config.Config

@@ -395,6 +395,7 @@ func (in *instance) report() cluster.VolumeReport {
 		Diverged:      in.seen.SplitBrain,
 		DiskIsSlow:    in.probe.waited() >= slowTime,
 		DiskHangs:     in.probe.waited() >= hangTime,
+		DiskWrites:    in.probe.isProven(),
 		Different:     in.different(),
 		GateFault:     in.encryptor.gate.lastFault(),
 		Unsettled:     in.rechecks.hasUnsettled.Load(),

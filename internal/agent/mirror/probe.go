@@ -1,10 +1,7 @@
 package mirror
 
 import (
-	"bytes"
 	"context"
-	"encoding/binary"
-	"errors"
 	"io"
 	"os"
 	"regexp"
@@ -12,9 +9,8 @@ import (
 	"sync"
 	"time"
 
-	"golang.org/x/sys/unix"
-
 	"linuxha/internal/agent/plugin"
+	"linuxha/internal/cluster/volume"
 	"linuxha/internal/host/blockstat"
 	"linuxha/internal/host/cadence"
 	"linuxha/internal/host/spawn"
@@ -29,6 +25,9 @@ const (
 	slowTime = 3 * time.Second
 	// hangTime is how long a disk may be stalled before it counts as hung.
 	hangTime = 20 * time.Second
+	// proofTime is how long a completed write shows that a disk works. When the peer's disk counts as
+	// hung, such a write has come after the beginning of that hang.
+	proofTime = hangTime / 2
 )
 
 // The requests to the worker.
@@ -42,14 +41,16 @@ var probeWorker = spawn.Worker{Name: "ha-volume-probe", Dir: "/", Env: []string{
 
 func init() { probeWorker.Main() }
 
-// serveProbes carries out each request that it gets, and then returns it. An error is an answer too.
-// DRBD gets the same one, and detaches the disk.
+// serveProbes carries out each request that it gets, and answers probeWrite if it has written. An error
+// is an answer too. DRBD gets the same one, and detaches the disk.
 func serveProbes(socket *os.File, args []string) {
 	for request := make([]byte, 1); ; {
 		if _, err := socket.Read(request); err != nil {
 			return
 		}
-		_ = probeDisk(args[0], request[0])
+		if probeDisk(args[0], request[0]) != nil {
+			request[0] = probeRead
+		}
 		if _, err := socket.Write(request); err != nil {
 			return
 		}
@@ -67,43 +68,18 @@ func probeDisk(path string, request byte) error {
 		return err
 	}
 	// A flush alone proves nothing of a disk without a write cache, because the kernel does not pass it on.
-	if hasUnusedSector(blocks[0]) {
-		err = zeroFirstSector(path)
-	}
-	return errors.Join(err, disk.Sync())
-}
-
-// sectorSize is what a probe writes.
-const sectorSize = 512
-
-// hasUnusedSector reports whether a disk's first block is that of ext4, with zeros in the sector that
-// ext4 leaves to a boot loader. Writing zeros there changes nothing, in any order with DRBD's writes.
-func hasUnusedSector(first []byte) bool {
-	const magicOffset, magic = 1024 + 56, 0xef53
-	isExt4 := binary.LittleEndian.Uint16(first[magicOffset:]) == magic
-	return isExt4 && bytes.Equal(first[:sectorSize], make([]byte, sectorSize))
-}
-
-// zeroFirstSector bypasses the page cache, which would write the whole block with an old superblock. So it
-// fails on a disk with larger sectors.
-func zeroFirstSector(path string) error {
-	disk, err := os.OpenFile(path, os.O_WRONLY|unix.O_DIRECT, 0)
-	if err != nil {
+	// The counters would take it for a write all the same.
+	if err := writeHarmlessly(path, blocks[0]); err != nil {
 		return err
 	}
-	defer disk.Close()
-	zeros, err := alignedBlock()
-	if err != nil {
-		return err
-	}
-	defer unix.Munmap(zeros)
-	_, err = disk.WriteAt(zeros[:sectorSize], 0)
-	return err
+	return disk.Sync()
 }
 
 // diskActivity is what the probes and the counters of one disk have shown.
 type diskActivity struct {
 	probedSince time.Time // zero between two probes
+	needsProof  bool      // the peer's disk is slow
+	provenAt    time.Time // when a write was last seen to complete
 
 	counters  blockstat.Counters
 	writtenAt time.Time // when the counters last showed a newly completed write
@@ -117,6 +93,9 @@ type diskActivity struct {
 // note takes the counters of a moment.
 func (a *diskActivity) note(now time.Time, counters blockstat.Counters) {
 	hasWritten := counters.Written != a.counters.Written
+	if hasWritten && !a.writtenAt.IsZero() { // The first counters include the writes of any time.
+		a.provenAt = now
+	}
 	a.counters = counters
 	if hasWritten {
 		a.writtenAt = now
@@ -134,13 +113,26 @@ func (a *diskActivity) note(now time.Time, counters blockstat.Counters) {
 }
 
 // beginProbe returns the request for the worker.
-func (a *diskActivity) beginProbe(now time.Time, peerIsSlow bool) byte {
-	a.probedSince = now
+func (a *diskActivity) beginProbe(now time.Time, needsProof bool) byte {
+	a.probedSince, a.needsProof = now, needsProof
 	// A write that overtakes pending ones would hide that those hang.
-	if peerIsSlow && a.counters.PendingWrites == 0 {
+	if needsProof && a.counters.PendingWrites == 0 {
 		return probeWrite
 	}
 	return probeRead
+}
+
+// endProbe takes the worker's answer.
+func (a *diskActivity) endProbe(now time.Time, hasWritten bool) {
+	a.probedSince = time.Time{}
+	if hasWritten {
+		a.provenAt = now
+	}
+}
+
+// isProven reports whether the disk has just completed a write beside a slow one.
+func (a *diskActivity) isProven(now time.Time) bool {
+	return a.needsProof && now.Sub(a.provenAt) < proofTime
 }
 
 // stalledFor returns for how long a write or a probe has waited while the disk completed no write. A
@@ -171,14 +163,23 @@ func (p *diskProbe) waited() time.Duration {
 	return p.activity.stalledFor(time.Now())
 }
 
+func (p *diskProbe) isProven() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.activity.isProven(time.Now())
+}
+
 // diskUser is what a probe needs to know of the volume.
 type diskUser interface {
-	peerDiskIsSlow() bool
+	needsDiskProof() bool
 	awaitsDiskWrites() bool
 }
 
-// peerDiskIsSlow reports whether the other node may soon be fenced in favour of this one.
-func (in *instance) peerDiskIsSlow() bool { return in.peerReport(in.host.State()).DiskIsSlow }
+// needsDiskProof reports whether the other node may soon be fenced in favour of this one. A copy that is
+// not up to date could not serve, and its first block may describe another file system.
+func (in *instance) needsDiskProof() bool {
+	return in.peerReport(in.host.State()).DiskIsSlow && in.lastSeen().Disk == volume.UpToDate
+}
 
 // awaitsDiskWrites reports whether DRBD has writes pending on the disk. The disk's own counters miss
 // those that a thin pool or another target of device-mapper holds back.
@@ -237,13 +238,13 @@ func (p *diskProbe) useWorker(ctx context.Context, worker *os.File, user diskUse
 	stop := context.AfterFunc(ctx, func() { worker.Close() })
 	defer stop()
 	for {
-		request, peerIsSlow := make([]byte, 1), user.peerDiskIsSlow()
-		p.update(func(a *diskActivity) { request[0] = a.beginProbe(time.Now(), peerIsSlow) })
+		request, needsProof := make([]byte, 1), user.needsDiskProof()
+		p.update(func(a *diskActivity) { request[0] = a.beginProbe(time.Now(), needsProof) })
 		_, err := worker.Write(request)
 		if err == nil {
 			_, err = io.ReadFull(worker, request)
 		}
-		p.update(func(a *diskActivity) { a.probedSince = time.Time{} })
+		p.update(func(a *diskActivity) { a.endProbe(time.Now(), err == nil && request[0] == probeWrite) })
 		if err != nil || !awaitTick(ctx) {
 			return
 		}

@@ -2,13 +2,18 @@ package mirror
 
 import (
 	"bytes"
+	"context"
+	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
+	"strings"
 	"testing"
 	"time"
 
 	"linuxha/internal/cluster/volume"
 	"linuxha/internal/host/blockstat"
+	"linuxha/internal/testbed/tier"
 )
 
 func TestWhenADiskHasHung(t *testing.T) {
@@ -96,6 +101,89 @@ func TestOnlyAnIdleDiskBesideASlowOneGetsAWrite(t *testing.T) {
 		a := diskActivity{counters: blockstat.Counters{PendingWrites: tt.pendingWrites}}
 		if got := a.beginProbe(time.Now(), tt.peerIsSlow); got != tt.want {
 			t.Errorf("%+v: got %c", tt, got)
+		}
+	}
+}
+
+func TestOnlyARecentWriteProvesADisk(t *testing.T) {
+	var a diskActivity
+	now := time.Now()
+	expect := func(what string, want bool) {
+		t.Helper()
+		if got := a.isProven(now); got != want {
+			t.Errorf("%s: got %v", what, got)
+		}
+	}
+	a.beginProbe(now, true)
+	a.note(now, blockstat.Counters{Written: 1})
+	expect("it has written at some time", false)
+	a.beginProbe(now, false)
+	a.endProbe(now, true)
+	expect("the peer's disk is not slow", false)
+	now = now.Add(hangTime)
+	a.beginProbe(now, true)
+	a.endProbe(now, false)
+	expect("the probe could not write", false)
+	a.endProbe(now, true)
+	expect("the probe has written", true)
+	now = now.Add(proofTime)
+	expect("that was long ago", false)
+	a.note(now, blockstat.Counters{Written: 2})
+	expect("DRBD has written", true)
+}
+
+func TestAProbeWritesToADiskWithLargeSectors(t *testing.T) {
+	tier.CI(t)
+	if os.Getuid() != 0 {
+		t.Skip("loop devices need root")
+	}
+	must := func(args ...string) string {
+		t.Helper()
+		output, err := run(context.Background(), nil, args...)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return strings.TrimSpace(output)
+	}
+	image := filepath.Join(t.TempDir(), "disk")
+	must("truncate", "--size=160M", image)
+	disk := must("losetup", "--find", "--show", "--sector-size=4096", image)
+	defer must("losetup", "--detach", disk)
+
+	must("mkfs.ext4", "-q", "-b", "4096", disk)
+	content := must("cksum", image)
+	sectorsWritten := func() string { return must("awk", "{ print $7 }", "/sys/block/"+filepath.Base(disk)+"/stat") }
+	before := sectorsWritten()
+	if err := probeDisk(disk, probeWrite); err != nil {
+		t.Fatal(err)
+	}
+	if after := sectorsWritten(); after == before || must("cksum", image) != content {
+		t.Errorf("the probe must write, and change nothing; the sectors written were %s, and are %s", before, after)
+	}
+
+	must("mkfs.ext4", "-qF", "-b", "4096", disk, "100M")
+	if probeDisk(disk, probeWrite) == nil {
+		t.Error("a probe counts as a write, although the file system has no unused block")
+	}
+}
+
+func TestTheUnusedBlockIsTheLastOfTheReserve(t *testing.T) {
+	tier.CI(t)
+	reserve := regexp.MustCompile(`(?s)Group 1:.*?Reserved GDT blocks at \d+-(\d+)`)
+	for size, features := range map[string]string{"160M": "64bit", "17G": "64bit", "33G": "^64bit"} {
+		image := filepath.Join(t.TempDir(), "disk")
+		script := "mkfs.ext4 -q -b 4096 -E lazy_journal_init -O $1 $0 $2 && dumpe2fs $0"
+		layout, err := run(t.Context(), nil, "sh", "-c", script, image, features, size)
+		if err != nil {
+			t.Fatal(err)
+		}
+		first, err := run(t.Context(), nil, "head", "--bytes=4096", image)
+		if err != nil {
+			t.Fatal(err)
+		}
+		number, exists := unusedBlock([]byte(first))
+		if want := reserve.FindStringSubmatch(layout)[1]; !exists || fmt.Sprint(number) != want {
+			t.Errorf("%s: got %d (%v), want %s", size, number, exists, want)
 		}
 	}
 }

@@ -181,16 +181,21 @@ func TestVolumeLeavesAHungDisk(t *testing.T) {
 			for range 2 {
 				primary, spare := s.volumeRoles()
 				boots := s.boots()
+				s.reportDisk(spare, cluster.VolumeReport{DiskWrites: true})
 				s.reportDisk(primary, cluster.VolumeReport{DiskIsSlow: true})
 				s.pass(10)
 				s.noShots(boots, primary, spare)
 
-				s.reportDisk(spare, cluster.VolumeReport{DiskIsSlow: true})
+				s.reportDisk(spare, cluster.VolumeReport{DiskIsSlow: true, DiskWrites: true})
 				s.reportDisk(primary, cluster.VolumeReport{DiskIsSlow: true, DiskHangs: true})
 				s.pass(30)
 				s.noShots(boots, primary, spare)
 
-				s.reportDisk(spare, cluster.VolumeReport{})
+				s.reportDisk(spare, cluster.VolumeReport{}) // It is idle, and has no room for a test write.
+				s.pass(30)
+				s.noShots(boots, primary, spare)
+
+				s.reportDisk(spare, cluster.VolumeReport{DiskWrites: true})
 				s.awaitWrite(30, spare)
 				s.await(120, "the cluster has recovered", s.isWell)
 			}
