@@ -5,7 +5,6 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"maps"
-	"os"
 	"strings"
 	"time"
 
@@ -30,6 +29,7 @@ func (a *Agent) readDefinitions(ctx context.Context) {
 			for _, id := range state.Agreed().VMs() {
 				_, params := state.Config.FenceParams(state.Config.FindResource(id))
 				if d := definitionOf(cluster.AgentUse{Resource: id, Agent: cluster.VMAgent, Params: params}); d.UUID != "" {
+					d.Autostart = a.endAutostart(ctx, state, id, d)
 					definitions[id] = d
 				}
 			}
@@ -73,9 +73,9 @@ func definitionOf(use cluster.AgentUse) cluster.VMDefinition {
 		return cluster.VMDefinition{}
 	}
 	sum := sha256.Sum256([]byte(text))
-	_, err = os.Stat("/etc/libvirt/qemu/autostart/" + d.Name + ".xml")
 	return cluster.VMDefinition{
-		Autostart: err == nil, UUID: d.UUID, Name: fmt.Sprintf("%.255s", d.Name), CPUs: d.VCPUs, MemoryMiB: int(d.MemoryBytes >> 20), Digest: fmt.Sprintf("%x", sum[:4]),
+		Autostart: hasAutostart(d.Name),
+		UUID:      d.UUID, Name: fmt.Sprintf("%.255s", d.Name), CPUs: d.VCPUs, MemoryMiB: int(d.MemoryBytes >> 20), Digest: fmt.Sprintf("%x", sum[:4]),
 		Images: strings.Join(d.Images(), "\n"),
 	}
 }

@@ -75,7 +75,13 @@ func TestVMRoutine(t *testing.T) {
 		host, _, _ := l.reset(v)
 		l.sh(host, "virsh define "+v.XML+"; virsh autostart mail")
 		defer l.sh(host, "virsh undefine mail")
-		l.shows("ready", "virsh autostart --disable", "exit 3")
+		l.shows("events", "autostart of mail was turned off on "+host)
+		l.sh(host, "test ! -e /etc/libvirt/qemu/autostart/mail.xml")
+
+		l.ha("resource unmanage mail")
+		defer l.ha("resource manage mail")
+		l.sh(host, "virsh autostart mail")
+		l.shows("status", "virsh autostart --disable")
 	})
 	l.run("a copied definition", func(l vmLab) {
 		wiki := l.newVM("wiki")
