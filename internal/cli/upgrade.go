@@ -12,7 +12,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"linuxha/internal/agent/container"
 	"linuxha/internal/cli/upgrade"
+	"linuxha/internal/cluster"
 )
 
 func newUpgrade() *cobra.Command {
@@ -40,10 +42,13 @@ is 3 if the upgrade is blocked.`,
 	}
 	asJSON := addJSON(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
-		report, err := checkUpgrade(cmd.Context())
+		report, state, err := checkUpgrade(cmd.Context())
 		if err != nil {
 			return err
 		}
+		report.CheckImages(state, func(use cluster.AgentUse) ([]string, bool) {
+			return container.ReadImageVolumes(cmd.Context(), use)
+		})
 		if err := printUpgrade(cmd.OutOrStdout(), report, *asJSON); err != nil || len(report.Obstacles) == 0 {
 			return err
 		}
@@ -63,7 +68,7 @@ func newUpgradeWait() *cobra.Command {
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		const quiet = 2 * time.Second // a daemon that starts anew is no news
 		for begun, told := time.Now(), ""; ; time.Sleep(200 * time.Millisecond) {
-			report, err := checkUpgrade(cmd.Context())
+			report, _, err := checkUpgrade(cmd.Context())
 			if err == nil {
 				err = upgradeAwaits(report)
 			}
@@ -81,17 +86,17 @@ func newUpgradeWait() *cobra.Command {
 	return cmd
 }
 
-func checkUpgrade(ctx context.Context) (*upgrade.Report, error) {
+func checkUpgrade(ctx context.Context) (*upgrade.Report, *cluster.State, error) {
 	c := connect()
 	state, err := c.State(ctx)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	status, err := c.Status(ctx)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	return upgrade.Check(Version, state, status), nil
+	return upgrade.Check(Version, state, status), state, nil
 }
 
 // upgradeAwaits says why the turn of the node that was asked is not over.

@@ -157,6 +157,18 @@ func (a *Agent) ImageVolumes(ctx context.Context, use cluster.AgentUse) (names [
 	return names
 }
 
+// ReadImageVolumes is ImageVolumes outside a daemon. It also reports whether this host has the image.
+func ReadImageVolumes(ctx context.Context, use cluster.AgentUse) (names []string, hasImage bool) {
+	a := &Agent{images: newStore(podman{program: "podman"}, slog.New(slog.DiscardHandler))}
+	defer a.Close()
+	a.images.refresh(ctx, 0)
+	spec, _ := parse(use.Params) // A start reports the error.
+	if _, err := a.images.config(ctx, a.images.knownID(spec.Image)); err != nil {
+		return nil, false
+	}
+	return a.ImageVolumes(ctx, use), true
+}
+
 // uncoveredVolumes returns each VOLUME of the image that no configured mount keeps.
 func (a *Agent) uncoveredVolumes(ctx context.Context, spec builtin.ContainerSpec) (paths []string) {
 	id := a.images.knownID(spec.Image)

@@ -54,7 +54,7 @@ func volumePaths(spec builtin.ContainerSpec, imageVolumes []string) (paths []bui
 
 // UndeclaredVolumes returns those paths of a container that no mount of the cluster provides. Only the
 // hosts know whether they share them in another way.
-func UndeclaredVolumes(state *cluster.State, use config.Use) []string {
+func UndeclaredVolumes(state *cluster.State, use config.Use, imageVolumes []string) []string {
 	if use.Agent != cluster.ContainerAgent || !cluster.InspectsStorage(state, use.Resource) {
 		return nil
 	}
@@ -64,7 +64,7 @@ func UndeclaredVolumes(state *cluster.State, use config.Use) []string {
 			s.Data = append(slices.Clip(s.Data), directory)
 		}
 	}
-	return s.containerData(nil)
+	return s.containerData(imageVolumes)
 }
 
 // volumesWithData returns the container's paths that are files or directories here, or may become that.

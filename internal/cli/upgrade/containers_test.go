@@ -42,3 +42,34 @@ resource "web" {
 		}
 	}
 }
+
+func TestAVolumeOfAnImageBlocksTheUpgrade(t *testing.T) {
+	for _, test := range []struct {
+		volumes  []string
+		hasImage bool
+		data     string
+		want     string // obstacles/notes
+	}{
+		{nil, true, "/srv/other", "/"},
+		{[]string{"ha-web-1"}, true, "/srv/other", ContainerData + "/"},
+		{[]string{"ha-web-1"}, true, "!/var/lib/containers/storage/volumes/ha-web-1", "/"},
+		{nil, false, "/srv/other", "/container-image"},
+	} {
+		cfg, err := config.Parse(config.Source{Text: fmt.Appendf(nil, `
+cluster "c" { fencing = false }
+resource "web" {
+  agent  = "ha:container"
+  params = { image = "example.org/web:1" }
+  meta   = { data = %q }
+}`, test.data)})
+		if err != nil {
+			t.Fatal(err)
+		}
+		state := &cluster.State{Lineage: cluster.Lineage{ID: "l"}, Format: cluster.FormatMountAgent}
+		var r Report
+		r.CheckImages(state.WithConfig(*cfg), func(cluster.AgentUse) ([]string, bool) { return test.volumes, test.hasImage })
+		if got := codes(r.Obstacles) + "/" + codes(r.Notes); got != test.want {
+			t.Errorf("%+v: got %s", test, got)
+		}
+	}
+}
