@@ -28,7 +28,8 @@ func TestBlocksThatARecheckCannotReadStayDifferent(t *testing.T) {
 	in := &instance{drbd: newDRBD(plugin.Host{Run: t.TempDir()}, "data")}
 	for unreadable, program := range map[string]string{"the bitmap": "blockdev", "the blocks": "drbdmeta"} {
 		onlyProgram(t, program, dump)
-		if _, different, err := in.findDifferences(t.Context(), volume.Record{}, marked); err == nil || different != marked {
+		_, different, err := in.findDifferences(t.Context(), volume.Record{}, marked)
+		if err == nil || different != marked {
 			t.Errorf("without %s, %d bytes differ (%v)", unreadable, different, err)
 		}
 	}

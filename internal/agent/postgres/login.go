@@ -64,7 +64,8 @@ func (in *instance) loginBy(w way, database string) (string, error) {
 		run, host := in.agent.host.Run, strings.Replace(in.agent.listen, "*", "127.0.0.1", 1)
 		verification := conf.Verification{RootsFile: adminFile(run, in.name, ".crt")}
 		if admin, _ := readAdminLogin(run, in.name); admin.TrustDir != "" {
-			verification, _ = readVerification(s.Dir.Read, trustFile(admin.TrustDir, in.agent.host.Node)) // or the login fails
+			// After an error, this login fails.
+			verification, _ = readVerification(s.Dir.Read, trustFile(admin.TrustDir, in.agent.host.Node))
 		}
 		maps.Copy(options, verification.Options([]string{host}, adminFile(run, in.name, ".pem")))
 		options["connect_timeout"] = "5" // a firewall must not turn a refusal into a hang

@@ -88,7 +88,8 @@ func TestAServerWithAnUnverifiableCertificateIsAuthenticated(t *testing.T) {
 	if got := a.sql("select usename from pg_stat_replication"); got != conf.PasswordRole {
 		t.Errorf("the replica streams as %q", got)
 	}
-	const mayRewind = "select has_function_privilege('" + conf.PasswordRole + "', 'pg_read_binary_file(text)', 'execute')"
+	const mayRewind = "select has_function_privilege('" + conf.PasswordRole +
+		"', 'pg_read_binary_file(text)', 'execute')"
 	if a.sql(mayRewind) != "t" {
 		t.Error("the role cannot rewind")
 	}

@@ -28,7 +28,8 @@ func (db database) ensureRoles(ctx context.Context, s *session.Session) error {
 		{admin, "not " + has(owner, "rolsuper") + " or " + adminSets("s = "+session.Literal("role="+owner)), "alter role " + admin + " set role = " + session.Literal(owner)},
 		{admin, has(owner, "rolsuper") + " or not " + adminSets("starts_with(s, 'role=')"), "alter role " + admin + " reset role"},
 		{replication, "to_regrole('" + replication + "') is not null", "create role " + replication + " login replication in role pg_checkpoint"},
-		{replication, has(replication, replicates), "alter role " + replication + " login replication connection limit -1"},
+		{replication, has(replication, replicates),
+			"alter role " + replication + " login replication connection limit -1"},
 		{replication, "current_database() <> '" + usualDatabase + "' or has_function_privilege('" + replication + "', 'pg_read_binary_file(text)', 'execute')",
 			"grant connect on database " + usualDatabase + " to " + replication + `;
 			grant execute on function pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean),

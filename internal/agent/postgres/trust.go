@@ -51,7 +51,8 @@ func (db database) checkTrust() []cluster.AgentProblem {
 		return nil
 	}
 	if _, err := trustOfChain(chain); err != nil {
-		return refuse(cluster.AgentProblem{Parameter: "settings", Text: "other nodes could not verify the TLS certificate: " + err.Error(), Hint: db.trustHint()})
+		return refuse(cluster.AgentProblem{Parameter: "settings", Hint: db.trustHint(),
+			Text: "other nodes could not verify the TLS certificate: " + err.Error()})
 	}
 	return nil
 }
@@ -68,7 +69,8 @@ func (db database) inspectTrust(report *replication.Report) {
 			trust = replication.Trust{}
 		} else if served.untrusted != nil {
 			hint := db.trustHint() + ", and " + db.reloadHint()
-			report.Findings = append(report.Findings, notInForce(hint, "other nodes cannot verify the TLS certificate: %v", served.untrusted))
+			report.Findings = append(report.Findings,
+				notInForce(hint, "other nodes cannot verify the TLS certificate: %v", served.untrusted))
 		}
 		report.Trust = &trust
 	}

@@ -75,7 +75,8 @@ func definitionOf(use cluster.AgentUse) cluster.VMDefinition {
 	sum := sha256.Sum256([]byte(text))
 	return cluster.VMDefinition{
 		Autostart: hasAutostart(d.Name),
-		UUID:      d.UUID, Name: fmt.Sprintf("%.255s", d.Name), CPUs: d.VCPUs, MemoryMiB: int(d.MemoryBytes >> 20), Digest: fmt.Sprintf("%x", sum[:4]),
+		UUID:      d.UUID, Name: fmt.Sprintf("%.255s", d.Name), CPUs: d.VCPUs,
+		MemoryMiB: int(d.MemoryBytes >> 20), Digest: fmt.Sprintf("%x", sum[:4]),
 		Images: strings.Join(d.Images(), "\n"),
 	}
 }

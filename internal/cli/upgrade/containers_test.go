@@ -67,7 +67,8 @@ resource "web" {
 		}
 		state := &cluster.State{Lineage: cluster.Lineage{ID: "l"}, Format: cluster.FormatMountAgent}
 		var r Report
-		r.CheckImages(state.WithConfig(*cfg), func(cluster.AgentUse) ([]string, bool) { return test.volumes, test.hasImage })
+		read := func(cluster.AgentUse) ([]string, bool) { return test.volumes, test.hasImage }
+		r.CheckImages(state.WithConfig(*cfg), read)
 		if got := codes(r.Obstacles) + "/" + codes(r.Notes); got != test.want {
 			t.Errorf("%+v: got %s", test, got)
 		}

@@ -14,7 +14,8 @@ import (
 func TestTheCheckReadsTheImageOfAContainer(t *testing.T) {
 	tier.Release(t)
 	labtest.NeedPrograms(t, "podman", "crun", "busybox")
-	last := releases[slices.IndexFunc(releases, func(r release) bool { return r.format == cluster.FormatContainerData-1 })]
+	isLast := func(r release) bool { return r.format == cluster.FormatContainerData-1 }
+	last := releases[slices.IndexFunc(releases, isLast)]
 	s := site{t, labtest.UpWithSystemd(t, lab.Spec{Nodes: 1, Links: 1})}
 	if err := s.lab.ConfigurePodman(t.Context()); err != nil {
 		t.Fatal(err)

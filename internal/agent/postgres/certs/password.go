@@ -25,7 +25,8 @@ func DerivePassword(secret [32]byte) (Password, error) {
 	}
 	storedKey, serverKey := sha256.Sum256(mac(salted, "Client Key")), mac(salted, "Server Key")
 	encode := base64.StdEncoding.EncodeToString
-	verifier := fmt.Sprintf("SCRAM-SHA-256$%d:%s$%s:%s", iterations, encode(salt), encode(storedKey[:]), encode(serverKey))
+	verifier := fmt.Sprintf("SCRAM-SHA-256$%d:%s$%s:%s", iterations, encode(salt),
+		encode(storedKey[:]), encode(serverKey))
 	return Password{Text: text, Verifier: verifier}, nil
 }
 
