@@ -11,6 +11,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/replication"
+	"linuxha/internal/core/event"
 	"linuxha/internal/view/health"
 	"linuxha/internal/view/status"
 )
@@ -88,5 +89,51 @@ func TestTheAddressOfAStoppedSiteIsNoProblem(t *testing.T) {
 	s := health.Of(status.Of(w.state, &w.local, time.Now().Add(time.Minute)), nil).Status()
 	if s.Headline != "front is stopped, as requested." || health.Critical(s.Problems) {
 		t.Errorf("%s %+v", s.Headline, s.Problems)
+	}
+}
+
+// statusOfWebPair returns the status of a pair of web servers after a change.
+func statusOfWebPair(t *testing.T, cause func(*world)) (*world, *client.Status, client.NamedService) {
+	w := newWorld(t, "alpha", "beta")
+	w.webSite()
+	cause(w)
+	s := health.Of(w.View(), w.Warnings()).Status()
+	i := slices.IndexFunc(s.NamedServices, func(x client.NamedService) bool { return x.Name == "nginx" })
+	return w, s, s.NamedServices[i]
+}
+
+func TestAPairHasOneRunbookForADeadHost(t *testing.T) {
+	_, s, nginx := statusOfWebPair(t, func(w *world) {
+		w.local.Quorate, w.local.Leader, w.local.Contact, w.local.Peers = false, "", time.Hour, nil
+	})
+	if !strings.HasSuffix(nginx.Runbook, "#a-host-is-dead") || s.Problems[0].Runbook != nginx.Runbook {
+		t.Errorf("the message names %q, and the status %q", nginx.Runbook, s.Problems[0].Runbook)
+	}
+}
+
+func TestANodeThatShutsDownIsNotCalledUnfit(t *testing.T) {
+	_, _, nginx := statusOfWebPair(t, func(w *world) {
+		w.change(func(s *cluster.State) { s.Member("beta").State, s.Member("beta").History = cluster.NodeLeaving, nil })
+	})
+	if nginx.Summary != "nginx is at risk, because beta is shutting down." || nginx.Remedy != "" {
+		t.Errorf("%+v", nginx)
+	}
+}
+
+func TestAServiceIsOnTheHoldersOfAllItsAddresses(t *testing.T) {
+	w, _, nginx := statusOfWebPair(t, func(w *world) {
+		w.add(`resource "nginx-ip2" {
+		  agent  = "ha:ip"
+		  params = { address = "10.0.0.7", serves = "nginx-clone", takeover = "vrrp" }
+		}`)
+		w.applyAll(w.state.Member("beta").SetHeld([]string{"nginx-ip2"}))
+		w.peer("beta").Holds = event.AddressHeld{Resource: "nginx-ip2", Holds: true}.Update(nil)
+	})
+	if nginx.Summary != "nginx is up on alpha and beta." {
+		t.Errorf("%+v", nginx)
+	}
+	out, _ := w.command("ready")
+	if !regexp.MustCompile(`\nnginx +2 nodes .*, to another node`).MatchString(out) {
+		t.Error(out)
 	}
 }

@@ -154,6 +154,8 @@ func (p readyText) matrix(r *client.Readiness) {
 		for _, kind := range []string{report.NodeFault, report.ProcessFault, report.CableFault, report.NetworkFault} {
 			if e := worst[[2]string{s.ID, kind}]; e == nil && kind == report.ProcessFault && r.Skipped > 0 {
 				row = append(row, "?")
+			} else if e != nil && movesWithin(e, s.On) {
+				row = append(row, expected(e)+", to another node")
 			} else {
 				row = append(row, p.cell(e))
 			}
@@ -165,6 +167,13 @@ func (p readyText) matrix(r *client.Readiness) {
 	if more := len(r.Services) - len(services); more > 0 {
 		fmt.Fprintf(p.out, "and %d more: ha ready SERVICE, or --json\n", more)
 	}
+}
+
+// movesWithin reports whether an effect moves a part of a service to one of the nodes that serve it.
+// Which node that is depends on the one that fails.
+func movesWithin(e *report.Effect, serving []string) bool {
+	isServing := func(node string) bool { return slices.Contains(serving, node) }
+	return e.Outcome == report.Moves && !report.Fails(e) && slices.ContainsFunc(e.To, isServing)
 }
 
 // checkTimes adds the faults that the matrix has no column for: those that only a health check notices.

@@ -87,8 +87,8 @@ func withAddresses(whole Service, addresses []Service) Service {
 	if whole.State == Stopped {
 		return whole
 	}
-	if whole.Kind == "clone" && addresses != nil { // clients arrive at its first address, and not at every instance
-		whole.On, whole.Next, whole.Spares = addresses[0].On, addresses[0].Next, addresses[0].Spares
+	if whole.Kind == "clone" && addresses != nil { // clients arrive at its addresses, and not at every instance
+		whole.On, whole.Next, whole.Spares = holdersOf(addresses), addresses[0].Next, addresses[0].Spares
 	}
 	for _, a := range addresses {
 		if whole.State == Serving && a.State != Serving {
@@ -100,6 +100,15 @@ func withAddresses(whole Service, addresses []Service) Service {
 		whole = withPart(whole, a)
 	}
 	return whole
+}
+
+func holdersOf(addresses []Service) []string {
+	var holders []string
+	for _, a := range addresses {
+		holders = append(holders, a.On...)
+	}
+	slices.Sort(holders)
+	return slices.Compact(holders)
 }
 
 // withStorage adds what the forecast of the resource above a volume does not show by itself.

@@ -152,11 +152,13 @@ func Risks(before, after []report.Service) []client.Trouble {
 		known[x.ID] = atRisk(x)
 	}
 	var down, risks []problem
+	isListed := map[string]bool{} // The parts of a service usually share their risk.
 	for _, x := range withoutStorage(after) {
 		if x.State == report.Away {
 			down = append(down, problem{resource: x.ID, name: x.Name, headline: &headline{one: "is", many: "are", after: " down afterwards."}})
 		}
-		if atRisk(x) && !known[x.ID] {
+		if name := cmp.Or(x.Name, x.ID); atRisk(x) && !known[x.ID] && !isListed[name] {
+			isListed[name] = true
 			risks = append(risks, singleFailureOf(x, "afterwards"))
 		}
 	}

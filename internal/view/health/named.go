@@ -60,10 +60,15 @@ func (s *service) wanted() []*client.ServiceStatus {
 
 // servingNodes returns the nodes at which clients arrive.
 func (s *service) servingNodes() []string {
-	if s.Front() != s.Main && len(s.addresses) > 0 {
-		return s.addresses[0].On
+	if s.Front() == s.Main || len(s.addresses) == 0 {
+		return s.main.On
 	}
-	return s.main.On
+	var holders []string
+	for _, address := range s.addresses {
+		holders = append(holders, address.On...)
+	}
+	slices.Sort(holders)
+	return slices.Compact(holders)
 }
 
 // isStopped reports whether an administrator has stopped a service, or all of its addresses.

@@ -23,14 +23,18 @@ type obstacle struct {
 func (f *facts) absence(node *client.Node) *obstacle {
 	o := &obstacle{node: node.Name, state: status.NodePhrase(&f.Status, node)}
 	switch {
-	case status.Usable(node):
+	case status.Usable(node) && !node.Leaving:
 		return nil
 	case f.outForReboot(node.Name):
 		o.state = "being rebooted"
+	case node.Leaving: // An administrator has asked for that, so it has no remedy.
 	case node.State != "online" && !status.RestartsAsUsual(node):
 		o.remedy = f.toBringBack(node)
 		if m := f.State.Member(node.Name); node.State == "unclean" || f.unplannedOff(m) != "" {
 			o.causedBy = nodeLost
+		}
+		if o.causedBy != "" && !f.Quorate { // A message names the same runbook as the status.
+			o.causedBy = f.quorumCause()
 		}
 	case node.Standby:
 		o.fix = f.standby(node.Name).fix

@@ -58,19 +58,20 @@ func findNoQuorum(f *facts) []problem {
 		text += " except stateless services"
 	}
 	if !f.AsOf.IsZero() && len(f.Nodes) > 1 {
-		text += "; the other nodes are shown as of " + f.AsOf.Format(time.DateTime)
+		text += "; the other nodes are shown as of " + f.AsOf.UTC().Format(time.DateTime) + " UTC"
 	}
 	return []problem{{text: text, hint: f.quorumHint(), causedBy: f.quorumCause()}}
 }
 
 // quorumCause returns the code of the problem that keeps this node from regaining quorum.
 func (f *facts) quorumCause() string {
+	_, missing := f.Voters()
 	switch {
 	case f.Local.Forked != "":
 		return twoHistories
 	case f.failedCall() != nil:
 		return failedFencing
-	case f.Local.Suspect != "":
+	case f.Local.Suspect != "" || len(missing) < 2: // The runbook of NoQuorum is about several dead hosts.
 		return nodeLost
 	}
 	return NoQuorum
@@ -157,7 +158,7 @@ func (f *facts) quorumHint() string {
 		return "the others are fencing it: it rejoins when it has rebooted, or when that fails and it has stopped its services"
 	case f.Local.Suspect != "" && f.failedCall() == nil:
 		return "quorum returns automatically when " + f.Local.Suspect + " is back or has been fenced"
-	case f.Local.AwaitedThird != "" && len(missing) == 1:
+	case f.Local.AwaitedThird != "" && len(missing) < 2: // The runbook of NoQuorum is about several dead hosts.
 		return fmt.Sprintf("bring back %s or %s: this node can fence %[1]s only with the help of %[2]s", missing[0], f.Local.AwaitedThird)
 	case f.tiebreakerHint() != "":
 		return f.tiebreakerHint()

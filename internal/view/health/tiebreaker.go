@@ -136,7 +136,7 @@ func (f *facts) tiebreakerHint() string {
 	case f.Peer(peer).Heard:
 		return ""
 	case t.Excludes(f.Node) && t.Invalid == "":
-		return fmt.Sprintf("%s took the tie-breaker at %s to continue alone, so it has the newest state: %s%s", peer, t.ListedSince.Format(time.DateTime), bringBack, orForce)
+		return fmt.Sprintf("%s took the tie-breaker at %s to continue alone, so it has the newest state: %s%s", peer, t.ListedSince.UTC().Format(time.DateTime)+" UTC", bringBack, orForce)
 	case t.Invalid != "":
 		return peer + " may have continued alone with a new tie-breaker record: " + bringBack + orForce
 	case t.State == client.TiebreakerUnreachable:
