@@ -52,7 +52,20 @@ func parse(parser *hclparse.Parser, s Source) (*hcl.File, hcl.Diagnostics) {
 			return nil, hcl.Diagnostics{d}
 		}
 	}
-	return f, diags
+	return f, untilOpenString(diags)
+}
+
+// untilOpenString drops the errors after a missing quote, which makes the parser take all further
+// strings for code and all further code for strings.
+func untilOpenString(diags hcl.Diagnostics) hcl.Diagnostics {
+	for i, d := range diags {
+		if d.Summary == "Invalid multi-line string" {
+			d.Summary = "a quote is missing in this line"
+			d.Detail = "a string must end in its line; write a line break as \\n"
+			return diags[:i+1]
+		}
+	}
+	return diags
 }
 
 // unusualSpace explains an error at a character that only looks like a space. Strings and comments

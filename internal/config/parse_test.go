@@ -10,6 +10,8 @@ func TestUnreadableTextIsNamed(t *testing.T) {
 		{"c.hcl", "\x1b[1mcluster\x1b[0m \"c\" {}\n", "c.hcl:1:1: this is a terminal control code; copy the text without colours"},
 		{"c.hcl.json", "{\"cluster\": {\"c\": {}},}", "c.hcl.json:1:22: Trailing comma in object; JSON does not permit a trailing comma after the final property in an object."},
 		{"c.hcl", "# a\u00a0b\ncluster\u00a0\"c\" {}\n", "c.hcl:2:8: this is a special space (U+00A0), as in text copied from a web page; replace each with a normal space"},
+		{"c.hcl", "cluster \"c {}\nnode \"a\" {}\nnode \"b\" {}\n",
+			`c.hcl:1:14: a quote is missing in this line; a string must end in its line; write a line break as \n`},
 		{"c.hcl.json", " \n", `c.hcl.json:1:1: the configuration is empty; a cluster without resources is written: cluster "NAME" {}`},
 	} {
 		_, err := Parse(Source{Name: c.name, Text: []byte(c.text)})
