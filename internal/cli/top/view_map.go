@@ -67,7 +67,8 @@ func (m *model) resourceRows(r *client.Resource, service string, nodes []client.
 	cells := []line{blanks(2 * depth).and(plain.say(r.ID)), m.resourceState(r)}
 	cells = append(cells, m.placeCells(r, nodes, forecast.next[r.ID])...)
 	cells = append(cells, forecast.risks[r.ID])
-	rows := []row{{r.ID, cells, service + " " + r.Agent + " " + listed(m.hosts(r)), func() []line { return m.resourceDetail(r, service) }}}
+	detail := func() []line { return m.resourceDetail(r, service) }
+	rows := []row{{r.ID, cells, service + " " + r.Agent + " " + listed(m.hosts(r)), detail}}
 	rows = append(rows, m.backendRows(r, service, nodes, depth+1)...)
 	for i := range r.Members {
 		rows = append(rows, m.resourceRows(&r.Members[i], service, nodes, forecast, depth+1)...)
@@ -79,7 +80,8 @@ func (m *model) backendRows(r *client.Resource, service string, nodes []client.N
 	if r.Backends == nil {
 		return nil
 	}
-	return []row{{r.ID + " backends", backendCells(r, nodes, depth), service, func() []line { return m.resourceDetail(r, service) }}}
+	detail := func() []line { return m.resourceDetail(r, service) }
+	return []row{{r.ID + " backends", backendCells(r, nodes, depth), service, detail}}
 }
 
 // placeCells show where a resource runs, and where it would go next.

@@ -44,7 +44,8 @@ func (m *model) troubleList() list {
 	services, _ := m.services()
 	slices.SortStableFunc(services, moreUrgent)
 	for _, s := range services {
-		if label := health.ServiceLabel(s.NamedService); label.Level == client.LabelBad || label.Level == client.LabelWarn {
+		label := health.ServiceLabel(s.NamedService)
+		if label.Level == client.LabelBad || label.Level == client.LabelWarn {
 			cells := []line{labelMark(label).and(plain.say(s.Summary))}
 			l.rows = append(l.rows, row{"service " + s.Name, cells, "", func() []line { return stateLines(s.NamedService) }})
 		}

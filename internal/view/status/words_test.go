@@ -14,9 +14,11 @@ func TestTheWordsOfANode(t *testing.T) {
 		withoutQuorum bool
 	}{
 		{client.Node{State: "online", Leader: true}, "online", "online", client.LabelOK, false},
-		{client.Node{State: "online", Standby: true, Maintenance: true}, "standby (maintenance)", "in standby", client.LabelOff, false},
+		{client.Node{State: "online", Standby: true, Maintenance: true},
+			"standby (maintenance)", "in standby", client.LabelOff, false},
 		{client.Node{State: "online", Leaving: true}, "shutting down", "shutting down", client.LabelBusy, false},
-		{client.Node{State: "pending", Restarting: true}, "restarting (only its daemon)", "restarting the daemon", client.LabelBusy, false},
+		{client.Node{State: "pending", Restarting: true},
+			"restarting (only its daemon)", "restarting the daemon", client.LabelBusy, false},
 		{client.Node{State: "offline", Standby: true}, "offline (standby)", "offline", client.LabelOff, false},
 		{client.Node{State: "offline", Stale: true}, "offline (at last contact)", "offline", client.LabelUnknown, true},
 		{client.Node{State: "unclean", Suspect: true}, "lost (suspect)", "lost", client.LabelBad, false},
