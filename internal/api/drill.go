@@ -32,6 +32,9 @@ func (s *server) drill(w http.ResponseWriter, r *http.Request) {
 	if err == nil && q.DryRun {
 		plan.LeftOut = s.leftOut(r.Context(), &plan.Drill)
 	}
+	if err == nil && wantsNames(r) {
+		plan.Effects, plan.Afterwards = s.effectsByName(plan.Effects), s.effectsByName(plan.Afterwards)
+	}
 	answerUnless(w, plan, err)
 }
 

@@ -90,7 +90,9 @@ func (s *server) refuses(route *route, c Caller, state *cluster.State) *client.R
 	case c.Kind == cluster.UserRight:
 		return event.Refuse(client.RefusedForbidden, "user %s has no access to this cluster: become root, or ask an administrator for 'ha access grant %[1]s'", c.Name)
 	case c.Kind == cluster.SessionRight:
-		return event.Refuse(client.RefusedUnknown, "this session has ended, or its sign-in URL was used or has expired: 'ha web' prints a new one")
+		return event.Refuse(client.RefusedUnknown,
+			"this session has ended, or its sign-in URL was used, has expired or is for another node: "+
+				"'ha web' prints a new one")
 	case c.Kind != "":
 		return event.Refuse(client.RefusedUnknown, "this %s is unknown, revoked or expired: an administrator grants access with 'ha access grant'", c.Kind)
 	}

@@ -18,6 +18,7 @@ import (
 	"linuxha/internal/ops"
 	"linuxha/internal/view/health"
 	"linuxha/internal/view/readiness"
+	"linuxha/internal/view/status"
 )
 
 func (s *server) operations(w http.ResponseWriter, _ *http.Request) {
@@ -124,6 +125,24 @@ func (s *server) checkerOf(ctx context.Context, c *ops.Change) ops.Checker {
 	k := s.checker(ctx, state)
 	k.Restores = k.Restores || c.Restores
 	return k
+}
+
+func (s *server) preview(w http.ResponseWriter, r *http.Request) {
+	ordering(func(s *server, ctx context.Context, o client.Order) (*client.Consequences, error) {
+		v, err := s.consequences(ctx, o)
+		if err == nil && wantsNames(r) {
+			v.Effects = s.effectsByName(v.Effects)
+		}
+		return v, err
+	})(s, w, r)
+}
+
+// effectsByName keeps an empty list, because clients expect one.
+func (s *server) effectsByName(effects []client.Effect) []client.Effect {
+	if len(effects) == 0 {
+		return effects
+	}
+	return report.EffectsByName(effects, status.Names(&s.View().Status))
 }
 
 // consequences adds the nodes' checks to the preview of an order.

@@ -34,13 +34,14 @@ func TestADatabaseInABrowser(t *testing.T) {
 	v.show("now?about=service:db")
 	v.sees("aside", "1 replica confirms each commit.*"+replica+" streaming, confirms lag .*host=10.77.1.100 port=5433")
 	v.sees("tr", "db .* replica on "+replica+" 10.77.1.100 on "+primary)
+	v.sees("aside button", "^Switchover to "+replica)
 	v.screenshot("healthy")
 
 	v.ha(primary, "postgres", "psql", "db", "--", "-c", "create table t as select repeat('x', 1000) from generate_series(1, 100000)")
 	labtest.Shell(t, l, replica, "ha postgres rebuild --yes --wait 0 db "+replica+
 		"; until grep -q '[1-9][0-9]*/[0-9]* kB' /run/ha/postgres/db-server.log && kill -STOP $(pidof pg_basebackup); do sleep 0.01; done")
 	v.sees("aside", "commits without a replica.*"+replica+` rebuilding \d+ % of`)
-	v.until("() => !document.querySelector('aside').innerText.includes('Move to')")
+	v.until("() => !document.querySelector('aside').innerText.includes('Switchover to')")
 	v.screenshot("rebuilding")
 	labtest.Shell(t, l, replica, "kill -CONT $(pidof pg_basebackup)")
 	v.sees("aside", replica+" streaming, confirms")

@@ -115,6 +115,8 @@ func (v visit) signInAndOut() {
 			v.t.Errorf("the code is left in %s", entry.URL)
 		}
 	}
+	v.open(address)
+	v.sees("[role=alert]", "still signed in as root, admin.*was used")
 	v.do(chromedp.Reload())
 	v.press("root, admin")
 	v.sees("aside", "host1 answers host2 answers host3 answers")
@@ -311,7 +313,7 @@ func (v visit) failOver() {
 	v.give("Confirm that " + active + " is off")
 	v.lacks(".failing")
 	v.press("Timeline")
-	v.sees("details", active+" was lost.*site.*back after.*detect.*start")
+	v.sees("details", active+" was lost.*site was down for .*over after.*detect.*start")
 
 	const lane = `[aria-label="Where everything was"] li`
 	v.tabTo("Previous change")
@@ -336,7 +338,12 @@ func (v visit) goOn() {
 	v.press("End maintenance…")
 	v.give("End maintenance of site")
 
+	v.press("Stop…")
+	v.sees("dialog", "This takes site down")
 	must(v.t, v.lab.Cut(lab.Cut{Host: lab.Client, Direction: lab.Both}))
+	v.sees("dialog [role=alert]", "Not live")
+	v.eval("() => history.back()")
+	v.lacks("dialog")
 	v.sees("[role=alert]", "Not live")
 	v.sees("h1", "^Last known")
 	v.lacks("[aria-haspopup]")

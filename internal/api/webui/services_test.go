@@ -82,7 +82,7 @@ func (v visit) oneName() {
 	v.sees("aside h1", "^shop$")
 	v.press("Stop…")
 	v.sees("dialog", "This takes shop down")
-	v.give("Stop shop-clone")
+	v.give("Stop shop")
 	v.sees("main h1", `^shop is stopped, as requested\. All other services are up\.$`)
 	v.sees("main", "Services 2 of 3 up 1 stopped")
 	v.until("() => document.title.includes('shop stopped')")

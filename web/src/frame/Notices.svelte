@@ -45,6 +45,14 @@
   {#if !live.stale && alarm && route.screen !== 'now'}
     <p class="note bad"><b>{alarm}</b> <a href={href({}, 'now')}>See what to do</a></p>
   {/if}
+  {#if session.refused}
+    <p class="note warn bar" role="alert">
+      <span class="grow">
+        <b>You are still signed in as {live.caller.name}, {live.caller.role}.</b> The new sign-in has failed: {session.notice}
+      </span>
+      <button onclick={() => (session.refused = false)}>Dismiss</button>
+    </p>
+  {/if}
   {#if session.limited}
     <p class="note">
       This session is read-only, and valid only on this node. When it began: {session.limited}. Run <code>ha web</code> again

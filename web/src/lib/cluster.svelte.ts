@@ -61,7 +61,7 @@ export class Cluster {
   forecast(service: ServiceView) {
     const forecast = this.#forecasts.get(service.name);
     const nodes = String(forecast?.on?.toSorted());
-    const isCurrent = service.resources.some((resource) => String(resource.on.toSorted()) === nodes);
+    const isCurrent = [service, ...service.resources].some(({ on }) => String(on.toSorted()) === nodes);
     if (service.on.length && isCurrent) return forecast;
   }
 

@@ -30,7 +30,12 @@ export function outage(effect) {
 
 export function outcome(effect) {
   const to = list(effect.to);
-  const words = { fewer: 'continues with fewer instances', restarts: `restarts on ${to}`, moves: `moves to ${to}` };
+  const words = {
+    fewer: 'continues with fewer instances',
+    restarts: `restarts on ${to}`,
+    moves: `moves to ${to}`,
+    waits: 'stays down',
+  };
   return words[effect.outcome] ?? effect.outcome;
 }
 

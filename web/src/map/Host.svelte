@@ -129,6 +129,13 @@
     p {
       flex-direction: column;
     }
+    li {
+      height: 72px;
+    }
+    .service small {
+      white-space: normal;
+    }
+    .soft,
     .service :global(a) {
       font-size: 12px;
     }

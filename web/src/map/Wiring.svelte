@@ -57,7 +57,7 @@
 <style>
   .wiring {
     display: grid;
-    grid-template-columns: repeat(var(--nodes), minmax(108px, 1fr));
+    grid-template-columns: repeat(var(--nodes), minmax(100px, 1fr));
     gap: 0 min(24px, 2cqw);
   }
   .bus {

@@ -13,7 +13,7 @@
   // Effects say nothing of what does not serve now, or is removed.
   const untold = $derived.by(() => {
     const affected = new Set(plan.effects.map((effect) => effect.service));
-    const told = new Set(cluster.resources.filter((r) => affected.has(r.id)).flatMap((r) => r.names));
+    const told = new Set([...affected].flatMap((name) => cluster.service(name)?.ids ?? []));
     const moves = plan.moves?.filter((move) => !told.has(move.instance.split(':')[0])) ?? [];
     return moves.sort((a, b) => (b.what === 'stop') - (a.what === 'stop'));
   });

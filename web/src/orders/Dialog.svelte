@@ -2,6 +2,7 @@
 <script>
   import { MINUTE, list, span } from '../lib/format.js';
   import { Refusal } from '../lib/http.ts';
+  import { live } from '../lib/live.svelte.js';
   import { lasting } from '../lib/words.js';
   import Command from '../parts/Command.svelte';
   import Consequences from './Consequences.svelte';
@@ -65,6 +66,8 @@
   });
 </script>
 
+<svelte:window onhashchange={() => dialog.close()} />
+
 <dialog
   bind:this={dialog}
   aria-labelledby="order"
@@ -78,6 +81,11 @@
     {#if plan}<Consequences {plan} />{:else if busy}<p class="soft">Computing the preview…</p>{/if}
   </div>
   <div class="bar buttons">
+    {#if live.stale}
+      <p class="note bad" role="alert"><b>Not live.</b> No node answers, so nothing can be requested now.</p>
+    {:else if !live.status.quorate}
+      <p class="note bad" role="alert">{live.status.node} has no quorum, so nothing can be requested now.</p>
+    {/if}
     {#if plan && kind.deadline}
       <label class="bar">
         {kind.deadline.label}
@@ -127,7 +135,8 @@
     margin-bottom: 4px;
     font-size: 20px;
   }
-  label {
+  label,
+  .buttons > p {
     width: 100%;
     margin-bottom: 4px;
   }

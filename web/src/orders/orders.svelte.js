@@ -21,55 +21,60 @@ const trial = {
 /** A `forcible` order is previewed with its outages, which the user then has to accept. */
 export function describe(order) {
   const { resource = '', node = '', ticket, revision } = order;
-  const whom = resource || node || 'the cluster';
+  // The main part of a service goes by the service's name. The command keeps its ID.
+  const name = live.status.named_services?.find(({ resources }) => resources[0] === resource)?.name ?? resource;
+  const isDatabase = live.status.databases?.some(({ id }) => id === resource);
+  const whom = name || node || 'the cluster';
   const scope = resource ? 'resource' : node && 'node';
   return {
     move: {
-      title: `Move ${resource} to ${node}`,
+      title: isDatabase ? `Switch ${name} over to ${node}` : `Move ${name} to ${node}`,
       command: `resource move ${resource} ${node}`,
-      means: 'It stays there until it has to leave, or you move it again.',
+      means: isDatabase
+        ? `The switchover makes the replica on ${node} the primary, and loses no commit. Clients have to reconnect.`
+        : 'It stays there until it has to leave, or you move it again.',
     },
     ban: {
-      title: `Ban ${resource} from ${node}`,
+      title: `Ban ${name} from ${node}`,
       command: `resource ban ${resource} ${node}`,
       means: 'It is refused if it would take a service down.',
       deadline: hold,
     },
     clear: {
-      title: `Clear the overrides of ${resource}`,
+      title: `Clear the overrides of ${name}`,
       command: `resource clear ${resource} ${node}`,
       means: `This ends its ${node ? `ban from, or move to, ${node}` : 'bans and its move'}.`,
     },
-    start: { title: `Start ${resource}`, command: `resource start ${resource}`, forcible: true },
+    start: { title: `Start ${name}`, command: `resource start ${resource}`, forcible: true },
     stop: {
-      title: `Stop ${resource}`,
+      title: `Stop ${name}`,
       command: `resource stop ${resource}`,
       means: 'It stays stopped until an administrator starts it.',
       danger: true,
     },
     restart: {
-      title: `Restart ${resource}`,
+      title: `Restart ${name}`,
       command: `resource restart ${resource}`,
       means: 'Its dependents restart too. The cluster completes the restart even if you close this page.',
     },
     unmanage: {
-      title: `Unmanage ${resource}`,
+      title: `Unmanage ${name}`,
       command: `resource unmanage ${resource}`,
       means: 'It is still monitored, but neither started, stopped nor recovered.',
     },
     probe: {
-      title: `Probe ${resource}`,
+      title: `Probe ${name}`,
       command: `resource probe ${resource}`,
       means: 'Every node checks again whether it runs there. The preview cannot know what they will find.',
     },
-    manage: { title: `Manage ${resource} again`, command: `resource manage ${resource}` },
+    manage: { title: `Manage ${name} again`, command: `resource manage ${resource}` },
     cleanup: {
       title: `Reset the fail counts of ${whom}`,
       command: `resource cleanup ${resource} ${node && `--node ${node}`}`,
       means: 'The resource may then run where it has failed. Fix the cause first.',
     },
     drill: {
-      title: `Drill ${resource}`,
+      title: `Drill ${name}`,
       command: `drill ${resource}`,
       means: 'This is a real failover. Its downtime is measured and recorded.',
     },
@@ -82,13 +87,13 @@ export function describe(order) {
     online: { title: `End the standby of ${node}`, command: `node online ${node}` },
     maintenance: {
       title: `Begin maintenance of ${whom}`,
-      command: scope ? `${scope} maintenance ${whom}` : 'maintenance on',
+      command: scope ? `${scope} maintenance ${resource || node}` : 'maintenance on',
       means: 'Services keep running, but are neither monitored nor recovered.',
       deadline: hold,
     },
     'maintenance-off': {
       title: `End maintenance of ${whom}`,
-      command: scope ? `${scope} ready ${whom}` : 'maintenance off',
+      command: scope ? `${scope} ready ${resource || node}` : 'maintenance off',
       means: 'The preview omits manual starts and stops during the maintenance. The cluster corrects those too.',
     },
     fence: {
@@ -175,8 +180,8 @@ export function allowed(order) {
 }
 
 export function preview(order) {
-  if (order.do === 'drill') return ask('/v1/drills', { body: { service: order.resource, dry_run: true } });
-  return ask('/v1/orders/preview', { body: order });
+  if (order.do === 'drill') return ask('/v1/drills?named=1', { body: { service: order.resource, dry_run: true } });
+  return ask('/v1/orders/preview?named=1', { body: order });
 }
 
 /** An order is sent once. If its answer is lost, only a person can tell whether to repeat it. */

@@ -40,7 +40,12 @@
       <Order do="start" resource={stopped.id} primary />
     {:else}
       {#each canMove ? nodes.filter(takes) : [] as { name } (name)}
-        <Order do="move" resource={passesAddresses ? service.name : resource} node={name} label="Move to {name}" />
+        <Order
+          do="move"
+          resource={passesAddresses ? service.name : resource}
+          node={name}
+          label="{target.database ? 'Switchover' : 'Move'} to {name}"
+        />
       {/each}
       {#if target.movable && target.on.length}
         {#if target.kind !== 'promotable'}<Order do="ban" {resource} node={target.on[0]} label="Ban" />{/if}

@@ -4,14 +4,14 @@
 
   let { failover, open } = $props();
   const part = (ns) => `${Math.min(100, Math.max(0, (100 * ns) / failover.took))}%`;
-  const services = $derived(list(failover.outages?.map((o) => o.service)));
+  const services = $derived(list(failover.outages?.map((o) => `${o.service} was down for ${span(o.took)}`)));
 </script>
 
 <details {open}>
   <summary>
     <b>{failover.node} was lost at {moment(failover.began)}:</b>
     <span class:bad={failover.open}>
-      {failover.open ? 'not over after' : services ? `${services} back after` : 'no service was down; over after'}
+      {failover.open ? 'not over after' : `${services || 'no service was down'}; over after`}
       {span(failover.took)}
     </span>
   </summary>
