@@ -75,6 +75,9 @@ func (c *Core) keepContact() {
 	if k.since == 0 {
 		k.since = now.Boot // the first lease has to be earned within its own time
 	}
+	if k.nextAsk > now.Mono+promptBulletin && c.awaitsCommits() {
+		k.nextAsk = now.Mono + promptBulletin
+	}
 	leader := c.raft.Leader()
 	switch {
 	case c.givesContact():

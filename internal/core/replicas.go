@@ -1,7 +1,11 @@
 package core
 
 import (
+	"slices"
+	"time"
+
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/replication"
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/replica"
 )
@@ -26,6 +30,24 @@ func (c *Core) takeReplicas() {
 	for _, command := range out.Proposals {
 		c.requested(event.Requested{Request: event.Request{Commands: []cluster.Command{command}}})
 	}
+}
+
+// promptBulletin is how often leases, and with them the reports, are exchanged while commits are held up.
+// At the usual interval, other nodes would show a database as down long after its recovery.
+const promptBulletin = 500 * time.Millisecond
+
+// awaitsCommits reports whether this node knows a primary's report by which commits are held up.
+func (c *Core) awaitsCommits() bool {
+	anyNode := func(string) bool { return true }
+	holdsUp := func(r event.Replica) bool {
+		record := c.state.Replicated(cluster.ConfiguredID(r.Resource))
+		if !record.IsOpen() || record.Primary.Node != r.Node {
+			return false
+		}
+		writes, _ := record.Writes(replication.Policy{}, r.Report, anyNode)
+		return writes != replication.WritesWork
+	}
+	return slices.ContainsFunc(c.board.Current().Replicas, holdsUp) || slices.ContainsFunc(c.replicas.Reports(), holdsUp)
 }
 
 // doubts returns the commands which say that the records may be out of date for a cause.

@@ -11,7 +11,7 @@ import (
 const UsualRestart = 5 * time.Second
 
 // Bulletin is what the leader knows and the log does not say yet. It travels with the leases, and
-// serves only the status: no decision may depend on it.
+// serves only the status: it may hasten their renewal, but no decision may depend on it.
 type Bulletin struct {
 	Endings []Ending              `json:"endings,omitempty"`
 	Silent  []cluster.Incarnation `json:"silent,omitempty"` // members that the leader does not hear, and that are not lost yet

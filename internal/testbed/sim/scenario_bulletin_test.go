@@ -16,6 +16,23 @@ func (s *stage) allShow(holds func(*status.View) bool) bool {
 	return !slices.ContainsFunc(s.hosts, func(h *Host) bool { return h.answers() && h.daemon.local.Quorate && !holds(h.view()) })
 }
 
+// TestANewPrimaryIsShownPromptly: its first report lacks the replicas, and the next ones do not wait
+// for the leases, which are renewed only every 5 s.
+func TestANewPrimaryIsShownPromptly(t *testing.T) {
+	world := replicated(3, "synchronous_min", "1")
+	world.Preset = "patient"
+	play(t, world, func(s *stage) {
+		isWritable := func(v *status.View) bool { return v.Databases[0].Writable }
+		for range 3 {
+			epoch := s.db.record.Epoch
+			s.wish(1, switchover(s.host(s.next(s.dbPrimary())).name))
+			s.awaitCommits(10, epoch)
+			s.await(2.5, "all show it as writable", func() bool { return s.allShow(isWritable) })
+			s.pass(12)
+		}
+	})
+}
+
 // TestASlowStopIsShownEverywhere: on satellites too, across a change of leader, and also when the
 // service is wanted again before it has stopped.
 func TestASlowStopIsShownEverywhere(t *testing.T) {
