@@ -81,6 +81,9 @@ func (s *server) waits(ctx context.Context) (out, blocked []string) {
 	if out != nil {
 		return out, blocked
 	}
+	for _, address := range s.View().Elections() {
+		add("the election of the holder of %s", address)
+	}
 	for _, v := range views {
 		for _, operation := range v.InFlight {
 			name, once := strings.CutSuffix(operation, "_0")

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"linuxha/client"
+	"linuxha/internal/api"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/heartbeat"
@@ -68,6 +69,97 @@ func TestUpNeedsTheHoldersStatement(t *testing.T) {
 				t.Errorf("got %q, want %q", got, c.want)
 			}
 		})
+	}
+}
+
+func TestAHandoverIsNoOutage(t *testing.T) {
+	report := func(w *world, ago time.Duration) {
+		w.applyAll(w.state.Member("beta").SetHeld(nil))
+		w.change(func(s *cluster.State) {
+			i := slices.IndexFunc(s.Facts.Services, func(x *cluster.ServiceFacts) bool { return x.Name == "ip" })
+			s.Facts.Services[i].Since = time.Now().Add(-ago)
+		})
+	}
+	allUnfit := func(w *world) {
+		w.local.Holds = []heartbeat.Address{heartbeat.UnfitFor("ip")}
+		w.peer("beta").Holds = w.local.Holds
+	}
+	for name, c := range map[string]struct {
+		cause  func(*world)
+		served bool
+	}{
+		"its speaker is stopping": {func(w *world) {
+			w.peer("beta").Holds = []heartbeat.Address{heartbeat.AddressOf("ip")}
+			last := w.state.Member("beta").LastCall
+			w.local.Endings = []event.Ending{{Node: "beta", Counter: 1, After: last, Name: "ip", Action: "stop", Ordered: true}}
+		}, true},
+		"the heartbeats tell first": {func(*world) {}, true},
+		"the log tells too":         {func(w *world) { report(w, 0) }, true},
+		"no backup has taken over":  {func(w *world) { report(w, 3*time.Second) }, false},
+		"no backup is fit":          {allUnfit, false},
+		"the holder is silent":      {func(w *world) { w.peer("beta").Late = true }, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t, "alpha", "beta", "gamma")
+			w.text = ""
+			w.add(siteConfig)
+			w.silence("gamma", cluster.NodeLost, "no heartbeat")
+			w.applyAll(w.state.Member("beta").SetHeld([]string{"ip"}))
+			c.cause(w)
+			s := health.Of(w.View(), w.Warnings()).Status()
+			if isServed := strings.HasPrefix(s.Headline, "All services are up."); isServed != c.served {
+				t.Errorf("the headline is %q, with the problems %+v", s.Headline, s.Problems)
+			}
+		})
+	}
+}
+
+func TestRoutineStepsNeedNobody(t *testing.T) {
+	bothSayHeld := func(w *world) { w.local.Holds = []heartbeat.Address{heartbeat.AddressOf("ip")} }
+	for name, c := range map[string]struct {
+		cause func(*world)
+		want  string
+	}{
+		"the heartbeats of two holders overlap": {bothSayHeld, "All services are up."},
+		"the former holder restarts its daemon": {func(w *world) {
+			bothSayHeld(w)
+			w.applyAll(w.state.Member("alpha").SetHeld([]string{"ip"}))
+			w.peer("beta").Restarting = true
+		}, "All services are up."},
+		"both keep the address": {func(w *world) {
+			bothSayHeld(w)
+			w.applyAll(w.state.Member("alpha").SetHeld([]string{"ip"}))
+		}, "All services are up, but a problem needs you."},
+		"the leader changes": {func(w *world) { w.local.Quorate, w.local.Leader = false, "" }, "All services are up."},
+		"no leader is found": {(*world).serveWithoutQuorum, "front may be down"},
+		"the holder has yet to leave for its standby": {func(w *world) { w.attribute("beta", "standby", "true") },
+			"All services are up. front is at risk, because beta is in standby."},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t, "alpha", "beta")
+			w.text = ""
+			w.add(siteConfig)
+			w.applyAll(w.state.Member("beta").SetHeld([]string{"ip"}))
+			w.peer("beta").Holds = []heartbeat.Address{heartbeat.AddressOf("ip")}
+			c.cause(w)
+			if s := health.Of(w.View(), w.Warnings()).Status(); !strings.HasPrefix(s.Headline, c.want) {
+				t.Errorf("the headline is %q, with the problems %+v", s.Headline, s.Problems)
+			}
+		})
+	}
+}
+
+func TestWaitingIncludesTheElectionOfAHolder(t *testing.T) {
+	w := newWorld(t, "alpha", "beta")
+	w.add(strings.Replace(siteConfig, `cluster "web" {}`, "", 1))
+	w.change(func(s *cluster.State) { s.Member("alpha").HistoryOf("ip").Newest().LastRun = time.Now().Unix() })
+	waits := func() string { return serveWorld(t, api.NewHandler(w)).request("GET", "/v1/pending", "").Body.String() }
+	if got := waits(); !strings.Contains(got, "the election of the holder of ip") {
+		t.Errorf("without a holder: %s", got)
+	}
+	w.local.Holds = []heartbeat.Address{heartbeat.AddressOf("ip")}
+	if got := waits(); strings.Contains(got, "election") {
+		t.Errorf("with a holder: %s", got)
 	}
 }
 

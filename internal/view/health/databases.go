@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
@@ -101,8 +102,10 @@ func findWaitingCommits(f *facts) (out []problem) {
 				p.text, p.hint = d.ID+" keeps clients waiting: "+d.Why, "check the load and the storage of "+d.Primary
 			case writes == replication.WritesFail:
 				p.hint = "turn default_transaction_read_only off; commits then resume"
-			case f.Time.Sub(f.State.Database(d.Resource).Closed).Abs() < Settle: // the replicas are connecting to a new primary
+			case f.hasNewPrimary(d):
 				p.severity = warning
+			case f.buildsReplica(d):
+				p.cause = &diagnosis{reason: "commits wait for a replica that is being built"}
 			}
 			if f.primaryHangs(d) {
 				p.cause = &diagnosis{reason: d.Why + ", and is replaced if its monitor times out"}
@@ -111,6 +114,24 @@ func findWaitingCommits(f *facts) (out []problem) {
 		}
 	}
 	return out
+}
+
+// connectTime is how long the replicas of a new primary may take to connect before an administrator is needed.
+const connectTime = 10 * time.Second
+
+// hasNewPrimary reports whether a database has just changed its primary, or has just been started.
+func (f *facts) hasNewPrimary(d client.Database) bool {
+	stored := f.State.Database(d.Resource)
+	return min(f.Time.Sub(stored.Closed).Abs(), f.Time.Sub(stored.Answered).Abs()) < connectTime
+}
+
+// buildsReplica reports whether a database lacks a replica, and the cluster is making one without an error.
+func (f *facts) buildsReplica(d client.Database) bool {
+	report, _ := f.primaryReport(d)
+	isBeingBuilt := func(c client.Copy) bool {
+		return c.Problem == "" && slices.Contains([]client.CopyState{client.CopyRebuilding, client.CopyRewinding}, c.State)
+	}
+	return !report.DiskDown && slices.ContainsFunc(d.Copies, isBeingBuilt)
 }
 
 // primaryHangs reports whether a database's server does not answer, for no reason that its monitor would excuse.

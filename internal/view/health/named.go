@@ -352,7 +352,7 @@ func (f *facts) lackOfQuorum() diagnosis {
 		return diagnosis{reason: "the other nodes are fencing " + f.Node}
 	case f.Local.Suspect != "":
 		return diagnosis{reason: reason + ", and fences it", causedBy: f.quorumCause()}
-	case f.awaitedRestart() != "" || f.HearsMajority() && f.Local.Forked == "" && len(f.Local.Awaited) == 0:
+	case f.briefLackOfQuorum() != "" || f.mayRegainQuorum():
 		return diagnosis{reason: f.Node + " is regaining quorum"}
 	}
 	return diagnosis{reason: reason, remedy: f.quorumHint(), needsAction: true, causedBy: f.quorumCause()}

@@ -43,8 +43,8 @@ func findNoQuorum(f *facts) []problem {
 	if f.Quorate {
 		return nil
 	}
-	if node := f.awaitedRestart(); node != "" {
-		return []problem{{severity: warning, text: f.Node + " has no quorum while the daemon of " + node + " restarts", hint: "a restart stops no service; this needs no action"}}
+	if why := f.briefLackOfQuorum(); why != "" {
+		return []problem{{severity: warning, text: f.Node + " has no quorum while " + why, hint: "that stops no service, and needs no action"}}
 	}
 	if f.needsNoQuorum() {
 		return []problem{f.withoutQuorum()}
@@ -77,16 +77,33 @@ func (f *facts) quorumCause() string {
 	return NoQuorum
 }
 
-// awaitedRestart returns the node whose restarting daemon explains the lack of quorum: this one, or
-// another voter if no third one is missing. It must not hide an outage, which no other problem
-// reports without quorum.
-func (f *facts) awaitedRestart() (node string) {
+// briefLackOfQuorum names the routine event that explains the lack of quorum, or returns "". It must not
+// hide an outage, which no other problem reports without quorum.
+func (f *facts) briefLackOfQuorum() string {
 	failed := func(p status.Primitive) bool {
 		return p.Wanted && downUnplanned(f.State, p.ID)
 	}
 	if slices.ContainsFunc(f.Primitives, failed) || f.givenUp() != nil {
 		return ""
 	}
+	if node := f.awaitedRestart(); node != "" {
+		return "the daemon of " + node + " restarts"
+	}
+	hasFreshLease := f.Local.Contact >= 0 && f.Local.Contact < f.State.Lease()/2
+	if hasFreshLease && f.Local.Suspect == "" && f.mayRegainQuorum() {
+		return "the voters elect a leader"
+	}
+	return ""
+}
+
+// mayRegainQuorum reports whether nothing is known to keep this node from following a leader.
+func (f *facts) mayRegainQuorum() bool {
+	return f.HearsMajority() && f.Local.Forked == "" && len(f.Local.Awaited) == 0
+}
+
+// awaitedRestart returns the node whose restarting daemon explains the lack of quorum: this one, or
+// another voter if no third one is missing.
+func (f *facts) awaitedRestart() (node string) {
 	if f.JustRestarted() || f.rejoinsAfterReboot() {
 		return f.Node
 	}

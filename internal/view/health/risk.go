@@ -82,8 +82,9 @@ func (f *facts) endOfMaintenance(v *cluster.Service, nodes []string) *client.Men
 
 // lackOfSpare returns nil if a service would still have a fit node after the loss of any one.
 func (f *spareFinder) lackOfSpare(s *service) *risk {
-	serving := s.servingNodes()
 	resources := f.withNeeds(s)
+	// A node that is about to hand the service over leaves its spare without one.
+	serving := slices.DeleteFunc(slices.Clone(s.servingNodes()), func(node string) bool { return f.mustLeave(resources, node) })
 	var fit []string
 	var obstacles []obstacle
 	lostSpare := false
@@ -106,6 +107,12 @@ func (f *spareFinder) lackOfSpare(s *service) *risk {
 		return &risk{diagnosis: diagnosis{reason: "no other node may run it"}}
 	}
 	return &risk{diagnosis: joinObstacles(obstacles), lostSpare: lostSpare}
+}
+
+// mustLeave reports whether a standby or a ban takes some resources off a node.
+func (f *spareFinder) mustLeave(resources []*cluster.Service, node string) bool {
+	isBanned := func(v *cluster.Service) bool { return f.BanOf(v, node) != nil }
+	return f.State.Standby(node) || slices.ContainsFunc(resources, isBanned)
 }
 
 // withNeeds returns the resources that have to work on a node that takes a service over.

@@ -19,7 +19,10 @@ func cleanup(resource string) *client.Mend {
 	return &client.Mend{Command: "ha resource cleanup " + resource, Order: "cleanup", Resource: resource}
 }
 
-func (f *facts) down(p status.Primitive) bool { return f.active() && p.Wanted && !p.Up() }
+func (f *facts) down(p status.Primitive) bool {
+	isServed := p.Up() || p.HandedOverBy != nil
+	return f.active() && p.Wanted && !isServed
+}
 
 // isDownInMaintenance reports whether a primitive has failed on a node in maintenance, where nothing
 // recovers it, and is not known to serve elsewhere. A lost node is no evidence that it does.

@@ -26,7 +26,8 @@ func (f *facts) hasWantedService(p status.Primitive) bool {
 func findNoHolder(f *facts) (out []problem) {
 	for _, p := range f.Primitives {
 		unwatched := slices.ContainsFunc(p.Unheard, func(node string) bool { return f.Member(node).Unwatched })
-		if !f.elects(p) || unwatched || p.Advertised || !f.hasWantedService(p) { // heartbeats name the holder in maintenance too
+		isServed := p.Advertised || p.HandedOverBy != nil
+		if !f.elects(p) || unwatched || isServed || !f.hasWantedService(p) { // heartbeats name the holder in maintenance too
 			continue
 		}
 		x := problem{object: p.ID, resource: p.ID, text: "no node holds " + p.ID}
@@ -92,7 +93,12 @@ func findSeveralHolders(f *facts) (out []problem) {
 		if p.Takeover != cluster.TakeoverVRRP {
 			continue
 		}
-		if holders := f.Holders(p.ID); len(holders) > 1 {
+		// During a handover, the heartbeats of the two nodes can overlap although their reports do not.
+		deniesIt := func(node string) bool {
+			canReport := f.Current() && f.Member(node).State == "online" && !f.Peer(node).Disk.Stalled()
+			return canReport && !f.State.Member(node).HoldsAddress(p.ID)
+		}
+		if holders := slices.DeleteFunc(f.Holders(p.ID), deniesIt); len(holders) > 1 {
 			out = append(out, problem{
 				object: p.ID, resource: p.ID, text: fmt.Sprintf("%s is held by %s at once", p.ID, readiness.List(holders)),
 				hint: "their VRRP advertisements do not reach each other: check the clients' network, and that firewalls pass IP protocol 112",
@@ -135,7 +141,7 @@ func (f *facts) withoutQuorum() problem {
 // downWithoutQuorum reports the stateless resources that are not known to work on any node. A node
 // without quorum still runs them, so that is not the cause.
 func (f *facts) downWithoutQuorum() (out []problem) {
-	if f.Quorate || f.State.Stop != nil || !f.State.Agreed().HasStateless() || f.Member(f.Node) == nil || f.awaitedRestart() != "" {
+	if f.Quorate || f.State.Stop != nil || !f.State.Agreed().HasStateless() || f.Member(f.Node) == nil || f.briefLackOfQuorum() != "" {
 		return nil
 	}
 	for _, p := range f.Primitives {

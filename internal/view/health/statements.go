@@ -2,7 +2,6 @@ package health
 
 import (
 	"slices"
-	"time"
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
@@ -14,9 +13,6 @@ import (
 // A service is up only while the node that receives its clients says that it serves them. While that node
 // can commit, its statement is what it has reported to the log. While it cannot, the statement travels in
 // its heartbeats. Either counts only for as long as those arrive. No failover reads a statement.
-
-// statementLife is the least time for which a statement outlasts its node's heartbeats.
-const statementLife = 2 * time.Second
 
 // Statements returns what a node that cannot commit says of the services whose clients it receives. It reads
 // no other node's statement, or two holders could keep each other's alive.
@@ -105,7 +101,7 @@ func (r *Report) objectionOf(s *service, node string) *objection {
 // has announced a restart keeps serving meanwhile.
 func (f *facts) isSilent(node string) bool {
 	peer := f.Peer(node)
-	isRecent := func(link event.LinkView) bool { return link.Age < statementLife }
+	isRecent := func(link event.LinkView) bool { return link.Age < status.StatementLife }
 	return peer.Late && !peer.Restarting && !slices.ContainsFunc(peer.Links, isRecent)
 }
 

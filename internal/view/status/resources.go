@@ -31,6 +31,7 @@ type Primitive struct {
 	FailCounts   map[string]int     // by node
 	Unheard      []string           // of a VRRP address: the nodes with a speaker whose heartbeats do not arrive here
 	Advertised   bool               // There is one such node, and a fit backup hears its advertisements.
+	HandedOverBy []string           // These nodes are leaving it to a fit backup, which has yet to report.
 
 	// OwnWrites is set for the answering node's primary while it does not follow the cluster.
 	OwnWrites *OwnWrites

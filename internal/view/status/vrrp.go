@@ -15,11 +15,16 @@ import (
 // electionMargin is how long after their timeout the speakers may take to elect and report a holder.
 const electionMargin = 5 * time.Second
 
+// StatementLife is the time for which a holder's statement that it serves outlasts its heartbeats, or its
+// handover of the address.
+const StatementLife = 2 * time.Second
+
 // Holders returns the nodes that hold a VRRP address, as far as the answering node hears them. VRRP
 // can replace a crashed holder long before the dead time, so a current report overrides outdated ones.
 func (v *View) Holders(id string) []string {
 	holders := v.reporting(heartbeat.AddressOf(id))
-	current := slices.DeleteFunc(slices.Clone(holders), func(node string) bool { return v.Peer(node).Late })
+	isOutdated := func(node string) bool { return v.Peer(node).Late || v.Peer(node).Restarting }
+	current := slices.DeleteFunc(slices.Clone(holders), isOutdated)
 	if len(current) > 0 {
 		return current
 	}
@@ -84,6 +89,46 @@ func (d *resourceReader) describeAddress(p *Primitive) {
 	case len(p.Unheard) == 0 && len(d.reporting(heartbeat.HeardElsewhere(p.ID))) > 0:
 		p.HeldOutside, p.Wanted = true, false
 	}
+	p.HandedOverBy = d.handingOver(p, holders)
+}
+
+// handingOver returns the nodes that are leaving a VRRP address to a fit backup, or have just done so.
+// The backup answers clients before its heartbeats say so.
+func (d *resourceReader) handingOver(p *Primitive, holders []string) []string {
+	keepsIt := func(i client.Instance) bool { return slices.Contains(holders, i.Node) && !i.Stopping }
+	hasSuccessor := p.Backups != nil && !slices.ContainsFunc(p.On, keepsIt)
+	if !hasSuccessor || !p.Wanted || d.outdated() {
+		return nil
+	}
+	if len(holders) > 0 {
+		return holders
+	}
+	facts := d.State.Facts.Service(d.agreed.ServiceOf(p.ID))
+	former := facts.On // The heartbeats may be ahead of the log.
+	if facts.Down() && d.Time.Sub(facts.Since).Abs() < StatementLife {
+		former = facts.LastOn
+	}
+	if slices.ContainsFunc(former, d.mayHaveCrashed) {
+		return nil
+	}
+	return former
+}
+
+func (v *View) mayHaveCrashed(node string) bool {
+	peer := v.Peer(node)
+	isHeard := peer.Heard && !peer.Late
+	return node != v.Node && !isHeard && !peer.Restarting
+}
+
+// Elections returns the VRRP addresses whose speakers have a fit candidate, and no holder yet.
+func (v *View) Elections() (ids []string) {
+	for _, p := range v.Primitives {
+		isOpen := p.State == "starting" || p.HandedOverBy != nil
+		if isOpen && p.Backups != nil {
+			ids = append(ids, p.ID)
+		}
+	}
+	return ids
 }
 
 // placeAddress sets the nodes of the service of a VRRP address.
@@ -94,8 +139,11 @@ func placeAddress(x *client.ServiceStatus, p Primitive) {
 			x.On = append(x.On, i.Node)
 		}
 	}
-	if p.Advertised {
+	switch {
+	case p.Advertised:
 		x.On = p.Unheard
+	case p.HandedOverBy != nil:
+		x.On = p.HandedOverBy
 	}
 	if x.On == nil {
 		x.MaybeOn = p.Unheard
