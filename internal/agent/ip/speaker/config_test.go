@@ -175,12 +175,33 @@ func TestFitnessOfAServiceThatFailsACheck(t *testing.T) {
 			t.Fatal(err)
 		}
 		s := speaker{addresses: claimable{}, config: config, route: route{to: config.peers}, host: plugin.Host{
+			Daemon:      plugintest.New("a", "b"),
 			Health:      func(string) plugin.Health { return plugin.Unhealthy },
 			Compare:     func(string, string) traffic.Judgement { return c.Judgement },
 			GatewayLost: func(string) (bool, bool) { return false, false },
 		}}
 		if got, why := s.fitness(); got != c.want {
 			t.Errorf("%+v: got %d, %s", c, got, why)
+		}
+	}
+}
+
+func TestANodeThatShutsDownYields(t *testing.T) {
+	config, err := parse("10.0.0.100", "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	daemon := plugintest.New("a", "b")
+	s := speaker{addresses: claimable{}, config: config, host: plugin.Host{
+		Daemon:      daemon,
+		Health:      func(string) plugin.Health { return plugin.Healthy },
+		Compare:     func(string, string) traffic.Judgement { return traffic.Judgement{} },
+		GatewayLost: func(string) (bool, bool) { return false, false },
+	}}
+	for nodeState, want := range map[cluster.NodeState]vrrp.Fitness{cluster.NodeOnline: vrrp.Fit, cluster.NodeLeaving: vrrp.Degraded} {
+		daemon.Change(func(state *cluster.State, _ *event.Local) { state.Member("a").State = nodeState })
+		if got, why := s.fitness(); got != want {
+			t.Errorf("while it is %s: got %d, %s", nodeState, got, why)
 		}
 	}
 }

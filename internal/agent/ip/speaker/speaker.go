@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"linuxha/internal/agent/plugin"
+	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/driver/clock"
 	"linuxha/internal/driver/gate"
@@ -143,8 +144,18 @@ func (s *speaker) fitness() (vrrp.Fitness, string) {
 		return vrrp.Degraded, s.routeFailure
 	case noGateway:
 		return vrrp.Degraded, "the gateway does not answer"
+	case s.isLeaving():
+		return vrrp.Degraded, "this node is shutting down"
 	}
 	return vrrp.Fit, ""
+}
+
+// isLeaving reports whether this node's daemon was asked to stop. At a shutdown, systemd stops the
+// back ends that the cluster does not manage at once, and the order to stop the speaker may take seconds.
+func (s *speaker) isLeaving() bool {
+	state, local := s.host.Daemon.State()
+	m := state.Member(local.Node)
+	return m != nil && m.Incarnation == local.Incarnation && m.State == cluster.NodeLeaving
 }
 
 // health returns how a resource counts in the election. A failed check does not count while no other
