@@ -9,6 +9,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/api"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/replication"
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/heartbeat"
 	"linuxha/internal/view/health"
@@ -196,6 +197,29 @@ func TestAPrimaryWithoutQuorumStatesWhatItKnows(t *testing.T) {
 				t.Errorf("it states %v, want %v", got, c.says)
 			}
 		})
+	}
+}
+
+func TestAReplicaConfirmsUntilItsStreamEnds(t *testing.T) {
+	w := newWorld(t, "alpha", "beta")
+	w.database("synchronous_min = 1", "beta")
+	w.settle()
+	last := w.state.Member("beta").LastCall
+	w.local.Endings = []event.Ending{{Node: "beta", Counter: 1, After: last, Name: "orders-server", Action: "stop", Ordered: true}}
+	if got := w.named("orders"); got.State != client.StateAtRisk {
+		t.Errorf("when its stop has begun: %+v", got)
+	}
+	w.local.Replicas[0].Report.Streams = nil
+	if got := w.named("orders"); got.State != client.StateDown {
+		t.Errorf("when its stream has ended: %+v", got)
+	}
+}
+
+func TestAPrimaryThatLacksALibraryFailsItsClients(t *testing.T) {
+	w := newWorld(t, "alpha", "beta", "gamma")
+	copyFinds(0, replication.CannotServe)(w)
+	if got := w.named("orders"); got.State != client.StateAtRisk || !got.NeedsAction {
+		t.Errorf("got %+v", got)
 	}
 }
 

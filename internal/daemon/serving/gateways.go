@@ -160,16 +160,17 @@ func (sv *Serving) silentGateways(quorate bool) (gateways []string) {
 	return slices.Compact(gateways)
 }
 
-// addressesWithoutGateway returns the virtual IPs whose gateway is lost here, and is reached by no other node.
+// addressesWithoutGateway returns the virtual IPs whose gateway, or the route to it, is lost here, and is
+// reached by no other node.
 func (sv *Serving) addressesWithoutGateway() (ids []string) {
 	confirmed := sv.lostGateways.Load()
-	for name := range sv.gateways.Lost() {
+	for _, name := range slices.AppendSeq(slices.Clone(sv.gateways.Unrouted()), maps.Keys(sv.gateways.Lost())) {
 		if confirmed != nil && (*confirmed)[name] == "" {
 			ids = append(ids, resourceOfTarget(name))
 		}
 	}
 	slices.Sort(ids)
-	return ids
+	return slices.Compact(ids)
 }
 
 // GatewayLost tells a VRRP speaker to give way: on one of its interfaces, the gateway is lost, or a

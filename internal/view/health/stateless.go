@@ -94,10 +94,7 @@ func findSeveralHolders(f *facts) (out []problem) {
 			continue
 		}
 		// During a handover, the heartbeats of the two nodes can overlap although their reports do not.
-		deniesIt := func(node string) bool {
-			canReport := f.Current() && f.Member(node).State == "online" && !f.Peer(node).Disk.Stalled()
-			return canReport && !f.State.Member(node).HoldsAddress(p.ID)
-		}
+		deniesIt := func(node string) bool { return f.reportsHolding(p.ID, node) && !f.State.Member(node).HoldsAddress(p.ID) }
 		if holders := slices.DeleteFunc(f.Holders(p.ID), deniesIt); len(holders) > 1 {
 			out = append(out, problem{
 				object: p.ID, resource: p.ID, text: fmt.Sprintf("%s is held by %s at once", p.ID, readiness.List(holders)),
@@ -106,6 +103,13 @@ func findSeveralHolders(f *facts) (out []problem) {
 		}
 	}
 	return out
+}
+
+// reportsHolding reports whether the log would say so if a node held a VRRP address.
+func (f *facts) reportsHolding(id, node string) bool {
+	hasHadHolder := f.State.Facts.Service(f.State.Agreed().ServiceOf(id)).State != ""
+	canCommit := f.Member(node).State == "online" && !f.Peer(node).Disk.Stalled()
+	return f.Current() && hasHadHolder && canCommit
 }
 
 // needsNoQuorum reports whether there are services that should run, and all of them are stateless.

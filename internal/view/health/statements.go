@@ -131,12 +131,16 @@ func (r *Report) hasLostGateway(s *service, node string) bool {
 	return false
 }
 
-// lackOfGateway prefers the node's own problem, which has the gateway's address.
+// lackOfGateway prefers the node's own problem, which has the gateway's address or names the lost route.
 func (r *Report) lackOfGateway(node string) diagnosis {
 	d := diagnosis{reason: node + " gets no answer from its gateway, and knows no node that does", remedy: "check that router", needsAction: true}
 	for _, p := range r.problems {
-		if p.code == gatewayDown && p.object == node {
+		switch {
+		case p.object != node:
+		case p.code == gatewayDown:
 			d.reason = p.text
+		case p.code == noDefaultRoute:
+			return p.diagnosis()
 		}
 	}
 	return d

@@ -36,6 +36,7 @@ const (
 	instanceFails     = "resource"
 	clocksApart       = "clocks-apart"
 	gatewayDown       = "gateway-down"
+	noDefaultRoute    = "no-default-route"
 	singleFailure     = "at-risk"
 	failedFencing     = "fencing-failed"
 	nodeLost          = "node-lost"
@@ -118,7 +119,7 @@ var table = []kind{
 		meaning: "A replica does not stream from the primary, or a node cannot manage its copy. Critical if it may have commits that a failover has left behind.", action: "Wait for a rewind or rebuild. Otherwise fix the cause that it names, or run `ha postgres rebuild`."},
 	{code: "reindex-due", severity: critical, find: findDamagedIndexes,
 		meaning: "A host has been the primary with another collation version than the indexes were built with.", action: "[Rebuild the indexes](postgresql.md#collation-versions)."},
-	{code: "cannot-serve", severity: warning, flags: unready, find: findCopiesThatCannotServe,
+	{code: "cannot-serve", severity: warning, flags: unready | harmsClients, find: findCopiesThatCannotServe,
 		meaning: "A copy's host lacks a locale, collation version, extension library, text search file or tablespace, its TLS certificate has expired, or its replay is stuck. Critical on the primary.", action: "[Fix the cause that it names](postgresql.md#unfit-copies)."},
 	{code: "cannot-recover", severity: warning, flags: unready, find: findInCopies(replication.CannotRecover),
 		meaning: "A database server runs, but would not start again, or no replica could be rewound or rebuilt from it.", action: "[Fix the file or setting that it names](postgresql.md#the-next-start)."},
@@ -317,7 +318,7 @@ var table = []kind{
 		meaning: "A write to `/var/lib/ha` has waited for 2 s. Critical if it has failed.", action: "[Check the disk](../concepts/fencing.md#a-stalled-state-disk)."},
 	{code: "no-gateway", severity: critical, find: findLostGateways,
 		meaning: "A node gets no answer from the [gateway of a virtual IP](resources.md#virtual-ip), although another node did; or it has lost its default route while another node had one.", action: "Check its routes, cable, switch port and firewall."},
-	{code: "no-default-route", severity: critical, flags: shared | stableText | unready | allServices, onHost: findVanishedRoutes,
+	{code: noDefaultRoute, severity: critical, flags: shared | stableText | unready | allServices, onHost: findVanishedRoutes,
 		meaning: "A node has lost the default route on the interface of a virtual IP. No other node is known to have one, and nothing moves.", action: "Restore the route. If it is not needed, set the parameter `gateway` to `none`."},
 	{code: "link-silent", severity: critical, flags: shared | stableText | unready, onHost: findSilentHolders,
 		meaning: "A VRRP backup no longer gets an ARP or NDP answer from the holder, on an [interface without advertisements](vrrp.md#gateways). Nothing moves.", action: "Check that link on both nodes. If the holder's is dead, put it in standby."},

@@ -3,6 +3,8 @@ package status
 import (
 	"slices"
 
+	"linuxha/client"
+	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/replication"
 )
 
@@ -59,12 +61,18 @@ func (v *View) Primitive(id string) *Primitive {
 func (d *database) writes() (replication.Writes, string) {
 	switch {
 	case d.record.IsOpen():
-		runs := func(node string) bool { return RunsOn(d.Primitive.Resource, node, "") }
-		return d.record.Writes(d.context.Policy, d.reports[d.record.Primary.Node].Report, runs)
+		return d.record.Writes(d.context.Policy, d.reports[d.record.Primary.Node].Report, d.mayConfirm)
 	case d.Primitive.WantsPrimary: // the replicas are sealed, whatever the former primary does
 		return replication.WritesWait, "it has no primary"
 	}
 	return replication.WritesWork, ""
+}
+
+// mayConfirm reports whether a node's server works. One whose stop has begun confirms commits until its
+// stream ends.
+func (d *database) mayConfirm(node string) bool {
+	isStopping := func(i client.Instance) bool { return i.Node == node && Describe(i).Phase == cluster.InstanceStopping }
+	return RunsOn(d.Primitive.Resource, node, "") || slices.ContainsFunc(d.Primitive.On, isStopping)
 }
 
 // OwnWrites is what a primary knows of its commits while it cannot drop a lost replica.
