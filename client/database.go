@@ -5,6 +5,7 @@ type Database struct {
 	ID       string        `json:"id"`       // of the service
 	Resource string        `json:"resource"` // the primitive in it
 	State    DatabaseState `json:"state"`
+	Label    Label         `json:"label,omitzero"`  // Its word is a whole phrase.
 	Why      string        `json:"why,omitempty"`   // it takes no commits
 	Needs    []string      `json:"needs,omitempty"` // the nodes that a promotion waits for
 

@@ -14,6 +14,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/agent/postgres"
+	"linuxha/internal/view/status"
 )
 
 func newPsql() *cobra.Command {
@@ -48,7 +49,7 @@ func newPsql() *cobra.Command {
 		case d == nil:
 			return fmt.Errorf("%s: %w", args[0], errRemoved)
 		case d.Primary == "" || isComing(d):
-			return fmt.Errorf("%s has no primary: it is %s; see 'ha status'", d.ID, databaseText(style{}, d))
+			return fmt.Errorf("%s has no primary: it is %s; see 'ha status'", d.ID, status.DatabaseLabel(d))
 		case err != nil:
 			return err
 		}

@@ -3,7 +3,6 @@ package cli
 import (
 	"fmt"
 	"io"
-	"strconv"
 
 	"linuxha/client"
 	"linuxha/internal/view/status"
@@ -12,7 +11,7 @@ import (
 // printDatabases prints the state of each database, and a table of its copies.
 func printDatabases(out io.Writer, st style, databases []client.Database) {
 	for _, d := range databases {
-		fmt.Fprintf(out, "\ndatabase %s: %s\n", st.bold(d.ID), databaseText(st, &d))
+		fmt.Fprintf(out, "\ndatabase %s: %s\n", st.bold(d.ID), st.label(status.DatabaseLabel(&d)))
 		t := &table{}
 		t.add(st.bold("  NODE"), st.bold("STATE"), st.bold("CONFIRMS"), st.bold("LAG"))
 		for _, c := range d.Copies {
@@ -38,25 +37,6 @@ func printDatabases(out io.Writer, st style, databases []client.Database) {
 			fmt.Fprintln(out, st.faint("  JDBC:    "+d.JDBC))
 		}
 	}
-}
-
-func databaseText(st style, d *client.Database) string {
-	state := string(d.State)
-	switch {
-	case d.AddressDown != "":
-		return st.bad("the primary runs, but its virtual IP " + d.AddressDown + " is down")
-	case d.State == client.DatabaseServing && d.Confirmations == 0:
-		return st.warn(state + " without a synchronous replica")
-	case d.State == client.DatabaseServing && d.Confirmations == 1:
-		return st.good(state) + ", 1 replica confirms each commit"
-	case d.State == client.DatabaseServing:
-		return st.good(state) + ", " + strconv.Itoa(d.Confirmations) + " replicas confirm each commit"
-	case d.State == client.DatabaseBlocked || d.State == client.DatabaseWaiting:
-		return st.bad(state) + ": " + d.Why
-	case d.Why != "":
-		return st.warn(state) + ": " + d.Why
-	}
-	return st.warn(state)
 }
 
 // progressText continues the state of a copy with the progress of its job, if it has one.

@@ -40,14 +40,14 @@ func TestADatabaseInABrowser(t *testing.T) {
 	v.ha(primary, "postgres", "psql", "db", "--", "-c", "create table t as select repeat('x', 1000) from generate_series(1, 100000)")
 	labtest.Shell(t, l, replica, "ha postgres rebuild --yes --wait 0 db "+replica+
 		"; until grep -q '[1-9][0-9]*/[0-9]* kB' /run/ha/postgres/db-server.log && kill -STOP $(pidof pg_basebackup); do sleep 0.01; done")
-	v.sees("aside", "commits without a replica.*"+replica+` rebuilding \d+ % of`)
+	v.sees("aside", "serving without a synchronous replica.*"+replica+` rebuilding \d+ % of`)
 	v.until("() => !document.querySelector('aside').innerText.includes('Switchover to')")
 	v.screenshot("rebuilding")
 	labtest.Shell(t, l, replica, "kill -CONT $(pidof pg_basebackup)")
 	v.sees("aside", replica+" streaming, confirms")
 
 	v.ha(primary, "node", "standby", replica)
-	v.sees("aside", "commits without a replica")
+	v.sees("aside", "serving without a synchronous replica")
 	must(t, l.Blackout(primary))
 	labtest.Eventually(t, patience, "the fencing is confirmed", func() bool {
 		_, err := l.HA(t.Context(), replica, "fence", "confirm", "--yes", primary)

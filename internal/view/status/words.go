@@ -1,6 +1,7 @@
 package status
 
 import (
+	"fmt"
 	"strings"
 
 	"linuxha/client"
@@ -78,6 +79,26 @@ func NodePhrase(s *client.Status, n *client.Node) string {
 	}
 }
 
+// DatabaseLabel returns the state of a database, with its reason or with what protects its commits.
+func DatabaseLabel(d *client.Database) client.Label {
+	state, isServing := string(d.State), d.State == client.DatabaseServing
+	switch {
+	case d.AddressDown != "":
+		return label("the primary runs, but its virtual IP "+d.AddressDown+" is down", client.LabelBad)
+	case isServing && d.Confirmations == 0:
+		return label(state+" without a synchronous replica", client.LabelWarn)
+	case isServing && d.Confirmations == 1:
+		return label(state+", 1 replica confirms each commit", client.LabelOK)
+	case isServing:
+		return label(fmt.Sprintf("%s, %d replicas confirm each commit", state, d.Confirmations), client.LabelOK)
+	case d.State == client.DatabaseBlocked || d.State == client.DatabaseWaiting:
+		return label(state+": "+d.Why, client.LabelBad)
+	case d.Why != "":
+		return label(state+": "+d.Why, client.LabelWarn)
+	}
+	return label(state, client.LabelWarn)
+}
+
 // CopyLabel returns the state of a database's copy.
 func CopyLabel(d *client.Database, c *client.Copy) client.Label {
 	l := copyState(c.State)
@@ -136,14 +157,16 @@ func label(word string, level client.LabelLevel) client.Label {
 	return client.Label{Word: word, Level: level}
 }
 
-// addLabels labels the nodes and copies. The labels of services depend on their problems, so health adds those.
+// addLabels labels the nodes, databases and copies. Those of services depend on problems, so health adds them.
 func (v *View) addLabels() {
 	for i := range v.Nodes {
 		v.Nodes[i].Label = NodeLabel(&v.Status, &v.Nodes[i])
 	}
-	for _, d := range v.Databases {
-		for i := range d.Copies {
-			d.Copies[i].Label = CopyLabel(&d, &d.Copies[i])
+	for i := range v.Databases {
+		d := &v.Databases[i]
+		d.Label = DatabaseLabel(d)
+		for j := range d.Copies {
+			d.Copies[j].Label = CopyLabel(d, &d.Copies[j])
 		}
 	}
 	for _, volume := range v.Volumes {

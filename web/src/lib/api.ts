@@ -163,14 +163,12 @@ export interface Explanation {
 export interface Database {
   id: string;
   state: string;
-  why?: string;
+  label?: Label;
   timeline?: number;
-  confirmations: number;
   copies: Copy[];
   connection?: string;
   jdbc?: string;
   promote_after?: string;
-  address_down?: string;
 }
 
 export interface Copy {

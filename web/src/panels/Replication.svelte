@@ -31,21 +31,12 @@
       .join(', ');
   }
 
-  const summary = $derived.by(() => {
-    const { state, why, confirmations, address_down: address } = database;
-    if (state !== 'serving') {
-      const tone = state === 'blocked' || state === 'waiting' ? 'bad' : '';
-      return { tone, text: `${state[0].toUpperCase()}${state.slice(1)}${why ? `: ${why}` : ''}.` };
-    }
-    if (address) return { tone: 'bad', text: `The primary runs, but its virtual IP ${address} is down.` };
-    if (!confirmations) return { tone: 'warn', text: 'The primary commits without a replica.' };
-    return { text: `${confirmations === 1 ? '1 replica confirms' : `${confirmations} replicas confirm`} each commit.` };
-  });
+  const summary = $derived(shown(database));
 </script>
 
 <section>
   <h2>Replication</h2>
-  <p class={summary.tone}>{summary.text}</p>
+  <p><Mark is={summary.mark} /> {summary.text}</p>
   <ul class="rows">
     {#each database.copies as copy}
       <li>

@@ -67,6 +67,10 @@
       width: 38%;
     }
   }
+  /* A panel has little room, and must not break the word of a state. */
+  :global(.panel) thead th:first-child {
+    width: 28%;
+  }
   .holds {
     display: inline-block;
     max-width: 100%;
