@@ -20,6 +20,8 @@ type Chronicle struct {
 	Sites []*Record `json:"sites,omitempty"`
 	// Upset is the last failure. What depends on its victim is stopped for it, which is no planned outage.
 	Upset *Span `json:"upset,omitempty"`
+	// BehindSince is set while the entries are much older than the records, to the time of the first such entry.
+	BehindSince time.Time `json:"behind_since,omitzero"`
 	// Skipped is the last log entry that could not be recorded.
 	Skipped *SkippedEntry `json:"skipped,omitempty"`
 }

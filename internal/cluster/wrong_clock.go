@@ -17,3 +17,21 @@ func IsFromWrongClock(stored, now time.Time) bool {
 func IsFromLostClock(t, stored time.Time) bool {
 	return t.Before(earliestTime) && stored.After(earliestTime)
 }
+
+// ClocksApart is the code of the problem of a node whose clock differs from the leader's.
+const ClocksApart = "clocks-apart"
+
+// ClockDisputes counts the nodes that disagree with the leader's clock, and the nodes that are online.
+func ClockDisputes(s *State) (disagreeing, online int) {
+	for i := range s.Members {
+		m := &s.Members[i]
+		if m.State != NodeOnline {
+			continue
+		}
+		online++
+		if s.Facts.Node(m.Name).Problem(ClocksApart).Code != "" {
+			disagreeing++
+		}
+	}
+	return disagreeing, online
+}

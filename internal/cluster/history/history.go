@@ -54,7 +54,7 @@ func newRecorder(past cluster.Chronicle, step Step) *recorder {
 // Follow returns the history after one more step. It changes none of its arguments.
 func Follow(past cluster.Chronicle, step Step) cluster.Chronicle {
 	c := newRecorder(past, step)
-	c.pullBack()
+	c.followClock()
 	c.keepEvents()
 	c.followQuorum()
 	for was, m := range c.s.ChangedMembers(c.before) {

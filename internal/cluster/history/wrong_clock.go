@@ -8,19 +8,68 @@ import (
 )
 
 // No span begins before the previous one. So after a leader's clock was far ahead, all later outages would
-// have no length, until that date.
+// have no length, until that date. A clock that is far behind looks the same to the history, and only the other
+// nodes can tell the two cases apart.
+
+// disputeTime is how long the other nodes may need to report that they disagree with the leader's clock.
+const disputeTime = 10 * time.Second
+
+// followClock pulls back what lies far in the future, once the leader's clock has proven right.
+func (c *recorder) followClock() {
+	if !c.endsInFuture() {
+		c.BehindSince = time.Time{}
+		return
+	}
+	if c.BehindSince.IsZero() || c.time.Before(c.BehindSince) {
+		c.BehindSince = c.time
+	}
+	if c.isClockConfirmed() {
+		c.pullBack()
+		c.BehindSince = time.Time{}
+	}
+}
+
+func (c *recorder) allRecords() []*[]*cluster.Record {
+	return []*[]*cluster.Record{&c.Services, &c.Nodes, &c.Halts, &c.Sites}
+}
+
+func (c *recorder) isAhead(r *cluster.Record) bool {
+	return cluster.IsFromWrongClock(r.Now().From, c.time)
+}
+
+func (c *recorder) endsInFuture() bool {
+	for _, records := range c.allRecords() {
+		if slices.ContainsFunc(*records, c.isAhead) {
+			return true
+		}
+	}
+	if n := len(c.Gaps); n > 0 && cluster.IsFromWrongClock(c.Gaps[n-1].To, c.time) {
+		return true
+	}
+	return c.Upset != nil && cluster.IsFromWrongClock(c.Upset.From, c.time)
+}
+
+// isClockConfirmed reports whether the other nodes have ceased to dispute the leader's clock, or have had the
+// time to dispute it. Of two nodes, either may be wrong.
+func (c *recorder) isClockConfirmed() bool {
+	disagreeing, online := cluster.ClockDisputes(c.s)
+	if 2*disagreeing >= online {
+		return false
+	}
+	wasDisputed := cluster.IsMajority(cluster.ClockDisputes(c.before))
+	return wasDisputed || c.time.Sub(c.BehindSince) >= disputeTime
+}
 
 // pullBack corrects the records that end far in the future.
 func (c *recorder) pullBack() {
-	for _, records := range []*[]*cluster.Record{&c.Services, &c.Nodes, &c.Halts, &c.Sites} {
-		isAhead := func(r *cluster.Record) bool { return cluster.IsFromWrongClock(r.Now().From, c.time) }
-		if !slices.ContainsFunc(*records, isAhead) {
+	for _, records := range c.allRecords() {
+		if !slices.ContainsFunc(*records, c.isAhead) {
 			continue
 		}
 		*records = slices.Clone(*records)
 		for _, r := range *records {
-			if isAhead(r) {
-				editRecord(records, r.Name).endAt(c.time)
+			if c.isAhead(r) {
+				editRecord(records, r.Name).endAt(c.BehindSince)
 			}
 		}
 	}

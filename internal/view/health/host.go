@@ -194,18 +194,7 @@ const MostClockOffset = 5 * time.Second
 
 // LeaderClockIsOff reports whether most of the online nodes disagree with the leader's clock.
 func LeaderClockIsOff(s *cluster.State) bool {
-	online, disagreeing := 0, 0
-	for i := range s.Members {
-		m := &s.Members[i]
-		if m.State != cluster.NodeOnline {
-			continue
-		}
-		online++
-		if s.Facts.Node(m.Name).Problem(clocksApart).Code != "" {
-			disagreeing++
-		}
-	}
-	return cluster.IsMajority(disagreeing, online)
+	return cluster.IsMajority(cluster.ClockDisputes(s))
 }
 
 func findClockOffset(h *Host) []problem {

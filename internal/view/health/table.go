@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/replication"
 )
 
@@ -34,7 +35,7 @@ const (
 	noHolder          = "no-holder"
 	maintenance       = "maintenance"
 	instanceFails     = "resource"
-	clocksApart       = "clocks-apart"
+	clocksApart       = cluster.ClocksApart
 	gatewayDown       = "gateway-down"
 	noDefaultRoute    = "no-default-route"
 	singleFailure     = "at-risk"
