@@ -22,8 +22,9 @@ func newAvailability() *cobra.Command {
 		Long: `Show the uptime of each service since it first started. A service is down while it or one of its
 virtual IPs is. Downtime is planned if an administrator or a rule caused it: a move, stop, standby,
 configuration change or drill. It is unplanned if a failure caused it. With SERVICE, also list its
-outages. Time without quorum is unobserved and does not count as uptime, because an outage may have
-gone unrecorded.`,
+outages. An outage that began or ended between two probes has a range, and the totals count its upper
+limit. Time without quorum is unobserved and does not count as uptime, unless the node that had the
+clients has reported on it since.`,
 		Example: "  ha availability\n  ha availability site --since 2026-07-01",
 		Args:    cobra.MaximumNArgs(1),
 	}
@@ -160,7 +161,7 @@ func (p readyText) outages(outages []timeline.Outage) {
 	t := &table{}
 	p.heading(t, "BEGAN", "DOWNTIME", "KIND", "FROM", "TO", "WHY")
 	for _, o := range outages {
-		away, kind := readiness.Length(o.Took), p.warn(cluster.SpanUnplanned)
+		away, kind := readiness.Range(o.Took-o.Uncertain, o.Took), p.warn(cluster.SpanUnplanned)
 		if o.Open {
 			away += " so far"
 		}

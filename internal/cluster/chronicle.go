@@ -18,6 +18,8 @@ type Chronicle struct {
 	Halts    []*Record `json:"halts,omitempty"`    // of databases and virtual IPs, by the name of the service (format 16)
 	// Sites have the outages of single sites while their service ran, by SiteRecordName (format 18).
 	Sites []*Record `json:"sites,omitempty"`
+	// Statements are those of the holders, by resource, in the order of their arrival.
+	Statements map[string][]Statement `json:"statements,omitempty"`
 	// Upset is the last failure. What depends on its victim is stopped for it, which is no planned outage.
 	Upset *Span `json:"upset,omitempty"`
 	// BehindSince is set while the entries are much older than the records, to the time of the first such entry.
@@ -64,6 +66,8 @@ type Span struct {
 	Code   string   `json:"code,omitempty"`   // identifies some kinds of Why
 	// OutageBegan is set if the span continues an outage that began in another record, and counts there.
 	OutageBegan time.Time `json:"outage_began,omitzero"`
+	// Uncertain is by how much the outage may have been shorter.
+	Uncertain time.Duration `json:"uncertain,omitempty"`
 }
 
 // The codes of outages.

@@ -7,7 +7,7 @@ import (
 )
 
 // Event is something that happened, for people. Failovers record their stages
-// (detect, elect, lost, fence, decide, start, announce) under one Cause.
+// (detect, elect, lost, fence, decide, start, announce) under one Cause. The kind "clients" has statements.
 type Event struct {
 	Number   uint64            `json:"number"`
 	Time     time.Time         `json:"time"`

@@ -45,7 +45,7 @@ func (l *life) openServing(ctx context.Context) (err error) {
 	d := l.d
 	l.serving, err = serving.Open(ctx, serving.Options{
 		Daemon: l.node(), Cluster: d, Node: d.settings.Node, Boot: d.boot, RunDir: d.root.run(), Links: d.linkAddresses(), Log: d.log,
-		View: d.View, Spares: l.spare.Load, InOrder: l.do,
+		View: d.View, Spares: l.spare.Load, InOrder: l.do, Journal: d.root.path("var/lib/ha/statements.json"),
 	})
 	return err
 }

@@ -34,6 +34,7 @@ func (s *Supervisor) update(op event.Operation, startLimit time.Duration, change
 	i := s.instances[op.Resource][op.Name]
 	if i == nil {
 		i = &instance{name: op.Name, resource: op.Resource, watches: map[cluster.Check]*watch{}, last: reported}
+		i.lapses = map[cluster.Check]*Lapse{}
 		if s.instances[op.Resource] == nil {
 			s.instances[op.Resource] = map[string]*instance{}
 		}
@@ -153,6 +154,7 @@ func (s *Supervisor) monitor(ctx context.Context, op event.Operation, perform fu
 	if failure != nil {
 		return *failure
 	}
+	began := time.Now()
 	result := perform(ctx)
 	s.update(op, 0, func(i *instance) {
 		i.interrupt = nil
@@ -167,6 +169,9 @@ func (s *Supervisor) monitor(ctx context.Context, op event.Operation, perform fu
 		was := i.active
 		if i.active = i.promoted || done && (result.Code == cluster.CodeOK || result.Code == cluster.CodeDegraded); was && !i.active {
 			i.ended = time.Now()
+		}
+		if op.Interval > 0 {
+			i.followHang(op, began, was)
 		}
 	})
 	if failure != nil {

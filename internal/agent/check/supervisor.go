@@ -35,6 +35,8 @@ type Options struct {
 	Vacated func(resource string) bool
 	// StalledVolume returns a mirrored volume below a resource whose writes wait for the other node, or "".
 	StalledVolume func(ctx context.Context, resource string) string
+	// HasClients tells whether this node receives the clients of a resource.
+	HasClients func(resource string) bool
 	// Decide tells whether stopping an instance can help. It may run validate until ctx ends.
 	Decide func(ctx context.Context, f fitness.Failure) fitness.Decision
 
@@ -61,14 +63,17 @@ type instance struct {
 	busy             bool // an operation is changing it
 	paused           bool // by maintenance: only the checks that fail are probed
 	watches          map[cluster.Check]*watch
-	last             findings             // stand while nothing watches it
-	suspended        []traffic.Check      // likewise
-	observed         cluster.Observations // stand while it is active, also in maintenance
-	probed           time.Time            // its last probe operation
-	ended            time.Time            // its last operation other than a monitor
-	interrupt        func()               // ends the recurring monitor in progress
-	exit             string               // how its process has ended since the last operation began
-	backoff          time.Duration        // the least duration of its next start that fails by an exit
+	last             findings                 // stand while nothing watches it
+	suspended        []traffic.Check          // likewise
+	observed         cluster.Observations     // stand while it is active, also in maintenance
+	lapses           map[cluster.Check]*Lapse // the newest of each check; they outlast the watches
+	probed           time.Time                // its last probe operation
+	monitored        time.Time                // its last recurring monitor that has passed
+	hang             Lapse                    // the newest one that a monitor has found
+	ended            time.Time                // its last operation other than a monitor
+	interrupt        func()                   // ends the recurring monitor in progress
+	exit             string                   // how its process has ended since the last operation began
+	backoff          time.Duration            // the least duration of its next start that fails by an exit
 }
 
 // watch is one check of one instance.
@@ -76,6 +81,10 @@ type watch struct {
 	tracker
 	latest string // the reason of the newest outcome
 	cancel func()
+
+	lapse               *Lapse
+	firstPass, lastPass time.Time // of the newest passes in a row
+	failsCheaply        bool      // the newest failure has cost the server little
 
 	retry   chan struct{} // ends the pause before the next probe
 	retried chan struct{} // is closed after that probe; nil if no peer waits for it
@@ -204,6 +213,7 @@ func (s *Supervisor) reconcile(i *instance, configured cluster.NodeChecks, start
 			s.o.Compare()
 		}
 	}
+	i.reconcileLapses(runs)
 	if runs || len(checks) == 0 {
 		i.last, i.suspended = nil, nil
 	}
@@ -225,7 +235,7 @@ func (s *Supervisor) run(ctx context.Context, i *instance, w *watch) {
 		began := time.Now()
 		retried, paused := s.beginProbe(i, w)
 		if !paused {
-			s.o.probe(ctx, w.Check, func(o outcome) { s.take(ctx, i, w, s.excuse(ctx, i.resource, o)) })
+			s.o.probe(ctx, w.Check, func(o outcome) { s.take(ctx, i, w, began, s.excuse(ctx, i.resource, o)) })
 		}
 		if retried != nil {
 			close(retried)
@@ -233,6 +243,7 @@ func (s *Supervisor) run(ctx context.Context, i *instance, w *watch) {
 		s.mu.Lock()
 		next, failing := began.Add(w.pause(began)), w.fails > 0
 		s.mu.Unlock()
+		s.timeRecovery(ctx, i, w, next)
 		retry := w.retry
 		if failing { // a peer has asked during the probe that failed
 			retry = nil
@@ -270,7 +281,7 @@ func (s *Supervisor) beginProbe(i *instance, w *watch) (retried chan struct{}, p
 	return retried, i.paused && w.healthy()
 }
 
-func (s *Supervisor) take(ctx context.Context, i *instance, w *watch, o outcome) {
+func (s *Supervisor) take(ctx context.Context, i *instance, w *watch, began time.Time, o outcome) {
 	s.mu.Lock()
 	if ctx.Err() != nil { // the probe was cut short
 		s.mu.Unlock()
@@ -282,6 +293,7 @@ func (s *Supervisor) take(ctx context.Context, i *instance, w *watch, o outcome)
 		w.grace = time.Now() // the start is not why it fails
 	}
 	w.add(time.Now(), o)
+	w.followLapse(began, time.Now(), o)
 	w.latest = o.reason
 	seesOther := o.verdict <= warned && i.observe(w, o)
 	isNews := w.isFalling() || w.summary().Failed != was.Failed

@@ -37,10 +37,12 @@ func (s *scrape) availability() {
 		away       = s.gauge("ha_service_away_seconds", "For how long a service was down since it first served: planned, or unplanned.", "service", "kind")
 		outages    = s.family(prometheus.CounterValue, "ha_service_outages_total", "How often a service was down: planned, or unplanned.", "service", "kind")
 		unobserved = s.gauge("ha_service_unobserved_seconds", "For how long a service may have been down while there was no quorum to record that.", "service")
+		uncertain  = s.gauge("ha_service_away_uncertain_seconds", "How much of the downtime may have been served.", "service")
 		drilled    = s.gauge("ha_drill_timestamp_seconds", "When the last drill of a service ended: passed, or failed.", "service", "result")
 	)
 	for _, a := range timeline.Availabilities(s.state, time.Time{}, s.status.Time, s.status.AsOf) {
 		unobserved(a.Unobserved.Seconds(), a.Service)
+		uncertain(a.Uncertain.Seconds(), a.Service)
 		for kind, down := range map[string]cluster.Downtime{cluster.SpanPlanned: a.Planned, cluster.SpanUnplanned: a.Unplanned} {
 			away(down.Total.Seconds(), a.Service, kind)
 			outages(float64(down.Count), a.Service, kind)

@@ -105,6 +105,7 @@ func (c *recorder) command(x *cluster.Command) {
 	case x.Event != nil:
 		c.revokeDrills(x.Event)
 		c.gap(x.Event)
+		c.keepStatements(x.Event)
 	}
 }
 

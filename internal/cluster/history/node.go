@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	"linuxha/internal/cluster"
 )
@@ -18,6 +19,7 @@ func (c *recorder) nodeChanged(was, m *cluster.Member) {
 	case up && (m.State == cluster.NodeLost || m.State == cluster.NodeFenced):
 		// One of a pair can commit the loss only when it has fenced the other.
 		gone.From, gone.Why = c.time.Add(-c.took(m.Name, "detect")-c.took(m.Name, "fence")), m.Name+" was lost"
+		gone.Uncertain = c.heartbeatPause()
 	case up && m.Incarnation.Boot != was.Incarnation.Boot:
 		gone.Why = m.Name + " went down, and has booted"
 	case was.Detached && !m.Detached:
@@ -39,11 +41,17 @@ func (c *recorder) nodeChanged(was, m *cluster.Member) {
 			}
 		}
 	}
+	if m.Incarnation != was.Incarnation || m.State != was.State && m.State != cluster.NodeOnline {
+		c.endFailures(m.Name, was.Incarnation.Cause(), gone.From)
+	}
 	if m.State == cluster.NodeOnline {
 		c.endAftermath()
 	}
 	c.nodeState(m)
 }
+
+// heartbeatPause is for how long a lost node may have served after its last heartbeat.
+func (c *recorder) heartbeatPause() time.Duration { return c.s.Config.Detection.Resolve().Interval }
 
 // nodeState records the state and the mode of a node, and its last fencing.
 func (c *recorder) nodeState(m *cluster.Member) {

@@ -126,6 +126,7 @@ func (c *recorder) configured() {
 		}
 	}
 	c.Services = pruneRemoved(c.Services)
+	c.dropStatements(func(x cluster.Statement) bool { return !c.isConfigured(x) })
 	for _, v := range agreed.Services() {
 		if c.Service(v).Now().State != cluster.SpanServing {
 			c.update(v, nil)

@@ -57,6 +57,8 @@ func (c *recorder) backdate(e *cluster.Event) {
 	}
 	noticed := node.Spans[lost].From
 	gone := cluster.Span{From: later(dead, node.Spans[lost-1].From), State: cluster.SpanUnplanned, Why: e.Node + " went down", Cause: e.Cause}
+	gone.Uncertain = c.heartbeatPause()
+	c.endFailures(e.Node, e.Cause, gone.From)
 	node = c.editNode(e.Node).Record
 	node.Spans = slices.Clone(node.Spans)
 	node.Spans[lost].From = gone.From

@@ -37,7 +37,16 @@ func (c *recorder) isAhead(r *cluster.Record) bool {
 	return cluster.IsFromWrongClock(r.Now().From, c.time)
 }
 
+func (c *recorder) isStatementAhead(x cluster.Statement) bool {
+	return cluster.IsFromWrongClock(later(x.From, x.To), c.time)
+}
+
 func (c *recorder) endsInFuture() bool {
+	for _, statements := range c.Statements {
+		if slices.ContainsFunc(statements, c.isStatementAhead) {
+			return true
+		}
+	}
 	for _, records := range c.allRecords() {
 		if slices.ContainsFunc(*records, c.isAhead) {
 			return true
@@ -73,6 +82,7 @@ func (c *recorder) pullBack() {
 			}
 		}
 	}
+	c.dropStatements(c.isStatementAhead)
 	if c.Upset != nil && cluster.IsFromWrongClock(c.Upset.From, c.time) {
 		c.Upset = nil
 	}

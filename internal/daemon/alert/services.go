@@ -23,8 +23,9 @@ const wasRemoved = "was removed from the configuration"
 type serviceWatch struct {
 	states map[string]serviceState // by name
 
-	outages   map[string][]timeline.EndedOutage // by name
-	outagesOf *cluster.State
+	outages     map[string][]timeline.EndedOutage            // by name
+	siteOutages map[string]map[string][]timeline.EndedOutage // by name, and then by site
+	outagesOf   *cluster.State
 }
 
 // serviceState is the state of one service, and for how long it has had that.
@@ -44,7 +45,8 @@ func (w *serviceWatch) look(s *cluster.State, services []client.NamedService, se
 	w.states = map[string]serviceState{}
 	for _, service := range services {
 		x := before[service.Name]
-		alert := health.ServiceAlert{NamedService: service, Outages: w.outages[service.Name], SeenFrom: seenFrom}
+		alert := health.ServiceAlert{NamedService: service, SeenFrom: seenFrom}
+		w.addOutages(&alert, now)
 		alert.HasLabels = s.FormatInUse() >= cluster.FormatAlertLabels
 		alert.Spread = cluster.NamedServiceOf(s, service.Name).Front().IsPlainClone()
 		if alert.Key() != x.Key() {
@@ -61,12 +63,31 @@ func (w *serviceWatch) look(s *cluster.State, services []client.NamedService, se
 	return all
 }
 
+// addOutages leaves out those that lie far in the future. The history corrects them once the clock has proven right.
+func (w *serviceWatch) addOutages(alert *health.ServiceAlert, now time.Time) {
+	untilNow := func(outages []timeline.EndedOutage) []timeline.EndedOutage {
+		for len(outages) > 0 && cluster.IsFromWrongClock(outages[len(outages)-1].Ended(), now) {
+			outages = outages[:len(outages)-1]
+		}
+		return outages
+	}
+	alert.Outages = untilNow(w.outages[alert.Name])
+	alert.SiteOutages = map[string][]timeline.EndedOutage{}
+	for site, outages := range w.siteOutages[alert.Name] {
+		if past := untilNow(outages); len(past) > 0 {
+			alert.SiteOutages[site] = past
+		}
+	}
+}
+
 func (w *serviceWatch) readOutages(s *cluster.State) {
 	if w.outagesOf == s {
 		return
 	}
 	w.outagesOf, w.outages = s, map[string][]timeline.EndedOutage{}
+	w.siteOutages = map[string]map[string][]timeline.EndedOutage{}
 	for _, n := range cluster.NamedServices(s) {
+		w.siteOutages[n.Name] = timeline.EndedSiteOutages(s, n)
 		w.outages[n.Name] = timeline.EndedOutages(s, n)
 	}
 }

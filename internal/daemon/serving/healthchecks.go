@@ -59,11 +59,12 @@ func (sv *Serving) newSupervisor() *check.Supervisor {
 		StalledVolume: func(ctx context.Context, id string) string {
 			return sv.runner.Volumes().StalledBelow(ctx, id)
 		},
-		Decide:  sv.decideRecovery,
-		Notices: func(n event.ResourceNotice) { sv.Daemon.Notify(n) },
-		Changed: sv.noteFinding,
-		Compare: sv.comparing.askSoon,
-		Log:     sv.Log,
+		HasClients: func(id string) bool { return (*sv.withClients.Load())[id] },
+		Decide:     sv.decideRecovery,
+		Notices:    func(n event.ResourceNotice) { sv.Daemon.Notify(n) },
+		Changed:    sv.noteFinding,
+		Compare:    sv.comparing.askSoon,
+		Log:        sv.Log,
 	})
 }
 

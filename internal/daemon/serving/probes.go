@@ -63,6 +63,7 @@ func (p *probing) round(ctx context.Context) {
 		return
 	}
 	p.sv.beforeProbes(ctx, before)
+	sent := time.Now()
 	rounds := p.scan(before)
 	state := p.state()
 	if state == nil || state.ReconfiguredSince(before) {
@@ -70,7 +71,7 @@ func (p *probing) round(ctx context.Context) {
 	}
 	changes := p.prober.Obsolete(state)
 	for _, r := range rounds {
-		r.Now, r.Ask = time.Now(), func(node string) *portprobe.Host { return p.ask(ctx, state.Member(node), r) }
+		r.Now, r.Ask = time.Now(), func(node string) *portprobe.Host { return p.ask(ctx, state.Member(node), r, sent) }
 		changes = append(changes, p.prober.Record(state, r)...)
 	}
 	commands := make([]cluster.Command, len(changes))
@@ -144,7 +145,7 @@ func (sv *Serving) SourceFor(e *cluster.Endpoint) (syn.Source, error) {
 }
 
 // ask returns what a node says about a failed probe, unless the cause is this node's own interface.
-func (p *probing) ask(ctx context.Context, m *cluster.Member, r portprobe.Round) *portprobe.Host {
+func (p *probing) ask(ctx context.Context, m *cluster.Member, r portprobe.Round, sent time.Time) *portprobe.Host {
 	if source, err := p.sv.SourceFor(r.Endpoint); err != nil || source != p.sources[r.Endpoint] {
 		p.located = time.Time{}
 		return nil
@@ -152,7 +153,8 @@ func (p *probing) ask(ctx context.Context, m *cluster.Member, r portprobe.Round)
 	ctx, cancel := context.WithTimeout(ctx, scanTime)
 	defer cancel()
 	var answer reachAnswer
-	if plugin.Ask(ctx, p.sv.Daemon, m, stream.ProtocolReach, reachQuestion{Endpoint: r.Endpoint.ID}, &answer) != nil {
+	question := reachQuestion{Endpoint: r.Endpoint.ID, ProbeAge: time.Since(sent)}
+	if plugin.Ask(ctx, p.sv.Daemon, m, stream.ProtocolReach, question, &answer) != nil {
 		return nil
 	}
 	return answer.Host
@@ -181,9 +183,6 @@ func (sv *Serving) describeHost(id string) *portprobe.Host {
 	if err != nil {
 		return nil
 	}
-	h.Runs = !slices.ContainsFunc(e.Served.Parts, func(part string) bool {
-		active, _ := sv.checks.Runs(part)
-		return !active || sv.checks.Health(part) != plugin.Healthy && !sv.checks.Results([]string{part}).Serves()
-	})
+	h.Runs = sv.works(e.Served.Parts)
 	return h
 }

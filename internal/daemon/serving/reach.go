@@ -21,6 +21,8 @@ type reachQuestion struct {
 	Disks    []check.Disk `json:"disks,omitempty"`
 	Routes   []string     `json:"routes,omitempty"`   // the default routes of these virtual IPs
 	Endpoint string       `json:"endpoint,omitempty"` // a virtual IP whose probe of that node has failed
+	// ProbeAge is how long ago that probe was sent.
+	ProbeAge time.Duration `json:"probe_age,omitempty"`
 
 	Results serviceResults `json:"results,omitempty"` // of the services whose checks fail here
 }
@@ -79,6 +81,9 @@ func (sv *Serving) serveReach(ctx context.Context, conn net.Conn, peer string) {
 	q.Gateways = slices.DeleteFunc(q.Gateways, func(id string) bool { return slices.Contains(q.Routes, id) })
 	answer := reachAnswer{Gateways: sv.gateways.Steady(q.Gateways), Disks: len(q.Disks) > 0 && !local.Disk.Stalled() && check.Read(ctx, q.Disks)}
 	answer.Gateways, answer.Host = append(answer.Gateways, sv.gateways.Routed(q.Routes)...), sv.describeHost(q.Endpoint)
+	if answer.Host != nil {
+		sv.failedProbes.add(q.Endpoint, time.Now().Add(-q.ProbeAge))
+	}
 	answer.Results = sv.comparing.answer(ctx, peer, q.Results)
 	if err := json.NewEncoder(conn).Encode(answer); err != nil {
 		sv.Log.Debug("cannot answer a query about gateways or disks", "from", peer, "error", err)

@@ -32,6 +32,7 @@ type Options struct {
 	Node    string
 	Boot    string
 	RunDir  string
+	Journal string       // the file for the statements that cannot be committed yet
 	Links   []netip.Addr // this node's address on each link
 	Log     *slog.Logger
 
@@ -57,6 +58,10 @@ type Serving struct {
 	episodes   atomic.Pointer[fitness.Episodes]
 	refreshed  refreshed
 
+	journal      *journal
+	failedProbes failedProbes
+	withClients  atomic.Pointer[map[string]bool] // the primitives whose clients this node receives
+
 	comparing    *comparing
 	balancing    *balancing
 	tickler      *tickle.Tickler
@@ -70,6 +75,8 @@ type Serving struct {
 func Open(ctx context.Context, o Options) (*Serving, error) {
 	sv := &Serving{Options: o, life: ctx, gateways: survey.Gateways{Log: o.Log}}
 	sv.episodes.Store(&fitness.Episodes{})
+	sv.withClients.Store(&map[string]bool{})
+	sv.journal = &journal{daemon: o.Daemon, path: o.Journal, log: o.Log, noted: make(chan struct{}, 1)}
 	sv.tickler = sv.newTickler()
 	sv.comparing = &comparing{sv: sv, askNow: make(chan struct{}, 1)}
 	sv.validator = check.NewValidator(sv.noteFinding, o.Log)
@@ -87,14 +94,16 @@ func (sv *Serving) Connect(runner *agent.Runner, beforeProbes func(context.Conte
 	sv.beforeProbes = beforeProbes
 }
 
-// Duties implements plugin.Feature. The detached tasks wait for the network.
+// Duties implements plugin.Feature. The detached tasks wait for the network or the disk.
 func (sv *Serving) Duties() plugin.Duties {
 	return plugin.Duties{
-		Tasks:    []plugin.Task{sv.followChecks, sv.followClaims, sv.tickler.Run, sv.announceAfterSurvivors, sv.balancing.keep, sv.keepStating},
-		Detached: []plugin.Task{sv.watchGateways, sv.watchHolders, sv.probePeers, sv.comparing.keepAsking},
-		Refresh:  sv.refresh,
-		Collect:  sv.reportChanges,
-		Servers:  map[string]plugin.Server{stream.ProtocolReach: sv.serveReach, stream.ProtocolClients: sv.serveClients},
+		Tasks: []plugin.Task{sv.followChecks, sv.followClaims, sv.tickler.Run, sv.announceAfterSurvivors, sv.balancing.keep, sv.keepStating},
+		Detached: []plugin.Task{
+			sv.watchGateways, sv.watchHolders, sv.probePeers, sv.comparing.keepAsking, sv.journal.keep,
+		},
+		Refresh: sv.refresh,
+		Collect: sv.reportChanges,
+		Servers: map[string]plugin.Server{stream.ProtocolReach: sv.serveReach, stream.ProtocolClients: sv.serveClients},
 	}
 }
 

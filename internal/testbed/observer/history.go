@@ -10,10 +10,11 @@ import (
 )
 
 type recordedOutage struct {
-	Site  string        `json:"site"`
-	Began time.Time     `json:"began"`
-	Took  time.Duration `json:"took"`
-	Why   string        `json:"why"`
+	Site      string        `json:"site"`
+	Began     time.Time     `json:"began"`
+	Took      time.Duration `json:"took"`
+	Uncertain time.Duration `json:"uncertain"`
+	Why       string        `json:"why"`
 }
 
 type availabilityOutput struct {
@@ -60,7 +61,9 @@ func (o *Observer) ReadHistory(ctx context.Context) error {
 		}
 		h := judge.History{At: o.Now(), Service: service}
 		for _, x := range slices.Concat(out.Named.Outages, out.Named.SiteOutages) {
-			h.Outages = append(h.Outages, judge.Outage{Site: x.Site, Began: x.Began.Sub(o.origin), Least: x.Took, Most: x.Took, Why: x.Why})
+			h.Outages = append(h.Outages, judge.Outage{
+				Site: x.Site, Began: x.Began.Sub(o.origin), Least: x.Took - x.Uncertain, Most: x.Took, Why: x.Why,
+			})
 		}
 		h.Unknown = o.unobserved(timeline, service)
 		o.History = append(o.History, h)

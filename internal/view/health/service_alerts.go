@@ -2,6 +2,7 @@ package health
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -15,8 +16,10 @@ import (
 // ServiceAlert is the state of a service for the recipients that select "services".
 type ServiceAlert struct {
 	client.NamedService
-	Outages  []timeline.EndedOutage // the oldest first
-	SeenFrom string                 // the node that reports it without quorum, or ""
+	Outages []timeline.EndedOutage // the oldest first
+	// SiteOutages are those of single sites, by site.
+	SiteOutages map[string][]timeline.EndedOutage
+	SeenFrom    string // the node that reports it without quorum, or ""
 	// Spread is set for a clone without an address, whose instances come and go without moving it.
 	Spread bool
 	// HasLabels is set once every node knows labels. An older one could not end an alert that has them.
@@ -131,6 +134,11 @@ func (a ServiceAlert) Notice(last *cluster.Notice, since time.Time) *cluster.Not
 	if ended := a.outageEnded(); ended.After(since) { // by another node's clock; it must not remain news
 		since = ended
 	}
+	for _, outages := range a.SiteOutages { // The next message must not count them again.
+		if ended := outages[len(outages)-1].Ended(); ended.After(since) {
+			since = ended
+		}
+	}
 	n := &cluster.Notice{
 		Time: since, Kind: cluster.NoticeService, Code: string(cluster.NoticeService), Object: a.Name, Severity: a.severity(),
 		Summary: a.Summary, Hint: a.Remedy, State: string(a.State), On: a.On, NeedsAction: a.NeedsAction, SeenFrom: a.SeenFrom,
@@ -167,21 +175,40 @@ func (a ServiceAlert) changesSince(last *cluster.Notice) (text string) {
 	case a.State == client.StateAtRisk:
 		text = " It runs on " + on + "."
 	}
-	if a.endedOutageAfter(last) {
-		text += downtime(timeline.Total(a.Outages, last.Time))
-	}
-	return text
+	return text + a.downtimeSince(last)
 }
 
-func downtime(total timeline.EndedOutage, count int) string {
-	length, why := readiness.Length(total.Took), strings.TrimRight(total.Why, ".")
-	if total.AtMost {
-		length = "up to " + length
+// briefOutage is the longest outage of a whole service that is left out beside a longer one of a site. It is the
+// handover by which that one has ended.
+const briefOutage = 500 * time.Millisecond
+
+// downtimeSince words the outages of the service, and those of the site that has had the most.
+func (a ServiceAlert) downtimeSince(last *cluster.Notice) string {
+	if len(a.On) == 0 {
+		return ""
 	}
-	if count > 1 {
-		return fmt.Sprintf(" It was down for %s in %d outages, the longest because %s.", length, count, why)
+	whole, count := timeline.Total(a.Outages, last.Time)
+	ofService, ofSite, longest := downtime("It", whole, count), "", whole.Took
+	for _, site := range slices.Sorted(maps.Keys(a.SiteOutages)) {
+		if total, count := timeline.Total(a.SiteOutages[site], last.Time); total.Took > longest {
+			ofSite, longest = downtime("The site "+site, total, count), total.Took
+		}
 	}
-	return fmt.Sprintf(" It was down for %s: %s.", length, why)
+	if ofSite != "" && whole.Took < briefOutage {
+		return ofSite
+	}
+	return ofService + ofSite
+}
+
+func downtime(subject string, total timeline.EndedOutage, count int) string {
+	length, why := readiness.Range(total.Took-total.Uncertain, total.Took), strings.TrimRight(total.Why, ".")
+	switch count {
+	case 0:
+		return ""
+	case 1:
+		return fmt.Sprintf(" %s was down for %s: %s.", subject, length, why)
+	}
+	return fmt.Sprintf(" %s was down for %s in %d outages, the longest because %s.", subject, length, count, why)
 }
 
 // LastNoticeOf ends the messages about a service. why completes a sentence that begins with its name.

@@ -30,3 +30,17 @@ func Length(d time.Duration) string {
 	}
 	return fmt.Sprintf("%.1f h", d.Hours())
 }
+
+// negligibleRange is the widest range that is shown as one figure.
+const negligibleRange = 200 * time.Millisecond
+
+// Range words a length of which only the limits are known.
+func Range(least, most time.Duration) string {
+	switch {
+	case most-least <= negligibleRange, Length(least) == Length(most):
+		return Length(most)
+	case least < negligibleRange:
+		return "up to " + Length(most)
+	}
+	return Length(least) + " to " + Length(most)
+}

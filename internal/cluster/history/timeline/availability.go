@@ -15,7 +15,7 @@ func Availabilities(s *cluster.State, from, now, asOf time.Time) []Availability 
 	out := []Availability{}
 	for _, v := range s.Agreed().Services() {
 		if r := s.Chronicle.Service(v); isConfigured(r) {
-			a := serviceAvailability(s, v, observed(s, r, asOf), from, now)
+			a := serviceAvailability(s, v, rangedRecord(s, r, asOf), from, now)
 			a.LastDrill = drills[v.ID]
 			out = append(out, a)
 		}
@@ -42,7 +42,7 @@ func serviceAvailability(s *cluster.State, v *cluster.Service, r *cluster.Record
 	if s.Chronicle.GapsKeptSince().After(from) {
 		from = s.Chronicle.GapsKeptSince()
 	}
-	return availability(r, s.Chronicle.Gaps, from, now)
+	return availability(r, unstatedGaps(s, v), from, now)
 }
 
 func availability(r *cluster.Record, gaps []cluster.Gap, from, now time.Time) Availability {
@@ -64,12 +64,9 @@ func availability(r *cluster.Record, gaps []cluster.Gap, from, now time.Time) Av
 			from = old.To
 		}
 	}
-	var unobserved time.Duration
+	var unobserved, uncertain time.Duration
 	for i, s := range r.Spans {
-		end := now
-		if i+1 < len(r.Spans) {
-			end = r.Spans[i+1].From
-		}
+		end := endOf(r.Spans, i, now)
 		if s.From.Before(from) {
 			s.From = from
 		}
@@ -78,6 +75,7 @@ func availability(r *cluster.Record, gaps []cluster.Gap, from, now time.Time) Av
 		}
 		if s.Away() && end.After(s.From) {
 			sum = sum.Plus(s.Sum(end))
+			uncertain += min(s.Uncertain, end.Sub(s.From))
 		} else if s.State == Unobserved && end.After(s.From) {
 			unobserved += end.Sub(s.From)
 		}
@@ -85,7 +83,8 @@ func availability(r *cluster.Record, gaps []cluster.Gap, from, now time.Time) Av
 	all := now.Sub(from)
 	served := all - sum.Planned.Total - sum.Unplanned.Total - unobserved
 	return Availability{
-		Service: r.Name, From: from, Planned: sum.Planned, Unplanned: sum.Unplanned, Unobserved: unobserved,
+		Service: r.Name, From: from, Planned: sum.Planned, Unplanned: sum.Unplanned,
+		Uncertain: uncertain, Unobserved: unobserved,
 		Ratio: share(served, all), RatioWanted: share(served, all-sum.Planned.Total),
 	}
 }

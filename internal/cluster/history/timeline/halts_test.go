@@ -111,7 +111,7 @@ func TestADatabaseWithoutQuorum(t *testing.T) {
 		if got := NamedAvailabilities(s, second(0), second(100), time.Time{})[0].Unobserved; got != want.unobserved {
 			t.Errorf("%s: %v are unobserved, want %v", after, got, want.unobserved)
 		}
-		if got := EndedOutages(s, cluster.NamedServices(s)[0])[0]; got.Took != want.outage || got.AtMost != (want.unobserved > 0) {
+		if got := EndedOutages(s, cluster.NamedServices(s)[0])[0]; got.Took != want.outage || got.Uncertain != got.Took {
 			t.Errorf("%s: the last outage is %+v, want %v", after, got, want.outage)
 		}
 	}
@@ -120,7 +120,7 @@ func TestADatabaseWithoutQuorum(t *testing.T) {
 func TestAnOutageThatEndsWithoutQuorum(t *testing.T) {
 	o := EndedOutage{Outage: Outage{Began: second(5), Took: 5 * time.Second, Why: "a was lost"}}
 	o.includeGaps([]cluster.Gap{{From: second(1), To: second(2)}, {From: second(10), To: second(40)}})
-	if !o.AtMost || o.Took != 35*time.Second || o.Why != "a was lost" {
+	if o.Uncertain != o.Took || o.Took != 35*time.Second || o.Why != "a was lost" {
 		t.Errorf("%+v", o)
 	}
 }

@@ -13,13 +13,17 @@ import (
 // namedRecord returns the record of a named service, or nil if it has never served. It begins with
 // that of the resource at which clients arrive, which also provides the sums of older outages.
 func namedRecord(s *cluster.State, n *cluster.NamedService, asOf time.Time) *cluster.Record {
+	return ranged(func(b bound) *cluster.Record { return joinedRecord(s, n, asOf, b) })
+}
+
+func joinedRecord(s *cluster.State, n *cluster.NamedService, asOf time.Time, b bound) *cluster.Record {
 	var records []*cluster.Record
 	// An outage of the storage is one of Main too, unless that is stopped.
 	others := slices.DeleteFunc(slices.Concat([]*cluster.Service{n.Main}, n.Addresses), func(v *cluster.Service) bool { return v == n.Front() })
 	for _, v := range append([]*cluster.Service{n.Front()}, others...) {
 		isUnusedAddress := v != n.Main && v.Stopped && !n.Main.Stopped
 		if r := s.Chronicle.Service(v); isConfigured(r) && !isUnusedAddress && !cluster.IsReadAddress(n, v) {
-			records = append(records, observed(s, r, asOf))
+			records = append(records, observed(s, r, asOf, b))
 		}
 	}
 	if records == nil {
@@ -55,6 +59,9 @@ func joinedOutages(spans []Span) (out []Span) {
 			continue
 		}
 		out = out[:previous+1]
+		if out[previous].Why == cluster.MonitorHung {
+			out[previous].Why = s.Why
+		}
 		if out[previous].Cause == "" && s.Cause != "" { // the loss of a node explains more than its effects
 			out[previous].Cause, out[previous].Why = s.Cause, s.Why
 		}
@@ -100,10 +107,7 @@ func NamedAvailabilities(s *cluster.State, from, now, asOf time.Time) []Availabi
 }
 
 // EndedOutage is an outage as an alert reports it.
-type EndedOutage struct {
-	Outage
-	AtMost bool // it may have been shorter
-}
+type EndedOutage struct{ Outage }
 
 // EndedOutages returns those of a named service, the oldest first.
 func EndedOutages(s *cluster.State, n *cluster.NamedService) (ended []EndedOutage) {
@@ -111,14 +115,36 @@ func EndedOutages(s *cluster.State, n *cluster.NamedService) (ended []EndedOutag
 	if r == nil {
 		return nil
 	}
-	hasHiddenOutages := slices.ContainsFunc(n.Resources(), s.HasHiddenOutages)
+	var gaps []cluster.Gap
+	if slices.ContainsFunc(n.Resources(), s.HasHiddenOutages) {
+		gaps = unstatedGaps(s, n.Front())
+	}
 	for _, o := range outages(r, time.Time{}) {
 		if o.Open {
 			break
 		}
 		ended = append(ended, EndedOutage{Outage: o})
-		if hasHiddenOutages {
-			ended[len(ended)-1].includeGaps(s.Chronicle.Gaps)
+		ended[len(ended)-1].includeGaps(gaps)
+	}
+	return ended
+}
+
+// EndedSiteOutages returns those of the single sites of a named service, by site.
+func EndedSiteOutages(s *cluster.State, n *cluster.NamedService) map[string][]EndedOutage {
+	if !n.Main.IsPlainClone() || !isConfigured(s.Chronicle.Service(n.Main)) {
+		return nil
+	}
+	ended := map[string][]EndedOutage{}
+	for _, name := range sitesWithOutages(s) {
+		id, site := cluster.SplitSiteRecordName(name)
+		if id != n.Main.ID {
+			continue
+		}
+		r := ranged(func(b bound) *cluster.Record { return siteRecord(s, n.Main, site, b) })
+		for _, o := range outages(r, time.Time{}) {
+			if !o.Open {
+				ended[site] = append(ended[site], EndedOutage{o})
+			}
 		}
 	}
 	return ended
@@ -137,8 +163,9 @@ func Total(all []EndedOutage, after time.Time) (total EndedOutage, count int) {
 			continue
 		}
 		count++
-		total.Took += min(o.Took, max(0, o.Ended().Sub(counted)))
-		total.AtMost = total.AtMost || o.AtMost
+		added := min(o.Took, max(0, o.Ended().Sub(counted)))
+		total.Took += added
+		total.Uncertain += min(o.Uncertain, added)
 		if o.Took >= longest {
 			longest, total.Why = o.Took, o.Why
 		}

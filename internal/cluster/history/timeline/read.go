@@ -12,7 +12,7 @@ import (
 func Read(s *cluster.State, from, to, now, asOf time.Time) *Timeline {
 	var services []*cluster.Record
 	for _, r := range s.Chronicle.Services {
-		services = append(services, observed(s, r, asOf))
+		services = append(services, rangedRecord(s, r, asOf))
 	}
 	return read(s, services, from, to, now, asOf)
 }
@@ -31,8 +31,7 @@ func read(s *cluster.State, services []*cluster.Record, from, to, now, asOf time
 		}
 	}
 	slices.SortStableFunc(t.Outages, func(a, b Outage) int { return a.Began.Compare(b.Began) })
-	t.Sites = siteAvailabilities(s, from, now, asOf)
-	t.addSiteOutages(c, now)
+	t.addSites(s, now, asOf)
 	for _, f := range failovers(s, caused, now) {
 		if t.touches(f.Began, f.Took) {
 			t.Failovers = append(t.Failovers, f)
@@ -84,6 +83,7 @@ func outages(r *cluster.Record, now time.Time) (out []Outage) {
 		if i+1 < len(r.Spans) {
 			o.Took, o.Open, o.To = r.Spans[i+1].From.Sub(s.From), false, r.Spans[i+1].On
 		}
+		o.Uncertain = min(s.Uncertain, o.Took)
 		out = append(out, o)
 	}
 	return out

@@ -45,6 +45,8 @@ type Outage struct {
 	From    []string      `json:"from,omitempty"` // nodes
 	To      []string      `json:"to,omitempty"`
 	Cause   string        `json:"cause,omitempty"` // of the Failover that it belongs to
+	// Uncertain is by how much it may have been shorter. Began and Took are the most that the evidence allows.
+	Uncertain time.Duration `json:"uncertain,omitempty"`
 }
 
 // Failover is the recovery from the loss of a node.
@@ -82,6 +84,8 @@ type Availability struct {
 	From      time.Time        `json:"from"`
 	Planned   cluster.Downtime `json:"planned"`
 	Unplanned cluster.Downtime `json:"unplanned"`
+	// Uncertain is by how much those outages together may have been shorter.
+	Uncertain time.Duration `json:"uncertain,omitempty"`
 	// Unobserved is the time without quorum in which it may have been down.
 	Unobserved time.Duration `json:"unobserved,omitempty"`
 	// Ratio is the share of the time in which it is known to have served, from 0 to 1.

@@ -13,9 +13,14 @@ const Unobserved = "unobserved"
 // reportTime is how long after a gap the holder of an address may take to report.
 const reportTime = 2 * time.Second
 
-// observed returns the record of a service with its halts, and the times without quorum marked. asOf
-// is since when the answering node has had none, or zero.
-func observed(s *cluster.State, r *cluster.Record, asOf time.Time) *cluster.Record {
+// rangedRecord is observed, with the range of each outage.
+func rangedRecord(s *cluster.State, r *cluster.Record, asOf time.Time) *cluster.Record {
+	return ranged(func(b bound) *cluster.Record { return observed(s, r, asOf, b) })
+}
+
+// observed returns the record of a service with its halts and its holders' statements, and the times without
+// quorum marked. asOf is since when the answering node has had none, or zero.
+func observed(s *cluster.State, r *cluster.Record, asOf time.Time, b bound) *cluster.Record {
 	v := s.Agreed().ServiceOf(r.Name)
 	if v == nil || len(r.Spans) == 0 {
 		return r
@@ -27,8 +32,11 @@ func observed(s *cluster.State, r *cluster.Record, asOf time.Time) *cluster.Reco
 	if !v.Promotable && s.Chronicle.HaltsOf(v) != nil {
 		out.Spans = joined(out.Spans)
 	}
+	statements := statementsOn(s, v, "")
+	out.Spans = withService(out.Spans, statements, b)
+	out = *withFailures(&out, statements, b)
 	if s.HasHiddenOutages(v) {
-		for _, g := range s.Chronicle.Gaps {
+		for _, g := range unstatedGaps(s, v) {
 			// The log learns of the new holder of an address only after the gap, so its outage proves nothing.
 			out.Spans = mark(out.Spans, g, v.VRRP)
 		}
@@ -77,7 +85,6 @@ func (o *EndedOutage) includeGaps(gaps []cluster.Gap) {
 		if ended.Before(g.From) || o.Began.After(g.To.Add(reportTime)) {
 			continue
 		}
-		o.AtMost = true
 		if g.From.Before(o.Began) {
 			o.Began, o.Why = g.From, "the cluster had no quorum"
 		}
@@ -85,5 +92,6 @@ func (o *EndedOutage) includeGaps(gaps []cluster.Gap) {
 			ended = g.To
 		}
 		o.Took = ended.Sub(o.Began)
+		o.Uncertain = o.Took
 	}
 }

@@ -1,0 +1,151 @@
+package check
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
+	"linuxha/internal/core/event"
+)
+
+// Lapse is a time in which probes have failed. It is the evidence for the length of an outage.
+type Lapse struct {
+	Key    string // of the check
+	Site   string // "" if the instance has served nothing
+	Reason string
+	// Passed and Recovered are the passes before and after it. Recovered is zero while it lasts.
+	Passed, Recovered time.Time
+	First, Last       time.Time // the failures
+	Confirmed         bool      // the check has reached its fall
+	Repeated          bool      // enough probes have failed for the traffic to move
+	Interrupted       bool      // Recovered is no pass, but the moment at which the probes ended
+}
+
+// IsOpen reports whether the lapse has begun, and has not ended.
+func (l Lapse) IsOpen() bool { return !l.First.IsZero() && l.Recovered.IsZero() }
+
+// followLapse applies the outcome of a probe, which the tracker has already taken.
+func (w *watch) followLapse(began, now time.Time, o outcome) {
+	l := w.lapse
+	switch {
+	case o.verdict == slow:
+	case o.verdict > slow:
+		if !l.IsOpen() {
+			*l = Lapse{Key: w.recent.Key, Reason: o.reason, Passed: w.lastPassBefore(began), First: began}
+		}
+		l.Last, w.firstPass = now, time.Time{}
+		w.failsCheaply = w.HTTP != "" && now.Sub(began) < cheapFailure && o.symptom != tooManyRequests
+		l.Confirmed = l.Confirmed || w.finding.State == cluster.CheckFailed
+		l.Repeated = l.Repeated || w.fails > 1
+	default:
+		w.firstPass, w.lastPass = cmp.Or(w.firstPass, now), now
+		if l.IsOpen() && w.finding.State != cluster.CheckFailed {
+			l.Recovered = w.firstPass
+		}
+	}
+}
+
+// lastPassBefore returns the earliest moment at which a failure can have begun. Of the time before a start, or
+// during maintenance, the check knows nothing.
+func (w *watch) lastPassBefore(failure time.Time) time.Time {
+	if w.lastPass.IsZero() {
+		return failure
+	}
+	return later(w.lastPass, failure.Add(-w.Interval-w.Timeout))
+}
+
+// followHang applies the result of a recurring monitor. A hang sends no notice, so it may have begun at any time
+// since the last pass.
+func (i *instance) followHang(op event.Operation, began time.Time, wasActive bool) {
+	now := time.Now()
+	if i.active {
+		i.monitored = now
+		return
+	}
+	hasHung := op.Timeout > 0 && now.Sub(began) > op.Timeout/2
+	if wasActive && hasHung && !i.monitored.IsZero() {
+		i.hang = Lapse{Key: "monitor", Reason: cluster.MonitorHung, Confirmed: true}
+		i.hang.Passed, i.hang.First = later(i.monitored, began.Add(-op.Interval)), began
+		i.hang.Last, i.hang.Recovered, i.hang.Interrupted = now, now, true
+	}
+}
+
+// reconcileLapses ends the lapses of the checks that are no longer probed. An instance that runs has one entry
+// for each of its watches.
+func (i *instance) reconcileLapses(runs bool) {
+	maps.DeleteFunc(i.lapses, func(c cluster.Check, _ *Lapse) bool { return runs && i.watches[c] == nil })
+	for _, l := range i.lapses {
+		if !runs && l.IsOpen() {
+			l.Last = time.Now()
+			l.Recovered, l.Interrupted = l.Last, true
+		}
+	}
+	for c, w := range i.watches {
+		if i.lapses[c] == nil {
+			i.lapses[c] = &Lapse{}
+		}
+		w.lapse = i.lapses[c]
+	}
+}
+
+// Lapses returns the newest lapse of each site of a primitive, and the lapses in which it served nothing.
+func (s *Supervisor) Lapses(resource string) (lapses []Lapse) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	instances := s.instances[resource]
+	if len(instances) > 1 { // Another instance may serve.
+		return nil
+	}
+	for _, i := range instances {
+		lapses = i.newestLapses()
+		if i.hang.Confirmed {
+			lapses = append(lapses, i.hang)
+		}
+	}
+	return lapses
+}
+
+func (i *instance) newestLapses() (lapses []Lapse) {
+	var pages, others []Lapse
+	for c, l := range i.lapses {
+		switch {
+		case settings.RequestsPage(c):
+			pages = append(pages, *l)
+			if !l.First.IsZero() {
+				site := *l
+				site.Site = cluster.CheckName(c)
+				lapses = append(lapses, site)
+			}
+		case !l.First.IsZero():
+			others = append(others, *l)
+		}
+	}
+	if pages == nil { // While a page passes, the failure of another check costs no client.
+		return append(lapses, others...)
+	}
+	if whole, overlap := commonLapse(pages); overlap {
+		lapses = append(lapses, whole)
+	}
+	return lapses
+}
+
+// commonLapse returns the time in which all pages have failed, and whether there is one.
+func commonLapse(pages []Lapse) (Lapse, bool) {
+	if slices.ContainsFunc(pages, func(l Lapse) bool { return l.First.IsZero() }) {
+		return Lapse{}, false
+	}
+	whole := slices.MaxFunc(pages, func(a, b Lapse) int { return a.First.Compare(b.First) })
+	for _, l := range pages {
+		whole.Passed = later(whole.Passed, l.Passed)
+		whole.Confirmed = whole.Confirmed && l.Confirmed
+		whole.Repeated = whole.Repeated || l.Repeated
+		if !l.IsOpen() && (whole.IsOpen() || l.Recovered.Before(whole.Recovered)) {
+			whole.Last, whole.Recovered, whole.Interrupted = l.Last, l.Recovered, l.Interrupted
+		}
+	}
+	whole.Last = later(whole.Last, whole.First)
+	return whole, whole.IsOpen() || whole.Recovered.After(whole.First)
+}

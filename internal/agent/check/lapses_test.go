@@ -1,0 +1,76 @@
+package check
+
+import (
+	"context"
+	"net/http"
+	"testing"
+	"time"
+
+	"linuxha/internal/agent/plugin/plugintest"
+	"linuxha/internal/cluster"
+	"linuxha/internal/core/event"
+)
+
+func TestALapseEnclosesTheFault(t *testing.T) {
+	s := newSite(t, cluster.Check{OnFail: "withdraw"}, cluster.Finding{})
+	s.do(t.Context(), "monitor", cluster.CodeOK)
+	plugintest.Await(t, "it passes", func() bool { return s.asked.Load() > 1 })
+	var whole Lapse
+	await := func(what string, condition func() bool) {
+		plugintest.Await(t, what, func() bool {
+			for _, l := range s.Lapses("web") {
+				if l.Site == "" {
+					whole = l
+				}
+			}
+			return condition()
+		})
+	}
+	s.code.Store(http.StatusBadGateway)
+	broken := time.Now()
+	await("the failure is confirmed", func() bool { return whole.Confirmed && whole.IsOpen() })
+	repaired := time.Now()
+	s.code.Store(http.StatusOK)
+	await("it has recovered", func() bool { return !whole.IsOpen() })
+	encloses := !whole.Passed.After(broken) && !whole.Recovered.Before(repaired)
+	if !encloses || !whole.Last.After(whole.First) || whole.Interrupted {
+		t.Errorf("the fault lasted from %v to %v, and the lapse is %+v", broken, repaired, whole)
+	}
+
+	s.code.Store(http.StatusBadGateway)
+	await("it fails again", func() bool { return whole.IsOpen() })
+	s.do(t.Context(), "stop", cluster.CodeOK)
+	await("the stop ends the lapse", func() bool { return whole.Interrupted && !whole.IsOpen() })
+}
+
+func TestAllPagesMustFailAtOnce(t *testing.T) {
+	at := func(n int64) time.Time { return time.Unix(n, 0) }
+	early := Lapse{Passed: at(1), First: at(2), Last: at(8), Recovered: at(9), Confirmed: true}
+	overlapping := Lapse{Passed: at(4), First: at(5), Last: at(20), Confirmed: true}
+	want := Lapse{Passed: at(4), First: at(5), Last: at(8), Recovered: at(9), Confirmed: true}
+	if got, overlap := commonLapse([]Lapse{early, overlapping}); !overlap || got != want {
+		t.Errorf("got %+v, want %+v", got, want)
+	}
+	for _, other := range []Lapse{{}, {Passed: at(10), First: at(11), Last: at(12)}} {
+		if got, overlap := commonLapse([]Lapse{early, other}); overlap {
+			t.Errorf("beside %+v, got %+v", other, got)
+		}
+	}
+}
+
+func TestAHungMonitorIsALapseWithoutItsWords(t *testing.T) {
+	s := newSite(t, cluster.Check{}, cluster.Finding{})
+	s.do(t.Context(), "watch", cluster.CodeOK)
+	op := operation("watch")
+	op.Timeout = 10 * time.Millisecond
+	s.Around(t.Context(), op, func(ctx context.Context) event.Result {
+		ctx, cancel := context.WithTimeout(ctx, op.Timeout)
+		defer cancel()
+		<-ctx.Done()
+		return event.Result{Code: cluster.CodeError, Reason: "no answer to the password hunter2"}
+	})
+	lapses := s.Lapses("web")
+	if len(lapses) != 1 || lapses[0].Reason != cluster.MonitorHung || !lapses[0].Passed.Before(lapses[0].First) {
+		t.Errorf("got %+v", lapses)
+	}
+}

@@ -1,0 +1,94 @@
+package serving
+
+import (
+	"slices"
+	"sync"
+	"time"
+
+	"linuxha/internal/agent/check"
+	"linuxha/internal/cluster"
+	"linuxha/internal/policy/portprobe"
+)
+
+// A node cannot see that its own port is closed. The state says so after several rounds of a peer's probes, but
+// that peer has asked this node about each of them.
+
+// failedProbes are the times of the peers' probes of this node that have failed in a row, by endpoint.
+type failedProbes struct {
+	mu   sync.Mutex
+	runs map[string]probeRun
+}
+
+type probeRun struct{ first, last time.Time }
+
+// continuesAt reports whether no round can have passed between the run and a moment.
+func (r probeRun) continuesAt(t time.Time) bool { return t.Sub(r.last) < portprobe.Interval*7/4 }
+
+func (f *failedProbes) add(endpoint string, sent time.Time) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	run := f.runs[endpoint]
+	if !run.continuesAt(sent) {
+		run.first = sent
+	}
+	run.last = sent
+	if f.runs == nil {
+		f.runs = map[string]probeRun{}
+	}
+	f.runs[endpoint] = run
+}
+
+// first returns the beginning of the run that has just ended in a verdict, or now if there is none.
+func (f *failedProbes) first(endpoint string, now time.Time) time.Time {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if run := f.runs[endpoint]; run.continuesAt(now) {
+		return run.first
+	}
+	return now
+}
+
+// portLapse is the newest time in which a port of a service was closed on this node.
+type portLapse struct {
+	check.Lapse
+	state *cluster.State // the last one that it has followed
+}
+
+func (l *portLapse) follow(sv *Serving, state *cluster.State, v *cluster.Service, now time.Time) {
+	if state == l.state {
+		return
+	}
+	l.state = state
+	endpoint, result := closedEndpoint(state, v, sv.Node)
+	switch {
+	case endpoint != nil && !l.IsOpen():
+		first := sv.failedProbes.first(endpoint.ID, now)
+		l.Lapse = check.Lapse{Key: "port", First: first, Passed: first.Add(-probePeriod(state)), Confirmed: true}
+		l.Reason = "on " + sv.Node + ", " + result.Text
+	case endpoint == nil && l.IsOpen():
+		l.Last, l.Recovered, l.Interrupted = later(l.First, now.Add(-probePeriod(state))), now, true
+	}
+}
+
+// closedEndpoint returns an endpoint of a service that has a closed port on a node, or nil.
+func closedEndpoint(state *cluster.State, v *cluster.Service, node string) (*cluster.Endpoint, portprobe.Result) {
+	m := state.Member(node)
+	for _, e := range state.Agreed().EndpointsOf(v) {
+		findsAnyClosed := func(prober cluster.Member) bool { return cluster.ClosedPeersReport.Get(&prober, e.ID) != "" }
+		isReadAddress := cluster.IsReadAddress(cluster.NamedServiceOf(state, v.ID), e.Own)
+		if m == nil || e.Direct() || isReadAddress || !slices.ContainsFunc(state.Members, findsAnyClosed) {
+			continue
+		}
+		if result := portprobe.At(state, e, m); result.Verdict == portprobe.Closed {
+			return e, result
+		}
+	}
+	return nil, portprobe.Result{}
+}
+
+// probePeriod returns the time between two routine probes of one endpoint.
+func probePeriod(state *cluster.State) time.Duration {
+	endpoints := min(len(state.Agreed().Endpoints()), portprobe.MaxAddresses)
+	rounds := (endpoints + portprobe.PerRound - 1) / portprobe.PerRound
+	return portprobe.Interval * time.Duration(rounds)
+}

@@ -1,0 +1,137 @@
+package serving
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"linuxha/internal/agent/check"
+	"linuxha/internal/cluster"
+)
+
+// refreshPause is how often a node that cannot commit notes that it still serves. A power cut loses that much.
+const refreshPause = 10 * time.Second
+
+// sample is what this node knows at one moment about a resource at which clients arrive.
+type sample struct {
+	at    time.Time
+	holds bool // this node receives the clients
+	works bool // the resource behind it runs here, and serves something
+	// elected is set for a VRRP address, which changes hands without the log.
+	elected   bool
+	isLogged  bool // the log has this node as the holder, and can change
+	canCommit bool
+	lapses    []check.Lapse
+}
+
+// recorder turns the samples of one resource into statements.
+type recorder struct {
+	node, resource string
+	note           func(cluster.Statement)
+
+	since, until time.Time                    // of the newest tenure; until is zero while it lasts
+	failures     map[string]cluster.Statement // as last noted, by ID
+
+	serving   time.Time // since when, or zero
+	isNews    bool      // the log has missed a part of that
+	refreshed time.Time
+}
+
+func (r *recorder) holds() bool { return !r.since.IsZero() && r.until.IsZero() }
+
+func (r *recorder) take(x sample) {
+	switch {
+	case x.holds && !r.holds():
+		r.since, r.until = x.at, time.Time{}
+	case !x.holds && r.holds():
+		r.until = x.at
+	}
+	r.followFailures(x)
+	r.followService(x)
+}
+
+// followFailures notes each failure when it is confirmed, and again when it has ended.
+func (r *recorder) followFailures(x sample) {
+	before := r.failures
+	r.failures = nil
+	for _, l := range x.lapses {
+		failure, counts := r.failure(l)
+		if !counts {
+			continue
+		}
+		if r.failures == nil {
+			r.failures = map[string]cluster.Statement{}
+		}
+		r.failures[failure.ID] = failure
+		if before[failure.ID] == failure {
+			continue
+		}
+		r.note(failure)
+		hasRecovered := !l.IsOpen() && !l.Interrupted
+		if hasRecovered && x.holds && x.works { // The log takes the recovery only at the check's rise.
+			r.noteService(cluster.Statement{Site: l.Site, Earliest: l.Last, From: l.Recovered, To: x.at})
+		}
+	}
+	for id, failure := range before {
+		if _, isKnown := r.failures[id]; !isKnown && failure.To.IsZero() {
+			failure.To, failure.Latest = x.at, x.at
+			r.note(failure)
+		}
+	}
+}
+
+// failure returns the part of a lapse within the tenure, and whether it counts. A few failed probes count only
+// if the cluster has acted on them.
+func (r *recorder) failure(l check.Lapse) (cluster.Statement, bool) {
+	hasLeft := !r.until.IsZero()
+	endedBefore := !l.IsOpen() && !l.Last.After(r.since)
+	beganAfter := hasLeft && l.First.After(r.until)
+	if r.since.IsZero() || endedBefore || beganAfter {
+		return cluster.Statement{}, false
+	}
+	x := cluster.Statement{Node: r.node, Resource: r.resource, Site: l.Site, Why: l.Reason}
+	x.Earliest, x.From = later(l.Passed, r.since), later(l.First, r.since)
+	// A fault that shows at about the takeover may be on all nodes, and the former holder may not have probed again.
+	if isFresh := r.since.Sub(l.First) < l.First.Sub(l.Passed); isFresh {
+		x.Earliest = l.Passed
+	}
+	x.ID = fmt.Sprintf("%s/%t/%d", l.Key, l.Site == "", x.From.UnixMicro())
+	leftDuringIt := hasLeft && (l.IsOpen() || l.Recovered.After(r.until))
+	switch {
+	case leftDuringIt:
+		x.To, x.Latest = r.until, r.until
+	case !l.IsOpen():
+		x.To, x.Latest = l.Last, l.Recovered
+	}
+	hadEffect := leftDuringIt || l.Interrupted
+	return x, l.Confirmed || l.Repeated && hadEffect
+}
+
+// followService notes the times in which this node has served without the log's knowledge.
+func (r *recorder) followService(x sample) {
+	isFailing := slices.ContainsFunc(x.lapses, func(l check.Lapse) bool {
+		return l.Site == "" && l.Confirmed && l.IsOpen()
+	})
+	serves := x.elected && x.holds && x.works && !isFailing
+	if serves && r.serving.IsZero() {
+		r.serving, r.refreshed = x.at, time.Time{}
+	}
+	r.isNews = r.isNews || serves && !x.isLogged
+	isOver := !serves || x.isLogged
+	isDue := !x.canCommit && x.at.Sub(r.refreshed) >= refreshPause
+	if r.isNews && (isOver || isDue) {
+		r.noteService(cluster.Statement{From: r.serving, To: x.at})
+		r.isNews, r.refreshed = !isOver, x.at
+	}
+	if !serves {
+		r.serving = time.Time{}
+	}
+}
+
+func (r *recorder) noteService(x cluster.Statement) {
+	x.Node, x.Resource, x.Serves = r.node, r.resource, true
+	x.ID = fmt.Sprintf("serves/%s/%d", x.Site, x.From.UnixMicro())
+	r.note(x)
+}
+
+func later(a, b time.Time) time.Time { return slices.MaxFunc([]time.Time{a, b}, time.Time.Compare) }
