@@ -77,11 +77,21 @@ func Inspect(ctx context.Context, agents Agents, s *cluster.State, node string, 
 	}
 
 	// Only the scheduler knows whether a resource could ever come here, and with which parameters.
-	plan, err := planAlone(s, m, now)
+	c, status := alone(s, m, now)
+	plan, err := schedule(c, status, now)
 	if err != nil {
 		return Findings{}, fmt.Errorf("plan a failover to %s: %w", node, err)
 	}
 	f.Strays = slices.DeleteFunc(f.Strays, func(x Stray) bool { return unmanaged(plan, x.Resource, node) || awaitsRetry(s, m, x.Resource, now) })
+
+	// The first plan after a maintenance must know the faults, or it stops a service in order to move it here.
+	// A parked cluster has another manager, whose resources this one need not be able to start yet.
+	if !s.Parked {
+		endMaintenance(c, status)
+		if plan, err = schedule(c, status, now); err != nil {
+			return Findings{}, fmt.Errorf("plan a failover to %s after any maintenance: %w", node, err)
+		}
+	}
 	startOf := func(id string) int {
 		return slices.IndexFunc(plan.Actions, func(a cluster.Action) bool {
 			return a.Kind == cluster.ActionStart && a.Resource == id && a.Node == node
@@ -133,9 +143,8 @@ func runsOn(s *cluster.State, resource string) (nodes []string) {
 	return nodes
 }
 
-// planAlone returns what the cluster would start on a node that is the last one, and has had no failure.
-func planAlone(s *cluster.State, m *cluster.Member, now time.Time) (_ *cluster.Plan, err error) {
-	defer panics.Recover(&err)
+// alone returns the scheduler's input for a node that is the last one, and has had no failure.
+func alone(s *cluster.State, m *cluster.Member, now time.Time) (*cluster.Config, *cluster.Status) {
 	status := placement.Status(s, now)
 	status.Quorate, status.SoftBans, status.StartBans = true, nil, nil
 	for i := range status.Nodes {
@@ -153,7 +162,39 @@ func planAlone(s *cluster.State, m *cluster.Member, now time.Time) (_ *cluster.P
 	for i := range c.Colocations {
 		c.Colocations[i].WithRole = ""
 	}
+	return c, status
+}
+
+func schedule(c *cluster.Config, status *cluster.Status, now time.Time) (_ *cluster.Plan, err error) {
+	defer panics.Recover(&err)
 	return scheduler.Schedule(c, status, now, scheduler.Options{})
+}
+
+// endMaintenance overrides that of the cluster, the nodes and the resources. It changes no shared slice.
+func endMaintenance(c *cluster.Config, status *cluster.Status) {
+	off := cluster.Overriding(settings.Maintenance.As("false")) // a node's attribute has the same name
+	c.Options = slices.Concat(cluster.Overriding(settings.MaintenanceMode.As("false")), c.Options)
+	c.Resources = withMeta(c.Resources, off)
+	c.Nodes = slices.Clone(c.Nodes)
+	for i := range c.Nodes {
+		c.Nodes[i].Attributes = slices.Concat(off, c.Nodes[i].Attributes)
+	}
+	isMaintenance := func(a cluster.NVPair) bool { return a.Name == settings.Maintenance.Name }
+	for _, n := range status.Nodes {
+		for i, set := range n.Attributes {
+			n.Attributes[i].Pairs = slices.DeleteFunc(slices.Clone(set.Pairs), isMaintenance)
+		}
+	}
+}
+
+// withMeta returns a copy of some resources and their members, in which meta comes first.
+func withMeta(resources []cluster.Resource, meta []cluster.AttrSet) []cluster.Resource {
+	resources = slices.Clone(resources)
+	for i := range resources {
+		r := &resources[i]
+		r.Meta, r.Children = slices.Concat(meta, r.Meta), withMeta(r.Children, meta)
+	}
+	return resources
 }
 
 // unmanaged reports whether an administrator has taken over a resource or the whole node.

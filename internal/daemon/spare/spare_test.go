@@ -70,10 +70,13 @@ func TestInspect(t *testing.T) {
 		"stopped on purpose":  {node: "n2", meta: `target_role = "Stopped"`, stray: true},
 		"in standby":          {node: "n2", rest: `node "n2" { standby = true }`, stray: true},
 		"unmanaged":           {node: "n2", meta: `is_managed = false`},
-		"in maintenance":      {node: "n2", meta: `maintenance = true`},
-		"node in maintenance": {node: "n2", rest: `node "n2" { maintenance = true }`},
+		"in maintenance":      {node: "n2", meta: `maintenance = true`, cannotStart: true},
+		"node in maintenance": {node: "n2", rest: `node "n2" { maintenance = true }`, cannotStart: true},
 		"a witness":           {node: "n2", change: func(m *cluster.Member) { m.Witness = true }},
 		"not probed yet":      {node: "n2", change: func(m *cluster.Member) { m.History = nil }, cannotStart: true},
+		"transient maintenance": {node: "n2", cannotStart: true, change: func(m *cluster.Member) {
+			m.Attributes = []cluster.NVPair{{Name: "maintenance", Value: "true"}}
+		}},
 		"after a failed start": {node: "n2", cannotStart: true, stray: true, change: func(m *cluster.Member) {
 			m.Attributes = []cluster.NVPair{{Name: "fail-count-app#start_0", Value: "INFINITY"}}
 		}},
@@ -112,6 +115,8 @@ func TestOnlyAnExcludedNodeMayFailValidate(t *testing.T) {
 	for rest, want := range map[string]int{
 		`location "l" {; resource = "app"; node = "n2"; score = -1; }`:                                         1,
 		clone + `colocation "c" {; resource = "app"; with = "db"; with_role = "Promoted"; score = infinity; }`: 0,
+		`node "n2" { maintenance = true }`:                                                                     0,
+		`group "g" {; members = ["app"]; meta = { maintenance = true }; }`:                                     0,
 		`colocation "c" {; resource = "app"; with = "disk"; score = -infinity; }`:                              0,
 	} {
 		s := state(t, "", strings.ReplaceAll(rest, ";", "\n"))
