@@ -32,10 +32,12 @@ func (w *Workflows) observeDrills(ctx context.Context) {
 
 // observeDrill measures the downtime of the drill's first address, and ends the drill if any becomes
 // unreachable. In a two-node cluster this node takes the address over and then answers its own samples,
-// so the verdict comes from the regular probes.
+// so the verdict comes from the regular probes. Those also end the measurement if the holder cannot
+// reach its own address, as behind the NAT of a container engine.
 func (w *Workflows) observeDrill(ctx context.Context, id uint64) {
 	meter := downtimeMeter{serving: w.Serving, last: time.Now()}
 	defer meter.scanner.Close()
+	var untilRecovery time.Duration // the downtime before the cluster saw the service again
 	for ticks := time.Tick(samplePause); ctx.Err() == nil; <-ticks {
 		state, _ := w.Daemon.State()
 		d := state.OpenDrill()
@@ -48,12 +50,18 @@ func (w *Workflows) observeDrill(ctx context.Context, id uint64) {
 				worst = r
 			}
 		}
+		if d.Recovered.IsZero() {
+			untilRecovery = meter.down
+		}
+		answersPeersHere := d.To == w.Node && !d.Recovered.IsZero() && worst.Verdict == portprobe.Open
 		switch {
 		case worst.Verdict == portprobe.Closed:
 			w.Daemon.Commit(ctx, failDrill(d, worst.Text)...)
 		case d.Observed || len(d.Addresses) == 0:
 		case meter.sample(state, d.Addresses[0]) && !d.Recovered.IsZero() && worst.Verdict != portprobe.Pending:
 			w.Daemon.Commit(ctx, cluster.Command{Drill: &cluster.Drill{ID: id, Observed: true, Outage: meter.down}})
+		case answersPeersHere:
+			w.Daemon.Commit(ctx, cluster.Command{Drill: &cluster.Drill{ID: id, Observed: true, Outage: untilRecovery}})
 		}
 	}
 }
