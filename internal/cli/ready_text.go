@@ -187,6 +187,12 @@ func (p readyText) checkTimes(services []report.Service) {
 	if times != nil {
 		fmt.Fprintf(p.out, "A fault that only a check notices, such as a dead back end, takes longer: up to %s.\n", readiness.List(times))
 	}
+	for _, s := range services[:min(len(services), mostRows)] {
+		if s.OnlyReported != nil && len(s.On) > 0 {
+			const text = "If the check of %s fails, that is only reported: %s stays where it is until you act.\n"
+			fmt.Fprintf(p.out, text, strings.Join(s.OnlyReported, " or "), s.ID)
+		}
+	}
 }
 
 // doubted names the services that a problem makes not ready, whatever their row shows.

@@ -106,7 +106,7 @@ func convert(s *cluster.State, services []client.ServiceStatus) []report.Service
 			y.AddressOf = named.Main.ID
 		}
 		y.Unchecked = readiness.Unchecked(&s.Config, x.Members)
-		y.CheckTime = readiness.CheckTime(&s.Config, x.Members)
+		y.CheckTime, y.OnlyReported = readiness.CheckEffects(s, x.Members)
 		if x.State == client.ServiceDown { // a VRRP address is held even then
 			y.On = nil
 		}

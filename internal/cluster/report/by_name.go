@@ -129,6 +129,7 @@ func withPart(whole, part Service) Service {
 	whole.Problem = cmp.Or(whole.Problem, part.Problem)
 	whole.Stuck = cmp.Or(whole.Stuck, part.Stuck)
 	whole.CheckTime = max(whole.CheckTime, part.CheckTime)
+	whole.OnlyReported = slices.Concat(whole.OnlyReported, part.OnlyReported)
 	whole.NotVerified = NotVerified([]Service{whole, part})
 	return whole
 }

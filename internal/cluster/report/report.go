@@ -61,6 +61,8 @@ type Service struct {
 	Problem string `json:"problem,omitempty"`
 	// CheckTime is how long its checks can take to notice a fault that no monitor sees, such as a dead back end.
 	CheckTime time.Duration `json:"check_time,omitempty"`
+	// OnlyReported are its checks whose failure neither restarts nor moves it. CheckTime omits them.
+	OnlyReported []string `json:"only_reported,omitempty"`
 	// NotVerified is what no real request has verified, or a failover leaves behind. A report that is
 	// neither fresh nor surveyed lacks the entries for sites, ports and directories.
 	NotVerified []Unverified `json:"not_verified,omitempty"`

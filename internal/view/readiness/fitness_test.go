@@ -183,3 +183,15 @@ func TestOnlyARealRequestVerifies(t *testing.T) {
 		}
 	}
 }
+
+func TestACheckThatOnlyReportsPromisesNoRecovery(t *testing.T) {
+	const nginx = `{; agent = "systemd:nginx"; check {; http = "/shop"; on_fail = "withdraw"; }; }`
+	for text, want := range map[string]string{
+		`resource "nginx" ` + nginx:                                    "0s [/shop]",
+		strings.Replace(vrrp, `{ agent = "systemd:nginx" }`, nginx, 1): "2s []",
+	} {
+		if got := fmt.Sprint(CheckEffects(factsOf(t, 2, text).State, []string{"nginx"})); got != want {
+			t.Errorf("%s: %s, want %s", text, got, want)
+		}
+	}
+}

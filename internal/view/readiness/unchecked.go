@@ -31,20 +31,26 @@ func Reservation(services []report.Service) string {
 	return " A failover can lose " + List(slices.Compact(slots)) + "."
 }
 
-// CheckTime returns how long the slowest check of some primitives can take to notice a fault.
-func CheckTime(cfg *cluster.Config, primitives []string) (longest time.Duration) {
+// CheckEffects returns how long the slowest check of some primitives can take to begin a recovery, and the
+// names of the checks that begin none.
+func CheckEffects(s *cluster.State, primitives []string) (longest time.Duration, onlyReported []string) {
 	for _, id := range primitives {
-		r := cfg.FindResource(id)
-		if r == nil {
+		r, v := s.Config.FindResource(id), s.Agreed().ServiceOf(id)
+		if r == nil || v == nil {
 			continue
 		}
-		for _, c := range cfg.ChecksOf(r) {
-			if !settings.IsLiveness(c) { // a liveness check notices no fault that the pages miss
+		trafficCanLeave := v.Kind == cluster.Clone || v.VRRP
+		for _, c := range s.Config.ChecksOf(r) {
+			switch {
+			case settings.IsLiveness(c): // it notices no fault that the pages miss
+			case c.Restarts() || trafficCanLeave:
 				longest = max(longest, settings.DetectionTime(c))
+			default:
+				onlyReported = append(onlyReported, cluster.CheckName(c))
 			}
 		}
 	}
-	return longest
+	return longest, onlyReported
 }
 
 // Unchecked returns the primitives that have no check for hangs, and whose monitor is known to pass
