@@ -24,6 +24,7 @@ func (d *draft) configureChecks(u Unit, resource *cluster.Resource) error {
 	before := resource.Checks
 	var changed []site
 	resource.Checks, changed = d.updateChecks(v, before)
+	d.stopCommandRestarts(u, resource.Checks)
 	kept := d.cfg.ChecksOf(resource)
 	commands, err := d.commandChecks(u, kept)
 	if err != nil {
@@ -88,10 +89,30 @@ func (d *draft) commandChecks(u Unit, existing []cluster.Check) (checks []cluste
 			}
 		}
 		if !slices.ContainsFunc(slices.Concat(existing, checks), func(c cluster.Check) bool { return c.Command == command }) {
-			checks = append(checks, coverage.CommandCheck(command))
+			checks = append(checks, d.commandCheck(u, command))
 		}
 	}
 	return checks, nil
+}
+
+// commandCheck returns the check for a command. That of a stateless proxy tests one of its back ends,
+// which no restart repairs, and a restart would cut the connections to all others.
+func (d *draft) commandCheck(u Unit, command string) cluster.Check {
+	c := coverage.CommandCheck(command)
+	if d.Stateless && u.isWebServer() {
+		c.OnFail = settings.CheckWithdraws
+	}
+	return c
+}
+
+// stopCommandRestarts updates the command checks that an earlier release has written for a stateless proxy.
+func (d *draft) stopCommandRestarts(u Unit, checks []cluster.Check) {
+	for i, c := range checks {
+		if wanted := d.commandCheck(u, c.Command); c == coverage.CommandCheck(c.Command) && c != wanted {
+			checks[i] = wanted
+			d.p.say("A failure of %s no longer restarts %s.", cluster.CheckName(c), u.Name)
+		}
+	}
 }
 
 // rank orders sites by how much their check shows.

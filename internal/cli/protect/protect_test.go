@@ -295,3 +295,19 @@ location "l" {
 		}
 	}
 }
+
+func TestTheCommandOfAStatelessProxyOnlyWithdraws(t *testing.T) {
+	r := Request{Stateless: true, Commands: []string{"check-mail"}}
+	for name, restarts := range map[string]bool{"haproxy": false, "unbound": true} {
+		if checks := checksAfter(t, r, unit(name)); len(checks) != 1 || checks[0].Restarts() != restarts {
+			t.Errorf("%s: %+v", name, checks)
+		}
+	}
+
+	r.Address = "10.0.0.9"
+	running, _ := propose(t, r, "", unit("haproxy"))
+	earlier := strings.Replace(running, `on_fail  = "withdraw"`, "", 1)
+	if after, got := propose(t, Request{}, earlier, unit("haproxy")); after != running || earlier == running {
+		t.Errorf("a repetition does not update the check:\n%s", got)
+	}
+}
