@@ -16,7 +16,6 @@ import (
 	"path/filepath"
 	"strings"
 	"syscall"
-	"time"
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/settings"
@@ -39,49 +38,70 @@ func (p Prober) probe(ctx context.Context, c cluster.Check, report func(outcome)
 	}
 	ctx, cancel := context.WithTimeout(ctx, c.Timeout)
 	defer cancel()
-	var expires time.Time
-	run := runCommand
-	if c.HTTP != "" {
-		run = func(ctx context.Context, c cluster.Check) (string, error) { return get(ctx, c, &expires) }
-	} else if c.TCP != "" {
-		run = connect
-	}
+	var o outcome
 	timeoutSymptom := watchServer(ctx, c)
-	switch subject, err := run(ctx, c); {
+	switch subject, err := run(ctx, c, &o); {
 	case err == nil:
-		report(outcome{expires: expires})
 	case errors.Is(err, errEmpty):
-		report(outcome{verdict: empty, expires: expires})
+		o.verdict = empty
 	case errors.Is(err, context.DeadlineExceeded) || ctx.Err() != nil:
-		reason := fmt.Sprintf("%s timed out after %s", subject, settings.DurationText(c.Timeout))
-		report(outcome{verdict: failed, reason: reason, symptom: timeoutSymptom()})
+		o.verdict, o.symptom = failed, timeoutSymptom()
+		o.reason = fmt.Sprintf("%s timed out after %s", subject, settings.DurationText(c.Timeout))
 	default:
-		report(outcome{verdict: failed, reason: subject + " " + err.Error(), symptom: symptomOf(c, err), answered: isAnswer(err)})
+		o.verdict, o.symptom, o.answered = failed, symptomOf(c, err), isAnswer(err)
+		o.reason = subject + " " + err.Error()
 	}
+	report(o)
+}
+
+// run sends the request of a check, and adds to seen what it learns besides the result.
+func run(ctx context.Context, c cluster.Check, seen *outcome) (subject string, err error) {
+	switch {
+	case c.HTTP != "":
+		return get(ctx, c, seen)
+	case c.TCP != "":
+		return connect(ctx, c)
+	}
+	return runCommand(ctx, c, seen)
 }
 
 // Try runs a check once, within ctx, and returns why it fails. A probe that ctx cuts short shows nothing.
 func Try(ctx context.Context, c cluster.Check) (reason string) { return Diagnose(ctx, c).Reason }
 
-// Failure is how one probe has failed. It is zero for a probe that has passed.
-type Failure struct {
-	Reason   string
+// Diagnosis is the result of one probe.
+type Diagnosis struct {
+	Reason   string // why it has failed; "" if it has passed
 	Symptom  traffic.Symptom
-	Answered bool // a page has returned a status or a body that the check does not accept
+	Answered bool   // a page has returned a status or a body that the check does not accept
+	Output   string // of a command that has failed; it may hold secrets
+	Body     Body
 }
 
-// Diagnose is Try for a caller that decides by the kind of the failure.
-func Diagnose(ctx context.Context, c cluster.Check) (failure Failure) {
+// Body is whether a page with status 200 has any content.
+type Body int
+
+const (
+	NoPage Body = iota // there was no such response
+	Blank
+	Filled
+)
+
+// Diagnose is Try for a caller that needs the details.
+func Diagnose(ctx context.Context, c cluster.Check) (found Diagnosis) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	alone := Prober{Reachable: func(context.Context, []Disk) bool { return false }}
 	alone.probe(ctx, c.WithDefaults(), func(o outcome) {
-		if ctx.Err() == nil && o.verdict > slow {
-			failure = Failure{Reason: o.reason, Symptom: o.symptom, Answered: o.answered}
+		switch {
+		case ctx.Err() != nil:
+		case o.verdict > slow:
+			found = Diagnosis{Reason: o.reason, Symptom: o.symptom, Answered: o.answered, Output: o.output}
+		default:
+			found.Body = o.body
 		}
 		cancel()
 	})
-	return failure
+	return found
 }
 
 // Lacks returns what a check needs and this host does not have, or nil.
@@ -102,8 +122,8 @@ func Lacks(c cluster.Check) (err error) {
 // maxBody is how much of a response is read, in bytes.
 const maxBody = 64 << 10
 
-// get requests a page. It stores the end of the certificate in expires, unless the check ignores that.
-func get(ctx context.Context, c cluster.Check, expires *time.Time) (subject string, err error) {
+// get requests a page. It notes the end of the certificate, unless the check ignores that.
+func get(ctx context.Context, c cluster.Check, seen *outcome) (subject string, err error) {
 	u, err := c.URL()
 	if err != nil {
 		return "the URL", fmt.Errorf("is not valid: %w", err)
@@ -119,7 +139,7 @@ func get(ctx context.Context, c cluster.Check, expires *time.Time) (subject stri
 	}
 	defer response.Body.Close()
 	if response.TLS != nil && c.Verify != settings.VerifyNone {
-		*expires = response.TLS.PeerCertificates[0].NotAfter
+		seen.expires = response.TLS.PeerCertificates[0].NotAfter
 	}
 	if ok, _ := c.Accepts(response.StatusCode); !ok {
 		return subject, wrongStatus(response.StatusCode)
@@ -134,6 +154,12 @@ func get(ctx context.Context, c cluster.Check, expires *time.Time) (subject stri
 	}
 	if response.StatusCode >= http.StatusMultipleChoices {
 		return subject, errEmpty
+	}
+	if response.StatusCode == http.StatusOK {
+		seen.body = Filled
+		if len(body) == 0 {
+			seen.body = Blank
+		}
 	}
 	return subject, nil
 }
@@ -207,10 +233,15 @@ func connect(ctx context.Context, c cluster.Check) (subject string, err error) {
 	return subject, nil
 }
 
-func runCommand(ctx context.Context, c cluster.Check) (subject string, err error) {
+func runCommand(ctx context.Context, c cluster.Check, seen *outcome) (subject string, err error) {
+	out := &spawn.Tail{Limit: maxOutput}
 	job, err := awaitJobOf(ctx, c)
 	if err == nil {
+		job.Stdout, job.Stderr = out, out
 		err = spawn.Run(ctx, job)
+	}
+	if err != nil {
+		seen.output = strings.TrimSpace(string(out.Bytes()))
 	}
 	return programOf(c.Command), commandError(err)
 }

@@ -5,9 +5,11 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/policy/traffic"
 )
 
@@ -136,4 +138,26 @@ func (i *instance) findings() findings {
 
 func resultOf(c cluster.Check, f cluster.Finding) cluster.CheckResult {
 	return cluster.CheckResult{Key: cluster.CheckKey(c), Name: cluster.CheckName(c), State: f.State, Reason: f.Reason}
+}
+
+// FailedOutput returns what the commands have printed whose last probe of a primitive has failed, each
+// after its reason. It may hold secrets, so it is only for administrators.
+func (s *Supervisor) FailedOutput(resource string) string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	var texts []string
+	for _, i := range s.instances[resource] {
+		for _, w := range i.watches {
+			if w.Command != "" && w.latest != "" {
+				texts = append(texts, "a health check fails: "+w.latest+"\n"+cmp.Or(w.output, "(no output)")+"\n")
+			}
+		}
+	}
+	slices.Sort(texts)
+	return strings.Join(texts, "")
+}
+
+// HasCommand reports whether a command checks a primitive on this node.
+func (s *Supervisor) HasCommand(resource string) bool {
+	return slices.ContainsFunc(s.o.Checks()[resource].Checks, settings.RunsCommand)
 }

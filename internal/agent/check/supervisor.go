@@ -80,6 +80,7 @@ type instance struct {
 type watch struct {
 	tracker
 	latest string // the reason of the newest outcome
+	output string // of its command in that outcome, if that has failed
 	cancel func()
 
 	lapse               *Lapse
@@ -294,7 +295,7 @@ func (s *Supervisor) take(ctx context.Context, i *instance, w *watch, began time
 	}
 	w.add(time.Now(), o)
 	w.followLapse(began, time.Now(), o)
-	w.latest = o.reason
+	w.latest, w.output = o.reason, o.output
 	seesOther := o.verdict <= warned && i.observe(w, o)
 	isNews := w.isFalling() || w.summary().Failed != was.Failed
 	after, undecided, failure := w.finding, o.verdict == failed && w.needsDecision(), i.failure(w)
@@ -305,6 +306,9 @@ func (s *Supervisor) take(ctx context.Context, i *instance, w *watch, began time
 	}
 	if after != before {
 		s.o.Log.Info("a health check has changed", "resource", i.name, "check", cluster.CheckName(w.Check), "state", cmp.Or(after.State, "passing"), "reason", after.Reason)
+		if o.output != "" { // it may quote a secret, so it stays out of the replicated state
+			s.o.Log.Info("the output of a failed check", "resource", i.name, "reason", o.reason, "output", o.output)
+		}
 	}
 	if after != before || seesOther {
 		s.o.Changed()

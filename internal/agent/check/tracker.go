@@ -26,8 +26,10 @@ type outcome struct {
 	verdict
 	reason   string
 	symptom  traffic.Symptom
-	answered bool      // see Failure
+	answered bool      // see Diagnosis
 	expires  time.Time // see cluster.Observation
+	body     Body
+	output   string // of a command that has failed; it may hold secrets
 }
 
 // tracker turns the outcomes of one check into a finding, by its rise and fall.

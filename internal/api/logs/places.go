@@ -8,6 +8,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/core/event"
 )
 
@@ -39,7 +40,9 @@ func primitivesOf(s *cluster.State, id string) ([]primitive, *client.Refusal) {
 		if r.Kind != cluster.Primitive {
 			return
 		}
-		if agent, _ := s.Config.FenceParams(r); agent.MayBeUnit() || builtin.CapabilitiesOf(agent).Logs {
+		agent, _ := s.Config.FenceParams(r)
+		keepsLog := agent.MayBeUnit() || builtin.CapabilitiesOf(agent).Logs
+		if keepsLog || slices.ContainsFunc(s.Config.ChecksOf(r), settings.RunsCommand) {
 			service := s.Agreed().ServiceOf(r.ID)
 			found = append(found, primitive{r.ID, service != nil && service.Kind == cluster.Clone})
 		} else {

@@ -85,6 +85,9 @@ func IsLiveness(c Check) bool { return c.Status == AnyStatus }
 // RequestsPage tells whether the check is an HTTP check that needs more than any answer.
 func RequestsPage(c Check) bool { return c.HTTP != "" && !IsLiveness(c) }
 
+// RunsCommand tells whether the check is a command.
+func RunsCommand(c Check) bool { return c.Command != "" }
+
 // RepeatPause returns the time to the next probe while the check is about to fail or to recover. A
 // network check that restarts nothing does not wait for its interval then, so that it can be long.
 func RepeatPause(c Check) time.Duration {

@@ -13,6 +13,7 @@ import (
 	"linuxha/internal/agent/check"
 	"linuxha/internal/api/forecast"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/host/cadence"
 	"linuxha/internal/policy/fitness"
 	"linuxha/internal/policy/traffic"
@@ -43,6 +44,18 @@ type pushCheck struct {
 	probe        cluster.Check // the check itself, or the same in the other address family
 	primitive    string
 	passedBefore bool
+	bodyBefore   check.Body
+}
+
+// tryBefore records how a probe of a check does with the former files.
+func tryBefore(ctx context.Context, primitive string, c, probe cluster.Check) pushCheck {
+	found := check.Diagnose(ctx, probe)
+	return pushCheck{Check: c, probe: probe, primitive: primitive, passedBefore: found.Reason == "", bodyBefore: found.Body}
+}
+
+// hasLostBody reports whether a page has become empty. Some servers answer so for a site that they do not have.
+func (c pushCheck) hasLostBody(now check.Diagnosis) bool {
+	return c.bodyBefore == check.Filled && now.Body == check.Blank && !settings.IsLiveness(c.Check)
 }
 
 // Checks leaves out those that fail already, since a dead backend must not block a new certificate.
@@ -70,11 +83,14 @@ func (f liveService) Checks(ctx context.Context, block cluster.FileSet, hasUntri
 			if !c.AppliesTo(promoted) {
 				continue
 			}
-			passes := check.Try(ctx, c) == ""
-			p.checks = append(p.checks, pushCheck{c, c, r.ID, passes})
-			other, isDualStack := coverage.InOtherFamily(c, forecast.AddressesOf(state, r.ID))
-			if passes && isDualStack && check.Try(ctx, other) == "" {
-				p.checks = append(p.checks, pushCheck{c, other, r.ID, true})
+			own := tryBefore(ctx, r.ID, c, c)
+			p.checks = append(p.checks, own)
+			inOtherFamily, isDualStack := coverage.InOtherFamily(c, forecast.AddressesOf(state, r.ID))
+			if !own.passedBefore || !isDualStack {
+				continue
+			}
+			if other := tryBefore(ctx, r.ID, c, inOtherFamily); other.passedBefore {
+				p.checks = append(p.checks, other)
 			}
 		}
 	}
@@ -161,7 +177,7 @@ func (p pushChecks) startTime() time.Duration {
 // checkError is the error of a check that has failed.
 type checkError struct {
 	error
-	failure check.Failure
+	failure check.Diagnosis
 }
 
 func (e checkError) Unwrap() error { return e.error }
@@ -226,6 +242,10 @@ func (p pushChecks) try(ctx context.Context) (skipped []string, err error) {
 			continue
 		}
 		switch failure := check.Diagnose(ctx, c.probe); {
+		case c.hasLostBody(failure):
+			const advice = "if that is intended, first check another page with 'ha config edit'"
+			cause := fmt.Errorf("%s returns an empty page, and had content before\n  %s", cluster.CheckName(c.Check), advice)
+			return nil, checkError{cause, check.Diagnosis{Answered: true}}
 		case failure.Reason == "":
 		case c.passedBefore:
 			return nil, checkError{fmt.Errorf("%s\n  %s", failure.Reason, c.advice(failure.Symptom)), failure}

@@ -2,9 +2,11 @@ package files
 
 import (
 	"errors"
+	"io"
 	"net/http"
 	"net/http/httptest"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -77,5 +79,36 @@ func TestWhichFailuresAreWrongAnswers(t *testing.T) {
 		if err == nil || isWrongAnswer(err) != c.wrong || !strings.Contains(err.Error(), c.advice) {
 			t.Errorf("%+v: got %v", c, err)
 		}
+	}
+}
+
+func TestAPageMustKeepItsBody(t *testing.T) {
+	for _, c := range []struct {
+		before, after string
+		status        int
+		isUndone      bool
+	}{
+		{"welcome", "", http.StatusOK, true},
+		{"welcome", "hello", http.StatusOK, false},
+		{"welcome", "", http.StatusNoContent, false},
+		{"", "", http.StatusOK, false},
+	} {
+		var pushed atomic.Bool
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			if !pushed.Load() {
+				io.WriteString(w, c.before)
+				return
+			}
+			w.WriteHeader(c.status)
+			io.WriteString(w, c.after)
+		}))
+		page := cluster.Check{HTTP: server.URL, Timeout: time.Minute}
+		p := pushChecks{Host: &Host{Daemon: plugintest.New("a")}}
+		p.checks = []pushCheck{tryBefore(t.Context(), "web", page, page)}
+		pushed.Store(true)
+		if _, err := p.try(t.Context()); isWrongAnswer(err) != c.isUndone {
+			t.Errorf("%+v: %v", c, err)
+		}
+		server.Close()
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/agent/check"
 	"linuxha/internal/agent/plugin"
+	"linuxha/internal/agent/said"
 	"linuxha/internal/agent/sites"
 	"linuxha/internal/agent/systemd"
 	"linuxha/internal/cluster"
@@ -146,8 +147,8 @@ func tryCommands(ctx context.Context, commands []string, active bool) map[string
 			err = check.Lacks(c)
 		}
 		if err == nil && active {
-			if reason := check.Try(ctx, c); reason != "" {
-				err = errors.New(reason)
+			if found := check.Diagnose(ctx, c); found.Reason != "" {
+				err = errors.New(said.Why(found.Reason, found.Output)) // only the administrator who has asked sees it
 			}
 		}
 		if err = cmp.Or(err, ctx.Err()); err != nil {
