@@ -19,7 +19,9 @@ type UnitQuestion struct {
 	Configured bool `json:"configured,omitempty"`
 	// NoSites omits the survey of its sites.
 	NoSites bool `json:"no_sites,omitempty"`
-	// Commands are health checks to try once, if the unit is active.
+	// Control also requests, beside each page, one that cannot exist, for Site.Fallback and Site.Cached.
+	Control bool `json:"control,omitempty"`
+	// Commands are health checks to try once, if the unit is active. One that begins with "dns:" is a query.
 	Commands []string `json:"commands,omitempty"`
 	// FindData asks for DataSigns, and for what each directory in Data lies on.
 	FindData bool     `json:"find_data,omitempty"`
@@ -135,6 +137,9 @@ type Site struct {
 	Problem string        `json:"problem,omitempty"` // why there is no response, or why Check verifies less than all
 	// Mismatch is why a request over the loopback interface does not show that the site works for clients.
 	Mismatch string `json:"mismatch,omitempty"`
+	// Fallback is set if a page that cannot exist gets the same answer, and Cached if a cache has answered.
+	Fallback bool `json:"fallback,omitempty"`
+	Cached   bool `json:"cached,omitempty"`
 	// Forwards is set if the port passes TCP connections on to other servers.
 	Forwards bool `json:"forwards,omitempty"`
 }

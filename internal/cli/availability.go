@@ -62,7 +62,7 @@ clients has reported on it since.`,
 			fmt.Fprintln(out, "there is no record of", cmp.Or(chosen.name, "any service"), "yet: recording begins when a service first runs")
 			return nil
 		}
-		p := readyText{out, styleOf(out)}
+		p := readyText{out: out, style: styleOf(out)}
 		p.availability(withSites(named.Services, named.Sites), status.Time)
 		p.outages(slices.Concat(named.Outages, named.SiteOutages))
 		return nil

@@ -73,7 +73,7 @@ The exit code is 1 if the drill is refused or fails.`,
 		if *asJSON && *dryRun {
 			return printJSON(out, plan)
 		}
-		text := readyText{out, styleOf(out)}
+		text := readyText{out: out, style: styleOf(out)}
 		if *asJSON {
 			text = readyText{out: cmd.ErrOrStderr()}
 		}
@@ -191,7 +191,7 @@ func listDrills(cmd *cobra.Command, names report.Names, asJSON bool) error {
 		fmt.Fprintln(out, "no drill has been run; start one with 'ha drill SERVICE'")
 		return nil
 	}
-	p, t := readyText{out, styleOf(out)}, &table{}
+	p, t := readyText{out: out, style: styleOf(out)}, &table{}
 	p.heading(t, "BEGUN", "SERVICE", "FROM", "TO", "EXPECTED", "DOWNTIME", "BY", "RESULT")
 	for _, d := range all {
 		away, result := "", "in progress"

@@ -63,7 +63,7 @@ func printConsequences(out io.Writer, st style, v *client.Consequences) {
 		printPlanMoves(out, st, own)
 	case len(v.Moves) == 0 && len(v.Effects) > 0:
 		fmt.Fprintln(out)
-		readyText{out, st}.effects(v.Effects)
+		readyText{out: out, style: st}.effects(v.Effects)
 	case len(v.Fences) == len(v.PendingFences):
 		fmt.Fprintln(out, "no service is affected")
 	}

@@ -19,6 +19,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/config"
+	"linuxha/internal/view/coverage"
 )
 
 // protectTime is how long 'ha protect' waits for the cluster: more than a unit's default start timeout.
@@ -45,7 +46,9 @@ func newProtect() *cobra.Command {
 			"them, stops the service, copies the directories, and starts it again. It ends when both copies are current. The original\n" +
 			"stays in DIRECTORY.before-ha. An interruption loses nothing; repeat the command to continue.\n\n" +
 			"For nginx, Apache and HAProxy it checks the front page and the certificate of each port and virtual host, at most 10 in all,\n" +
-			"and refuses nodes that answer differently. --check selects other pages, or adds a command that tests the first unit.\n\n" +
+			"and refuses nodes that answer differently. --check selects other pages, or adds a command\n" +
+			"or a DNS query for the first unit. Without it and --yes, the command asks for those on a terminal. A\n" +
+			"front page that you have not accepted still moves the traffic, but does not count as verified.\n\n" +
 			"Repeat the command to update the checks after the sites have changed, or to add a unit, directory or address. It shows and\n" +
 			"applies only the difference, and keeps your own settings.\n\n" +
 			"If the cluster can fence every node, the address has only one holder at any time (--takeover fence). Otherwise the nodes can\n" +
@@ -59,6 +62,7 @@ func newProtect() *cobra.Command {
 		Example: "  ha protect nginx --address 10.0.1.100\n  ha protect apache2 --address 10.0.1.100 --check https://www.example.org/healthz\n" +
 			"  ha protect mariadb --address 10.0.1.100 --data /var/lib/mysql --disk /dev/sdb\n" +
 			"  ha protect myapp worker cleanup.timer --address 10.0.1.101 --data /var/lib/myapp --check 'myapp ping'\n" +
+			"  ha protect unbound --address 10.0.1.53 --stateless --no-data --check dns:www.example.org\n" +
 			"  ha protect myapp --address 10.0.1.101 --stateless --takeover vrrp --yes\n" +
 			"  ha protect nginx --address 203.0.113.10 --claim /usr/local/sbin/claim-address\n  ha protect nginx --health-port 62500",
 		Args: cobra.MinimumNArgs(1),
@@ -72,7 +76,8 @@ func newProtect() *cobra.Command {
 	f.Uint16Var(&r.HealthPort, "health-port", 0, "answer a load balancer's HTTP checks on this unused `PORT`, and add no virtual IP")
 	f.BoolVar(&r.Stateless, "stateless", false, "the service keeps no data, and may run on all nodes; --stateless=false for the opposite")
 	f.StringVar((*string)(&r.Takeover), "takeover", "", "fence or vrrp")
-	checks := f.StringArray("check", nil, "check this `URL` in place of the front pages, or run this command as a check; can be repeated")
+	checks := f.StringArray("check", nil,
+		"check this `URL` in place of the front pages, or this command, or the query dns:NAME; can be repeated")
 	data := f.StringArray("data", nil, "a `DIRECTORY` with the service's data, on storage that all nodes can use unless --disk is given; can be repeated")
 	disks := f.StringArray("disk", nil, "move the data to a volume that mirrors this blank `DEVICE` of two nodes; NODE=DEVICE names that of one node")
 	f.StringVar(&r.Encryption, "encryption", "", "of the replication of --disk: esp, the default, or none for a link that is private or already encrypted")
@@ -120,21 +125,22 @@ func checkUnitNames(units []string) error {
 	return nil
 }
 
-// readChecks sorts the values of --check into URLs and commands.
+// readChecks sorts the values of --check into URLs, and commands or DNS queries.
 func readChecks(r *protect.Request, values []string) error {
 	if len(values) > protect.MostChecks {
 		return usage("--check can be used at most %d times", protect.MostChecks)
 	}
 	for _, text := range values {
-		if isCommand(text) {
-			if _, err := (cluster.Check{Command: text}).Validate(); err != nil {
+		if coverage.IsQuery(text) || isCommand(text) {
+			if _, err := coverage.NamedCheck(text).Validate(); err != nil {
 				return usage("--check %q: %v", text, err)
 			}
 			r.Commands = append(r.Commands, text)
 			continue
 		}
 		if _, err := (cluster.Check{HTTP: text}).Validate(); err != nil {
-			return usage("--check needs a URL without a password, such as https://www.example.org/healthz, a path on port 80, or a command")
+			return usage("--check needs a URL without a password, such as https://www.example.org/healthz, " +
+				"a path on port 80, dns:NAME, or a command")
 		}
 		if !slices.Contains(r.Checks, text) {
 			r.Checks = append(r.Checks, text)
@@ -256,6 +262,11 @@ func (o *proposal) protect(r protect.Request, names, disks []string) error {
 	}
 	r.Format, r.HasThirdVote = state.FormatInUse(), hasThirdVote(state)
 	r.Link = protect.ChooseLink(state, r.Disks, units[0].Hosts)
+	if o.asksForChecks(r) {
+		if err := o.askForChecks(&r, units, running); err != nil {
+			return unchanged(err)
+		}
+	}
 	p, err := protect.Propose(r, units, edited)
 	if err != nil {
 		return unchanged(err)
@@ -377,7 +388,7 @@ func (o *proposal) finishProtection(r protect.Request, p *protect.Proposal, unit
 	if !*o.asJSON {
 		fmt.Fprintf(out, "\n%s\n", p.Success(r, outcome))
 	}
-	readyText{out, styleOf(out)}.surveyAndList(o.cmd.Context(), p.Service)
+	readyText{out: out, style: styleOf(out)}.surveyAndList(o.cmd.Context(), p.Service)
 	return nil
 }
 

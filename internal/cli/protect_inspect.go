@@ -133,7 +133,7 @@ func surveyUnits(ctx context.Context, r protect.Request, units []protect.Unit) (
 	for i := range units {
 		u := &units[i]
 		q := client.UnitQuestion{Name: u.Name, Address: address, OwnAddress: address == "", Configured: true, Web: coverage.IsWebServer(u.Name)}
-		q.FindData = true
+		q.FindData, q.Control = true, true
 		for _, url := range r.Checks {
 			if serverOf(units, url) == i {
 				q.URLs = append(q.URLs, url)
@@ -154,7 +154,7 @@ func surveyUnits(ctx context.Context, r protect.Request, units []protect.Unit) (
 
 // serverOf returns the index of the unit that listens on the port of a URL, or else 0.
 func serverOf(units []protect.Unit, url string) int {
-	onPort := func(l netip.AddrPort) bool { return l.Port() == coverage.Port(cluster.Check{HTTP: url}) }
+	onPort := func(l netip.AddrPort) bool { return l.Port() == cluster.CheckPort(cluster.Check{HTTP: url}) }
 	return max(0, slices.IndexFunc(units, func(u protect.Unit) bool {
 		return !protect.IsTrigger(u.Name) && slices.ContainsFunc(u.Hosts, func(h protect.Host) bool { return slices.ContainsFunc(h.Listens, onPort) })
 	}))

@@ -26,9 +26,10 @@ would affect it.
 Times come from the configuration and from the last measured fencing, stop and start. A time with
 "~" is partly estimated; 'ha drill' measures it.
 
-A service is verified on a node by a page with status 2xx, your own command, or a database
-transaction. The output lists what is not verified, or is left behind in a failover, each with its
-remedy. For that, it requests the sites of each web server. The list does not change the exit code.
+A service is verified on a node by a page, command or DNS query that you have named, or by a database
+transaction. The output lists what is not verified, or is left behind in a failover: for each service
+the three likeliest causes of a failed failover, each with its remedy. For that, it requests the sites
+of each web server. The list does not change the exit code.
 
 The exit code is 3 if a service is down, unmanaged or in a crash loop, has a stray instance, runs on
 a node whose fencing must be tested again, or would stay down after one failure.`,
@@ -42,6 +43,7 @@ a node whose fencing must be tested again, or would stay down after one failure.
 	}
 	asJSON := addJSON(cmd)
 	pairs := cmd.Flags().Bool("pairs", false, "also list double failures")
+	all := cmd.Flags().Bool("all", false, "list everything that is not verified")
 	gone := cmd.Flags().StringSlice("without", nil, "simultaneous failures: nodes, fence devices, tiebreaker, primitives, network:LINK, cable:NODE:LINK")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		ctx, out := cmd.Context(), cmd.OutOrStdout()
@@ -60,7 +62,7 @@ a node whose fencing must be tested again, or would stay down after one failure.
 			fmt.Fprintln(cmd.ErrOrStderr(), "querying nodes and fence devices, and simulating each failure")
 		})
 		defer slow.Stop()
-		text := readyText{out, styleOf(out)}
+		text := readyText{out: out, style: styleOf(out), listsAll: *all}
 		end := func(v any, show func(), trouble bool) (err error) {
 			if slow.Stop(); *asJSON {
 				err = printJSON(out, v)

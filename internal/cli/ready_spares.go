@@ -23,6 +23,9 @@ func (p readyText) spares(services []report.Service) {
 			if x.Requests != nil {
 				lines = append(lines, "verified: "+strings.Join(x.Requests, ", "))
 			}
+			if x.FrontPages != nil {
+				lines = append(lines, "front page only: "+strings.Join(x.FrontPages, ", "))
+			}
 			if len(x.Verified) > 0 {
 				lines = append(lines, "passed: "+strings.Join(x.Verified, ", "))
 			}

@@ -17,6 +17,7 @@ import (
 type readyText struct {
 	out io.Writer
 	style
+	listsAll bool // of what is not verified
 }
 
 // mostRows is how many services the overview lists; those that are not ready come first then.
@@ -105,7 +106,7 @@ func (p readyText) overview(r *client.Readiness) {
 	p.doubted(r)
 	p.checkTimes(r.Services)
 	p.spares(r.Services)
-	p.notVerified(report.NotVerified(r.Services))
+	p.notVerified(r.Services, p.listsAll)
 	p.reserves(r)
 	if len(r.Pairs) > 0 {
 		t := &table{}
@@ -380,7 +381,7 @@ func (p readyText) service(r *client.Readiness) {
 		}
 	}
 	p.spares(r.Services)
-	p.notVerified(report.NotVerified(r.Services))
+	p.notVerified(r.Services, p.listsAll)
 	alone := map[report.Fault]report.Outcome{}
 	singles, pairs := &table{}, &table{}
 	for _, x := range r.Singles {

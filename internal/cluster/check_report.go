@@ -62,6 +62,9 @@ func CheckName(c Check) string {
 	if u, err := c.URL(); err == nil {
 		return Shortened(pageName(u, c.Host))
 	}
+	if q, err := settings.QueryOf(c); err == nil {
+		return Shortened("DNS " + q.Name)
+	}
 	if words, _ := settings.Words(c.Command); len(words) > 0 {
 		return Shortened(path.Base(words[0]))
 	}
@@ -83,7 +86,7 @@ func pageName(u *url.URL, host string) string {
 	return host + page
 }
 
-// CheckPort returns the TCP port that a check connects to, or 0.
+// CheckPort returns the port that a check connects to, or 0.
 func CheckPort(c Check) uint16 {
 	ports, _ := ParsePorts(checkedPort(c))
 	return cmp.Or(ports...)

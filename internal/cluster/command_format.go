@@ -12,6 +12,9 @@ import (
 // NoChronicle is the refusal of all that needs the chronicle before format 5.
 const NoChronicle = "some node has an older version of ha, which keeps no record of outages and drills: update it first"
 
+// NoCheckProofs is the refusal of the checks that need FormatCheckProofs.
+const NoCheckProofs = "some node runs an older version of ha, whose checks lack dns and proves: upgrade it first"
+
 const (
 	upgradeFirst = "some node runs an older version of ha: upgrade it first"
 	noDeadlines  = "some node has an older version of ha, which would not keep a deadline: update it first"
@@ -35,6 +38,7 @@ var configRequirements = []requirement{
 	since(FormatEncryption, noEncryption).whenConfig(usesEncryptionParam),
 	since(FormatVRRPFollows, "some node runs an older version of ha, which does not know vrrp_follows: upgrade it first").
 		whenConfig(usesVRRPFollows),
+	since(FormatCheckProofs, NoCheckProofs).whenConfig(usesCheckProofs),
 	since(FormatVolumes, noVolumes).whenConfig(usesVolumes),
 	since(FormatSoftdog, `some node runs an older version of ha, which does not know the watchdog device "softdog": upgrade it first`).
 		whenConfig(usesSoftdog),
@@ -95,6 +99,10 @@ func usesFilesReload(c *Config) bool {
 
 func usesCheckVerify(c *Config) bool {
 	return c.hasCheck(func(check Check) bool { return check.Verify != "" })
+}
+
+func usesCheckProofs(c *Config) bool {
+	return c.hasCheck(func(check Check) bool { return check.DNS != "" || check.Proves != "" })
 }
 
 func (c *Config) usesChecks() bool {

@@ -3,7 +3,9 @@ package cluster
 import (
 	"encoding/json"
 	"reflect"
+	"strings"
 	"testing"
+	"time"
 
 	"linuxha/internal/cluster/replication"
 )
@@ -130,6 +132,17 @@ func TestRequestPermissions(t *testing.T) {
 	} {
 		if got := PermissionFor(&test.command, own); got != test.want {
 			t.Errorf("%s: got permission %d, want %d", name, got, test.want)
+		}
+	}
+}
+
+func TestOlderNodesGetNoNewOptionOfACheck(t *testing.T) {
+	for _, check := range []Check{{DNS: "a.test"}, {HTTP: "/", Proves: "application"}} {
+		r := Resource{ID: "app", Kind: Primitive, Agent: Agent{Class: "systemd", Type: "app"}, Checks: []Check{check}}
+		s := &State{Lineage: Lineage{ID: "l"}, Format: FormatCheckProofs - 1}
+		_, no := s.Suppose(time.Unix(1e9, 0), Command{Config: &ConfigChange{Config: Config{Resources: []Resource{r}}}})
+		if no == nil || !strings.Contains(no.Error(), NoCheckProofs) {
+			t.Errorf("%+v: %v", check, no)
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"net/netip"
 	"slices"
+	"strconv"
 	"strings"
 
 	"linuxha/internal/cluster/settings"
@@ -15,7 +16,8 @@ type Endpoint struct {
 	ID, Link    string
 	Address     netip.Addr
 	Ports       []uint16
-	Own, Served *Service // the same if the address is a member of a group
+	Queries     []settings.Query // of the DNS checks of those ports
+	Own, Served *Service         // the same if the address is a member of a group
 	Balanced    bool
 	HealthPort  bool // it is open on every node, wherever Served runs
 	Managed     bool // all of Served is, and none of it is in maintenance
@@ -66,6 +68,7 @@ func (a *agreement) findEndpoints() {
 		}
 		e.Served = cmp.Or(e.Served, own)
 		e.Ports = a.portsOf(e, ip.Balance)
+		e.Queries = a.queriesOf(e)
 		a.addEndpoint(e)
 	}
 }
@@ -93,9 +96,30 @@ func (a *agreement) portsOf(e *Endpoint, balanced string) []uint16 {
 	return slices.Compact(ports)
 }
 
+// queriesOf returns those of an endpoint's DNS checks that ask the service itself.
+func (a *agreement) queriesOf(e *Endpoint) (queries []settings.Query) {
+	for _, id := range e.Served.Parts {
+		r := a.references.Resources[id]
+		if r == nil || !a.resources[id].probed {
+			continue
+		}
+		for _, c := range a.config.ChecksOf(r) {
+			q, err := settings.QueryOf(c)
+			isOwn := q.Server.Addr().IsLoopback() || q.Server.Addr() == e.Address
+			if err == nil && isOwn {
+				queries = append(queries, q)
+			}
+		}
+	}
+	return queries
+}
+
 func checkedPort(c Check) string {
 	if u, err := c.URL(); err == nil {
 		return cmp.Or(u.Port(), map[string]string{"http": "80", "https": "443"}[u.Scheme])
+	}
+	if q, err := settings.QueryOf(c); err == nil {
+		return strconv.Itoa(int(q.Server.Port()))
 	}
 	address, _ := c.Address() // it is empty after an error
 	return address[strings.LastIndex(address, ":")+1:]

@@ -119,6 +119,8 @@ const (
 
 	FormatVRRPFollows = 20 // the parameter vrrp_follows
 
+	FormatCheckProofs = 20 // DNS checks, which peers send too, and the option proves of a check
+
 	FormatTimerRuns = 20 // nodes report the last runs of systemd timers, and a boot keeps those reports
 
 	FormatContainerData = 20 // all nodes take the writable paths of an exclusive container for its data

@@ -22,8 +22,9 @@ type checkField struct {
 
 func checkFields(c *cluster.Check) []checkField {
 	return []checkField{
-		{"http", &c.HTTP}, {"tcp", &c.TCP}, {"command", &c.Command}, {"path", &c.Path},
-		{"status", &c.Status}, {"contains", &c.Contains}, {"host", &c.Host}, {"ca", &c.CA}, {"verify", &c.Verify}, {"user", &c.User}, {"role", &c.Role},
+		{"http", &c.HTTP}, {"tcp", &c.TCP}, {"dns", &c.DNS}, {"command", &c.Command}, {"path", &c.Path},
+		{"status", &c.Status}, {"contains", &c.Contains}, {"host", &c.Host}, {"ca", &c.CA}, {"verify", &c.Verify},
+		{"proves", &c.Proves}, {"user", &c.User}, {"role", &c.Role},
 		{"interval", &c.Interval}, {"timeout", &c.Timeout}, {"fall", &c.Fall}, {"rise", &c.Rise}, {"on_fail", &c.OnFail},
 	}
 }

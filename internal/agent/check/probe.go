@@ -61,6 +61,8 @@ func run(ctx context.Context, c cluster.Check, seen *outcome) (subject string, e
 		return get(ctx, c, seen)
 	case c.TCP != "":
 		return connect(ctx, c)
+	case c.DNS != "":
+		return resolve(ctx, c)
 	}
 	return runCommand(ctx, c, seen)
 }
@@ -130,7 +132,7 @@ func get(ctx context.Context, c cluster.Check, seen *outcome) (subject string, e
 	}
 	subject = "GET "
 	if c.Host != "" || c.UsesTLS() { // a server may have many such checks, all of the same path
-		subject += Origin(c)
+		subject += settings.Origin(c)
 	}
 	subject += "/" + strings.TrimPrefix(u.EscapedPath(), "/")
 	response, err := Request(ctx, c)
@@ -162,16 +164,6 @@ func get(ctx context.Context, c cluster.Check, seen *outcome) (subject string, e
 		}
 	}
 	return subject, nil
-}
-
-// Origin returns the scheme, host and port of a valid HTTP check, as a client would write them.
-func Origin(c cluster.Check) string {
-	u, _ := c.URL()
-	host := cmp.Or(c.Host, u.Host)
-	if u.Port() != "" && (&url.URL{Host: host}).Port() == "" {
-		host += ":" + u.Port()
-	}
-	return u.Scheme + "://" + host
 }
 
 // Request sends the request of an HTTP check on a new connection, as a new client would. It uses no

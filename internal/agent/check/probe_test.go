@@ -155,7 +155,8 @@ func TestWhoReachesADisk(t *testing.T) {
 }
 
 func TestTheOutputOfAFailedCommandIsNoPartOfItsReason(t *testing.T) {
-	found := Diagnose(t.Context(), cluster.Check{Command: "sh -c 'echo one; echo two >&2; exit 3'", Timeout: time.Minute})
+	c := cluster.Check{Command: "sh -c 'echo one; echo two >&2; exit 3'", Timeout: time.Minute}
+	found := Diagnose(t.Context(), c)
 	if found.Reason != "sh exited with 3" || found.Output != "one\ntwo" {
 		t.Errorf("%+v", found)
 	}

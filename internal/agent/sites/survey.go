@@ -3,6 +3,7 @@ package sites
 import (
 	"cmp"
 	"context"
+	"net/http"
 	"net/netip"
 	"net/url"
 	"slices"
@@ -30,6 +31,7 @@ type Survey struct {
 	Virtual netip.Addr       // where clients will connect
 	Further []netip.Addr     // the cluster's virtual IPs
 	Web     bool             // any of its ports may get a request
+	Control bool             // see client.UnitQuestion
 	Nodes   []string         // the names of the cluster's members
 	Hosts   []VirtualHost
 	URLs    []*url.URL // to request in place of the front pages
@@ -48,6 +50,9 @@ func (s Survey) Run(ctx context.Context) []client.Site {
 		places <- struct{}{}
 		requests.Go(func() {
 			found[i] = t.visit(ctx)
+			if s.Control && found[i].Status == http.StatusOK {
+				tryControl(ctx, &found[i])
+			}
 			found[i].Aliases = s.aliases(t.at.Port(), t.name)
 			<-places
 		})

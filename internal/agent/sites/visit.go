@@ -1,6 +1,7 @@
 package sites
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"crypto/x509"
@@ -58,7 +59,7 @@ func (t target) visit(ctx context.Context) client.Site {
 			break // it has no front page
 		}
 		site.Check, site.Status, site.Took, site.Problem = &c, response.StatusCode, response.took, ""
-		site.URL = check.Origin(c) + response.Request.URL.EscapedPath()
+		site.URL = settings.Origin(c) + response.Request.URL.EscapedPath()
 		if response.isSource {
 			site.Mismatch = cmp.Or(site.Mismatch, "it returns PHP source code")
 		}
@@ -86,7 +87,7 @@ func (t target) assumePage(site *client.Site) {
 		c.Verify = settings.VerifyDates
 	}
 	u, _ := c.URL() // the question's URL was valid
-	site.Check, site.URL = &c, check.Origin(c)+u.EscapedPath()
+	site.Check, site.URL = &c, settings.Origin(c)+u.EscapedPath()
 }
 
 // url returns the shortest form of a check's URL.
@@ -120,7 +121,7 @@ func (t target) frontPage(ctx context.Context, scheme string, c *cluster.Check) 
 		}
 	}
 	for i := 0; i < mostRedirects && t.path == "" && response.StatusCode/100 == 3; i++ {
-		from, err := url.Parse(check.Origin(*c) + response.Request.URL.EscapedPath())
+		from, err := url.Parse(settings.Origin(*c) + response.Request.URL.EscapedPath())
 		if err != nil {
 			break
 		}
@@ -134,14 +135,20 @@ func (t target) frontPage(ctx context.Context, scheme string, c *cluster.Check) 
 	return response, nil
 }
 
-// answer is a response without its body.
+// answer is a response, with the beginning of its body.
 type answer struct {
 	*http.Response
 	took     time.Duration
+	body     []byte
 	isSource bool // the server has lost its handler for PHP, and sends the script
 }
 
 func request(ctx context.Context, c cluster.Check) (answer, error) {
+	return requestBytes(ctx, c, int64(len(phpTag)))
+}
+
+// requestBytes reads at most so much of the body.
+func requestBytes(ctx context.Context, c cluster.Check, most int64) (answer, error) {
 	ctx, cancel := context.WithTimeout(ctx, requestTime)
 	defer cancel()
 	began := time.Now()
@@ -152,8 +159,8 @@ func request(ctx context.Context, c cluster.Check) (answer, error) {
 	}
 	defer response.Body.Close()
 	took := time.Since(began)
-	start, _ := io.ReadAll(io.LimitReader(response.Body, int64(len(phpTag)))) // a broken body is the check's concern
-	return answer{response, took, string(start) == phpTag}, nil
+	body, _ := io.ReadAll(io.LimitReader(response.Body, most)) // a broken body is the check's concern
+	return answer{response, took, body, bytes.HasPrefix(body, []byte(phpTag))}, nil
 }
 
 // strictest returns the highest level of Check.Verify that a chain passes, and why it fails the next.

@@ -82,7 +82,8 @@ func (f *Forecaster) survey(ctx context.Context, wanted func(service string) boo
 func (f *Forecaster) surveyUnit(ctx context.Context, state *cluster.State, s report.Service, id string, found *serviceSurvey) {
 	agent, _ := state.Config.FenceParams(state.Config.FindResource(id))
 	node, address := frontOf(state, s)
-	q, checks := siteQuestion(state, id, address)
+	q, _ := siteQuestion(state, id, address)
+	checks := state.Config.ChecksOf(state.Config.FindResource(id))
 	isWeb, isStateless := q != nil, state.Agreed().Stateless(id)
 	u := coverage.Unit{Name: agent.Type, Checks: checks, Addresses: AddressesOf(state, id)}
 	if !isWeb {
@@ -96,7 +97,9 @@ func (f *Forecaster) surveyUnit(ctx context.Context, state *cluster.State, s rep
 	facts := f.askUnit(ctx, node, *q)
 	if facts == nil || !facts.Active {
 		why := "the survey on " + node + " failed or timed out"
-		found.entries = append(found.entries, report.Unverified{Text: "the ports and sites of " + id + " (" + why + ")", Remedy: "ha ready " + s.Name})
+		text := "the ports and sites of " + id + " (" + why + ")"
+		entry := report.Unverified{Text: text, Remedy: "ha ready " + s.Name, Rank: report.RankPorts}
+		found.entries = append(found.entries, entry)
 		if isWeb {
 			found.unknown = why
 		}
@@ -133,7 +136,7 @@ func (found *serviceSurvey) addSites(u coverage.Unit, node string, mayHaveMore b
 		found.entries, found.sites = append(found.entries, entry), append(found.sites, entry.Text)
 	}
 	if unknown != "" {
-		found.entries, found.unknown = append(found.entries, u.FurtherSites(unknown)), cmp.Or(found.unknown, unknown)
+		found.entries, found.unknown = append(found.entries, u.FurtherSites(unknown)...), cmp.Or(found.unknown, unknown)
 	}
 }
 
@@ -146,7 +149,8 @@ func (f *Forecaster) surveySpares(ctx context.Context, u coverage.Unit, spares [
 			facts := f.askUnit(ctx, node, client.UnitQuestion{Name: u.Name})
 			if facts == nil {
 				text := "the ports of " + u.Name + " (the survey failed or timed out)"
-				found[i] = []report.Unverified{{Text: text, Nodes: []string{node}, Remedy: "ha ready"}}
+				entry := report.Unverified{Text: text, Nodes: []string{node}, Remedy: "ha ready", Rank: report.RankPorts}
+				found[i] = []report.Unverified{entry}
 				return
 			}
 			found[i] = u.UnboundPorts(node, facts.Listens)

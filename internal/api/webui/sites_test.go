@@ -43,6 +43,8 @@ func TestTheScreensNameTheSiteThatFails(t *testing.T) {
 	invitation := v.ha("host1", "init", "--name", "web", "--link", lab.Address(1, 1).String())
 	labtest.Shell(t, l, "host2", regexp.MustCompile(`ha join .*`).FindString(invitation))
 	v.ha("host1", "protect", "nginx", "--address", "10.77.1.100", "--takeover", "vrrp", "--yes")
+	v.ha("host1", "protect", "nginx", "--yes",
+		"--check", "http://shop.test/", "--check", "http://blog.test/", "--check", "http://static.test/")
 	v.signIn("host1")
 	v.sees("tr", `^nginx nginx, nginx-ip up host1, host2 10.77.1.100 on host\d backup on host\d`)
 	v.sees("main", "Services 1 of 1 ")

@@ -45,6 +45,7 @@ func (d *draft) configureChecks(u Unit, resource *cluster.Resource) error {
 		resource.Checks = d.addRestartCheck(u.Name, resource.Checks)
 	}
 	resource.Checks = append(resource.Checks, commands...)
+	d.recordProofs(v, before, resource.Checks)
 
 	if len(changed)+len(sites)+len(commands) > 0 {
 		d.p.say("The new health checks of %s get these answers now:", u.Name)
@@ -63,7 +64,8 @@ func (d *draft) configureChecks(u Unit, resource *cluster.Resource) error {
 // warnOfGaps names the failures that a unit's checks would not notice, before the user agrees to them.
 func (d *draft) warnOfGaps(v survey, checks []cluster.Check) {
 	if !slices.ContainsFunc(checks, readiness.NoticesHangs) && !IsTrigger(v.unit.Name) {
-		d.p.say("No check notices if %s hangs or returns errors. To add one: %s", v.unit.Name, readiness.CheckCommand(v.unit.Name, "COMMAND"))
+		command := readiness.CheckCommand(v.unit.Name, v.unit.suggestedCheck())
+		d.p.say("No check notices if %s hangs or returns errors. To add one: %s", v.unit.Name, command)
 	}
 	mayHaveSites := v.unit.isWebServer() || d.Stateless && coverage.ServesPages(checks)
 	sites := coverage.Unchecked(v.all, checks)
@@ -77,19 +79,27 @@ func (d *draft) warnOfGaps(v survey, checks []cluster.Check) {
 	d.p.warn("not checked: %s\n  %s", readiness.List(sites), advice)
 }
 
-// commandChecks returns the checks for the request's commands, which belong to the first unit.
+const kindsOfChecks = "a check is a command that exits with 0, a URL that begins with http:// or https://, " +
+	"or dns:NAME for a name that the server resolves"
+
+// commandChecks returns the checks for the request's commands and DNS queries, which belong to the first unit.
 func (d *draft) commandChecks(u Unit, existing []cluster.Check) (checks []cluster.Check, err error) {
 	if u.Name != d.units[0].Name {
 		return nil, nil
 	}
 	for _, command := range d.Commands {
+		check := d.commandCheck(u, command)
+		if check.DNS != "" && d.Format < cluster.FormatCheckProofs {
+			return nil, fmt.Errorf("--check %q: %s", command, cluster.NoCheckProofs)
+		}
 		for _, h := range u.Hosts {
 			if reason := h.FailedCommands[command]; reason != "" {
-				return nil, fmt.Errorf("--check %q fails on %s: %s\n  a check is a command that exits with 0, or a URL that begins with http:// or https://", command, h.Name, reason)
+				return nil, fmt.Errorf("--check %q fails on %s: %s\n  %s", command, h.Name, reason, kindsOfChecks)
 			}
 		}
-		if !slices.ContainsFunc(slices.Concat(existing, checks), func(c cluster.Check) bool { return c.Command == command }) {
-			checks = append(checks, d.commandCheck(u, command))
+		isSame := func(c cluster.Check) bool { return c.Command == check.Command && c.DNS == check.DNS }
+		if !slices.ContainsFunc(slices.Concat(existing, checks), isSame) {
+			checks = append(checks, check)
 		}
 	}
 	return checks, nil
@@ -98,7 +108,7 @@ func (d *draft) commandChecks(u Unit, existing []cluster.Check) (checks []cluste
 // commandCheck returns the check for a command. That of a stateless proxy tests one of its back ends,
 // which no restart repairs, and a restart would cut the connections to all others.
 func (d *draft) commandCheck(u Unit, command string) cluster.Check {
-	c := coverage.CommandCheck(command)
+	c := coverage.NamedCheck(command)
 	if d.Stateless && u.isWebServer() {
 		c.OnFail = settings.CheckWithdraws
 	}
@@ -108,7 +118,7 @@ func (d *draft) commandCheck(u Unit, command string) cluster.Check {
 // stopCommandRestarts updates the command checks that an earlier release has written for a stateless proxy.
 func (d *draft) stopCommandRestarts(u Unit, checks []cluster.Check) {
 	for i, c := range checks {
-		if wanted := d.commandCheck(u, c.Command); c == coverage.CommandCheck(c.Command) && c != wanted {
+		if wanted := d.commandCheck(u, c.Command); c == coverage.NamedCheck(c.Command) && c != wanted {
 			checks[i] = wanted
 			d.p.say("A failure of %s no longer restarts %s.", cluster.CheckName(c), u.Name)
 		}
@@ -144,7 +154,7 @@ func selectSites(sites []site, room int) []site {
 
 // The statuses that the check of a site accepts.
 const (
-	pageStatus  = "200-299"   // this notices a redirect loop
+	pageStatus  = settings.PageStatus
 	otherStatus = "200-399, " // and the one that the site returns
 )
 

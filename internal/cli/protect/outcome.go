@@ -117,6 +117,7 @@ func (p *Proposal) judge(s *cluster.State) (o Outcome) {
 	switch probed := portprobe.Address(s, p.Address); probed.Verdict {
 	case portprobe.Closed:
 		o.Problem = probed.Text + "; check the firewalls, and that the network lets an address move between hosts; a cloud network needs a working --claim"
+		o.Problem += portprobe.QueryAdvice(probed)
 	case portprobe.Pending:
 		o.Pending = true
 	}

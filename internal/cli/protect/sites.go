@@ -2,6 +2,7 @@ package protect
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -16,6 +17,9 @@ type site = client.Site
 
 // expiresSoon is less than the 30 days at which certbot renews a certificate.
 const expiresSoon = 21 * 24 * time.Hour
+
+// ErrNoPage is the refusal of a web server for which the administrator has to name a check.
+var ErrNoPage = errors.New("no check would notice that a site fails")
 
 const chooseURL = "or choose the pages to check with --check URL"
 
@@ -56,7 +60,8 @@ func (d *draft) survey(u Unit) (v survey, err error) {
 		for _, s := range v.all[:min(len(v.all), MostChecks)] {
 			found += "\n  " + title(s) + " " + outcome(s)
 		}
-		return v, fmt.Errorf("no page of %s was found, so no check would notice that a site fails; add --check with the URL of one, or with a command%s", u.Name, found)
+		return v, fmt.Errorf("no page of %s was found, so %w; add --check with the URL of one, or with a command%s",
+			u.Name, ErrNoPage, found)
 	}
 	d.warnOfExpiry(d.p, v.usable)
 	return v, nil
@@ -99,6 +104,7 @@ func merge(a *site, first string, b site, second string) error {
 	case a.Check.Verify != b.Check.Verify:
 		return fmt.Errorf("the certificates of %s differ; install the same chain and CAs on all nodes\n  %s: %q\n  %s: %q", a.URL, first, cmp.Or(a.Problem, "valid"), second, cmp.Or(b.Problem, "valid"))
 	}
+	a.Fallback, a.Cached = a.Fallback || b.Fallback, a.Cached || b.Cached
 	if a.Took = max(a.Took, b.Took); b.Expires.Before(a.Expires) {
 		a.Expires = b.Expires
 	}

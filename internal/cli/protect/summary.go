@@ -50,6 +50,10 @@ func (d *draft) describeSites(sites []site, commands []cluster.Check) {
 			seen += ", a redirect; only the connection is checked"
 		case coverage.Answers(s) && s.Status/100 != 2:
 			seen += ", which verifies only the port"
+		case s.Path == "" && doubtOf(s) != "":
+			seen += " (front page only; " + doubtOf(s) + ")"
+		case s.Path == "" && s.Status/100 == 2:
+			seen += " (front page only)"
 		}
 		if tested := certificateTests[s.Check.Verify]; tested != "" && s.Status != 0 {
 			seen += fmt.Sprintf("; certificate valid until %s, %s", s.Expires.UTC().Format(time.DateOnly), tested)
@@ -57,7 +61,11 @@ func (d *draft) describeSites(sites []site, commands []cluster.Check) {
 		d.p.say("  port %-5d %s", s.Port, seen)
 	}
 	for _, c := range commands {
-		d.p.say("  command    %s", c.Command)
+		if q, err := settings.QueryOf(c); err == nil {
+			d.p.say("  port %-5d resolves %s; the other nodes will send this query too", q.Server.Port(), q.Name)
+		} else {
+			d.p.say("  command    %s", c.Command)
+		}
 	}
 }
 
@@ -110,6 +118,8 @@ func restartCause(c cluster.Check) string {
 	switch {
 	case c.Command != "":
 		return "a command fails"
+	case c.DNS != "":
+		return "a DNS query fails"
 	case c.TCP != "":
 		return "port " + c.TCP + " closes"
 	case settings.RequestsPage(c):

@@ -18,7 +18,7 @@ var acceptsRefusal = regexp.MustCompile(`^` + otherStatus + `4\d\d$`).MatchStrin
 // isGenerated reports whether a check has the form that 'ha protect' writes, whatever its timing.
 func isGenerated(c cluster.Check) bool {
 	isCustomized := c.Contains != "" || c.CA != "" || c.Role != "" || c.OnFail == settings.CheckRestarts
-	if !coverage.IsLocal(c) || isCustomized {
+	if !coverage.IsLocal(c) || isCustomized || c.DNS != "" {
 		return false
 	}
 	if c.HTTP == "" {
@@ -52,12 +52,13 @@ func (d *draft) updateChecks(v survey, checks []cluster.Check) (kept []cluster.C
 		obsolete := d.Checks == nil && coverage.ListsSites(v.unit.Hosts[0].UnitFacts) && coverage.LacksSite(asPage, checks, v.all)
 		switch {
 		case isGenerated(c) && v.lacksPort(c):
-			d.p.say("%s no longer listens on port %d, so that check is removed.", v.unit.Name, coverage.Port(c))
+			d.p.say("%s no longer listens on port %d, so that check is removed.", v.unit.Name, cluster.CheckPort(c))
 			continue
 		case obsolete && isGenerated(c) && settings.IsLiveness(c): // another site gets a new one
 			continue
 		case obsolete && frontPage:
-			d.p.say("%s no longer has the site %s on port %d, so its check is removed.", v.unit.Name, coverage.Name(c), coverage.Port(c))
+			d.p.say("%s no longer has the site %s on port %d, so its check is removed.",
+				v.unit.Name, coverage.Name(c), cluster.CheckPort(c))
 			continue
 		case obsolete:
 			d.p.warn("a check requests %s, which is not among the sites of %s; if it is obsolete, remove it with 'ha config edit'", coverage.Name(c), v.unit.Name)
@@ -80,7 +81,8 @@ func (d *draft) updateChecks(v survey, checks []cluster.Check) (kept []cluster.C
 
 // lacksPort reports whether a check's port is closed on all nodes. Another program may own it.
 func (v survey) lacksPort(c cluster.Check) bool {
-	return !slices.ContainsFunc(v.unit.Active(), func(h Host) bool { return slices.Contains(h.HostPorts, coverage.Port(c)) })
+	port := cluster.CheckPort(c)
+	return !slices.ContainsFunc(v.unit.Active(), func(h Host) bool { return slices.Contains(h.HostPorts, port) })
 }
 
 // supersedes reports whether the check of a site's front page should request what the survey has:
@@ -99,7 +101,7 @@ func (v survey) supersedes(s site, c cluster.Check, checks []cluster.Check) bool
 }
 
 func sameRequest(a, b cluster.Check) bool {
-	return coverage.Port(a) == coverage.Port(b) && coverage.Name(a) == coverage.Name(b) && pathOf(a) == pathOf(b)
+	return cluster.CheckPort(a) == cluster.CheckPort(b) && coverage.Name(a) == coverage.Name(b) && pathOf(a) == pathOf(b)
 }
 
 // covered reports whether a usable site needs no further check.

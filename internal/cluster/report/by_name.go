@@ -130,7 +130,7 @@ func withPart(whole, part Service) Service {
 	whole.Stuck = cmp.Or(whole.Stuck, part.Stuck)
 	whole.CheckTime = max(whole.CheckTime, part.CheckTime)
 	whole.OnlyReported = slices.Concat(whole.OnlyReported, part.OnlyReported)
-	whole.NotVerified = NotVerified([]Service{whole, part})
+	whole.NotVerified = byRank(NotVerified([]Service{whole, part}))
 	return whole
 }
 

@@ -88,6 +88,8 @@ type NodeFitness struct {
 	Verdict string `json:"verdict"` // fit, unverified or unfit
 	// Requests name the pages and commands that pass on the node. Only they verify the service.
 	Requests []string `json:"requests,omitempty"`
+	// FrontPages name the pages that pass there too, but may not need the application.
+	FrontPages []string `json:"front_pages,omitempty"`
 	// Verified has some of: prerequisites, validate, start, checks, ports, data.
 	Verified   []string `json:"verified,omitempty"`
 	Unverified []string `json:"unverified,omitempty"`

@@ -13,10 +13,11 @@ import (
 )
 
 // Check is a health check of a resource, as it is configured: a zero field has its default.
-// Exactly one of HTTP, TCP, Command and Path is set.
+// Exactly one of HTTP, TCP, DNS, Command and Path is set.
 type Check struct {
 	HTTP    string `json:"http,omitempty"`
 	TCP     string `json:"tcp,omitempty"`
+	DNS     string `json:"dns,omitempty"`
 	Command string `json:"command,omitempty"`
 	Path    string `json:"path,omitempty"`
 
@@ -25,6 +26,7 @@ type Check struct {
 	Host     string `json:"host,omitempty"`
 	CA       string `json:"ca,omitempty"`
 	Verify   string `json:"verify,omitempty"`
+	Proves   string `json:"proves,omitempty"`
 	User     string `json:"user,omitempty"` // NAME or NAME:GROUP
 
 	Role     string        `json:"role,omitempty"` // "promoted" or "unpromoted"; "": any
@@ -48,6 +50,15 @@ const (
 	VerifyDates = "dates" // only that it is valid now
 	VerifyNone  = "none"
 )
+
+// The values of Check.Proves: what the page of an HTTP check shows to work.
+const (
+	ProvesApplication = "application"
+	ProvesFrontPage   = "front-page"
+)
+
+// PageStatus is what 'ha protect' requires of a site that has a page. Unlike the default, it notices a redirect loop.
+const PageStatus = "200-299"
 
 // AnyStatus is the status of a liveness check, which asks only whether the server answers.
 const AnyStatus = "100-599"
@@ -85,6 +96,29 @@ func IsLiveness(c Check) bool { return c.Status == AnyStatus }
 // RequestsPage tells whether the check is an HTTP check that needs more than any answer.
 func RequestsPage(c Check) bool { return c.HTTP != "" && !IsLiveness(c) }
 
+// IsFrontPageOnly tells whether a check's page may pass without the application. Unless the check specifies
+// that, it applies to the front page as 'ha protect' writes it by itself.
+func IsFrontPageOnly(c Check) bool {
+	if c.Proves != "" {
+		return c.Proves == ProvesFrontPage
+	}
+	u, err := c.URL()
+	if err != nil || c.Contains != "" {
+		return false
+	}
+	return c.Status == PageStatus && u.RequestURI() == "/"
+}
+
+// Origin returns the scheme, host and port of a valid HTTP check, as a client would write them.
+func Origin(c Check) string {
+	u, _ := c.URL()
+	host := cmp.Or(c.Host, u.Host)
+	if u.Port() != "" && (&url.URL{Host: host}).Port() == "" {
+		host += ":" + u.Port()
+	}
+	return u.Scheme + "://" + host
+}
+
 // RunsCommand tells whether the check is a command.
 func RunsCommand(c Check) bool { return c.Command != "" }
 
@@ -92,7 +126,7 @@ func RunsCommand(c Check) bool { return c.Command != "" }
 // network check that restarts nothing does not wait for its interval then, so that it can be long.
 func RepeatPause(c Check) time.Duration {
 	interval := c.WithDefaults().Interval
-	isNetworkCheck := c.HTTP != "" || c.TCP != ""
+	isNetworkCheck := c.HTTP+c.TCP+c.DNS != ""
 	if isNetworkCheck && !c.Restarts() {
 		return min(interval, quickRepeat)
 	}
@@ -140,8 +174,11 @@ func (c Check) Address() (string, error) {
 	return c.TCP, nil
 }
 
-// Target returns the host that an HTTP or TCP check connects to, or "".
+// Target returns the host that an HTTP, TCP or DNS check connects to, or "".
 func (c Check) Target() string {
+	if q, err := QueryOf(c); err == nil {
+		return q.Server.Addr().String()
+	}
 	if u, err := c.URL(); err == nil {
 		return u.Hostname()
 	}
@@ -175,15 +212,15 @@ func (c Check) Accepts(code int) (bool, error) {
 // Validate returns the first field that is wrong, "" for the check as a whole, and why.
 func (c Check) Validate() (field string, err error) {
 	kinds := 0
-	for _, target := range []string{c.HTTP, c.TCP, c.Command, c.Path} {
+	for _, target := range []string{c.HTTP, c.TCP, c.DNS, c.Command, c.Path} {
 		if target != "" {
 			kinds++
 		}
 	}
 	if kinds != 1 {
-		return "", errors.New("set exactly one of http, tcp, command and path; several checks need a block each")
+		return "", errors.New("set exactly one of http, tcp, dns, command and path; several checks need a block each")
 	}
-	if len(c.HTTP+c.TCP+c.Command+c.Path+c.Status+c.Contains+c.Host+c.CA+c.User) > maxCheckText {
+	if len(c.HTTP+c.TCP+c.DNS+c.Command+c.Path+c.Status+c.Contains+c.Host+c.CA+c.User) > maxCheckText {
 		return "", fmt.Errorf("its strings are limited to %d bytes in total", maxCheckText)
 	}
 	if field, err := c.validateTarget(); err != nil {
@@ -193,6 +230,7 @@ func (c Check) Validate() (field string, err error) {
 	_, badStatus := c.Accepts(0)
 	const onlyHTTP, duration = "it applies only to an http check", "it must be between 100ms and 1h"
 	const onlyHTTPS = "it applies only to the check of an https URL"
+	const proofs = `write "application" or "front-page"`
 	count := fmt.Sprintf("it must be between 1 and %d", MaxCheckCount)
 	for _, rule := range []struct {
 		field  string
@@ -209,6 +247,8 @@ func (c Check) Validate() (field string, err error) {
 		{"verify", c.Verify != "" && !c.UsesTLS(), onlyHTTPS},
 		{"verify", !slices.Contains([]string{"", VerifyFull, VerifyName, VerifyDates, VerifyNone}, c.Verify), `write "full", "name", "dates" or "none"`},
 		{"ca", c.CA != "" && cmp.Or(c.Verify, VerifyFull) != VerifyFull, `only verify = "full" tests the issuer`},
+		{"proves", c.Proves != "" && c.HTTP == "", onlyHTTP},
+		{"proves", !slices.Contains([]string{"", ProvesApplication, ProvesFrontPage}, c.Proves), proofs},
 		{"user", c.User != "" && c.Command == "", "it applies only to a command check"},
 		{"role", c.Role != "" && c.Role != "promoted" && c.Role != "unpromoted", `write "promoted" or "unpromoted"`},
 		{"on_fail", c.OnFail != CheckRestarts && c.OnFail != CheckWithdraws, `write "restart" or "withdraw"`},
@@ -233,6 +273,9 @@ func (c Check) validateTarget() (field string, err error) {
 	case c.TCP != "":
 		_, err = c.Address()
 		return "tcp", err
+	case c.DNS != "":
+		_, err = QueryOf(c)
+		return "dns", err
 	case c.Command != "":
 		words, err := Words(c.Command)
 		if err == nil && (len(words) == 0 || words[0] == "") {

@@ -50,7 +50,8 @@ type pushCheck struct {
 // tryBefore records how a probe of a check does with the former files.
 func tryBefore(ctx context.Context, primitive string, c, probe cluster.Check) pushCheck {
 	found := check.Diagnose(ctx, probe)
-	return pushCheck{Check: c, probe: probe, primitive: primitive, passedBefore: found.Reason == "", bodyBefore: found.Body}
+	passes := found.Reason == ""
+	return pushCheck{Check: c, probe: probe, primitive: primitive, passedBefore: passes, bodyBefore: found.Body}
 }
 
 // hasLostBody reports whether a page has become empty. Some servers answer so for a site that they do not have.
@@ -243,8 +244,8 @@ func (p pushChecks) try(ctx context.Context) (skipped []string, err error) {
 		}
 		switch failure := check.Diagnose(ctx, c.probe); {
 		case c.hasLostBody(failure):
-			const advice = "if that is intended, first check another page with 'ha config edit'"
-			cause := fmt.Errorf("%s returns an empty page, and had content before\n  %s", cluster.CheckName(c.Check), advice)
+			cause := fmt.Errorf("%s returns an empty page, and had content before\n"+
+				"  if that is intended, first check another page with 'ha config edit'", cluster.CheckName(c.Check))
 			return nil, checkError{cause, check.Diagnosis{Answered: true}}
 		case failure.Reason == "":
 		case c.passedBefore:

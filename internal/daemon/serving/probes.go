@@ -4,8 +4,10 @@ import (
 	"context"
 	"net/netip"
 	"slices"
+	"sync"
 	"time"
 
+	"linuxha/internal/agent/check"
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/cluster"
 	"linuxha/internal/driver/sockets"
@@ -65,6 +67,7 @@ func (p *probing) round(ctx context.Context) {
 	p.sv.beforeProbes(ctx, before)
 	sent := time.Now()
 	rounds := p.scan(before)
+	sendQueries(ctx, rounds)
 	state := p.state()
 	if state == nil || state.ReconfiguredSince(before) {
 		return
@@ -123,6 +126,35 @@ func (p *probing) scan(state *cluster.State) (rounds []portprobe.Round) {
 		}
 	}
 	return rounds
+}
+
+// sendQueries follows each probe that a DNS server has accepted with the queries of its checks, all at once.
+func sendQueries(ctx context.Context, rounds []portprobe.Round) {
+	ctx, cancel := context.WithTimeout(ctx, scanTime)
+	defer cancel()
+	var mu sync.Mutex // guards the maps of the rounds
+	var asking sync.WaitGroup
+	mu.Lock()
+	for i := range rounds {
+		r := &rounds[i]
+		r.Reasons = map[portprobe.Probe]string{}
+		for x, answer := range r.Answers {
+			if answer != portprobe.Accepted {
+				continue
+			}
+			for _, q := range portprobe.QueriesOf(r.Endpoint, x) {
+				asking.Go(func() {
+					if reason := check.QueryFrom(ctx, r.Source, q); reason != "" {
+						mu.Lock()
+						defer mu.Unlock()
+						r.Answers[x], r.Reasons[x] = portprobe.Unresolved, reason
+					}
+				})
+			}
+		}
+	}
+	mu.Unlock()
+	asking.Wait()
 }
 
 // SourceFor returns the address from which this node probes an endpoint.

@@ -80,7 +80,7 @@ func (u *Units) Answer(ctx context.Context, by string, q *client.UnitQuestion) (
 func (u *Units) findOutside(ctx context.Context, q *client.UnitQuestion, facts *client.UnitFacts) error {
 	var ports []uint16
 	for _, url := range q.URLs {
-		ports = append(ports, coverage.Port(cluster.Check{HTTP: url}))
+		ports = append(ports, cluster.CheckPort(cluster.Check{HTTP: url}))
 	}
 	state, _ := u.o.Daemon.State()
 	for _, use := range config.Uses(&state.Config) {
@@ -95,7 +95,7 @@ func (u *Units) findOutside(ctx context.Context, q *client.UnitQuestion, facts *
 
 // surveySites adds the sites of a unit to facts, and the test of its configuration.
 func (u *Units) surveySites(ctx context.Context, q *client.UnitQuestion, s systemd.State, virtual netip.Addr, facts *client.UnitFacts) error {
-	survey := sites.Survey{Listens: s.Listens, Virtual: virtual, Web: q.Web}
+	survey := sites.Survey{Listens: s.Listens, Virtual: virtual, Web: q.Web, Control: q.Control}
 	state, _ := u.o.Daemon.State()
 	for _, m := range state.Members {
 		survey.Nodes = append(survey.Nodes, m.Name)
@@ -141,7 +141,7 @@ func (u *Units) surveySites(ctx context.Context, q *client.UnitQuestion, s syste
 func tryCommands(ctx context.Context, commands []string, active bool) map[string]string {
 	failed := map[string]string{}
 	for _, command := range commands {
-		c := coverage.CommandCheck(command)
+		c := coverage.NamedCheck(command)
 		_, err := c.Validate()
 		if err == nil {
 			err = check.Lacks(c)

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/report"
 	"linuxha/internal/cluster/settings"
 	"linuxha/internal/policy/portprobe"
 )
@@ -33,16 +34,39 @@ func (t *Table) assurances(v *cluster.Service, m *cluster.Member) (f Fitness) {
 		}
 	}
 	if t.hasPorts(v) {
-		switch r, id := portprobe.Node(t.s, v, m.Name), t.front(v); r.Verdict {
-		case portprobe.Open:
-			f = append(f, passed(Probe, id))
-		default:
-			f = append(f, doubt(Probe, id, "test them from a client", "the ports of %s (%s)", id, cmp.Or(r.Text, "no peer has probed them")))
-		}
+		f = append(f, t.portAssurances(v, m)...)
 	}
 	// A directory is no better verified than the disk below it.
 	doubted := f.only(Copy).Verdict() != Fit
 	return slices.DeleteFunc(f, func(e Evidence) bool { return doubted && e.Source == Copy && e.Verdict == Fit })
+}
+
+// portAssurances has nothing for addresses without a service, such as a router's, because they have no ports.
+func (t *Table) portAssurances(v *cluster.Service, m *cluster.Member) Fitness {
+	const text = "the ports of %s (%s)"
+	isAddress := func(id string) bool {
+		agent, _ := t.s.Config.FenceParams(t.s.Config.FindResource(id))
+		return cluster.IsAddressAgent(agent)
+	}
+	switch r, id := portprobe.Node(t.s, v, m.Name), t.front(v); {
+	case r.Verdict == portprobe.Open:
+		return Fitness{passed(Probe, id)}
+	case r.Verdict != portprobe.Unprobed:
+		return Fitness{doubt(Probe, id, "let another node reach them, and repeat 'ha ready'", text, id, r.Text)}
+	case len(slices.DeleteFunc(slices.Clone(t.parts(v)), isAddress)) == 0:
+		return nil
+	default:
+		const remedy = "add a check of each port with 'ha config edit', unless peer_probes is off"
+		e := doubt(Probe, id, remedy, text, id, "no peer probes them")
+		e.Rank = report.RankRare
+		return Fitness{e}
+	}
+}
+
+// ranks has the rank of each source's doubts.
+var ranks = map[Source]report.Rank{
+	Check: report.RankFailing, Copy: report.RankData, Start: report.RankUntried, Claim: report.RankUntried,
+	Probe: report.RankPorts, Validate: report.RankConfiguration,
 }
 
 func passed(source Source, id string) Evidence {
@@ -50,7 +74,8 @@ func passed(source Source, id string) Evidence {
 }
 
 func doubt(source Source, id, remedy, format string, args ...any) Evidence {
-	return Evidence{Source: source, Resource: id, Verdict: Unverified, Text: fmt.Sprintf(format, args...), Remedy: remedy}
+	text := fmt.Sprintf(format, args...)
+	return Evidence{Source: source, Resource: id, Verdict: Unverified, Text: text, Remedy: remedy, Rank: ranks[source]}
 }
 
 // drill returns the command that moves the service of a primitive to another node.
@@ -102,9 +127,13 @@ func (t *Table) checkAssurances(m *cluster.Member, id string) (f Fitness) {
 	}
 	e := passed(Check, id)
 	for _, c := range cluster.VerifyingChecks(t.s, m, id) {
-		e.Requests = append(e.Requests, cluster.CheckName(c))
+		if settings.IsFrontPageOnly(c) {
+			e.FrontPages = append(e.FrontPages, cluster.CheckName(c))
+		} else {
+			e.Requests = append(e.Requests, cluster.CheckName(c))
+		}
 	}
-	if e.Requests != nil {
+	if e.Requests != nil || e.FrontPages != nil {
 		f = append(f, e)
 	}
 	if names := t.sharedFailures(m, id); names != "" {

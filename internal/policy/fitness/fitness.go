@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/report"
 )
 
 // Verdict is the answer, or what one source says.
@@ -47,10 +48,12 @@ type Evidence struct {
 	Text     string // why it is not Fit; it has no secrets
 	Remedy   string // Unverified: the command that would verify it
 
-	Latent   bool      // it would keep the primitive from starting, but that runs
-	Failed   time.Time // Start: the last failure
-	Proven   time.Time // Claim: the last success
-	Requests []string  // Check: the names of those that pass with a real request
+	Latent     bool        // it would keep the primitive from starting, but that runs
+	Failed     time.Time   // Start: the last failure
+	Proven     time.Time   // Claim: the last success
+	Requests   []string    // Check: the names of those that pass with a real request
+	FrontPages []string    // Check: the names of those that pass, but may not need the application
+	Rank       report.Rank // Unverified: its place in the list of what is not verified
 	// Advisory: it keeps the service from going to the node, but takes no traffic away.
 	Advisory bool
 }

@@ -1,6 +1,8 @@
 package portprobe
 
 import (
+	"fmt"
+	"hash/fnv"
 	"net/netip"
 	"slices"
 	"strings"
@@ -39,6 +41,8 @@ type report struct {
 	Own     map[uint16]outcome `json:"own,omitempty"`
 	Virtual map[uint16]outcome `json:"virtual,omitempty"`
 	Divert  bool               `json:"divert,omitempty"`
+	// Reasons are why the DNS queries of ports fail.
+	Reasons map[uint16]string `json:"reasons,omitempty"`
 
 	// For a database: whether its port has answered on this boot, and the epoch that should end.
 	WasOpen bool   `json:"was_open,omitempty"`
@@ -60,8 +64,19 @@ type memory struct {
 	Diverted int64               `json:"diverted,omitempty"` // Unix time
 }
 
-// memoryKey has the address, so a new one has no past.
-func memoryKey(e *cluster.Endpoint) string { return e.ID + "#" + e.Address.String() + "#" }
+// memoryKey has the address, so a new one has no past. Nor has a new DNS query: that its port has accepted
+// connections does not show that the server has ever answered the nodes.
+func memoryKey(e *cluster.Endpoint) string {
+	key := e.ID + "#" + e.Address.String() + "#"
+	if e.Queries == nil {
+		return key
+	}
+	sum := fnv.New32a()
+	for _, q := range e.Queries {
+		fmt.Fprintln(sum, q.Server.Port(), q.Name, q.Type)
+	}
+	return fmt.Sprintf("%s%08x#", key, sum.Sum32())
+}
 
 func reportKey(e *cluster.Endpoint, target string) string { return memoryKey(e) + target }
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
 )
 
 const (
@@ -59,6 +60,21 @@ func Probes(s *cluster.State, e *cluster.Endpoint, self string) (probes []Probe)
 		}
 	}
 	return probes
+}
+
+// QueriesOf returns the DNS queries that follow a probe that was accepted. Unlike the node's own checks, they
+// show its access rules, its firewall for UDP, and whether it replies from the address that clients ask.
+func QueriesOf(e *cluster.Endpoint, p Probe) (queries []settings.Query) {
+	if !p.running || p.virtual && e.Balanced { // a balancer gives this node the virtual IP too
+		return nil
+	}
+	for _, q := range e.Queries {
+		if q.Server.Port() == p.To.Port() {
+			q.Server = p.To
+			queries = append(queries, q)
+		}
+	}
+	return queries
 }
 
 // Next returns the endpoints of the next round: those of a drill, those with an undecided failure,

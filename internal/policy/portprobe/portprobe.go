@@ -37,9 +37,18 @@ type Result struct {
 	// Diverts: it is Closed, and the address or share of this stateless service should leave the node.
 	Diverts     bool
 	ClosedPorts []uint16
+	failsQuery  bool // one of those accepts connections, but fails a DNS query
 	// Answering are the ports that are open, and AnsweredTo the nodes that have seen that.
 	Answering  []uint16
 	AnsweredTo []string
+}
+
+// QueryAdvice continues the advice for a closed port if a DNS query is the cause. Otherwise it is "".
+func QueryAdvice(r Result) string {
+	if !r.failsQuery {
+		return ""
+	}
+	return "; a DNS server must also admit the nodes, and reply from the address that was asked"
 }
 
 // Node returns whether clients would reach a service on a node. v is the service, or its virtual IP.
@@ -191,6 +200,9 @@ func judge(s *cluster.State, e *cluster.Endpoint, m *cluster.Member, reports []r
 		g.ports = append(g.ports, port)
 		for _, x := range reports {
 			if o, named := of(x, port); o == best && !slices.Contains(g.probers, x.prober) {
+				if best != open { // the port may fail at the other address
+					g.reason = cmp.Or(g.reason, x.Reasons[port])
+				}
 				if g.probers = append(g.probers, x.prober); named {
 					g.where = " of " + e.Address.String()
 				}
@@ -200,7 +212,7 @@ func judge(s *cluster.State, e *cluster.Endpoint, m *cluster.Member, reports []r
 	public := func(port uint16) bool { return slices.Contains(WorkingPorts(s, e), port) }
 	switch r.Answering, r.AnsweredTo = by[open].ports, by[open].probers; {
 	case by[closed].ports != nil:
-		r.ClosedPorts = by[closed].ports
+		r.ClosedPorts, r.failsQuery = by[closed].ports, by[closed].reason != ""
 		r.Verdict, r.Text = Closed, by[closed].text("does not answer", "do not answer")
 	case by[pending].ports != nil:
 		r.Verdict, r.Text = Pending, by[pending].text("is yet to be probed by", "are yet to be probed by")
@@ -241,6 +253,7 @@ type portGroup struct {
 	ports   []uint16
 	probers []string
 	where   string
+	reason  string // of a failed DNS query
 }
 
 func (g portGroup) text(singular, plural string) string {
@@ -249,5 +262,10 @@ func (g portGroup) text(singular, plural string) string {
 		noun, verb = "ports", plural
 	}
 	numbers := strings.ReplaceAll(strings.Trim(fmt.Sprint(g.ports), "[]"), " ", ", ")
-	return fmt.Sprintf("%s %s%s %s %s", noun, numbers, g.where, verb, cmp.Or(strings.Join(g.probers, " and "), "another node"))
+	probers := cmp.Or(strings.Join(g.probers, " and "), "another node")
+	text := fmt.Sprintf("%s %s%s %s %s", noun, numbers, g.where, verb, probers)
+	if g.reason != "" {
+		text += ": " + g.reason
+	}
+	return text
 }

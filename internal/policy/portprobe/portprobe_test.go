@@ -101,13 +101,16 @@ func (w *world) rounds(n int) {
 			p := w.probers[m.Name]
 			changes := p.Obsolete(w.s)
 			for _, e := range p.Next(w.s) {
-				r := Round{e, netip.AddrFrom4([4]byte{10, 0, 0, byte(m.RaftID)}), map[Probe]Answer{}, func(node string) *Host { w.questions++; return w.hosts[node] }, w.now}
+				r := Round{e, netip.AddrFrom4([4]byte{10, 0, 0, byte(m.RaftID)}), map[Probe]Answer{}, map[Probe]string{}, func(node string) *Host { w.questions++; return w.hosts[node] }, w.now}
 				for _, x := range Probes(w.s, e, m.Name) {
 					r.Answers[x] = Accepted
 					for _, key := range []string{x.Node, x.Node + map[bool]string{true: " virtual", false: " own"}[x.virtual], "from " + m.Name, x.To.String()} {
 						if answer, faulty := w.faults[key]; faulty {
 							r.Answers[x] = answer
 						}
+					}
+					if r.Answers[x] == Unresolved {
+						r.Reasons[x] = QueriesOf(e, x)[0].Name + " is refused"
 					}
 				}
 				changes = append(changes, p.Record(w.s, r)...)
@@ -195,6 +198,32 @@ func TestMaintenanceOpensNoPort(t *testing.T) {
 	w.expect(6, "pending: open closed")
 	clear(w.faults)
 	w.expect(1, "pending: open open")
+}
+
+func TestADNSQueryDecidesItsPort(t *testing.T) {
+	w := newWorld(t, "a", "b")
+	w.expect(2, "open: open open")
+
+	t.Log("that the port used to accept connections says nothing about a new query")
+	w.configure(strings.Replace(site, `http = "https://localhost/"`, `dns = "dns://127.0.0.1:443/a.test"`, 1))
+	w.faults["a"], w.faults["b"] = Unresolved, Unresolved
+	w.expect(6, "unverified: unverified unverified")
+
+	delete(w.faults, "a")
+	w.expect(6, "open: open closed!")
+	got := Node(w.s, w.s.Agreed().ServiceOf("web"), "b").Text
+	if want := "port 443 does not answer a: a.test is refused"; got != want {
+		t.Errorf("%q, want %q", got, want)
+	}
+	commits := w.commits
+	if w.rounds(5); w.commits != commits {
+		t.Error("a lasting fault causes commits")
+	}
+
+	w.faults = map[string]Answer{"a virtual": Unresolved}
+	w.expect(6, "closed: closed open")
+	clear(w.faults)
+	w.expect(1, "open: open open")
 }
 
 func TestNoFalseAlarm(t *testing.T) {

@@ -1,6 +1,7 @@
 package portprobe
 
 import (
+	"cmp"
 	"maps"
 	"net/netip"
 	"slices"
@@ -26,6 +27,7 @@ const (
 	Accepted
 	Reset
 	NotSent
+	Unresolved // the port has accepted the SYN, but a DNS query has failed
 )
 
 // Host is what a node says about itself after a probe has failed. The state lags: it does not show
@@ -41,6 +43,7 @@ type Round struct {
 	Endpoint *cluster.Endpoint
 	Source   netip.Addr // invalid: this node cannot send on that network
 	Answers  map[Probe]Answer
+	Reasons  map[Probe]string        // of the answers that are Unresolved
 	Ask      func(node string) *Host // nil if the node does not reply
 	Now      time.Time
 }
@@ -123,13 +126,29 @@ func (t *tally) count(probes []Probe) {
 		}
 		if !p.virtual {
 			r.Own[port] = t.outcome(p, was.Own[port])
+			t.explain(r, was, p, r.Own[port])
 			continue
 		}
 		if r.Tenure = p.tenure; was.Tenure != p.tenure && p.tenure != 0 {
 			was.Virtual = nil
 		}
 		r.Virtual[port] = t.outcome(p, was.Virtual[port])
+		t.explain(r, was, p, r.Virtual[port])
 	}
+}
+
+// explain adds to a report why a DNS query fails. It keeps the first reason, because each change is a commit.
+func (t *tally) explain(r *report, was report, p Probe, o outcome) {
+	port := p.To.Port()
+	reason := cmp.Or(was.Reasons[port], t.Reasons[p])
+	isFailure := o == closed || o == silent
+	if !isFailure || reason == "" {
+		return
+	}
+	if r.Reasons == nil {
+		r.Reasons = map[uint16]string{}
+	}
+	r.Reasons[port] = reason
 }
 
 // outcome returns what to report of a probe, given what was reported.

@@ -56,6 +56,7 @@ func protectAgain(t *testing.T, takeover string) {
 	f.await("host1", holders+` | grep -E '^(host.)\1$' | grep -v `+strings.TrimSpace(holder))
 
 	f.run("host2", "ha protect nginx --yes", "http://b.test/ returns 200")
+	f.run("host2", "ha protect nginx --yes --check http://b.test/", "application")
 	if out := f.run("host1", "ha config show; ha ready", `"7s"`); !strings.Contains(out, "Not verified:\n  the pages over IPv6\n") {
 		t.Error("a site is still unchecked")
 	}
@@ -117,7 +118,7 @@ func TestProtectAtAnImportedAddress(t *testing.T) {
 	f.run("host1", "rm /run/states; ha node online host2; ha wait")
 	f.run("host1", "ha protect nginx --address 10.77.1.100 --yes", "is protected", `what nginx saves in "/var/lib/wiki"`)
 	f.run("host2", "ha ready", `what nginx saves in "/var/lib/wiki"`, "ha protect nginx --no-data")
-	f.run("host2", "ha protect nginx --no-data --yes; ! ha ready | grep 'Not verified'")
+	f.run("host2", "ha protect nginx --no-data --check / --yes; ! ha ready | grep 'Not verified'")
 	f.run("host1", "ha config show | grep 'serves.*nginx-clone'; ! cat /run/states")
 }
 

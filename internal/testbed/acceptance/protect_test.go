@@ -71,6 +71,8 @@ func TestProtectHTTPS(t *testing.T) {
 		if holds(spare) {
 			holder, spare = spare, holder
 		}
+		run("host1", "ha ready", "the application behind https://a.test and https://b.test (front page only)")
+		run("host1", protect+unit+" --check https://a.test/ --check https://b.test/")
 		if out := run("host1", "ha ready"); strings.Contains(out, "Not verified") {
 			t.Errorf("an ordinary configuration of %s has gaps:\n%s", unit, out)
 		}

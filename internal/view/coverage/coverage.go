@@ -9,7 +9,6 @@ import (
 	"net/url"
 	"path"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -19,10 +18,19 @@ import (
 	"linuxha/internal/policy/webserver"
 )
 
-// CommandCheck returns the check that 'ha protect' writes for a command. It tolerates a server that
-// is busy for a while, because its failure causes a restart.
-func CommandCheck(command string) cluster.Check {
-	return cluster.Check{Command: command, Interval: 5 * time.Second, Timeout: 10 * time.Second, Fall: 2}
+// IsQuery reports whether a value of --check is a DNS query.
+func IsQuery(text string) bool { return strings.HasPrefix(text, settings.DNSScheme) }
+
+// NamedCheck returns the check that 'ha protect' writes for a command or a DNS query. It tolerates a
+// server that is busy for a while, because its failure causes a restart.
+func NamedCheck(text string) cluster.Check {
+	if IsQuery(text) {
+		if name := strings.TrimPrefix(text, settings.DNSScheme); name != "" && name[0] != '/' {
+			text = name
+		}
+		return cluster.Check{DNS: text, Timeout: 2 * time.Second}
+	}
+	return cluster.Check{Command: text, Interval: 5 * time.Second, Timeout: 10 * time.Second, Fall: 2}
 }
 
 // IsWebServer reports whether a unit is a known web server or proxy, which keeps no data of its own.
@@ -90,17 +98,6 @@ func LeadsToHTTPS(s client.Site, all []client.Site) bool {
 	})
 }
 
-// Port returns the port of an HTTP or TCP check, or 0.
-func Port(c cluster.Check) uint16 {
-	address, _ := c.Address() // it is empty after an error
-	text := (&url.URL{Host: address}).Port()
-	if u, err := c.URL(); err == nil {
-		text = cmp.Or(u.Port(), map[string]string{"http": "80", "https": "443"}[u.Scheme])
-	}
-	port, _ := strconv.ParseUint(text, 10, 16)
-	return uint16(port)
-}
-
 // Name returns the host name that an HTTP check sends, or "" for an address.
 func Name(c cluster.Check) string {
 	name := cmp.Or((&url.URL{Host: c.Host}).Hostname(), c.Target())
@@ -127,7 +124,7 @@ func Requested(c cluster.Check, sites []client.Site) (index int, named bool) {
 	if !settings.RequestsPage(c) {
 		return -1, false
 	}
-	port, name := Port(c), Name(c)
+	port, name := cluster.CheckPort(c), Name(c)
 	find := func(match func(client.Site, string) bool) int {
 		return slices.IndexFunc(sites, func(s client.Site) bool { return s.Port == port && match(s, name) })
 	}
@@ -169,8 +166,9 @@ func mismatch(c cluster.Check, s client.Site) string {
 
 // LacksSite reports whether one of the checks, c, names a virtual host that is not among all of a server's.
 func LacksSite(c cluster.Check, checks []cluster.Check, all []client.Site) bool {
-	hasPattern := slices.ContainsFunc(all, func(s client.Site) bool { return s.Port == Port(c) && HasPattern(s) })
-	ownPort := slices.ContainsFunc(all, func(s client.Site) bool { return s.Port == Port(c) })
+	port := cluster.CheckPort(c)
+	hasPattern := slices.ContainsFunc(all, func(s client.Site) bool { return s.Port == port && HasPattern(s) })
+	ownPort := slices.ContainsFunc(all, func(s client.Site) bool { return s.Port == port })
 	canTell := IsLocal(c) && ownPort && !hasPattern
 	i, named := Requested(c, all)
 	if !canTell || named || Name(c) == "" || !settings.RequestsPage(c) {
@@ -187,7 +185,8 @@ func LacksSite(c cluster.Check, checks []cluster.Check, all []client.Site) bool 
 // default site, and may pass.
 func Vanished(sites []client.Site, checks []cluster.Check) (titles []string) {
 	for _, c := range checks {
-		title := Explained(client.Site{Name: Name(c), Port: Port(c), Mismatch: "the server has no such site"})
+		site := client.Site{Name: Name(c), Port: cluster.CheckPort(c), Mismatch: "the server has no such site"}
+		title := Explained(site)
 		if LacksSite(c, checks, sites) && !slices.Contains(titles, title) {
 			titles = append(titles, title)
 		}
@@ -213,7 +212,7 @@ func Mismatched(sites []client.Site, checks []cluster.Check) (titles []string) {
 
 // HasPort reports whether one of the checks connects to a port.
 func HasPort(checks []cluster.Check, port uint16) bool {
-	return slices.ContainsFunc(checks, func(c cluster.Check) bool { return Port(c) == port })
+	return slices.ContainsFunc(checks, func(c cluster.Check) bool { return cluster.CheckPort(c) == port })
 }
 
 // Unchecked names the sites that no check requests.
@@ -235,14 +234,14 @@ func isUnchecked(sites []client.Site, index int, checks []cluster.Check) bool {
 	return !Covers(checks, sites, index) && !IsCatchAll(s, sites) && !LeadsToHTTPS(s, sites)
 }
 
-// Forwarded names the servers behind the ports that have only a TCP check. A proxy accepts a connection
-// even if it has no server for it.
-func Forwarded(sites []client.Site, checks []cluster.Check) (titles []string) {
+// forwardedPorts returns those that have only a TCP check. A proxy accepts a connection even if it has
+// no server for it.
+func forwardedPorts(sites []client.Site, checks []cluster.Check) (ports []uint16) {
 	for _, s := range sites {
-		hasPage := slices.ContainsFunc(checks, func(c cluster.Check) bool { return c.HTTP != "" && Port(c) == s.Port })
-		if s.Forwards && HasPort(checks, s.Port) && !hasPage {
-			titles = append(titles, fmt.Sprintf("the servers behind port %d", s.Port))
+		isPage := func(c cluster.Check) bool { return c.HTTP != "" && cluster.CheckPort(c) == s.Port }
+		if s.Forwards && HasPort(checks, s.Port) && !slices.ContainsFunc(checks, isPage) {
+			ports = append(ports, s.Port)
 		}
 	}
-	return slices.Compact(titles)
+	return slices.Compact(ports)
 }

@@ -21,10 +21,10 @@ func InOtherFamily(c cluster.Check, ips []cluster.VirtualIP) (_ cluster.Check, o
 	own, _ := family(c.Target())
 	for _, ip := range ips {
 		name, loopback := family(ip.Address)
-		if name == own || !IsLocal(c) {
+		if name == own || !IsLocal(c) || c.DNS != "" {
 			continue
 		}
-		address := netip.AddrPortFrom(netip.MustParseAddr(loopback), Port(c)).String()
+		address := netip.AddrPortFrom(netip.MustParseAddr(loopback), cluster.CheckPort(c)).String()
 		if c.HTTP == "" {
 			c.TCP = address
 		} else if u, err := c.URL(); err == nil {

@@ -23,31 +23,63 @@ type Unit struct {
 	Addresses []cluster.VirtualIP
 }
 
-// entries gives each text the same remedy.
-func entries(remedy string, texts ...string) (all []report.Unverified) {
+// entries gives each text the same rank and remedy.
+func entries(rank report.Rank, remedy string, texts ...string) (all []report.Unverified) {
 	for _, text := range texts {
-		all = append(all, report.Unverified{Text: text, Remedy: remedy})
+		all = append(all, report.Unverified{Text: text, Remedy: remedy, Rank: rank})
 	}
 	return all
 }
 
 // UnverifiedSites returns the sites of a web server whose failure no check would notice.
 func (u Unit) UnverifiedSites() []report.Unverified {
-	const editChecks = "add a check of %s with 'ha config edit'"
 	sites, repeat := u.Facts.Sites, "ha protect "+settings.QuoteIfNeeded(u.Name)
-	all := entries(repeat, Vanished(sites, u.Checks)...)
+	all := entries(report.RankRequest, repeat, Vanished(sites, u.Checks)...)
 	for i, s := range sites {
 		switch {
 		case !isUnchecked(sites, i, u.Checks):
 			all = append(all, u.portOnly(i)...)
 		case s.Mismatch != "":
-			all = append(all, entries("correct the configuration of "+u.Name, Explained(s))...)
+			remedy := "correct the configuration of " + u.Name + ", and run: " + repeat
+			all = append(all, entries(report.RankRequest, remedy, Explained(s))...)
 		default:
-			all = append(all, entries(readiness.CheckCommand(u.Name, pageOf(s)), Title(s)+" (no check requests it)")...)
+			remedy := readiness.CheckCommand(u.Name, pageOf(s))
+			all = append(all, entries(report.RankRequest, remedy, Title(s)+" (no check requests it)")...)
 		}
 	}
-	all = append(all, entries(fmt.Sprintf(editChecks, "their own port"), Forwarded(sites, u.Checks)...)...)
-	return append(all, entries(fmt.Sprintf(editChecks, "that family's loopback address"), UncheckedFamily(u.Checks, u.Addresses)...)...)
+	const addFamily = "add a check of that family's loopback address with 'ha config edit'"
+	family := entries(report.RankRare, addFamily, UncheckedFamily(u.Checks, u.Addresses)...)
+	return slices.Concat(all, u.forwarded(), family)
+}
+
+// backEndChecks counts the checks that do not ask one of the server's own ports. They test what is behind it.
+func (u Unit) backEndChecks() (count int) {
+	for _, c := range u.Checks {
+		isOwn := func(s client.Site) bool { return s.Port == cluster.CheckPort(c) }
+		asksServer := IsLocal(c) && slices.ContainsFunc(u.Facts.Sites, isOwn)
+		if !asksServer && c.Path == "" {
+			count++
+		}
+	}
+	return count
+}
+
+// forwarded returns an entry until a TCP proxy has as many checks of back ends as ports. Which check
+// covers which port is unknown.
+func (u Unit) forwarded() []report.Unverified {
+	ports, checks := forwardedPorts(u.Facts.Sites, u.Checks), u.backEndChecks()
+	if checks >= len(ports) {
+		return nil
+	}
+	var names []string
+	for _, port := range ports {
+		names = append(names, fmt.Sprint("port ", port))
+	}
+	text := "the servers behind " + readiness.List(names)
+	if checks > 0 {
+		text += fmt.Sprintf(" (each port needs a check of its own, and they have %d)", checks)
+	}
+	return entries(report.RankRequest, readiness.CheckCommand(u.Name, "COMMAND"), text)
 }
 
 // portOnly returns an entry if the checks of a site get an answer from the web server, but no page.
@@ -59,11 +91,15 @@ func (u Unit) portOnly(index int) []report.Unverified {
 	if !returnsNoPage || hasNoContent || Covers(u.Verifying, sites, index) {
 		return nil
 	}
-	text := fmt.Sprintf("%s (it returns %d, which verifies only the port)", Title(s), s.Status)
+	page := pageOf(s)
 	if s.Status == 400 { // it needs a client certificate, so it has no public page
-		return entries(readiness.CheckCommand(u.Name, "URL_OF_ITS_BACK_END")+"; this entry stays", text)
+		if u.backEndChecks() > 0 {
+			return nil
+		}
+		page = "URL_OF_ITS_BACK_END"
 	}
-	return entries(readiness.CheckCommand(u.Name, pageOf(s)), text)
+	text := fmt.Sprintf("%s (it returns %d, which verifies only the port)", Title(s), s.Status)
+	return entries(report.RankRequest, readiness.CheckCommand(u.Name, page), text)
 }
 
 // pageOf returns a URL on a site, in which the user has to fill in the page.
@@ -75,16 +111,27 @@ func pageOf(s client.Site) string {
 	return settings.QuoteIfNeeded(u.Scheme + "://" + u.Host + "/PAGE")
 }
 
-// FurtherSites returns the entry for a server whose sites may not all be known.
-func (u Unit) FurtherSites(why string) report.Unverified {
-	return report.Unverified{Text: fmt.Sprintf("any further sites of %s (%s)", u.Name, why), Remedy: readiness.CheckCommand(u.Name, "URL")}
+// FurtherSites returns an entry for a server whose sites may not all be known. It ends when the
+// administrator names sites that the survey has not found, since only they know the rest.
+func (u Unit) FurtherSites(why string) []report.Unverified {
+	namesUnknownSite := func(c cluster.Check) bool {
+		isOnPort := func(s client.Site) bool { return s.Port == cluster.CheckPort(c) && hasName(s, Name(c)) }
+		return c.HTTP != "" && !settings.IsFrontPageOnly(c) && !slices.ContainsFunc(u.Facts.Sites, isOnPort)
+	}
+	if u.Facts.Invalid == "" && slices.ContainsFunc(u.Verifying, namesUnknownSite) {
+		return nil
+	}
+	text := fmt.Sprintf("any further sites of %s (%s)", u.Name, why)
+	return entries(report.RankRare, readiness.CheckCommand(u.Name, "URL")+", once for each site", text)
 }
 
 // firstEphemeral is the lowest port that the kernel assigns by default, as for a server's own queries.
 const firstEphemeral = 32768
 
-// UnverifiedUDP returns the unit's UDP ports. No probe tests them, and a server that listens on all
-// addresses may reply from its host's own.
+const dnsPort = 53
+
+// UnverifiedUDP returns the unit's UDP ports that have no DNS check. No probe tests them, and a server that
+// listens on all addresses may reply from its host's own.
 func (u Unit) UnverifiedUDP() (all []report.Unverified) {
 	var ports []uint16
 	for _, l := range u.Facts.ListensUDP {
@@ -94,7 +141,14 @@ func (u Unit) UnverifiedUDP() (all []report.Unverified) {
 	}
 	for _, port := range ports {
 		text := fmt.Sprintf("UDP port %d of %s (a server may reply from its host's own address)", port, u.Name)
-		all = append(all, entries("test it from a client, before and after 'ha drill'", text)...)
+		isQueried := func(c cluster.Check) bool { return c.DNS != "" && cluster.CheckPort(c) == port }
+		switch {
+		case slices.ContainsFunc(u.Checks, isQueried):
+		case port == dnsPort:
+			all = append(all, entries(report.RankRequest, readiness.CheckCommand(u.Name, "dns:NAME"), text)...)
+		default:
+			all = append(all, entries(report.RankLimit, "test it from a client, before and after 'ha drill'", text)...)
+		}
 	}
 	return all
 }
@@ -114,6 +168,7 @@ func (u Unit) UnboundPorts(spare string, listens []netip.AddrPort) (all []report
 					Text:   fmt.Sprintf("port %d at %v (%s listens neither there nor on all addresses)", port, address.Addr(), u.Name),
 					Nodes:  []string{spare},
 					Remedy: "make it listen on all addresses, or run 'ha drill " + ip.ID + "'",
+					Rank:   report.RankPorts,
 				})
 			}
 		}
@@ -136,7 +191,7 @@ func (u Unit) LeftBehind(sets []cluster.FileSet) (all []report.Unverified) {
 		if !slices.ContainsFunc(sets, func(set cluster.FileSet) bool { return set.Covers(dir) }) {
 			text := fmt.Sprintf("what %s saves in %q, which a failover leaves behind", u.Name, dir)
 			remedy := "put it on shared storage; if each node can have its own: ha protect " + settings.QuoteIfNeeded(u.Name) + " --no-data"
-			all = append(all, entries(remedy, text)...)
+			all = append(all, entries(report.RankData, remedy, text)...)
 		}
 	}
 	return all

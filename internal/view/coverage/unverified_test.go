@@ -57,6 +57,20 @@ func TestTheGapsOfAProxy(t *testing.T) {
 	u := Unit{Name: "haproxy", Checks: []cluster.Check{page, {TCP: "7000"}}, Addresses: []cluster.VirtualIP{{Address: "2001:db8::9"}}}
 	u.Facts.Sites = []client.Site{{Port: 80, Status: 200, Check: &page}, {Port: 7000, Forwards: true}, {Port: 81, Name: "new"}}
 	expectEntries(t, u.UnverifiedSites(), "new on port 81 (no check requests it)", "the servers behind port 7000", "the pages over IPv6")
+
+	u = Unit{Name: "haproxy", Checks: []cluster.Check{{TCP: "25"}, {TCP: "5432"}, {Command: "check-mail"}}}
+	u.Facts.Sites = []client.Site{{Port: 25, Forwards: true}, {Port: 5432, Forwards: true}}
+	expectEntries(t, u.UnverifiedSites(), "behind port 25 and port 5432 (each port needs a check")
+	u.Checks = append(u.Checks, cluster.Check{TCP: "192.0.2.1:5432"})
+	expectEntries(t, u.UnverifiedSites())
+}
+
+func TestANamedSiteClosesTheEntryForFurtherOnes(t *testing.T) {
+	u := Unit{Name: "nginx", Verifying: []cluster.Check{{HTTP: "/health", Host: "shop"}}}
+	u.Facts.Sites = []client.Site{{Port: 80, Name: "shop"}, {Port: 80, Aliases: "~"}}
+	expectEntries(t, u.FurtherSites("a pattern"), "any further sites of nginx")
+	u.Verifying = append(u.Verifying, cluster.Check{HTTP: "/", Host: "customer"})
+	expectEntries(t, u.FurtherSites("a pattern"))
 }
 
 func TestASurveyMayBeIncomplete(t *testing.T) {
@@ -73,7 +87,9 @@ func TestASurveyMayBeIncomplete(t *testing.T) {
 
 func TestUDPIsNotVerified(t *testing.T) {
 	u := Unit{Name: "unbound", Facts: client.UnitFacts{ListensUDP: sockets("0.0.0.0:53 [::]:53 127.0.0.1:54 0.0.0.0:40000")}}
-	expectEntries(t, u.UnverifiedUDP(), "UDP port 53 of unbound")
+	expectEntries(t, u.UnverifiedUDP(), "--check dns:NAME")
+	u.Checks = []cluster.Check{NamedCheck("dns:a.test")}
+	expectEntries(t, u.UnverifiedUDP())
 }
 
 func TestASpareNeedsASocketAtTheVirtualIP(t *testing.T) {

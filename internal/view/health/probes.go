@@ -29,7 +29,7 @@ func findUnreachableAddresses(f *facts) (out []problem) {
 			holder := portprobe.Holder(f.State, e).Name
 			out = append(out, problem{
 				object: e.ID, resource: e.ID, text: fmt.Sprintf("%s is unreachable on %s: %s", e.ID, holder, r.Text),
-				hint: fmt.Sprintf("check the firewall of %s, that the service listens on %v, and that the network delivers that address to %[1]s", holder, e.Address) + ifIntended(e),
+				hint: fmt.Sprintf("check the firewall of %s, that the service listens on %v, and that the network delivers that address to %[1]s", holder, e.Address) + portprobe.QueryAdvice(r) + ifIntended(e),
 			})
 		}
 	}
@@ -53,7 +53,7 @@ func findUnreachablePorts(f *facts) (out []problem) {
 			}
 			return []problem{{
 				object: object, resource: e.Served.Parts[0], text: fmt.Sprintf("clients may not reach %s: %s", object, r.Text),
-				hint: hint + ifIntended(e),
+				hint: hint + portprobe.QueryAdvice(r) + ifIntended(e),
 			}}
 		})...)
 	}

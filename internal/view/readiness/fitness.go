@@ -161,6 +161,7 @@ func (m *Model) spares(s *report.Service) (all []report.NodeFitness) {
 		x := report.NodeFitness{Node: node, Verdict: string(f.Verdict())}
 		for _, e := range f {
 			x.Requests = append(x.Requests, e.Requests...)
+			x.FrontPages = append(x.FrontPages, e.FrontPages...)
 			switch source := string(e.Source); {
 			case e.Verdict == fitness.Unfit:
 				x.Faults = append(x.Faults, e.Text)

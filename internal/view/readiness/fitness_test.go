@@ -163,6 +163,10 @@ func TestOnlyARealRequestVerifies(t *testing.T) {
 	}{
 		{`http = "/shop"`, true, "[/shop] []"},
 		{`http = "/shop"`, false, "[] [whether nginx works (no check gets a page with status 2xx)]"},
+		{`; http = "/"; status = "200-299";`, true, "[] [the application behind http://127.0.0.1 (front page only)]"},
+		{`; http = "/"; status = "200-299"; proves = "application";`, true, "[/] []"},
+		{`; http = "/"; status = "200-299"; }; check { http = "/api"`, true, "[] []"},
+		{`dns = "a.test"`, true, "[DNS a.test] []"},
 		{`tcp = 80`, false, "[] [whether nginx works, and not only runs (no check sends it a request)]"},
 	} {
 		nginx := `{; agent = "systemd:nginx"; check { ` + c.check + ` }; }`

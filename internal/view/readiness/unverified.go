@@ -42,6 +42,7 @@ func (m *Model) unverifiedWatchdogs(v *cluster.Service) (all []report.Unverified
 			all = append(all, report.Unverified{
 				Text:   fmt.Sprintf("whether the watchdog of %s resets it (the options of its softdog are unknown)", node),
 				Remedy: "reboot " + node + ", as 'ha cluster reboot' does",
+				Rank:   report.RankData,
 			})
 		}
 	}
@@ -50,8 +51,8 @@ func (m *Model) unverifiedWatchdogs(v *cluster.Service) (all []report.Unverified
 
 // unverifiedPart returns the entries of a primitive that apply to all nodes.
 func (m *Model) unverifiedPart(id string) (all []report.Unverified) {
-	add := func(remedy, format string) {
-		all = append(all, report.Unverified{Text: fmt.Sprintf(format, id), Remedy: remedy})
+	add := func(rank report.Rank, remedy, format string) {
+		all = append(all, report.Unverified{Text: fmt.Sprintf(format, id), Remedy: remedy, Rank: rank})
 	}
 	cfg := &m.State.Config
 	agent, _ := cfg.FenceParams(cfg.FindResource(id))
@@ -61,23 +62,58 @@ func (m *Model) unverifiedPart(id string) (all []report.Unverified) {
 	}
 	switch {
 	case Unchecked(cfg, []string{id}) != nil:
-		add(addCheck, "whether %s works, and not only runs (no check sends it a request)")
+		add(report.RankRequest, addCheck, "whether %s works, and not only runs (no check sends it a request)")
 	case m.verifiesOnlyPorts(id):
-		add(addCheck, "whether %s works (no check gets a page with status 2xx)")
+		add(report.RankRequest, addCheck, "whether %s works (no check gets a page with status 2xx)")
 	}
+	all = append(all, frontPagesOnly(agent, cfg.ChecksOf(cfg.FindResource(id)))...)
 	if agent.Class == "systemd" && m.hasUncomparedConfiguration(id) {
-		add("add a files block for its directory in /etc with 'ha config edit'", "whether the spares have the same configuration of %s (no files block compares it)")
+		add(report.RankConfiguration, "add a files block for its configuration with 'ha config edit'",
+			"whether the spares have the same configuration of %s (no files block compares it)")
 	}
 	if cluster.IsDRBDAgent(agent) {
-		add("monitor the latency of that disk; this entry stays", "a hang of the disk below %s (it causes no failover)")
+		add(report.RankLimit, "monitor the latency of that disk", "a hang of the disk below %s (it causes no failover)")
 	}
 	if agent == cluster.VolumeAgent {
 		all = append(all, m.untestedUtilities(id)...)
 	}
 	if m.agreed.IsReplicated(id) && m.copyReport(id, m.State.Replicated(id).Primary.Node).Archive != nil {
-		add("test the archive command on each replica; this entry stays", "whether the replicas of %s can archive WAL (only a primary tests that)")
+		add(report.RankLimit, "test the archive command on each replica",
+			"whether the replicas of %s can archive WAL (only a primary tests that)")
 	}
 	return all
+}
+
+// frontPagesOnly returns an entry for the sites whose only pages may pass without the application. A command
+// counts for all sites, because it is unknown what that tests.
+func frontPagesOnly(agent cluster.Agent, checks []cluster.Check) []report.Unverified {
+	var origins []string
+	for _, c := range checks {
+		if !settings.IsFrontPageOnly(c) {
+			continue
+		}
+		origin := settings.Origin(c)
+		provesMore := func(other cluster.Check) bool {
+			isNamedPage := settings.RequestsPage(other) && !settings.IsFrontPageOnly(other)
+			return settings.RunsCommand(other) || isNamedPage && settings.Origin(other) == origin
+		}
+		if !slices.ContainsFunc(checks, provesMore) && !slices.Contains(origins, origin) {
+			origins = append(origins, origin)
+		}
+	}
+	if origins == nil {
+		return nil
+	}
+	remedy := `check a page that needs it, or set proves = "application", with 'ha config edit'`
+	if agent.Class == "systemd" {
+		remedy = CheckCommand(agent.Type, settings.QuoteIfNeeded(origins[0]+"/PAGE")) + " (for a static site, omit PAGE)"
+	}
+	const mostNamed = 3
+	if more := len(origins) - mostNamed; more > 1 {
+		origins = append(origins[:mostNamed], fmt.Sprint(more, " more"))
+	}
+	text := "the application behind " + List(origins) + " (front page only)"
+	return []report.Unverified{{Text: text, Remedy: remedy, Rank: report.RankFrontPage}}
 }
 
 // untestedUtilities returns an entry for each release of drbd-utils below a volume, except the tested one.
@@ -86,7 +122,7 @@ func (m *Model) untestedUtilities(id string) (all []report.Unverified) {
 		version := cluster.VolumeReportOn(m.State.Member(c.Node), id).Utilities
 		if version != "" && !volume.UtilitiesAreTested(version) {
 			text := fmt.Sprintf("%s with drbd-utils %s (volumes are tested with %s)", id, version, volume.TestedUtilities)
-			all = append(all, report.Unverified{Text: text, Remedy: "install that release; until then this entry stays"})
+			all = append(all, report.Unverified{Text: text, Remedy: "install that release", Rank: report.RankRare})
 		}
 	}
 	return all
@@ -132,7 +168,7 @@ func (m *Model) unverifiedNodes(v *cluster.Service) (all []report.Unverified) {
 			}
 			i := slices.IndexFunc(all, func(u report.Unverified) bool { return u.Text == e.Text })
 			if i < 0 {
-				i, all = len(all), append(all, report.Unverified{Text: e.Text, Remedy: e.Remedy})
+				i, all = len(all), append(all, report.Unverified{Text: e.Text, Remedy: e.Remedy, Rank: e.Rank})
 			}
 			if !slices.Contains(all[i].Nodes, node) {
 				all[i].Nodes = append(all[i].Nodes, node)
