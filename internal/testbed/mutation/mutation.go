@@ -48,14 +48,17 @@ type edit struct {
 	old, new string // without old, new is inserted at the start of the function
 }
 
-//go:embed rules/*.txt
+//go:embed rules/*.txt reports/*.txt
 var rules embed.FS
 
-// All returns every mutation, in the order of the safety rules.
-func All() ([]Mutation, error) { return load(rules) }
+// All returns the mutations for the simulator, in the order of the safety rules.
+func All() ([]Mutation, error) { return load(rules, "rules") }
 
-func load(files fs.FS) ([]Mutation, error) {
-	names, err := fs.Glob(files, "rules/*.txt")
+// OfReports returns the mutations of what ha says, which the judge must detect in a lab.
+func OfReports() ([]Mutation, error) { return load(rules, "reports") }
+
+func load(files fs.FS, dir string) ([]Mutation, error) {
+	names, err := fs.Glob(files, dir+"/*.txt")
 	if err != nil {
 		return nil, err
 	}

@@ -33,6 +33,16 @@ func TestMutationsApplyAndCompile(t *testing.T) {
 	}
 }
 
+func TestMutationsOfReportsApply(t *testing.T) {
+	all, err := OfReports()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := WriteOverlay(moduleRoot, t.TempDir(), all); err != nil {
+		t.Fatalf("update these mutations to match the code:\n%v", err)
+	}
+}
+
 func TestScenariosOfMutationsExist(t *testing.T) {
 	all, err := All()
 	if err != nil {
@@ -103,7 +113,7 @@ func runExample(t *testing.T, ruleFile string, active ...string) string {
 	if err := os.CopyFS(root, example); err != nil {
 		t.Fatal(err)
 	}
-	all, err := load(fstest.MapFS{"rules/01-example.txt": {Data: []byte(ruleFile)}})
+	all, err := load(fstest.MapFS{"rules/01-example.txt": {Data: []byte(ruleFile)}}, "rules")
 	if err != nil {
 		return err.Error()
 	}
