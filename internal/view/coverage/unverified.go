@@ -133,12 +133,7 @@ const dnsPort = 53
 // UnverifiedUDP returns the unit's UDP ports that have no DNS check. No probe tests them, and a server that
 // listens on all addresses may reply from its host's own.
 func (u Unit) UnverifiedUDP() (all []report.Unverified) {
-	var ports []uint16
-	for _, l := range u.Facts.ListensUDP {
-		if !l.Addr().IsLoopback() && l.Port() < firstEphemeral && !slices.Contains(ports, l.Port()) {
-			ports = append(ports, l.Port())
-		}
-	}
+	ports := u.servedUDPPorts()
 	for _, port := range ports {
 		text := fmt.Sprintf("UDP port %d of %s (a server may reply from its host's own address)", port, u.Name)
 		isQueried := func(c cluster.Check) bool { return c.DNS != "" && cluster.CheckPort(c) == port }
