@@ -8,6 +8,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/history/timeline"
 	"linuxha/internal/core/event"
+	"linuxha/internal/view/readiness"
 )
 
 // AvailabilityWindow is over how long availability is told unless somebody says otherwise.
@@ -53,7 +54,19 @@ func (s *server) timeline(w http.ResponseWriter, r *http.Request) {
 		read = timeline.ReadNamed
 	}
 	if from, to, ok := period(w, r, state, now, 24*time.Hour); ok {
-		answer(w, http.StatusOK, read(state, from, to, now, s.View().AsOf))
+		past := read(state, from, to, now, s.View().AsOf)
+		addLengths(past.Outages)
+		for _, failover := range past.Failovers {
+			addLengths(failover.Outages)
+		}
+		answer(w, http.StatusOK, past)
+	}
+}
+
+func addLengths(outages []timeline.Outage) {
+	for i := range outages {
+		o := &outages[i]
+		o.Length = readiness.Range(o.Took-o.Uncertain, o.Took)
 	}
 }
 

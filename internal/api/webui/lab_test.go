@@ -315,6 +315,11 @@ func (v visit) failOver() {
 	v.press("Timeline")
 	v.sees("details", active+" was lost.*site was down for .*over after.*detect.*start")
 
+	shown := v.eval("() => document.querySelector('details summary').innerText.match(/site was down for ([^,;]*)/)[1]")
+	if listed := v.ha(other, "availability", "site"); !strings.Contains(listed, " "+shown+" ") {
+		v.t.Errorf("the web UI says %q, and 'ha availability':\n%s", shown, listed)
+	}
+
 	const lane = `[aria-label="Where everything was"] li`
 	v.tabTo("Previous change")
 	labtest.Eventually(v.t, patience, "a past moment has the site down", func() bool {

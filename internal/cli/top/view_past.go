@@ -9,6 +9,7 @@ import (
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/history/timeline"
+	"linuxha/internal/view/readiness"
 )
 
 func (m *model) eventCells(e *cluster.Event) []line {
@@ -113,7 +114,7 @@ func (m *model) outageList() list {
 	}
 	l := list{intro: m.unrecorded(), head: [][]line{headings("BEGAN", "SERVICE", "DOWNTIME", "WHY"+m.dated(m.past.index))}, empty: soft.say("No outage is recorded for the last 30 days.")}
 	for _, o := range slices.Backward(past.Outages) {
-		away, why := plain.say(lasting(o.Took)), plain.say(o.Why)
+		away, why := plain.say(readiness.Range(o.Took-o.Uncertain, o.Took)), plain.say(o.Why)
 		switch {
 		case o.Open && o.Planned:
 			away = away.and(plain.say(" so far"))

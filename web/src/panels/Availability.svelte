@@ -7,16 +7,21 @@
   const all = new Query(() => '/v1/availability?named=1', { pause: 2000, every: 5000 });
   const record = $derived(all.data?.find((a) => a.service === service.name));
   const drill = $derived(record?.last_drill);
-  const sum = (downtime) => (downtime.count ? `${count(downtime.count, 'time')}, ${span(downtime.total)}` : 'none');
+  const sum = ({ count: times, total }, uncertain) =>
+    times ? `${count(times, 'time')}, ${uncertain ? 'up to ' : ''}${span(total)}` : 'none';
 </script>
 
 {#if record}
   <section>
     <h2>Since {moment(record.from)}</h2>
     <ul class="rows">
-      <li><span class="grow">Available</span><b>{record.unobserved ? 'at least ' : ''}{percent(record.ratio)}</b></li>
+      <li>
+        <span class="grow">Available</span><b>
+          {record.unobserved || record.uncertain ? 'at least ' : ''}{percent(record.ratio)}
+        </b>
+      </li>
       {#if service.main.checks.length}<SiteAvailability service={service.name} />{/if}
-      <li><span class="grow">Unplanned downtime</span>{sum(record.unplanned)}</li>
+      <li><span class="grow">Unplanned downtime</span>{sum(record.unplanned, record.uncertain)}</li>
       <li><span class="grow">Planned downtime</span>{sum(record.planned)}</li>
       {#if record.unobserved}<li>
           <span class="grow">Unobserved<small>No quorum; not counted as available</small></span>{span(

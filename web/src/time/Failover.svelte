@@ -4,7 +4,9 @@
 
   let { failover, open } = $props();
   const part = (ns) => `${Math.min(100, Math.max(0, (100 * ns) / failover.took))}%`;
-  const services = $derived(list(failover.outages?.map((o) => `${o.service} was down for ${span(o.took)}`)));
+  const services = $derived(
+    list(failover.outages?.map((o) => `${o.service} was down for ${o.length ?? span(o.took)}`)),
+  );
 </script>
 
 <details {open}>

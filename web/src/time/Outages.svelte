@@ -24,7 +24,7 @@
             <time>{moment(outage.began)}</time>
             <Mark is={outage.planned ? 'off' : 'bad'} label={outage.planned ? 'planned' : 'by a failure'} />
             <span class="grow"><b>{outage.service}</b>: <span class="soft">{outage.why}</span></span>
-            <b class="figure">{span(outage.took)}{outage.open ? ' so far' : ''}</b>
+            <b class="figure">{outage.length ?? span(outage.took)}{outage.open ? ' so far' : ''}</b>
           </li>
         {/each}
       </ol>

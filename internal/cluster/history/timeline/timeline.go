@@ -47,6 +47,8 @@ type Outage struct {
 	Cause   string        `json:"cause,omitempty"` // of the Failover that it belongs to
 	// Uncertain is by how much it may have been shorter. Began and Took are the most that the evidence allows.
 	Uncertain time.Duration `json:"uncertain,omitempty"`
+	// Length words Took and Uncertain as 'ha availability' does. The API adds it.
+	Length string `json:"length,omitempty"`
 }
 
 // Failover is the recovery from the loss of a node.
