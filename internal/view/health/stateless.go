@@ -94,7 +94,9 @@ func findSeveralHolders(f *facts) (out []problem) {
 			continue
 		}
 		// During a handover, the heartbeats of the two nodes can overlap although their reports do not.
-		deniesIt := func(node string) bool { return f.reportsHolding(p.ID, node) && !f.State.Member(node).HoldsAddress(p.ID) }
+		deniesIt := func(node string) bool {
+			return f.reportsHolding(p.ID, node) && !f.State.Member(node).HoldsAddress(p.ID)
+		}
 		if holders := slices.DeleteFunc(f.Holders(p.ID), deniesIt); len(holders) > 1 {
 			out = append(out, problem{
 				object: p.ID, resource: p.ID, text: fmt.Sprintf("%s is held by %s at once", p.ID, readiness.List(holders)),
