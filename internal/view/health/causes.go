@@ -92,7 +92,11 @@ func (c *causes) explain(service string) *headline {
 		h.after, h.detail = " starting on "+c.starting[service]+".", record.Now().Why
 	case failed != nil:
 		h.detail, h.fix = fmt.Sprintf("%s of %s failed on %s: %s", failed.Operation, failed.Resource, failed.Node, failed.Outcome), cleanup(service)
+		if failed.Operation == "stop" { // A cleanup alone would repeat it.
+			h.remedy = c.blockedRemedy(failed.Resource, failed.Node) + ", then run: " + h.fix.Command
+		}
 		if c.stoppedByLastChange(record) {
+			h.remedy = ""
 			h.after, h.fix = " down since the last change of the configuration.", &client.Mend{Command: "ha config rollback", Order: "rollback"}
 		}
 	case c.State.Restarting(service):
