@@ -2,8 +2,10 @@ package agent
 
 import (
 	"context"
+	"slices"
 	"sync"
 
+	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 )
 
@@ -12,6 +14,8 @@ import (
 func (r *Runner) carryOutChecked(ctx context.Context, op event.Operation, record *record) event.Result {
 	var watcher sync.WaitGroup
 	defer watcher.Wait()
+	ctx, timeOut := context.WithCancelCause(ctx)
+	defer timeOut(nil)
 	watching, cancel := context.WithCancel(ctx)
 	defer cancel()
 	return r.o.Checks.Around(ctx, op, func(ctx context.Context) event.Result {
@@ -22,7 +26,19 @@ func (r *Runner) carryOutChecked(ctx context.Context, op event.Operation, record
 					r.o.Checks.Exited(op.Name, "exited")
 				}
 			})
+			watcher.Go(func() { r.limitWaitAfterScript(watching, op, timeOut) })
 		}
 		return result
 	})
+}
+
+// limitWaitAfterScript keeps a script that has exited with 0, but has started too little, from delaying a
+// failover for an hour. A timeout that the administrator has set stays.
+func (r *Runner) limitWaitAfterScript(ctx context.Context, op event.Operation, timeOut context.CancelCauseFunc) {
+	if !slices.Contains(op.Meta, cluster.UnitTimeout) {
+		return
+	}
+	if op.Timeout = r.systemd.TimeAfterScript(ctx, op.Agent.Type); op.Timeout > 0 {
+		r.yieldToFitNode(ctx, op, timeOut)
+	}
 }

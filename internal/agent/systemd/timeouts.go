@@ -15,6 +15,8 @@ const (
 	margin = 30 * time.Second
 	// unlimited is the timeout of a start or stop that systemd would wait for forever.
 	unlimited = time.Hour
+	// usualStart is what a unit with systemd's default timeout gets.
+	usualStart = 90*time.Second + margin
 )
 
 // Timeout is how long a unit may take for one action.
@@ -45,6 +47,19 @@ func (a *Agent) Timeouts(ctx context.Context, name string) (map[string]Timeout, 
 	}
 	timeouts["stop"] = stop
 	return timeouts, err
+}
+
+// TimeAfterScript returns how long a unit's checks may take to pass after its start commands, or 0 if only
+// its timeout limits that. A oneshot unit has no timeout by default, which is meant for its commands alone.
+func (a *Agent) TimeAfterScript(ctx context.Context, name string) time.Duration {
+	s, err := a.withParts(ctx, Unit(name))
+	if err != nil || len(s) > 1 { // The parts of a wrapper have their own timeouts.
+		return 0
+	}
+	if s[0].text("Type") == "oneshot" && timeoutsOf(s[0].properties)["start"].Step == 0 {
+		return usualStart
+	}
+	return 0
 }
 
 // timeoutsOf counts the steps of a unit's start and stop. systemd restarts its timer for each

@@ -3,6 +3,7 @@ package lab_test
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"linuxha/internal/testbed/lab/labtest"
 	"linuxha/internal/testbed/tier"
@@ -51,6 +52,24 @@ func TestAUnitWhoseServiceDockerRuns(t *testing.T) {
 	u.on("host2", "! systemctl is-active shop")
 	u.on("host1", answers+"; /usr/bin/docker rm -f shop; systemctl reset-failed shop; ha resource cleanup shop")
 	u.await("host2", answers)
+}
+
+func TestAScriptThatSucceedsWithoutStartingItsService(t *testing.T) {
+	tier.Release(t)
+	u := newUnitLab(t)
+	const unit = `printf '[Service]\nType=oneshot\nRemainAfterExit=yes
+ExecStart=-/bin/sh -c "test ! -e /run/typo && touch /run/part"\nExecStop=/bin/rm -f /run/part
+' >/etc/systemd/system/shop.service; systemctl daemon-reload`
+	for _, host := range u.lab.Nodes() {
+		u.on(host, unit)
+	}
+	u.on("host2", "ha node standby host2")
+	u.apply("resource \"shop\" {\n agent = \"systemd:shop\"\n check { command = \"test -e /run/part\" }\n}\n")
+	u.on("host1", "ha wait shop started; ha node online host2; ha wait")
+	u.on("host1", "touch /run/typo; ha resource restart shop --wait 0")
+	labtest.Eventually(t, 4*time.Minute, "host2 takes over", func() bool {
+		return strings.Contains(u.on("host2", "ls /run"), "part")
+	})
 }
 
 func TestAUnitThatStartsHalfway(t *testing.T) {
