@@ -12,7 +12,7 @@ const (
 	CodeNotRunning       = 7
 	CodePromoted         = 8
 	CodeFailedPromoted   = 9
-	CodeHalfStarted      = 187 // of a stop, our own: it could not undo a failed start, which blocks the resource
+	CodeHalfStarted      = 187 // of a stop, our own: a part may still run, as after a failed start; it blocks the resource
 	CodeUnhealthy        = 188 // of a start, our own: it has not passed its checks in time
 	CodeNotReady         = 189 // of a start, our own: what the node lacks comes back by itself, and is told then
 	CodeDegraded         = 190 // as CodeOK, flagged

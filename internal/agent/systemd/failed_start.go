@@ -70,12 +70,17 @@ func (m member) isHalfStarted() bool {
 	return m.state() == "failed" && m.stopEvidence() == byUndoneStart
 }
 
-// halfStarted returns why a part of what a failed start has begun may still run, or "".
-func (s service) halfStarted() string {
+// mayRunInPart returns why a stopped service may have left a part outside its cgroup, or "". The doubt is
+// enough to block the service, but not to fence its node.
+func (s service) mayRunInPart() string {
 	for _, m := range s {
-		if m.isHalfStarted() {
+		switch {
+		case m.isHalfStarted():
 			return fmt.Sprintf("both the start and the stop command of %s have failed, so a part of it may run; "+
 				"repair the stop command, or end that part and run 'systemctl reset-failed %[1]s'", m.name)
+		case m.stopEvidence() == byBoth && m.stopCommandsFailed():
+			return fmt.Sprintf("the stop command of %s has failed, so a part of it may run outside the unit; "+
+				"end that part, and run 'systemctl reset-failed %[1]s'", m.name)
 		}
 	}
 	return ""
@@ -137,10 +142,13 @@ func (a *Agent) undoFailedStart(ctx context.Context, m member) error {
 	if err != nil {
 		return err
 	}
+	// After a restart by hand, the evidence is that of the run before. Its stop may have failed, so even a
+	// start that has executed nothing is no proof.
+	restartHasFailed := m.skipsStopCommands() && !m.failedAfterStart() && m.stopEvidence() != byNothing
 	switch {
 	case wasActivated && stopped["Result"] == "timeout":
 		err = writeRunFile(evidencePath(m.name), byStopCommands)
-	case m.stopEvidence() == "":
+	case m.stopEvidence() == "", restartHasFailed:
 		err = writeRunFile(evidencePath(m.name), byUndoneStart)
 	}
 	if err != nil {

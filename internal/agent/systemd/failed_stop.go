@@ -23,6 +23,8 @@ func evidencePath(unit string) string { return filepath.Join("/run/ha/stop-evide
 const (
 	byEmptyCgroup  = "its empty cgroup\n"
 	byStopCommands = "its stop commands\n"
+	// A script has left a process that may be the service, or only a helper of what runs elsewhere.
+	byBoth = "its empty cgroup and its stop commands\n"
 
 	// These two are for a unit whose start has failed.
 	byUndoneStart = "its stop commands, after a failed start\n"
@@ -37,7 +39,7 @@ func (m member) stopEvidence() string {
 func (m member) remainsAfterExit() bool { return m.properties["RemainAfterExit"] == true }
 
 // noteStopEvidence looks at the units that systemd keeps active after their command has exited. A unit
-// that has left a process in its cgroup is judged by that until its next start, because the stop script
+// that has had a server in its cgroup is judged by that until its next start, because the stop script
 // of a server that has died often fails. A command that has run for longer than startTime is a server.
 func (s service) noteStopEvidence(startTime time.Duration) {
 	for _, m := range s {
@@ -59,10 +61,23 @@ func (m member) presentEvidence(startTime time.Duration) string {
 		return ""
 	case m.engine() != "":
 		return byStopCommands
-	case commandRuns || processesOf(m.text("ControlGroup")) != nil:
+	case commandRuns:
+		return byEmptyCgroup
+	case processesOf(m.text("ControlGroup")) == nil:
+		if m.stopEvidence() == byBoth {
+			return byBoth
+		}
+		return byStopCommands
+	case m.text("Type") == "forking" || m.listens():
 		return byEmptyCgroup
 	}
-	return byStopCommands
+	return byBoth
+}
+
+// listens reports whether a process of a unit is known to serve a port.
+func (m member) listens() bool {
+	tcp, udp, _ := service{m}.listeners()
+	return len(tcp)+len(udp) > 0
 }
 
 // commandAge returns the time since the start of a unit's main process.
@@ -140,7 +155,7 @@ func (s service) unprovenStop() string {
 // confirmStop returns the result of a stop whose jobs have ended. s is the service before the stop.
 func (a *Agent) confirmStop(ctx context.Context, s service) event.Result {
 	withoutProcess := slices.DeleteFunc(slices.Clone(s), func(m member) bool {
-		return m.stopEvidence() != byStopCommands && m.stopEvidence() != byUndoneStart
+		return !slices.Contains([]string{byStopCommands, byBoth, byUndoneStart}, m.stopEvidence())
 	})
 	stopped, err := a.load(ctx, namesOf(withoutProcess))
 	if err != nil {
@@ -149,7 +164,7 @@ func (a *Agent) confirmStop(ctx context.Context, s service) event.Result {
 	if why := service(stopped).unprovenStop(); why != "" {
 		return event.Result{Code: cluster.CodeError, Reason: why}
 	}
-	if why := service(stopped).halfStarted(); why != "" {
+	if why := service(stopped).mayRunInPart(); why != "" {
 		return event.Result{Code: cluster.CodeHalfStarted, Reason: why}
 	}
 	s.forgetStopEvidence()

@@ -23,11 +23,13 @@ func (h *host) monitorEvery(unit string, interval time.Duration) {
 // testFailedStop runs under the systemd of TestUnits.
 func testFailedStop(t *testing.T) {
 	const failsToStop = "ExecStop=/bin/false\n"
+	const listener = "systemd-socket-activate --listen 127.0.0.1:8123 /bin/true"
 	h := newHost(t, map[string]string{
 		"stack.service":     wrapper + "ExecStop=/bin/test ! -e /run/typo\n",
 		"hung.service":      wrapper + "ExecStop=/bin/sleep 600\nTimeoutStopSec=100ms\n",
 		"tolerant.service":  wrapper + "ExecStop=-/bin/false\n",
-		"forked.service":    wrapper + "ExecStart=/bin/sh -c 'sleep 600 &'\n" + failsToStop,
+		"forked.service":    wrapper + "ExecStart=/bin/sh -c '" + listener + " &'\n" + failsToStop,
+		"helped.service":    wrapper + "ExecStart=/bin/sh -c 'sleep 600 &'\n" + failsToStop,
 		"simple.service":    "[Service]\nRemainAfterExit=yes\nExecStart=/bin/sh -c 'until test -e /run/detached; do sleep 0.1; done'\n" + failsToStop,
 		"whole.service":     wrapper + failsToStop + "[Unit]\nWants=piece.service\n",
 		"piece.service":     server + "[Unit]\nPartOf=whole.service\n",
@@ -44,10 +46,29 @@ func testFailedStop(t *testing.T) {
 
 	// The server of this unit has died in its cgroup, so nothing is left for the script to stop.
 	h.expect("forked", "start", cluster.CodeOK)
+	h.until("a monitor has seen the server", func() bool {
+		h.monitorEvery("forked", time.Minute)
+		return member{name: "forked.service"}.stopEvidence() == byEmptyCgroup
+	})
 	h.systemctl("kill", "forked")
 	h.until("the server has ended", func() bool { return processesOf("/system.slice/forked.service") == nil })
 	h.run("forked", "monitor", time.Minute)
 	h.expect("forked", "stop", cluster.CodeOK)
+
+	// This process serves nothing, so the script may have started the service elsewhere.
+	for _, helperHasEnded := range []bool{false, true} {
+		h.expect("helped", "start", cluster.CodeOK)
+		if helperHasEnded {
+			h.systemctl("kill", "helped")
+			h.until("the helper has ended", func() bool { return processesOf("/system.slice/helped.service") == nil })
+			h.monitorEvery("helped", time.Minute)
+		}
+		h.expect("helped", "stop", cluster.CodeHalfStarted)
+		h.expect("helped", "monitor", cluster.CodeError)
+		h.expect("helped", "stop", cluster.CodeHalfStarted)
+		h.systemctl("reset-failed", "helped")
+		h.expect("helped", "monitor", cluster.CodeNotRunning)
+	}
 
 	h.must(os.WriteFile("/run/typo", nil, 0o644))
 	h.systemctl("start", "stack") // The cluster adopts it.
@@ -227,7 +248,8 @@ func testFailedStart(t *testing.T) {
 	if exec.Command("systemctl", "restart", "half").Run() == nil {
 		t.Error("the restart succeeds")
 	}
-	h.expect("half", "stop", cluster.CodeError)
+	h.expect("half", "monitor", cluster.CodeError)
+	h.expect("half", "stop", cluster.CodeHalfStarted)
 
 	// This unit has never been active, but its first command has started something.
 	h.expect("compose", "start", cluster.CodeError)

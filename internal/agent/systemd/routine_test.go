@@ -88,10 +88,10 @@ func testRemainingProcesses(t *testing.T) {
 		"wrapped.service":  "[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/bin/sh -c 'sleep 600 &'\nExecStop=/bin/false\nKillMode=process\n",
 		"unkilled.service": "[Service]\nExecStart=/bin/sleep 600\nExecStop=/bin/false\nKillMode=none\n",
 	})
-	for _, name := range []string{"script", "wrapped", "unkilled"} {
+	for name, want := range map[string]int{"script": cluster.CodeOK, "wrapped": cluster.CodeHalfStarted, "unkilled": cluster.CodeOK} {
 		h.expect(name, "start", cluster.CodeOK)
 		r := h.run(name, "stop", 6*time.Second)
-		if left := processesOf("/system.slice/" + name + ".service"); r.Code != cluster.CodeOK || left != nil {
+		if left := processesOf("/system.slice/" + name + ".service"); r.Code != want || left != nil {
 			t.Errorf("the stop of %s leaves %v: %+v", name, left, r)
 		}
 	}

@@ -319,7 +319,7 @@ func (a *Agent) monitor(ctx context.Context, op event.Operation, unit string) ev
 		return a.foundRunning(ctx, op, s)
 	}
 	a.watch(op.Name, nil)
-	if why := cmp.Or(s.unprovenStop(), s.halfStarted(), pending); why != "" {
+	if why := cmp.Or(s.unprovenStop(), s.mayRunInPart(), pending); why != "" {
 		return event.Result{Code: cluster.CodeError, Reason: why}
 	}
 	if op.Interval == 0 && !s.partlyRuns() { // no stop follows such a probe
