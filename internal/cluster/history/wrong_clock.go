@@ -59,11 +59,14 @@ func (c *recorder) endsInFuture() bool {
 }
 
 // isClockConfirmed reports whether the other nodes have ceased to dispute the leader's clock, or have had the
-// time to dispute it. Of two nodes, either may be wrong.
+// time to dispute it. Of two nodes, either may be wrong. A lone node has nobody to wait for.
 func (c *recorder) isClockConfirmed() bool {
 	disagreeing, online := cluster.ClockDisputes(c.s)
 	if 2*disagreeing >= online {
 		return false
+	}
+	if online == 1 {
+		return true
 	}
 	wasDisputed := cluster.IsMajority(cluster.ClockDisputes(c.before))
 	return wasDisputed || c.time.Sub(c.BehindSince) >= disputeTime

@@ -56,6 +56,22 @@ func TestAClockThatIsBehindShiftsNothing(t *testing.T) {
 	}
 }
 
+func TestALoneNodeCorrectsAtOnce(t *testing.T) {
+	const ahead = 7200
+	s := begin(t)
+	s.state.Format = cluster.Format
+	s.state.Members = s.state.Members[:1]
+	s.run(ahead+100, "stop web a")
+	s.run(ahead+102, "start web a")
+	s.run(110, "monitor one a")
+	s.run(112, "monitor web a", fails)
+	s.run(116, "start web a")
+	all := s.read().Outages
+	if last := all[len(all)-1]; !last.Began.Equal(second(111)) || last.Took != 5*time.Second {
+		t.Errorf("the outages are %+v", all)
+	}
+}
+
 func TestTheEndOfADisputeCorrectsAtOnce(t *testing.T) {
 	const ahead = 7200
 	s := begin(t)
