@@ -150,6 +150,15 @@ func TestRoutineStepsNeedNobody(t *testing.T) {
 	}
 }
 
+func TestAnElectionAfterACrashIsNoRoutine(t *testing.T) {
+	w := newWorld(t, "alpha", "beta", "gamma")
+	w.local.Quorate, w.local.Leader = false, ""
+	*w.peer("gamma") = event.PeerView{Node: "gamma"}
+	if problems := health.Of(w.View(), w.Warnings()).Problems; !health.Critical(problems) {
+		t.Errorf("got %+v", problems)
+	}
+}
+
 func TestWaitingIncludesTheElectionOfAHolder(t *testing.T) {
 	w := newWorld(t, "alpha", "beta")
 	w.add(strings.Replace(siteConfig, `cluster "web" {}`, "", 1))

@@ -89,11 +89,24 @@ func (f *facts) briefLackOfQuorum() string {
 	if node := f.awaitedRestart(); node != "" {
 		return "the daemon of " + node + " restarts"
 	}
-	hasFreshLease := f.Local.Contact >= 0 && f.Local.Contact < f.State.Lease()/2
-	if hasFreshLease && f.Local.Suspect == "" && f.mayRegainQuorum() {
+	if f.changesLeader() {
 		return "the voters elect a leader"
 	}
 	return ""
+}
+
+// changesLeader reports whether an election is routine. After a crash it is not, because the voters that
+// still count as reachable may have crashed too.
+func (f *facts) changesLeader() bool {
+	hasVanished := func(m cluster.Member) bool {
+		isExpected := m.Voter && m.State == cluster.NodeOnline && m.Name != f.Node
+		return isExpected && !f.Peer(m.Name).Heard
+	}
+	if f.Local.Suspect != "" || slices.ContainsFunc(f.State.Members, hasVanished) {
+		return false
+	}
+	hasFreshLease := f.Local.Contact >= 0 && f.Local.Contact < f.State.Lease()/2
+	return hasFreshLease && f.mayRegainQuorum()
 }
 
 // mayRegainQuorum reports whether nothing is known to keep this node from following a leader.

@@ -73,7 +73,7 @@ var table = []kind{
 	{code: NoState, severity: outage, find: findNoState, onHost: findOutside,
 		meaning: "This daemon has no usable state.", action: rejoin},
 	{code: NoQuorum, severity: outage, delay: failover, find: findNoQuorum, runbook: majorityIsDead,
-		meaning: "Too few voters are reachable. A warning for up to 5 s of a daemon restart (1 s if the restarted daemon hears no majority), and while a reachable majority changes its leader, unless a managed service is down after a failure, or one has stopped on this node. Critical, but no outage, if all services are stateless.", action: restoreQuorum},
+		meaning: "Too few voters are reachable. A warning for up to 5 s of a daemon restart (1 s if the restarted daemon hears no majority), and during a change of leader in which no voter has vanished, unless a managed service is down after a failure, or one has stopped on this node. Critical, but no outage, if all services are stateless.", action: restoreQuorum},
 	{code: "awaits", severity: warning, find: findAwaited,
 		meaning: "This node has booted and waits for others.", action: restoreQuorum},
 	{code: "may-be-stale", severity: warning, find: findMayBeStale,
