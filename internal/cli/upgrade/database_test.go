@@ -101,12 +101,15 @@ func (s site) serves() {
 // outages returns the parts of 'ha availability --json' that the passing of time does not change.
 func (s site) outages(node string) any {
 	var report struct {
-		Outages  []any
+		Outages  []map[string]any
 		Services []struct{ Service, Planned, Unplanned any }
 	}
 	printed := s.sh(node, "ha availability db --json")
 	if err := json.Unmarshal([]byte(printed), &report); err != nil || len(report.Outages) == 0 || len(report.Services) == 0 {
 		s.Fatalf("no outages (%v) in:\n%s", err, printed)
+	}
+	for _, outage := range report.Outages {
+		delete(outage, "length") // It only words "took", and earlier releases lack it.
 	}
 	return report
 }
