@@ -188,7 +188,7 @@ func (f *facts) quorumHint() string {
 		return "the others are fencing it: it rejoins when it has rebooted, or when that fails and it has stopped its services"
 	case f.Local.Suspect != "" && f.failedCall() == nil:
 		return "quorum returns automatically when " + f.Local.Suspect + " is back or has been fenced"
-	case f.Local.AwaitedThird != "" && len(missing) < 2: // The runbook of NoQuorum is about several dead hosts.
+	case f.Local.AwaitedThird != "" && len(missing) == 1:
 		return fmt.Sprintf("bring back %s or %s: this node can fence %[1]s only with the help of %[2]s", missing[0], f.Local.AwaitedThird)
 	case f.tiebreakerHint() != "":
 		return f.tiebreakerHint()
