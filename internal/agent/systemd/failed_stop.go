@@ -74,6 +74,17 @@ func (m member) presentEvidence(startTime time.Duration) string {
 	return byBoth
 }
 
+// requireStopScripts precedes a planned stop. A script that has left a server in the cgroup may have started
+// more elsewhere. While that server works, nothing excuses a failure of the stop commands.
+func (s service) requireStopScripts() {
+	for _, m := range s {
+		isScript := m.text("Type") != "forking" && m.properties["MainPID"] == uint32(0)
+		if isScript && m.stopEvidence() == byEmptyCgroup && m.listens() {
+			_ = writeRunFile(evidencePath(m.name), byBoth) // The same directory has taken the former evidence.
+		}
+	}
+}
+
 // listens reports whether a process of a unit is known to serve a port.
 func (m member) listens() bool {
 	tcp, udp, _ := service{m}.listeners()

@@ -55,6 +55,20 @@ func testFailedStop(t *testing.T) {
 	h.run("forked", "monitor", time.Minute)
 	h.expect("forked", "stop", cluster.CodeOK)
 
+	// A planned move must not rely on the cgroup, because the script may have started more than this server.
+	for isPlanned, want := range map[bool]int{false: cluster.CodeOK, true: cluster.CodeHalfStarted} {
+		h.agent.o.StopIsPlanned = func(string) bool { return isPlanned }
+		h.expect("forked", "start", cluster.CodeOK)
+		h.until("a monitor has seen the server", func() bool {
+			h.monitorEvery("forked", time.Minute)
+			return member{name: "forked.service"}.stopEvidence() == byEmptyCgroup
+		})
+		h.expect("forked", "stop", want)
+		h.systemctl("reset-failed", "forked")
+		h.expect("forked", "stop", cluster.CodeOK)
+	}
+	h.agent.o.StopIsPlanned = nil
+
 	// This process serves nothing, so the script may have started the service elsewhere.
 	for _, helperHasEnded := range []bool{false, true} {
 		h.expect("helped", "start", cluster.CodeOK)
