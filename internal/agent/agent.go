@@ -166,7 +166,6 @@ func (r *Runner) open(gone bool) (err error) {
 		IsResource: r.ConfiguresUnit,
 
 		LastTimerRuns: func(id string) cluster.TimerRuns { return cluster.LastTimerRuns(r.host.State(), id) },
-		StopIsPlanned: func(id string) bool { return r.host.State().StopIsPlanned(o.Node, id) },
 	})
 	r.timers = &timerReporter{daemon: r.host.Daemon, systemd: r.systemd}
 	if o.Checks != nil {

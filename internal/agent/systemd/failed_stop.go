@@ -25,6 +25,8 @@ const (
 	byStopCommands = "its stop commands\n"
 	// A script has left a process that may be the service, or only a helper of what runs elsewhere.
 	byBoth = "its empty cgroup and its stop commands\n"
+	// That process serves a port. If it dies, the stop commands may fail for that reason alone.
+	byBothWhileServing = "its empty cgroup and its stop commands, unless its server has died\n"
 
 	// These two are for a unit whose start has failed.
 	byUndoneStart = "its stop commands, after a failed start\n"
@@ -39,50 +41,46 @@ func (m member) stopEvidence() string {
 func (m member) remainsAfterExit() bool { return m.properties["RemainAfterExit"] == true }
 
 // noteStopEvidence looks at the units that systemd keeps active after their command has exited. A unit
-// that has had a server in its cgroup is judged by that until its next start, because the stop script
-// of a server that has died often fails. A command that has run for longer than startTime is a server.
+// whose server has died in its cgroup is judged by that, because its stop script then often fails. A
+// command that has run for longer than startTime is a server.
 func (s service) noteStopEvidence(startTime time.Duration) {
 	for _, m := range s {
 		known := m.stopEvidence()
-		if m.state() != "active" || !m.remainsAfterExit() || m.hasEmptyStart() || known == byEmptyCgroup {
+		if m.state() != "active" || !m.remainsAfterExit() || m.hasEmptyStart() {
 			continue
 		}
-		if evidence := m.presentEvidence(startTime); evidence != known && evidence != "" {
+		if evidence := m.presentEvidence(known, startTime); evidence != known && evidence != "" {
 			_ = writeRunFile(evidencePath(m.name), evidence) // The next monitor tries again.
 		}
 	}
 }
 
 // presentEvidence returns "" while the command of an active unit may still fail, or detach its work.
-func (m member) presentEvidence(startTime time.Duration) string {
-	commandRuns := m.properties["MainPID"] != uint32(0) && m.text("Type") != "forking"
+func (m member) presentEvidence(known string, startTime time.Duration) string {
+	isForking := m.text("Type") == "forking"
+	commandRuns := m.properties["MainPID"] != uint32(0) && !isForking
+	hasProcesses := processesOf(m.text("ControlGroup")) != nil
+	isScript := !commandRuns && !isForking
 	switch {
 	case commandRuns && m.commandAge() < startTime:
 		return ""
 	case m.engine() != "":
 		return byStopCommands
-	case commandRuns:
+	case isScript && hasProcesses && m.listens():
+		return byBothWhileServing
+	case known == byEmptyCgroup, known == byBothWhileServing:
 		return byEmptyCgroup
-	case processesOf(m.text("ControlGroup")) == nil:
-		if m.stopEvidence() == byBoth {
-			return byBoth
-		}
-		return byStopCommands
-	case m.text("Type") == "forking" || m.listens():
+	case commandRuns, isForking && hasProcesses:
 		return byEmptyCgroup
+	case hasProcesses, known == byBoth:
+		return byBoth
 	}
-	return byBoth
+	return byStopCommands
 }
 
-// requireStopScripts precedes a planned stop. A script that has left a server in the cgroup may have started
-// more elsewhere. While that server works, nothing excuses a failure of the stop commands.
-func (s service) requireStopScripts() {
-	for _, m := range s {
-		isScript := m.text("Type") != "forking" && m.properties["MainPID"] == uint32(0)
-		if isScript && m.stopEvidence() == byEmptyCgroup && m.listens() {
-			_ = writeRunFile(evidencePath(m.name), byBoth) // The same directory has taken the former evidence.
-		}
-	}
+// needsBoth reports whether a script has left a process, and only its stop commands can vouch for the rest.
+func (m member) needsBoth() bool {
+	return m.stopEvidence() == byBoth || m.stopEvidence() == byBothWhileServing
 }
 
 // listens reports whether a process of a unit is known to serve a port.
@@ -166,7 +164,7 @@ func (s service) unprovenStop() string {
 // confirmStop returns the result of a stop whose jobs have ended. s is the service before the stop.
 func (a *Agent) confirmStop(ctx context.Context, s service) event.Result {
 	withoutProcess := slices.DeleteFunc(slices.Clone(s), func(m member) bool {
-		return !slices.Contains([]string{byStopCommands, byBoth, byUndoneStart}, m.stopEvidence())
+		return !slices.Contains([]string{byStopCommands, byBoth, byBothWhileServing, byUndoneStart}, m.stopEvidence())
 	})
 	stopped, err := a.load(ctx, namesOf(withoutProcess))
 	if err != nil {

@@ -44,30 +44,31 @@ func testFailedStop(t *testing.T) {
 		h.expect(unit, "stop", want)
 	}
 
-	// The server of this unit has died in its cgroup, so nothing is left for the script to stop.
-	h.expect("forked", "start", cluster.CodeOK)
-	h.until("a monitor has seen the server", func() bool {
-		h.monitorEvery("forked", time.Minute)
-		return member{name: "forked.service"}.stopEvidence() == byEmptyCgroup
-	})
-	h.systemctl("kill", "forked")
-	h.until("the server has ended", func() bool { return processesOf("/system.slice/forked.service") == nil })
-	h.run("forked", "monitor", time.Minute)
-	h.expect("forked", "stop", cluster.CodeOK)
-
-	// A planned move must not rely on the cgroup, because the script may have started more than this server.
-	for isPlanned, want := range map[bool]int{false: cluster.CodeOK, true: cluster.CodeHalfStarted} {
-		h.agent.o.StopIsPlanned = func(string) bool { return isPlanned }
+	startServer := func() {
 		h.expect("forked", "start", cluster.CodeOK)
 		h.until("a monitor has seen the server", func() bool {
 			h.monitorEvery("forked", time.Minute)
-			return member{name: "forked.service"}.stopEvidence() == byEmptyCgroup
+			return member{name: "forked.service"}.stopEvidence() == byBothWhileServing
 		})
-		h.expect("forked", "stop", want)
+	}
+
+	// The server of this unit has died in its cgroup, so nothing is left for the script to stop.
+	startServer()
+	h.systemctl("kill", "forked")
+	h.until("the server has ended", func() bool { return processesOf("/system.slice/forked.service") == nil })
+	h.expect("forked", "stop", cluster.CodeOK)
+
+	// While it lives, nothing excuses the script, which may have started more than this server.
+	for _, isStoppedByHand := range []bool{false, true} {
+		startServer()
+		if isStoppedByHand {
+			h.systemctl("stop", "forked")
+			h.expect("forked", "monitor", cluster.CodeError)
+		}
+		h.expect("forked", "stop", cluster.CodeHalfStarted)
 		h.systemctl("reset-failed", "forked")
 		h.expect("forked", "stop", cluster.CodeOK)
 	}
-	h.agent.o.StopIsPlanned = nil
 
 	// This process serves nothing, so the script may have started the service elsewhere.
 	for _, helperHasEnded := range []bool{false, true} {

@@ -31,8 +31,6 @@ type Options struct {
 
 	// LastTimerRuns returns when the timers of a resource have last run on any node. It may be nil.
 	LastTimerRuns func(resource string) cluster.TimerRuns
-	// StopIsPlanned reports whether an administrator has asked for the stop of a resource here. It may be nil.
-	StopIsPlanned func(resource string) bool
 }
 
 // Agent runs the operations of class systemd. It connects when it is first needed.
@@ -247,9 +245,6 @@ func (a *Agent) stop(ctx context.Context, op event.Operation, unit string) event
 	a.noteTimers(op.Resource, s)
 	s.forgetParts()
 	s.noteStopEvidence(0)
-	if a.o.StopIsPlanned != nil && a.o.StopIsPlanned(op.Resource) {
-		s.requireStopScripts()
-	}
 	s.noteHarmlessFailures()
 	// The drop-in goes first: at a shutdown, a unit that has it could not stop until the
 	// daemon has ended, which waits for the unit.
