@@ -40,6 +40,24 @@ func TestTheLossOfTheOnlyReplicaIsAHalt(t *testing.T) {
 	}
 }
 
+func TestAReplicaMayOutliveItsDaemon(t *testing.T) {
+	for _, primaryReports := range []bool{false, true} {
+		w := newDatabaseWorld(t)
+		w.ok(change(w.life("b"), NodeLost))
+		if primaryReports {
+			w.ok(w.halted("a", "waits"))
+		}
+		restarted := w.life("b")
+		restarted.Counter++
+		w.ok(change(restarted, NodeJoining), w.halted("a", ""))
+		spans := w.s.Chronicle.HaltsOf(w.s.Agreed().ServiceOf("pg")).Spans
+		isInDoubt := spans[0].Uncertain >= spans[1].From.Sub(spans[0].From)
+		if isInDoubt == primaryReports {
+			t.Errorf("with a report of the primary (%t), the halt is %+v", primaryReports, spans)
+		}
+	}
+}
+
 func TestAFaultDuringAPlannedHalt(t *testing.T) {
 	for want, fault := range map[string]func(*databaseWorld) Command{
 		"unplanned commits waited for the replica on b, which was lost": func(w *databaseWorld) Command { return change(w.life("b"), NodeLost) },

@@ -158,13 +158,6 @@ func (r *Record) Now() Span {
 	return r.Spans[len(r.Spans)-1]
 }
 
-func later(a, b time.Time) time.Time {
-	if a.Before(b) {
-		return b
-	}
-	return a
-}
-
 // SiteRecordName returns the name of a record in Chronicle.Sites. A service's ID has no space.
 func SiteRecordName(service, site string) string { return service + " " + site }
 

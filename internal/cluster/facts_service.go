@@ -45,7 +45,7 @@ func (f *ServiceFacts) enter(v *Service, state ServiceState, at time.Time, on, r
 	case f.Serving():
 		f.LastOn = f.On
 	}
-	f.State, f.On, f.Replicas, f.Since = state, on, replicas, later(at, f.Since) // leaders' clocks differ
+	f.State, f.On, f.Replicas, f.Since = state, on, replicas, Later(at, f.Since) // leaders' clocks differ
 	for _, node := range on {
 		if v != nil && v.Kind != Clone {
 			f.Served = withEntry(f.Served, node, f.Since)
@@ -187,7 +187,7 @@ func (t *tracker) configured() {
 	for _, f := range t.s.Facts.Services {
 		if v := t.s.Agreed().ServiceOf(f.Name); (v == nil || v.ID != f.Name) && f.State != ServiceRemoved {
 			f = t.editService(f.Name)
-			*f = ServiceFacts{Name: f.Name, State: ServiceRemoved, Since: later(t.time, f.Since)}
+			*f = ServiceFacts{Name: f.Name, State: ServiceRemoved, Since: Later(t.time, f.Since)}
 		}
 		if f.State == ServiceRemoved {
 			removed = append(removed, f)

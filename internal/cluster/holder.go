@@ -34,7 +34,7 @@ func (s *State) answering(v *Service, speakers []string) []string {
 func (s *State) LastOperation(id string) (last time.Time) {
 	for i := range s.Members {
 		if h := s.Members[i].HistoryOf(id); h != nil && h.Newest() != nil {
-			last = later(last, time.Unix(h.Newest().LastRun, 0))
+			last = Later(last, time.Unix(h.Newest().LastRun, 0))
 		}
 	}
 	return last

@@ -79,7 +79,7 @@ func (s *State) deriveProof(m *Member, n *NodeFacts) {
 	tested := n.Proven && m.State != NodeFenced
 	for _, f := range s.Fencings {
 		switch {
-		case f.Target.Node != m.Name || !f.testsDevice() || !f.Begun.After(later(n.Replaced, n.Survived)):
+		case f.Target.Node != m.Name || !f.testsDevice() || !f.Begun.After(Later(n.Replaced, n.Survived)):
 		case f.Target.Boot == m.Incarnation.Boot:
 			n.TestedBoot = f.Target.Boot
 		default:

@@ -16,7 +16,9 @@ type Statement struct {
 	Resource string `json:"resource"`       // the top-level one at which the clients arrive
 	Site     string `json:"site,omitempty"` // if it is only about that one
 	Serves   bool   `json:"serves,omitempty"`
-	Why      string `json:"why,omitempty"` // it has failed
+	// InDoubt is set if the node has failed only those clients that are behind its gateway, of which it knows nothing.
+	InDoubt bool   `json:"in_doubt,omitempty"`
+	Why     string `json:"why,omitempty"` // it has failed
 	// From and To enclose the time of which the node is certain. To is zero while a failure lasts.
 	From time.Time `json:"from"`
 	To   time.Time `json:"to,omitzero"`

@@ -22,6 +22,7 @@ type Lapse struct {
 	Confirmed         bool      // the check has reached its fall
 	Repeated          bool      // enough probes have failed for the traffic to move
 	Interrupted       bool      // Recovered is no pass, but the moment at which the probes ended
+	InDoubt           bool      // The fault may have cost no client.
 }
 
 // IsOpen reports whether the lapse has begun, and has not ended.
@@ -37,7 +38,7 @@ func (w *watch) followLapse(began, now time.Time, o outcome) {
 			*l = Lapse{Key: w.recent.Key, Reason: o.reason, Passed: w.lastPassBefore(began), First: began}
 		}
 		l.Last, w.firstPass = now, time.Time{}
-		w.failsCheaply = w.HTTP != "" && now.Sub(began) < cheapFailure && o.symptom != tooManyRequests
+		w.failsCheaply = now.Sub(began) < cheapFailure && o.symptom != tooManyRequests
 		l.Confirmed = l.Confirmed || w.finding.State == cluster.CheckFailed
 		l.Repeated = l.Repeated || w.fails > 1
 	default:
@@ -54,7 +55,7 @@ func (w *watch) lastPassBefore(failure time.Time) time.Time {
 	if w.lastPass.IsZero() {
 		return failure
 	}
-	return later(w.lastPass, failure.Add(-w.Interval-w.Timeout))
+	return cluster.Later(w.lastPass, failure.Add(-w.Interval-w.Timeout))
 }
 
 // followHang applies the result of a recurring monitor. A hang sends no notice, so it may have begun at any time
@@ -68,7 +69,7 @@ func (i *instance) followHang(op event.Operation, began time.Time, wasActive boo
 	hasHung := op.Timeout > 0 && now.Sub(began) > op.Timeout/2
 	if wasActive && hasHung && !i.monitored.IsZero() {
 		i.hang = Lapse{Key: "monitor", Reason: cluster.MonitorHung, Confirmed: true}
-		i.hang.Passed, i.hang.First = later(i.monitored, began.Add(-op.Interval)), began
+		i.hang.Passed, i.hang.First = cluster.Later(i.monitored, began.Add(-op.Interval)), began
 		i.hang.Last, i.hang.Recovered, i.hang.Interrupted = now, now, true
 	}
 }
@@ -139,13 +140,13 @@ func commonLapse(pages []Lapse) (Lapse, bool) {
 	}
 	whole := slices.MaxFunc(pages, func(a, b Lapse) int { return a.First.Compare(b.First) })
 	for _, l := range pages {
-		whole.Passed = later(whole.Passed, l.Passed)
+		whole.Passed = cluster.Later(whole.Passed, l.Passed)
 		whole.Confirmed = whole.Confirmed && l.Confirmed
 		whole.Repeated = whole.Repeated || l.Repeated
 		if !l.IsOpen() && (whole.IsOpen() || l.Recovered.Before(whole.Recovered)) {
 			whole.Last, whole.Recovered, whole.Interrupted = l.Last, l.Recovered, l.Interrupted
 		}
 	}
-	whole.Last = later(whole.Last, whole.First)
+	whole.Last = cluster.Later(whole.Last, whole.First)
 	return whole, whole.IsOpen() || whole.Recovered.After(whole.First)
 }

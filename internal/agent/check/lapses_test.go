@@ -2,7 +2,9 @@ package check
 
 import (
 	"context"
+	"maps"
 	"net/http"
+	"slices"
 	"testing"
 	"time"
 
@@ -41,6 +43,27 @@ func TestALapseEnclosesTheFault(t *testing.T) {
 	await("it fails again", func() bool { return whole.IsOpen() })
 	s.do(t.Context(), "stop", cluster.CodeOK)
 	await("the stop ends the lapse", func() bool { return whole.Interrupted && !whole.IsOpen() })
+}
+
+func TestARecoveryDoesNotWaitForTheInterval(t *testing.T) {
+	s := newSite(t, cluster.Check{OnFail: "withdraw"}, cluster.Finding{})
+	c := (*s.checks.Load())[0]
+	c.Interval = 4 * time.Second
+	s.checks.Store(&[]cluster.Check{c})
+	s.code.Store(http.StatusBadGateway)
+	s.do(t.Context(), "monitor", cluster.CodeOK)
+	isFailing := func(l Lapse) bool { return l.Confirmed && l.IsOpen() }
+	plugintest.Await(t, "the failure is confirmed", func() bool { return slices.ContainsFunc(s.Lapses("web"), isFailing) })
+
+	s.code.Store(http.StatusOK)
+	s.mu.Lock()
+	i := slices.Collect(maps.Values(s.instances["web"]))[0]
+	w := &watch{tracker: i.watches[c].tracker, lapse: new(*i.watches[c].lapse), failsCheaply: true}
+	s.mu.Unlock()
+	regular := time.Now().Add(time.Hour)
+	if next := s.timeRecovery(t.Context(), i, w, regular); !next.Before(regular) {
+		t.Error("a probe has passed, and the next regular one is not brought forward")
+	}
 }
 
 func TestAllPagesMustFailAtOnce(t *testing.T) {

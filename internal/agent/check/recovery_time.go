@@ -10,8 +10,8 @@ import (
 )
 
 // A server with many sites has long intervals, which would leave the end of an outage as uncertain as its
-// beginning. So the node that has the clients also probes a failed page between its regular probes. Those
-// further probes only time the recovery, and decide nothing.
+// beginning. So the node that has the clients also repeats a failed check between its regular probes. Those
+// further probes decide nothing: they time the recovery, and bring the next regular probe forward.
 
 const (
 	// cheapFailure is how fast a failure has to be, so that repeating it adds no load to a server that lacks capacity.
@@ -23,21 +23,34 @@ const (
 
 var tooManyRequests = traffic.Status(http.StatusTooManyRequests)
 
-// timeRecovery probes a failed page until it passes, or its next regular probe is near.
-func (s *Supervisor) timeRecovery(ctx context.Context, i *instance, w *watch, next time.Time) {
+// timeRecovery probes a failed check until it passes, or its next regular probe is near. It returns when that is due.
+func (s *Supervisor) timeRecovery(ctx context.Context, i *instance, w *watch, next time.Time) time.Time {
 	pause := max(timingPause, w.Interval/mostTimings)
-	for w.Interval > 2*pause && time.Until(next) > pause && s.awaitsRecovery(i, w) && cadence.Sleep(ctx, pause) {
-		probe, cancel := context.WithDeadline(ctx, next)
-		began := time.Now()
-		s.o.probe(probe, w.Check, func(o outcome) {
-			s.mu.Lock()
-			defer s.mu.Unlock()
-			if probe.Err() == nil {
-				w.followLapse(began, time.Now(), o)
-			}
-		})
-		cancel()
+	if w.Interval <= 2*pause {
+		return next
 	}
+	for time.Until(next) > pause && s.awaitsRecovery(i, w) && cadence.Sleep(ctx, pause) {
+		if s.passesAgain(ctx, w, next) {
+			return time.Now()
+		}
+	}
+	return next
+}
+
+// passesAgain makes one further probe.
+func (s *Supervisor) passesAgain(ctx context.Context, w *watch, deadline time.Time) (passes bool) {
+	ctx, cancel := context.WithDeadline(ctx, deadline)
+	defer cancel()
+	began := time.Now()
+	s.o.probe(ctx, w.Check, func(o outcome) {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		if ctx.Err() == nil {
+			w.followLapse(began, time.Now(), o)
+			passes = o.verdict <= warned
+		}
+	})
+	return passes
 }
 
 func (s *Supervisor) awaitsRecovery(i *instance, w *watch) bool {

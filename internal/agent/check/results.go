@@ -46,13 +46,11 @@ func (s *Supervisor) Results(parts []string) traffic.Results {
 		all.Runs = all.Runs && r.Runs && !s.isUpgrading(part)
 		all.Paused = all.Paused || r.Paused
 		all.Checks = append(all.Checks, r.Checks...)
-		all.Started = later(all.Started, r.Started)
-		all.Probed = later(all.Probed, r.Probed)
+		all.Started = cluster.Later(all.Started, r.Started)
+		all.Probed = cluster.Later(all.Probed, r.Probed)
 	}
 	return all
 }
-
-func later(a, b time.Time) time.Time { return slices.MaxFunc([]time.Time{a, b}, time.Time.Compare) }
 
 // best returns the results of the active instance of a primitive that fails the fewest checks.
 func (s *Supervisor) best(resource string) (best traffic.Results) {

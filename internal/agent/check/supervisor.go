@@ -244,7 +244,7 @@ func (s *Supervisor) run(ctx context.Context, i *instance, w *watch) {
 		s.mu.Lock()
 		next, failing := began.Add(w.pause(began)), w.fails > 0
 		s.mu.Unlock()
-		s.timeRecovery(ctx, i, w, next)
+		next = s.timeRecovery(ctx, i, w, next)
 		retry := w.retry
 		if failing { // a peer has asked during the probe that failed
 			retry = nil

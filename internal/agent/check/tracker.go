@@ -156,18 +156,14 @@ func (t *tracker) pause(now time.Time) time.Duration {
 	if t.Fall == 1 && t.fails == 1 {
 		return min(secondLook, t.Interval)
 	}
-	if t.isUndecided() {
+	hasFailed := t.finding.State == cluster.CheckFailed
+	if hasFailed && t.passes > 0 { // The status says "down" until the rise.
+		return min(settings.QuickRepeat, t.Interval)
+	}
+	if !hasFailed && t.fails > 0 {
 		return settings.RepeatPause(t.Check)
 	}
 	pause := t.Interval - t.lead
 	t.lead = 0
 	return pause
-}
-
-// isUndecided reports whether the last probe contradicts the finding.
-func (t *tracker) isUndecided() bool {
-	if t.finding.State == cluster.CheckFailed {
-		return t.passes > 0
-	}
-	return t.fails > 0
 }

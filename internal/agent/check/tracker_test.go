@@ -67,15 +67,15 @@ func TestARestartThatHelpsOnlyBrieflyIsFutile(t *testing.T) {
 	}
 }
 
-func TestOnlyACheckThatRestartsNothingIsRepeatedEarly(t *testing.T) {
+func TestOnlyACheckThatRestartsNothingFallsEarly(t *testing.T) {
 	const outcomes = "+---++"
 	for _, c := range []struct {
 		check cluster.Check
 		want  string
 	}{
 		{cluster.Check{HTTP: "/", OnFail: "withdraw"}, "[7s 500ms 7s 7s 500ms 7s]"},
-		{cluster.Check{HTTP: "/"}, "[7s 7s 7s 7s 7s 7s]"},
-		{cluster.Check{Command: "true", OnFail: "withdraw"}, "[7s 7s 7s 7s 7s 7s]"},
+		{cluster.Check{HTTP: "/"}, "[7s 7s 7s 7s 500ms 7s]"},
+		{cluster.Check{Command: "true", OnFail: "withdraw"}, "[7s 7s 7s 7s 500ms 7s]"},
 	} {
 		c.check.Interval, c.check.Fall = 7*time.Second, 2
 		now, x := time.Unix(1, 0), newTracker(c.check, cluster.Finding{})

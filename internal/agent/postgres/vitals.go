@@ -79,9 +79,11 @@ func diskFault(s disktest.Status) string {
 
 // diskDown reports whether no client can commit. Some can beside a slow disk or a bad tablespace.
 func diskDown(s disktest.Status, data string, timeout time.Duration) bool {
-	vital := func(dir string) bool { return dir == data || dir == filepath.Join(data, "pg_wal") }
-	return s.Waiting > timeout && vital(s.Dir) || s.Failure != "" && vital(s.FailedIn)
+	return s.Waiting > timeout && isVital(s.Dir, data) || s.Failure != "" && isVital(s.FailedIn, data)
 }
+
+// isVital reports whether every commit needs a directory.
+func isVital(dir, data string) bool { return dir == data || dir == filepath.Join(data, "pg_wal") }
 
 func (in *instance) unresponsive() bool {
 	in.mu.Lock()
@@ -97,6 +99,14 @@ func (in *instance) reportVitals(op event.Operation, report *replication.Report)
 	report.DiskDown = diskDown(disks, st.Dir.Path, diskTimeout(op))
 	in.mu.Lock()
 	defer in.mu.Unlock()
+	switch {
+	case disks.Waiting > hangsAfter && isVital(disks.Dir, st.Dir.Path):
+		report.HeldUpSince = disks.Began
+	case report.Unresponsive:
+		report.HeldUpSince = in.seen.connecting
+	case report.Stalled:
+		report.HeldUpSince = in.seen.waitingSince
+	}
 	if suspect := time.Now().Before(in.vitals.suspectUntil); suspect && fault != "" {
 		in.vitals.suspectUntil = time.Now().Add(probation)
 	} else if suspect && !st.Promoted {

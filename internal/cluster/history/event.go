@@ -46,7 +46,7 @@ func (c *recorder) took(node, stage string) time.Duration {
 func (c *recorder) gap(e *cluster.Event) {
 	g, ok := e.Gap()
 	if n := len(c.Gaps); n > 0 {
-		g.From = later(g.From, c.Gaps[n-1].To)
+		g.From = cluster.Later(g.From, c.Gaps[n-1].To)
 	}
 	if ok && g.To.After(g.From) {
 		c.Gaps = appendWithin(c.Gaps, cluster.MostGaps, g)

@@ -28,10 +28,36 @@ func (c *recorder) followHalts() {
 		}
 		// A planned halt outlasts its reason while the replica reconnects, so only a fault ends it early.
 		was := c.HaltsOf(v).Now()
-		if now, fault := c.halt(v, d); now.Away() != was.Away() || fault && was.State == cluster.SpanPlanned {
+		now, fault := c.halt(v, d)
+		if was.Cause != "" && !now.Away() && c.mayHaveConfirmed(d) {
+			c.doubtHalt(v.ID)
+		}
+		if now.Away() != was.Away() || fault && was.State == cluster.SpanPlanned {
 			c.beginHalt(v.ID, now)
 		}
 	}
+}
+
+// mayHaveConfirmed reports whether a lost replica returns without a boot, and the primary has not missed it.
+// Perhaps only its daemon was gone.
+func (c *recorder) mayHaveConfirmed(d cluster.Database) bool {
+	hasReturned := func(node string) bool {
+		was, is := c.before.Member(node), c.s.Member(node)
+		if was == nil || is == nil || was.State != cluster.NodeLost {
+			return false
+		}
+		return is.State != cluster.NodeLost && is.Incarnation.Boot == was.Incarnation.Boot
+	}
+	return c.before.Database(d.Resource).Halted == "" && slices.ContainsFunc(d.Record.Set().Nodes(), hasReturned)
+}
+
+// doubtHalt makes all of the open halt of a service uncertain.
+func (c *recorder) doubtHalt(service string) {
+	c.Halts = slices.Clone(c.Halts)
+	r := editRecord(&c.Halts, service)
+	r.Spans = slices.Clone(r.Spans)
+	open := &r.Spans[len(r.Spans)-1]
+	open.Uncertain = c.time.Sub(open.From)
 }
 
 func (c *recorder) beginHalt(service string, s cluster.Span) {

@@ -32,7 +32,7 @@ func (follow Follower) Apply(s *cluster.State, index uint64, e *cluster.Entry) (
 	step := Step{s, next, e, rejections}
 	if err := panics.Catch(func() { next.Chronicle = follow(s.Chronicle, step) }); err != nil {
 		_ = panics.Catch(func() { next.Chronicle = catchUp(s.Chronicle, step) }) // the first error is the one to report
-		next.Chronicle.Skipped = &cluster.SkippedEntry{Index: index, Time: later(e.Time, next.Facts.LastEvent), Error: cluster.Shortened(err.Error())}
+		next.Chronicle.Skipped = &cluster.SkippedEntry{Index: index, Time: cluster.Later(e.Time, next.Facts.LastEvent), Error: cluster.Shortened(err.Error())}
 	}
 	return next, rejections
 }

@@ -54,8 +54,8 @@ func pruneRemoved(records []*cluster.Record) []*cluster.Record {
 
 // begin adds a span and keeps at most limit of them.
 func (r record) begin(s cluster.Span, limit int) {
-	s.From = later(s.From, r.Now().From) // leaders' clocks differ
-	s.OutageBegan = time.Time{}          // s may be a copy from another record
+	s.From = cluster.Later(s.From, r.Now().From) // leaders' clocks differ
+	s.OutageBegan = time.Time{}                  // s may be a copy from another record
 	if len(r.Spans) == 0 || r.Now().State == cluster.SpanRemoved {
 		r.Since, r.Sums = s.From, nil
 	}
@@ -85,5 +85,3 @@ func appendWithin[T any](list []T, limit int, x ...T) []T {
 	list = append(slices.Clip(list), x...)
 	return list[max(0, len(list)-limit):]
 }
-
-func later(a, b time.Time) time.Time { return slices.MaxFunc([]time.Time{a, b}, time.Time.Compare) }

@@ -33,7 +33,7 @@ func (r record) retract(end int, node string, gone cluster.Span) {
 		}
 	}
 	for _, s := range r.Spans[first:end] {
-		from := later(s.From, gone.From)
+		from := cluster.Later(s.From, gone.From)
 		if s.On = slices.DeleteFunc(slices.Clone(s.On), func(name string) bool { return name == node }); len(s.On) == 0 {
 			s = gone
 		}
@@ -56,7 +56,7 @@ func (c *recorder) backdate(e *cluster.Event) {
 		return
 	}
 	noticed := node.Spans[lost].From
-	gone := cluster.Span{From: later(dead, node.Spans[lost-1].From), State: cluster.SpanUnplanned, Why: e.Node + " went down", Cause: e.Cause}
+	gone := cluster.Span{From: cluster.Later(dead, node.Spans[lost-1].From), State: cluster.SpanUnplanned, Why: e.Node + " went down", Cause: e.Cause}
 	gone.Uncertain = c.heartbeatPause()
 	c.endFailures(e.Node, e.Cause, gone.From)
 	node = c.editNode(e.Node).Record
@@ -103,7 +103,7 @@ func (c *recorder) ownStart(v *cluster.Service, m *cluster.Member) (since time.T
 		}
 		for j := range h.Operations {
 			if e := &h.Operations[j]; e.Operation == "start" && !e.Failed() {
-				since, own = later(since, c.began(e).Add(e.Took())), own || e.Unordered()
+				since, own = cluster.Later(since, c.began(e).Add(e.Took())), own || e.Unordered()
 				news = news || e.Unordered() && !c.knew(m.Name, part, e)
 			}
 		}
@@ -115,7 +115,7 @@ func (c *recorder) ownStart(v *cluster.Service, m *cluster.Member) (since time.T
 func (r record) servedAgain(t time.Time) time.Time {
 	for i := 1; i < len(r.Spans); i++ {
 		if s := r.Spans[i-1]; s.Away() && !s.From.After(t) {
-			t = later(t, r.Spans[i].From)
+			t = cluster.Later(t, r.Spans[i].From)
 		}
 	}
 	return t
@@ -145,8 +145,8 @@ func (r record) outageAfter(t time.Time) bool {
 func (r record) credit(node string, since, until time.Time) {
 	var spans []cluster.Span
 	for i, s := range r.Spans {
-		if spans = append(spans, s); s.Away() && s.From.Before(until) && i+1 < len(r.Spans) && r.Spans[i+1].From.After(later(since, s.From)) {
-			spans = append(spans, cluster.Span{From: later(since, s.From), State: cluster.SpanServing, On: []string{node}})
+		if spans = append(spans, s); s.Away() && s.From.Before(until) && i+1 < len(r.Spans) && r.Spans[i+1].From.After(cluster.Later(since, s.From)) {
+			spans = append(spans, cluster.Span{From: cluster.Later(since, s.From), State: cluster.SpanServing, On: []string{node}})
 		}
 	}
 	r.Spans = spans

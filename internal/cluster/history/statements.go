@@ -13,7 +13,7 @@ import (
 
 // keepStatements stores those of an event. None can be about a time after its commit.
 func (c *recorder) keepStatements(e *cluster.Event) {
-	untilNow := func(t time.Time) time.Time { return earlier(t, c.time) }
+	untilNow := func(t time.Time) time.Time { return cluster.Earlier(t, c.time) }
 	for _, x := range cluster.StatementsIn(e) {
 		if x.From.IsZero() || !c.isConfigured(x) {
 			continue
@@ -66,7 +66,7 @@ func (c *recorder) endFailures(node, cause string, end time.Time) {
 		statements = slices.Clone(statements)
 		for i, x := range statements {
 			if isLeftOpen(x) && (x.To.IsZero() || end.Before(x.To)) {
-				x.To, x.EndedBy = later(x.From, end), cause
+				x.To, x.EndedBy = cluster.Later(x.From, end), cause
 				x.Latest = x.To
 				statements[i] = x
 			}
@@ -74,5 +74,3 @@ func (c *recorder) endFailures(node, cause string, end time.Time) {
 		c.setStatements(resource, statements)
 	}
 }
-
-func earlier(a, b time.Time) time.Time { return slices.MinFunc([]time.Time{a, b}, time.Time.Compare) }

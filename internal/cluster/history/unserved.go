@@ -28,7 +28,7 @@ func (c *recorder) followUnserved() {
 		switch was := c.HaltsOf(v).Now(); {
 		case !was.Away() && len(c.Service(served).Now().On) > 0: // otherwise the clone is yet to start
 			if slices.Contains(c.past.Service(served).Now().On, x.Node) { // the end of an instance is backdated
-				now.From = later(c.Service(v).Now().From, c.Service(served).Now().From)
+				now.From = cluster.Later(c.Service(v).Now().From, c.Service(served).Now().From)
 			}
 			c.beginHalt(v.ID, now)
 		case was.State == cluster.SpanPlanned && fault:
@@ -90,7 +90,7 @@ func (c *recorder) outageBehind(v *cluster.Service, resource string) cluster.Spa
 	if c.past.Service(served).Now().Away() { // it has not concerned the address so far
 		outage.From = c.time
 	}
-	outage.From = later(own.From, outage.From)
+	outage.From = cluster.Later(own.From, outage.From)
 	return outage
 }
 

@@ -38,7 +38,7 @@ func (c *recorder) isAhead(r *cluster.Record) bool {
 }
 
 func (c *recorder) isStatementAhead(x cluster.Statement) bool {
-	return cluster.IsFromWrongClock(later(x.From, x.To), c.time)
+	return cluster.IsFromWrongClock(cluster.Later(x.From, x.To), c.time)
 }
 
 func (c *recorder) endsInFuture() bool {
@@ -103,7 +103,7 @@ func (r record) endAt(now time.Time) {
 	for i := range r.Spans {
 		s := &r.Spans[i]
 		if s.From.After(now) {
-			s.From, s.OutageBegan = later(previous, s.From.Add(-shift)), time.Time{}
+			s.From, s.OutageBegan = cluster.Later(previous, s.From.Add(-shift)), time.Time{}
 		}
 		previous = s.From
 	}

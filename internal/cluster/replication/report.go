@@ -1,5 +1,7 @@
 package replication
 
+import "time"
+
 // Data is what a node's data directory contains.
 type Data string
 
@@ -93,6 +95,9 @@ type Report struct {
 	Problem string `json:"problem,omitempty"`
 	// Stalled is true if a commit has waited for replicas for some seconds. Only status uses it.
 	Stalled bool `json:"stalled,omitempty"`
+	// HeldUpSince is when the wait began for which a primary is Stalled or Unresponsive, or its disk hangs. Only the
+	// availability history uses it.
+	HeldUpSince time.Time `json:"held_up_since,omitzero"`
 	// NoWrites is why a primary refuses writes.
 	NoWrites string `json:"no_writes,omitempty"`
 	// Full is true if a disk of the copy has no room.

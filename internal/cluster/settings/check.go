@@ -63,8 +63,8 @@ const PageStatus = "200-299"
 // AnyStatus is the status of a liveness check, which asks only whether the server answers.
 const AnyStatus = "100-599"
 
-// quickRepeat is the longest pause after a probe whose result may change what a check reports.
-const quickRepeat = 500 * time.Millisecond
+// QuickRepeat is the longest pause after a probe whose result may change what a check reports.
+const QuickRepeat = 500 * time.Millisecond
 
 // Limits of checks.
 const (
@@ -122,13 +122,13 @@ func Origin(c Check) string {
 // RunsCommand tells whether the check is a command.
 func RunsCommand(c Check) bool { return c.Command != "" }
 
-// RepeatPause returns the time to the next probe while the check is about to fail or to recover. A
+// RepeatPause returns the time to the next probe while the check is about to fail. A
 // network check that restarts nothing does not wait for its interval then, so that it can be long.
 func RepeatPause(c Check) time.Duration {
 	interval := c.WithDefaults().Interval
 	isNetworkCheck := c.HTTP+c.TCP+c.DNS != ""
 	if isNetworkCheck && !c.Restarts() {
-		return min(interval, quickRepeat)
+		return min(interval, QuickRepeat)
 	}
 	return interval
 }

@@ -66,7 +66,7 @@ func (l *portLapse) follow(sv *Serving, state *cluster.State, v *cluster.Service
 		l.Lapse = check.Lapse{Key: "port", First: first, Passed: first.Add(-probePeriod(state)), Confirmed: true}
 		l.Reason = "on " + sv.Node + ", " + result.Text
 	case endpoint == nil && l.IsOpen():
-		l.Last, l.Recovered, l.Interrupted = later(l.First, now.Add(-probePeriod(state))), now, true
+		l.Last, l.Recovered, l.Interrupted = cluster.Later(l.First, now.Add(-probePeriod(state))), now, true
 	}
 }
 
@@ -76,7 +76,8 @@ func closedEndpoint(state *cluster.State, v *cluster.Service, node string) (*clu
 	for _, e := range state.Agreed().EndpointsOf(v) {
 		findsAnyClosed := func(prober cluster.Member) bool { return cluster.ClosedPeersReport.Get(&prober, e.ID) != "" }
 		isReadAddress := cluster.IsReadAddress(cluster.NamedServiceOf(state, v.ID), e.Own)
-		if m == nil || e.Direct() || isReadAddress || !slices.ContainsFunc(state.Members, findsAnyClosed) {
+		leadsHere := !e.Direct() || v.IsPlainClone()
+		if m == nil || !leadsHere || isReadAddress || !slices.ContainsFunc(state.Members, findsAnyClosed) {
 			continue
 		}
 		if result := portprobe.At(state, e, m); result.Verdict == portprobe.Closed {

@@ -180,6 +180,10 @@ func describe(statements []cluster.Statement) string {
 		return fmt.Sprintf("%s has begun to serve %s", x.Node, subject)
 	case x.Serves:
 		return fmt.Sprintf("%s has served %s for %s", x.Node, subject, readiness.Length(x.To.Sub(x.From)))
+	case x.InDoubt && x.To.IsZero():
+		return fmt.Sprintf("%s may be failing %s: %s", x.Node, subject, x.Why)
+	case x.InDoubt:
+		return fmt.Sprintf("%s may have failed %s for %s: %s", x.Node, subject, readiness.Length(x.Latest.Sub(x.Earliest)), x.Why)
 	case x.To.IsZero():
 		return fmt.Sprintf("%s is failing %s: %s", x.Node, subject, x.Why)
 	}

@@ -85,12 +85,17 @@ func (r *recorder) followFailures(x sample) {
 func (r *recorder) failure(l check.Lapse) (cluster.Statement, bool) {
 	hasLeft := !r.until.IsZero()
 	endedBefore := !l.IsOpen() && !l.Last.After(r.since)
-	beganAfter := hasLeft && l.First.After(r.until)
-	if r.since.IsZero() || endedBefore || beganAfter {
+	// The traffic leaves at the first site that fails, before the probes of the others show that they do too.
+	showsAfter := hasLeft && l.First.After(r.until)
+	mayPrecedeLeaving := l.Confirmed && l.Passed.Before(r.until)
+	if r.since.IsZero() || endedBefore || showsAfter && !mayPrecedeLeaving {
 		return cluster.Statement{}, false
 	}
-	x := cluster.Statement{Node: r.node, Resource: r.resource, Site: l.Site, Why: l.Reason}
-	x.Earliest, x.From = later(l.Passed, r.since), later(l.First, r.since)
+	x := cluster.Statement{Node: r.node, Resource: r.resource, Site: l.Site, InDoubt: l.InDoubt, Why: l.Reason}
+	x.Earliest, x.From = cluster.Later(l.Passed, r.since), cluster.Later(l.First, r.since)
+	if showsAfter {
+		x.From = r.until
+	}
 	// A fault that shows at about the takeover may be on all nodes, and the former holder may not have probed again.
 	if isFresh := r.since.Sub(l.First) < l.First.Sub(l.Passed); isFresh {
 		x.Earliest = l.Passed
@@ -133,5 +138,3 @@ func (r *recorder) noteService(x cluster.Statement) {
 	x.ID = fmt.Sprintf("serves/%s/%d", x.Site, x.From.UnixMicro())
 	r.note(x)
 }
-
-func later(a, b time.Time) time.Time { return slices.MaxFunc([]time.Time{a, b}, time.Time.Compare) }

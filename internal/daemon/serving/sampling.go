@@ -11,9 +11,6 @@ import (
 	"linuxha/internal/core/heartbeat"
 )
 
-// shortestHalt keeps the moments of an election from counting as a failure.
-const shortestHalt = 2 * time.Second
-
 // entrance is a resource at which the clients of a service arrive on one node.
 type entrance struct {
 	*cluster.Service
@@ -21,7 +18,10 @@ type entrance struct {
 	isClaimed bool // Its holder cannot tell whether the network delivers the address.
 	recorder  *recorder
 	ports     portLapse
-	halt      check.Lapse
+	commits   commitLapse
+	halt      flagLapse
+
+	silentGateway, lostGateway flagLapse
 }
 
 // sampler feeds the recorders with what this node knows. Only keepStating uses it.
@@ -36,6 +36,10 @@ func (s *sampler) sample(state *cluster.State, local *event.Local, flags []heart
 	if s.state == nil || state.ReconfiguredSince(s.state) {
 		s.configure(state)
 	}
+	var lostGateways map[string]string
+	if confirmed := s.sv.lostGateways.Load(); confirmed != nil {
+		lostGateways = *confirmed
+	}
 	now, hasMoved := time.Now(), false
 	for _, e := range s.entrances {
 		x := sample{at: now, holds: s.holds(e, local), canCommit: local.CanCommit()}
@@ -48,8 +52,10 @@ func (s *sampler) sample(state *cluster.State, local *event.Local, flags []heart
 			x.elected = !hasLostGateway
 		}
 		x.isLogged = x.canCommit && slices.Contains(state.Facts.Service(e.Service).On, s.sv.Node)
-		e.followHalt(!e.named.Main.Stateless && slices.Contains(flags, heartbeat.Fails(e.named.Name)), now)
+		e.followHalt(flags, local, now)
+		e.followGateway(flags, lostGateways, now)
 		e.ports.follow(s.sv, state, e.Service, now)
+		e.commits.follow(state, local, e.Service, now)
 		x.lapses = s.lapses(e)
 		hasMoved = hasMoved || x.holds != e.recorder.holds()
 		e.recorder.take(x)
@@ -82,9 +88,9 @@ func (s *sampler) configure(state *cluster.State) {
 	}
 	s.state, s.entrances = state, nil
 	for _, n := range cluster.NamedServices(state) {
-		for _, v := range entrancesOf(n) {
+		for _, v := range entrancesOf(n, addresses) {
 			hasEvidence := state.HasHiddenOutages(n.Main) || state.Agreed().EndpointsOf(v) != nil
-			if !hasEvidence || addresses[v.ID].Balance != "" { // One instance behind a balancer decides nothing.
+			if !hasEvidence {
 				continue
 			}
 			e := known[v.ID]
@@ -102,10 +108,13 @@ func (s *sampler) configure(state *cluster.State) {
 	s.publishClients()
 }
 
-// entrancesOf returns nil for a clone without an address, whose clients may use any instance.
-func entrancesOf(n *cluster.NamedService) []*cluster.Service {
-	if n.Main.IsPlainClone() {
-		return n.Addresses
+// entrancesOf returns the addresses that lead to one instance of a clone, or else the service's main resource.
+// Each instance of a clone then speaks for itself.
+func entrancesOf(n *cluster.NamedService, addresses map[string]cluster.VirtualIP) []*cluster.Service {
+	isBalanced := func(v *cluster.Service) bool { return addresses[v.ID].Balance != "" }
+	direct := slices.DeleteFunc(slices.Clone(n.Addresses), isBalanced)
+	if n.Main.IsPlainClone() && len(direct) > 0 {
+		return direct
 	}
 	return []*cluster.Service{n.Main}
 }
@@ -153,23 +162,11 @@ func (s *sampler) lapses(e *entrance) (all []check.Lapse) {
 			all = append(all, l)
 		}
 	}
-	for _, l := range []check.Lapse{e.ports.Lapse, e.halt} {
+	others := []check.Lapse{e.ports.Lapse, e.commits.Lapse, e.halt.Lapse, e.silentGateway.Lapse, e.lostGateway.Lapse}
+	for _, l := range others {
 		if l.Confirmed {
 			all = append(all, l)
 		}
 	}
 	return all
-}
-
-// followHalt notes the time in which this node, without quorum, tells its peers that the service fails.
-func (e *entrance) followHalt(fails bool, now time.Time) {
-	l := &e.halt
-	switch {
-	case fails && !l.IsOpen():
-		*l = check.Lapse{Key: "halt", Reason: e.recorder.node + " had no quorum", Passed: now, First: now}
-	case fails:
-		l.Confirmed = now.Sub(l.First) >= shortestHalt
-	case l.IsOpen():
-		l.Last, l.Recovered, l.Interrupted = now, now, true
-	}
 }

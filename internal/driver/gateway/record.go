@@ -5,6 +5,9 @@ import "time"
 // Interval is the time between two probes of a gateway.
 const Interval = 500 * time.Millisecond
 
+// DetectionTime is how long after its last answer a gateway may count as lost.
+const DetectionTime = (lostAfter + 2) * Interval
+
 const (
 	lostAfter = 3 // probes in a row without an answer
 	// steadyAfter keeps an address from moving when a gateway returns for one node a moment earlier.

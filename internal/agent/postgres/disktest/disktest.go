@@ -31,6 +31,7 @@ type Tester struct {
 // Status is what the tests have shown.
 type Status struct {
 	Waiting  time.Duration // for how long the current test has run; 0: there is none
+	Began    time.Time     // of that test
 	Dir      string        // where it waits
 	Passed   bool          // the last test that has ended
 	Failure  string        // the error of that test,
@@ -43,7 +44,7 @@ func (t *Tester) Status() Status {
 	defer t.mu.Unlock()
 	status := t.status
 	if t.pending {
-		status.Waiting = max(time.Since(t.began), 1)
+		status.Waiting, status.Began = max(time.Since(t.began), 1), t.began
 	}
 	return status
 }

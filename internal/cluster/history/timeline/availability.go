@@ -1,7 +1,6 @@
 package timeline
 
 import (
-	"slices"
 	"time"
 
 	"linuxha/internal/cluster"
@@ -51,7 +50,7 @@ func availability(r *cluster.Record, gaps []cluster.Gap, from, now time.Time) Av
 	}
 	for _, g := range gaps {
 		// The sums do not show which of their outages were within a gap.
-		if end := slices.MinFunc([]time.Time{g.To, r.Spans[0].From}, time.Time.Compare); g.From.Before(end) && end.After(from) {
+		if end := cluster.Earlier(g.To, r.Spans[0].From); g.From.Before(end) && end.After(from) {
 			from = end
 		}
 	}

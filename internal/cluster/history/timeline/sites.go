@@ -57,9 +57,9 @@ func siteRecord(s *cluster.State, v *cluster.Service, site string, b bound) *clu
 	if i, found := cluster.FindRecord(s.Chronicle.Sites, cluster.SiteRecordName(v.ID, site)); found {
 		logged := s.Chronicle.Sites[i]
 		r.Sums, r.Spans = logged.Sums, append(r.Spans, logged.Spans...)
-		r.Spans[0].From = earlier(since, logged.Spans[0].From)
+		r.Spans[0].From = cluster.Earlier(since, logged.Spans[0].From)
 		if logged.Sums != nil {
-			r.Spans[0].From = earlier(logged.Sums[len(logged.Sums)-1].To, logged.Spans[0].From)
+			r.Spans[0].From = cluster.Earlier(logged.Sums[len(logged.Sums)-1].To, logged.Spans[0].From)
 		}
 	}
 	statements := withoutWholeFailures(s, statementsOn(s, v, site))
@@ -71,7 +71,7 @@ func siteRecord(s *cluster.State, v *cluster.Service, site string, b bound) *clu
 func withoutWholeFailures(s *cluster.State, statements []cluster.Statement) []cluster.Statement {
 	return slices.DeleteFunc(statements, func(x cluster.Statement) bool {
 		covers := func(whole cluster.Statement) bool {
-			isWholeFailure := whole.Site == "" && !whole.Serves
+			isWholeFailure := whole.Site == "" && !whole.Serves && !whole.InDoubt
 			return isWholeFailure && whole.Node == x.Node && contains(periodOf(whole, most), periodOf(x, least))
 		}
 		return !x.Serves && slices.ContainsFunc(s.Chronicle.Statements[x.Resource], covers)

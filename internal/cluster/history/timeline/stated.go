@@ -22,17 +22,17 @@ const (
 // period is a time between two moments. One without an end is open.
 type period = cluster.Gap
 
-// statementsOn returns those that concern a resource, or with a name one of its sites. That a holder serves
-// also shows that the resource behind its address does.
+// statementsOn returns the certain ones that concern a resource, or with a name one of its sites. That a holder
+// serves also shows that the resource behind its address does.
 func statementsOn(s *cluster.State, v *cluster.Service, site string) (found []cluster.Statement) {
 	n := cluster.NamedServiceOf(s, v.ID)
 	if n == nil {
 		return nil
 	}
 	for _, entry := range n.Resources() {
-		for _, x := range s.Chronicle.Statements[entry.ID] {
+		for _, x := range inEffect(&s.Chronicle, entry) {
 			passesOn := v == n.Main && (x.Serves || site != "")
-			if x.Site == site && (entry == v || passesOn) {
+			if x.Site == site && !x.InDoubt && (entry == v || passesOn) {
 				found = append(found, x)
 			}
 		}
@@ -67,7 +67,7 @@ func (b bound) failures(statements []cluster.Statement) *cluster.Record {
 		if p.To.IsZero() {
 			return &cluster.Record{Spans: spans[:last]}
 		}
-		spans[last].From = later(spans[last].From, p.To)
+		spans[last].From = cluster.Later(spans[last].From, p.To)
 	}
 	return &cluster.Record{Spans: spans}
 }
@@ -133,7 +133,7 @@ func servedPart(s, next Span, x cluster.Statement) (parts []Span) {
 	} else if wasReplaced {
 		return []Span{s}
 	}
-	parts = append(parts, Span{From: later(s.From, x.From), State: cluster.SpanServing, On: []string{x.Node}})
+	parts = append(parts, Span{From: cluster.Later(s.From, x.From), State: cluster.SpanServing, On: []string{x.Node}})
 	if isOpen || next.From.Sub(x.To) > reportTime {
 		s.From, s.Uncertain = x.To, 0
 		parts = append(parts, s)
@@ -176,7 +176,7 @@ func ranged(recordBy func(bound) *cluster.Record) *cluster.Record {
 		return longest
 	}
 	shortest := recordBy(least)
-	horizon := later(longest.Now().From, shortest.Now().From) // Nothing changes afterwards.
+	horizon := cluster.Later(longest.Now().From, shortest.Now().From) // Nothing changes afterwards.
 	out := *longest
 	out.Spans = slices.Clone(longest.Spans)
 	for i, s := range out.Spans {
@@ -196,15 +196,17 @@ func endOf(spans []Span, i int, now time.Time) time.Time {
 	return now
 }
 
+// spanAt returns the index of the last span that begins before a moment, or else 0.
+func spanAt(spans []Span, moment time.Time) int {
+	next, _ := slices.BinarySearchFunc(spans, moment, func(s Span, t time.Time) int { return s.From.Compare(t) })
+	return max(0, next-1)
+}
+
 func downtimeIn(spans []Span, p period) (total time.Duration) {
-	first, _ := slices.BinarySearchFunc(spans, p.From, func(s Span, t time.Time) int { return s.From.Compare(t) })
-	for i := max(0, first-1); i < len(spans) && spans[i].From.Before(p.To); i++ {
+	for i := spanAt(spans, p.From); i < len(spans) && spans[i].From.Before(p.To); i++ {
 		if spans[i].Away() {
-			total += max(0, earlier(endOf(spans, i, p.To), p.To).Sub(later(spans[i].From, p.From)))
+			total += max(0, cluster.Earlier(endOf(spans, i, p.To), p.To).Sub(cluster.Later(spans[i].From, p.From)))
 		}
 	}
 	return total
 }
-
-func later(a, b time.Time) time.Time   { return slices.MaxFunc([]time.Time{a, b}, time.Time.Compare) }
-func earlier(a, b time.Time) time.Time { return slices.MinFunc([]time.Time{a, b}, time.Time.Compare) }

@@ -13,7 +13,12 @@ import (
 // stateAt commits a statement about the address "ip".
 func (s *story) stateAt(n int, node string, x cluster.Statement) {
 	s.Helper()
-	x.Node, x.Resource, x.ID = node, "ip", fmt.Sprint(x.Site, x.Serves, x.From)
+	s.stateOf("ip", n, node, x)
+}
+
+func (s *story) stateOf(resource string, n int, node string, x cluster.Statement) {
+	s.Helper()
+	x.Node, x.Resource, x.ID = node, resource, fmt.Sprint(x.Site, x.Serves, x.From)
 	s.at(n, cluster.Command{Event: cluster.StatementsEvent("a statement", []cluster.Statement{x})})
 }
 
@@ -60,6 +65,11 @@ func TestStatementsGiveTheDowntime(t *testing.T) {
 			s.holds(29, "a")
 			s.stateAt(30, "a", failure("", 20, 22, 29, 29))
 		}, "20: 7-9 [b]"},
+		"a failure shows only after the move": {func(s *story) {
+			s.holds(23, "b", "ip")
+			s.holds(23, "a")
+			s.stateAt(26, "a", failure("", 20, 23, 23, 23))
+		}, "20: 0-3 [b]"},
 		"a failure lasts": {func(s *story) { s.stateAt(26, "a", failure("", 20, 22)) }, "20: 78-80 []"},
 		"the log learns late of a failure and of its end": {func(s *story) {
 			s.checks(23, "b", cluster.CheckFailed)
@@ -102,6 +112,38 @@ func TestStatementsGiveTheDowntime(t *testing.T) {
 			s.holds(23, "b", "ip")
 			s.stateAt(60, "a", service("", 10, 59))
 		}, "20: 2.9-3 [b]"},
+		"a holder that was replaced goes on failing": {func(s *story) {
+			s.lose(22)
+			s.holds(23, "b", "ip")
+			s.stateAt(60, "a", failure("", 24, 25, 58, 59))
+			s.stateAt(60, "a", failure("/", 24, 25, 40, 41))
+		}, "20: 2.9-3 [b]"},
+		"a holder is replaced without noticing": {func(s *story) {
+			s.lose(22)
+			s.holds(23, "b", "ip")
+			s.stateAt(60, "a", failure("", 15, 16, 58, 59))
+		}, "15: 7-8 [b]"},
+		"a backup fails without quorum": {func(s *story) {
+			s.gap(20, 60)
+			s.stateAt(60, "a", service("", 10, 59))
+			s.stateAt(60, "b", failure("", 30, 31, 40, 41))
+		}, "30: 9-11 [a]"},
+		"the holder loses its gateway": {func(s *story) {
+			doubt := failure("", 20, 22, 50, 50)
+			doubt.InDoubt = true
+			s.stateAt(51, "a", doubt)
+		}, "unobserved 30s"},
+		"one instance fails behind a balancer": {func(s *story) {
+			s.stateOf("front", 40, "a", failure("/", 20, 21, 34, 35))
+		}, ""},
+		"all instances fail behind a balancer": {func(s *story) {
+			s.stateOf("front", 40, "a", failure("/", 20, 21, 34, 35))
+			s.stateOf("front", 40, "b", failure("/", 22, 24, 36, 37))
+		}, "/22: 10-13 []"},
+		"the instances fail in turn": {func(s *story) {
+			s.stateOf("front", 40, "a", failure("", 20, 21, 24, 25))
+			s.stateOf("front", 40, "b", failure("", 30, 31, 36, 37))
+		}, ""},
 		"a statement about the future": {func(s *story) {
 			s.stateAt(30, "a", failure("", 20, 20, 90, 90))
 		}, "20: 10-10 [a]"},

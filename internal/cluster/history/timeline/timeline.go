@@ -88,7 +88,7 @@ type Availability struct {
 	Unplanned cluster.Downtime `json:"unplanned"`
 	// Uncertain is by how much those outages together may have been shorter.
 	Uncertain time.Duration `json:"uncertain,omitempty"`
-	// Unobserved is the time without quorum in which it may have been down.
+	// Unobserved is the time without quorum, or without a gateway, in which it may have been down.
 	Unobserved time.Duration `json:"unobserved,omitempty"`
 	// Ratio is the share of the time in which it is known to have served, from 0 to 1.
 	Ratio float64 `json:"ratio"`

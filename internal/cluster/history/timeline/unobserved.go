@@ -7,8 +7,10 @@ import (
 	"linuxha/internal/cluster"
 )
 
-// Unobserved is the state of a span in which there was no quorum, so that an outage may be missing.
+// Unobserved is the state of a span in which an outage may be missing, because there was no quorum or no gateway.
 const Unobserved = "unobserved"
+
+const noQuorum = "there was no quorum"
 
 // reportTime is how long after a gap the holder of an address may take to report.
 const reportTime = 2 * time.Second
@@ -38,17 +40,37 @@ func observed(s *cluster.State, r *cluster.Record, asOf time.Time, b bound) *clu
 	if s.HasHiddenOutages(v) {
 		for _, g := range unstatedGaps(s, v) {
 			// The log learns of the new holder of an address only after the gap, so its outage proves nothing.
-			out.Spans = mark(out.Spans, g, v.VRRP)
+			out.Spans = mark(out.Spans, g, noQuorum, v.VRRP)
 		}
 	}
+	for _, x := range doubtsAbout(s, v) {
+		out.Spans = mark(out.Spans, periodOf(x, most), x.Why, false)
+	}
 	if !asOf.IsZero() {
-		out.Spans = mark(out.Spans, cluster.Gap{From: asOf}, v.Stateless)
+		out.Spans = mark(out.Spans, cluster.Gap{From: asOf}, noQuorum, v.Stateless)
 	}
 	return &out
 }
 
+// doubtsAbout returns the statements by which the holder of a service's clients may have failed them. They
+// concern the resource at which the clients arrive.
+func doubtsAbout(s *cluster.State, v *cluster.Service) (doubts []cluster.Statement) {
+	n := cluster.NamedServiceOf(s, v.ID)
+	if n == nil || n.Front() != v {
+		return nil
+	}
+	for _, entry := range n.Resources() {
+		for _, x := range inEffect(&s.Chronicle, entry) {
+			if x.InDoubt {
+				doubts = append(doubts, x)
+			}
+		}
+	}
+	return doubts
+}
+
 // mark makes the serving time within a gap unobserved, and with outages those too. A gap without an end is open.
-func mark(spans []Span, g cluster.Gap, outages bool) (out []Span) {
+func mark(spans []Span, g cluster.Gap, why string, outages bool) (out []Span) {
 	add := func(s Span) {
 		if n := len(out); n == 0 || s.State != Unobserved || out[n-1].State != Unobserved {
 			out = append(out, s)
@@ -64,7 +86,7 @@ func mark(spans []Span, g cluster.Gap, outages bool) (out []Span) {
 		if s.From.Before(g.From) {
 			add(s)
 		}
-		add(Span{From: slices.MaxFunc([]time.Time{s.From, g.From}, time.Time.Compare), State: Unobserved, Why: "there was no quorum"})
+		add(Span{From: cluster.Later(s.From, g.From), State: Unobserved, Why: why})
 		end := g.To
 		if s.Away() {
 			end = end.Add(reportTime)

@@ -1,0 +1,109 @@
+package timeline
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"linuxha/internal/cluster"
+)
+
+// A node's failure costs clients nothing while another node serves them. The instances of a clone share their
+// clients, and a holder that is cut off does not learn that another has taken its place.
+
+// inEffect returns the statements about a resource, with those parts of the failures that have reached clients.
+func inEffect(c *cluster.Chronicle, v *cluster.Service) (effective []cluster.Statement) {
+	all, r := c.Statements[v.ID], c.Service(v)
+	for _, x := range all {
+		switch {
+		case x.Serves || r.Now().State == "":
+			effective = append(effective, x)
+		case v.IsPlainClone():
+			effective = append(effective, whileAllFail(x, all, instancesAt(r.Spans, x.From))...)
+		default:
+			effective = append(effective, whileInCharge(c, r.Spans, x)...)
+		}
+	}
+	return effective
+}
+
+// instancesAt returns the nodes on which the log had a clone serve at a moment, or last before that.
+func instancesAt(spans []Span, moment time.Time) []string {
+	for _, s := range slices.Backward(spans[:spanAt(spans, moment)+1]) {
+		if len(s.On) > 0 {
+			return s.On
+		}
+	}
+	return nil
+}
+
+// whileAllFail returns the parts of an instance's failure that the other nodes share.
+func whileAllFail(x cluster.Statement, all []cluster.Statement, nodes []string) []cluster.Statement {
+	parts := []cluster.Statement{x}
+	for _, node := range nodes {
+		var shared []cluster.Statement
+		for _, other := range all {
+			isAlike := other.Node == node && other.Site == x.Site && !other.Serves
+			if isAlike {
+				shared = append(shared, overlaps(parts, other)...)
+			}
+		}
+		parts = shared
+	}
+	return parts
+}
+
+// overlaps returns the times that some failures have in common with another one.
+func overlaps(failures []cluster.Statement, other cluster.Statement) (common []cluster.Statement) {
+	for _, x := range failures {
+		longest := intersection(periodOf(x, most), periodOf(other, most))
+		shortest := intersection(periodOf(x, least), periodOf(other, least))
+		if shortest.To.IsZero() || !shortest.To.Before(shortest.From) {
+			x.Earliest, x.From, x.To, x.Latest = longest.From, shortest.From, shortest.To, longest.To
+			x.InDoubt = x.InDoubt || other.InDoubt
+			common = append(common, x)
+		}
+	}
+	return common
+}
+
+// intersection ends before it begins if two periods lie apart.
+func intersection(p, q period) period {
+	return period{From: cluster.Later(p.From, q.From), To: cluster.Earlier(cmp.Or(p.To, q.To), cmp.Or(q.To, p.To))}
+}
+
+// whileInCharge returns the parts of a holder's failure in which no other node has served instead.
+func whileInCharge(c *cluster.Chronicle, spans []Span, x cluster.Statement) (parts []cluster.Statement) {
+	for _, p := range servedElsewhere(c, spans, x) {
+		if x.From.Before(p.From) {
+			before := x
+			before.To, before.Latest = p.From, p.From
+			parts = append(parts, before)
+		}
+		outlastsIt := !p.To.IsZero() && (x.To.IsZero() || x.To.After(p.To))
+		if !outlastsIt {
+			return parts
+		}
+		x.Earliest, x.From = p.To, p.To
+	}
+	return append(parts, x)
+}
+
+// servedElsewhere returns the periods within a failure in which the log has other nodes serve. It leaves out the
+// moment by which the log lags behind a takeover, and the times without quorum, of which it knows nothing.
+func servedElsewhere(c *cluster.Chronicle, spans []Span, x cluster.Statement) (periods []period) {
+	for i := spanAt(spans, x.From); i < len(spans); i++ {
+		s := spans[i]
+		p := period{From: cluster.Later(s.From, x.From), To: endOf(spans, i, time.Time{})}
+		if !x.To.IsZero() && !p.From.Before(x.To) {
+			break
+		}
+		isElsewhere := len(s.On) > 0 && !slices.Contains(s.On, x.Node)
+		isLag := !p.To.IsZero() && p.To.Sub(p.From) < shortestService
+		beginsInGap := func(g cluster.Gap) bool { return !p.From.Before(g.From) && p.From.Before(g.To) }
+		if isElsewhere && !isLag && !slices.ContainsFunc(c.Gaps, beginsInGap) {
+			periods = append(periods, p)
+		}
+	}
+	return periods
+}
