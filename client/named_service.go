@@ -21,6 +21,8 @@ type NamedService struct {
 	Runbook string `json:"runbook,omitempty"`
 	// NeedsAction is set if it fails some or all of its clients, and the cluster is not recovering it.
 	NeedsAction bool `json:"needs_action,omitempty"`
+	// Unchecked is set if it has no check, so that it counts as served while its process runs.
+	Unchecked bool `json:"unchecked,omitempty"`
 	// Partial is set if it serves only some of its sites. It is at risk then.
 	Partial bool `json:"partial,omitempty"`
 	// SitesDown are the sorted names of the checks whose sites are down, while it serves others.

@@ -102,6 +102,8 @@ type Result struct {
 type Preview struct {
 	Effects []Effect  `json:"effects"`         // of the change itself, with its outages
 	Risks   []Trouble `json:"risks,omitempty"` // what is away afterwards, or worse than now
+	// Meanwhile is set if the risks end by themselves when the order's work is done, as in a rebuild.
+	Meanwhile bool `json:"meanwhile,omitempty"`
 }
 
 // Consequences are what an order would do.

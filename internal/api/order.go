@@ -175,7 +175,7 @@ func (s *server) addForecast(ctx context.Context, c *ops.Change, next *cluster.S
 	if err != nil {
 		return err
 	}
-	v.Preview = client.Preview{Effects: p.Effects, Risks: health.Risks(p.Before, p.After)}
+	v.Preview = client.Preview{Effects: p.Effects, Risks: health.Risks(p.Before, p.After, c.Rebuilds()), Meanwhile: c.Rebuilds()}
 	switch {
 	case c.Restarts(): // next is only its first step
 		v.Risks = nil

@@ -49,6 +49,11 @@ func TestUpNeedsTheHoldersStatement(t *testing.T) {
 			"front is down as far as alpha knows, and needs you: beta reports that it does not serve it."},
 		"it fails a site without quorum": {func(w *world) { w.serveWithoutQuorum(); says(w, heartbeat.FailsSome("front"), heartbeat.ServesTheRest) },
 			"front is at risk, and needs you: beta reports that it fails some of its clients."},
+		"its doubt is left from an election": {func(w *world) { says(w, heartbeat.CannotTell("front")) }, "front is up on beta."},
+		"it cannot tell, and neither has quorum": {func(w *world) {
+			w.serveWithoutQuorum()
+			says(w, heartbeat.CannotTell("front"), heartbeat.ServesTheRest)
+		}, "front may be down"},
 		"it reports to a log that alpha lacks": {(*world).serveWithoutQuorum, "front may be down"},
 		"it runs an older version": {func(w *world) {
 			w.change(func(s *cluster.State) { s.Member("beta").Format = cluster.FormatStatements - 1 })

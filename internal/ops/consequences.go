@@ -51,6 +51,9 @@ func (c *Change) Restarts() bool {
 	return slices.ContainsFunc(c.Request.Commands, func(x cluster.Command) bool { return x.Restart != nil && x.Restart.ID == 0 })
 }
 
+// Rebuilds reports whether the order replaces a copy, which the next state lacks only until it has caught up.
+func (c *Change) Rebuilds() bool { return c.order.Do == "rebuild" }
+
 // Consequences returns what the scheduler would do after the order, and what that means for the services.
 func (c *Change) Consequences() (*client.Consequences, error) {
 	s := c.env.State

@@ -10,6 +10,7 @@ import (
 	"linuxha/internal/cluster/settings"
 	"linuxha/internal/config"
 	"linuxha/internal/policy/placement"
+	"linuxha/internal/view/health"
 )
 
 // An order can be valid and still have no effect. These functions say why, so that the dry run
@@ -25,7 +26,8 @@ func (c *Change) stuckOn(node string, r *cluster.Resource, next *cluster.State, 
 	}
 	for _, p := range plan.Placements {
 		if p.Blocked && slices.Contains(p.Current, node) && (r == nil || r.Contains(p.Resource)) && hasFailed(next, p.Resource) {
-			return fmt.Sprintf("%s is blocked on %s; stop it manually, and run 'ha resource cleanup %[1]s'", p.Resource, node)
+			remedy := health.BlockedRemedy(next, p.Resource, node)
+			return fmt.Sprintf("%s is blocked on %s; %s, then run 'ha resource cleanup %[1]s'", p.Resource, node, remedy)
 		}
 	}
 	m := next.Member(node)

@@ -93,7 +93,7 @@ func (c *causes) explain(service string) *headline {
 	case failed != nil:
 		h.detail, h.fix = fmt.Sprintf("%s of %s failed on %s: %s", failed.Operation, failed.Resource, failed.Node, failed.Outcome), cleanup(service)
 		if failed.Operation == "stop" { // A cleanup alone would repeat it.
-			h.remedy = c.blockedRemedy(failed.Resource, failed.Node) + ", then run: " + h.fix.Command
+			h.remedy = BlockedRemedy(c.State, failed.Resource, failed.Node) + ", then run: " + h.fix.Command
 		}
 		if c.stoppedByLastChange(record) {
 			h.remedy = ""

@@ -145,8 +145,13 @@ func singleFailureOf(x report.Service, when string) problem {
 	return problem{resource: x.ID, name: x.Name, headline: h}
 }
 
-// Risks lists the services that a change would leave down, or newly put at risk.
-func Risks(before, after []report.Service) []client.Trouble {
+// Risks lists the services that a change would leave down, or newly put at risk. meanwhile is set if that
+// lasts only until the change is complete.
+func Risks(before, after []report.Service, meanwhile bool) []client.Trouble {
+	when := "afterwards"
+	if meanwhile {
+		when = "meanwhile"
+	}
 	known := map[string]bool{}
 	for _, x := range before {
 		known[x.ID] = atRisk(x)
@@ -155,11 +160,11 @@ func Risks(before, after []report.Service) []client.Trouble {
 	isListed := map[string]bool{} // The parts of a service usually share their risk.
 	for _, x := range withoutStorage(after) {
 		if x.State == report.Away {
-			down = append(down, problem{resource: x.ID, name: x.Name, headline: &headline{one: "is", many: "are", after: " down afterwards."}})
+			down = append(down, problem{resource: x.ID, name: x.Name, headline: &headline{one: "is", many: "are", after: " down " + when + "."}})
 		}
 		if name := cmp.Or(x.Name, x.ID); atRisk(x) && !known[x.ID] && !isListed[name] {
 			isListed[name] = true
-			risks = append(risks, singleFailureOf(x, "afterwards"))
+			risks = append(risks, singleFailureOf(x, when))
 		}
 	}
 	return troubles(append(kindOf(ServiceDown).own(down), kindOf(singleFailure).own(risks)...))

@@ -110,6 +110,7 @@ type facts struct {
 	host           []client.Warning
 	knownCauses    *causes                             // nil until a problem needs them
 	knownServices  []*service                          // likewise
+	spares         *spareFinder                        // set by services
 	holdsByService map[*cluster.Service][]cluster.Hold // likewise
 }
 

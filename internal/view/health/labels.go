@@ -20,6 +20,9 @@ func ServiceLabel(x *client.NamedService) client.Label {
 		label.Level = client.LabelOff
 	default:
 		label.Level = client.LabelOK
+		if x.Unchecked {
+			label.Note = "not verified"
+		}
 	}
 	return label
 }

@@ -32,7 +32,7 @@ func (f *facts) services() []*service {
 	for i := range f.Services {
 		byID[f.Services[i].ID] = &f.Services[i]
 	}
-	spares := newSpareFinder(f, byID)
+	f.spares = newSpareFinder(f, byID)
 	for _, n := range cluster.NamedServices(f.State) {
 		s := &service{NamedService: n, main: byID[n.Main.ID]}
 		for _, address := range n.Addresses {
@@ -46,7 +46,7 @@ func (f *facts) services() []*service {
 			s.storage = append(s.storage, byID[v.ID])
 		}
 		if !f.isStopped(s) && f.firstUnserved(s) == nil {
-			s.risk = spares.assess(s)
+			s.risk = f.spares.assess(s)
 		}
 		f.knownServices = append(f.knownServices, s)
 	}
@@ -85,12 +85,26 @@ func (f *facts) isStopped(s *service) bool {
 // lacksItsServer reports whether the stopped members of a group leave nothing that clients could use.
 // The stop of any other member only raises partly-stopped.
 func (f *facts) lacksItsServer(s *service) bool {
-	isServer := func(id string) bool {
-		agent, _ := f.State.Config.FenceParams(f.State.Config.FindResource(id))
-		return !cluster.IsAddressAgent(agent) && !cluster.IsMountAgent(agent)
-	}
 	stopped := s.main.StoppedMembers
-	return slices.Contains(stopped, s.Name) || stopped != nil && !slices.ContainsFunc(s.Main.Parts, isServer)
+	return slices.Contains(stopped, s.Name) || stopped != nil && len(f.servers(s)) == 0
+}
+
+// servers returns the primitives of a service that are neither addresses nor mounts.
+func (f *facts) servers(s *service) []string {
+	return slices.DeleteFunc(slices.Clone(s.Main.Parts), func(id string) bool {
+		agent, _ := f.State.Config.FenceParams(f.State.Config.FindResource(id))
+		return cluster.IsAddressAgent(agent) || cluster.IsMountAgent(agent)
+	})
+}
+
+// lacksChecks reports whether only the existence of its processes shows that a service works.
+func (f *facts) lacksChecks(s *service) bool {
+	cfg, servers := &f.State.Config, f.servers(s)
+	hasCheck := func(id string) bool { return len(cfg.ChecksOf(cfg.FindResource(id))) > 0 }
+	if len(servers) == 0 || slices.ContainsFunc(servers, hasCheck) {
+		return false
+	}
+	return len(readiness.Unchecked(cfg, servers)) == len(servers)
 }
 
 // qualifyStop returns what is unusual about a stopped service, or "" if it was stopped as a whole on request.
@@ -176,6 +190,7 @@ func (r *Report) Services() []client.NamedService {
 		if x.Runbook == "" && (MayBeDown(x.State) || x.State == client.StateAtRisk) {
 			x.Runbook = r.runbookOfService(s)
 		}
+		x.Unchecked = f.lacksChecks(s)
 		x.Summary = f.sentence([]string{x.Name}, x)
 		all = append(all, x)
 	}

@@ -11,7 +11,6 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/core/fencing"
-	"linuxha/internal/policy/fitness"
 	"linuxha/internal/view/readiness"
 	"linuxha/internal/view/status"
 )
@@ -59,18 +58,10 @@ func findNodesOff(f *facts) []problem {
 
 // servesWithSpare reports whether every service that should run is served, and fits on a second node.
 func (f *facts) servesWithSpare() bool {
-	usable := f.places().usable
-	if len(usable) < 2 || slices.ContainsFunc(f.Primitives, f.down) {
-		return false
+	lacksSpare := func(s *service) bool {
+		return !f.isStopped(s) && (f.firstUnserved(s) != nil || f.spares.lackOfSpare(s) != nil)
 	}
-	table := fitness.In(f.State)
-	for _, v := range f.State.Agreed().Services() {
-		excluded := func(node string) bool { return f.State.Config.Bans(v.ID, node) || table.Faults(v, node).Unfit() }
-		if !v.Stopped && len(slices.DeleteFunc(slices.Clone(usable), excluded)) < 2 {
-			return false
-		}
-	}
-	return true
+	return len(f.places().usable) > 1 && !slices.ContainsFunc(f.services(), lacksSpare)
 }
 
 // mayBeUp reports whether an absent member may run behind a broken link, since no device has cut its power.

@@ -20,7 +20,7 @@ func cleanup(resource string) *client.Mend {
 }
 
 func (f *facts) down(p status.Primitive) bool {
-	isServed := p.Up() || p.HandedOverBy != nil
+	isServed := p.Up() || p.Presumed != nil
 	return f.active() && p.Wanted && !isServed
 }
 
@@ -138,18 +138,24 @@ func findBlocked(f *facts) (out []problem) {
 			if f.NeedsFencing(i.Node) {
 				text += fmt.Sprintf("; no resource on %s is managed until it is fenced, or %s is cleaned up", i.Node, p.ID)
 			}
-			hint := f.blockedRemedy(p.ID, i.Node) + ", then run: ha resource cleanup " + p.ID
+			hint := BlockedRemedy(f.State, p.ID, i.Node) + ", then run: ha resource cleanup " + p.ID
 			out = append(out, problem{object: p.ID, resource: p.ID, text: text, hint: hint, fix: cleanup(p.ID)})
 		}
 	}
 	return out
 }
 
-// blockedRemedy returns what to do on a node where a resource has failed to stop.
-func (f *facts) blockedRemedy(id, node string) string {
-	if m := f.State.Member(node); m != nil {
+// BlockedRemedy returns what to do on a node where a resource has failed to stop, before its cleanup.
+func BlockedRemedy(s *cluster.State, id, node string) string {
+	if m := s.Member(node); m != nil {
 		if h := m.HistoryOf(id); h != nil && h.Newest() != nil && h.Newest().RC == cluster.CodeHalfStarted {
 			return h.Newest().ExitReason
+		}
+	}
+	// A cleanup that finds a unit still failed takes that for another failed stop.
+	if r := s.Config.FindResource(id); r != nil {
+		if agent, _ := s.Config.FenceParams(r); agent.MayBeUnit() {
+			return "stop it manually, and run 'systemctl reset-failed UNIT' for each of its failed units"
 		}
 	}
 	return "stop it manually"

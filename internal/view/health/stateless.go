@@ -26,8 +26,7 @@ func (f *facts) hasWantedService(p status.Primitive) bool {
 func findNoHolder(f *facts) (out []problem) {
 	for _, p := range f.Primitives {
 		unwatched := slices.ContainsFunc(p.Unheard, func(node string) bool { return f.Member(node).Unwatched })
-		isServed := p.Advertised || p.HandedOverBy != nil
-		if !f.elects(p) || unwatched || isServed || !f.hasWantedService(p) { // heartbeats name the holder in maintenance too
+		if !f.elects(p) || unwatched || p.Presumed != nil || !f.hasWantedService(p) { // heartbeats name the holder in maintenance too
 			continue
 		}
 		x := problem{object: p.ID, resource: p.ID, text: "no node holds " + p.ID}

@@ -91,7 +91,7 @@ func (r *Report) objectionOf(s *service, node string) *objection {
 	case states(heartbeat.FailsSome(s.Name)):
 		askThere.reason = node + " reports that it fails some of its clients"
 		return &objection{client.StateAtRisk, askThere}
-	case states(heartbeat.CannotTell(s.Name)), f.lacksStatement(node):
+	case states(heartbeat.CannotTell(s.Name)) && !f.followsLogWith(node), f.lacksStatement(node):
 		return &objection{client.StateUnknown, f.lackOfEvidence(node)}
 	}
 	return nil
@@ -103,6 +103,14 @@ func (f *facts) isSilent(node string) bool {
 	peer := f.Peer(node)
 	isRecent := func(link event.LinkView) bool { return link.Age < status.StatementLife }
 	return peer.Late && !peer.Restarting && !slices.ContainsFunc(peer.Links, isRecent)
+}
+
+// followsLogWith reports whether this node has quorum together with a peer. A doubt in that peer's heartbeats is
+// then left from an election, and the log knows better.
+func (f *facts) followsLogWith(node string) bool {
+	peer := f.Peer(node)
+	isOnline := f.State.Member(node).State == cluster.NodeOnline && peer.Reachable
+	return f.Current() && isOnline && !peer.Disk.Stalled()
 }
 
 // lacksStatement reports whether a peer reports to a log that this node no longer gets. A node of an older

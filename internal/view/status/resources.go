@@ -30,8 +30,9 @@ type Primitive struct {
 	brief        bool               // that reason is only a pause of the primary behind it
 	FailCounts   map[string]int     // by node
 	Unheard      []string           // of a VRRP address: the nodes with a speaker whose heartbeats do not arrive here
-	Advertised   bool               // There is one such node, and a fit backup hears its advertisements.
-	HandedOverBy []string           // These nodes are leaving it to a fit backup, which has yet to report.
+	// Presumed are the nodes that count as its holder without naming it in their heartbeats: the one unheard node
+	// whose advertisements a fit backup hears, or those that are leaving it to a fit backup.
+	Presumed []string
 
 	// OwnWrites is set for the answering node's primary while it does not follow the cluster.
 	OwnWrites *OwnWrites

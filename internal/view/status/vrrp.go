@@ -83,13 +83,14 @@ func (d *resourceReader) describeAddress(p *Primitive) {
 	case len(holders) > 0:
 		p.Starting = nil // another speaker, which leaves the address where it is
 	case len(p.Unheard) == 1 && slices.ContainsFunc(p.Backups, hearsHolder):
-		p.Advertised = true
+		p.Presumed = p.Unheard
+		return
 	case d.Quorate && !p.Stopped && since < cluster.VRRPTimeout(&d.State.Config, p.ID)+electionMargin:
 		p.Starting = slices.Concat(p.Starting, p.Backups, p.Unfit)
 	case len(p.Unheard) == 0 && len(d.reporting(heartbeat.HeardElsewhere(p.ID))) > 0:
 		p.HeldOutside, p.Wanted = true, false
 	}
-	p.HandedOverBy = d.handingOver(p, holders)
+	p.Presumed = d.handingOver(p, holders)
 }
 
 // handingOver returns the nodes that are leaving a VRRP address to a fit backup, or have just done so.
@@ -123,8 +124,8 @@ func (v *View) mayHaveCrashed(node string) bool {
 // Elections returns the VRRP addresses whose speakers have a fit candidate, and no holder yet.
 func (v *View) Elections() (ids []string) {
 	for _, p := range v.Primitives {
-		isOpen := p.State == "starting" || p.HandedOverBy != nil
-		if isOpen && p.Backups != nil {
+		isHandedOver := p.Presumed != nil && !slices.Equal(p.Presumed, p.Unheard)
+		if (p.State == "starting" || isHandedOver) && p.Backups != nil {
 			ids = append(ids, p.ID)
 		}
 	}
@@ -139,11 +140,8 @@ func placeAddress(x *client.ServiceStatus, p Primitive) {
 			x.On = append(x.On, i.Node)
 		}
 	}
-	switch {
-	case p.Advertised:
-		x.On = p.Unheard
-	case p.HandedOverBy != nil:
-		x.On = p.HandedOverBy
+	if p.Presumed != nil {
+		x.On = p.Presumed
 	}
 	if x.On == nil {
 		x.MaybeOn = p.Unheard
