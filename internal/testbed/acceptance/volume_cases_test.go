@@ -1,11 +1,17 @@
 package acceptance
 
 import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
 	"strings"
 	"testing"
 	"time"
 
 	"linuxha/client"
+	"linuxha/internal/testbed/faults"
+	"linuxha/internal/testbed/judge"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
 )
@@ -23,19 +29,39 @@ type volumeCase struct {
 
 // runCases shares one lab, because its creation takes longer than most cases.
 func (v volumeLab) runCases(cases []volumeCase) {
+	judged := faults.Observe(v.t, v.lab, faults.Service{
+		Name: "cache", Nodes: 2, Witness: len(v.lab.Nodes()) > 2, Preset: "patient",
+		Requests: map[string]faults.Request{"write": writeToRedis},
+	})
 	for _, c := range cases {
-		passed := v.t.Run(c.name, func(t *testing.T) {
-			v := volumeLab{t: t, lab: v.lab}
+		isComplete := judged.Run(c.name, func(t *testing.T, step *judge.Step) {
+			v := volumeLab{t: t, lab: v.lab, step: step}
 			primary, spare := v.awaitMirror()
 			c.run(v, primary, spare)
 			v.awaitMirror()
 			v.awaitWrites()
 		})
-		if !passed {
+		if !isComplete {
 			return
 		}
 	}
 	v.compareCopies()
+}
+
+// writeToRedis is the request of the judge's client.
+func writeToRedis(ctx context.Context, dial faults.Dial, serial int) error {
+	conn, err := dial(6379)
+	if err != nil {
+		return err
+	}
+	defer conn.Close()
+	defer context.AfterFunc(ctx, func() { conn.Close() })()
+	fmt.Fprintf(conn, "SET newest %d\r\n", serial)
+	reply, err := bufio.NewReader(conn).ReadString('\n')
+	if err == nil && reply != "+OK\r\n" {
+		return errors.New(strings.TrimSpace(reply))
+	}
+	return err
 }
 
 // checkedVolumeConfig adds a check that hangs with the volume, because Redis syncs in its only thread.

@@ -26,12 +26,12 @@ var volumeFaults = []volumeCase{
 		v.restore()
 	})},
 	{"the primary's disk hangs", func(v volumeLab, primary, spare string) {
-		v.must(v.lab.HangDataDisk(v.t.Context(), primary))
+		v.hangDisk(primary)
 		v.awaitFailover(spare)
 		v.restore()
 	}},
 	{"the spare's disk hangs", withoutRestart(func(v volumeLab, _, spare string) {
-		v.must(v.lab.HangDataDisk(v.t.Context(), spare))
+		v.hangDisk(spare)
 		v.awaitSingleCopy(spare)
 		v.must(v.lab.RepairDataDisk(v.t.Context(), spare))
 	})},
@@ -134,8 +134,8 @@ var volumeOperations = []volumeCase{
 	}))},
 	{"both disks hang", func(v volumeLab, primary, spare string) {
 		v.outlastHungDisks(primary, spare, func() {
-			v.must(v.lab.HangDataDisk(v.t.Context(), primary))
-			v.must(v.lab.HangDataDisk(v.t.Context(), spare))
+			v.hangDisk(primary)
+			v.hangDisk(spare)
 		})
 	}},
 	{"both disks hang only on writes", outlastHungWrites(volumeLab.hangWrites)},

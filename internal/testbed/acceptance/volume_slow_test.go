@@ -10,11 +10,21 @@ import (
 
 // This file has the steps of the cases in which a disk or the replication is slow.
 
+// hungDisk is the time in which the manual says that a hung disk is noticed.
+const hungDisk = 30 * time.Second
+
+func (v volumeLab) hangDisk(host string) {
+	v.step.Detection = hungDisk
+	v.must(v.lab.HangDataDisk(v.t.Context(), host))
+}
+
 func (v volumeLab) hangWrites(host string) {
+	v.step.Detection = hungDisk
 	v.must(v.lab.DelayDataDisk(v.t.Context(), host, 0, time.Hour))
 }
 
 func (v volumeLab) hangWritesWithoutCache(host string) {
+	v.step.Detection = hungDisk
 	v.must(v.lab.HangUncachedDataDisk(v.t.Context(), host))
 }
 

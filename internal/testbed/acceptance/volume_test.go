@@ -9,8 +9,10 @@ import (
 	"time"
 
 	"linuxha/client"
+	"linuxha/internal/testbed/judge"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
+	"linuxha/internal/testbed/observer"
 	"linuxha/internal/testbed/tier"
 )
 
@@ -69,6 +71,8 @@ type volumeLab struct {
 	lab *lab.Lab
 	// tapped is the host that captures the replication, if any.
 	tapped string
+	// step is the judge's record of the case that runs, if any.
+	step *judge.Step
 }
 
 // newBlankVolume returns a lab whose volume is configured, but not created.
@@ -95,6 +99,9 @@ func (v volumeLab) form(config string) {
 
 func (v volumeLab) apply(config string) {
 	v.t.Helper()
+	if v.step != nil {
+		config += observer.AlertBlocks
+	}
 	v.must(v.lab.Apply(v.t.Context(), v.lab.BaseConfig("patient")+config))
 }
 

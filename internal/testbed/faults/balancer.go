@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"linuxha/internal/testbed/lab"
 )
@@ -31,6 +32,9 @@ listen service
 %s
 END
 haproxy -D -f /tmp/haproxy.cfg`
+
+// balancerRise is the time of its two passes.
+const balancerRise = 2 * time.Second
 
 func (h hosts) startBalancer() {
 	var servers []string

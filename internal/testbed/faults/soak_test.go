@@ -131,6 +131,20 @@ func replayedRounds(t *testing.T, steps *soakSteps) func() *faults.Scenario {
 	}
 }
 
+// TestShortSoak plays the first rounds of one seed, among them a rebuild and the partition of the primary.
+func TestShortSoak(t *testing.T) {
+	tier.CI(t)
+	t.Parallel()
+	const seed, rounds = 1799435416, 4
+	played := 0
+	faults.RunSoak(t, readmeCluster(t), faults.VRRP, func() *faults.Scenario {
+		if played++; played > rounds {
+			return nil
+		}
+		return new(drawRound(seed, played))
+	})
+}
+
 func TestSoak(t *testing.T) {
 	tier.Release(t)
 	steps := &soakSteps{Seed: *soakSeed, Detection: *soakDetection}

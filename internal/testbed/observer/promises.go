@@ -58,7 +58,8 @@ type previewOutput struct {
 		Code   string `json:"code"`
 		Object string `json:"object"`
 	} `json:"risks"`
-	Result struct {
+	Meanwhile bool `json:"meanwhile"`
+	Result    struct {
 		Down []string `json:"down"`
 	} `json:"result"`
 	Down    []string `json:"down"` // in the plan of a configuration
@@ -88,7 +89,7 @@ func (o *Observer) ReadPreview(ctx context.Context, node, text string) (Preview,
 		states[x.Name] = noWorseThan(x.State)
 	}
 	for _, risk := range out.Risks {
-		if risk.Code == "at-risk" {
+		if risk.Code == "at-risk" && !out.Meanwhile {
 			states[names[risk.Object]] = []judge.State{judge.AtRisk}
 		}
 	}
