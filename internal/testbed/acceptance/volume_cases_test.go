@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"linuxha/client"
-	"linuxha/internal/testbed/faults"
+	tables "linuxha/internal/testbed/faults"
 	"linuxha/internal/testbed/judge"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
@@ -29,9 +29,9 @@ type volumeCase struct {
 
 // runCases shares one lab, because its creation takes longer than most cases.
 func (v volumeLab) runCases(cases []volumeCase) {
-	judged := faults.Observe(v.t, v.lab, faults.Service{
+	judged := tables.Observe(v.t, v.lab, tables.Service{
 		Name: "cache", Nodes: 2, Witness: len(v.lab.Nodes()) > 2, Preset: "patient",
-		Requests: map[string]faults.Request{"write": writeToRedis},
+		Requests: map[string]tables.Request{"write": writeToRedis},
 	})
 	for _, c := range cases {
 		isComplete := judged.Run(c.name, func(t *testing.T, step *judge.Step) {
@@ -49,7 +49,7 @@ func (v volumeLab) runCases(cases []volumeCase) {
 }
 
 // writeToRedis is the request of the judge's client.
-func writeToRedis(ctx context.Context, dial faults.Dial, serial int) error {
+func writeToRedis(ctx context.Context, dial tables.Dial, serial int) error {
 	conn, err := dial(6379)
 	if err != nil {
 		return err
