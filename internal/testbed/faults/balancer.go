@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"linuxha/internal/testbed/lab"
 )
@@ -32,9 +31,6 @@ listen service
 %s
 END
 haproxy -D -f /tmp/haproxy.cfg`
-
-// balancerRise is the time of its two passes.
-const balancerRise = 2 * time.Second
 
 func (h hosts) startBalancer() {
 	var servers []string

@@ -162,19 +162,19 @@ func (h hosts) form() {
 	}
 }
 
-// longestOfChecks returns the longest timeout or interval of the configured health checks, at least the default.
-func (h hosts) longestOfChecks(option string) time.Duration {
+// configuredTimeout returns the longest timeout of the configured health checks, at least the default.
+func (h hosts) configuredTimeout() time.Duration {
 	longest := time.Second
 	config := labtest.Output(h.t, h.lab, h.nodes[0], "ha", "config", "show")
-	for _, match := range regexp.MustCompile(`\bcheck {[^}]*\b`+option+` *= "(.*?)"[^}]*`).FindAllStringSubmatch(config, -1) {
+	for _, match := range regexp.MustCompile(`\bcheck {[^}]*\btimeout *= "(.*?)"`).FindAllStringSubmatch(config, -1) {
 		if h.service.Stateless && strings.Contains(match[0], settings.AnyStatus) {
 			continue // the pages show a fault, and the liveness check only restarts the server
 		}
-		value, err := time.ParseDuration(match[1])
+		timeout, err := time.ParseDuration(match[1])
 		if err != nil {
 			h.t.Fatal(err)
 		}
-		longest = max(longest, value)
+		longest = max(longest, timeout)
 	}
 	return longest
 }

@@ -66,10 +66,6 @@ func observe(h hosts) *operator {
 func (o *operator) begin(row string) {
 	o.BeginTrial(row)
 	o.BesideDeadHost, o.isJudged = o.dead != "", false
-	o.CheckInterval = o.longestOfChecks("interval")
-	if o.takeover == HealthPort {
-		o.BalancerRise = balancerRise
-	}
 }
 
 // lendTo makes the cluster that of a subtest, until the result is called.

@@ -238,7 +238,7 @@ func (o *operator) inflict(row Row, targets []target) {
 
 // strike keeps the fault until the status and the pager must show it. It reports whether any node is then ready.
 func (o *operator) strike(row Row, targets []target) (ready bool) {
-	o.CheckTimeout = max(row.Timeout, o.longestOfChecks("timeout"))
+	o.CheckTimeout = max(row.Timeout, o.configuredTimeout())
 	fault := judge.Step{Text: row.Name, Detection: max(row.Detection, o.service.Detection)}
 	o.Step(fault, func(*judge.Step) { o.inflict(row, targets) })
 	begun := o.Now()

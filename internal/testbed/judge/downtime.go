@@ -12,14 +12,9 @@ import (
 const (
 	// downtimeTolerance is by how much the client's gap may lie outside a range that ha gives.
 	downtimeTolerance = 500 * time.Millisecond
-	// widestDefaultRange is the uncertainty that the default checks can justify.
-	widestDefaultRange = 4 * time.Second
+	// widestRange is the uncertainty that the default checks can justify.
+	widestRange = 4 * time.Second
 )
-
-// widestRange allows for a check with a long interval, because a fault may begin, and end, anywhere between two probes.
-func (r *Record) widestRange() time.Duration {
-	return max(widestDefaultRange, 2*r.CheckInterval+downtimeTolerance)
-}
 
 // bounds are the least and the most that a downtime can have been.
 type bounds struct{ least, most time.Duration }
@@ -62,7 +57,7 @@ func (v *verdict) judgeHistory(service string) {
 		}
 	}
 	for _, o := range history.Outages {
-		isTooWide := o.Most-o.Least > v.widestRange()+history.unknownIn(o.period())
+		isTooWide := o.Most-o.Least > widestRange+history.unknownIn(o.period())
 		if isTooWide && o.Began >= v.Begin {
 			v.find(Downtime, "too-wide", "the outage of %s at %s is recorded as %v", service, seconds(o.Began), bounds{o.Least, o.Most})
 		}
@@ -70,7 +65,7 @@ func (v *verdict) judgeHistory(service string) {
 }
 
 func (v *verdict) judgeEpisode(c Client, e episode, unknown time.Duration) {
-	isTooShort := e.seen.least > e.recorded.most+unknown+v.BalancerRise+downtimeTolerance
+	isTooShort := e.seen.least > e.recorded.most+unknown+downtimeTolerance
 	// An outage may fit between two requests.
 	isTooLong := e.recorded.least > max(e.seen.most, c.Requests.spacing())+downtimeTolerance
 	evidence := fmt.Sprintf("at %s the %s failed for %v, and %v is recorded", seconds(e.From), c.Name, e.seen, e.recorded)
@@ -218,7 +213,7 @@ func (v *verdict) compareDowntime(m, previous Message) {
 	var seen bounds
 	for _, g := range v.requestsTo(m.Service).gaps(v.End) {
 		if certain.contains(g.To) {
-			seen.least += max(0, g.least-v.BalancerRise-downtimeTolerance)
+			seen.least += max(0, g.least-downtimeTolerance)
 		}
 	}
 	for _, c := range v.clientsOf(m.Service) {

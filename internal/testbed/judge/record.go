@@ -17,10 +17,6 @@ type Record struct {
 	Begin, End time.Duration
 	// Late is the longest time for which the observer itself got no CPU.
 	Late time.Duration
-	// CheckInterval is the longest interval among the configured health checks.
-	CheckInterval time.Duration
-	// BalancerRise is how long a balancer outside the cluster takes to use a node again. ha cannot see that time.
-	BalancerRise time.Duration
 
 	Steps    []Step
 	Clients  []Client

@@ -43,7 +43,7 @@ func (v *verdict) judgeUp(service string) {
 
 // hasFailed reports whether ha must know of a failure while it answers a command.
 func (r *Record) hasFailed(requests Series, asked, answered time.Duration) bool {
-	failing := Period{asked - r.Patience(asked), answered + r.BalancerRise}
+	failing := Period{asked - r.Patience(asked), answered}
 	if asked < r.Begin || r.isUnverified(failing.From) {
 		return false
 	}
@@ -65,8 +65,7 @@ func (v *verdict) judgeDown(service string) {
 		if status.At < v.Begin || !status.Quorate {
 			continue
 		}
-		// A planned stop reaches the clients a moment after its beginning, as in the recorded downtime.
-		if x.State == Down && requests.around(status.At-recoveryTime, status.Done+downtimeTolerance).all(servedPromptly) {
+		if x.State == Down && requests.around(status.At-recoveryTime, status.Done).all(servedPromptly) {
 			v.find(NoFalseDown, "down", "at %s all requests had succeeded for %v, and %s said: %s",
 				seconds(status.At), recoveryTime, status.Node, status.Headline)
 		}
