@@ -78,7 +78,7 @@ func (s service) mayRunInPart() string {
 		case m.isHalfStarted():
 			return fmt.Sprintf("both the start and the stop command of %s have failed, so a part of it may run; "+
 				"repair the stop command, or end that part and run 'systemctl reset-failed %[1]s'", m.name)
-		case m.needsBoth() && m.stopCommandsFailed():
+		case m.stopEvidence() == byBoth && m.stopCommandsFailed():
 			return fmt.Sprintf("the stop command of %s has failed, so a part of it may run outside the unit; "+
 				"end that part, and run 'systemctl reset-failed %[1]s'", m.name)
 		}

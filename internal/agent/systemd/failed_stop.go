@@ -25,8 +25,6 @@ const (
 	byStopCommands = "its stop commands\n"
 	// A script has left a process that may be the service, or only a helper of what runs elsewhere.
 	byBoth = "its empty cgroup and its stop commands\n"
-	// That process serves a port. If it dies, the stop commands may fail for that reason alone.
-	byBothWhileServing = "its empty cgroup and its stop commands, unless its server has died\n"
 
 	// These two are for a unit whose start has failed.
 	byUndoneStart = "its stop commands, after a failed start\n"
@@ -41,12 +39,12 @@ func (m member) stopEvidence() string {
 func (m member) remainsAfterExit() bool { return m.properties["RemainAfterExit"] == true }
 
 // noteStopEvidence looks at the units that systemd keeps active after their command has exited. A unit
-// whose server has died in its cgroup is judged by that, because its stop script then often fails. A
-// command that has run for longer than startTime is a server.
+// whose main process has been a server in its cgroup is judged by that until its next start. A command that
+// has run for longer than startTime is a server.
 func (s service) noteStopEvidence(startTime time.Duration) {
 	for _, m := range s {
 		known := m.stopEvidence()
-		if m.state() != "active" || !m.remainsAfterExit() || m.hasEmptyStart() {
+		if m.state() != "active" || !m.remainsAfterExit() || m.hasEmptyStart() || known == byEmptyCgroup {
 			continue
 		}
 		if evidence := m.presentEvidence(known, startTime); evidence != known && evidence != "" {
@@ -60,33 +58,17 @@ func (m member) presentEvidence(known string, startTime time.Duration) string {
 	isForking := m.text("Type") == "forking"
 	commandRuns := m.properties["MainPID"] != uint32(0) && !isForking
 	hasProcesses := processesOf(m.text("ControlGroup")) != nil
-	isScript := !commandRuns && !isForking
 	switch {
 	case commandRuns && m.commandAge() < startTime:
 		return ""
 	case m.engine() != "":
 		return byStopCommands
-	case isScript && hasProcesses && m.listens():
-		return byBothWhileServing
-	case known == byEmptyCgroup, known == byBothWhileServing:
-		return byEmptyCgroup
 	case commandRuns, isForking && hasProcesses:
 		return byEmptyCgroup
 	case hasProcesses, known == byBoth:
 		return byBoth
 	}
 	return byStopCommands
-}
-
-// needsBoth reports whether a script has left a process, and only its stop commands can vouch for the rest.
-func (m member) needsBoth() bool {
-	return m.stopEvidence() == byBoth || m.stopEvidence() == byBothWhileServing
-}
-
-// listens reports whether a process of a unit is known to serve a port.
-func (m member) listens() bool {
-	tcp, udp, _ := service{m}.listeners()
-	return len(tcp)+len(udp) > 0
 }
 
 // commandAge returns the time since the start of a unit's main process.
@@ -164,7 +146,7 @@ func (s service) unprovenStop() string {
 // confirmStop returns the result of a stop whose jobs have ended. s is the service before the stop.
 func (a *Agent) confirmStop(ctx context.Context, s service) event.Result {
 	withoutProcess := slices.DeleteFunc(slices.Clone(s), func(m member) bool {
-		return !slices.Contains([]string{byStopCommands, byBoth, byBothWhileServing, byUndoneStart}, m.stopEvidence())
+		return !slices.Contains([]string{byStopCommands, byBoth, byUndoneStart}, m.stopEvidence())
 	})
 	stopped, err := a.load(ctx, namesOf(withoutProcess))
 	if err != nil {

@@ -29,6 +29,7 @@ func testFailedStop(t *testing.T) {
 		"hung.service":      wrapper + "ExecStop=/bin/sleep 600\nTimeoutStopSec=100ms\n",
 		"tolerant.service":  wrapper + "ExecStop=-/bin/false\n",
 		"forked.service":    wrapper + "ExecStart=/bin/sh -c '" + listener + " &'\n" + failsToStop,
+		"daemon.service":    "[Service]\nType=forking\nRemainAfterExit=yes\nGuessMainPID=no\nExecStart=/bin/sh -c 'sleep 600 &'\n" + failsToStop,
 		"helped.service":    wrapper + "ExecStart=/bin/sh -c 'sleep 600 &'\n" + failsToStop,
 		"simple.service":    "[Service]\nRemainAfterExit=yes\nExecStart=/bin/sh -c 'until test -e /run/detached; do sleep 0.1; done'\n" + failsToStop,
 		"whole.service":     wrapper + failsToStop + "[Unit]\nWants=piece.service\n",
@@ -44,26 +45,20 @@ func testFailedStop(t *testing.T) {
 		h.expect(unit, "stop", want)
 	}
 
-	startServer := func() {
+	// systemd knows the server of this unit. It has died in its cgroup, so nothing is left for the script to stop.
+	h.expect("daemon", "start", cluster.CodeOK)
+	h.monitorEvery("daemon", time.Minute)
+	h.systemctl("kill", "daemon")
+	h.until("the server has ended", func() bool { return processesOf("/system.slice/daemon.service") == nil })
+	h.expect("daemon", "stop", cluster.CodeOK)
+
+	// This script may have started more than the process that serves a port, whatever has become of that.
+	for _, before := range [][]string{nil, {"stop", "forked"}, {"kill", "forked"}} {
 		h.expect("forked", "start", cluster.CodeOK)
-		h.until("a monitor has seen the server", func() bool {
-			h.monitorEvery("forked", time.Minute)
-			return member{name: "forked.service"}.stopEvidence() == byBothWhileServing
-		})
-	}
-
-	// The server of this unit has died in its cgroup, so nothing is left for the script to stop.
-	startServer()
-	h.systemctl("kill", "forked")
-	h.until("the server has ended", func() bool { return processesOf("/system.slice/forked.service") == nil })
-	h.expect("forked", "stop", cluster.CodeOK)
-
-	// While it lives, nothing excuses the script, which may have started more than this server.
-	for _, isStoppedByHand := range []bool{false, true} {
-		startServer()
-		if isStoppedByHand {
-			h.systemctl("stop", "forked")
-			h.expect("forked", "monitor", cluster.CodeError)
+		h.monitorEvery("forked", time.Minute)
+		if before != nil {
+			h.systemctl(before...)
+			h.until("the process has ended", func() bool { return processesOf("/system.slice/forked.service") == nil })
 		}
 		h.expect("forked", "stop", cluster.CodeHalfStarted)
 		h.systemctl("reset-failed", "forked")

@@ -93,7 +93,13 @@ func TestUnits(t *testing.T) {
 		data, _ := os.ReadFile(filepath.Join(dir, name))
 		return string(data)
 	}
-	for deadline := time.Now().Add(5 * time.Minute); ; time.Sleep(20 * time.Millisecond) {
+	// The limit is for a test that hangs, so it begins again whenever the container has reported progress.
+	const patience = 5 * time.Minute
+	reported := ""
+	for deadline := time.Now().Add(patience); ; time.Sleep(20 * time.Millisecond) {
+		if out := file("upper/opt/out"); out != reported {
+			reported, deadline = out, time.Now().Add(patience)
+		}
 		if result := file("upper/opt/result"); result != "" {
 			if out := file("upper/opt/out"); strings.TrimSpace(result) != "success" || !strings.Contains(out, "PASS: TestUnits") {
 				t.Fatalf("result %s\n%s", result, out)
