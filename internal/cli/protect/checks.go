@@ -180,7 +180,7 @@ func siteCheck(s site) cluster.Check {
 }
 
 // pageInterval returns the interval at which some checks request at most one page a second. Several
-// pages stay below that rate, so that a rate limit recovers when all are requested at once.
+// pages stay a tenth below that rate, so that a rate limit recovers when all are requested at once.
 func pageInterval(checks []cluster.Check) time.Duration {
 	var interval time.Duration
 	for _, c := range checks {
@@ -191,7 +191,7 @@ func pageInterval(checks []cluster.Check) time.Duration {
 	if interval <= time.Second {
 		return time.Second
 	}
-	return interval + time.Second
+	return interval + interval/10
 }
 
 // addSites appends a check for each site. The existing checks that have the former common interval get the new one.
@@ -202,8 +202,9 @@ func addSites(checks []cluster.Check, sites []site, former time.Duration) []clus
 	}
 	interval := pageInterval(checks)
 	for i, c := range checks {
-		hasCommonInterval := isGenerated(c) && !c.Restarts() && c.Interval == former
-		if i >= existing || hasCommonInterval {
+		isAsGenerated := (c.Interval - former).Abs() < time.Second // Releases differ in the margin.
+		hasCommonInterval := isGenerated(c) && !c.Restarts() && isAsGenerated
+		if i >= existing || hasCommonInterval && interval != former {
 			checks[i].Interval = interval
 		}
 	}

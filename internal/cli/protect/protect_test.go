@@ -173,7 +173,7 @@ func TestOnlyAServerThatAnswersNothingIsRestarted(t *testing.T) {
 			t.Fatalf("stateless %v: %+v", stateless, checks)
 		}
 		for _, c := range checks[1:] {
-			if c.Restarts() || c.Status != "200-299" || c.Verify != "" || c.Interval != 3*time.Second {
+			if c.Restarts() || c.Status != "200-299" || c.Verify != "" || c.Interval != 2200*time.Millisecond {
 				t.Errorf("stateless %v: %+v", stateless, c)
 			}
 		}
@@ -187,7 +187,7 @@ func TestSixSitesAreCheckedWithinEightSeconds(t *testing.T) {
 		sites = append(sites, page(fmt.Sprint("n", i), 200))
 	}
 	for _, c := range checksAfter(t, Request{Stateless: true}, webServer(sites...))[1:] {
-		if c.Interval != 7*time.Second || settings.DetectionTime(c) >= 8*time.Second {
+		if c.Interval != 6600*time.Millisecond || settings.DetectionTime(c) >= 8*time.Second {
 			t.Errorf("%+v takes %v", c, settings.DetectionTime(c))
 		}
 	}

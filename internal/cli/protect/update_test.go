@@ -100,7 +100,7 @@ func TestANewSiteDoesNotRaiseTheRateOfRequests(t *testing.T) {
 	running, _ := propose(t, Request{Address: "10.0.0.9"}, "", webServer(page("a.test", 200)))
 	expect(t, running, `interval = "1s"`)
 	after, _ := propose(t, Request{}, running, webServer(page("a.test", 200), page("b.test", 200)))
-	expect(t, after, `"a.test" interval = "3s"`, `"b.test" interval = "3s"`)
+	expect(t, after, `"a.test" interval = "2200ms"`, `"b.test" interval = "2200ms"`)
 }
 
 func TestTheLivenessCheckLeavesWithItsSite(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 const (
 	siteCount = 6
 	// siteInterval is the interval that 'ha protect' gives to the checks of that many sites.
-	siteInterval = 7 * time.Second
+	siteInterval = 6600 * time.Millisecond
 )
 
 // proxyConfig takes further sites. Clients get the first, which has a back end of its own.

@@ -15,7 +15,7 @@ const (
 
 // failedPage is the interval of a web server's checks, and one repeated probe (docs/reference/protect.md).
 func failedPage(pages int) time.Duration {
-	interval := time.Duration(pages+1) * time.Second
+	interval := time.Duration(pages) * 1100 * time.Millisecond
 	if pages == 1 {
 		interval = time.Second
 	}
