@@ -33,6 +33,14 @@ type serviceState struct {
 	health.ServiceAlert
 	since     time.Time
 	unsettled time.Time // since when it has not kept any state for long enough; zero if it has
+	downSince time.Time // zero while it is served
+}
+
+// isOverdue reports whether the state has kept changing for too long. The repeated starts of one outage
+// must not delay its page.
+func (x serviceState) isOverdue(now time.Time) bool {
+	isNewOutage := !x.downSince.IsZero() && !x.unsettled.After(x.downSince)
+	return now.Sub(x.unsettled) >= longestFlapping || isNewOutage && now.Sub(x.downSince) >= health.LongestDelay
 }
 
 // hasSettled reports whether the state has lasted for long enough to be sent.
@@ -54,7 +62,10 @@ func (w *serviceWatch) look(s *cluster.State, services []client.NamedService, se
 			x.unsettled = cmp.Or(x.unsettled, now)
 		}
 		x.ServiceAlert = alert
-		if now.Sub(x.since) >= alert.Delay() || now.Sub(x.unsettled) >= longestFlapping {
+		if x.downSince = cmp.Or(x.downSince, now); !health.MayBeDown(alert.State) {
+			x.downSince = time.Time{}
+		}
+		if now.Sub(x.since) >= alert.Delay() || x.isOverdue(now) {
 			x.unsettled = time.Time{}
 		}
 		w.states[service.Name] = x
@@ -145,5 +156,8 @@ func endsReplaced(n *cluster.Notice) bool {
 // isSameAlert reports whether two notices of one service differ only in what pages nobody again.
 func isSameAlert(a, b cluster.Replaced) bool {
 	a.Time = b.Time
+	if health.MayBeDown(client.ClientState(a.State)) && health.MayBeDown(client.ClientState(b.State)) {
+		a.State = b.State // Both are states of one outage.
+	}
 	return a == b
 }

@@ -345,3 +345,24 @@ func TestAProblemIsRepeatedWithItsNewRemedy(t *testing.T) {
 		t.Errorf("the later messages do not refer to the first: %+v", quorum)
 	}
 }
+
+func TestAnOutageThatBecomesCertainPagesOnce(t *testing.T) {
+	outage := cluster.Labels{State: "down"}
+	unknown := &cluster.Notice{Kind: cluster.NoticeService, State: "unknown", Severity: "error", Labels: outage}
+	down := &cluster.Notice{Kind: cluster.NoticeService, State: "down", Severity: "error", Labels: outage}
+	if down.Replaces = cluster.Replacing(unknown); endsReplaced(down) {
+		t.Error("the alert of the outage is ended, and so pages again")
+	}
+}
+
+func TestRepeatedStartsDoNotDelayThePage(t *testing.T) {
+	s := newShop(t, newWorld(t))
+	var w serviceWatch
+	for second := range 11 {
+		web := client.NamedService{Name: "web", State: client.StateDown, NeedsAction: second%2 == 0}
+		states := w.look(s.state, []client.NamedService{web}, "", s.now.Add(time.Duration(second)*time.Second))
+		if isDue := second == 10; states[0].hasSettled() != isDue {
+			t.Errorf("after %d s, the state has settled: %t", second, !isDue)
+		}
+	}
+}

@@ -61,6 +61,9 @@ func (a ServiceAlert) labels() cluster.Labels {
 // repeatPause is the least time between two messages of which the second is no more urgent, as in a crash loop.
 const repeatPause = 30 * time.Second
 
+// LongestDelay is the greatest result of Delay.
+const LongestDelay = failover
+
 // Delay is for how long the state has to last before it is sent. A failover that ends within
 // that time causes only the message of its result.
 func (a ServiceAlert) Delay() time.Duration {
