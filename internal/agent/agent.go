@@ -98,6 +98,7 @@ type Runner struct {
 	learnt    atomic.Uint64 // revision of the configuration whose agents are known
 
 	missingAgents sync.Map // why, by the name of an active resource
+	preparations  *preparations
 
 	mu        sync.Mutex
 	working   sync.WaitGroup // operations and fence calls, up to their report
@@ -124,6 +125,7 @@ func New(o Options) (*Runner, error) {
 		return nil, fmt.Errorf("prepare to run agents: %w", err)
 	}
 	r := &Runner{o: o, running: make(map[string]context.CancelCauseFunc), fences: make(map[string]event.FenceCall), announced: make(map[string]time.Time), closing: make(chan struct{})}
+	r.preparations = newPreparations()
 	gone := o.Restarted && Gone(o.Run)
 	if err := r.open(gone); err != nil {
 		r.Close()
@@ -264,9 +266,11 @@ func (r *Runner) Run(op event.Operation) {
 		return
 	}
 	go func() {
-		ordered := record.Begun
 		result := perform(ctx, op, record)
-		r.end(op, started.Add(record.Begun-ordered), result) // The service still ran during a sync.
+		if op.Action == "stop" || op.Action == "demote" {
+			started = started.Add(r.preparations.takeTime(op.Name))
+		}
+		r.end(op, started, result)
 	}()
 }
 

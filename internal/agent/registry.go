@@ -39,17 +39,18 @@ func (r *Runner) registry() []registration {
 func (r *Runner) newHost() plugin.Host {
 	host := plugin.Host{
 		Node: r.o.Node, Run: r.o.Run, Boot: r.o.Boot, Program: r.o.Program, Links: r.o.Links, Lost: r.lost,
-		Daemon:      r.o.Daemon,
-		Agent:       func(name cluster.Agent) plugin.Agent { return r.builtins[name] },
-		UnitFamily:  func(ctx context.Context, unit string) ([]string, error) { return r.systemd.Family(ctx, unit) },
-		Health:      r.o.Health,
-		Compare:     r.o.Compare,
-		Restarting:  r.o.Restarting,
-		GatewayLost: r.o.GatewayLost,
-		Secrets:     r.o.Secrets,
-		Granted:     r.o.Granted,
-		Announced:   r.noteAnnounced,
-		Log:         r.o.Log,
+		Daemon:       r.o.Daemon,
+		Agent:        func(name cluster.Agent) plugin.Agent { return r.builtins[name] },
+		UnitFamily:   func(ctx context.Context, unit string) ([]string, error) { return r.systemd.Family(ctx, unit) },
+		Health:       r.o.Health,
+		Compare:      r.o.Compare,
+		Restarting:   r.o.Restarting,
+		GatewayLost:  r.o.GatewayLost,
+		Secrets:      r.o.Secrets,
+		Granted:      r.o.Granted,
+		Announced:    r.noteAnnounced,
+		WhileServing: r.preparations.run,
+		Log:          r.o.Log,
 	}
 	if r.o.Checks != nil {
 		host.Exited = r.o.Checks.Exited

@@ -95,7 +95,7 @@ func (r *Runner) mountsLeavingWith(op event.Operation) (mounts []string) {
 func (r *Runner) afterSync(mounts []string, limit time.Duration, perform performer) performer {
 	return func(ctx context.Context, op event.Operation, rec *record) event.Result {
 		r.setDeadline(rec, rec.Deadline+syncTime)
-		r.awaitSync(ctx, mounts)
+		r.preparations.run(op.Name, func() { r.awaitSync(ctx, mounts) })
 		rec.Begun = bootClock()
 		r.setDeadline(rec, rec.Begun+op.Timeout)
 		ctx, cancel := context.WithTimeoutCause(ctx, limit, errTimeout)

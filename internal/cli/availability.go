@@ -24,7 +24,7 @@ virtual IPs is. Downtime is planned if an administrator or a rule caused it: a m
 configuration change or drill. It is unplanned if a failure caused it. With SERVICE, also list its
 outages. An outage that began or ended between two probes has a range, and the totals count its upper
 limit. Time without quorum is unobserved and does not count as uptime, unless the node that had the
-clients has reported on it since. Neither does time in which that node had lost its gateway.`,
+clients has reported on it since. So is time in which that node had no gateway, or no free connection.`,
 		Example: "  ha availability\n  ha availability site --since 2026-07-01",
 		Args:    cobra.MaximumNArgs(1),
 	}
@@ -149,7 +149,7 @@ func (p readyText) availability(services []timeline.Availability, now time.Time)
 		t.add(row[:len(titles)]...)
 	}
 	if t.print(p.out); gaps {
-		fmt.Fprintln(p.out, p.faint("\nWithout quorum or a gateway, outages cannot be recorded. That time is unobserved, and does not count as uptime."))
+		fmt.Fprintln(p.out, p.faint("\nIn unobserved time, as without quorum, an outage may be missing. It does not count as uptime."))
 	}
 }
 

@@ -258,3 +258,38 @@ func TestADatabaseServesWithoutItsReadAddress(t *testing.T) {
 		t.Errorf("got %+v", got)
 	}
 }
+
+func TestAPrimaryServesDuringItsCheckpoint(t *testing.T) {
+	w := newWorld(t, "alpha", "beta")
+	w.database("", "beta")
+	w.settle()
+	alpha := w.state.Member("alpha")
+	w.local.Endings = []event.Ending{{Node: "alpha", Counter: 1, After: alpha.LastCall, Name: "orders-server", Action: "demote", Ordered: true}}
+	w.local.Holds = []heartbeat.Address{heartbeat.StillServes("orders-server")}
+	if got := w.named("orders"); health.MayBeDown(got.State) {
+		t.Errorf("while it prepares its demotion: %s", got.Summary)
+	}
+	w.local.Holds = nil
+	if got := w.named("orders"); got.State != client.StateDown {
+		t.Errorf("after that: %s", got.Summary)
+	}
+}
+
+func TestALostHostHidesNoOutage(t *testing.T) {
+	for want, heard := range map[client.ClientState][]heartbeat.Address{
+		client.StateDown:    nil,
+		client.StateUnknown: {heartbeat.HeardOnMember("ip")},
+	} {
+		w := newWorld(t, "alpha", "beta", "gamma")
+		w.text = ""
+		w.add(siteConfig)
+		w.silence("gamma", cluster.NodeLost, "no heartbeat")
+		w.applyAll(w.state.Member("beta").SetHeld([]string{"ip"}))
+		w.applyAll(w.state.Member("beta").SetHeld(nil))
+		w.peer("beta").Holds = []heartbeat.Address{heartbeat.UnfitFor("ip")}
+		w.local.Holds = append(heard, heartbeat.UnfitFor("ip"))
+		if got := w.named("front"); got.State != want {
+			t.Errorf("got %q, want it %s", got.Summary, want)
+		}
+	}
+}

@@ -28,6 +28,9 @@ type Lapse struct {
 // IsOpen reports whether the lapse has begun, and has not ended.
 func (l Lapse) IsOpen() bool { return !l.First.IsZero() && l.Recovered.IsZero() }
 
+// longestAnswer is how long a server that has recovered may take for a probe that has waited.
+const longestAnswer = 500 * time.Millisecond
+
 // followLapse applies the outcome of a probe, which the tracker has already taken.
 func (w *watch) followLapse(began, now time.Time, o outcome) {
 	l := w.lapse
@@ -42,6 +45,10 @@ func (w *watch) followLapse(began, now time.Time, o outcome) {
 		l.Confirmed = l.Confirmed || w.finding.State == cluster.CheckFailed
 		l.Repeated = l.Repeated || w.fails > 1
 	default:
+		// A probe that has hung until now has waited for the end of the fault.
+		if l.IsOpen() && w.firstPass.IsZero() && now.Sub(began) > longestAnswer {
+			l.Last = now.Add(-longestAnswer)
+		}
 		w.firstPass, w.lastPass = cmp.Or(w.firstPass, now), now
 		if l.IsOpen() && w.finding.State != cluster.CheckFailed {
 			l.Recovered = w.firstPass

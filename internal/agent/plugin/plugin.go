@@ -97,6 +97,8 @@ type Host struct {
 	Granted func(event.Operation) bool
 	// Exited fails a start that still waits for the checks of a process that has ended. It may be nil.
 	Exited func(name, how string)
+	// WhileServing runs the work with which a stop or demotion begins, and during which the instance still serves.
+	WhileServing func(name string, work func())
 	// Announced reports when a start first told the network of the resource.
 	Announced func(resource string, at time.Time)
 	Log       *slog.Logger

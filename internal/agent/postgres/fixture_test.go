@@ -121,7 +121,7 @@ func newHosts(t *testing.T) *fixture {
 			"settings": fmt.Sprintf("unix_socket_directories = %s/data.ha\nshared_buffers = 8MB\nmax_connections = 20\n", dir),
 		}
 		self.daemon = newDaemon(name, self.notices)
-		self.host = plugin.Host{Node: name, Run: dir + "/run", Boot: boot, Log: slog.New(slog.NewTextHandler(t.Output(), nil)),
+		self.host = plugin.Host{WhileServing: func(_ string, work func()) { work() }, Node: name, Run: dir + "/run", Boot: boot, Log: slog.New(slog.NewTextHandler(t.Output(), nil)),
 			Daemon: withReplicas{self.daemon, func() []event.Replica {
 				f.mu.Lock()
 				defer f.mu.Unlock()

@@ -45,11 +45,19 @@ func (in *instance) demote(ctx context.Context) error {
 	if !in.state().Running || in.hung() {
 		return in.shutDown(ctx)
 	}
-	// Dirty pages are written while clients are still served, so that the shutdown is short. It
-	// works without that too.
+	var isReplica bool
+	in.agent.host.WhileServing(in.name, func() { isReplica = in.prepareShutdown(ctx) })
+	if isReplica && !in.state().Promoted {
+		return nil
+	}
+	return in.shutDown(ctx)
+}
+
+// prepareShutdown writes a primary's dirty pages while clients are still served, so that its shutdown is short.
+// That works without it too. It reports whether the server is a replica.
+func (in *instance) prepareShutdown(ctx context.Context) (replica bool) {
 	early, cancel := part(ctx, 2)
 	defer cancel()
-	replica := false
 	in.ask(early, func(s *session.Session) (err error) {
 		if replica, err = s.Holds(early, "select pg_is_in_recovery()"); err != nil || replica {
 			return err
@@ -66,10 +74,7 @@ func (in *instance) demote(ctx context.Context) error {
 		in.seen.laggards = laggards
 		return err
 	})
-	if replica && !in.state().Promoted {
-		return nil
-	}
-	return in.shutDown(ctx)
+	return replica
 }
 
 // part returns a context that ends when only 1/n of the time of ctx is left.

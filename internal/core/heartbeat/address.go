@@ -31,6 +31,9 @@ func NoLinkFor(resource string) Address { return AddressOf(resource + " no link"
 // NoGatewayFor is what a node names while neither it nor any node that it knows reaches the address's gateway.
 func NoGatewayFor(resource string) Address { return AddressOf(resource + " no gateway") }
 
+// StillServes is what a node names for an instance whose stop or demotion has begun, and has yet to interrupt it.
+func StillServes(instance string) Address { return AddressOf(instance + " still serves") }
+
 // Fails is what a node that cannot commit names for a service whose clients it receives, and does not serve.
 func Fails(service string) Address { return AddressOf(service + " fails") }
 

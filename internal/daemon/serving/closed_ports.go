@@ -50,7 +50,7 @@ func (f *failedProbes) first(endpoint string, now time.Time) time.Time {
 
 // portLapse is the newest time in which a port of a service was closed on this node.
 type portLapse struct {
-	check.Lapse
+	condition
 	state *cluster.State // the last one that it has followed
 }
 
@@ -60,13 +60,14 @@ func (l *portLapse) follow(sv *Serving, state *cluster.State, v *cluster.Service
 	}
 	l.state = state
 	endpoint, result := closedEndpoint(state, v, sv.Node)
-	switch {
-	case endpoint != nil && !l.IsOpen():
+	if endpoint != nil {
 		first := sv.failedProbes.first(endpoint.ID, now)
-		l.Lapse = check.Lapse{Key: "port", First: first, Passed: first.Add(-probePeriod(state)), Confirmed: true}
-		l.Reason = "on " + sv.Node + ", " + result.Text
-	case endpoint == nil && l.IsOpen():
-		l.Last, l.Recovered, l.Interrupted = cluster.Later(l.First, now.Add(-probePeriod(state))), now, true
+		closed := check.Lapse{Key: "port", First: first, Passed: first.Add(-probePeriod(state)), Confirmed: true}
+		closed.Reason = "on " + sv.Node + ", " + result.Text
+		l.condition.follow(&closed, now)
+	} else if l.IsOpen() {
+		l.condition.follow(nil, now)
+		l.Last = cluster.Later(l.First, now.Add(-probePeriod(state)))
 	}
 }
 

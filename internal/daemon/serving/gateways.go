@@ -173,6 +173,16 @@ func (sv *Serving) addressesWithoutGateway() (ids []string) {
 	return slices.Compact(ids)
 }
 
+// addressesWithLostGateway returns the virtual IPs whose gateway is lost here, and is reached by another node.
+func (sv *Serving) addressesWithLostGateway() (ids []string) {
+	if confirmed := sv.lostGateways.Load(); confirmed != nil {
+		for name := range *confirmed {
+			ids = append(ids, resourceOfTarget(name))
+		}
+	}
+	return ids
+}
+
 // GatewayLost tells a VRRP speaker to give way: on one of its interfaces, the gateway is lost, or a
 // default route is missing that another node has. holderOnly is set if a backup cannot test that gateway.
 func (sv *Serving) GatewayLost(id string) (lost, holderOnly bool) {

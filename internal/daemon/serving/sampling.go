@@ -14,14 +14,11 @@ import (
 // entrance is a resource at which the clients of a service arrive on one node.
 type entrance struct {
 	*cluster.Service
-	named     *cluster.NamedService
-	isClaimed bool // Its holder cannot tell whether the network delivers the address.
-	recorder  *recorder
-	ports     portLapse
-	commits   commitLapse
-	halt      flagLapse
-
-	silentGateway, lostGateway flagLapse
+	named      *cluster.NamedService
+	isClaimed  bool // Its holder cannot tell whether the network delivers the address.
+	recorder   *recorder
+	ports      portLapse
+	conditions conditions
 }
 
 // sampler feeds the recorders with what this node knows. Only keepStating uses it.
@@ -36,11 +33,8 @@ func (s *sampler) sample(state *cluster.State, local *event.Local, flags []heart
 	if s.state == nil || state.ReconfiguredSince(s.state) {
 		s.configure(state)
 	}
-	var lostGateways map[string]string
-	if confirmed := s.sv.lostGateways.Load(); confirmed != nil {
-		lostGateways = *confirmed
-	}
 	now, hasMoved := time.Now(), false
+	found := findings{at: now, state: state, local: local, flags: flags, lostGateways: s.sv.addressesWithLostGateway()}
 	for _, e := range s.entrances {
 		x := sample{at: now, holds: s.holds(e, local), canCommit: local.CanCommit()}
 		if !x.holds && e.recorder.since.IsZero() {
@@ -52,10 +46,8 @@ func (s *sampler) sample(state *cluster.State, local *event.Local, flags []heart
 			x.elected = !hasLostGateway
 		}
 		x.isLogged = x.canCommit && slices.Contains(state.Facts.Service(e.Service).On, s.sv.Node)
-		e.followHalt(flags, local, now)
-		e.followGateway(flags, lostGateways, now)
+		e.conditions.follow(found, e.named)
 		e.ports.follow(s.sv, state, e.Service, now)
-		e.commits.follow(state, local, e.Service, now)
 		x.lapses = s.lapses(e)
 		hasMoved = hasMoved || x.holds != e.recorder.holds()
 		e.recorder.take(x)
@@ -162,8 +154,7 @@ func (s *sampler) lapses(e *entrance) (all []check.Lapse) {
 			all = append(all, l)
 		}
 	}
-	others := []check.Lapse{e.ports.Lapse, e.commits.Lapse, e.halt.Lapse, e.silentGateway.Lapse, e.lostGateway.Lapse}
-	for _, l := range others {
+	for _, l := range append(e.conditions.lapses(), e.ports.Lapse) {
 		if l.Confirmed {
 			all = append(all, l)
 		}

@@ -20,6 +20,9 @@ func (sv *Serving) keepStating(ctx context.Context) {
 		for _, id := range sv.addressesWithoutGateway() {
 			flags = append(flags, heartbeat.NoGatewayFor(id))
 		}
+		for _, name := range sv.runner.Preparing() {
+			flags = append(flags, heartbeat.StillServes(name))
+		}
 		state, local := sv.Daemon.State()
 		if !local.CanCommit() {
 			flags = append(flags, health.Statements(sv.View())...)
@@ -32,6 +35,7 @@ func (sv *Serving) keepStating(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 			return
+		case <-sv.runner.PreparingChanged():
 		case <-changed: // The core refreshes its view at least every heartbeat, or twice a second.
 		}
 	}

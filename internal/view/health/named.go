@@ -146,7 +146,7 @@ func (f *facts) isKnownToFail(x *client.ServiceStatus) bool {
 
 // mayServeUnseen reports whether a node that this one does not follow may serve a resource.
 func (f *facts) mayServeUnseen(x *client.ServiceStatus) bool {
-	if x.State != client.ServiceUnknown {
+	if x.State != client.ServiceUnknown || f.isVacant(x) {
 		return false
 	}
 	return !f.Current() || slices.ContainsFunc(x.MaybeOn, func(node string) bool {

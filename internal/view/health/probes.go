@@ -25,6 +25,14 @@ func (f *facts) probedEndpoints() []*cluster.Endpoint {
 
 func findUnreachableAddresses(f *facts) (out []problem) {
 	for _, e := range f.probedEndpoints() {
+		if r := f.closedEverywhere(e); r != nil {
+			name := cluster.ServiceName(f.State, e.Served.ID)
+			out = append(out, problem{
+				object: e.Served.ID, resource: e.Served.Parts[0],
+				text: fmt.Sprintf("%s is unreachable on every node that runs it: %s", name, r.Text),
+				hint: "check their firewalls, and the addresses that it listens on" + portprobe.QueryAdvice(*r) + ifIntended(e),
+			})
+		}
 		if r := portprobe.Address(f.State, e.ID); r.Verdict == portprobe.Closed {
 			holder := portprobe.Holder(f.State, e).Name
 			out = append(out, problem{
@@ -34,6 +42,22 @@ func findUnreachableAddresses(f *facts) (out []problem) {
 		}
 	}
 	return out
+}
+
+// closedEverywhere returns a result if clients use an endpoint at the nodes' own addresses, and reach none of
+// them. Otherwise it returns nil. A health port does not count, because a firewall may admit only the balancer.
+func (f *facts) closedEverywhere(e *cluster.Endpoint) (closed *portprobe.Result) {
+	if !e.Direct() || e.HealthPort {
+		return nil
+	}
+	for _, node := range f.Service(e.Served.ID).On {
+		r := portprobe.At(f.State, e, f.State.Member(node))
+		if r.Verdict != portprobe.Closed {
+			return nil
+		}
+		closed = &r
+	}
+	return closed
 }
 
 // findUnreachablePorts leaves out the nodes that are not to run the service, and a holder that findUnreachableAddresses reports.

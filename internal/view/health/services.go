@@ -123,7 +123,9 @@ func onNodes(instances []client.Instance) string {
 func findBlocked(f *facts) (out []problem) {
 	for i := range f.State.Culprits {
 		if c := &f.State.Culprits[i]; c.Blocked != "" {
-			out = append(out, problem{object: c.Resource, resource: c.Resource, text: c.Text(), hint: "fix the cause of the failure, then: ha resource cleanup " + c.Resource, fix: cleanup(c.Resource)})
+			remedy := BlockedRemedy(f.State, c.Resource, c.Blocked)
+			hint := "fix the cause of the failure, " + remedy + ", then run: ha resource cleanup " + c.Resource
+			out = append(out, problem{object: c.Resource, resource: c.Resource, text: c.Text(), hint: hint, fix: cleanup(c.Resource)})
 		}
 	}
 	for _, p := range f.Primitives {

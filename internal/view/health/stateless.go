@@ -7,6 +7,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/core/heartbeat"
 	"linuxha/internal/view/readiness"
 	"linuxha/internal/view/status"
 )
@@ -15,6 +16,31 @@ import (
 // then done its part, so the address is not reported like a resource that does not start.
 func (f *facts) elects(p status.Primitive) bool {
 	return len(p.Backups)+len(p.Unfit) > 0 && len(f.Holders(p.ID)) == 0
+}
+
+// isVacant reports whether no lost node can be serving a VRRP address. Its last holder is still here, and the
+// speakers hear no other.
+func (f *facts) isVacant(x *client.ServiceStatus) bool {
+	v := f.State.Agreed().ServiceOf(x.ID)
+	if !v.VRRP || !f.Current() || !f.elects(*f.Primitive(v.ID)) {
+		return false
+	}
+	facts := f.State.Facts.Service(v)
+	isAway := func(node string) bool {
+		m := f.State.Member(node)
+		return m == nil || m.State != cluster.NodeOnline || node != f.Node && !f.Peer(node).Reachable
+	}
+	hearsHolder := func(m cluster.Member) bool {
+		return f.Names(m.Name, heartbeat.HeardOnMember(v.ID)) || f.Names(m.Name, heartbeat.HeardElsewhere(v.ID))
+	}
+	lastHolders := facts.On
+	if facts.Down() {
+		lastHolders = facts.LastOn
+	}
+	if len(lastHolders) == 0 || slices.ContainsFunc(lastHolders, isAway) {
+		return false
+	}
+	return !slices.ContainsFunc(f.State.Members, hearsHolder)
 }
 
 // hasWantedService is false if an address, or the service to which it belongs, was stopped on request.

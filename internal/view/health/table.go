@@ -174,7 +174,7 @@ var table = []kind{
 	{code: "route-failed", severity: critical, flags: unready | harmsClients, find: findFailedRoutes,
 		meaning: "The holder of a VRRP address cannot add one of its [routes](vrrp.md#routes). It is a warning for a node that has given way for that, or for a [gateway](vrrp.md#gateways) that only a holder can test.", action: "Correct the route; or repair that node's network, and run `ha resource cleanup`."},
 	{code: "address-unreachable", severity: critical, flags: unready | harmsClients, find: findUnreachableAddresses,
-		meaning: "A port of a virtual IP does not answer the [probes](fitness.md#probes-from-peers) of other nodes, although it used to, or answers at a node's own address.", action: "[Check the firewall and the network](../operate/troubleshooting.md#a-port-or-a-virtual-ip-does-not-answer)."},
+		meaning: "A port of a virtual IP does not answer the [probes](fitness.md#probes-from-peers) of other nodes, although it used to, or answers at a node's own address. Without a virtual IP, a port no longer answers on any node that runs its service.", action: "[Check the firewall and the network](../operate/troubleshooting.md#a-port-or-a-virtual-ip-does-not-answer)."},
 	{code: "port-closed", severity: warning, flags: unready, find: findUnreachablePorts,
 		meaning: "A service's port on a node does not answer the [probes](fitness.md#probes-from-peers) of other nodes, although it used to, does on another node, or is a health port.", action: "[Check that node's firewall](../operate/troubleshooting.md#a-port-or-a-virtual-ip-does-not-answer)."},
 	{code: "health-port", severity: critical, flags: shared | stableText | unready, onHost: findUnboundPorts,

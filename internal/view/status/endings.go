@@ -6,6 +6,7 @@ import (
 	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
+	"linuxha/internal/core/heartbeat"
 )
 
 // currentEndings returns the endings that the state does not have yet, by instance and node. The
@@ -13,7 +14,8 @@ import (
 func (v *View) currentEndings() map[place]event.Ending {
 	endings := map[place]event.Ending{}
 	for _, e := range slices.Backward(v.Local.Endings) { // the first says why the others followed
-		if m := v.State.Member(e.Node); m != nil && !v.overtaken(e, m) {
+		isPreparing := v.Names(e.Node, heartbeat.StillServes(e.Name))
+		if m := v.State.Member(e.Node); m != nil && !v.overtaken(e, m) && !isPreparing {
 			endings[place{e.Name, e.Node}] = e
 		}
 	}

@@ -24,7 +24,7 @@
       <li><span class="grow">Unplanned downtime</span>{sum(record.unplanned, record.uncertain)}</li>
       <li><span class="grow">Planned downtime</span>{sum(record.planned)}</li>
       {#if record.unobserved}<li>
-          <span class="grow">Unobserved<small>No quorum or gateway; not counted as available</small></span>{span(
+          <span class="grow">Unobserved<small>An outage may be missing; not counted as available</small></span>{span(
             record.unobserved,
           )}
         </li>{/if}

@@ -69,12 +69,19 @@ func siteRecord(s *cluster.State, v *cluster.Service, site string, b bound) *clu
 
 // withoutWholeFailures leaves out the failures of a site during which its holder has served no site at all.
 func withoutWholeFailures(s *cluster.State, statements []cluster.Statement) []cluster.Statement {
+	byResource := map[string][]cluster.Statement{}
+	effective := func(id string) []cluster.Statement {
+		if _, isKnown := byResource[id]; !isKnown {
+			byResource[id] = inEffect(&s.Chronicle, s.Agreed().ServiceOf(id))
+		}
+		return byResource[id]
+	}
 	return slices.DeleteFunc(statements, func(x cluster.Statement) bool {
 		covers := func(whole cluster.Statement) bool {
 			isWholeFailure := whole.Site == "" && !whole.Serves && !whole.InDoubt
 			return isWholeFailure && whole.Node == x.Node && contains(periodOf(whole, most), periodOf(x, least))
 		}
-		return !x.Serves && slices.ContainsFunc(s.Chronicle.Statements[x.Resource], covers)
+		return !x.Serves && slices.ContainsFunc(effective(x.Resource), covers)
 	})
 }
 

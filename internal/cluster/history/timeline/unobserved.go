@@ -7,7 +7,7 @@ import (
 	"linuxha/internal/cluster"
 )
 
-// Unobserved is the state of a span in which an outage may be missing, because there was no quorum or no gateway.
+// Unobserved is the state of a span in which an outage may be missing, as without quorum or without a gateway.
 const Unobserved = "unobserved"
 
 const noQuorum = "there was no quorum"

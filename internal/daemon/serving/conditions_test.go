@@ -1,0 +1,59 @@
+package serving
+
+import (
+	"testing"
+
+	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/replication"
+	"linuxha/internal/core/event"
+	"linuxha/internal/core/heartbeat"
+)
+
+func counts(c condition) bool { return c.Confirmed && c.IsOpen() }
+
+func TestTheConditionsOfAPrimary(t *testing.T) {
+	var c conditions
+	follow := func(n int, node string, report replication.Report) {
+		local := &event.Local{Node: "a", Replicas: []event.Replica{{Node: node, Resource: "pg", Report: report}}}
+		database := &cluster.NamedService{Main: &cluster.Service{Parts: []string{"pg"}}}
+		c.follow(findings{at: second(n), state: &cluster.State{}, local: local}, database)
+	}
+	stalled := replication.Report{Role: replication.Primary, Stalled: true, HeldUpSince: second(10)}
+	if follow(13, "b", stalled); c.heldCommits.IsOpen() {
+		t.Error("the report of another node counts")
+	}
+	follow(14, "a", stalled)
+	follow(20, "a", replication.Report{Role: replication.Primary})
+	l := c.heldCommits
+	isWhole := l.Passed.Equal(second(7)) && l.First.Equal(second(10)) && l.Recovered.Equal(second(20))
+	if !isWhole || !l.Confirmed || l.Reason == "" {
+		t.Errorf("held commits do not count from their beginning: %+v", l)
+	}
+
+	full := replication.Report{Findings: []replication.Finding{{Kind: replication.NoConnections, Text: "all are in use"}}}
+	follow(30, "a", full)
+	follow(32, "a", full)
+	if !counts(c.usedUpConnections) || !c.usedUpConnections.InDoubt {
+		t.Errorf("the time without connections is not in doubt: %+v", c.usedUpConnections)
+	}
+}
+
+func TestALostGatewayIsCertainOnlyIfAPeerReachesIt(t *testing.T) {
+	var c conditions
+	follow := func(n int, flags []heartbeat.Address, lost ...string) {
+		address := &cluster.NamedService{Main: &cluster.Service{ID: "ip", Parts: []string{"ip"}}}
+		c.follow(findings{at: second(n), local: &event.Local{Node: "a"}, flags: flags, lostGateways: lost}, address)
+	}
+	silent := []heartbeat.Address{heartbeat.NoGatewayFor("ip")}
+	if follow(10, silent); counts(c.silentGateway) {
+		t.Error("the moment of the question to the peers counts")
+	}
+	follow(12, silent)
+	if !counts(c.silentGateway) || !c.silentGateway.InDoubt || counts(c.lostGateway) {
+		t.Errorf("without a confirmation: %+v", c)
+	}
+	follow(13, nil, "ip")
+	if counts(c.silentGateway) || !counts(c.lostGateway) || c.lostGateway.InDoubt {
+		t.Errorf("with one: %+v", c)
+	}
+}
