@@ -293,3 +293,13 @@ func TestALostHostHidesNoOutage(t *testing.T) {
 		}
 	}
 }
+
+func TestAPrimaryIsGoneWithItsBoot(t *testing.T) {
+	w := newWorld(t, "alpha", "beta")
+	w.database("", "beta")
+	w.settle()
+	w.local.Incarnation.Boot = "a later one"
+	if got := w.named("orders"); got.State != client.StateDown {
+		t.Errorf("got %q", got.Summary)
+	}
+}

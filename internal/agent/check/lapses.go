@@ -35,14 +35,14 @@ const longestAnswer = 500 * time.Millisecond
 func (w *watch) followLapse(began, now time.Time, o outcome) {
 	l := w.lapse
 	switch {
-	case o.verdict == slow:
-	case o.verdict > slow:
+	case o.verdict == slow && !o.isExcused:
+	case o.verdict >= slow:
 		if !l.IsOpen() {
 			*l = Lapse{Key: w.recent.Key, Reason: o.reason, Passed: w.lastPassBefore(began), First: began}
 		}
 		l.Last, w.firstPass = now, time.Time{}
 		w.failsCheaply = now.Sub(began) < cheapFailure && o.symptom != tooManyRequests
-		l.Confirmed = l.Confirmed || w.finding.State == cluster.CheckFailed
+		l.Confirmed = l.Confirmed || o.isExcused || w.finding.State == cluster.CheckFailed
 		l.Repeated = l.Repeated || w.fails > 1
 	default:
 		// A probe that has hung until now has waited for the end of the fault.

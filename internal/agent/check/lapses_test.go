@@ -5,6 +5,7 @@ import (
 	"maps"
 	"net/http"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -64,6 +65,15 @@ func TestARecoveryDoesNotWaitForTheInterval(t *testing.T) {
 	if next := s.timeRecovery(t.Context(), i, w, regular); !next.Before(regular) {
 		t.Error("a probe has passed, and the next regular one is not brought forward")
 	}
+}
+
+func TestAStalledVolumeIsALapse(t *testing.T) {
+	s := newSite(t, cluster.Check{}, cluster.Finding{})
+	s.do(t.Context(), "monitor", cluster.CodeOK)
+	s.frozen.Store(true)
+	s.code.Store(http.StatusBadGateway)
+	isStall := func(l Lapse) bool { return l.Confirmed && l.IsOpen() && strings.Contains(l.Reason, "other copy") }
+	plugintest.Await(t, "the stall counts", func() bool { return slices.ContainsFunc(s.Lapses("web"), isStall) })
 }
 
 func TestAllPagesMustFailAtOnce(t *testing.T) {

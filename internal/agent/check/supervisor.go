@@ -265,7 +265,7 @@ func (s *Supervisor) excuse(ctx context.Context, resource string, o outcome) out
 		return o
 	}
 	if volume := s.o.StalledVolume(ctx, resource); volume != "" {
-		return outcome{verdict: slow, reason: "writes to " + volume + " wait for its other copy"}
+		return outcome{verdict: slow, isExcused: true, reason: "writes to " + volume + " wait for its other copy"}
 	}
 	return o
 }

@@ -29,8 +29,8 @@ func (c *recorder) followHalts() {
 		// A planned halt outlasts its reason while the replica reconnects, so only a fault ends it early.
 		was := c.HaltsOf(v).Now()
 		now, fault := c.halt(v, d)
-		if was.Cause != "" && !now.Away() && c.mayHaveConfirmed(d) {
-			c.doubtHalt(v.ID)
+		if was.Away() && !now.Away() {
+			c.doubtHalt(v.ID, c.uncertainEnd(d, was))
 		}
 		if now.Away() != was.Away() || fault && was.State == cluster.SpanPlanned {
 			c.beginHalt(v.ID, now)
@@ -38,9 +38,23 @@ func (c *recorder) followHalts() {
 	}
 }
 
-// mayHaveConfirmed reports whether a lost replica returns without a boot, and the primary has not missed it.
-// Perhaps only its daemon was gone.
-func (c *recorder) mayHaveConfirmed(d cluster.Database) bool {
+// inspectionPause is the time between two of a primary's reports.
+const inspectionPause = time.Second
+
+// uncertainEnd returns by how much a halt that ends now may have been shorter.
+func (c *recorder) uncertainEnd(d cluster.Database, halt cluster.Span) time.Duration {
+	length := c.time.Sub(halt.From)
+	switch {
+	case c.before.Database(d.Resource).Halted != "":
+		return min(length, inspectionPause)
+	case halt.Cause != "" && c.returnsWithoutBoot(d): // Perhaps only its daemon was gone.
+		return length
+	}
+	return 0
+}
+
+// returnsWithoutBoot reports whether this entry brings a lost replica back in the same boot.
+func (c *recorder) returnsWithoutBoot(d cluster.Database) bool {
 	hasReturned := func(node string) bool {
 		was, is := c.before.Member(node), c.s.Member(node)
 		if was == nil || is == nil || was.State != cluster.NodeLost {
@@ -48,16 +62,15 @@ func (c *recorder) mayHaveConfirmed(d cluster.Database) bool {
 		}
 		return is.State != cluster.NodeLost && is.Incarnation.Boot == was.Incarnation.Boot
 	}
-	return c.before.Database(d.Resource).Halted == "" && slices.ContainsFunc(d.Record.Set().Nodes(), hasReturned)
+	return slices.ContainsFunc(d.Record.Set().Nodes(), hasReturned)
 }
 
-// doubtHalt makes all of the open halt of a service uncertain.
-func (c *recorder) doubtHalt(service string) {
+// doubtHalt makes a part of the open halt of a service uncertain.
+func (c *recorder) doubtHalt(service string, part time.Duration) {
 	c.Halts = slices.Clone(c.Halts)
 	r := editRecord(&c.Halts, service)
 	r.Spans = slices.Clone(r.Spans)
-	open := &r.Spans[len(r.Spans)-1]
-	open.Uncertain = c.time.Sub(open.From)
+	r.Spans[len(r.Spans)-1].Uncertain = part
 }
 
 func (c *recorder) beginHalt(service string, s cluster.Span) {

@@ -34,6 +34,7 @@ type serviceState struct {
 	since     time.Time
 	unsettled time.Time // since when it has not kept any state for long enough; zero if it has
 	downSince time.Time // zero while it is served
+	hasServed bool      // at any time, even before an alert was configured
 }
 
 // isOverdue reports whether the state has kept changing for too long. The repeated starts of one outage
@@ -56,7 +57,8 @@ func (w *serviceWatch) look(s *cluster.State, services []client.NamedService, se
 		alert := health.ServiceAlert{NamedService: service, SeenFrom: seenFrom}
 		w.addOutages(&alert, now)
 		alert.HasLabels = s.FormatInUse() >= cluster.FormatAlertLabels
-		alert.Spread = cluster.NamedServiceOf(s, service.Name).Front().IsPlainClone()
+		front := cluster.NamedServiceOf(s, service.Name).Front()
+		alert.Spread, x.hasServed = front.IsPlainClone(), s.Facts.Service(front).State != ""
 		if alert.Key() != x.Key() {
 			x.since = now
 			x.unsettled = cmp.Or(x.unsettled, now)
@@ -119,7 +121,7 @@ func serviceNews(outbox *cluster.Outbox, states []serviceState, now time.Time) (
 			add(cluster.ServiceNews{Notice: corrected, Quiet: true})
 			continue
 		}
-		isFirstStart := last == nil && x.IsRecovering()
+		isFirstStart := last == nil && x.IsRecovering() && !x.hasServed
 		if isFirstStart || !x.hasSettled() || last != nil && !x.IsDue(last, now) {
 			continue
 		}

@@ -98,6 +98,12 @@ func TestOneMessageForEachChangeOfAService(t *testing.T) {
 			s.pass(1)
 			s.result("start", 0, "b")
 		}, "down up"},
+		"an outage before the first message": {func(s *shop) {
+			next := *s.state
+			next.Outbox.Services = nil
+			s.state = &next
+			s.result("monitor", 1, "a", "b")
+		}, "down"},
 		"a new leader repeats nothing": {func(s *shop) {
 			s.result("monitor", 1, "b")
 			s.pass(10)

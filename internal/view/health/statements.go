@@ -81,6 +81,8 @@ func (r *Report) objectionOf(s *service, node string) *objection {
 	askThere := diagnosis{remedy: "run 'ha status' on " + node, needsAction: true}
 	states := func(flag heartbeat.Address) bool { return node != f.Node && f.Names(node, flag) }
 	switch {
+	case !s.Main.Stateless && f.hasBootedUnrecorded(node):
+		return &objection{client.StateDown, diagnosis{reason: node + " has booted"}}
 	case f.isSilent(node):
 		return &objection{client.StateUnknown, diagnosis{reason: node + " has stopped sending heartbeats"}}
 	case states(heartbeat.Fails(s.Name)):
@@ -95,6 +97,15 @@ func (r *Report) objectionOf(s *service, node string) *objection {
 		return &objection{client.StateUnknown, f.lackOfEvidence(node)}
 	}
 	return nil
+}
+
+// hasBootedUnrecorded reports whether a node runs in another boot than the one whose instances the log has.
+func (f *facts) hasBootedUnrecorded(node string) bool {
+	boot := f.Peer(node).Boot
+	if node == f.Node {
+		boot = f.Local.Incarnation.Boot
+	}
+	return boot != "" && boot != f.State.Member(node).Incarnation.Boot
 }
 
 // isSilent reports whether a node that still counts as reachable has sent no heartbeat for a while. One that

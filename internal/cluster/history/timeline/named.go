@@ -59,6 +59,9 @@ func joinedOutages(spans []Span) (out []Span) {
 			continue
 		}
 		out = out[:previous+1]
+		if s.Cause == "" { // The loss of a node is uncertain only at its beginning, which lies within the outage.
+			out[previous].Uncertain = max(out[previous].Uncertain, s.Uncertain)
+		}
 		if out[previous].Why == cluster.MonitorHung {
 			out[previous].Why = s.Why
 		}
