@@ -23,8 +23,7 @@ func (c *recorder) linkOutages() {
 			c.editService(v.ID).Spans = spans
 		}
 		if spans := linked(halts.Spans, c.Service(v).Spans); spans != nil {
-			c.Halts = slices.Clone(c.Halts)
-			editRecord(&c.Halts, v.ID).Spans = spans
+			c.editHalts(v.ID).Spans = spans
 		}
 	}
 }

@@ -30,7 +30,7 @@ func (c *recorder) followHalts() {
 		was := c.HaltsOf(v).Now()
 		now, fault := c.halt(v, d)
 		if was.Away() && !now.Away() {
-			c.doubtHalt(v.ID, c.uncertainEnd(d, was))
+			c.editHalts(v.ID).doubt(c.uncertainEnd(d, was))
 		}
 		if now.Away() != was.Away() || fault && was.State == cluster.SpanPlanned {
 			c.beginHalt(v.ID, now)
@@ -44,38 +44,24 @@ const inspectionPause = time.Second
 // uncertainEnd returns by how much a halt that ends now may have been shorter.
 func (c *recorder) uncertainEnd(d cluster.Database, halt cluster.Span) time.Duration {
 	length := c.time.Sub(halt.From)
+	isBack := func(node string) bool { return hasOnlyRestarted(c.before.Member(node), c.s.Member(node)) }
 	switch {
 	case c.before.Database(d.Resource).Halted != "":
 		return min(length, inspectionPause)
-	case halt.Cause != "" && c.returnsWithoutBoot(d): // Perhaps only its daemon was gone.
+	case halt.Cause != "" && slices.ContainsFunc(d.Record.Set().Nodes(), isBack):
 		return length
 	}
 	return 0
 }
 
-// returnsWithoutBoot reports whether this entry brings a lost replica back in the same boot.
-func (c *recorder) returnsWithoutBoot(d cluster.Database) bool {
-	hasReturned := func(node string) bool {
-		was, is := c.before.Member(node), c.s.Member(node)
-		if was == nil || is == nil || was.State != cluster.NodeLost {
-			return false
-		}
-		return is.State != cluster.NodeLost && is.Incarnation.Boot == was.Incarnation.Boot
-	}
-	return slices.ContainsFunc(d.Record.Set().Nodes(), hasReturned)
-}
-
-// doubtHalt makes a part of the open halt of a service uncertain.
-func (c *recorder) doubtHalt(service string, part time.Duration) {
+// editHalts returns the halts of a service for changing.
+func (c *recorder) editHalts(service string) record {
 	c.Halts = slices.Clone(c.Halts)
-	r := editRecord(&c.Halts, service)
-	r.Spans = slices.Clone(r.Spans)
-	r.Spans[len(r.Spans)-1].Uncertain = part
+	return editRecord(&c.Halts, service)
 }
 
 func (c *recorder) beginHalt(service string, s cluster.Span) {
-	c.Halts = slices.Clone(c.Halts)
-	editRecord(&c.Halts, service).begin(s, c.spansEach())
+	c.editHalts(service).begin(s, c.spansEach())
 }
 
 // halt returns the span that a database is in now, and whether a known fault causes it.

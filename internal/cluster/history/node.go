@@ -44,10 +44,32 @@ func (c *recorder) nodeChanged(was, m *cluster.Member) {
 	if m.Incarnation != was.Incarnation || m.State != was.State && m.State != cluster.NodeOnline {
 		c.endFailures(m.Name, was.Incarnation.Cause(), gone.From)
 	}
+	if hasOnlyRestarted(was, m) {
+		c.doubtOutagesOf(was.Incarnation.Cause())
+	}
 	if m.State == cluster.NodeOnline {
 		c.endAftermath()
 	}
 	c.nodeState(m)
+}
+
+// hasOnlyRestarted reports whether a lost node returns with a new daemon in the same boot. Its servers may have
+// worked all the while.
+func hasOnlyRestarted(was, m *cluster.Member) bool {
+	if was == nil || m == nil || was.State != cluster.NodeLost {
+		return false
+	}
+	return m.Incarnation != was.Incarnation && m.Incarnation.Boot == was.Incarnation.Boot
+}
+
+// doubtOutagesOf makes the open outages uncertain that the loss of a daemon has begun. Only a VRRP address ends
+// with its daemon.
+func (c *recorder) doubtOutagesOf(cause string) {
+	for _, v := range c.s.Agreed().Services() {
+		if open := c.Service(v).Now(); open.Cause == cause && !v.VRRP {
+			c.editService(v.ID).doubt(c.time.Sub(open.From))
+		}
+	}
 }
 
 // heartbeatPause is for how long a lost node may have served after its last heartbeat.

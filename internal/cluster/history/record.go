@@ -63,6 +63,12 @@ func (r record) begin(s cluster.Span, limit int) {
 	r.trim(limit)
 }
 
+// doubt makes a part of the open span uncertain.
+func (r record) doubt(part time.Duration) {
+	r.Spans = slices.Clone(r.Spans)
+	r.Spans[len(r.Spans)-1].Uncertain = part
+}
+
 // trim folds the oldest outages into a sum for each day, and the oldest days into one.
 func (r record) trim(limit int) {
 	for ; len(r.Spans) > limit; r.Spans = r.Spans[1:] {

@@ -213,3 +213,16 @@ func TestAHangHasTheReasonOfTheLog(t *testing.T) {
 		t.Errorf("got %+v", o)
 	}
 }
+
+func TestAServiceMayOutliveItsDaemon(t *testing.T) {
+	for boot, want := range map[string]time.Duration{"": 5 * time.Second, " and another": 100 * time.Millisecond} {
+		s := begin(t)
+		next := s.state.Member("a").Incarnation
+		s.at(20, cluster.Command{Node: &cluster.NodeChange{Incarnation: next, State: cluster.NodeLost}})
+		next.Counter, next.Boot = next.Counter+1, next.Boot+boot
+		s.at(25, cluster.Command{Node: &cluster.NodeChange{Incarnation: next, State: cluster.NodeJoining}})
+		if got := s.read().Outages[0]; got.Uncertain != want {
+			t.Errorf("after the boot %q, %v of the outage is uncertain, want %v", next.Boot, got.Uncertain, want)
+		}
+	}
+}
