@@ -80,7 +80,7 @@ func (s service) mayRunInPart() string {
 				"repair the stop command, or end that part and run 'systemctl reset-failed %[1]s'", m.name)
 		case m.stopEvidence() == byBoth && m.stopCommandsFailed():
 			return fmt.Sprintf("the stop command of %s has failed, so a part of it may run outside the unit; "+
-				"end that part, and run 'systemctl reset-failed %[1]s'", m.name)
+				"repair the stop command, or end that part and run 'systemctl reset-failed %[1]s'", m.name)
 		}
 	}
 	return ""
@@ -154,7 +154,12 @@ func (a *Agent) undoFailedStart(ctx context.Context, m member) error {
 	if err != nil {
 		return err
 	}
-	if err := removeIfExists(emptyStartPath(m.name)); err != nil {
+	return a.endEmptyStart(ctx, m.name)
+}
+
+// endEmptyStart gives a unit its own start commands back.
+func (a *Agent) endEmptyStart(ctx context.Context, unit string) error {
+	if err := removeIfExists(emptyStartPath(unit)); err != nil {
 		return err
 	}
 	return a.reload(ctx)

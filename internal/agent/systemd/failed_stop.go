@@ -2,6 +2,7 @@ package systemd
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -131,13 +132,31 @@ func (m member) stopCommandsFailed() bool {
 
 func (m member) commandFailed() bool { return m.properties["ExecMainStatus"] != int32(0) }
 
+// hasUnprovenStop reports whether a unit's stop commands have failed, and only they could vouch for its stop.
+func (m member) hasUnprovenStop() bool {
+	needsCommands := slices.Contains([]string{byStopCommands, byBoth}, m.stopEvidence())
+	return m.remainsAfterExit() && needsCommands && m.stopCommandsFailed()
+}
+
+// repeatStopCommands runs those of a unit again, which an administrator may have repaired. systemd ignores the
+// stop of a failed unit.
+func (a *Agent) repeatStopCommands(ctx context.Context, m member) error {
+	if err := a.startEmpty(ctx, m.name); err != nil {
+		return fmt.Errorf("repeat the stop command of %s: %w", m.name, err)
+	}
+	if result := a.stopUnit(ctx, m); result.Code != cluster.CodeOK {
+		return errors.New(result.Reason)
+	}
+	return a.endEmptyStart(ctx, m.name)
+}
+
 // unprovenStop returns why something that a stopped service has started may still run, or "". The stop
 // need not have been the cluster's own.
 func (s service) unprovenStop() string {
 	for _, m := range s {
-		if m.remainsAfterExit() && m.stopCommandsFailed() && m.stopEvidence() == byStopCommands {
+		if m.hasUnprovenStop() && m.stopEvidence() == byStopCommands {
 			return fmt.Sprintf("the stop command of %s has failed (%s), so what it has started may still run; "+
-				"end that, and run 'systemctl reset-failed %[1]s'", m.name, m.text("Result"))
+				"repair that command, or end those processes and run 'systemctl reset-failed %[1]s'", m.name, m.text("Result"))
 		}
 	}
 	return ""

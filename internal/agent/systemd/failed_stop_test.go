@@ -94,8 +94,13 @@ func testFailedStop(t *testing.T) {
 	h.systemctl("stop", "stack")
 	h.expect("stack", "stop", cluster.CodeError)
 
-	// The unit is rewritten for a server in the foreground, and that crashes.
+	// A cleanup after the repair repeats the stop command.
 	h.must(os.Remove("/run/typo"))
+	h.expect("stack", "monitor", cluster.CodeError)
+	h.expect("stack", "stop", cluster.CodeOK)
+	h.expect("stack", "monitor", cluster.CodeNotRunning)
+
+	// The unit is rewritten for a server in the foreground, and that crashes.
 	h.expect("stack", "start", cluster.CodeOK)
 	h.must(os.WriteFile("/etc/systemd/system/stack.service", []byte(server), 0o644))
 	h.systemctl("daemon-reload")

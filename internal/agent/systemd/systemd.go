@@ -262,10 +262,13 @@ func (a *Agent) stop(ctx context.Context, op event.Operation, unit string) event
 		}
 	}
 	for _, m := range s {
-		if !m.skipsStopCommands() && !m.hasEmptyStart() && !m.isHalfStarted() {
-			continue
+		switch {
+		case m.skipsStopCommands(), m.hasEmptyStart(), m.isHalfStarted():
+			err = a.undoFailedStart(ctx, m)
+		case m.hasUnprovenStop():
+			err = a.repeatStopCommands(ctx, m)
 		}
-		if err := a.undoFailedStart(ctx, m); err != nil {
+		if err != nil {
 			return failed(err)
 		}
 	}

@@ -157,7 +157,7 @@ func BlockedRemedy(s *cluster.State, id, node string) string {
 	// A cleanup that finds a unit still failed takes that for another failed stop.
 	if r := s.Config.FindResource(id); r != nil {
 		if agent, _ := s.Config.FenceParams(r); agent.MayBeUnit() {
-			return "stop it manually, and run 'systemctl reset-failed UNIT' for each of its failed units"
+			return "end its processes yourself (a failed unit ignores 'systemctl stop'), and run 'systemctl reset-failed UNIT'"
 		}
 	}
 	return "stop it manually"
