@@ -188,6 +188,17 @@ func TestAMessageHasTheRangeOfAStatedOutage(t *testing.T) {
 	}
 }
 
+func TestAMessageHasADoubtAsAnUpperLimit(t *testing.T) {
+	s := beginSite(t)
+	doubt := failure("", 20, 22, 50, 50)
+	doubt.InDoubt = true
+	s.stateAt(51, "a", doubt)
+	total, count := Total(EndedOutages(s.state, cluster.NamedServiceOf(s.state, "ip")), epoch)
+	if count != 1 || total.Took != 30*time.Second || total.Uncertain != total.Took {
+		t.Errorf("got %+v of %d outages", total, count)
+	}
+}
+
 func TestStatementsAreBounded(t *testing.T) {
 	s := beginSite(t)
 	for n := 20; n < 2020; n += 4 {

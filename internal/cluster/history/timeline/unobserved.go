@@ -69,6 +69,17 @@ func doubtsAbout(s *cluster.State, v *cluster.Service) (doubts []cluster.Stateme
 	return doubts
 }
 
+// endedDoubts returns the times in which a holder may have failed its clients, each as an upper limit.
+func endedDoubts(r *cluster.Record) (ended []EndedOutage) {
+	for i, s := range r.Spans[:len(r.Spans)-1] {
+		if s.State == Unobserved && s.Why != noQuorum {
+			took := r.Spans[i+1].From.Sub(s.From)
+			ended = append(ended, EndedOutage{Outage{Service: r.Name, Began: s.From, Took: took, Uncertain: took, Why: s.Why}})
+		}
+	}
+	return ended
+}
+
 // mark makes the serving time within a gap unobserved, and with outages those too. A gap without an end is open.
 func mark(spans []Span, g cluster.Gap, why string, outages bool) (out []Span) {
 	add := func(s Span) {
