@@ -132,6 +132,7 @@ func Name() string { return fmt.Sprintf("t%d-%d", os.Getpid(), count.Add(1)) }
 func Up(t testing.TB, spec lab.Spec) *lab.Lab {
 	t.Helper()
 	Need(t)
+	awaitCapacity()
 	spec.Name, spec.Temporary = Name(), true
 	l, err := lab.Up(context.Background(), spec, Binary(t))
 	if err != nil {
