@@ -28,7 +28,7 @@ type Lapse struct {
 // IsOpen reports whether the lapse has begun, and has not ended.
 func (l Lapse) IsOpen() bool { return !l.First.IsZero() && l.Recovered.IsZero() }
 
-// longestAnswer is how long a server that has recovered may take for a probe that has waited.
+// longestAnswer is how much longer than usual a server that has recovered may take for a probe that has waited.
 const longestAnswer = 500 * time.Millisecond
 
 // followLapse applies the outcome of a probe, which the tracker has already taken.
@@ -40,14 +40,17 @@ func (w *watch) followLapse(began, now time.Time, o outcome) {
 		if !l.IsOpen() {
 			*l = Lapse{Key: w.recent.Key, Reason: o.reason, Passed: w.lastPassBefore(began), First: began}
 		}
-		l.Last, w.firstPass = now, time.Time{}
+		l.Last, w.firstPass = cluster.Later(began, now.Add(-w.usualTime)), time.Time{}
 		w.failsCheaply = now.Sub(began) < cheapFailure && o.symptom != tooManyRequests
 		l.Confirmed = l.Confirmed || o.isExcused || w.finding.State == cluster.CheckFailed
 		l.Repeated = l.Repeated || w.fails > 1
 	default:
-		// A probe that has hung until now has waited for the end of the fault.
-		if l.IsOpen() && w.firstPass.IsZero() && now.Sub(began) > longestAnswer {
-			l.Last = now.Add(-longestAnswer)
+		resumed := now.Add(-w.usualTime - longestAnswer)
+		switch {
+		case !l.IsOpen():
+			w.usualTime = now.Sub(began)
+		case w.firstPass.IsZero() && resumed.After(began):
+			l.Last = resumed // A probe that has hung until now has waited for the end of the fault.
 		}
 		w.firstPass, w.lastPass = cmp.Or(w.firstPass, now), now
 		if l.IsOpen() && w.finding.State != cluster.CheckFailed {

@@ -76,6 +76,22 @@ func TestAStalledVolumeIsALapse(t *testing.T) {
 	plugintest.Await(t, "the stall counts", func() bool { return slices.ContainsFunc(s.Lapses("web"), isStall) })
 }
 
+func TestASlowCheckProlongsNoLapse(t *testing.T) {
+	at := func(seconds float64) time.Time {
+		return time.Unix(100, 0).Add(time.Duration(seconds * float64(time.Second)))
+	}
+	w := &watch{tracker: newTracker(cluster.Check{Command: "slow"}, cluster.Finding{}), lapse: &Lapse{}}
+	w.followLapse(at(0), at(1), outcome{verdict: passed})
+	w.followLapse(at(2), at(5), outcome{verdict: failed})
+	if !w.lapse.Last.Equal(at(4)) {
+		t.Errorf("a probe that needs 1 s has timed out at 5 s, and proves a failure until %v", w.lapse.Last.Sub(at(0)))
+	}
+	w.followLapse(at(5), at(8), outcome{verdict: passed})
+	if !w.lapse.Last.Equal(at(6.5)) {
+		t.Errorf("it has passed at 8 s, and proves a failure until %v", w.lapse.Last.Sub(at(0)))
+	}
+}
+
 func TestAllPagesMustFailAtOnce(t *testing.T) {
 	at := func(n int64) time.Time { return time.Unix(n, 0) }
 	early := Lapse{Passed: at(1), First: at(2), Last: at(8), Recovered: at(9), Confirmed: true}

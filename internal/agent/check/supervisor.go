@@ -84,8 +84,9 @@ type watch struct {
 	cancel func()
 
 	lapse               *Lapse
-	firstPass, lastPass time.Time // of the newest passes in a row
-	failsCheaply        bool      // the newest failure has cost the server little
+	firstPass, lastPass time.Time     // of the newest passes in a row
+	usualTime           time.Duration // of the newest pass outside a lapse
+	failsCheaply        bool          // the newest failure has cost the server little
 
 	retry   chan struct{} // ends the pause before the next probe
 	retried chan struct{} // is closed after that probe; nil if no peer waits for it
@@ -236,7 +237,10 @@ func (s *Supervisor) run(ctx context.Context, i *instance, w *watch) {
 		began := time.Now()
 		retried, paused := s.beginProbe(i, w)
 		if !paused {
-			s.o.probe(ctx, w.Check, func(o outcome) { s.take(ctx, i, w, began, s.excuse(ctx, i.resource, o)) })
+			s.o.probe(ctx, w.Check, func(o outcome) {
+				took := time.Since(began) // The excuse can take long.
+				s.take(ctx, i, w, began, took, s.excuse(ctx, i.resource, o))
+			})
 		}
 		if retried != nil {
 			close(retried)
@@ -282,7 +286,7 @@ func (s *Supervisor) beginProbe(i *instance, w *watch) (retried chan struct{}, p
 	return retried, i.paused && w.healthy()
 }
 
-func (s *Supervisor) take(ctx context.Context, i *instance, w *watch, began time.Time, o outcome) {
+func (s *Supervisor) take(ctx context.Context, i *instance, w *watch, began time.Time, took time.Duration, o outcome) {
 	s.mu.Lock()
 	if ctx.Err() != nil { // the probe was cut short
 		s.mu.Unlock()
@@ -294,7 +298,7 @@ func (s *Supervisor) take(ctx context.Context, i *instance, w *watch, began time
 		w.grace = time.Now() // the start is not why it fails
 	}
 	w.add(time.Now(), o)
-	w.followLapse(began, time.Now(), o)
+	w.followLapse(began, began.Add(took), o)
 	w.latest, w.output = o.reason, o.output
 	seesOther := o.verdict <= warned && i.observe(w, o)
 	isNews := w.isFalling() || w.summary().Failed != was.Failed
