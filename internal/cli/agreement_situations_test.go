@@ -157,6 +157,11 @@ var situations = []situation{
 		w.database("synchronous_min = 1", "beta", "gamma")
 		w.local.Replicas[0].Report.Stalled = true
 	}, grade: outage, problems: "commits-wait", alerts: "commits-wait", site: "ok here", primary: true, unready: true},
+	{name: "commits wait during a restart", cause: func(w *world) {
+		w.database("synchronous_min = 1", "beta", "gamma")
+		w.local.Replicas[0].Report.Stalled = true
+		w.state.Restarts = []cluster.Restart{{ID: 1, Resource: "orders"}}
+	}, grade: outage, problems: "commits-wait", alerts: "commits-wait", site: "ok here", primary: true, unready: true},
 	{name: "a server rejects its access rules", cause: func(w *world) {
 		w.database("", "beta", "gamma")
 		w.local.Replicas[1].Report.Findings = []replication.Finding{{Kind: replication.NotInForce, Text: "the server rejects a line of hba", Hint: "correct it"}}

@@ -106,6 +106,8 @@ func findWaitingCommits(f *facts) (out []problem) {
 				p.severity = warning
 			case f.buildsReplica(d):
 				p.cause = &diagnosis{reason: "commits wait for a replica that is being built"}
+			case f.State.Restarting(d.Resource):
+				p.cause = &diagnosis{reason: "commits wait for a replica that is being restarted"}
 			}
 			if f.primaryHangs(d) {
 				p.cause = &diagnosis{reason: d.Why + ", and is replaced if its monitor times out"}
