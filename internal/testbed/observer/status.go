@@ -38,8 +38,9 @@ type statusOutput struct {
 	Quorate  bool   `json:"quorate"`
 	Headline string `json:"headline"`
 	Nodes    []struct {
-		Name  string `json:"name"`
-		State string `json:"state"`
+		Name   string `json:"name"`
+		State  string `json:"state"`
+		Silent bool   `json:"silent"`
 	} `json:"nodes"`
 	Services []struct {
 		Name        string      `json:"name"`
@@ -64,7 +65,7 @@ func (o *Observer) pollStatus(ctx context.Context, node string) {
 		out, _ := o.readStatus(ctx, node) // a node that does not answer says nothing
 		status.Done, status.Quorate, status.Headline = o.Now(), out.Quorate, out.Headline
 		for _, n := range out.Nodes {
-			if n.State != "online" {
+			if n.State != "online" || n.Silent {
 				status.Absent = append(status.Absent, n.Name)
 			}
 		}

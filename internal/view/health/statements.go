@@ -5,7 +5,6 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
-	"linuxha/internal/core/event"
 	"linuxha/internal/core/heartbeat"
 	"linuxha/internal/view/status"
 )
@@ -83,7 +82,7 @@ func (r *Report) objectionOf(s *service, node string) *objection {
 	switch {
 	case !s.Main.Stateless && f.hasBootedUnrecorded(node):
 		return &objection{client.StateDown, diagnosis{reason: node + " has booted"}}
-	case f.isSilent(node):
+	case status.IsSilent(f.Peer(node)):
 		return &objection{client.StateUnknown, diagnosis{reason: node + " has stopped sending heartbeats"}}
 	case states(heartbeat.Fails(s.Name)):
 		askThere.reason = node + " reports that it does not serve it"
@@ -106,14 +105,6 @@ func (f *facts) hasBootedUnrecorded(node string) bool {
 		boot = f.Local.Incarnation.Boot
 	}
 	return boot != "" && boot != f.State.Member(node).Incarnation.Boot
-}
-
-// isSilent reports whether a node that still counts as reachable has sent no heartbeat for a while. One that
-// has announced a restart keeps serving meanwhile.
-func (f *facts) isSilent(node string) bool {
-	peer := f.Peer(node)
-	isRecent := func(link event.LinkView) bool { return link.Age < status.StatementLife }
-	return peer.Late && !peer.Restarting && !slices.ContainsFunc(peer.Links, isRecent)
 }
 
 // followsLogWith reports whether this node has quorum together with a peer. A doubt in that peer's heartbeats is

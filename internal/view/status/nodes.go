@@ -140,7 +140,15 @@ func (v *View) node(m *cluster.Member) client.Node {
 			n.Since = v.Time.Add(-silence(n.Links))
 		}
 	}
+	n.Silent = n.State == "online" && p != nil && IsSilent(*p)
 	return n
+}
+
+// IsSilent reports whether a peer that still counts as reachable has sent no heartbeat for a while. One that has
+// announced a restart keeps serving meanwhile.
+func IsSilent(p event.PeerView) bool {
+	isRecent := func(link event.LinkView) bool { return link.Age < StatementLife }
+	return p.Late && !p.Restarting && !slices.ContainsFunc(p.Links, isRecent)
 }
 
 // expected reports whether only the log, which may be from before a power loss, says that a node is up.

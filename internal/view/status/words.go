@@ -52,6 +52,8 @@ func nodeState(s *client.Status, n *client.Node) client.Label {
 		return label(n.State, client.LabelBusy)
 	case n.State != "online":
 		return label(n.State, client.LabelOff)
+	case n.Silent:
+		return label("silent", client.LabelWarn)
 	case n.Leaving:
 		return label("shutting down", client.LabelBusy)
 	case n.Standby:
