@@ -123,6 +123,7 @@ func TestPages(t *testing.T) {
 func TestMessages(t *testing.T) {
 	twice := func() *story { return newStory().sends(10, Up, "web is up on b.").sends(12, Up, "web is up on b.") }
 	risk := func() *story { return newStory().says(10, storyEnd, atRisk) }
+	answerLate := func(status *Status) { status.Done += sec(0.3) }
 	cases{
 		"down after a failure":   {newStory().fails(10, 14).sends(14, Down, "down").sends(18, Up, "up"), ""},
 		"down without a failure": {newStory().sends(14, Down, "down").sends(18, Up, "up"), "messages/false-down"},
@@ -132,6 +133,7 @@ func TestMessages(t *testing.T) {
 		"told late":              {risk().sends(47, AtRisk, "at risk"), "messages/stale"},
 		"end never told":         {newStory().says(10, 20, atRisk).sends(13, AtRisk, "at risk"), "messages/stale"},
 		"need never told":        {risk().sends(13, AtRisk, "at risk").says(20, storyEnd, someSites), "messages/stale"},
+		"changed during a read":  {newStory().isSilent(0, storyEnd, "a").says(90, storyEnd, atRisk, "b").statuses(90, 91, []string{"a"}, answerLate), ""},
 		"not settled":            {newStory().says(90, storyEnd, atRisk), ""},
 	}.judge(t, Messages)
 }

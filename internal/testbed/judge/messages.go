@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"cmp"
 	"slices"
 	"time"
 )
@@ -55,7 +56,9 @@ func (v *verdict) judgeLastMessage(service string) {
 	}
 	views := map[string]view{}
 	var settled time.Duration
-	for _, status := range v.Statuses {
+	// The order is that of the answers, as in isTold. A slow one would otherwise miss a change before it.
+	byAnswer := func(a, b Status) int { return cmp.Compare(a.Done, b.Done) }
+	for _, status := range slices.SortedStableFunc(slices.Values(v.Statuses), byAnswer) {
 		x := status.Services[service]
 		if now := (view{x.State, x.NeedsAction, status.Quorate}); views[status.Node] != now {
 			views[status.Node], settled = now, status.Done
