@@ -19,6 +19,8 @@ const (
 	shortestCondition = 2 * time.Second
 	// inspectionPause is how long a fault of a database can precede the first of its agent's tests that meets it.
 	inspectionPause = 3 * time.Second
+	// shortestStarvation is for how long a primary has had no confirmation at least, when it reports that.
+	shortestStarvation = time.Second
 )
 
 // condition is the newest time in which this node has had some fault.
@@ -121,12 +123,17 @@ func (f findings) ownCopy(n *cluster.NamedService) event.Replica {
 // heldCommits finds that commits wait. A primary reports that only after some seconds, but knows when it began.
 func (f findings) heldCommits(own event.Replica) *check.Lapse {
 	since := own.Report.HeldUpSince
+	passed := since.Add(-inspectionPause)
+	// If the clients cancel their commits, only the silence of a connected replica shows that they wait.
+	if isStarved := own.Report.Stalled && len(own.Report.Streams) > 0; isStarved && since.IsZero() {
+		since, passed = f.at.Add(-shortestStarvation), f.at.Add(-inspectionPause)
+	}
 	if since.IsZero() {
 		return nil
 	}
 	anyNode := func(string) bool { return true }
 	_, why := f.state.Replicated(own.Resource).Writes(f.state.ReplicationContext(own.Resource).Policy, own.Report, anyNode)
-	return &check.Lapse{Key: "commits", Reason: why, Passed: since.Add(-inspectionPause), First: since, Confirmed: true}
+	return &check.Lapse{Key: "commits", Reason: why, Passed: passed, First: since, Confirmed: true}
 }
 
 // usedUpConnections finds a server that refuses new clients. Those that have a session are still served.

@@ -30,6 +30,16 @@ func TestTheConditionsOfAPrimary(t *testing.T) {
 		t.Errorf("held commits do not count from their beginning: %+v", l)
 	}
 
+	starved := replication.Report{Role: replication.Primary, Stalled: true}
+	if follow(22, "a", starved); c.heldCommits.IsOpen() {
+		t.Error("a replica that has disconnected counts twice")
+	}
+	starved.Streams = []replication.Stream{{Name: "b"}}
+	follow(25, "a", starved)
+	if l := c.heldCommits; !counts(l) || !l.Passed.Equal(second(22)) || !l.First.Equal(second(24)) {
+		t.Errorf("cancelled commits do not count from the silence of the replica: %+v", l)
+	}
+
 	full := replication.Report{Findings: []replication.Finding{{Kind: replication.NoConnections, Text: "all are in use"}}}
 	follow(30, "a", full)
 	follow(32, "a", full)

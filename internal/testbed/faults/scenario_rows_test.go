@@ -122,6 +122,12 @@ var readmeScenarios = []faults.Scenario{
 		crash("$REPLICA $OTHER"),
 		boot("$REPLICA $OTHER"),
 	}},
+	{Name: "last-replica-is-cut-off", Preset: "patient", Actions: []faults.Action{
+		crash("$OTHER"),
+		{Kind: faults.Isolate, On: "$REPLICA"},
+		{Kind: faults.Heal, On: "$REPLICA"},
+		boot("$OTHER"),
+	}},
 	{Name: "holder-and-backup-die", Preset: "patient", Actions: []faults.Action{
 		crash("$HOLDER $BACKUP"),
 		boot("$HOLDER $BACKUP"),
