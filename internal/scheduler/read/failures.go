@@ -2,6 +2,7 @@ package read
 
 import (
 	"strings"
+	"time"
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/settings"
@@ -315,6 +316,10 @@ func (u *historyReader) expired(e *event) bool {
 		expired = rn.Now.Unix() >= e.LastRCChange+r.FailTimeout && !u.waitsForFencing(e)
 		if last == 0 || rn.Now.Unix() <= last+r.FailTimeout {
 			counting = count
+		}
+		// Only an expired entry clears the counts, and those of a restarted daemon are newer than the failure.
+		if count > 0 && counting == 0 {
+			rn.Eval.RecheckAt(time.Unix(e.LastRCChange+r.FailTimeout, 0))
 		}
 	}
 	lastFailure := strings.HasSuffix(e.ID, "_last_failure_0")

@@ -128,6 +128,10 @@ var readmeScenarios = []faults.Scenario{
 		{Kind: faults.Heal, On: "$REPLICA"},
 		boot("$OTHER"),
 	}},
+	{Name: "daemon-restarts-after-a-failure", Actions: []faults.Action{
+		breaks("$HOLDER", "systemctl kill --signal KILL nginx"),
+		routine("$HOLDER", restartDaemon),
+	}},
 	{Name: "holder-and-backup-die", Preset: "patient", Actions: []faults.Action{
 		crash("$HOLDER $BACKUP"),
 		boot("$HOLDER $BACKUP"),
