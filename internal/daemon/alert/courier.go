@@ -31,6 +31,7 @@ type courier struct {
 	revision uint64 // of the configuration that has failed
 
 	told     *told
+	lastOwn  time.Time // when it last delivered this node's own view of a service
 	repeated repetition
 }
 

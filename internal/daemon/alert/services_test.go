@@ -126,6 +126,19 @@ func TestOneMessageForEachChangeOfAService(t *testing.T) {
 			s.pass(60)
 			s.heal()
 		}, "at-risk(a) up"},
+		"the message of a partition arrives after the leader's": {func(s *shop) {
+			s.partition()
+			s.answer(http.StatusServiceUnavailable)
+			s.pass(60)
+			next := *s.state
+			newer := *next.Outbox.Services[0]
+			newer.Time = s.now.Add(-time.Second)
+			next.Outbox.Services = []*cluster.Notice{&newer}
+			s.state = &next
+			s.answer(http.StatusOK)
+			s.pass(300)
+			s.heal()
+		}, "at-risk(a) up"},
 		"a failed spare is configured away": {func(s *shop) {
 			s.result("monitor", 1, "b")
 			s.pass(10)

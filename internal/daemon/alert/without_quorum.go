@@ -141,6 +141,9 @@ func (c *courier) sendLocal(ctx context.Context, s *cluster.State, l *event.Loca
 	if isDone {
 		c.told.record(c.id, n)
 	}
+	if isDone && n.Kind == cluster.NoticeService && n.SeenFrom != "" {
+		c.lastOwn = now
+	}
 	return isDone
 }
 
@@ -210,7 +213,8 @@ func (c *courier) handOver(s *cluster.State, to cluster.Destination, sent *clust
 	if leaderIsBehind || !current.hasSettled() {
 		return nil
 	}
-	leaderHasReported := last != nil && last.Time.After(sent.Time)
+	// A node that was cut off may have delivered its message long after the time that it bears.
+	leaderHasReported := last != nil && last.Time.After(cluster.Later(sent.Time, c.lastOwn))
 	keepsAlertsOpen := to.Alert.Path == cluster.AlertPagerDuty || to.Alert.Path == cluster.Alertmanager
 	if leaderHasReported && !keepsAlertsOpen {
 		c.told.forget(c.id, sent)
