@@ -213,6 +213,8 @@ func TestForecasts(t *testing.T) {
 		"one site":      {loss().fails(10, 60, "shop"), "forecasts"},
 		"fails later":   {loss().fails(30, 60), "forecasts"},
 		"not promised":  {newStory().takes(Step{}).fails(10, 60), ""},
+		"stopped":       {loss().fails(2, 60).says(3, 60, Service{State: Stopped}), ""},
+		"stopped by it": {loss().fails(10, 60).says(11, 60, Service{State: Stopped}), "forecasts"},
 		"never watched": {loss().with(func(r *Record) { r.Steps[1].Settled = sec(15) }), "forecasts"},
 	}.judge(t, Forecasts)
 }

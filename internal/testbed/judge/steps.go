@@ -73,7 +73,8 @@ func (s Step) recoveryDue(service string) time.Duration {
 // judgeForecasts requires that the loss of a host ends as 'ha ready' has promised.
 func (v *verdict) judgeForecasts(service string) {
 	for _, step := range v.Steps {
-		if step.Forecast == nil {
+		wasStopped := v.differsFrom([]State{Stopped}, service, step.At) == ""
+		if step.Forecast == nil || wasStopped {
 			continue
 		}
 		due := step.recoveryDue(service)
