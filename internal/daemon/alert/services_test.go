@@ -128,15 +128,14 @@ func TestOneMessageForEachChangeOfAService(t *testing.T) {
 		}, "at-risk(a) up"},
 		"the message of a partition arrives after the leader's": {func(s *shop) {
 			s.partition()
-			s.answer(http.StatusServiceUnavailable)
-			s.pass(60)
+			for s.got == nil {
+				s.pass(1)
+			}
 			next := *s.state
 			newer := *next.Outbox.Services[0]
-			newer.Time = s.now.Add(-time.Second)
+			newer.Time = s.now.Add(time.Microsecond) // The delivery was under way then.
 			next.Outbox.Services = []*cluster.Notice{&newer}
 			s.state = &next
-			s.answer(http.StatusOK)
-			s.pass(300)
 			s.heal()
 		}, "at-risk(a) up"},
 		"a failed spare is configured away": {func(s *shop) {

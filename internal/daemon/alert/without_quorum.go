@@ -131,6 +131,7 @@ func (w *localWatch) followProblems(alerts []health.Alert, now time.Time) (lasti
 // sendLocal sends a message that does not come from the outbox, and reports whether it is done with.
 // With quorum, one that fails here goes into the outbox, because another node may reach the recipient.
 func (c *courier) sendLocal(ctx context.Context, s *cluster.State, l *event.Local, to cluster.Destination, n *cluster.Notice, now time.Time) bool {
+	began := time.Now()
 	isDone, _ := c.try(ctx, s, to, now, n)
 	canRelay := l.Quorate && s.FormatInUse() >= cluster.FormatAlertRelays
 	if !isDone && canRelay {
@@ -142,7 +143,7 @@ func (c *courier) sendLocal(ctx context.Context, s *cluster.State, l *event.Loca
 		c.told.record(c.id, n)
 	}
 	if isDone && n.Kind == cluster.NoticeService && n.SeenFrom != "" {
-		c.lastOwn = now
+		c.lastOwn = now.Add(time.Since(began)) // An attempt can hang until the network returns.
 	}
 	return isDone
 }
