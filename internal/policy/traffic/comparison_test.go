@@ -133,6 +133,7 @@ func TestVerdicts(t *testing.T) {
 		{"it does not delay itself", aFails + "2?2?", Yields},
 		{"nor after a single pass", aFails + "+2 b+ a?2?", Yields},
 		{"nor after a restart", aFails + "R2?2?", Yields},
+		{"nor after a moment's tie", aFails + " b22 a? b++ a?2?2?", Yields},
 		{"the second move waits", aFails + "++" + bFails, Ties},
 		{"the second move follows", aFails + "++ 10s" + bFails, Yields},
 		{"it also waits on the same node", aFails + "++ " + aFails, Ties},

@@ -53,6 +53,8 @@ func (c *Comparison) isDelayed(x Check) bool {
 	}
 	last := slices.MaxFunc(all, time.Time.Compare)
 	delay := min(time.Duration(len(all))*delayStep, MaxDelay)
-	// The delay must not bring the traffic back to the node that it has just left.
-	return c.kept.After(last) && c.own.Taken.Sub(last) < delay
+	// The delay must not bring the traffic back to the node that it has just left. A tie for a moment, while the
+	// nodes notice another fault one after the other, does not make the same failure a new one.
+	hasCausedIt := slices.ContainsFunc(c.moves, last.Equal) && x.FirstFail.Before(last)
+	return c.kept.After(last) && !hasCausedIt && c.own.Taken.Sub(last) < delay
 }
