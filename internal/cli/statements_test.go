@@ -21,6 +21,14 @@ func (w *world) serveWithoutQuorum() {
 	w.local.Own = slices.Clone(w.state.Member("alpha").History)
 }
 
+// backdate sets when the log has last changed the nodes of a resource.
+func (w *world) backdate(id string, ago time.Duration) {
+	w.change(func(s *cluster.State) {
+		i := slices.IndexFunc(s.Facts.Services, func(x *cluster.ServiceFacts) bool { return x.Name == id })
+		s.Facts.Services[i].Since = time.Now().Add(-ago)
+	})
+}
+
 func (w *world) named(name string) client.NamedService {
 	all := health.Of(w.View(), w.Warnings()).Services()
 	return all[slices.IndexFunc(all, func(x client.NamedService) bool { return x.Name == name })]
@@ -85,10 +93,7 @@ func TestUpNeedsTheHoldersStatement(t *testing.T) {
 func TestAHandoverIsNoOutage(t *testing.T) {
 	report := func(w *world, ago time.Duration) {
 		w.applyAll(w.state.Member("beta").SetHeld(nil))
-		w.change(func(s *cluster.State) {
-			i := slices.IndexFunc(s.Facts.Services, func(x *cluster.ServiceFacts) bool { return x.Name == "ip" })
-			s.Facts.Services[i].Since = time.Now().Add(-ago)
-		})
+		w.backdate("ip", ago)
 	}
 	allUnfit := func(w *world) {
 		w.local.Holds = []heartbeat.Address{heartbeat.UnfitFor("ip")}
@@ -126,6 +131,11 @@ func TestAHandoverIsNoOutage(t *testing.T) {
 
 func TestRoutineStepsNeedNobody(t *testing.T) {
 	bothSayHeld := func(w *world) { w.local.Holds = []heartbeat.Address{heartbeat.AddressOf("ip")} }
+	bothReportHeld := func(w *world, ago time.Duration) {
+		bothSayHeld(w)
+		w.applyAll(w.state.Member("alpha").SetHeld([]string{"ip"}))
+		w.backdate("ip", ago)
+	}
 	for name, c := range map[string]struct {
 		cause func(*world)
 		want  string
@@ -136,12 +146,10 @@ func TestRoutineStepsNeedNobody(t *testing.T) {
 			w.applyAll(w.state.Member("alpha").SetHeld([]string{"ip"}))
 			w.peer("beta").Restarting = true
 		}, "All services are up."},
-		"both keep the address": {func(w *world) {
-			bothSayHeld(w)
-			w.applyAll(w.state.Member("alpha").SetHeld([]string{"ip"}))
-		}, "All services are up, but a problem needs you."},
-		"the leader changes": {func(w *world) { w.local.Quorate, w.local.Leader = false, "" }, "All services are up."},
-		"no leader is found": {(*world).serveWithoutQuorum, "front may be down"},
+		"their reports overlap": {func(w *world) { bothReportHeld(w, 0) }, "All services are up."},
+		"both keep the address": {func(w *world) { bothReportHeld(w, 3*time.Second) }, "All services are up, but a problem needs you."},
+		"the leader changes":    {func(w *world) { w.local.Quorate, w.local.Leader = false, "" }, "All services are up."},
+		"no leader is found":    {(*world).serveWithoutQuorum, "front may be down"},
 		"the holder has yet to leave for its standby": {func(w *world) { w.attribute("beta", "standby", "true") },
 			"All services are up. front is at risk, because beta is in standby."},
 	} {

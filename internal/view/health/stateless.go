@@ -115,7 +115,7 @@ func findOutsideHolders(f *facts) (out []problem) {
 
 func findSeveralHolders(f *facts) (out []problem) {
 	for _, p := range f.Primitives {
-		if p.Takeover != cluster.TakeoverVRRP {
+		if p.Takeover != cluster.TakeoverVRRP || f.hasJustChangedHands(p.ID) {
 			continue
 		}
 		// During a handover, the heartbeats of the two nodes can overlap although their reports do not.
@@ -130,6 +130,12 @@ func findSeveralHolders(f *facts) (out []problem) {
 		}
 	}
 	return out
+}
+
+// hasJustChangedHands reports whether the log may have the new holder of an address before the former one's report.
+func (f *facts) hasJustChangedHands(id string) bool {
+	facts := f.State.Facts.Service(f.State.Agreed().ServiceOf(id))
+	return f.Current() && len(facts.On) > 1 && f.Time.Sub(facts.Since).Abs() < status.StatementLife
 }
 
 // reportsHolding reports whether the log would say so if a node held a VRRP address.
