@@ -99,7 +99,7 @@ type Status struct {
 	Node     string
 	Quorate  bool               `json:",omitempty"`
 	Headline string             `json:",omitempty"`
-	Absent   []string           `json:",omitempty"` // the nodes that it shows as silent, or not as online
+	Absent   []string           `json:",omitempty"` // the nodes that it does not show as online
 	Services map[string]Service `json:",omitempty"`
 }
 

@@ -38,9 +38,8 @@ type statusOutput struct {
 	Quorate  bool   `json:"quorate"`
 	Headline string `json:"headline"`
 	Nodes    []struct {
-		Name   string `json:"name"`
-		State  string `json:"state"`
-		Silent bool   `json:"silent"`
+		Name  string `json:"name"`
+		State string `json:"state"`
 	} `json:"nodes"`
 	Services []struct {
 		Name        string      `json:"name"`
@@ -65,7 +64,7 @@ func (o *Observer) pollStatus(ctx context.Context, node string) {
 		out, _ := o.readStatus(ctx, node) // a node that does not answer says nothing
 		status.Done, status.Quorate, status.Headline = o.Now(), out.Quorate, out.Headline
 		for _, n := range out.Nodes {
-			if n.State != "online" || n.Silent {
+			if n.State != "online" {
 				status.Absent = append(status.Absent, n.Name)
 			}
 		}
