@@ -106,6 +106,9 @@ func TestDeadHostDatabaseFaults(t *testing.T) {
 	diskFull := &rows[slices.IndexFunc(rows, func(row faults.Row) bool { return row.Name == "disk-full" })]
 	diskFull.Undo += "\n" + onNodes(`until ha status | grep -q '^database db: serving'; do sleep 0.5; done
 		ha resource cleanup db-server`)
+	// This row ends with a rebuild. That of the only replica makes commits wait, and so needs consent.
+	rebuild := &rows[slices.IndexFunc(rows, func(row faults.Row) bool { return row.Name == "archive-fails-and-rebuild" })]
+	rebuild.Then += " --force"
 	inEachCluster(t, postgres(t), func(t *testing.T, s faults.Service) {
 		faults.RunBesideDeadHost(t, withSealing(s), faults.Sealing, rows)
 	})

@@ -176,7 +176,7 @@ var databaseFaults = []faults.Row{
 	},
 	{
 		Name: "archive-fails-and-rebuild", On: all, Harmless: true,
-		Do: remove(archive), Then: "segments" + switchover + "ha postgres rebuild db $SERVING --yes --force", Undo: putBack(archive),
+		Do: remove(archive), Then: "segments" + switchover + "ha postgres rebuild db $SERVING --yes", Undo: putBack(archive),
 	},
 	{
 		// Only the primary keeps one segment, so its loss leaves a hole that must be reported.
