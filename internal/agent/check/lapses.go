@@ -52,7 +52,8 @@ func (w *watch) followLapse(began, now time.Time, o outcome) {
 		case w.firstPass.IsZero() && resumed.After(began):
 			l.Last = resumed // A probe that has hung until now has waited for the end of the fault.
 		}
-		w.firstPass, w.lastPass = cmp.Or(w.firstPass, now), now
+		w.firstPass = cmp.Or(w.firstPass, now)
+		w.lastPass = cluster.Later(began, resumed) // A fault may have begun while the answer was on its way.
 		if l.IsOpen() && w.finding.State != cluster.CheckFailed {
 			l.Recovered = w.firstPass
 		}

@@ -92,6 +92,16 @@ func TestASlowCheckProlongsNoLapse(t *testing.T) {
 	}
 }
 
+func TestAFaultMayBeginBeforeTheLastPassArrives(t *testing.T) {
+	at := func(ms int64) time.Time { return time.UnixMilli(100_000 + ms) }
+	w := &watch{tracker: newTracker(cluster.Check{Command: "true", Interval: time.Second}, cluster.Finding{}), lapse: &Lapse{}}
+	w.followLapse(at(0), at(200), outcome{verdict: passed})
+	w.followLapse(at(1000), at(1010), outcome{verdict: failed})
+	if !w.lapse.Passed.Equal(at(0)) {
+		t.Errorf("a probe from 0 to 200 ms proves that it served until %v", w.lapse.Passed.Sub(at(0)))
+	}
+}
+
 func TestAllPagesMustFailAtOnce(t *testing.T) {
 	at := func(n int64) time.Time { return time.Unix(n, 0) }
 	early := Lapse{Passed: at(1), First: at(2), Last: at(8), Recovered: at(9), Confirmed: true}
