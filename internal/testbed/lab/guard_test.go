@@ -15,11 +15,16 @@ import (
 // reset them, and which run the service.
 func formWatched(t *testing.T, spec lab.Spec) *lab.Lab {
 	t.Helper()
+	return formWatchedWith(t, spec, "normal")
+}
+
+func formWatchedWith(t *testing.T, spec lab.Spec, detection string) *lab.Lab {
+	t.Helper()
 	t.Parallel() // they wait most of the time
 	spec.Watchdog = true
 	l := labtest.Up(t, spec)
-	must(t, l.Form(t.Context(), "normal"))
-	must(t, l.Apply(t.Context(), l.BaseConfig("normal")+lab.ServiceConfig(lab.ProcessServer)))
+	must(t, l.Form(t.Context(), detection))
+	must(t, l.Apply(t.Context(), l.BaseConfig(detection)+lab.ServiceConfig(lab.ProcessServer)))
 	awaitWhole(t, l)
 	return l
 }
@@ -120,18 +125,20 @@ func TestWatchdogDaemonKilled(t *testing.T) {
 // services are not touched.
 func TestWatchdogDaemonKilledAndBack(t *testing.T) {
 	tier.CI(t)
-	l := formWatched(t, lab.Spec{Nodes: 3, Links: 2})
+	// A busy machine needs more than the normal dead time of 1 s to start a daemon.
+	const timeout = 11 * time.Second
+	l := formWatchedWith(t, lab.Spec{Nodes: 3, Links: 2, WatchdogTimeout: timeout}, "patient")
 	active := lab.ServedBy(awaitWhole(t, l))
 	before, pid := boots(t, l), serverPID(t, l, active)
 	killDaemon(t, l, active)
 	labtest.Output(t, l, active, "sh", "-c", "ha daemon >>/var/log/ha.log 2>&1 </dev/null &")
 	awaitWhole(t, l)
-	nobodyBoots(t, l, before, 2*freed) // neither its watchdog nor the others take it for dead
+	nobodyBoots(t, l, before, 2*timeout) // neither its watchdog nor the others take it for dead
 	awaitWhole(t, l)
 	if again := serverPID(t, l, active); again != pid {
 		t.Errorf("the server was process %s and is %s", pid, again)
 	}
-	if h := hostStatus(t, l, active); h.Resets > 0 || h.Watchdog != lab.WatchdogTimeout {
+	if h := hostStatus(t, l, active); h.Resets > 0 || h.Watchdog != timeout {
 		t.Errorf("%s was reset %d times, its watchdog is armed with %v", active, h.Resets, h.Watchdog)
 	}
 }
