@@ -158,6 +158,21 @@ func commonLapse(pages []Lapse) (Lapse, bool) {
 			whole.Last, whole.Recovered, whole.Interrupted = l.Last, l.Recovered, l.Interrupted
 		}
 	}
+	overlap := whole.IsOpen() || whole.Recovered.After(whole.First)
+	whole.narrow(pages)
 	whole.Last = cluster.Later(whole.Last, whole.First)
-	return whole, whole.IsOpen() || whole.Recovered.After(whole.First)
+	return whole, overlap
+}
+
+// narrow dates a common lapse by the probes of all pages, which take turns. Pages that can have failed at the
+// same moment count as having done so, and likewise for their recovery.
+func (l *Lapse) narrow(pages []Lapse) {
+	first := slices.MinFunc(pages, func(a, b Lapse) int { return a.First.Compare(b.First) }).First
+	if !first.Before(l.Passed) {
+		l.First = first
+	}
+	last := slices.MaxFunc(pages, func(a, b Lapse) int { return a.Last.Compare(b.Last) }).Last
+	if !slices.ContainsFunc(pages, Lapse.IsOpen) && !last.After(l.Recovered) {
+		l.Last = last
+	}
 }

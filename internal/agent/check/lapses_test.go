@@ -117,6 +117,18 @@ func TestAllPagesMustFailAtOnce(t *testing.T) {
 	}
 }
 
+func TestPagesThatTakeTurnsDateTheirCommonLapse(t *testing.T) {
+	at := func(n int64) time.Time { return time.Unix(n, 0) }
+	var pages []Lapse
+	for turn := range int64(3) {
+		pages = append(pages, Lapse{Passed: at(1 + turn), First: at(4 + turn), Last: at(19 + turn), Recovered: at(22 + turn)})
+	}
+	want := Lapse{Passed: at(3), First: at(4), Last: at(21), Recovered: at(22)}
+	if got, overlap := commonLapse(pages); !overlap || got != want {
+		t.Errorf("got %+v, want %+v", got, want)
+	}
+}
+
 func TestAHungMonitorIsALapseWithoutItsWords(t *testing.T) {
 	s := newSite(t, cluster.Check{}, cluster.Finding{})
 	s.do(t.Context(), "watch", cluster.CodeOK)
