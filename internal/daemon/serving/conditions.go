@@ -1,6 +1,7 @@
 package serving
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -133,6 +134,7 @@ func (f findings) heldCommits(own event.Replica) *check.Lapse {
 	}
 	anyNode := func(string) bool { return true }
 	_, why := f.state.Replicated(own.Resource).Writes(f.state.ReplicationContext(own.Resource).Policy, own.Report, anyNode)
+	why = cmp.Or(why, "no replica was able to confirm commits")
 	return &check.Lapse{Key: "commits", Reason: why, Passed: passed, First: since, Confirmed: true}
 }
 
