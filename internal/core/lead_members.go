@@ -80,7 +80,7 @@ func (c *Core) join(i cluster.Incarnation, reason string) {
 		if restarts := func(o cluster.Member) bool { return c.restarts(o.Name) }; ended != nil && slices.ContainsFunc(c.state.Members, restarts) {
 			return // that daemon may yet show that its host has stayed up
 		}
-		commands = append(ended, commands...)
+		commands = slices.Concat(ended, commands, c.stagesOfBoot(m))
 	} else if m != nil {
 		for _, move := range c.state.Moves { // which the new life of a daemon would end, though what runs goes on
 			if move.Stays() && move.Node == i.Node {

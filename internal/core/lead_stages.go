@@ -21,17 +21,14 @@ import (
 func (c *Core) stagesOfLoss(m *cluster.Member, reason string, lasted, fencing time.Duration) []cluster.Command {
 	lasted = max(lasted-fencing, 0)
 	cause := m.Incarnation.Cause()
-	stage := func(name, text string, took time.Duration) cluster.Command {
-		return cluster.Command{Event: &cluster.Event{Kind: "node", Node: m.Name, Cause: cause, Stage: name, Took: took, Text: text}}
-	}
 	if lasted > 0 {
 		reason = fmt.Sprintf("%s for %v", reason, lasted.Round(time.Millisecond))
 	}
-	commands := []cluster.Command{stage("detect", reason, lasted)}
+	commands := []cluster.Command{stageOf(m, "detect", reason, lasted)}
 	if c.lead.elected > 0 {
 		took := c.lead.elected
 		c.lead.elected = 0
-		commands = append(commands, stage("elect", fmt.Sprintf("%s leads now", c.self.Node), took))
+		commands = append(commands, stageOf(m, "elect", fmt.Sprintf("%s leads now", c.self.Node), took))
 	}
 	// Nodes that die together have one recovery. It is named after one that took a service with it.
 	began := c.now.Mono - fencing - lasted
@@ -47,6 +44,22 @@ func (c *Core) stagesOfLoss(m *cluster.Member, reason string, lasted, fencing ti
 		}
 	}
 	return commands
+}
+
+// stagesOfBoot dates the end of a member whose next boot is heard before its loss was committed.
+func (c *Core) stagesOfBoot(m *cluster.Member) []cluster.Command {
+	former := c.peer(m.Name).Former
+	if m.State != cluster.NodeOnline || former.ID != m.Incarnation.Boot {
+		return nil
+	}
+	lasted := c.now.Mono - former.HeardAt
+	text := fmt.Sprintf("it has booted, and its former boot was last heard %v ago", lasted.Round(time.Millisecond))
+	return []cluster.Command{stageOf(m, "detect", text, lasted)}
+}
+
+func stageOf(m *cluster.Member, name, text string, took time.Duration) cluster.Command {
+	e := cluster.Event{Kind: "node", Node: m.Name, Cause: m.Incarnation.Cause(), Stage: name, Took: took, Text: text}
+	return cluster.Command{Event: &e}
 }
 
 // failover is the recovery whose stages are being noted.

@@ -33,7 +33,7 @@ type glance struct {
 // with fresh ages.
 func (c *Core) viewLocal() {
 	now := c.now
-	g := glance{role: c.raft.Role(), leader: c.leaderName(), term: c.raft.Term(), quorate: c.quorate(), peers: c.detector.Changes(), bulletins: c.board.Changes(), replicas: c.replicas.Changes(), forked: c.partedWhy, removed: c.identity.RemovedBy}
+	g := glance{role: c.raft.Role(), leader: c.leaderName(), term: c.raft.Term(), quorate: c.quorate() && !c.catchesUp(), peers: c.detector.Changes(), bulletins: c.board.Changes(), replicas: c.replicas.Changes(), forked: c.partedWhy, removed: c.identity.RemovedBy}
 	for _, a := range c.boot.awaited {
 		g.awaited += a.Why + "\n"
 	}
@@ -107,6 +107,15 @@ func (c *Core) viewLocal() {
 	}
 	c.lastLocal, c.lastLocalAt, c.lastGlance = l, now.Mono, g
 	c.out.Local = l
+}
+
+// catchesUp reports whether this node has regained quorum, but has yet to apply what was committed meanwhile.
+// Its view must not pass that state off as the cluster's. A stalled disk has its own report.
+func (c *Core) catchesUp() bool {
+	if c.lastGlance.quorate || c.lead.active {
+		return false
+	}
+	return !c.diskOf(c.self.Node).Stalled() && c.hearsOfNewerCommits()
 }
 
 // silentToLeader tells whether neither this node nor its leader hears a member that the log holds

@@ -88,10 +88,15 @@ func (c *Core) writesLast() bool {
 
 // fallsBehind tells whether this node's disk stalls while another node has committed more.
 func (c *Core) fallsBehind() bool {
+	return c.diskOf(c.self.Node).Stalled() && c.hearsOfNewerCommits()
+}
+
+// hearsOfNewerCommits reports whether a peer's heartbeat names a commit that this node has not applied.
+func (c *Core) hearsOfNewerCommits() bool {
 	ahead := func(v heartbeat.View) bool {
 		return v.Heard && v.Packet.Lineage == c.identity.Lineage.ID && v.Packet.Commit > c.state.Index
 	}
-	return c.diskOf(c.self.Node).Stalled() && slices.ContainsFunc(c.detector.Peers(c.now.Mono), ahead)
+	return slices.ContainsFunc(c.detector.Peers(c.now.Mono), ahead)
 }
 
 // diskFailed takes a write error. The batch stays unanswered, as if the disk had stalled, so that

@@ -22,6 +22,9 @@ func (c *recorder) nodeChanged(was, m *cluster.Member) {
 		gone.Uncertain = c.heartbeatPause()
 	case up && m.Incarnation.Boot != was.Incarnation.Boot:
 		gone.Why = m.Name + " went down, and has booted"
+		if silence := c.took(m.Name, "detect"); silence > 0 {
+			gone.From, gone.Uncertain = c.time.Add(-silence), c.heartbeatPause()
+		}
 	case was.Detached && !m.Detached:
 		gone = cluster.Span{From: c.time, State: cluster.SpanPlanned, Why: m.Name + " went down during maintenance"}
 	}

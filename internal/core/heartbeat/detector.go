@@ -56,6 +56,13 @@ type peer struct {
 	was       bool          // this incarnation has been reachable
 	since     time.Duration // of reachable
 	reason    string        // why it is not reachable
+	former    FormerBoot
+}
+
+// FormerBoot is the boot of a peer that was heard before its present one.
+type FormerBoot struct {
+	ID      string
+	HeardAt time.Duration // when its last packet came
 }
 
 type link struct {
@@ -84,6 +91,7 @@ type View struct {
 	Reason    string        // why it is not reachable
 	Lasted    time.Duration // for how long that has been so, counted from the last sign of the contrary
 	Packet    Packet        // newest
+	Former    FormerBoot
 }
 
 // LinkView is one link to a peer.
@@ -134,6 +142,9 @@ func (d *Detector) Received(now time.Duration, number int, p *Packet) (newer, ch
 	case p.Counter < x.last.Counter:
 		return false, false // a late packet of a former life
 	case p.Counter > x.last.Counter || p.Boot != x.last.Boot:
+		if p.Boot != x.last.Boot {
+			x.former = FormerBoot{ID: x.last.Boot, HeardAt: x.heardAt}
+		}
 		// Failures of the former life say nothing about the link.
 		x.links = [MaxLinks]link{}
 		x.was = false
@@ -418,7 +429,7 @@ func (d *Detector) Peer(now time.Duration, name string) (v View, ok bool) {
 func (d *Detector) view(now time.Duration, x *peer) View {
 	return View{
 		Node: x.name, Reachable: x.reachable, New: !x.was && !x.retired && now-x.since < d.times.Dead, Heard: d.heard(now, x), Stalled: x.reason == coreStands, Blocked: x.reason == streamStands || x.reason == streamToIt,
-		Since: x.since, HeardAt: x.heardAt, Reason: x.reason, Lasted: d.lasted(now, x), Packet: x.last,
+		Since: x.since, HeardAt: x.heardAt, Reason: x.reason, Lasted: d.lasted(now, x), Packet: x.last, Former: x.former,
 	}
 }
 
