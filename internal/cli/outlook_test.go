@@ -46,7 +46,13 @@ func TestPreviewsOfStandbysCountTheReplicas(t *testing.T) {
 	w.prints("node standby beta --wait 0")
 	w.settle()
 	w.prints("node standby gamma --dry-run", "orders would be down: commits would wait", "orders is down afterwards", "!no other node can run")
-	w.prints("node standby gamma --dry-run --json", `"outcome": "waits"`)
+	w.prints("node standby gamma --dry-run --json", `"outcome": "waits"`, "!ends_by_itself")
+}
+
+func TestAWaitForAReplicaEndsByItself(t *testing.T) {
+	w := threeCopies(t, "synchronous_min = 1", "beta")
+	w.prints("node standby beta --dry-run --json", `"outcome": "waits"`, `"ends_by_itself": true`)
+	w.prints("ready", "until the replica on gamma has caught up", "!until you intervene")
 }
 
 func TestADatabaseThatHasYetToOpenIsNotDown(t *testing.T) {

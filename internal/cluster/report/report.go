@@ -151,6 +151,8 @@ type Effect struct {
 	Unfit bool `json:"unfit,omitempty"`
 	// InPart: the unfit node fails only the sites in Why, and serves the others.
 	InPart bool `json:"in_part,omitempty"`
+	// EndsByItself is set if the service waits only for a replica to catch up, and not for a person.
+	EndsByItself bool `json:"ends_by_itself,omitempty"`
 }
 
 // Stage is one part of an expected outage.

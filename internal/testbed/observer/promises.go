@@ -16,6 +16,8 @@ type effect struct {
 	Service string        `json:"service"`
 	Outcome string        `json:"outcome"`
 	Outage  time.Duration `json:"outage"`
+	// EndsByItself promises that the service is served again without a further command.
+	EndsByItself bool `json:"ends_by_itself"`
 }
 
 type readyOutput struct {
@@ -100,6 +102,11 @@ func (o *Observer) ReadPreview(ctx context.Context, node, text string) (Preview,
 	}
 	for _, id := range slices.Concat(out.Down, out.Result.Down) {
 		states[names[id]] = []judge.State{judge.Down}
+	}
+	for _, e := range out.Effects {
+		if e.EndsByItself {
+			states[names[e.Service]] = []judge.State{judge.Up, judge.AtRisk}
+		}
 	}
 	return Preview{States: states, Consent: out.Consent}, nil
 }

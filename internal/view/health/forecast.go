@@ -135,6 +135,8 @@ func atRisk(x report.Service) bool { return report.Fails(x.Worst) }
 func singleFailureOf(x report.Service, when string) problem {
 	h := &headline{before: "If " + x.WorstIf.Text() + " " + when + ", ", one: "stays", many: "stay", after: " down.", detail: x.Worst.Why, fix: x.Worst.Mend}
 	switch {
+	case x.Worst.EndsByItself:
+		h.after = " down until a replica has caught up."
 	case x.Worst.Outcome == report.Waits:
 		h.after = " down until you intervene."
 	case x.Worst.InPart:

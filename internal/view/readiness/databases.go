@@ -41,8 +41,8 @@ func (r *recovery) loseDatabases() {
 func (r *recovery) stallDatabases() {
 	for _, id := range r.m.agreed.Replicated() {
 		v := r.m.agreed.ServiceOf(id)
-		if f, o := r.fates[v], r.m.fitness.Outlook(v, layoutOf(r.up)); f != nil && o.Stalls() {
-			f.waits = cmp.Or(f.waits, o.Reason)
+		if f, o := r.fates[v], r.m.fitness.Outlook(v, layoutOf(r.up)); f != nil && f.waits == "" && o.Stalls() {
+			f.waits, f.catchesUp = o.Reason, o.Prospect == fitness.CatchingUp
 		}
 	}
 }

@@ -14,7 +14,7 @@ var mendFencing = &report.Mend{Command: "ha fence devices"}
 
 // explain says why a service does not come back, and what would change that.
 func (r *recovery) explain(v *cluster.Service, f *fate) report.Effect {
-	e := report.Effect{Service: v.ID, Outcome: report.Waits, Why: f.waits, Mend: f.mend}
+	e := report.Effect{Service: v.ID, Outcome: report.Waits, Why: f.waits, Mend: f.mend, EndsByItself: f.catchesUp}
 	on, _ := r.m.Serving(v)
 	maintained := MendLeftAlone(r.m.State, r.m.State.Config.Holds(), v, on)
 	failing := r.m.unhealthy(v, r.survivors...)

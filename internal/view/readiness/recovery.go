@@ -71,6 +71,7 @@ type fate struct {
 	away        bool
 	since, back moment
 	waits       string // why the cluster cannot act
+	catchesUp   bool   // that wait ends by itself
 	mend        *report.Mend
 	elected     []string // takes a VRRP address whose service has died on its holder
 	escalation  *way     // the second fencing that it waits for
