@@ -315,3 +315,49 @@ func TestAPrimaryIsGoneWithItsBoot(t *testing.T) {
 		t.Errorf("got %q", got.Summary)
 	}
 }
+
+func TestCommitsMayPauseForTheRestartOfAReplica(t *testing.T) {
+	for waited, want := range map[time.Duration]string{
+		0:               "All services are up. orders is at risk, because its commits pause while a replica restarts.",
+		3 * time.Second: "orders is down, and the cluster is recovering it",
+	} {
+		w := threeCopies(t, "synchronous_min = 1", "beta")
+		w.local.Replicas[0].Report.Streams = nil
+		w.change(func(s *cluster.State) {
+			s.Restarts = []cluster.Restart{{ID: 1, Resource: "orders"}}
+			halt := cluster.Span{From: time.Now().Add(-waited), State: cluster.SpanPlanned}
+			s.Chronicle.Halts = []*cluster.Record{{Name: "orders", Spans: []cluster.Span{halt}}}
+		})
+		if s := health.Of(w.View(), w.Warnings()).Status(); !strings.HasPrefix(s.Headline, want) {
+			t.Errorf("after %v the headline is %q", waited, s.Headline)
+		}
+	}
+}
+
+func TestARiskDoesNotHideAFault(t *testing.T) {
+	w := threeCopies(t, "synchronous_min = 1", "beta")
+	headline := func() string { return health.Of(w.View(), w.Warnings()).Status().Headline }
+	if got := headline(); !strings.HasPrefix(got, "All services are up. orders is at risk") {
+		t.Fatalf("set-up: %s", got)
+	}
+	w.local.Replicas[1].Report.Findings = []replication.Finding{{Kind: replication.RefusesAgent, Text: "a fault"}}
+	if got := headline(); !strings.HasPrefix(got, "All services are up, but a problem needs you. orders is at risk") {
+		t.Errorf("got %s", got)
+	}
+}
+
+func TestAnAddressGetsAMomentToFollowItsPrimary(t *testing.T) {
+	for ago, needsAction := range map[time.Duration]bool{0: false, time.Minute: true} {
+		w := threeCopies(t, "", "beta")
+		const address = "orders-address"
+		agent := w.state.Config.FindResource(address).Agent
+		w.result(&cluster.Action{Name: address, Instance: address, Node: "alpha", Agent: agent}, "stop", cluster.CodeOK)
+		w.change(func(s *cluster.State) {
+			s.Grants = slices.DeleteFunc(slices.Clone(s.Grants), func(g cluster.Grant) bool { return g.Resource == address })
+		})
+		w.backdate("orders", ago)
+		if x := w.named("orders"); x.State != client.StateDown || x.NeedsAction != needsAction {
+			t.Errorf("%v after the promotion: %s", ago, x.Summary)
+		}
+	}
+}

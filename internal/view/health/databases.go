@@ -127,6 +127,28 @@ func (f *facts) hasNewPrimary(d client.Database) bool {
 	return min(f.Time.Sub(stored.Closed).Abs(), f.Time.Sub(stored.Answered).Abs()) < connectTime
 }
 
+// longestPause is for how long commits may wait for the restart of a replica before the database counts as down.
+// The primary reports the replica's return up to a second late.
+const longestPause = 2 * time.Second
+
+// pausesForRestart reports whether all that a database lacks is a replica whose restart has only just begun.
+func (f *facts) pausesForRestart(s *service) bool {
+	d := f.Database(s.Main.ID)
+	if d == nil || d.State != client.DatabaseWaiting || !f.State.Restarting(d.Resource) || f.hasNewPrimary(*d) {
+		return false
+	}
+	report, _ := f.primaryReport(*d)
+	writes, _ := f.State.Replicated(d.Resource).Writes(replication.Policy{}, report, func(string) bool { return true })
+	if writes.Lasts() { // That is so even without synchronous_min.
+		return false
+	}
+	isDown := func(id string) bool { return !f.Primitive(id).Up() }
+	lacksAddress := slices.ContainsFunc(s.addresses, func(x *client.ServiceStatus) bool { return slices.ContainsFunc(x.Members, isDown) })
+	halt := f.State.Chronicle.HaltsOf(s.Main).Now()
+	hasLasted := halt.Away() && f.Time.Sub(halt.From).Abs() >= longestPause
+	return !lacksAddress && !hasLasted
+}
+
 // buildsReplica reports whether a database lacks a replica, and the cluster is making one without an error.
 func (f *facts) buildsReplica(d client.Database) bool {
 	report, _ := f.primaryReport(d)

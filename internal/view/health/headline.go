@@ -72,8 +72,8 @@ func (r *Report) headline(services []client.NamedService) string {
 	switch {
 	case len(services) == 0:
 		return "No service is configured."
-	case served == len(services) && atRisk == nil && Critical(r.Problems):
-		return "All services are up, but a problem needs you."
+	case served == len(services) && r.needsAction(atRisk):
+		sentences = append(sentences, "All services are up, but a problem needs you.")
 	case served == len(services):
 		sentences = append(sentences, "All services are up.")
 	case served > 0:
@@ -84,6 +84,16 @@ func (r *Report) headline(services []client.NamedService) string {
 		sentences = append(sentences, MayBeServing)
 	}
 	return strings.Join(sentences, " ")
+}
+
+// needsAction reports whether a problem needs an administrator now. A missing node or copy may be routine work,
+// so the sentences about services at risk stand for it. They do not stand for a fault.
+func (r *Report) needsAction(atRisk []client.NamedService) bool {
+	if atRisk == nil {
+		return Critical(r.Problems)
+	}
+	isFault := func(p problem) bool { return p.has(unready) && p.diagnosis().needsAction }
+	return slices.ContainsFunc(r.problems, isFault)
 }
 
 // incompleteGroups has a sentence for each service that is served although some of its members are stopped.

@@ -203,6 +203,9 @@ func (r *Report) derive(s *service) client.NamedService {
 	switch unserved := f.firstUnserved(s); {
 	case f.isStopped(s):
 		x.State, x.Reason = client.StateStopped, f.qualifyStop(s)
+	case unserved != nil && f.pausesForRestart(s):
+		x.State, x.Reason = client.StateAtRisk, "its commits pause while a replica restarts"
+		x.On = []string{f.Database(s.Main.ID).Primary}
 	case unserved != nil:
 		x.State = client.StateUnknown
 		if slices.ContainsFunc(s.wanted(), f.isKnownToFail) {
@@ -322,9 +325,23 @@ func (r *Report) explainOutage(s *service, unserved *client.ServiceStatus) diagn
 			return diagnosis{reason: h.progress()}
 		case h.fix != nil:
 			return diagnosis{reason: h.detail, remedy: h.remedy, fix: h.fix, needsAction: true}
+		case h.unexplained && f.isNextToStart(s, x):
+			return diagnosis{reason: x.ID + " is about to start"}
 		}
 	}
 	return d
+}
+
+// isNextToStart reports whether a resource follows one that has only just started. Its own start is planned
+// a moment later.
+func (f *facts) isNextToStart(s *service, x *client.ServiceStatus) bool {
+	order := s.wanted()
+	i := slices.Index(order, x)
+	if i < 1 || len(x.On) > 0 || len(order[i-1].On) == 0 {
+		return false
+	}
+	previous := f.State.Facts.Service(f.State.Agreed().ServiceOf(order[i-1].ID))
+	return f.Time.Sub(previous.Since).Abs() < status.StatementLife
 }
 
 // awaited returns the resources that can explain an outage. Before the storage moves, everything
