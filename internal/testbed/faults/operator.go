@@ -123,7 +123,11 @@ func (o *operator) awaitPager() {
 // settle waits until the last step has had all its effects, and nothing has changed for a period.
 func (o *operator) settle(quiet time.Duration) {
 	step := o.LastStep()
-	o.watch(step.Done+settleWithin, func() bool {
+	limit := step.Done + settleWithin
+	for _, outage := range step.Forecast { // The judge needs the requests after twice that time.
+		limit = max(limit, step.Done+settleWithin+2*outage)
+	}
+	o.watch(limit, func() bool {
 		isQuiet := o.End >= step.Done+quiet && o.IsQuiet(quiet)
 		return isQuiet && o.isPagerCurrent() && !o.AwaitsOutcome()
 	})
