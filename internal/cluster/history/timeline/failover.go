@@ -29,9 +29,19 @@ func failovers(s *cluster.State, caused map[string][]Outage, now time.Time) (out
 			f.Outages = caused[f.Cause]
 		}
 		f.stage(s, events, now)
+		f.Outages = slices.Concat(f.Outages, f.coinciding(caused[""]))
 		out = append(out, f)
 	}
 	return out
+}
+
+// coinciding returns those of some outages without a known cause that can have begun with the loss. A holder
+// states that commits wait, but not for whom.
+func (f *Failover) coinciding(outages []Outage) []Outage {
+	return slices.DeleteFunc(slices.Clone(outages), func(o Outage) bool {
+		beginning := period{From: o.Began.Add(-reportTime), To: o.Began.Add(o.Uncertain + reportTime)}
+		return o.Planned || f.Began.Before(beginning.From) || f.Began.After(beginning.To)
+	})
 }
 
 // stage lays the stages out in time. Events tell how long each took, but several are committed

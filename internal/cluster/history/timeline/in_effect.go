@@ -1,7 +1,6 @@
 package timeline
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -14,62 +13,18 @@ import (
 // inEffect returns the statements about a resource, with those parts of the failures that have reached clients.
 func inEffect(c *cluster.Chronicle, v *cluster.Service) (effective []cluster.Statement) {
 	all, r := c.Statements[v.ID], c.Service(v)
+	clone := instanceFailures{all: all, merged: map[failureKind][]cluster.Statement{}}
 	for _, x := range all {
 		switch {
 		case x.Serves || r.Now().State == "":
 			effective = append(effective, x)
 		case v.IsPlainClone():
-			effective = append(effective, whileAllFail(x, all, instancesAt(r.Spans, x.From))...)
+			effective = append(effective, clone.whileAllFail(x, r.Spans)...)
 		default:
 			effective = append(effective, whileInCharge(c, r.Spans, x)...)
 		}
 	}
 	return effective
-}
-
-// instancesAt returns the nodes on which the log had a clone serve at a moment, or last before that.
-func instancesAt(spans []Span, moment time.Time) []string {
-	for _, s := range slices.Backward(spans[:spanAt(spans, moment)+1]) {
-		if len(s.On) > 0 {
-			return s.On
-		}
-	}
-	return nil
-}
-
-// whileAllFail returns the parts of an instance's failure that the other nodes share.
-func whileAllFail(x cluster.Statement, all []cluster.Statement, nodes []string) []cluster.Statement {
-	parts := []cluster.Statement{x}
-	for _, node := range nodes {
-		var shared []cluster.Statement
-		for _, other := range all {
-			isAlike := other.Node == node && other.Site == x.Site && !other.Serves
-			if isAlike {
-				shared = append(shared, overlaps(parts, other)...)
-			}
-		}
-		parts = shared
-	}
-	return parts
-}
-
-// overlaps returns the times that some failures have in common with another one.
-func overlaps(failures []cluster.Statement, other cluster.Statement) (common []cluster.Statement) {
-	for _, x := range failures {
-		longest := intersection(periodOf(x, most), periodOf(other, most))
-		shortest := intersection(periodOf(x, least), periodOf(other, least))
-		if shortest.To.IsZero() || !shortest.To.Before(shortest.From) {
-			x.Earliest, x.From, x.To, x.Latest = longest.From, shortest.From, shortest.To, longest.To
-			x.InDoubt = x.InDoubt || other.InDoubt
-			common = append(common, x)
-		}
-	}
-	return common
-}
-
-// intersection ends before it begins if two periods lie apart.
-func intersection(p, q period) period {
-	return period{From: cluster.Later(p.From, q.From), To: cluster.Earlier(cmp.Or(p.To, q.To), cmp.Or(q.To, p.To))}
 }
 
 // whileInCharge returns the parts of a holder's failure in which no other node has served instead.

@@ -144,6 +144,15 @@ func TestStatementsGiveTheDowntime(t *testing.T) {
 			s.stateOf("front", 40, "a", failure("", 20, 21, 24, 25))
 			s.stateOf("front", 40, "b", failure("", 30, 31, 36, 37))
 		}, ""},
+		"an instance returns while the other still fails": {func(s *story) {
+			s.run(15, "stop nginx b")
+			s.stateOf("front", 23, "a", failure("", 20, 21))
+			s.run(50, "start nginx b")
+		}, "20: 29-30 [a]"},
+		"an instance stops beside one that fails": {func(s *story) {
+			s.stateOf("front", 23, "a", failure("", 20, 21))
+			s.run(70, "stop nginx b")
+		}, "69: 31-31 []"},
 		"a statement about the future": {func(s *story) {
 			s.stateAt(30, "a", failure("", 20, 20, 90, 90))
 		}, "20: 10-10 [a]"},
@@ -165,6 +174,34 @@ func TestStatementsGiveTheDowntime(t *testing.T) {
 				t.Errorf("after a snapshot: got %q, want %q", got, c.want)
 			}
 		})
+	}
+}
+
+func TestOverlappingStatementsDoNotMultiply(t *testing.T) {
+	f := instanceFailures{merged: map[failureKind][]cluster.Statement{}}
+	span := Span{From: epoch, State: cluster.SpanServing}
+	for n := range 12 {
+		span.On = append(span.On, fmt.Sprint(n))
+		for _, x := range []cluster.Statement{failure("", 20, 21, 34, 35), failure("", 21, 22, 36, 37)} {
+			x.Node = fmt.Sprint(n)
+			f.all = append(f.all, x)
+		}
+	}
+	if parts := f.whileAllFail(f.all[0], []Span{span}); len(parts) != 1 {
+		t.Errorf("one failure has become %d", len(parts))
+	}
+}
+
+func TestALossHasTheOutageThatNamesNoCause(t *testing.T) {
+	s := beginSite(t)
+	s.holds(11, "b", "ip")
+	s.holds(11, "a")
+	s.lose(22)
+	s.stateAt(45, "b", failure("", 19, 21, 40, 41))
+	failovers := ReadNamed(s.state, epoch, second(100), second(100), time.Time{}).Failovers
+	isOfFront := func(o Outage) bool { return o.Service == "front" }
+	if len(failovers) != 1 || !slices.ContainsFunc(failovers[0].Outages, isOfFront) {
+		t.Errorf("got %+v", failovers)
 	}
 }
 
