@@ -33,8 +33,8 @@ type observations struct {
 	waiter       string // the oldest commit that waits
 	waitingSince time.Time
 
-	replies      map[string]time.Time // when the last reply of each replica was first seen
-	confirmation confirmation
+	replies map[string]time.Time // when the last reply of each replica was first seen
+	silence silence
 
 	settingsRead time.Time
 	restartDue   []string
@@ -199,7 +199,7 @@ func (db database) inspectPrimary(ctx context.Context, s *session.Session, order
 	}
 	db.seen.replies = replies
 	if err == nil {
-		db.seen.confirmation.follow(ordered.Standbys, replies, time.Now())
+		report.LastReply = db.seen.silence.follow(ordered.Standbys, replies, time.Now())
 	}
 	return err
 }

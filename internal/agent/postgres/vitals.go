@@ -99,7 +99,6 @@ func (in *instance) reportVitals(op event.Operation, report *replication.Report)
 	report.DiskDown = diskDown(disks, st.Dir.Path, diskTimeout(op))
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	overdue, lacksReplies := in.seen.confirmation.lacking()
 	switch {
 	case disks.Waiting > hangsAfter && isVital(disks.Dir, st.Dir.Path):
 		report.HeldUpSince = disks.Began
@@ -107,8 +106,6 @@ func (in *instance) reportVitals(op event.Operation, report *replication.Report)
 		report.HeldUpSince = in.seen.connecting
 	case report.Stalled:
 		report.HeldUpSince = in.seen.waitingSince
-	case lacksReplies && report.Role == replication.Primary:
-		report.HeldUpSince = overdue
 	}
 	if suspect := time.Now().Before(in.vitals.suspectUntil); suspect && fault != "" {
 		in.vitals.suspectUntil = time.Now().Add(probation)

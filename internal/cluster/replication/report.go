@@ -98,6 +98,8 @@ type Report struct {
 	// HeldUpSince is when the wait began for which a primary is Stalled or Unresponsive, or its disk hangs. Only the
 	// availability history uses it.
 	HeldUpSince time.Time `json:"held_up_since,omitzero"`
+	// LastReply is set while all replicas of a primary that needs one have fallen silent. It too is for the history.
+	LastReply time.Time `json:"last_reply,omitzero"`
 	// NoWrites is why a primary refuses writes.
 	NoWrites string `json:"no_writes,omitempty"`
 	// Full is true if a disk of the copy has no room.

@@ -1,7 +1,6 @@
 package serving
 
 import (
-	"slices"
 	"sync"
 	"time"
 
@@ -59,7 +58,7 @@ func (l *portLapse) follow(sv *Serving, state *cluster.State, v *cluster.Service
 		return
 	}
 	l.state = state
-	endpoint, result := closedEndpoint(state, v, sv.Node)
+	endpoint, result := portprobe.ClosedToClients(state, v, sv.Node)
 	if endpoint != nil {
 		first := sv.failedProbes.first(endpoint.ID, now)
 		closed := check.Lapse{Key: "port", First: first, Passed: first.Add(-probePeriod(state)), Confirmed: true}
@@ -69,23 +68,6 @@ func (l *portLapse) follow(sv *Serving, state *cluster.State, v *cluster.Service
 		l.condition.follow(nil, now)
 		l.Last = cluster.Later(l.First, now.Add(-probePeriod(state)))
 	}
-}
-
-// closedEndpoint returns an endpoint of a service that has a closed port on a node, or nil.
-func closedEndpoint(state *cluster.State, v *cluster.Service, node string) (*cluster.Endpoint, portprobe.Result) {
-	m := state.Member(node)
-	for _, e := range state.Agreed().EndpointsOf(v) {
-		findsAnyClosed := func(prober cluster.Member) bool { return cluster.ClosedPeersReport.Get(&prober, e.ID) != "" }
-		isReadAddress := cluster.IsReadAddress(cluster.NamedServiceOf(state, v.ID), e.Own)
-		leadsHere := !e.Direct() || v.IsPlainClone()
-		if m == nil || !leadsHere || isReadAddress || !slices.ContainsFunc(state.Members, findsAnyClosed) {
-			continue
-		}
-		if result := portprobe.At(state, e, m); result.Verdict == portprobe.Closed {
-			return e, result
-		}
-	}
-	return nil, portprobe.Result{}
 }
 
 // probePeriod returns the time between two routine probes of one endpoint.

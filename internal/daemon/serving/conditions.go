@@ -20,6 +20,8 @@ const (
 	shortestCondition = 2 * time.Second
 	// inspectionPause is how long a fault of a database can precede the first of its agent's tests that meets it.
 	inspectionPause = 3 * time.Second
+	// replyPause is how often an idle replica replies, and how often its primary looks for that.
+	replyPause = time.Second
 	// shortestStarvation is for how long a primary has had no confirmation at least, when it reports that.
 	shortestStarvation = time.Second
 )
@@ -64,10 +66,15 @@ type findings struct {
 	lostGateways []string
 }
 
-func (c *conditions) follow(f findings, n *cluster.NamedService) {
+// follow takes one sample of the entrance v of a service.
+func (c *conditions) follow(f findings, n *cluster.NamedService, v *cluster.Service) {
+	routed := []*cluster.Service{v} // Another address may have another gateway.
+	if v == n.Main {
+		routed = n.Resources()
+	}
 	c.halt.follow(f.halt(n), f.at)
-	c.silentGateway.follow(f.silentGateway(n), f.at)
-	c.lostGateway.follow(f.lostGateway(n), f.at)
+	c.silentGateway.follow(f.silentGateway(routed), f.at)
+	c.lostGateway.follow(f.lostGateway(routed), f.at)
 	own := f.ownCopy(n)
 	c.heldCommits.follow(f.heldCommits(own), f.at)
 	c.usedUpConnections.follow(f.usedUpConnections(own), f.at)
@@ -82,9 +89,9 @@ func (f findings) halt(n *cluster.NamedService) *check.Lapse {
 }
 
 // silentGateway finds a gateway that no node reaches. Nobody knows whether any client needs it.
-func (f findings) silentGateway(n *cluster.NamedService) *check.Lapse {
+func (f findings) silentGateway(routed []*cluster.Service) *check.Lapse {
 	isSilent := func(id string) bool { return slices.Contains(f.flags, heartbeat.NoGatewayFor(id)) }
-	if len(f.flags) == 0 || !hasPart(n, isSilent) {
+	if len(f.flags) == 0 || !hasPart(routed, isSilent) {
 		return nil
 	}
 	l := f.gatewayLapse("silent gateway")
@@ -92,9 +99,9 @@ func (f findings) silentGateway(n *cluster.NamedService) *check.Lapse {
 	return l
 }
 
-func (f findings) lostGateway(n *cluster.NamedService) *check.Lapse {
+func (f findings) lostGateway(routed []*cluster.Service) *check.Lapse {
 	isLost := func(id string) bool { return slices.Contains(f.lostGateways, id) }
-	if len(f.lostGateways) == 0 || !hasPart(n, isLost) {
+	if len(f.lostGateways) == 0 || !hasPart(routed, isLost) {
 		return nil
 	}
 	l := f.gatewayLapse("lost gateway")
@@ -107,8 +114,8 @@ func (f findings) gatewayLapse(key string) *check.Lapse {
 	return &check.Lapse{Key: key, Reason: reason, Passed: f.at.Add(-gateway.DetectionTime), First: f.at}
 }
 
-func hasPart(n *cluster.NamedService, matches func(id string) bool) bool {
-	return slices.ContainsFunc(n.Resources(), func(v *cluster.Service) bool { return slices.ContainsFunc(v.Parts, matches) })
+func hasPart(resources []*cluster.Service, matches func(id string) bool) bool {
+	return slices.ContainsFunc(resources, func(v *cluster.Service) bool { return slices.ContainsFunc(v.Parts, matches) })
 }
 
 // ownCopy returns the report of this node's copy of a database, or an empty one.
@@ -125,11 +132,15 @@ func (f findings) ownCopy(n *cluster.NamedService) event.Replica {
 func (f findings) heldCommits(own event.Replica) *check.Lapse {
 	since := own.Report.HeldUpSince
 	passed := since.Add(-inspectionPause)
-	// If the clients cancel their commits, only the silence of a connected replica shows that they wait.
-	if isStarved := own.Report.Stalled && len(own.Report.Streams) > 0; isStarved && since.IsZero() {
+	isStarved := own.Report.Stalled && len(own.Report.Streams) > 0
+	// If the clients cancel their commits, or do not get through, only the replicas show that commits wait.
+	switch reply := own.Report.LastReply; {
+	case !since.IsZero():
+	case !reply.IsZero():
+		since, passed = reply.Add(replyPause), reply.Add(-replyPause)
+	case isStarved:
 		since, passed = f.at.Add(-shortestStarvation), f.at.Add(-inspectionPause)
-	}
-	if since.IsZero() {
+	default:
 		return nil
 	}
 	anyNode := func(string) bool { return true }

@@ -30,6 +30,7 @@ type recorder struct {
 	note           func(cluster.Statement)
 
 	since, until time.Time                    // of the newest tenure; until is zero while it lasts
+	wasDrivenOff bool                         // a failure has ended it
 	failures     map[string]cluster.Statement // as last noted, by ID
 
 	serving   time.Time // since when, or zero
@@ -44,7 +45,7 @@ func (r *recorder) take(x sample) {
 	case x.holds && !r.holds():
 		r.since, r.until = x.at, time.Time{}
 	case !x.holds && r.holds():
-		r.until = x.at
+		r.until, r.wasDrivenOff = x.at, slices.ContainsFunc(x.lapses, check.Lapse.IsOpen)
 	}
 	r.followFailures(x)
 	r.followService(x)
@@ -87,7 +88,7 @@ func (r *recorder) failure(l check.Lapse) (cluster.Statement, bool) {
 	endedBefore := !l.IsOpen() && !l.Last.After(r.since)
 	// The traffic leaves at the first site that fails, before the probes of the others show that they do too.
 	showsAfter := hasLeft && l.First.After(r.until)
-	mayPrecedeLeaving := l.Confirmed && l.Passed.Before(r.until)
+	mayPrecedeLeaving := r.wasDrivenOff && l.Confirmed && l.Passed.Before(r.until)
 	if r.since.IsZero() || endedBefore || showsAfter && !mayPrecedeLeaving {
 		return cluster.Statement{}, false
 	}

@@ -38,6 +38,7 @@ func TestWhatAHolderStates(t *testing.T) {
 		return l
 	}
 	ended := recovered(failed)
+	late := check.Lapse{Passed: second(8), First: second(12), Confirmed: true}
 	for name, c := range map[string]struct {
 		samples []sample
 		want    string
@@ -50,10 +51,11 @@ func TestWhatAHolderStates(t *testing.T) {
 			[]sample{holding(0), holding(12, twice), backup(13, twice), backup(20, failed)}, "fails 10 11 13 13",
 		},
 		"a failure shows just after a move": {
-			[]sample{holding(0), backup(10), backup(13, check.Lapse{Passed: second(8), First: second(12), Confirmed: true})},
+			[]sample{holding(0), backup(10, check.Lapse{Key: "another site", First: second(9)}), backup(13, late)},
 			"fails 8 10 10 10",
 		},
-		"a failure begins after a move": {[]sample{holding(0), backup(9), backup(13, failed)}, ""},
+		"a back end is stopped just after a planned move": {[]sample{holding(0), backup(10), backup(13, late)}, ""},
+		"a failure begins after a move":                   {[]sample{holding(0), backup(9), backup(13, failed)}, ""},
 		"a failure and its end": {
 			[]sample{holding(0), holding(13, failed), holding(14, failed), holding(15, ended), holding(99, ended)},
 			"fails 10 11 - -, fails 10 11 13 14, serves 13 14 15 -",

@@ -46,7 +46,7 @@ func (s *sampler) sample(state *cluster.State, local *event.Local, flags []heart
 			x.elected = !hasLostGateway
 		}
 		x.isLogged = x.canCommit && slices.Contains(state.Facts.Service(e.Service).On, s.sv.Node)
-		e.conditions.follow(found, e.named)
+		e.conditions.follow(found, e.named, e.Service)
 		e.ports.follow(s.sv, state, e.Service, now)
 		x.lapses = s.lapses(e)
 		hasMoved = hasMoved || x.holds != e.recorder.holds()

@@ -354,6 +354,9 @@ func TestHealthPort(t *testing.T) {
 			w.hosts[node], w.faults[node] = &Host{Listeners: []netip.AddrPort{netip.MustParseAddrPort("0.0.0.0:8008")}}, refusal
 		}
 		w.expect(6, "unprobed: closed closed")
+		if e, _ := ClosedToClients(w.s, w.s.Agreed().ServiceOf("web"), "a"); e != nil {
+			t.Error("a health port that admits only the balancer counts as closed to clients")
+		}
 		delete(w.faults, "a")
 		w.expect(6, "unprobed: open closed")
 		for to, want := range map[string]Verdict{"a": Open, "b": Closed} {
@@ -377,6 +380,9 @@ func TestPortsBehindALoadBalancer(t *testing.T) {
 	w.expect(6, "unprobed: open closed!")
 	w.faults["10.0.0.1:443"] = NoAnswer
 	w.expect(6, "unprobed: closed closed")
+	if e, _ := ClosedToClients(w.s, w.s.Agreed().ServiceOf("web"), "a"); e == nil {
+		t.Error("the service's own port does not count as closed to clients")
+	}
 	delete(w.faults, "10.0.0.2:443")
 	w.expect(6, "unprobed: closed open")
 	w.now = w.now.Add(divertPause)

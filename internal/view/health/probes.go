@@ -45,9 +45,9 @@ func findUnreachableAddresses(f *facts) (out []problem) {
 }
 
 // closedEverywhere returns a result if clients use an endpoint at the nodes' own addresses, and reach none of
-// them. Otherwise it returns nil. A health port does not count, because a firewall may admit only the balancer.
+// them. Otherwise it returns nil.
 func (f *facts) closedEverywhere(e *cluster.Endpoint) (closed *portprobe.Result) {
-	if !e.Direct() || e.HealthPort {
+	if !portprobe.IsUsedDirectly(e) {
 		return nil
 	}
 	for _, node := range f.Service(e.Served.ID).On {
