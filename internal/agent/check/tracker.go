@@ -158,7 +158,8 @@ func (t *tracker) pause(now time.Time) time.Duration {
 		return min(secondLook, t.Interval)
 	}
 	hasFailed := t.finding.State == cluster.CheckFailed
-	if hasFailed && t.passes > 0 { // The status says "down" until the rise.
+	holdsOutOnPurpose := t.Rise > settings.DefaultRise
+	if hasFailed && t.passes > 0 && !holdsOutOnPurpose { // The status says "down" until the rise.
 		return min(settings.QuickRepeat, t.Interval)
 	}
 	if !hasFailed && t.fails > 0 {

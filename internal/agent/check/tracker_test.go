@@ -74,6 +74,7 @@ func TestOnlyACheckThatRestartsNothingFallsEarly(t *testing.T) {
 		want  string
 	}{
 		{cluster.Check{HTTP: "/", OnFail: "withdraw"}, "[7s 500ms 7s 7s 500ms 7s]"},
+		{cluster.Check{HTTP: "/", Rise: 6}, "[7s 7s 7s 7s 7s 7s]"},
 		{cluster.Check{HTTP: "/"}, "[7s 7s 7s 7s 500ms 7s]"},
 		{cluster.Check{Command: "true", OnFail: "withdraw"}, "[7s 7s 7s 7s 500ms 7s]"},
 	} {

@@ -63,6 +63,9 @@ const PageStatus = "200-299"
 // AnyStatus is the status of a liveness check, which asks only whether the server answers.
 const AnyStatus = "100-599"
 
+// DefaultRise is how many passes in a row make a failed check healthy, unless it has its own number.
+const DefaultRise = 2
+
 // QuickRepeat is the longest pause after a probe whose result may change what a check reports.
 const QuickRepeat = 500 * time.Millisecond
 
@@ -83,7 +86,7 @@ func (c Check) WithDefaults() Check {
 		interval, timeout, fall = 5*time.Second, 20*time.Second, 1
 	}
 	c.Interval, c.Timeout = cmp.Or(c.Interval, interval), cmp.Or(c.Timeout, timeout)
-	c.Fall, c.Rise, c.OnFail = cmp.Or(c.Fall, fall), cmp.Or(c.Rise, 2), cmp.Or(c.OnFail, CheckRestarts)
+	c.Fall, c.Rise, c.OnFail = cmp.Or(c.Fall, fall), cmp.Or(c.Rise, DefaultRise), cmp.Or(c.OnFail, CheckRestarts)
 	return c
 }
 
