@@ -92,8 +92,8 @@ func (c *Core) viewLocal() {
 	for _, v := range c.detector.Peers(now.Mono) {
 		judged := c.peer(v.Node)
 		p := event.PeerView{Node: v.Node, Counter: v.Packet.Counter, Reachable: judged.Reachable, Heard: v.Heard, Blocked: v.Blocked, Reason: judged.Reason, Disk: c.diskOf(v.Node)}
-		p.Boot = v.Packet.Boot
 		if p.Restarting = c.restarts(v.Node); v.Heard {
+			p.Boot = v.Packet.Boot
 			p.Holds, p.Late = v.Packet.Holds, now.Mono-v.HeardAt > 2*c.detector.Times().Interval
 		}
 		if lost := c.state.OpenFencing(v.Node); lost != nil {

@@ -14,12 +14,35 @@ func (c *recorder) followAddresses() {
 		if !v.VRRP {
 			continue
 		}
-		var outage *cluster.Span
-		if c.s.Facts.Service(v).Down() && len(c.Service(v).Now().On) > 0 {
-			outage = c.unanswered(v, c.Service(v).Now().On[0])
+		holders := c.Service(v).Now().On
+		if !c.s.Facts.Service(v).Down() || len(holders) == 0 {
+			c.update(v, nil)
+			continue
 		}
-		c.update(v, outage)
+		outage := c.unanswered(v, holders[0])
+		if unseen := c.timeInShutdown(holders[0]); unseen > 0 && !c.hasSpeaker(v) {
+			outage.From, outage.Uncertain = c.time.Add(-unseen), unseen
+			c.instanceEnded(v, holders[0], outage)
+		} else {
+			c.update(v, outage)
+		}
 	}
+}
+
+// hasSpeaker reports whether a node that stays can take a VRRP address over.
+func (c *recorder) hasSpeaker(v *cluster.Service) bool {
+	return slices.ContainsFunc(c.s.Members, func(m cluster.Member) bool { return m.State == cluster.NodeOnline && m.MayRun(v.ID) })
+}
+
+// timeInShutdown returns for how long a node that shuts down may have failed its clients without a check's
+// knowledge. The host stops the back ends at the same time as the daemon.
+func (c *recorder) timeInShutdown(node string) time.Duration {
+	const longest = 2 * time.Second
+	now := c.Node(node).Now()
+	if now.State != string(cluster.NodeLeaving) {
+		return 0
+	}
+	return min(c.time.Sub(now.From), longest)
 }
 
 // unanswered returns the outage of a VRRP address that a node has served until this entry.

@@ -357,7 +357,7 @@ type Awaited struct {
 type PeerView struct {
 	Node      string
 	Counter   uint64 // of the incarnation last heard, 0: none
-	Boot      string // likewise
+	Boot      string // of that incarnation, while it is heard
 	Reachable bool
 	Heard     bool   // its heartbeats arrive, whether or not it is reachable
 	Blocked   bool   // its heartbeats arrive, but TCP does not pass

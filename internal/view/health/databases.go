@@ -106,7 +106,7 @@ func findWaitingCommits(f *facts) (out []problem) {
 				p.severity = warning
 			case f.buildsReplica(d):
 				p.cause = &diagnosis{reason: "commits wait for a replica that is being built"}
-			case f.State.Restarting(d.Resource):
+			case f.State.Restarting(d.Resource) && !f.primaryHoldsUp(d):
 				p.cause = &diagnosis{reason: "commits wait for a replica that is being restarted"}
 			}
 			if f.primaryHangs(d) {
@@ -122,9 +122,20 @@ func findWaitingCommits(f *facts) (out []problem) {
 const connectTime = 10 * time.Second
 
 // hasNewPrimary reports whether a database has just changed its primary, or has just been started.
-func (f *facts) hasNewPrimary(d client.Database) bool {
+func (f *facts) hasNewPrimary(d client.Database) bool { return f.sinceElection(d) < connectTime }
+
+func (f *facts) sinceElection(d client.Database) time.Duration {
 	stored := f.State.Database(d.Resource)
-	return min(f.Time.Sub(stored.Closed).Abs(), f.Time.Sub(stored.Answered).Abs()) < connectTime
+	return min(f.Time.Sub(stored.Closed).Abs(), f.Time.Sub(stored.Answered).Abs())
+}
+
+// primaryHoldsUp reports whether a database's own server or disk keeps commits from succeeding.
+func (f *facts) primaryHoldsUp(d client.Database) bool {
+	report, _ := f.primaryReport(d)
+	report.Stalled = false // That is a wait for a replica.
+	anyNode := func(string) bool { return true }
+	writes, _ := f.State.Replicated(d.Resource).Writes(replication.Policy{}, report, anyNode)
+	return writes.Lasts()
 }
 
 // longestPause is for how long commits may wait for the restart of a replica before the database counts as down.
@@ -134,12 +145,12 @@ const longestPause = 2 * time.Second
 // pausesForRestart reports whether all that a database lacks is a replica whose restart has only just begun.
 func (f *facts) pausesForRestart(s *service) bool {
 	d := f.Database(s.Main.ID)
-	if d == nil || d.State != client.DatabaseWaiting || !f.State.Restarting(d.Resource) || f.hasNewPrimary(*d) {
+	if d == nil || d.State != client.DatabaseWaiting || !f.State.Restarting(d.Resource) {
 		return false
 	}
 	report, _ := f.primaryReport(*d)
-	writes, _ := f.State.Replicated(d.Resource).Writes(replication.Policy{}, report, func(string) bool { return true })
-	if writes.Lasts() { // That is so even without synchronous_min.
+	continuesOutage := f.sinceElection(*d) < 2*longestPause
+	if report.Stalled || f.primaryHoldsUp(*d) || continuesOutage {
 		return false
 	}
 	isDown := func(id string) bool { return !f.Primitive(id).Up() }

@@ -22,13 +22,17 @@ func (f *facts) elects(p status.Primitive) bool {
 // speakers hear no other.
 func (f *facts) isVacant(x *client.ServiceStatus) bool {
 	v := f.State.Agreed().ServiceOf(x.ID)
-	if !v.VRRP || !f.Current() || !f.elects(*f.Primitive(v.ID)) {
+	if !v.VRRP || !f.Current() {
 		return false
 	}
-	facts := f.State.Facts.Service(v)
+	facts, listens := f.State.Facts.Service(v), f.elects(*f.Primitive(v.ID))
 	isAway := func(node string) bool {
 		m := f.State.Member(node)
-		return m == nil || m.State != cluster.NodeOnline || node != f.Node && !f.Peer(node).Reachable
+		if m == nil || node != f.Node && !f.Peer(node).Reachable {
+			return true
+		}
+		// The speakers stop with their nodes, so the word of a holder that shuts down has to do.
+		return m.State != cluster.NodeLeaving && (m.State != cluster.NodeOnline || !listens)
 	}
 	hearsHolder := func(m cluster.Member) bool {
 		return f.Names(m.Name, heartbeat.HeardOnMember(v.ID)) || f.Names(m.Name, heartbeat.HeardElsewhere(v.ID))
