@@ -32,6 +32,7 @@ var volumeFaults = []volumeCase{
 	}},
 	{"the spare's disk hangs", withoutRestart(func(v volumeLab, _, spare string) {
 		v.hangDisk(spare)
+		v.step.Detection = hungSpareDisk
 		v.awaitSingleCopy(spare)
 		v.must(v.lab.RepairDataDisk(v.t.Context(), spare))
 	})},
@@ -89,6 +90,7 @@ var volumeFaults = []volumeCase{
 	}},
 	{"the spare's disk hangs only on writes", withoutRestart(func(v volumeLab, _, spare string) {
 		v.hangWrites(spare)
+		v.step.Detection = hungSpareDisk
 		v.awaitSingleCopy(spare)
 		v.must(v.lab.RepairDataDisk(v.t.Context(), spare))
 	})},

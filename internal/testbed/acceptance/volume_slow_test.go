@@ -10,8 +10,11 @@ import (
 
 // This file has the steps of the cases in which a disk or the replication is slow.
 
-// hungDisk is the time in which the manual says that a hung disk is noticed.
-const hungDisk = 30 * time.Second
+// These are the times in which the manual says that a hung disk is noticed. The steps assume the primary's.
+const (
+	hungDisk      = 20 * time.Second
+	hungSpareDisk = 10 * time.Second
+)
 
 func (v volumeLab) hangDisk(host string) {
 	v.step.Detection = hungDisk

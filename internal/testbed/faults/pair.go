@@ -59,6 +59,7 @@ func RunPair(t *testing.T, s Service, p Pair) {
 		Prepare:   p.First.Prepare + "\n" + p.Second.Prepare,
 		Timeout:   max(p.First.Timeout, p.Second.Timeout),
 		Detection: max(p.First.Detection, p.Second.Detection),
+		InDoubt:   p.First.InDoubt || p.Second.InDoubt,
 		Harmless:  p.First.Harmless && p.Second.Harmless,
 	}
 	play(t, s, p.Takeover, both, p.First, p.Second)

@@ -72,7 +72,7 @@ var databaseFaults = []faults.Row{
 		Undo: "sql 'begin read write; alter role all reset default_transaction_read_only; commit'",
 	},
 	{
-		Name: "connections-exhausted", On: serving,
+		Name: "connections-exhausted", On: serving, InDoubt: true,
 		Do: `systemd-run --quiet --unit leak leak-connections $ADDRESS
 			while psql -X -h $ADDRESS -U app shop -c ''; do sleep 1; done`,
 		Undo: "systemctl stop leak",

@@ -128,6 +128,8 @@ type Row struct {
 	// Listed names the broken part. If 'ha ready' has it in its list of what is not verified, neither a
 	// check nor a failover is expected to cope with the fault.
 	Listed string
+	// InDoubt: the manual says that ha cannot tell whether clients notice the fault.
+	InDoubt bool
 	// Limit lists the rules that the product breaks by design. The row fails if it keeps them. What
 	// is yet to be repaired belongs in known_gaps.txt.
 	Limit judge.Limits
@@ -239,7 +241,7 @@ func (o *operator) inflict(row Row, targets []target) {
 // strike keeps the fault until the status and the pager must show it. It reports whether any node is then ready.
 func (o *operator) strike(row Row, targets []target) (ready bool) {
 	o.CheckTimeout = max(row.Timeout, o.configuredTimeout())
-	fault := judge.Step{Text: row.Name, Detection: max(row.Detection, o.service.Detection)}
+	fault := judge.Step{Text: row.Name, Detection: max(row.Detection, o.service.Detection), InDoubt: row.InDoubt}
 	o.Step(fault, func(*judge.Step) { o.inflict(row, targets) })
 	begun := o.Now()
 	defer o.watchStability(row.Stability)()

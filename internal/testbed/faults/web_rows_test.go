@@ -248,7 +248,7 @@ var webFaults = []faults.Row{
 		Undo: openFirewall,
 	},
 	{
-		Name: "default-route-lost", On: everywhere, With: both, Touches: "network",
+		Name: "default-route-lost", On: everywhere, With: both, InDoubt: true, Touches: "network",
 		Do:   "ip route delete default",
 		Undo: restoreRoute,
 	},

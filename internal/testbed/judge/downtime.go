@@ -49,6 +49,7 @@ func (v *verdict) judgeHistory(service string) {
 		return
 	}
 	history := v.History[i]
+	history.Unknown = slices.DeleteFunc(slices.Clone(history.Unknown), func(p Period) bool { return !v.justifiesDoubt(p) })
 	for _, c := range v.sitesOf(service) {
 		for _, e := range episodes(c, history) {
 			if e.From >= v.Begin-stall && !v.isUnverified(e.From) {
@@ -62,6 +63,15 @@ func (v *verdict) judgeHistory(service string) {
 			v.find(Downtime, "too-wide", "the outage of %s at %s is recorded as %v", service, seconds(o.Began), bounds{o.Least, o.Most})
 		}
 	}
+}
+
+// justifiesDoubt reports whether ha has a reason not to know what happened in a period. Otherwise it could
+// excuse every missing outage.
+func (r *Record) justifiesDoubt(p Period) bool {
+	around := Period{p.From - statusLife, p.To + statusLife}
+	lacksQuorum := func(status Status) bool { return !status.Quorate && around.contains(status.At) }
+	isInDoubt := func(step Step) bool { return step.InDoubt && step.At <= p.To }
+	return slices.ContainsFunc(r.Statuses, lacksQuorum) || slices.ContainsFunc(r.Steps, isInDoubt)
 }
 
 func (v *verdict) judgeEpisode(c Client, e episode, unknown time.Duration) {

@@ -54,6 +54,8 @@ type Step struct {
 	Detection time.Duration `json:",omitempty"`
 	// Unverified is set if 'ha ready' lists the broken part as not verified, so that no check sees the fault.
 	Unverified bool `json:",omitempty"`
+	// InDoubt is set if the manual says that ha cannot tell whether clients notice the fault.
+	InDoubt bool `json:",omitempty"`
 
 	// Planned is set for routine work that ha has accepted and completed.
 	Planned bool `json:",omitempty"`
