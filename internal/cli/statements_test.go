@@ -361,3 +361,18 @@ func TestAnAddressGetsAMomentToFollowItsPrimary(t *testing.T) {
 		}
 	}
 }
+
+func TestADatabaseInMaintenanceHasTheStateOfItsServer(t *testing.T) {
+	w := threeCopies(t, "", "beta")
+	w.prints("resource maintenance orders on")
+	own := &w.local.Replicas[0].Report
+	own.Role = replication.Starting // It shuts down.
+	if x := w.named("orders"); x.State != client.StateDown {
+		t.Errorf("while its server stops: %s", x.Summary)
+	}
+	*own = replication.Report{Data: replication.Unusable, Foreign: true}
+	w.monitor("orders-server", cluster.CodePromoted, cluster.CodeNotRunning)
+	if x := w.named("orders"); x.State != client.StateAtRisk || !strings.Contains(x.Reason, "by hand") {
+		t.Errorf("with a server that was started by hand: %s", x.Summary)
+	}
+}

@@ -19,6 +19,7 @@ type sample struct {
 	works bool // the resource behind it runs here, and serves something
 	// elected is set for a VRRP address, which changes hands without the log.
 	elected   bool
+	byHand    bool // a server that the cluster did not start has the primary's place
 	isLogged  bool // the log has this node as the holder, and can change
 	canCommit bool
 	lapses    []check.Lapse
@@ -118,7 +119,7 @@ func (r *recorder) followService(x sample) {
 	isFailing := slices.ContainsFunc(x.lapses, func(l check.Lapse) bool {
 		return l.Site == "" && l.Confirmed && l.IsOpen()
 	})
-	serves := x.elected && x.holds && x.works && !isFailing
+	serves := x.byHand || x.elected && x.holds && x.works && !isFailing
 	if serves && r.serving.IsZero() {
 		r.serving, r.refreshed = x.at, time.Time{}
 	}

@@ -36,7 +36,9 @@ func (s *sampler) sample(state *cluster.State, local *event.Local, flags []heart
 	now, hasMoved := time.Now(), false
 	found := findings{at: now, state: state, local: local, flags: flags, lostGateways: s.sv.addressesWithLostGateway()}
 	for _, e := range s.entrances {
-		x := sample{at: now, holds: s.holds(e, local), canCommit: local.CanCommit()}
+		own := found.ownCopy(e.named)
+		byHand := own.Report.Foreign && state.Replicated(own.Resource).ServesByHand(local.Node, own.Report)
+		x := sample{at: now, holds: byHand || s.holds(e, local), byHand: byHand, canCommit: local.CanCommit()}
 		if !x.holds && e.recorder.since.IsZero() {
 			continue
 		}
@@ -45,7 +47,7 @@ func (s *sampler) sample(state *cluster.State, local *event.Local, flags []heart
 			hasLostGateway, _ := s.sv.GatewayLost(e.ID)
 			x.elected = !hasLostGateway
 		}
-		x.isLogged = x.canCommit && slices.Contains(state.Facts.Service(e.Service).On, s.sv.Node)
+		x.isLogged = x.canCommit && !byHand && slices.Contains(state.Facts.Service(e.Service).On, s.sv.Node)
 		e.conditions.follow(found, e.named, e.Service)
 		e.ports.follow(s.sv, state, e.Service, now)
 		x.lapses = s.lapses(e)

@@ -153,19 +153,35 @@ func (f *facts) pausesForRestart(s *service) bool {
 	if report.Stalled || f.primaryHoldsUp(*d) || continuesOutage {
 		return false
 	}
-	isDown := func(id string) bool { return !f.Primitive(id).Up() }
-	lacksAddress := slices.ContainsFunc(s.addresses, func(x *client.ServiceStatus) bool { return slices.ContainsFunc(x.Members, isDown) })
 	halt := f.State.Chronicle.HaltsOf(s.Main).Now()
 	hasLasted := halt.Away() && f.Time.Sub(halt.From).Abs() >= longestPause
-	return !lacksAddress && !hasLasted
+	return !hasLasted && !f.lacksAddress(s)
+}
+
+// servesByHand reports whether an administrator has replaced the primary's server during a maintenance.
+func (f *facts) servesByHand(s *service) bool {
+	d := f.Database(s.Main.ID)
+	if d == nil || !f.Current() || !f.Primitive(d.Resource).Maintenance {
+		return false
+	}
+	report, _ := f.primaryReport(*d)
+	return f.State.Replicated(d.Resource).ServesByHand(d.Primary, report) && !f.lacksAddress(s)
+}
+
+// lacksAddress reports whether an address of a service does not run, whatever is behind it.
+func (f *facts) lacksAddress(s *service) bool {
+	isDown := func(id string) bool { return !f.Primitive(id).Up() }
+	return slices.ContainsFunc(s.addresses, func(x *client.ServiceStatus) bool { return slices.ContainsFunc(x.Members, isDown) })
 }
 
 // buildsReplica reports whether a database lacks a replica, and the cluster is making one without an error.
 func (f *facts) buildsReplica(d client.Database) bool {
 	report, _ := f.primaryReport(d)
-	isBeingBuilt := func(c client.Copy) bool {
-		return c.Problem == "" && slices.Contains([]client.CopyState{client.CopyRebuilding, client.CopyRewinding}, c.State)
+	steps := []client.CopyState{client.CopyRebuilding, client.CopyRewinding}
+	if isNew := f.State.Chronicle.HaltsOf(f.State.Agreed().ServiceOf(d.Resource)) == nil; isNew {
+		steps = append(steps, client.CopyEmpty, client.CopyStarting, client.CopyConnecting)
 	}
+	isBeingBuilt := func(c client.Copy) bool { return c.Problem == "" && slices.Contains(steps, c.State) }
 	return !report.DiskDown && slices.ContainsFunc(d.Copies, isBeingBuilt)
 }
 

@@ -206,6 +206,9 @@ func (r *Report) derive(s *service) client.NamedService {
 	case unserved != nil && f.pausesForRestart(s):
 		x.State, x.Reason = client.StateAtRisk, "its commits pause while a replica restarts"
 		x.On = []string{f.Database(s.Main.ID).Primary}
+	case f.servesByHand(s):
+		x.State, x.On = client.StateAtRisk, []string{f.Database(s.Main.ID).Primary}
+		x.Reason, x.Remedy = "its server was started by hand, and no replica confirms commits", "stop it before you end the maintenance"
 	case unserved != nil:
 		x.State = client.StateUnknown
 		if slices.ContainsFunc(s.wanted(), f.isKnownToFail) {

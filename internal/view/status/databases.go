@@ -38,7 +38,7 @@ func (v *View) databases() (out []client.Database) {
 			}
 		}
 		p.Writes, d.heldUp = d.writes()
-		p.OwnWrites = d.ownWrites()
+		p.OwnWrites, p.haltsUnmanaged = d.ownWrites(), d.haltsUnmanaged()
 		out = append(out, d.describe())
 	}
 	return out
@@ -199,7 +199,7 @@ func (v *View) markDatabases() {
 		case x == nil || len(x.On) == 0:
 		case !v.Current(): // the primary cannot drop a lost replica, so its commits may wait
 			x.State = client.ServiceUnknown
-		case d.State == client.DatabaseWaiting || d.State == client.DatabasePromoting:
+		case d.State == client.DatabaseWaiting || d.State == client.DatabasePromoting || v.Primitive(d.Resource).haltsUnmanaged:
 			x.State = client.ServiceDown
 		case d.State == client.DatabaseServing && !d.Protected && len(d.Copies) > 1:
 			x.State = client.ServiceDegraded

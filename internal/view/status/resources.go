@@ -21,15 +21,16 @@ type Primitive struct {
 
 	// Stopped: it is not to run, because of a target role, a ticket or a stop of the whole
 	// cluster. That includes the members of a group after such a one.
-	Stopped      bool
-	Wanted       bool               // the cluster is to keep it running
-	Ticket       string             // one that it needs, and that is not granted
-	WantsPrimary bool               // it is to have a promoted instance
-	Writes       replication.Writes // of a database
-	Unserved     string             // why the clients of a running virtual IP get no answer
-	brief        bool               // that reason is only a pause of the primary behind it
-	FailCounts   map[string]int     // by node
-	Unheard      []string           // of a VRRP address: the nodes with a speaker whose heartbeats do not arrive here
+	Stopped        bool
+	Wanted         bool               // the cluster is to keep it running
+	Ticket         string             // one that it needs, and that is not granted
+	WantsPrimary   bool               // it is to have a promoted instance
+	Writes         replication.Writes // of a database
+	haltsUnmanaged bool               // its primary takes no commits, while the cluster leaves it alone
+	Unserved       string             // why the clients of a running virtual IP get no answer
+	brief          bool               // that reason is only a pause of the primary behind it
+	FailCounts     map[string]int     // by node
+	Unheard        []string           // of a VRRP address: the nodes with a speaker whose heartbeats do not arrive here
 	// Presumed are the nodes that count as its holder without naming it in their heartbeats: the one unheard node
 	// whose advertisements a fit backup hears, or those that are leaving it to a fit backup.
 	Presumed []string

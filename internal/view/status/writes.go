@@ -75,6 +75,16 @@ func (d *database) mayConfirm(node string) bool {
 	return RunsOn(d.Primitive.Resource, node, "") || slices.ContainsFunc(d.Primitive.On, isStopping)
 }
 
+// haltsUnmanaged goes only by the primary's report, because the log does not follow unmanaged replicas.
+func (d *database) haltsUnmanaged() bool {
+	if !d.record.IsOpen() || !d.Primitive.Maintenance && d.Primitive.Managed {
+		return false
+	}
+	anyNode := func(string) bool { return true }
+	writes, _ := d.record.Writes(d.context.Policy, d.reports[d.record.Primary.Node].Report, anyNode)
+	return writes.Halts()
+}
+
 // OwnWrites is what a primary knows of its commits while it cannot drop a lost replica.
 type OwnWrites struct {
 	Halted      string // why they wait or fail, by the server's own report
