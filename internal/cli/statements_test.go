@@ -319,12 +319,11 @@ func TestAPrimaryIsGoneWithItsBoot(t *testing.T) {
 func TestCommitsMayPauseForTheRestartOfAReplica(t *testing.T) {
 	for waited, want := range map[time.Duration]string{
 		0:               "All services are up. orders is at risk, because its commits pause while a replica restarts.",
-		3 * time.Second: "orders is down, and the cluster is recovering it",
+		3 * time.Second: "orders is down",
 	} {
 		w := threeCopies(t, "synchronous_min = 1", "beta")
 		w.local.Replicas[0].Report.Streams = nil
 		w.change(func(s *cluster.State) {
-			s.Restarts = []cluster.Restart{{ID: 1, Resource: "orders"}}
 			halt := cluster.Span{From: time.Now().Add(-waited), State: cluster.SpanPlanned}
 			s.Chronicle.Halts = []*cluster.Record{{Name: "orders", Spans: []cluster.Span{halt}}}
 		})

@@ -91,12 +91,6 @@ func (r Record) inspectedWrites(p Policy, rep Report, alive func(node string) bo
 	return WritesWork, ""
 }
 
-// ServesByHand reports whether a writable server that the cluster did not start has the primary's place. The
-// report is that node's.
-func (r Record) ServesByHand(node string, rep Report) bool {
-	return r.IsOpen() && r.Primary.Node == node && rep.Foreign
-}
-
 // Starved reports whether too few members have confirmed anything lately, and none may be dropped.
 // The agent misses that if clients cancel their commits before those have waited long.
 func (d *Driver) Starved(r Record, p Policy, now time.Duration) bool {

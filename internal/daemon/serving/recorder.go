@@ -35,6 +35,7 @@ type recorder struct {
 	failures     map[string]cluster.Statement // as last noted, by ID
 
 	serving   time.Time // since when, or zero
+	earliest  time.Time // since when at the most, if that is not known
 	isNews    bool      // the log has missed a part of that
 	refreshed time.Time
 }
@@ -121,13 +122,16 @@ func (r *recorder) followService(x sample) {
 	})
 	serves := x.byHand || x.elected && x.holds && x.works && !isFailing
 	if serves && r.serving.IsZero() {
-		r.serving, r.refreshed = x.at, time.Time{}
+		r.serving, r.earliest, r.refreshed = x.at, time.Time{}, time.Time{}
+		if x.byHand { // Only an inspection finds that server.
+			r.earliest = x.at.Add(-replyPause)
+		}
 	}
 	r.isNews = r.isNews || serves && !x.isLogged
 	isOver := !serves || x.isLogged
 	isDue := !x.canCommit && x.at.Sub(r.refreshed) >= refreshPause
 	if r.isNews && (isOver || isDue) {
-		r.noteService(cluster.Statement{From: r.serving, To: x.at})
+		r.noteService(cluster.Statement{Earliest: r.earliest, From: r.serving, To: x.at})
 		r.isNews, r.refreshed = !isOver, x.at
 	}
 	if !serves {

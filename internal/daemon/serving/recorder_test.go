@@ -66,7 +66,7 @@ func TestWhatAHolderStates(t *testing.T) {
 			[]sample{holding(0), holding(13, failed), holding(20)}, "fails 10 11 - -, fails 10 11 20 20",
 		},
 		"a server is started by hand": {
-			[]sample{backup(0), {at: second(5), holds: true, byHand: true, canCommit: true}, backup(35)}, "serves - 5 35 -",
+			[]sample{backup(0), {at: second(5), holds: true, byHand: true, canCommit: true}, backup(35)}, "serves 4 5 35 -",
 		},
 		"a time without quorum": {
 			[]sample{backup(0), withoutQuorum(5), withoutQuorum(6), withoutQuorum(15), holding(18), holding(60)},

@@ -36,8 +36,7 @@ func (s *sampler) sample(state *cluster.State, local *event.Local, flags []heart
 	now, hasMoved := time.Now(), false
 	found := findings{at: now, state: state, local: local, flags: flags, lostGateways: s.sv.addressesWithLostGateway()}
 	for _, e := range s.entrances {
-		own := found.ownCopy(e.named)
-		byHand := own.Report.Foreign && state.Replicated(own.Resource).ServesByHand(local.Node, own.Report)
+		byHand := s.servesByHand(found, e.named)
 		x := sample{at: now, holds: byHand || s.holds(e, local), byHand: byHand, canCommit: local.CanCommit()}
 		if !x.holds && e.recorder.since.IsZero() {
 			continue
@@ -124,6 +123,18 @@ func (s *sampler) holds(e *entrance, local *event.Local) bool {
 		}
 	}
 	return true
+}
+
+// servesByHand reports whether the clients of a database reach a server here that the cluster did not start.
+func (s *sampler) servesByHand(f findings, n *cluster.NamedService) bool {
+	own := f.ownCopy(n)
+	if !own.Report.Foreign || f.state.Replicated(own.Resource).Primary.Node != f.local.Node {
+		return false
+	}
+	isMissing := func(address *cluster.Service) bool {
+		return !cluster.IsReadAddress(n, address) && !s.sv.works(address.Parts)
+	}
+	return !slices.ContainsFunc(n.Addresses, isMissing)
 }
 
 // works reports whether primitives run here, and each passes its checks or serves some page.

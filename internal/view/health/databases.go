@@ -145,7 +145,7 @@ const longestPause = 2 * time.Second
 // pausesForRestart reports whether all that a database lacks is a replica whose restart has only just begun.
 func (f *facts) pausesForRestart(s *service) bool {
 	d := f.Database(s.Main.ID)
-	if d == nil || d.State != client.DatabaseWaiting || !f.State.Restarting(d.Resource) {
+	if d == nil || d.State != client.DatabaseWaiting || !slices.ContainsFunc(d.Copies, f.isRestarting) {
 		return false
 	}
 	report, _ := f.primaryReport(*d)
@@ -153,9 +153,17 @@ func (f *facts) pausesForRestart(s *service) bool {
 	if report.Stalled || f.primaryHoldsUp(*d) || continuesOutage {
 		return false
 	}
-	halt := f.State.Chronicle.HaltsOf(s.Main).Now()
-	hasLasted := halt.Away() && f.Time.Sub(halt.From).Abs() >= longestPause
-	return !hasLasted && !f.lacksAddress(s)
+	began := f.State.LastOperation(d.Resource) // The primary reports the wait a moment after the stop.
+	if halt := f.State.Chronicle.HaltsOf(s.Main).Now(); halt.Away() {
+		began = halt.From
+	}
+	return f.Time.Sub(began).Abs() < longestPause && !f.lacksAddress(s)
+}
+
+// isRestarting reports whether a replica is between two streams, on a node that is to run it.
+func (f *facts) isRestarting(c client.Copy) bool {
+	steps := []client.CopyState{client.CopyStopped, client.CopyStarting, client.CopySealed, client.CopyConnecting}
+	return slices.Contains(steps, c.State) && status.Usable(f.Member(c.Node))
 }
 
 // servesByHand reports whether an administrator has replaced the primary's server during a maintenance.
@@ -165,7 +173,7 @@ func (f *facts) servesByHand(s *service) bool {
 		return false
 	}
 	report, _ := f.primaryReport(*d)
-	return f.State.Replicated(d.Resource).ServesByHand(d.Primary, report) && !f.lacksAddress(s)
+	return report.Foreign && !f.lacksAddress(s)
 }
 
 // lacksAddress reports whether an address of a service does not run, whatever is behind it.

@@ -92,7 +92,7 @@ func (r *Report) needsAction(atRisk []client.NamedService) bool {
 	if atRisk == nil {
 		return Critical(r.Problems)
 	}
-	isFault := func(p problem) bool { return p.has(unready) && p.diagnosis().needsAction }
+	isFault := func(p problem) bool { return p.severity == critical && p.has(unready) }
 	return slices.ContainsFunc(r.problems, isFault)
 }
 
