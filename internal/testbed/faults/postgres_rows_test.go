@@ -125,6 +125,7 @@ var databaseFaults = []faults.Row{
 		Prepare: smallDisk,
 		Do: fill("/var/lib/postgresql") + `
 			systemd-run --quiet --unit filler sh -c 'while sleep 0.5; do cat /dev/zero >>/var/lib/postgresql/filler; done'
+			WITHIN=3 # Beside a dead host, the successor has no replica, and so its commits wait.
 			for round in $(seq 10); do segments || break; done # uses up the preallocated ones`,
 		Undo: "systemctl stop filler; rm /var/lib/postgresql/filler; unit restart",
 	},

@@ -19,7 +19,7 @@ cd /
 MAJOR=` + labtest.PostgresVersion + `
 PATH=` + postgresBin + `:$PATH DATA=/var/lib/postgresql/$MAJOR/main ETC=/etc/postgresql/$MAJOR/main
 export PGPASSWORD=secret PGSSLMODE=disable
-sql() { psql -XqAt -h ${2:-$ADDRESS} -U dba postgres -c "$1"; }
+sql() { timeout ${WITHIN:-0} psql -XqAt -h ${2:-$ADDRESS} -U dba postgres -c "$1"; }
 local_sql() { sql "$1" 127.0.0.1; }
 # Completes some WAL segments, and prints their names.
 segments() { for i in 1 2 3 4; do sql "select pg_walfile_name(pg_switch_wal()) from pg_logical_emit_message(true, '', '')"; done; }
