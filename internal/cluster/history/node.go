@@ -65,13 +65,28 @@ func hasOnlyRestarted(was, m *cluster.Member) bool {
 	return m.Incarnation != was.Incarnation && m.Incarnation.Boot == was.Incarnation.Boot
 }
 
-// doubtOutagesOf makes the open outages uncertain that the loss of a daemon has begun. Only a VRRP address ends
-// with its daemon.
+// doubtOutagesOf makes the outages uncertain that the loss of a daemon has begun, even if a failover has ended
+// them since. Only a VRRP address ends with its daemon.
 func (c *recorder) doubtOutagesOf(cause string) {
 	for _, v := range c.s.Agreed().Services() {
-		if open := c.Service(v).Now(); open.Cause == cause && !v.VRRP {
-			c.editService(v.ID).doubt(c.time.Sub(open.From))
+		if v.VRRP || c.Service(v) == nil {
+			continue
 		}
+		spans := c.Service(v).Spans
+		i := len(spans) - 1
+		for i >= 0 && spans[i].Cause != cause { // The same daemon may have been lost before.
+			i--
+		}
+		if i < 0 {
+			continue
+		}
+		end := c.time
+		if i+1 < len(spans) {
+			end = spans[i+1].From
+		}
+		doubted := spans[i]
+		doubted.Uncertain = end.Sub(doubted.From)
+		c.editService(v.ID).Spans = slices.Replace(slices.Clone(spans), i, i+1, doubted)
 	}
 }
 

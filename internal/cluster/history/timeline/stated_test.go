@@ -274,3 +274,15 @@ func TestAServiceMayOutliveItsDaemon(t *testing.T) {
 		}
 	}
 }
+
+func TestADaemonMayReturnAfterTheFailover(t *testing.T) {
+	s := begin(t)
+	next := s.state.Member("a").Incarnation
+	s.at(20, cluster.Command{Node: &cluster.NodeChange{Incarnation: next, State: cluster.NodeLost}})
+	s.run(23, "start web b")
+	next.Counter++
+	s.at(25, cluster.Command{Node: &cluster.NodeChange{Incarnation: next, State: cluster.NodeJoining}})
+	if got := s.read().Outages[0]; got.Open || got.Uncertain != 3*time.Second {
+		t.Errorf("got %+v", got)
+	}
+}
