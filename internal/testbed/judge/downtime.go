@@ -200,23 +200,18 @@ func parseLength(text string) bounds {
 // judgeReportedDowntime requires that a message gives the total of the outages since the previous one.
 func (v *verdict) judgeReportedDowntime(service string) {
 	previous := Message{At: v.Begin, Since: v.Begin}
-	accounted := previous // A message about an outage that still lasts gives no account of the earlier ones.
 	for _, m := range v.messagesAbout(service) {
 		if m.Since >= v.Begin && reportsDowntime(m.Summary) {
-			v.compareDowntime(m, previous, accounted)
+			v.compareDowntime(m, previous)
 		}
 		// The leader does not know what a node without quorum has sent.
-		if m.SeenFrom != "" {
-			continue
-		}
-		previous = m
-		if isOngoing := m.State == Down || m.State == Unknown; !isOngoing || reportsDowntime(m.Summary) {
-			accounted = m
+		if m.SeenFrom == "" {
+			previous = m
 		}
 	}
 }
 
-func (v *verdict) compareDowntime(m, previous, accounted Message) {
+func (v *verdict) compareDowntime(m, previous Message) {
 	reported, ok := parseDowntime(m.Summary)
 	if !ok {
 		v.find(Downtime, "message-unreadable", "the message at %s said: %s", seconds(m.At), m.Summary)
@@ -224,7 +219,7 @@ func (v *verdict) compareDowntime(m, previous, accounted Message) {
 	}
 	// An outage that ended while a message was on its way may be in either.
 	certain := Period{previous.At, m.Since + downtimeTolerance}
-	possible := Period{accounted.Since - v.Patience(m.At), m.At}
+	possible := Period{previous.Since - v.Patience(m.At), m.At}
 	var seen bounds
 	for _, g := range v.requestsTo(m.Service).gaps(v.End) {
 		if certain.contains(g.To) {

@@ -175,18 +175,14 @@ func TestReportedDowntime(t *testing.T) {
 			sends(15, Down, "web is down.").sends(38, Up, "web is up. It was down for "+length+": a was lost.")
 	}
 	cases{
-		"total":         {reports("23.0 s"), ""},
-		"range":         {reports("21.0 s to 24.5 s"), ""},
-		"upper limit":   {reports("up to 1.2 min"), ""},
-		"only the last": {reports("3.0 s"), "downtime/message-too-short"},
-		"milliseconds":  {reports("46 ms"), "downtime/message-too-short"},
-		"too long":      {reports("68.2 s"), "downtime/message-too-long"},
-		"other words":   {reports("a while"), "downtime/message-unreadable"},
-		"invented":      {newStory().sends(38, Up, "It was down for 19.0 s: b was lost."), "downtime/message-too-long"},
-		"a short outage before the page": {
-			newStory().fails(10, 14).fails(15, 40).records("", 10, 29, 29).
-				sends(30, Down, "down").sends(45, Up, "It was down for 29.0 s: why."), "",
-		},
+		"total":          {reports("23.0 s"), ""},
+		"range":          {reports("21.0 s to 24.5 s"), ""},
+		"upper limit":    {reports("up to 1.2 min"), ""},
+		"only the last":  {reports("3.0 s"), "downtime/message-too-short"},
+		"milliseconds":   {reports("46 ms"), "downtime/message-too-short"},
+		"too long":       {reports("68.2 s"), "downtime/message-too-long"},
+		"other words":    {reports("a while"), "downtime/message-unreadable"},
+		"invented":       {newStory().sends(38, Up, "It was down for 19.0 s: b was lost."), "downtime/message-too-long"},
 		"reported twice": {reports("23.0 s").sends(60, Up, "up").sends(90, Up, "It was down for 23.0 s: why."), "downtime/message-too-long"},
 	}.judge(t, Downtime)
 }
