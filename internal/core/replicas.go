@@ -38,13 +38,12 @@ const promptBulletin = 500 * time.Millisecond
 
 // awaitsCommits reports whether this node knows a primary's report by which commits are held up.
 func (c *Core) awaitsCommits() bool {
-	anyNode := func(string) bool { return true }
 	holdsUp := func(r event.Replica) bool {
 		record := c.state.Replicated(cluster.ConfiguredID(r.Resource))
 		if !record.IsOpen() || record.Primary.Node != r.Node {
 			return false
 		}
-		writes, _ := record.Writes(replication.Policy{}, r.Report, anyNode)
+		writes, _ := replication.ReportedWrites(record, replication.Policy{}, r.Report)
 		return writes != replication.WritesWork
 	}
 	return slices.ContainsFunc(c.board.Current().Replicas, holdsUp) || slices.ContainsFunc(c.replicas.Reports(), holdsUp)

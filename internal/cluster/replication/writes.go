@@ -58,6 +58,11 @@ func (r Record) Writes(p Policy, rep Report, alive func(node string) bool) (Writ
 	return writes, why
 }
 
+// ReportedWrites is Writes by the primary's report alone, whatever else is known of the replicas' nodes.
+func ReportedWrites(r Record, p Policy, rep Report) (Writes, string) {
+	return r.Writes(p, rep, func(string) bool { return true })
+}
+
 func (r Record) inspectedWrites(p Policy, rep Report, alive func(node string) bool) (Writes, string) {
 	switch {
 	case rep.DiskDown:

@@ -143,8 +143,7 @@ func (f findings) heldCommits(own event.Replica) *check.Lapse {
 	default:
 		return nil
 	}
-	anyNode := func(string) bool { return true }
-	_, why := f.state.Replicated(own.Resource).Writes(f.state.ReplicationContext(own.Resource).Policy, own.Report, anyNode)
+	_, why := replication.ReportedWrites(f.state.Replicated(own.Resource), f.state.ReplicationContext(own.Resource).Policy, own.Report)
 	why = cmp.Or(why, "no replica was able to confirm commits")
 	return &check.Lapse{Key: "commits", Reason: why, Passed: passed, First: since, Confirmed: true}
 }

@@ -120,7 +120,8 @@ func (r *recorder) followService(x sample) {
 	isFailing := slices.ContainsFunc(x.lapses, func(l check.Lapse) bool {
 		return l.Site == "" && l.Confirmed && l.IsOpen()
 	})
-	serves := x.byHand || x.elected && x.holds && x.works && !isFailing
+	servesAsElected := x.elected && x.holds && x.works && !isFailing
+	serves := servesAsElected || x.byHand
 	if serves && r.serving.IsZero() {
 		r.serving, r.earliest, r.refreshed = x.at, time.Time{}, time.Time{}
 		if x.byHand { // Only an inspection finds that server.

@@ -133,8 +133,7 @@ func (f *facts) sinceElection(d client.Database) time.Duration {
 func (f *facts) primaryHoldsUp(d client.Database) bool {
 	report, _ := f.primaryReport(d)
 	report.Stalled = false // That is a wait for a replica.
-	anyNode := func(string) bool { return true }
-	writes, _ := f.State.Replicated(d.Resource).Writes(replication.Policy{}, report, anyNode)
+	writes, _ := replication.ReportedWrites(f.State.Replicated(d.Resource), replication.Policy{}, report)
 	return writes.Lasts()
 }
 

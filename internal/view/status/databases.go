@@ -195,11 +195,12 @@ func (d *database) copyOn(node string) client.Copy {
 // markDatabases corrects the services whose primary runs, but takes no commits or lacks replicas.
 func (v *View) markDatabases() {
 	for _, d := range v.Databases {
+		isHeldUp := d.State == client.DatabaseWaiting || d.State == client.DatabasePromoting
 		switch x := v.Service(d.ID); {
 		case x == nil || len(x.On) == 0:
 		case !v.Current(): // the primary cannot drop a lost replica, so its commits may wait
 			x.State = client.ServiceUnknown
-		case d.State == client.DatabaseWaiting || d.State == client.DatabasePromoting || v.Primitive(d.Resource).haltsUnmanaged:
+		case isHeldUp || v.Primitive(d.Resource).haltsUnmanaged:
 			x.State = client.ServiceDown
 		case d.State == client.DatabaseServing && !d.Protected && len(d.Copies) > 1:
 			x.State = client.ServiceDegraded

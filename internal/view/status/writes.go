@@ -80,8 +80,7 @@ func (d *database) haltsUnmanaged() bool {
 	if !d.record.IsOpen() || !d.Primitive.Maintenance && d.Primitive.Managed {
 		return false
 	}
-	anyNode := func(string) bool { return true }
-	writes, _ := d.record.Writes(d.context.Policy, d.reports[d.record.Primary.Node].Report, anyNode)
+	writes, _ := replication.ReportedWrites(d.record, d.context.Policy, d.reports[d.record.Primary.Node].Report)
 	return writes.Halts()
 }
 
@@ -96,8 +95,7 @@ func (d *database) ownWrites() *OwnWrites {
 		return nil
 	}
 	report := d.reports[d.Node].Report
-	anyNode := func(string) bool { return true }
-	writes, why := d.record.Writes(d.context.Policy, report, anyNode)
+	writes, why := replication.ReportedWrites(d.record, d.context.Policy, report)
 	if writes.Halts() || writes == replication.WritesPause { // Only the cluster could end that pause.
 		return &OwnWrites{Halted: why}
 	}

@@ -20,6 +20,11 @@ type failureKind struct {
 	withDoubts bool
 }
 
+func (k failureKind) includes(x cluster.Statement) bool {
+	isOwnFailure := !x.Serves && x.Node == k.node && x.Site == k.site
+	return isOwnFailure && (k.withDoubts || !x.InDoubt)
+}
+
 // whileAllFail returns the parts of an instance's failure that it shares with all nodes on which the log has the
 // clone serve at the time. While the log has none, it has the outage already.
 func (f instanceFailures) whileAllFail(x cluster.Statement, spans []Span) (parts []cluster.Statement) {
@@ -51,7 +56,7 @@ func (f instanceFailures) of(kind failureKind) (merged []cluster.Statement) {
 		return known
 	}
 	selected := slices.DeleteFunc(slices.Clone(f.all), func(x cluster.Statement) bool {
-		return x.Serves || x.Node != kind.node || x.Site != kind.site || x.InDoubt && !kind.withDoubts
+		return !kind.includes(x)
 	})
 	slices.SortStableFunc(selected, func(a, b cluster.Statement) int { return a.From.Compare(b.From) })
 	for _, x := range selected {
@@ -62,7 +67,8 @@ func (f instanceFailures) of(kind failureKind) (merged []cluster.Statement) {
 			continue
 		}
 		m := &merged[last]
-		m.Earliest, m.To, m.Latest = cluster.Earlier(m.Earliest, x.Earliest), laterEnd(m.To, x.To), laterEnd(m.Latest, x.Latest)
+		m.Earliest = cluster.Earlier(m.Earliest, x.Earliest)
+		m.To, m.Latest = laterEnd(m.To, x.To), laterEnd(m.Latest, x.Latest)
 	}
 	f.merged[kind] = merged
 	return merged
