@@ -14,7 +14,7 @@ import (
 
 func (c *Core) keepReplicas() {
 	admitted := c.online() || c.isHeldFor(cluster.NodeLeaving)
-	c.replicas.Tick(c.now.Mono, replica.View{State: c.state, Member: admitted && c.quorate(), Steady: c.executor.Steady})
+	c.replicas.Tick(c.now.Mono, replica.View{State: c.state, Member: admitted && c.quorate(), AtRest: c.executor.AtRest})
 	c.takeReplicas()
 }
 

@@ -35,9 +35,9 @@ type View struct {
 	State *cluster.State
 	// Member is true if State has admitted this incarnation, and the node has quorum.
 	Member bool
-	// Steady returns the newest operation of an instance that is started, and that no operation is
-	// about to change.
-	Steady func(name string) (event.Operation, bool)
+	// AtRest returns a monitor of an instance that no operation is about to change, or else nil, and
+	// whether that instance is started.
+	AtRest func(name string) (monitor *event.Operation, isStarted bool)
 }
 
 // New returns the Keeper of an incarnation.
@@ -113,7 +113,7 @@ func (k *Keeper) Deadline() (next time.Duration) {
 	return next
 }
 
-// Reports returns the newest report on each copy whose instance is started.
+// Reports returns the newest report on each copy whose instance is started, or whose server was started by hand.
 func (k *Keeper) Reports() (reports []event.Replica) {
 	for _, l := range k.copies {
 		if l.shown != nil {

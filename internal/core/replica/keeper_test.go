@@ -1,6 +1,7 @@
 package replica
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -46,7 +47,8 @@ func newRig(t *testing.T) *rig {
 }
 
 func (r *rig) tick() Output {
-	r.Tick(r.now, View{State: r.state, Member: r.member, Steady: func(name string) (event.Operation, bool) { return event.Operation{Name: name}, r.steady }})
+	atRest := func(name string) (*event.Operation, bool) { return &event.Operation{Name: name}, r.steady }
+	r.Tick(r.now, View{State: r.state, Member: r.member, AtRest: atRest})
 	return r.Take()
 }
 
@@ -188,5 +190,31 @@ func TestACopyWithoutAGrantIsNotSealed(t *testing.T) {
 	r.state.Grants = nil
 	if out := r.answer(r.call(r.tick(), ""), down, ""); len(out.Calls) > 0 {
 		t.Errorf("got %+v, want no order", out.Calls)
+	}
+}
+
+func TestAServerThatIsStartedByHandInMaintenanceIsReported(t *testing.T) {
+	foreign := replication.Report{Data: replication.Unusable, Role: replication.Down, Foreign: true}
+	r := newRig(t)
+	record := &r.state.Databases[0].Record
+	record.Phase, record.Primary = replication.Granted, record.Member("b")
+	r.steady = false
+	if out := r.tick(); len(out.Calls) > 0 {
+		t.Fatalf("got %+v for a stopped instance that the cluster manages", out)
+	}
+
+	config := r.state.Config
+	config.Resources = slices.Clone(config.Resources)
+	config.Resources[0].Meta = []cluster.AttrSet{{Pairs: []cluster.NVPair{{Name: "maintenance", Value: "true"}}}}
+	r.state = r.state.WithConfig(config)
+	for _, report := range []replication.Report{down, foreign, foreign, down} {
+		out := r.answer(r.call(r.tick(), ""), report, "")
+		if len(out.Calls)+len(out.Proposals) > 0 {
+			t.Fatalf("got %+v, want the copy left alone", out)
+		}
+		if isShown := len(r.Reports()) == 1; isShown != report.Foreign {
+			t.Fatalf("after %+v, the reports are %+v", report, r.Reports())
+		}
+		r.now = r.Keeper.Deadline()
 	}
 }

@@ -29,7 +29,7 @@ type local struct {
 	context replication.Context
 	steered bool // the copy gets orders, and not just inspections
 
-	active bool               // the instance was steady at the last Tick
+	active bool               // the copy was due for inspections at the last Tick
 	news   bool               // something has changed since the last call began
 	due    time.Duration      // of the next inspection
 	retry  time.Duration      // the pause after the last call, if that has failed
@@ -87,9 +87,14 @@ func (l *local) follow(v View) {
 
 // advance takes the answer to a call, and begins the next one if that is due.
 func (l *local) advance(now time.Duration, v View) {
-	op, steady := v.Steady(l.id)
-	if l.active = steady && v.State.Agreed().IsReplicated(l.id); !l.active {
+	monitor, isStarted := v.AtRest(l.id)
+	isWatched := !isStarted && monitor != nil && l.mayBeStartedByHand()
+	l.active = (isStarted || isWatched) && v.State.Agreed().IsReplicated(l.id)
+	if !l.active {
 		l.news = true
+	}
+	showsInstance := l.shown != nil && !l.shown.Report.Foreign
+	if !l.active || isWatched && showsInstance {
 		l.show(nil)
 	}
 	var order *replication.Order
@@ -98,8 +103,12 @@ func (l *local) advance(now time.Duration, v View) {
 			return
 		}
 		l.call = nil
-		if l.active && !c.outdated {
+		switch {
+		case !l.active || c.outdated:
+		case isStarted:
 			order = l.next(now, c)
+		default:
+			l.watch(now, c.answer.Report)
 		}
 		l.release(now)
 	}
@@ -111,8 +120,24 @@ func (l *local) advance(now time.Duration, v View) {
 	}
 	l.calls++
 	l.news = false
-	l.call = &call{ReplicaCall: event.ReplicaCall{ID: fmt.Sprintf("replica-%d.%d", l.self.Counter, l.calls), Operation: op, Order: order}}
+	l.call = &call{ReplicaCall: event.ReplicaCall{ID: fmt.Sprintf("replica-%d.%d", l.self.Counter, l.calls), Operation: *monitor, Order: order}}
 	l.out.Calls = append(l.out.Calls, l.call.ReplicaCall)
+}
+
+// mayBeStartedByHand reports whether an administrator may replace the primary's server here, which
+// would then serve the clients at the address that the maintenance leaves in place.
+func (l *local) mayBeStartedByHand() bool {
+	return l.state.IsPrimary(l.id, l.self.Node) && !cluster.ManagesCopy(l.state, l.self.Node, l.id)
+}
+
+// watch takes the report on a copy whose instance is not started. Such a copy gets no orders.
+func (l *local) watch(now time.Duration, report replication.Report) {
+	l.due = now + idleInterval
+	if !report.Foreign {
+		l.show(nil)
+		return
+	}
+	l.show(&event.Replica{Node: l.self.Node, Resource: l.id, Report: report, Problem: report.Problem})
 }
 
 // next acts on a report. It returns the order to give at once, and sets when to inspect otherwise.
