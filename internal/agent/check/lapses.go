@@ -48,7 +48,7 @@ func (w *watch) followLapse(began, now time.Time, o outcome) {
 		resumed := now.Add(-w.usualTime - longestAnswer)
 		switch {
 		case !l.IsOpen():
-			w.usualTime = now.Sub(began)
+			w.learnUsualTime(now.Sub(began))
 		case w.firstPass.IsZero() && resumed.After(began):
 			l.Last = resumed // A probe that has hung until now has waited for the end of the fault.
 		}
@@ -58,6 +58,17 @@ func (w *watch) followLapse(began, now time.Time, o outcome) {
 			l.Recovered = w.firstPass
 		}
 	}
+}
+
+// usualTimeGrowth is by how much one slow pass can raise the time that a probe usually takes.
+const usualTimeGrowth = 50 * time.Millisecond
+
+// learnUsualTime follows a slowdown only gradually, because the last passes before an overload are slow already.
+func (w *watch) learnUsualTime(took time.Duration) {
+	if w.usualTime > 0 {
+		took = min(took, w.usualTime+usualTimeGrowth)
+	}
+	w.usualTime = took
 }
 
 // lastPassBefore returns the earliest moment at which a failure can have begun. Of the time before a start, or

@@ -92,6 +92,17 @@ func TestASlowCheckProlongsNoLapse(t *testing.T) {
 	}
 }
 
+func TestASlowPassBeforeAnOverloadWidensNoRange(t *testing.T) {
+	at := func(ms int64) time.Time { return time.UnixMilli(100_000 + ms) }
+	w := &watch{tracker: newTracker(cluster.Check{Command: "true"}, cluster.Finding{}), lapse: &Lapse{}}
+	w.followLapse(at(0), at(10), outcome{verdict: passed})
+	w.followLapse(at(2000), at(4000), outcome{verdict: passed})
+	w.followLapse(at(4000), at(7000), outcome{verdict: failed})
+	if unproven := at(7000).Sub(w.lapse.Last); unproven > 100*time.Millisecond {
+		t.Errorf("a probe that usually needs 10 ms has timed out, and proves nothing of its last %v", unproven)
+	}
+}
+
 func TestAFaultMayBeginBeforeTheLastPassArrives(t *testing.T) {
 	at := func(ms int64) time.Time { return time.UnixMilli(100_000 + ms) }
 	w := &watch{tracker: newTracker(cluster.Check{Command: "true", Interval: time.Second}, cluster.Finding{}), lapse: &Lapse{}}
