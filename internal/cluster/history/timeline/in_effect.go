@@ -19,12 +19,26 @@ func inEffect(c *cluster.Chronicle, v *cluster.Service) (effective []cluster.Sta
 		case x.Serves || r.Now().State == "":
 			effective = append(effective, x)
 		case v.IsPlainClone():
-			effective = append(effective, clone.whileAllFail(x, r.Spans)...)
+			parts := clone.whileAllFail(x, r.Spans)
+			if parts == nil && tookSiteDown(c, v, x) {
+				parts = append(parts, x)
+			}
+			effective = append(effective, parts...)
 		default:
 			effective = append(effective, whileInCharge(c, r.Spans, x)...)
 		}
 	}
 	return effective
+}
+
+// tookSiteDown reports whether the log has called a site down during an instance's failure. It does so for an
+// overloaded instance alone, because the others pass only for lack of clients.
+func tookSiteDown(c *cluster.Chronicle, v *cluster.Service, x cluster.Statement) bool {
+	i, isLogged := cluster.FindRecord(c.Sites, cluster.SiteRecordName(v.ID, x.Site))
+	beginsDuringIt := func(s Span) bool {
+		return s.Away() && !s.From.Before(x.From) && (x.To.IsZero() || !s.From.After(x.To))
+	}
+	return isLogged && slices.ContainsFunc(c.Sites[i].Spans, beginsDuringIt)
 }
 
 // whileInCharge returns the parts of a holder's failure in which no other node has served instead.

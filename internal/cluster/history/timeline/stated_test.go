@@ -140,6 +140,13 @@ func TestStatementsGiveTheDowntime(t *testing.T) {
 			s.stateOf("front", 40, "a", failure("/", 20, 21, 34, 35))
 			s.stateOf("front", 40, "b", failure("/", 22, 24, 36, 37))
 		}, "/22: 10-13 []"},
+		"one instance is overloaded behind a balancer": {func(s *story) {
+			result := cluster.CheckResult{Key: cluster.CheckKey(cluster.Check{HTTP: "/"}), Name: "/", State: cluster.CheckFailed, Load: true}
+			reports := map[string]cluster.CheckReport{"nginx": {Results: []cluster.CheckResult{result}, Serves: true}}
+			s.at(28, cluster.SetCheckReports(s.state, s.state.Member("a"), reports)...)
+			s.at(35, cluster.SetCheckReports(s.state, s.state.Member("a"), nil)...)
+			s.stateOf("front", 40, "a", failure("/", 20, 21, 35, 35))
+		}, "/20: 14-15 []"},
 		"the instances fail in turn": {func(s *story) {
 			s.stateOf("front", 40, "a", failure("", 20, 21, 24, 25))
 			s.stateOf("front", 40, "b", failure("", 30, 31, 36, 37))
