@@ -138,7 +138,7 @@ var situations = []situation{
 		grade: critical, problems: "no-spare replica-unfit unreplicated", alerts: "no-spare replica-unfit unreplicated", site: "ok here", primary: true, unready: true},
 	{name: "commits wait", cause: func(w *world) {
 		w.database("synchronous_min = 1", "beta", "gamma")
-		w.local.Replicas[0].Report.Streams = nil
+		w.endStreams(time.Minute)
 	}, grade: outage, problems: "commits-wait replica-unfit", alerts: "commits-wait replica-unfit", site: "ok here", primary: true, unready: true},
 	{name: "a primary's disk hangs", cause: func(w *world) {
 		w.database("", "beta", "gamma")

@@ -29,6 +29,15 @@ func (w *world) backdate(id string, ago time.Duration) {
 	})
 }
 
+// endStreams leaves the primary of "orders" without replicas, as it has told the log some time ago.
+func (w *world) endStreams(ago time.Duration) {
+	w.local.Replicas[0].Report.Streams = nil
+	w.change(func(s *cluster.State) {
+		halt := cluster.Span{From: time.Now().Add(-ago), State: cluster.SpanUnplanned}
+		s.Chronicle.Halts = []*cluster.Record{{Name: "orders", Spans: []cluster.Span{halt}}}
+	})
+}
+
 func (w *world) named(name string) client.NamedService {
 	all := health.Of(w.View(), w.Warnings()).Services()
 	return all[slices.IndexFunc(all, func(x client.NamedService) bool { return x.Name == name })]
@@ -235,7 +244,7 @@ func TestAReplicaConfirmsUntilItsStreamEnds(t *testing.T) {
 	if got := w.named("orders"); got.State != client.StateAtRisk {
 		t.Errorf("when its stop has begun: %+v", got)
 	}
-	w.local.Replicas[0].Report.Streams = nil
+	w.endStreams(time.Minute)
 	if got := w.named("orders"); got.State != client.StateDown {
 		t.Errorf("when its stream has ended: %+v", got)
 	}
@@ -322,14 +331,22 @@ func TestCommitsMayPauseForTheRestartOfAReplica(t *testing.T) {
 		3 * time.Second: "orders is down",
 	} {
 		w := threeCopies(t, "synchronous_min = 1", "beta")
-		w.local.Replicas[0].Report.Streams = nil
-		w.change(func(s *cluster.State) {
-			halt := cluster.Span{From: time.Now().Add(-waited), State: cluster.SpanPlanned}
-			s.Chronicle.Halts = []*cluster.Record{{Name: "orders", Spans: []cluster.Span{halt}}}
-		})
+		w.endStreams(waited)
 		if s := health.Of(w.View(), w.Warnings()).Status(); !strings.HasPrefix(s.Headline, want) {
 			t.Errorf("after %v the headline is %q", waited, s.Headline)
 		}
+	}
+}
+
+func TestAPrimarySeesAPauseBeforeTheLogDoes(t *testing.T) {
+	w := threeCopies(t, "synchronous_min = 1", "beta")
+	w.local.Replicas[0].Report.Streams = nil
+	if x := w.named("orders"); x.State != client.StateAtRisk || x.NeedsAction {
+		t.Errorf("got %s", x.Summary)
+	}
+	w.local.Unwritable = true
+	if x := w.named("orders"); x.State != client.StateDown {
+		t.Errorf("while the log cannot learn of it: %s", x.Summary)
 	}
 }
 

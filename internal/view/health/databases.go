@@ -152,11 +152,20 @@ func (f *facts) pausesForRestart(s *service) bool {
 	if report.Stalled || f.primaryHoldsUp(*d) || continuesOutage {
 		return false
 	}
-	began := f.State.LastOperation(d.Resource) // The primary reports the wait a moment after the stop.
+	return f.lengthOfWait(s, *d) < longestPause && !f.lacksAddress(s)
+}
+
+// lengthOfWait returns for how long the commits of a database have waited for a replica.
+func (f *facts) lengthOfWait(s *service, d client.Database) time.Duration {
 	if halt := f.State.Chronicle.HaltsOf(s.Main).Now(); halt.Away() {
-		began = halt.From
+		return f.Time.Sub(halt.From).Abs()
 	}
-	return f.Time.Sub(began).Abs() < longestPause && !f.lacksAddress(s)
+	// The primary sees the wait before the log does, and the log may see the replica's stop before both.
+	isBeingReported := d.Primary == f.Node && f.Local.CanCommit() && f.State.Database(d.Resource).Halted == ""
+	if isBeingReported && f.Primitive(d.Resource).Writes.Lasts() {
+		return 0
+	}
+	return f.Time.Sub(f.State.LastOperation(d.Resource)).Abs()
 }
 
 // isRestarting reports whether a replica is between two streams, on a node that is to run it.
