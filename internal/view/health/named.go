@@ -6,6 +6,7 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/history/timeline"
 	"linuxha/internal/view/readiness"
 	"linuxha/internal/view/status"
 )
@@ -215,6 +216,8 @@ func (r *Report) derive(s *service) client.NamedService {
 			x.State = client.StateDown
 		}
 		r.explainOutage(s, unserved).fill(&x)
+	case timeline.AwaitsBalancer(f.State, s.NamedService, f.Time):
+		x.State, x.Reason = client.StateDown, "it runs again, and its load balancer has yet to notice"
 	case f.lacksItsServer(s):
 		x.State, x.Reason = client.StateStopped, "only "+subject(s.Main.Parts, "still runs", "still run")
 	case s.readAddress != nil && (f.isKnownToFail(s.readAddress) || f.lacksEvidence(s.readAddress)):

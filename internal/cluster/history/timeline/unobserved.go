@@ -37,6 +37,9 @@ func observed(s *cluster.State, r *cluster.Record, asOf time.Time, b bound) *clu
 	statements := statementsOn(s, v, "")
 	out.Spans = withService(out.Spans, statements, b)
 	out = *withFailures(&out, statements, b)
+	if b == most && isBehindBalancer(s, v) {
+		out.Spans = withBalancerDelay(out.Spans)
+	}
 	if s.HasHiddenOutages(v) {
 		for _, g := range unstatedGaps(s, v) {
 			// The log learns of the new holder of an address only after the gap, so its outage proves nothing.
