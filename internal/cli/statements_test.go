@@ -350,6 +350,15 @@ func TestAPrimarySeesAPauseBeforeTheLogDoes(t *testing.T) {
 	}
 }
 
+func TestAStalledDiskIsNoPauseForAReplica(t *testing.T) {
+	w := threeCopies(t, "synchronous_min = 1", "beta")
+	w.endStreams(0)
+	w.local.Replicas[0].Report.DiskDown = true
+	if x := w.named("orders"); x.State != client.StateDown {
+		t.Errorf("got %s", x.Summary)
+	}
+}
+
 func TestARiskDoesNotHideAFault(t *testing.T) {
 	w := threeCopies(t, "synchronous_min = 1", "beta")
 	headline := func() string { return health.Of(w.View(), w.Warnings()).Status().Headline }

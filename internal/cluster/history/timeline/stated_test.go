@@ -160,6 +160,11 @@ func TestStatementsGiveTheDowntime(t *testing.T) {
 			s.stateOf("front", 23, "a", failure("", 20, 21))
 			s.run(70, "stop nginx b")
 		}, "69: 31-31 []"},
+		"the last holder shuts down": {func(s *story) {
+			s.run(15, "stop ip b")
+			s.at(20, cluster.Command{Node: &cluster.NodeChange{Incarnation: s.state.Member("a").Incarnation, State: cluster.NodeLeaving}})
+			s.holds(25, "a")
+		}, "23: 75-77 []"},
 		"a statement about the future": {func(s *story) {
 			s.stateAt(30, "a", failure("", 20, 20, 90, 90))
 		}, "20: 10-10 [a]"},
