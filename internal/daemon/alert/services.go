@@ -32,6 +32,7 @@ type serviceWatch struct {
 type serviceState struct {
 	health.ServiceAlert
 	since     time.Time
+	changed   time.Time // like since, but a change between down and unknown counts too
 	unsettled time.Time // since when it has not kept any state for long enough; zero if it has
 	downSince time.Time // zero while it is served
 	hasServed bool      // at any time, even before an alert was configured
@@ -46,6 +47,15 @@ func (x serviceState) isOverdue(now time.Time) bool {
 
 // hasSettled reports whether the state has lasted for long enough to be sent.
 func (x serviceState) hasSettled() bool { return x.unsettled.IsZero() }
+
+// noticeAfter returns the message that follows last, which may be nil. A second message about one outage
+// bears a later time, or it would have the ID of the first.
+func (x serviceState) noticeAfter(last *cluster.Notice) *cluster.Notice {
+	if last != nil && !x.since.After(last.Time) {
+		return x.Notice(last, x.changed)
+	}
+	return x.Notice(last, x.since)
+}
 
 // look returns the states, in the order of the configuration. seenFrom names this node if it has no quorum.
 func (w *serviceWatch) look(s *cluster.State, services []client.NamedService, seenFrom string, now time.Time) (all []serviceState) {
@@ -62,6 +72,9 @@ func (w *serviceWatch) look(s *cluster.State, services []client.NamedService, se
 		if alert.Key() != x.Key() {
 			x.since = now
 			x.unsettled = cmp.Or(x.unsettled, now)
+		}
+		if alert.Key() != x.Key() || alert.State != x.State {
+			x.changed = now
 		}
 		x.ServiceAlert = alert
 		if x.downSince = cmp.Or(x.downSince, now); !health.MayBeDown(alert.State) {
@@ -126,7 +139,7 @@ func serviceNews(outbox *cluster.Outbox, states []serviceState, now time.Time) (
 			continue
 		}
 		// Recipients hear of a new service only if something is wrong with it.
-		notice := x.Notice(last, x.since)
+		notice := x.noticeAfter(last)
 		add(cluster.ServiceNews{Notice: *notice, Quiet: last == nil && !isOpen(notice)})
 	}
 	for _, last := range outbox.Services {

@@ -373,6 +373,20 @@ func TestAnOutageThatBecomesCertainPagesOnce(t *testing.T) {
 	}
 }
 
+func TestAnOutageThatBecomesCertainGetsANewID(t *testing.T) {
+	s := newShop(t, newWorld(t))
+	var w serviceWatch
+	var last *cluster.Notice
+	for _, state := range []client.ClientState{client.StateUnknown, client.StateDown} {
+		s.now = s.now.Add(time.Minute)
+		web := client.NamedService{Name: "web", State: state, NeedsAction: true}
+		last = w.look(s.state, []client.NamedService{web}, "a", s.now)[0].noticeAfter(last)
+		if !last.Time.Equal(s.now) {
+			t.Errorf("the message that says %s bears a time %v before that state", state, s.now.Sub(last.Time))
+		}
+	}
+}
+
 func TestRepeatedStartsDoNotDelayThePage(t *testing.T) {
 	s := newShop(t, newWorld(t))
 	var w serviceWatch

@@ -188,13 +188,13 @@ func (c *courier) nextLocalService(s *cluster.State, states []serviceState, now 
 	for _, x := range states {
 		sent := c.told.about(c.id, subject{string(cluster.NoticeService), x.Name})
 		if x.hasSettled() && sent != nil && x.IsDue(sent, now) {
-			return x.Notice(sent, x.since)
+			return x.noticeAfter(sent)
 		}
 		if !x.hasSettled() || sent != nil || !hasRoom {
 			continue
 		}
 		last := cluster.LastServiceNotice(&s.Outbox, x.Name)
-		if n := x.Notice(last, x.since); isOpen(n) || last != nil && x.IsNews(last) {
+		if n := x.noticeAfter(last); isOpen(n) || last != nil && x.IsNews(last) {
 			n.Replaces = nil // the leader's alert stays open, because other nodes may still have quorum
 			return n
 		}
