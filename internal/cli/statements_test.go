@@ -359,6 +359,18 @@ func TestAStalledDiskIsNoPauseForAReplica(t *testing.T) {
 	}
 }
 
+func TestASilentReplicaIsNotBeingBuilt(t *testing.T) {
+	for _, isSilent := range []bool{false, true} {
+		w := threeCopies(t, "synchronous_min = 1", "beta", "gamma")
+		w.local.Replicas[0].Report.Streams, w.local.Replicas[0].Report.Stalled = nil, true
+		w.local.Replicas[1].Report.Source, w.local.Replicas[2].Report.Source = "alpha", "alpha"
+		w.peer("beta").Late, w.peer("gamma").Late = isSilent, isSilent
+		if x := w.named("orders"); strings.Contains(x.Reason, "being built") == isSilent {
+			t.Errorf("silent %t: %s", isSilent, x.Summary)
+		}
+	}
+}
+
 func TestARiskDoesNotHideAFault(t *testing.T) {
 	w := threeCopies(t, "synchronous_min = 1", "beta")
 	headline := func() string { return health.Of(w.View(), w.Warnings()).Status().Headline }

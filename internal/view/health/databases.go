@@ -197,7 +197,9 @@ func (f *facts) buildsReplica(d client.Database) bool {
 	if isNew := f.State.Chronicle.HaltsOf(f.State.Agreed().ServiceOf(d.Resource)) == nil; isNew {
 		steps = append(steps, client.CopyEmpty, client.CopyStarting, client.CopyConnecting)
 	}
-	isBeingBuilt := func(c client.Copy) bool { return c.Problem == "" && slices.Contains(steps, c.State) }
+	isBeingBuilt := func(c client.Copy) bool {
+		return c.Problem == "" && slices.Contains(steps, c.State) && !f.Peer(c.Node).Late
+	}
 	return !report.DiskDown && slices.ContainsFunc(d.Copies, isBeingBuilt)
 }
 
