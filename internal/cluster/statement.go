@@ -16,6 +16,8 @@ type Statement struct {
 	Resource string `json:"resource"`       // the top-level one at which the clients arrive
 	Site     string `json:"site,omitempty"` // if it is only about that one
 	Serves   bool   `json:"serves,omitempty"`
+	// ByHand is set if a database has served at all of its addresses, by a server that the cluster did not start.
+	ByHand bool `json:"by_hand,omitempty"`
 	// InDoubt is set if the node has failed only those clients that are behind its gateway, of which it knows nothing.
 	InDoubt bool   `json:"in_doubt,omitempty"`
 	Why     string `json:"why,omitempty"` // it has failed

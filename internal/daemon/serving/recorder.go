@@ -35,7 +35,7 @@ type recorder struct {
 	failures     map[string]cluster.Statement // as last noted, by ID
 
 	serving   time.Time // since when, or zero
-	earliest  time.Time // since when at the most, if that is not known
+	byHand    bool      // as in the first sample of that time
 	isNews    bool      // the log has missed a part of that
 	refreshed time.Time
 }
@@ -123,16 +123,17 @@ func (r *recorder) followService(x sample) {
 	servesAsElected := x.elected && x.holds && x.works && !isFailing
 	serves := servesAsElected || x.byHand
 	if serves && r.serving.IsZero() {
-		r.serving, r.earliest, r.refreshed = x.at, time.Time{}, time.Time{}
-		if x.byHand { // Only an inspection finds that server.
-			r.earliest = x.at.Add(-replyPause)
-		}
+		r.serving, r.byHand, r.refreshed = x.at, x.byHand, time.Time{}
 	}
 	r.isNews = r.isNews || serves && !x.isLogged
 	isOver := !serves || x.isLogged
 	isDue := !x.canCommit && x.at.Sub(r.refreshed) >= refreshPause
 	if r.isNews && (isOver || isDue) {
-		r.noteService(cluster.Statement{Earliest: r.earliest, From: r.serving, To: x.at})
+		service := cluster.Statement{ByHand: r.byHand, From: r.serving, To: x.at}
+		if r.byHand { // Only an inspection finds that server.
+			service.Earliest = r.serving.Add(-replyPause)
+		}
+		r.noteService(service)
 		r.isNews, r.refreshed = !isOver, x.at
 	}
 	if !serves {

@@ -66,6 +66,34 @@ func TestTheAddressOfADatabaseSharesItsHalts(t *testing.T) {
 	}
 }
 
+func TestAServerThatIsStartedByHandInterruptsAnOutage(t *testing.T) {
+	cfg, err := config.Parse(config.Source{Name: "site.hcl", Text: []byte(`postgres "db" { address = "10.0.0.9/24" }`)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	failover := func(name string, from int) *cluster.Record {
+		return &cluster.Record{Name: name, Since: second(0), Spans: []Span{
+			{From: second(0), State: cluster.SpanServing, On: []string{"a"}},
+			{From: second(from), State: cluster.SpanUnplanned},
+			{From: second(31), State: cluster.SpanServing, On: []string{"b"}},
+		}}
+	}
+	halt := []Span{{From: second(10), State: cluster.SpanUnplanned}, {From: second(30), State: cluster.SpanServing}}
+	byHand := cluster.Statement{Node: "a", Resource: "db", Serves: true, ByHand: true, From: second(12), To: second(30)}
+	s := (&cluster.State{Format: cluster.Format}).WithConfig(*cfg)
+	s.Chronicle.Services = []*cluster.Record{failover("db", 13), failover("db-address", 30)}
+	s.Chronicle.Halts = []*cluster.Record{{Name: "db", Spans: halt}}
+	s.Chronicle.Statements = map[string][]cluster.Statement{"db": {byHand}}
+
+	var got []time.Duration
+	for _, o := range EndedOutages(s, cluster.NamedServices(s)[0]) {
+		got = append(got, o.Took)
+	}
+	if want := []time.Duration{2 * time.Second, time.Second}; !slices.Equal(got, want) {
+		t.Errorf("the outages have lasted %v, want %v", got, want)
+	}
+}
+
 func TestAHaltAndAMoveAreOneOutage(t *testing.T) {
 	span := func(from int, state, why string, on ...string) Span {
 		return Span{From: second(from), State: state, Why: why, On: on}

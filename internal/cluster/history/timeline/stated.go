@@ -23,7 +23,8 @@ const (
 type period = cluster.Gap
 
 // statementsOn returns the certain ones that concern a resource, or with a name one of its sites. That a holder
-// serves also shows that the resource behind its address does.
+// serves also shows that the resource behind its address does, and a server that was started by hand speaks
+// for its address.
 func statementsOn(s *cluster.State, v *cluster.Service, site string) (found []cluster.Statement) {
 	n := cluster.NamedServiceOf(s, v.ID)
 	if n == nil {
@@ -32,7 +33,8 @@ func statementsOn(s *cluster.State, v *cluster.Service, site string) (found []cl
 	for _, entry := range n.Resources() {
 		for _, x := range inEffect(&s.Chronicle, entry) {
 			passesOn := v == n.Main && (x.Serves || site != "")
-			if x.Site == site && !x.InDoubt && (entry == v || passesOn) {
+			concernsIt := entry == v || passesOn || x.ByHand && s.DatabaseBehind(v) == entry
+			if x.Site == site && !x.InDoubt && concernsIt {
 				found = append(found, x)
 			}
 		}
@@ -127,14 +129,18 @@ func servedPart(s, next Span, x cluster.Statement) (parts []Span) {
 		return []Span{s}
 	}
 	// A holder that is cut off from its clients cannot tell that. The takeover by another node shows it.
-	wasReplaced := len(next.On) > 0 && !slices.Contains(next.On, x.Node)
+	wasReplaced := !x.ByHand && len(next.On) > 0 && !slices.Contains(next.On, x.Node)
 	if s.From.Before(x.From) {
 		parts = append(parts, s)
 	} else if wasReplaced {
 		return []Span{s}
 	}
 	parts = append(parts, Span{From: cluster.Later(s.From, x.From), State: cluster.SpanServing, On: []string{x.Node}})
-	if isOpen || next.From.Sub(x.To) > reportTime {
+	lag := reportTime // The log learns that late of a service that goes on.
+	if x.ByHand {
+		lag = 0
+	}
+	if isOpen || next.From.Sub(x.To) > lag {
 		s.From, s.Uncertain = x.To, 0
 		parts = append(parts, s)
 	}
