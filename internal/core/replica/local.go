@@ -12,10 +12,11 @@ import (
 )
 
 const (
-	idleInterval = time.Second           // between inspections that only serve the status
-	firstRetry   = 20 * time.Millisecond // after a failed call; it doubles
-	lastRetry    = 2 * time.Second
-	proposeWait  = time.Second // for a commit, before the same change is proposed again
+	idleInterval  = time.Second           // between inspections that only serve the status
+	firstRetry    = 20 * time.Millisecond // after a failed call; it doubles
+	lastRetry     = 2 * time.Second
+	watchInterval = 250 * time.Millisecond // between looks for a server that is started by hand
+	proposeWait   = time.Second            // for a commit, before the same change is proposed again
 )
 
 // local is the work on one copy.
@@ -132,11 +133,12 @@ func (l *local) mayBeStartedByHand() bool {
 
 // watch takes the report on a copy whose instance is not started. Such a copy gets no orders.
 func (l *local) watch(now time.Duration, report replication.Report) {
-	l.due = now + idleInterval
 	if !report.Foreign {
+		l.due = now + watchInterval
 		l.show(nil)
 		return
 	}
+	l.due = now + idleInterval
 	l.show(&event.Replica{Node: l.self.Node, Resource: l.id, Report: report, Problem: report.Problem})
 }
 
