@@ -20,6 +20,9 @@ func (c *recorder) nodeChanged(was, m *cluster.Member) {
 		// One of a pair can commit the loss only when it has fenced the other.
 		gone.From, gone.Why = c.time.Add(-c.took(m.Name, "detect")-c.took(m.Name, "fence")), m.Name+" was lost"
 		gone.Uncertain = c.heartbeatPause()
+		if outlived := c.lastServiceOf(m.Name).Sub(gone.From); outlived > 0 {
+			gone.From, gone.Uncertain = gone.From.Add(outlived), max(0, gone.Uncertain-outlived)
+		}
 	case up && m.Incarnation.Boot != was.Incarnation.Boot:
 		gone.Why = m.Name + " went down, and has booted"
 		if silence := c.took(m.Name, "detect"); silence > 0 {

@@ -74,3 +74,15 @@ func (c *recorder) endFailures(node, cause string, end time.Time) {
 		c.setStatements(resource, statements)
 	}
 }
+
+// lastServiceOf returns until when a node has said that it serves, which can be after its last heartbeat.
+func (c *recorder) lastServiceOf(node string) (last time.Time) {
+	for _, statements := range c.Statements {
+		for _, x := range statements {
+			if x.Node == node && x.Serves {
+				last = cluster.Later(last, x.To)
+			}
+		}
+	}
+	return last
+}

@@ -45,12 +45,20 @@ func isConfigured(r *cluster.Record) bool {
 // a service report their recovery one after the other, and its clients gain nothing meanwhile.
 const shortestService = 500 * time.Millisecond
 
+// isRespite reports whether the span between two others is a time of service that is too short to end an outage.
+// The loss of a node is another fault than the one before it, however soon it follows.
+func isRespite(before, between, after Span) bool {
+	length := after.From.Sub(between.From)
+	isNewLoss := after.Cause != "" && after.Cause != before.Cause && length > 0
+	return between.State == cluster.SpanServing && length < shortestService && !isNewLoss
+}
+
 // joinedOutages makes one outage of those that follow each other. A planned one that is followed by a
 // failure stays apart, because the two count differently.
 func joinedOutages(spans []Span) (out []Span) {
 	for _, s := range spans {
 		previous := len(out) - 1
-		if previous > 0 && out[previous].State == cluster.SpanServing && s.From.Sub(out[previous].From) < shortestService {
+		if previous > 0 && isRespite(out[previous-1], out[previous], s) {
 			previous--
 		}
 		if previous < 0 || !s.Away() || out[previous].State != s.State {

@@ -93,6 +93,14 @@ func TestStatementsGiveTheDowntime(t *testing.T) {
 			s.lose(32)
 			s.holds(33, "b", "ip")
 		}, "20: 12-13 [b]"},
+		"a holder dies just after it has recovered": {func(s *story) {
+			s.stateAt(31, "a", failure("", 20, 21, 30, 31))
+			recovery := service("", 31, 31)
+			recovery.To = recovery.To.Add(250 * time.Millisecond)
+			s.stateAt(32, "a", recovery)
+			s.lose(32)
+			s.holds(40, "b", "ip")
+		}, "20: 9-11 [a], 31.25: 8.75-8.75 [b]"},
 		"a backup takes over without quorum": {func(s *story) {
 			s.at(60, cluster.Command{Event: cluster.Gap{From: second(22), To: second(60)}.Event("b")})
 			s.loseSince(20, 60)
