@@ -13,7 +13,7 @@ import (
 
 func TestOnlyAliasesImportInternalPackages(t *testing.T) {
 	files, _ := filepath.Glob("*.go")
-	exempt := func(name string) bool { return name == "aliases.go" || name == "deprecated.go" }
+	exempt := func(name string) bool { return name == "aliases.go" }
 	for _, name := range slices.DeleteFunc(files, exempt) {
 		file, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.ImportsOnly)
 		if err != nil {
@@ -29,7 +29,7 @@ func TestOnlyAliasesImportInternalPackages(t *testing.T) {
 
 // A program that uses the client links pure code and the standard library: no server, Raft or HCL.
 func TestDependencies(t *testing.T) {
-	allowed := regexp.MustCompile(`^linuxha/(client|internal/cluster|internal/policy)(/|$)`)
+	allowed := regexp.MustCompile(`^linuxha/(client|internal/cluster)(/|$)`)
 	out, err := exec.Command("go", "list", "-deps", "-f", "{{if not .Standard}}{{.ImportPath}}{{end}}", ".").Output()
 	if err != nil || len(out) == 0 {
 		t.Fatalf("go list: %v", err)

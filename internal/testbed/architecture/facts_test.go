@@ -15,9 +15,8 @@ var (
 // deciders must give the same results without the events and the availability history, which expire.
 var deciders = []string{"cluster", "policy", "core", "ops", "scheduler", "view/readiness", "view/status", "api/forecast", "daemon/spare"}
 
-// Only these files of theirs name them: one writes the events, one derives facts from older formats,
-// and one serves only other programs.
-var historyFiles = []string{"internal/cluster/event.go", "internal/cluster/legacy.go", "internal/cluster/deprecated.go"}
+// Only these files of theirs name them: one writes the events, and one derives facts from older formats.
+var historyFiles = []string{"internal/cluster/event.go", "internal/cluster/legacy.go"}
 
 func TestFactsAreApartFromHistory(t *testing.T) {
 	sources := read(t, moduleRoot(t), ".go")

@@ -15,8 +15,6 @@ type File struct {
 	Path string
 	// Update adds new entries to the file. It never removes one.
 	Update bool
-	// Admit, if set, returns an error for a new entry that even Update must not add.
-	Admit func(entry string) error
 }
 
 // Check returns an error unless the file has exactly these entries.
@@ -32,8 +30,10 @@ func (f File) Check(entries []string) error {
 	for _, entry := range without(recorded, entries) {
 		problems = append(problems, fmt.Errorf("lost or changed, which breaks other programs: %s", entry))
 	}
-	for _, entry := range without(entries, recorded) {
-		problems = append(problems, f.checkNew(entry))
+	if !f.Update {
+		for _, entry := range without(entries, recorded) {
+			problems = append(problems, fmt.Errorf("new; run this test with -update to record it: %s", entry))
+		}
 	}
 	if err := errors.Join(problems...); err != nil {
 		return fmt.Errorf("%s:\n%w", f.Path, err)
@@ -42,18 +42,6 @@ func (f File) Check(entries []string) error {
 		return nil
 	}
 	return os.WriteFile(f.Path, []byte(strings.Join(entries, "\n")+"\n"), 0o644)
-}
-
-func (f File) checkNew(entry string) error {
-	if f.Admit != nil {
-		if err := f.Admit(entry); err != nil {
-			return fmt.Errorf("%w: %s", err, entry)
-		}
-	}
-	if !f.Update {
-		return fmt.Errorf("new; run this test with -update to record it: %s", entry)
-	}
-	return nil
 }
 
 func sorted(entries []string) []string { return slices.Compact(slices.Sorted(slices.Values(entries))) }

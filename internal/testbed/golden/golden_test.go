@@ -1,7 +1,6 @@
 package golden
 
 import (
-	"errors"
 	"os"
 	"path/filepath"
 	"strings"
@@ -10,12 +9,6 @@ import (
 
 func TestAFileOnlyGrows(t *testing.T) {
 	const recorded = "a\nc\n"
-	admit := func(entry string) error {
-		if entry == "x" {
-			return errors.New("forbidden")
-		}
-		return nil
-	}
 	for _, test := range []struct {
 		entries       string
 		update        bool
@@ -26,9 +19,8 @@ func TestAFileOnlyGrows(t *testing.T) {
 		{"a c b", true, "", "a\nb\nc\n"},
 		{"a", false, "programs: c", recorded},
 		{"a b", true, "programs: c", recorded},
-		{"a c x", true, "forbidden: x", recorded},
 	} {
-		f := File{Path: filepath.Join(t.TempDir(), "golden"), Update: test.update, Admit: admit}
+		f := File{Path: filepath.Join(t.TempDir(), "golden"), Update: test.update}
 		if err := os.WriteFile(f.Path, []byte(recorded), 0o644); err != nil {
 			t.Fatal(err)
 		}
