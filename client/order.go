@@ -50,7 +50,7 @@ type Operation struct {
 	Unavailable string `json:"unavailable,omitempty"`
 }
 
-// Operations lists the orders that the daemon knows. Up to version 0.4 it returns ErrNoRoute.
+// Operations lists the orders that the daemon knows.
 func (c *Client) Operations(ctx context.Context) (all []Operation, err error) {
 	err = c.get(ctx, "/v1/operations", &all)
 	return all, err

@@ -61,7 +61,7 @@ func (s *server) preferQuorum(ctx context.Context, o client.Order) {
 func (s *server) give(ctx context.Context, o client.Order) (*client.Answer, error) {
 	s.preferQuorum(ctx, o)
 	var index uint64
-	c, err := ops.Run(func() (ops.Env, error) { return s.env(ctx), nil }, o, func(c *ops.Change) error {
+	c, err := ops.Run(func() ops.Env { return s.env(ctx) }, o, func(c *ops.Change) error {
 		if _, local := s.State(); !local.CanCommit() {
 			c.WithoutQuorum(local.Node)
 		}

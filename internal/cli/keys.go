@@ -3,13 +3,11 @@ package cli
 import (
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"linuxha/client"
-	"linuxha/internal/cluster"
 	"linuxha/internal/daemon"
 )
 
@@ -58,13 +56,8 @@ once, and its clients fail until they have the new file.`,
 		if len(*away) > 0 && !*f.asJSON && !*f.dryRun {
 			fmt.Fprintln(cmd.ErrOrStderr(), "each step also tries the offline nodes, which takes up to 20s")
 		}
-		if !*finish && !*revoke {
-			warnOfOtherVersions(cmd)
-		}
 		done, err := connect().RotateKeys(cmd.Context(), client.Rotation{Away: *away, Finish: *finish, RevokeCA: *revoke, DryRun: *f.dryRun})
 		switch out := cmd.OutOrStdout(); {
-		case err != nil && *f.dryRun && isOlderDaemon(cmd.Context()):
-			return fmt.Errorf("nothing was changed: this daemon runs an older version of ha, which has no dry run of a rotation (%w)", err)
 		case err != nil:
 			return err
 		case *f.asJSON:
@@ -77,20 +70,6 @@ once, and its clients fail until they have the new file.`,
 		return nil
 	}
 	return cmd
-}
-
-// warnOfOtherVersions warns during an upgrade: up to 0.4, a node's API switches to the new CA at once.
-func warnOfOtherVersions(cmd *cobra.Command) {
-	state, err := connect().State(cmd.Context())
-	if err != nil {
-		return // the rotation reports it
-	}
-	differs := func(m cluster.Member) bool {
-		return m.Version != state.Members[0].Version || m.Format != state.Members[0].Format
-	}
-	if slices.ContainsFunc(state.Members, differs) {
-		fmt.Fprintln(cmd.ErrOrStderr(), "warning: the nodes run different versions; the API of a node with 0.4 or older switches to the new CA at once")
-	}
 }
 
 func printRotationPlan(out io.Writer, plan *client.Rotated, finish bool) {

@@ -11,7 +11,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"linuxha/client"
-	"linuxha/internal/ops"
 	"linuxha/internal/view/readiness"
 )
 
@@ -129,50 +128,14 @@ func warnOf(cmd *cobra.Command, r client.Result) {
 
 // give has an order carried out.
 func give(ctx context.Context, o client.Order) (*client.Answer, error) {
-	if known, err := daemonTakes(ctx, o); err != nil {
-		return nil, err
-	} else if known {
-		a, err := connect().Order(ctx, o)
-		return a, badName(o, err)
-	}
-	a := &client.Answer{}
-	c, err := ops.Run(func() (ops.Env, error) { return clientEnv(ctx) }, o, func(c *ops.Change) (err error) {
-		a.Index, err = send(ctx, c.Request)
-		return err
-	})
-	if err == nil {
-		a.Result = c.Result
-	}
+	a, err := connect().Order(ctx, o)
 	return a, badName(o, err)
 }
 
 // preview returns what an order would do.
 func preview(ctx context.Context, o client.Order) (*client.Consequences, error) {
-	if known, err := daemonTakes(ctx, o); err != nil {
-		return nil, err
-	} else if known {
-		v, err := connect().Preview(ctx, o)
-		return v, badName(o, err)
-	}
-	c, err := prepareInClient(ctx, o)
-	if err != nil {
-		return nil, err
-	}
-	v, err := c.Consequences()
-	if err == nil {
-		v.Effects = []client.Effect{} // only a daemon can forecast
-	}
-	return v, err
-}
-
-// daemonTakes reports whether the daemon can carry the order out. If not, it or another node
-// runs an older version, and this process works the order out.
-func daemonTakes(ctx context.Context, o client.Order) (bool, error) {
-	all, err := connect().Operations(ctx)
-	if errors.Is(err, client.ErrNoRoute) {
-		return false, nil
-	}
-	return slices.ContainsFunc(all, func(op client.Operation) bool { return op.Name == o.Do && op.Unavailable == "" }), err
+	v, err := connect().Preview(ctx, o)
+	return v, badName(o, err)
 }
 
 // badName gives the refusal of an unknown name the exit code of wrong input. That a node has no

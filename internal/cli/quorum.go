@@ -87,7 +87,7 @@ off until 'ha status' here shows that only this node may continue alone.`,
 				}
 			}
 		}
-		if *yes || isOlderDaemon(cmd.Context()) {
+		if *yes {
 			off, lost, err = connect().ForceQuorum(cmd.Context(), whoami(), false)
 		} else { // another node may have fallen silent during the question
 			off, lost, err = connect().ForceQuorumWithout(cmd.Context(), whoami(), off)

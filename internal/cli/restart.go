@@ -6,10 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os/signal"
 	"slices"
 	"strconv"
-	"syscall"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -56,51 +54,36 @@ one, is restarted with its whole group. Another member stops on all nodes at onc
 		if err != nil {
 			return err
 		}
-		inCluster, err := daemonTakes(ctx, order)
+		announceOutage(cmd, order)
+		a, err := give(ctx, order)
 		if err != nil {
 			return err
 		}
-		announceOutage(cmd, order)
-		limit, stopped := cmp.Or(order.For, cluster.RestartLimit), false
+		warnOfSlots(cmd, a.Result)
+		warnOf(cmd, a.Result)
+		if whole := a.Result.Resource; whole != "" && whole != r.ID {
+			fmt.Fprintf(cmd.ErrOrStderr(), "%s restarts with all of %s, one node at a time\n", r.ID, whole)
+		}
+		switch {
+		case *wait == 0 && *f.asJSON:
+			return printJSON(out, map[string]any{"resource": r.ID})
+		case *wait == 0:
+			fmt.Fprintf(out, "%s is restarting; 'ha wait' waits until it is complete\n", r.ID)
+			return nil
+		}
+		limit, stopped := *wait, true
 		var halted error
-		if inCluster {
-			a, err := give(ctx, order)
-			if err != nil {
-				return err
+		if a.Result.Rolling != nil {
+			progress := out
+			if *f.asJSON {
+				progress = io.Discard
 			}
-			warnOfSlots(cmd, a.Result)
-			warnOf(cmd, a.Result)
-			if whole := a.Result.Resource; whole != "" && whole != r.ID {
-				fmt.Fprintf(cmd.ErrOrStderr(), "%s restarts with all of %s, one node at a time\n", r.ID, whole)
-			}
-			switch {
-			case *wait == 0 && *f.asJSON:
-				return printJSON(out, map[string]any{"resource": r.ID})
-			case *wait == 0:
-				fmt.Fprintf(out, "%s is restarting; 'ha wait' waits until it is complete\n", r.ID)
-				return nil
-			}
-			if a.Result.Rolling != nil {
-				progress := out
-				if stopped = true; *f.asJSON {
-					progress = io.Discard
-				}
-				halted, err = awaitRolling(ctx, progress, limit, a.Index, d)
-			} else {
-				stopped, err = awaitRestartStop(ctx, limit, a.Index, d)
-			}
-			if err != nil {
-				return fmt.Errorf("the cluster completes the restart of %s by itself, but its outcome is not known here: %w", r.ID, err)
-			}
+			halted, err = awaitRolling(ctx, progress, limit, a.Index, d)
 		} else {
-			var stop, release func()
-			ctx, stop = signal.NotifyContext(ctx, syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP) // the terminal may depend on the service
-			defer stop()
-			stopped, release, err = restartByScript(ctx, cmd, order, limit)
-			defer release()
-			if err != nil {
-				return err
-			}
+			stopped, err = awaitRestartStop(ctx, limit, a.Index, d)
+		}
+		if err != nil {
+			return fmt.Errorf("the cluster completes the restart of %s by itself, but its outcome is not known here: %w", r.ID, err)
 		}
 		again := func(now *client.Resource) bool { // it need not be better than it was
 			return len(runsOn(now)) > 0 && (now.State == r.State || allRunning(now) && r.State != "promoted")
@@ -158,32 +141,4 @@ func awaitRestartStop(ctx context.Context, limit time.Duration, id uint64, d *di
 		return nil
 	})
 	return stopped, err
-}
-
-// restartByScript stops a resource and lets it start again, in a cluster that cannot do so by
-// itself. The caller calls release when the resource runs.
-func restartByScript(ctx context.Context, cmd *cobra.Command, o client.Order, limit time.Duration) (stopped bool, release func(), err error) {
-	c, err := prepareInClient(ctx, o)
-	if err != nil {
-		return false, func() {}, err
-	}
-	fmt.Fprintf(cmd.ErrOrStderr(), "warning: a node runs an older version of ha, so this command carries out the restart; if it is killed, run 'ha resource start %s'\n", o.Resource)
-	script, always := c.Script(), context.WithoutCancel(ctx)
-	release = func() { _ = sendStep(always, script.Release) } // 'ha status' shows what is left
-	sent := false
-	if err := sendStep(always, func(s *cluster.State) client.Request { sent = true; return script.Stop(s) }); err != nil {
-		if sent { // it may have been committed all the same
-			err = errors.Join(err, sendStep(always, script.Start))
-		}
-		return false, release, fmt.Errorf("restart %s: %w", o.Resource, err)
-	}
-	down := func(r *client.Resource) bool { return len(runsOn(r)) == 0 }
-	_, now, waiting := settle(ctx, limit, named(o.Resource), down)
-	if err := sendStep(always, script.Start); err != nil {
-		return false, release, fmt.Errorf("restart %s: it is stopped and could not be started again; use 'ha resource start %[1]s': %w", o.Resource, err)
-	}
-	if waiting != nil {
-		return false, release, fmt.Errorf("restart %s: waiting for its stop: %w", o.Resource, waiting)
-	}
-	return now == nil || down(now), release, nil
 }

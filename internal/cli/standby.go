@@ -165,9 +165,6 @@ func strandedBy(node string) outstanding {
 		if err != nil {
 			return nil, err
 		}
-		if len(v.Result.Outages) == 0 {
-			return v.Result.Stranded, nil // an older daemon reports only these
-		}
 		return v.Result.Outages, nil
 	}
 }

@@ -48,10 +48,10 @@ func TestADRBDFenceReturnsWithItsResource(t *testing.T) {
 		return func(w *world) { w.give(client.Order{Do: "apply", Config: w.siteWith(more)}) }
 	}
 	rollBack := func(w *world) {
-		env, _ := w.env()
+		env := w.env()
 		env.Former = func(uint64) (*config.Document, error) { return config.NewDocument(w.siteWith(disk)), nil }
 		commit := func(c *Change) error { return w.commit(c.Request.Commands...) }
-		if _, err := Run(func() (Env, error) { return env, nil }, client.Order{Do: "rollback", Revision: 1}, commit); err != nil {
+		if _, err := Run(func() Env { return env }, client.Order{Do: "rollback", Revision: 1}, commit); err != nil {
 			w.Fatal(err)
 		}
 	}

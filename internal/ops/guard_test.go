@@ -139,7 +139,7 @@ func TestAnAddressGoesToAReadyInstanceWithoutWaitingForOthers(t *testing.T) {
 		w.give(safeStandby)
 		for _, stopped := range []string{"front", "nginx"} {
 			w.result("a", stopped, "stop", cluster.CodeOK)
-			env, _ := w.env()
+			env := w.env()
 			plan, err := env.Schedule(w.s)
 			if err != nil {
 				t.Fatal(err)

@@ -116,7 +116,7 @@ func (f *fleet) run() string {
 	var done []string
 	for range 100 {
 		f.lead()
-		env, _ := f.env()
+		env := f.env()
 		plan, err := env.Schedule(f.s)
 		if err != nil {
 			f.Fatal(err)
@@ -349,7 +349,7 @@ func TestAGroupRunsWhileTheImageOfANewMemberIsPulled(t *testing.T) {
 		}
 		f.must(cluster.Command{Config: &cluster.ConfigChange{Config: *cfg}})
 		plans := func(kind cluster.ActionKind, name string) bool {
-			env, _ := f.env()
+			env := f.env()
 			plan, err := env.Schedule(f.s)
 			if err != nil {
 				t.Fatal(err)

@@ -121,7 +121,7 @@ func TestRefusedMovesOfAVRRPAddress(t *testing.T) {
 
 func TestTheDryRunOfAVRRPMoveShowsTheAddress(t *testing.T) {
 	w := shopTrio(t)
-	env, _ := w.env()
+	env := w.env()
 	c, err := Prepare(env, client.Order{Do: "move", Resource: "site", Node: "c"})
 	if err != nil {
 		t.Fatal(err)

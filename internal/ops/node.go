@@ -30,12 +30,7 @@ func setMode(kind cluster.HoldKind, on bool) func(*Change) error {
 		o := &c.order
 		// A transient attribute, as from crm_standby -l reboot, would override the configuration.
 		if m := c.env.State.Member(o.Node); m != nil {
-			switch value := m.Attribute(string(kind)); {
-			case value == "" || settings.IsTrue(value) == on:
-			case c.env.InClient && c.env.Caller.Role != cluster.Admin: // the daemon would refuse the whole request
-				c.Result.Problem = fmt.Sprintf("the transient attribute %s = %q still applies to %s, and this older daemon lets only an admin remove it: "+
-					"repeat the command as root", kind, value, o.Node)
-			default:
+			if value := m.Attribute(string(kind)); value != "" && settings.IsTrue(value) != on {
 				c.add(cluster.Command{Attribute: &cluster.AttributeChange{Node: o.Node, Name: string(kind), Delete: true}})
 			}
 		}
@@ -71,7 +66,7 @@ func keepsServices(c *Change) error {
 		return unchanged(cluster.RefusedUnsafe, "%s", c.Result.Problem)
 	}
 	if err == nil && len(c.Result.Down) == 0 {
-		c.Result.Down, err = c.unableToStart(next, plan)
+		c.Result.Down, err = c.unableToStart(next)
 	}
 	if err == nil && len(c.Result.Down) > 0 {
 		return unchanged(cluster.RefusedUnsafe, "with %s in standby, %s; see 'ha ready'", c.order.Node, DescribeOutages(c.Result.Down, c.Result.WhyDown))
@@ -89,26 +84,11 @@ func keepsServices(c *Change) error {
 	return unchanged(cluster.RefusedUnsafe, "%s should run, but is down; see 'ha status', and repair it or run 'ha resource stop %[1]s'", c.Result.Outages[0])
 }
 
-// unableToStart lists the services of the order's node that their next node could not start. It
-// refuses if an older version cannot tell.
-func (c *Change) unableToStart(next *cluster.State, plan *cluster.Plan) ([]string, error) {
-	s := c.env.State
-	unchecked := func(who string) error {
-		return unchanged(cluster.RefusedConflict, "%s runs an older version of ha, which cannot check that the services of %s would start elsewhere; "+
-			"upgrade it first, or review 'ha ready' and leave out --if-safe", who, c.order.Node)
-	}
-	if c.env.Unable == nil {
-		return nil, unchecked("this daemon")
-	}
-	for _, p := range plan.Placements {
-		moves := s.Agreed().ServiceOf(p.Resource) != nil && slices.Contains(p.Current, c.order.Node)
-		if m := s.Member(p.Node); moves && m != nil && max(m.Format, s.FormatInUse()) < cluster.FormatPrepare {
-			return nil, unchecked(m.Name)
-		}
-	}
+// unableToStart lists the services of the order's node that their next node could not start.
+func (c *Change) unableToStart(next *cluster.State) ([]string, error) {
 	unable, err := c.env.Unable(next)
 	return slices.DeleteFunc(unable, func(id string) bool {
-		return !slices.Contains(runsOn(s, next.Config.FindResource(id)), c.order.Node)
+		return !slices.Contains(runsOn(c.env.State, next.Config.FindResource(id)), c.order.Node)
 	}), err
 }
 
@@ -132,7 +112,7 @@ func leavesStandby(c *Change) error {
 		return err == nil && outcomeOf(plan, node).State == string(cluster.HoldStandby)
 	}
 	next, plan, err := c.outcome()
-	if c.Result.Problem != "" || !inStandby(plan, err) {
+	if !inStandby(plan, err) {
 		return nil
 	}
 	c.Result.Problem = fmt.Sprintf(`%s is still in standby, because of a failure with on_fail = "standby"; run 'ha resource cleanup --node %[1]s'`, node)

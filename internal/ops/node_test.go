@@ -66,33 +66,11 @@ func TestAnUnhealthyServiceElsewhereAllowsOnlyAPlainStandby(t *testing.T) {
 }
 
 func TestASafeStandbyNeedsTheCheckOfTheNextNode(t *testing.T) {
-	w, standby := newWorld(t, cluster.FormatPrepare-1, ""), client.Order{Do: "standby", Node: "a", IfSafe: true}
-	w.refused(standby, cluster.RefusedConflict, "b runs an older version")
-	w.s.Member("b").Format, w.inClient = cluster.FormatPrepare, true
-	w.refused(standby, cluster.RefusedConflict, "this daemon runs an older version")
-	w.inClient, w.unable = false, []string{"web"}
+	w, standby := newWorld(t, cluster.Format, ""), client.Order{Do: "standby", Node: "a", IfSafe: true}
+	w.unable = []string{"web"}
 	w.refused(standby, cluster.RefusedUnsafe, "no node could run web;")
 	w.unable = []string{"far"} // it is down anyway
 	w.give(standby)
-}
-
-// An older daemon refuses an operator's whole request if it touches a transient attribute.
-func TestAnOperatorsOnlineBesideAnOlderDaemon(t *testing.T) {
-	w := newWorld(t, cluster.FormatSatellites, "")
-	w.role, w.inClient = cluster.Operator, true
-	w.give(client.Order{Do: "standby", Node: "b"})
-	w.attribute("b", "standby", "on")
-	c, err := w.try(client.Order{Do: "online", Node: "b"})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if len(c.Request.Commands) != 1 || w.s.Config.Has(cluster.Hold{Kind: cluster.HoldStandby, Node: "b"}) || !strings.Contains(c.Result.Problem, "transient attribute") {
-		t.Errorf("%d commands, %+v", len(c.Request.Commands), c.Result)
-	}
-	w.role = cluster.Admin
-	if r := w.give(client.Order{Do: "online", Node: "b"}); w.s.Standby("b") || r.Problem != "" {
-		t.Errorf("an admin leaves the transient standby: %+v", r)
-	}
 }
 
 func TestOnlineEndsEveryStandbyThatItCan(t *testing.T) {

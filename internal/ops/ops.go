@@ -1,6 +1,6 @@
 // Package ops turns an administrator's request into log commands, or refuses it. The table in
-// table.go has one row for each operation. The API runs this code; so does the command line when
-// its daemon is too old to. It is pure: the state, the time and the scheduler are passed in.
+// table.go has one row for each operation. The package is pure: the state, the time and the
+// scheduler are passed in.
 package ops
 
 import (
@@ -21,21 +21,19 @@ type Env struct {
 	// Schedule returns what the scheduler would do in a state.
 	Schedule func(*cluster.State) (*cluster.Plan, error)
 	// Unable lists the services that would be down in a state although the scheduler has a node
-	// for them, because that node could not start them. It is nil in a client.
+	// for them, because that node could not start them.
 	Unable func(*cluster.State) ([]string, error)
 	// Forecast adds the effects and risks to the consequences of an order that leads to the state next.
-	// It is nil in a client.
+	// It may be nil.
 	Forecast func(c *Change, next *cluster.State, v *client.Consequences) error
 	// Former reads an earlier revision of the configuration. Only a rollback needs it.
 	Former func(revision uint64) (*config.Document, error)
-	// Resolve looks up the tags of images. It is nil in a client.
+	// Resolve looks up the tags of images. It may be nil.
 	Resolve Resolver
-	// Ask has a node check the use of an agent. It is nil in a client.
+	// Ask has a node check the use of an agent.
 	Ask func(node string, use cluster.AgentUse) ([]cluster.AgentProblem, error)
-	// Replicas has the reports on the copies of databases. It is nil in a client.
+	// Replicas has the reports on the copies of databases.
 	Replicas []event.Replica
-	// InClient is set where the client carries out what the cluster is too old for.
-	InClient bool
 
 	forReboot bool // the rolling reboot itself asks
 }
@@ -89,7 +87,7 @@ func Prepare(env Env, o client.Order) (*Change, error) {
 	if no := limitToServices(env.Caller, env.State, o.Resource); no != nil {
 		return nil, no
 	}
-	if why := op.unavailable(env.State); why != "" && !env.InClient {
+	if why := op.unavailable(env.State); why != "" {
 		return nil, refusal(cluster.RefusedConflict, "%s", why)
 	}
 	c := &Change{env: env, order: o, operation: op, audit: op.audit}

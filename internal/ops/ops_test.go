@@ -129,7 +129,7 @@ func TestEveryOperation(t *testing.T) {
 			w.refused(x.Order, client.RefusedForbidden, "needs the role")
 
 			w.role = find(x.Do).role
-			env, _ := w.env()
+			env := w.env()
 			env.Former = func(uint64) (*config.Document, error) { return config.Read(config.Source{Text: []byte(site)}) }
 			before, _ := cluster.EncodeState(w.s)
 			c, err := Prepare(env, x.Order)
@@ -375,7 +375,7 @@ func TestNoRestartOfAGroupWhoseMemberCannotStart(t *testing.T) {
 func TestAPreviewTellsPendingWorkApart(t *testing.T) {
 	w := newWorld(t, cluster.Format, `resource "app" { agent = "ocf:test:web" }`) // it has yet to start
 	w.s.Member("b").State = cluster.NodeLost
-	env, _ := w.env()
+	env := w.env()
 	c, err := Prepare(env, client.Order{Do: "stop", Resource: "web"})
 	if err != nil {
 		t.Fatal(err)

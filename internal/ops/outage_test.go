@@ -41,7 +41,7 @@ func (w *world) reportStreams(nodes ...string) {
 
 func (w *world) preview(o client.Order) *client.Consequences {
 	w.Helper()
-	env, _ := w.env()
+	env := w.env()
 	c, err := Prepare(env, o)
 	if err != nil {
 		w.Fatal(err)
@@ -147,7 +147,7 @@ func TestAnApplyTakesThePrimaryRoleOnlyForASuccessor(t *testing.T) {
 	swap := w.applying(`postgres "pg" { never_primary = ["a", "b"] }`)
 	w.reportStreams("b")
 	w.refused(swap, cluster.RefusedUnsafe, "pg would be down: no replica that may be the primary is known to have every commit")
-	env, _ := w.env()
+	env := w.env()
 	if _, outages, err := PlanOf(env, swap.Config); err != nil || !slices.Equal(outages.Down, []string{"pg"}) {
 		t.Errorf("the plan has %+v, %v", outages, err)
 	}

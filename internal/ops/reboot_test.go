@@ -30,7 +30,7 @@ func (w *world) turn(host RebootHost, want string) {
 }
 
 func (w *world) decision(host RebootHost) RebootDecision {
-	env, _ := w.env()
+	env := w.env()
 	return DecideReboot(env, host)
 }
 
@@ -164,7 +164,7 @@ func TestAFailedUpdateMakesANodeTheLastResort(t *testing.T) {
 	w.must(cluster.Command{Config: &cluster.ConfigChange{Base: w.s.Revision, Config: cfg}})
 	expect := func(node string) {
 		t.Helper()
-		env, _ := w.env()
+		env := w.env()
 		if plan, err := env.Schedule(w.s); err != nil || !slices.Contains(plannedOn(plan, "web"), node) {
 			t.Errorf("web is not planned on %s (%v)", node, err)
 		}

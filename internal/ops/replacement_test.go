@@ -50,7 +50,7 @@ func (w *world) pullEnds(node, problem string) {
 // expectSteps compares the planned stops and starts of some resources, in their order.
 func (w *world) expectSteps(when, want string, names ...string) {
 	w.Helper()
-	env, _ := w.env()
+	env := w.env()
 	plan, err := env.Schedule(w.s)
 	if err != nil {
 		w.Fatal(err)

@@ -6,7 +6,6 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
-	"linuxha/internal/config"
 )
 
 func TestRestartGuards(t *testing.T) {
@@ -86,23 +85,9 @@ resource "front" {
 	w.refused(client.Order{Do: "restart", Resource: "copies"}, cluster.RefusedConflict, "a has the only instance")
 }
 
-func TestRestartBesideOlderNodes(t *testing.T) {
+func TestARestartWaitsForItsFormat(t *testing.T) {
 	w, restart := newWorld(t, cluster.FormatRestarts-1, ""), client.Order{Do: "restart", Resource: "web"}
 	w.refused(restart, cluster.RefusedConflict, "older version")
-	env, _ := w.env()
-	env.InClient = true
-	c, err := Prepare(env, restart)
-	if err != nil {
-		t.Fatal(err)
-	}
-	script, before := c.Script(), config.Format(&w.s.Config)
-	if w.must(script.Stop(w.s).Commands...); !w.s.Agreed().ServiceOf("web").Stopped || len(w.s.Moves) != 1 {
-		t.Error("web is not stopped, or not kept on its node")
-	}
-	w.must(script.Start(w.s).Commands...)
-	if w.must(script.Release(w.s).Commands...); string(config.Format(&w.s.Config)) != string(before) || len(w.s.Moves) > 0 {
-		t.Error("something is left behind")
-	}
 }
 
 func TestAMemberOfAClonedGroupRestartsOneNodeAtATime(t *testing.T) {

@@ -230,7 +230,7 @@ func TestOnlyOneOfTwoSimultaneousStopsIsCommitted(t *testing.T) {
 	w.applyShop(asProcess("/bin/two"))
 	w.rollsOn("shop", "a")
 	w.must(Due(w.s, w.now)...)
-	env, _ := w.env()
+	env := w.env()
 	standby, err := Prepare(env, safeStandby)
 	if err != nil {
 		t.Fatal(err)

@@ -11,7 +11,7 @@ import (
 )
 
 func TestSwitchoverNamesTheSlotsThatItLeaves(t *testing.T) {
-	env, _ := withDatabase(t, "b").env()
+	env := withDatabase(t, "b").env()
 	for _, node := range []string{"a", "b"} {
 		slots := []replication.Slot{{Name: "ready", Follows: true, Usable: true}, {Name: "new", Follows: true, Usable: node == "a"}, {Name: "plain", Usable: node == "a"}}
 		env.Replicas = append(env.Replicas, event.Replica{Node: node, Resource: env.State.Agreed().Replicated()[0], Report: replication.Report{Slots: slots}})
@@ -34,7 +34,7 @@ func TestSwitchoverNamesTheSlotsThatItLeaves(t *testing.T) {
 }
 
 func TestSwitchbackAndDrillNameAStaleSlot(t *testing.T) {
-	env, _ := withDatabase(t, "b").env()
+	env := withDatabase(t, "b").env()
 	id := env.State.Agreed().Replicated()[0]
 	env.Replicas = []event.Replica{{Node: "b", Resource: id, Report: replication.Report{Slots: []replication.Slot{{Name: "feed", Logical: true, Stale: true}}}}}
 	c, err := Prepare(env, client.Order{Do: "move", Resource: "pg"})

@@ -108,7 +108,7 @@ func operations() []operation {
 
 		{name: "standby", command: "ha node standby", role: operator, needs: list{node}, takes: list{lasts, ifSafe},
 			summary: "Move all resources off a node and keep it empty",
-			build:   setMode(cluster.HoldStandby, true), guard: keepsServices, refuses: "with `if_safe`, if a service is down, is in a restart, drill or rolling reboot, would be left down or without a ready instance, could not leave, or would move to a node whose older version cannot check that",
+			build:   setMode(cluster.HoldStandby, true), guard: keepsServices, refuses: "with `if_safe`, if a service is down, is in a restart, drill or rolling reboot, would be left down or without a ready instance, or could not leave",
 			note: says("NODE in standby")},
 		{name: "online", command: "ha node online", role: operator, needs: list{node},
 			summary: "End the standby of a node, also one that was set until its next boot",

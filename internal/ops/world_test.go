@@ -43,7 +43,6 @@ type world struct {
 	now  time.Time
 	role cluster.AccessRole
 
-	inClient bool
 	unable   []string // services that their next node could not start
 	replicas []event.Replica
 	risks    []client.Trouble // that the forecast finds
@@ -119,20 +118,17 @@ func (w *world) result(node, id, operation string, rc int) {
 	}})
 }
 
-func (w *world) env() (Env, error) {
+func (w *world) env() Env {
 	unable := func(*cluster.State) ([]string, error) { return slices.Clone(w.unable), nil }
-	if w.inClient {
-		unable = nil
-	}
 	forecast := func(_ *Change, _ *cluster.State, v *client.Consequences) error {
 		v.Risks = w.risks
 		return nil
 	}
-	return Env{Replicas: w.replicas, Forecast: forecast, State: w.s, Now: w.now, Caller: Caller{Name: "user anna", Role: w.role}, InClient: w.inClient, Unable: unable, Ask: w.ask, Schedule: func(s *cluster.State) (*cluster.Plan, error) {
+	return Env{Replicas: w.replicas, Forecast: forecast, State: w.s, Now: w.now, Caller: Caller{Name: "user anna", Role: w.role}, Unable: unable, Ask: w.ask, Schedule: func(s *cluster.State) (*cluster.Plan, error) {
 		status := placement.Status(s, w.now)
 		status.Quorate = true
 		return scheduler.Schedule(placement.Config(s), status, w.now, scheduler.Options{Reasons: true})
-	}}, nil
+	}}
 }
 
 func (w *world) try(o client.Order) (*Change, error) {

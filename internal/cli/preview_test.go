@@ -1,65 +1,26 @@
 package cli
 
 import (
-	"context"
 	"io"
 	"net/http"
 	"strings"
-	"sync/atomic"
 	"testing"
 	"time"
 
 	"linuxha/client"
 	"linuxha/internal/api"
 	"linuxha/internal/cluster"
-	"linuxha/internal/config"
-	"linuxha/internal/core/event"
 	"linuxha/internal/policy/placement"
 	"linuxha/internal/scheduler"
 )
 
 // stuck is a world that commits requests and never carries them out.
-type stuck struct {
-	*world
-	losesAnswer bool // of the request that stops the site
-	stopped     atomic.Bool
-}
+type stuck struct{ *world }
 
 func (w *stuck) Foresee(s *cluster.State) (*cluster.Plan, error) {
 	input := placement.Status(s, time.Now())
 	input.Quorate = true
 	return scheduler.Schedule(placement.Config(s), input, time.Now(), scheduler.Options{})
-}
-
-func (w *stuck) Request(ctx context.Context, r event.Request) event.Reply {
-	reply := w.world.Request(ctx, r)
-	if s, _ := w.State(); s.Agreed().ServiceOf("site").Stopped && !w.stopped.Swap(true) && w.losesAnswer {
-		reply.Err = &event.Refusal{Kind: cluster.RefusedTimeout, Text: "the leader does not answer"}
-	}
-	return reply
-}
-
-func TestARestartByTheClientStartsAfterAFailedStop(t *testing.T) {
-	for want, losesAnswer := range map[string]bool{"waiting for its stop": false, "the leader does not answer": true} {
-		t.Run(want, func(t *testing.T) {
-			w := &stuck{world: newWorld(t, "alpha", "beta", "gamma"), losesAnswer: losesAnswer}
-			w.change(func(s *cluster.State) {
-				s.Format, s.Members[2].Format = cluster.FormatRestarts-1, cluster.FormatRestarts-1
-			})
-			before := string(config.Format(&w.state.Config))
-
-			args := []string{"resource", "restart", "site", "--wait", "10ms", "--root", serveWorld(t, api.NewHandler(w)).root}
-			cmd := newRoot(args...)
-			cmd.SetArgs(args)
-			cmd.SetErr(io.Discard)
-			if err := cmd.Execute(); err == nil || !strings.Contains(err.Error(), want) || !w.stopped.Load() {
-				t.Fatalf("%v; the stop was committed: %t", err, w.stopped.Load())
-			}
-			if s, _ := w.State(); string(config.Format(&s.Config)) != before || len(s.Moves) > 0 {
-				t.Errorf("moves %v are left, or the configuration has changed:\n%s", s.Moves, config.Format(&s.Config))
-			}
-		})
-	}
 }
 
 func TestStandbyAsksIfItsPreviewFails(t *testing.T) {
