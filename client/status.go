@@ -19,8 +19,7 @@ type Status struct {
 	Leader   string    `json:"leader,omitempty"`
 	Lineage  string    `json:"lineage"`
 
-	// Level is the cluster's health, and Problems are the reasons, the most urgent first. Daemons
-	// up to version 0.5 send neither.
+	// Level is the cluster's health, and Problems are the reasons, the most urgent first.
 	Level    Level     `json:"level,omitempty"`
 	Problems []Warning `json:"problems,omitempty"`
 
@@ -33,7 +32,7 @@ type Status struct {
 
 	Nodes     []Node          `json:"nodes"`
 	Resources []Resource      `json:"resources"`
-	Services  []ServiceStatus `json:"services,omitempty"` // absent from daemons up to 0.5
+	Services  []ServiceStatus `json:"services,omitempty"`
 	Databases []Database      `json:"databases,omitempty"`
 	Volumes   []Volume        `json:"volumes,omitempty"`
 	Failures  []Failure       `json:"failures,omitempty"`
@@ -329,8 +328,5 @@ func (c *Client) Situation(ctx context.Context, history bool) (*Situation, error
 func (c *Client) State(ctx context.Context) (*State, error) {
 	var s State
 	err := c.get(ctx, "/v1/state", &s)
-	if err == nil && s.Facts.LastEvent.IsZero() { // an older daemon sends none
-		s.DeriveFacts()
-	}
 	return &s, err
 }

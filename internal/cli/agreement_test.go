@@ -84,25 +84,14 @@ func TestAllOutputsAgree(t *testing.T) {
 	}
 }
 
-// A daemon of version 0.5 sends no level, no problems, and no warning of a service that is down.
-func TestCheckAgreesWithAnOlderDaemon(t *testing.T) {
-	for _, s := range situations {
-		t.Run(s.name, func(t *testing.T) {
-			w := s.build(t)
-			if w.local.Endings != nil {
-				return // such a daemon does not tell of a stop until it has ended
-			}
-			mux := http.NewServeMux()
-			mux.Handle("/", api.NewHandler(w))
-			mux.HandleFunc("/v1/status", func(out http.ResponseWriter, _ *http.Request) {
-				old := health.Of(w.View(), w.Warnings()).Status()
-				old.Level, old.Problems, old.Services = "", nil, nil
-				old.Warnings = slices.DeleteFunc(old.Warnings, func(w client.Warning) bool { return w.Code == "not-running" || w.Code == "partly-stopped" })
-				_ = json.NewEncoder(out).Encode(old)
-			})
-			o := serveWorld(t, mux)
-			o.check(&s, o.status(&s))
-		})
+// A daemon of version 0.5 sends neither a level nor problems.
+func TestAStatusWithoutALevelIsNotHealthy(t *testing.T) {
+	o := serveWorld(t, http.HandlerFunc(func(out http.ResponseWriter, _ *http.Request) {
+		_ = json.NewEncoder(out).Encode(client.Status{Cluster: "shop"})
+	}))
+	var c checkup
+	if exit := o.run(&c, "check"); exit != checkUnknown || !strings.Contains(c.Summary, "too old") {
+		t.Errorf("exit code %d: %+v", exit, c)
 	}
 }
 

@@ -3,6 +3,7 @@ package cli
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -12,7 +13,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"linuxha/client"
-	"linuxha/internal/cluster"
 	"linuxha/internal/view/health"
 	"linuxha/internal/view/status"
 )
@@ -162,19 +162,11 @@ func examine(s *client.Status, ignore []string) checkup {
 	return c
 }
 
-// statusWithHealth returns the status with its level and problems, also from a daemon that is too
-// old to send them.
+// statusWithHealth refuses a status without a level, because its lack of problems would pass for health.
 func statusWithHealth(ctx context.Context) (*client.Status, error) {
 	s, err := connect().Status(ctx)
-	if err != nil || s.Level != "" {
-		return s, err
+	if err == nil && s.Level == "" {
+		return nil, errors.New("the daemon is too old for this version of ha; run 'ha upgrade check'")
 	}
-	state := &cluster.State{}
-	if len(s.Nodes) > 0 {
-		if state, err = connect().State(ctx); err != nil {
-			return nil, err
-		}
-	}
-	health.Complete(s, state)
-	return s, nil
+	return s, err
 }

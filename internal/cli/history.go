@@ -43,7 +43,7 @@ this node stores each one.`,
 		t := &table{}
 		t.add("TIME", "REVISION", "CHANGED BY")
 		for _, f := range kept {
-			who, note, _ := cluster.DecodeConfigEvent(f.Change) // an older daemon sends only this field
+			who, note, _ := cluster.DecodeConfigEvent(f.Change) // The files on this host have only this field.
 			if who != "" && note != "" {
 				who += ": "
 			}

@@ -205,7 +205,7 @@ func awaitAllOnline(cmd *cobra.Command, format int) (*client.Status, error) {
 	return awaitNodes(cmd, format, func(client.Node) bool { return true })
 }
 
-// awaitNodes gives a node that has just joined some time. An older node would misread the questions about a unit.
+// awaitNodes gives a node that has just joined some time. It also waits until that format is in use.
 func awaitNodes(cmd *cobra.Command, format int, isNeeded func(client.Node) bool) (status *client.Status, err error) {
 	_, err = waitFor(cmd, 15*time.Second, func(ctx context.Context) (waits []string, err error) {
 		if status, err = connect().Status(ctx); err != nil {

@@ -126,7 +126,7 @@ func printLosses(out io.Writer, removal *protect.Removal) {
 }
 
 func (h *handover) inspect(cmd *cobra.Command, removal *protect.Removal) error {
-	status, err := awaitAllOnline(cmd, cluster.FormatCheckVerify)
+	status, err := awaitAllOnline(cmd, cluster.FormatGuard)
 	if err != nil {
 		return err
 	}
@@ -162,10 +162,7 @@ func (h *handover) inspect(cmd *cobra.Command, removal *protect.Removal) error {
 		}
 	}
 	h.addStaticMounts()
-	if len(h.mounts) > 0 { // an older node would unmount them, or enable the units
-		_, err = awaitAllOnline(cmd, cluster.FormatGuard)
-	}
-	return err
+	return nil
 }
 
 // addStaticMounts counts a mount unit that cannot be enabled among the mounts of the other units.

@@ -22,7 +22,7 @@ import (
 type membershipAnswer struct {
 	Quorate bool   `json:"quorate,omitempty"`
 	Removed bool   `json:"removed,omitempty"` // who asks is no member any more
-	Lineage string `json:"lineage,omitempty"` // a daemon of 0.4 does not say
+	Lineage string `json:"lineage,omitempty"`
 
 	// RemovedIDs are the former Raft IDs under the asker's name, if this node does not know it as a member.
 	RemovedIDs []uint64 `json:"removed_ids,omitempty"`
@@ -76,7 +76,7 @@ func (d *Daemon) Excluded() bool {
 	return local.Removed != "" || !local.Quorate && d.otherKeys.Load()
 }
 
-// askMember asks a member how things stand; an older one cannot tell.
+// askMember asks a member how things stand.
 func askMember(ctx context.Context, identity *keys.Identity, name string, addresses []netip.AddrPort) (answer membershipAnswer, ok bool) {
 	ctx, cancel := context.WithTimeout(ctx, joinTime)
 	defer cancel()

@@ -118,7 +118,7 @@ func TestAWarningEndsAGoodVerdict(t *testing.T) {
 	m := example("a", 1)
 	m.verdict.set(&client.Verdict{Trouble: client.Trouble{Level: client.LevelOK, Text: "all is well"}}, 1, nil)
 	expect(t, m, "", "all is well", "is lost")
-	m.status.Warnings = []client.Warning{{Code: "node-lost", Text: "b is lost"}}
+	m.status.Problems = []client.Warning{{Code: "node-lost", Text: "b is lost"}}
 	expect(t, m, "", "b is lost", "all is well")
 }
 

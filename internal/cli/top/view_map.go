@@ -179,7 +179,7 @@ func (m *model) rank(r *client.Resource) int {
 
 // troubled reports whether a critical problem names a resource or one of its members.
 func (m *model) troubled(r *client.Resource) bool {
-	return slices.ContainsFunc(m.problems(), func(p client.Warning) bool { return p.Object == r.ID && p.Severity == client.SeverityError }) ||
+	return slices.ContainsFunc(m.status.Problems, func(p client.Warning) bool { return p.Object == r.ID && p.Severity == client.SeverityError }) ||
 		slices.ContainsFunc(r.Members, func(member client.Resource) bool { return m.troubled(&member) })
 }
 

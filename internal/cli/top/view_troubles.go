@@ -8,13 +8,13 @@ import (
 	"linuxha/internal/view/health"
 )
 
-// troubles returns the verdict and then the lesser troubles. A daemon that is busy or of
-// an older version gives no verdict: its problems stand in, and nothing says that all is well.
+// troubles returns the verdict and then the lesser troubles. A daemon that is busy gives
+// no verdict: its problems stand in, and nothing says that all is well.
 func (m *model) troubles() (all []client.Trouble) {
 	if v := m.verdict.value; v != nil && m.now.Sub(m.verdict.came) < 2*liveTime && !m.belies(v) {
 		return append([]client.Trouble{v.Trouble}, v.Others...)
 	}
-	if all = health.Lines(m.problems()); len(all) == 0 {
+	if all = health.Lines(m.status.Problems); len(all) == 0 {
 		return []client.Trouble{{Text: "The daemon has not reported a health status yet."}}
 	}
 	return all
@@ -27,15 +27,7 @@ func (m *model) furtherTroubles() []client.Trouble {
 
 // belies tells whether the status, which may be newer, shows trouble where the verdict sees none.
 func (m *model) belies(v *client.Verdict) bool {
-	return !health.IsProblem(v.Trouble) && len(m.problems()) > len(v.Others)
-}
-
-// problems returns those of the status. An older daemon sends only warnings.
-func (m *model) problems() []client.Warning {
-	if m.status.Level == "" {
-		return m.status.Warnings
-	}
-	return m.status.Problems
+	return !health.IsProblem(v.Trouble) && len(m.status.Problems) > len(v.Others)
 }
 
 func (m *model) troubleList() list {

@@ -48,7 +48,7 @@ func (f *holeFinder) note(link int, p *heartbeat.Packet, m mtuProbe, now time.Ti
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	key := origin{p.Node, link}
-	if m.size == 0 { // an older version, or a large cluster
+	if m.size == 0 { // A large cluster sends no probes.
 		delete(f.paths, key)
 		return
 	}

@@ -28,7 +28,7 @@ func TestHoleFinder(t *testing.T) {
 		{"with 30 % loss", 1500, func(at time.Duration, padded bool) bool {
 			return between(at, 0, 100) && (padded || random.Float64() < 0.3)
 		}, 8, 30},
-		{"an older version", 0, func(_ time.Duration, padded bool) bool { return padded }, 0, 0},
+		{"a large cluster", 0, func(_ time.Duration, padded bool) bool { return padded }, 0, 0},
 		{"30 % loss", 1500, func(time.Duration, bool) bool { return random.Float64() < 0.3 }, 0, 0},
 		{"80 % loss", 1500, func(time.Duration, bool) bool { return random.Float64() < 0.8 }, 0, 0},
 		{"cuts", 1500, func(at time.Duration, _ bool) bool { return between(at%(23500*time.Millisecond), 0, 20) }, 0, 0},

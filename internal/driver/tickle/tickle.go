@@ -24,7 +24,6 @@ import (
 const (
 	maxConnections = 10_000
 	maxPeers       = 16
-	firstFormat    = 17 // nodes with an older one do not know the protocol
 
 	interval = time.Second // between listings
 	sendTime = 3 * time.Second

@@ -34,7 +34,7 @@ func (v *view) update(s *cluster.State, self string) {
 	}
 	for i := range s.Members {
 		m := &s.Members[i]
-		if len(v.peers) < maxPeers && m.Name != self && m.State == cluster.NodeOnline && m.Format >= firstFormat && !s.IsWitness(m) {
+		if len(v.peers) < maxPeers && m.Name != self && m.State == cluster.NodeOnline && !s.IsWitness(m) {
 			v.peers = append(v.peers, m)
 		}
 	}

@@ -219,7 +219,7 @@ func findOtherAddress(h *Host) []problem {
 	}
 	return []problem{{
 		text: fmt.Sprintf("%s uses %s, but the other nodes expect it at %s", h.Node, strings.Join(h.Links, ", "), strings.Join(m.Links, ", ")),
-		hint: "it announces its new addresses to the nodes that it reaches; for nodes of version 0.5, keep an old one working until it has rejoined",
+		hint: "it announces its new addresses to the nodes that it reaches",
 	}}
 }
 
