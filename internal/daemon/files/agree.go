@@ -129,7 +129,6 @@ func (s *session) scanOf(ctx context.Context, node string) (message, error) {
 	if err == nil && !answer.Tree.Scope.Equal(s.found.Scope) {
 		err = fmt.Errorf("%s has another revision of the files block", node)
 	}
-	answer.Tree = answer.Tree.Unmask(s.found)
 	return answer, err
 }
 

@@ -51,7 +51,7 @@ func (k *Keeper) Diff(ctx context.Context, r client.FilesRequest) (_ *client.Fil
 			plan.Nodes = append(plan.Nodes, client.NodeFiles{Node: m.node, Skipped: err.Error()})
 			continue
 		}
-		changes := tree.Compare(theirs.Tree.Unmask(own.Tree), own.Tree)
+		changes := tree.Compare(theirs.Tree, own.Tree)
 		unedited := current.Unseen.knownTo(k.Node, theirs.Tree.Overlay(current.Tree))
 		n := describe(m.node, changes, unedited.Unmask(own.Tree))
 		n.Warnings = differentACLs(theirs.Tree, own.Tree)

@@ -11,7 +11,7 @@ import (
 type role string
 
 const (
-	receives    role = "" // release 0.6 knows no other
+	receives    role = ""
 	sends       role = "sends"
 	catchesUp   role = "catches up"
 	rollsBack   role = "rolls back"

@@ -1,7 +1,6 @@
 package files
 
 import (
-	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -108,7 +107,7 @@ func (p *push) compare() error {
 		}
 		m.found = byDigest[m.opened.Text]
 		if !slices.Contains(newcomers, m.node) {
-			trees = append(trees, m.found.Unmask(p.own.found))
+			trees = append(trees, m.found)
 		}
 	}
 	if len(trees) > 0 {
@@ -179,7 +178,6 @@ func (p *push) plan() (needed bool, refusal error) {
 		if name := firstEdit(n); name != "" && !p.Force {
 			refusal = fmt.Errorf("%s was edited on %s; see 'ha files diff %s'; --force saves a copy and overwrites it", name, m.node, p.Set)
 		}
-		refusal = cmp.Or(p.checkACLs(m), refusal)
 	}
 	if p.role == rollsBack && !slices.ContainsFunc(p.members, func(m *member) bool { return m.changes > 0 }) {
 		return false, errNoPrevious
@@ -208,22 +206,6 @@ func (p *push) roleOf(m *member) role {
 }
 
 func (p *push) hasLastPush(m *member) bool { return m.opened.Version.Compare(p.own.base.Version) == 0 }
-
-func (p *push) checkACLs(m *member) error {
-	if m.opened.KeepsACLs {
-		return nil
-	}
-	for _, c := range tree.Compare(m.found, p.target) {
-		if c.New.HasACL() {
-			return errErasesACL(m.node, c.New)
-		}
-	}
-	return nil
-}
-
-func errErasesACL(node string, e tree.Entry) error {
-	return fmt.Errorf("%s runs an older version of ha, which would erase the ACL of %s; upgrade it first", node, tree.Quote(e.Path))
-}
 
 // warning never becomes a refusal: the push may be the repair.
 func (p *push) warning() string {

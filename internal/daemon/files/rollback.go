@@ -30,9 +30,6 @@ func (p *push) choosePrevious() error {
 	if err != nil {
 		return err
 	}
-	if previous.Installed.IsZero() { // release 0.6 does not send it
-		previous.Installed = p.own.base.Installed
-	}
 	changes := reversal(previous.Installed.Unmask(p.own.found), previous.Tree.Unmask(p.own.found))
 	p.role, p.target = rollsBack, p.own.found.Apply(changes)
 	return nil

@@ -7,7 +7,6 @@ import (
 	"io"
 	"io/fs"
 	"net"
-	"slices"
 
 	"linuxha/internal/daemon/files/tree"
 )
@@ -114,10 +113,6 @@ func (h *handler) read(m message) (answer message, err error) {
 		answer.Tree, answer.Unseen = h.scanned, r.Unseen
 	case opCurrent:
 		answer.Version, answer.Tree, answer.Unseen = r.Version, r.Current, r.Unseen
-		oldReleaseCatchesUp := !m.KeepsACLs && h.scanned.IsZero() // a diff scans first
-		if i := slices.IndexFunc(r.Current.Entries, tree.Entry.HasACL); i >= 0 && oldReleaseCatchesUp {
-			err = errErasesACL("it", r.Current.Entries[i])
-		}
 	case opPrevious:
 		answer.Version.Number, answer.Tree, answer.Installed = r.PreviousNumber, r.Previous, r.Installed
 	case opFetch:

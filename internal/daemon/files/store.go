@@ -33,7 +33,7 @@ const (
 // reserve is the space that a push leaves for the cluster's state, which is on the same disk.
 const reserve = 32 << 20
 
-// record is what a node knows of the versions of a set. Release 0.6 reads and writes it too.
+// record is what a node knows of the versions of a set. Release 0.6 may have written it.
 type record struct {
 	Version cluster.FilesVersion // of the last push
 	// Current has each path as the nodes last agreed on it. If they never did, it has the path as this

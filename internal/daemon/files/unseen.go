@@ -13,11 +13,12 @@ type unseen map[string][]tree.Change
 
 // knownTo returns the agreed version without what a node has not seen. The rest counts as an edit
 // when that node pushes, so that its older files do not replace a deployment without --force.
+// For the name "", it leaves out what any node has not seen.
 func (u unseen) knownTo(node string, agreed tree.Tree) tree.Tree {
 	if node != "" {
 		return agreed.Apply(u[node])
 	}
-	for _, absent := range slices.Sorted(maps.Keys(u)) { // a sender of release 0.6 may be any of them
+	for _, absent := range slices.Sorted(maps.Keys(u)) {
 		agreed = agreed.Apply(u[absent])
 	}
 	return agreed

@@ -51,7 +51,7 @@ type message struct {
 	Unseen          unseen
 	Role            role
 	Tried           bool // a node that serves the resource has passed its checks with these files
-	KeepsACLs       bool // release 0.6 does not
+	KeepsACLs       bool // Versions 0.7 and 0.8 send no ACL to a node that does not set this.
 	Plan            client.NodeFiles
 	Data            []byte
 	Text, Error     string

@@ -59,9 +59,6 @@ func (e Entry) Same(o Entry) bool {
 	return e == o
 }
 
-// HasACL reports whether the entry has an access or a default ACL.
-func (e Entry) HasACL() bool { return e.Local.ACL != "" || e.Local.DefaultACL != "" }
-
 // Tree is everything in a scope, sorted by path. A directory therefore precedes its contents.
 type Tree struct {
 	Scope   cluster.FileScope
