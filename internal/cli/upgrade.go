@@ -34,7 +34,7 @@ func newUpgradeCheck() *cobra.Command {
 		Long: `Show each node's version, and anything that blocks an upgrade to this binary's version: no quorum; a
 node that is lost, joining or leaving; a service that is starting, or that this version would stop,
 restart or move; a fence device that this version would not use; or a DRBD resource or a container
-that it would not fail over.
+that it would not fail over. A running node with a version before 0.7 blocks a rolling upgrade.
 
 Run the new binary as root on any node; it need not be installed. Nothing is changed. The exit code
 is 3 if the upgrade is blocked.`,

@@ -64,24 +64,25 @@ func StopInterruptedRestart(ctx context.Context, root Root) (bool, error) {
 	return hasJob(ctx, "stop")
 }
 
-// untoldFormat is the newest format known to any program whose 'ha version' names none.
-const untoldFormat = 3
-
 // CheckSuccessor says why a program could not take over from this daemon. A daemon
 // that made way for it would leave its services alone, and its host would be fenced.
 func (d *Daemon) CheckSuccessor(ctx context.Context, program string) error {
 	ctx, cancel := context.WithTimeout(ctx, askTime)
 	defer cancel()
-	told := struct {
+	var told struct {
 		Version string `json:"version"`
 		Format  int    `json:"format"`
-	}{Format: untoldFormat}
+		Refusal string `json:"refusal"`
+	}
 	text, err := exec.CommandContext(ctx, program, "version", "--json").Output()
 	if err == nil {
 		err = json.Unmarshal(text, &told)
 	}
 	if err != nil {
 		return fmt.Errorf("%s does not run (%w): install it again", program, err)
+	}
+	if told.Refusal != "" {
+		return fmt.Errorf("%s refuses to take over, because %s: run 'ha upgrade check'", program, told.Refusal)
 	}
 	if state, _ := d.State(); told.Format < state.FormatInUse() {
 		return fmt.Errorf("%s is version %s, which cannot read this cluster's format %d: install %s again", program, told.Version, state.FormatInUse(), d.options.Version)

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"linuxha/internal/cluster"
 	"linuxha/internal/testbed/lab"
 	"linuxha/internal/testbed/lab/labtest"
 )
@@ -27,7 +26,7 @@ const (
 
 // twoNodes upgrades a database, a VRRP address and a tie-breaker while a client writes, and then
 // crashes the primary's host.
-func twoNodes(t *testing.T, old string) {
+func (r release) twoNodes(t *testing.T, old string) {
 	labtest.NeedPrograms(t, "dpkg", "psql", "pg_ctlcluster", "curl")
 	if err := lab.DiskStore.Check(); err != nil {
 		t.Skip(err)
@@ -38,25 +37,12 @@ func twoNodes(t *testing.T, old string) {
 	s.formTwoNodes()
 	labtest.Serve(t, s.lab, lab.Client, "sh", "-c", writer)
 	s.serves()
-	before, outages := s.running(), s.outages("host1")
-	if strings.Count(before, "postgres") < 2 {
-		t.Fatalf("not all services run:\n%s", before)
-	}
-
-	for _, node := range s.lab.Nodes() {
-		s.sh(node, "dpkg --no-triggers -i "+deb+"; ha upgrade wait")
-		s.until(node, protected)
+	if r.format >= oldestRollingFormat {
+		s.rollDatabase(deb)
+	} else {
+		s.upgradeStopped(r.format, "dpkg --no-triggers -i "+deb)
+		s.until("host1", protected)
 		s.serves()
-	}
-	for _, node := range s.lab.Nodes() {
-		s.until(node, fmt.Sprintf("ha upgrade check | grep 'uses format %d'", cluster.Format))
-		if now := s.outages(node); !reflect.DeepEqual(now, outages) {
-			t.Errorf("outages before the upgrade:\n%v\nafter it, on %s:\n%v", outages, node, now)
-		}
-	}
-	s.sh("host1", "ha upgrade wait", "every node runs")
-	if after := s.running(); after != before {
-		t.Errorf("before the upgrade: %q\nafter it: %q", before, after)
 	}
 
 	for _, node := range s.lab.Nodes() {
@@ -72,6 +58,29 @@ func twoNodes(t *testing.T, old string) {
 		}
 	}
 	t.Fatal("no node has the database's address")
+}
+
+// rollDatabase upgrades one node after the other, which must restart nothing and keep the recorded outages.
+func (s site) rollDatabase(deb string) {
+	before, outages := s.running(), s.outages("host1")
+	if strings.Count(before, "postgres") < 2 {
+		s.Fatalf("not all services run:\n%s", before)
+	}
+	for _, node := range s.lab.Nodes() {
+		s.sh(node, "dpkg --no-triggers -i "+deb+"; ha upgrade wait")
+		s.until(node, protected)
+		s.serves()
+	}
+	for _, node := range s.lab.Nodes() {
+		s.until(node, usesNewestFormat)
+		if now := s.outages(node); !reflect.DeepEqual(now, outages) {
+			s.Errorf("outages before the upgrade:\n%v\nafter it, on %s:\n%v", outages, node, now)
+		}
+	}
+	s.sh("host1", "ha upgrade wait", "every node runs")
+	if after := s.running(); after != before {
+		s.Errorf("before the upgrade: %q\nafter it: %q", before, after)
+	}
 }
 
 // formTwoNodes makes a cluster of the old version, with the outage of a switchover in its history.

@@ -3,7 +3,6 @@ package upgrade
 import (
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -44,12 +43,12 @@ func TestFromEachRelease(t *testing.T) {
 			old := filepath.Join(source, "old")
 			t.Run("commands and flags", func(t *testing.T) { sameCommands(t, old) })
 			t.Run("files", func(t *testing.T) { sameFiles(t, old, source) })
-			t.Run("node by node", func(t *testing.T) { r.nodeByNode(t, old) })
-			if r.format >= databaseFormat {
-				t.Run("two nodes with a database", func(t *testing.T) { twoNodes(t, old) })
-			}
-			if r.format >= cluster.FormatRestartFindings {
+			if r.format >= oldestRollingFormat {
+				t.Run("node by node", func(t *testing.T) { r.nodeByNode(t, old) })
 				t.Run("during a rolling restart", func(t *testing.T) { duringRestart(t, old) })
+			}
+			if r.format >= databaseFormat {
+				t.Run("two nodes with a database", func(t *testing.T) { r.twoNodes(t, old) })
 			}
 		})
 	}
@@ -89,6 +88,11 @@ const bothTickets = "ha ticket list; [ $(ha ticket list | grep -cE '^(here|mixed
 const orderedByTarget = `{ ! systemctl show -p After ha | grep shop.service &&
 	systemctl show -p After linux-ha-units.target | grep shop.service && systemctl is-active linux-ha-units.target; }`
 
+// atRest holds if nothing blocks an upgrade, except perhaps the age of the running version.
+const atRest = `./ha upgrade check >said; cat said; grep -q '^upgrade to' said && ! grep '^blocker:' said | grep -v 'cannot run beside'`
+
+var siteAnswers = fmt.Sprintf(`curl -fsS -m 2 --noproxy '*' http://%s | grep open`, lab.ServiceTarget)
+
 func put(program string) string {
 	return "install " + program + " /usr/sbin/ha.new; mv /usr/sbin/ha.new /usr/sbin/ha; "
 }
@@ -103,18 +107,15 @@ func (s site) form() {
 			s.sh(node, s.sh("host1", "ha token | grep -o 'ha join [^ ]* --token [^ ]*'"))
 		}
 	}
-	s.until("host1", "./ha upgrade check && [ $(ha status | grep -c '^host.*online') = 3 ]")
+	s.until("host1", atRest+" && [ $(ha status | grep -c '^host.*online') = 3 ]")
 	s.sh("host1", "ha apply --yes cluster.hcl; ha resource stop spare; ha ticket grant here --yes")
-	s.until("host1", "./ha upgrade check")
+	s.until("host1", atRest+" && "+siteAnswers)
 	s.sh("host1", "ha config show >shown.hcl; ha simulate --save saved.json")
 }
 
 // newClient gives orders with the new program to the old daemons.
-func (s site) newClient(r release) {
-	said := s.sh("host1", "./ha resource restart worker", "worker restarted")
-	if strings.Contains(said, "this command carries out the restart") != (r.format < databaseFormat) {
-		s.Errorf("only daemons before 0.5.0 leave a restart to the command:\n%s", said)
-	}
+func (s site) newClient() {
+	s.sh("host1", "./ha resource restart worker", "worker restarted")
 	s.sh("host1", "./ha resource stop worker --dry-run", "stop  worker")
 	s.sh("host1", "./ha node maintenance host2; ./ha node ready host2; ./ha resource cleanup; ./ha apply --yes shown.hcl; ha config show | cmp - shown.hcl")
 }
@@ -131,19 +132,21 @@ func (s site) running() (all string) {
 	return all
 }
 
-func (r release) nodeByNode(t *testing.T, old string) {
-	for _, program := range []string{"dpkg", "/usr/lib/ocf/resource.d/heartbeat/Dummy"} {
-		if _, err := exec.LookPath(program); err != nil {
-			t.Skipf("%s is not installed", program)
-		}
-	}
-	s := site{t, labtest.UpWithSystemd(t, lab.Spec{Nodes: 3, Links: 1})}
+// formedSite returns three nodes that run the old program, and the path of the new package.
+func formedSite(t *testing.T, old string) (s site, deb string) {
+	labtest.NeedPrograms(t, "dpkg", "curl", "/usr/lib/ocf/resource.d/heartbeat/Dummy")
+	s = site{t, labtest.UpWithSystemd(t, lab.Spec{Nodes: 3, Links: 1})}
 	labtest.Share(t, s.lab, old)
 	labtest.Share(t, s.lab, "testdata/cluster.hcl")
-	deb := labtest.Share(t, s.lab, labtest.Package(t, "deb"))
+	deb = labtest.Share(t, s.lab, labtest.Package(t, "deb"))
 	s.sh("host1", "dpkg-deb -x "+deb+" new; cp new/usr/sbin/ha .")
 	s.form()
-	s.newClient(r)
+	return s, deb
+}
+
+func (r release) nodeByNode(t *testing.T, old string) {
+	s, deb := formedSite(t, old)
+	s.newClient()
 	answers, before := s.answers(), s.running()
 	if strings.Count(before, "infinity") != 2 || !strings.Contains(before, "agent-web") || !strings.Contains(before, "script.state") {
 		t.Fatalf("not all services run:\n%s", before)
@@ -160,9 +163,6 @@ func (r release) nodeByNode(t *testing.T, old string) {
 	s.sh("host2", forward, "one at a time: host3")
 	s.sh("host2", "ha ticket grant mixed --yes")
 	s.sh("host2", "ha resource restart worker --dry-run", "restart  worker")
-	if r.format < databaseFormat {
-		s.refusesDatabase("host2")
-	}
 	for _, node := range []string{"host2", "host1"} {
 		s.sh(node, put("old")+"systemctl reload ha")
 		s.until(node, "./ha upgrade check >said && grep '"+node+" *online *"+r.version+"' said")
@@ -171,7 +171,7 @@ func (r release) nodeByNode(t *testing.T, old string) {
 	for _, node := range []string{"host3", "host1", "host2"} {
 		s.sh(node, forward)
 	}
-	s.until("host1", fmt.Sprintf("ha upgrade check | grep 'uses format %d'", cluster.Format))
+	s.until("host1", usesNewestFormat)
 	s.until("host2", "ha availability site | grep '^site .* none  *none ' && ha ready --json | grep worst_if") // the chronicle begins with what runs
 	for _, node := range s.lab.Nodes() {
 		s.until(node, "! systemctl is-active shop || "+orderedByTarget)
@@ -195,18 +195,6 @@ func (r release) nodeByNode(t *testing.T, old string) {
 	t.Logf("%d of %d requests were answered, the longest gap was %.0f ms", seen.Succeeded, seen.Sent, 1000*seen.LongestGap)
 	s.sameFields(answers)
 	s.sameOrders()
-	if r.format < databaseFormat {
-		s.sh("host1", "ha apply --yes database.hcl")
-		s.until("host1", "ha status | grep 'database orders: serving, 1 replica' && ha postgres psql orders -- -c 'create table t ()'")
-	}
-}
-
-// refusesDatabase checks that no postgres block is accepted while a node is not upgraded.
-func (s site) refusesDatabase(host string) {
-	s.sh(host, `(cat shown.hcl; echo 'postgres "orders" { port = 5433 }') >database.hcl`)
-	for _, command := range []string{"plan", "apply --yes"} {
-		s.sh(host, "! ha "+command+" database.hcl", "has no built-in PostgreSQL: upgrade it first")
-	}
 }
 
 // sameOrders gives the upgraded cluster the old version's files and commands, by either program.

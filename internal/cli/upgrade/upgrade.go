@@ -16,7 +16,6 @@ import (
 	"linuxha/internal/ops"
 	"linuxha/internal/policy/placement"
 	"linuxha/internal/scheduler"
-	"linuxha/internal/view/health"
 )
 
 // Report is how far an upgrade has come, and whether the next node may have its turn.
@@ -46,6 +45,24 @@ type Finding struct {
 	Hint string `json:"hint"`
 }
 
+// oldestRollingFormat is that of version 0.7, the oldest beside which this version can run.
+// packaging/preinstall repeats the number.
+const oldestRollingFormat = 18
+
+const oldMembersHint = "upgrade all nodes to 0.8 first; or stop the cluster with its present version, install this one on every node, and start them"
+
+// OldMembers names the members that may be running a version before 0.7. It returns "" if there are none.
+func OldMembers(state *cluster.State) string {
+	var old []string
+	for i := range state.Members {
+		m := &state.Members[i]
+		if !m.Off() && m.Format < oldestRollingFormat {
+			old = append(old, fmt.Sprintf("%s (%s)", m.Name, m.Version))
+		}
+	}
+	return strings.Join(old, ", ")
+}
+
 // Check judges a cluster for this program, which is of the given version.
 func Check(version string, state *cluster.State, status *client.Status) *Report {
 	r := &Report{
@@ -61,6 +78,9 @@ func Check(version string, state *cluster.State, status *client.Status) *Report 
 	if status.Stop != nil {
 		r.obstacle("stopping", "wait for the shutdown, or run 'ha cluster start'", "the whole cluster is stopping")
 	}
+	if old := OldMembers(state); old != "" {
+		r.obstacle("needs-stop", oldMembersHint, "version %s cannot run beside %s: a rolling upgrade starts from 0.7 or later", version, old)
+	}
 	for _, n := range status.Nodes {
 		if m := state.Member(n.Name); m != nil {
 			r.checkNode(n, m)
@@ -70,7 +90,7 @@ func Check(version string, state *cluster.State, status *client.Status) *Report 
 		r.checkPlan(state, status)
 	}
 	r.checkFenceDevices(state, status)
-	r.checkTiebreaker(state, status)
+	r.noteUntestedStore(state)
 	r.checkDRBD(state)
 	r.checkContainers(state)
 	for _, p := range ops.Problems(state, &state.Config) {
@@ -147,19 +167,12 @@ func lacksPowerFencing(state *cluster.State, device string) bool {
 	})
 }
 
-// checkTiebreaker guards against two faults of 0.5.0: its daemon cannot restart while a disk hangs,
-// and it accepted S3 servers on which simultaneous writes all succeed.
-func (r *Report) checkTiebreaker(state *cluster.State, status *client.Status) {
+// noteUntestedStore warns that version 0.5 accepted S3 servers on which simultaneous writes all succeed.
+func (r *Report) noteUntestedStore(state *cluster.State) {
 	store := state.Config.Tiebreaker
-	if store == nil || status.Tiebreaker == nil || !slices.ContainsFunc(r.Nodes, func(n Node) bool { return strings.HasPrefix(n.Version, "0.5.") }) {
-		return
-	}
-	degraded := slices.ContainsFunc(status.Warnings, func(w client.Warning) bool { return w.Code == health.TiebreakerDegraded })
-	switch {
-	case store.S3 != nil:
+	runsThatVersion := func(n Node) bool { return strings.HasPrefix(n.Version, "0.5.") }
+	if store != nil && store.S3 != nil && slices.ContainsFunc(r.Nodes, runsThatVersion) {
 		r.note("tiebreaker-test", "run 'ha tiebreaker test' after the upgrade", "version 0.5 did not test the S3 server with simultaneous writes")
-	case len(store.Disks) > 0 && (degraded || status.Tiebreaker.With(client.StoreUnreachable) != nil):
-		r.obstacle("tiebreaker-disk", "repair the disk first; 'ha tiebreaker test' names it", "a tie-breaker disk is failing; if it hangs, the restart of a 0.5 daemon gets its host reset")
 	}
 }
 

@@ -7,7 +7,6 @@ import (
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/tiebreaker"
 	"linuxha/internal/config"
 )
 
@@ -30,21 +29,37 @@ func TestCheck(t *testing.T) {
 		"would-act/":           configure(`resource "db" { agent = "systemd:db" }`),
 		"unsafe-fence-device/": configure("fence_device \"sbd\" {\nagent = \"fence_sbd\"\nmeta = { target_role = \"stopped\" }\n}"),
 		"/fixed-plug":          configure(device("fence_pve", `plug = "a"`)),
-		"not-power-fencing/":   configure(device("fence_aws_vpc_net", "")),
-		"/node-off":            func(s *cluster.State, _ *client.Status) { s.Members[1].State = cluster.NodeOffline },
-		"/last-node":           func(s *cluster.State, _ *client.Status) { s.Members[1].Format = cluster.Format },
-		"/configuration":       configure("fence_device \"power\" {\nagent = \"fence_lab\"\nhosts = [\"nobody\"]\nmeta = { target_role = \"stopped\" }\n}"),
+		"/not-power-fencing":   configure(device("fence_aws_vpc_net", "")),
+		"needs-stop/":          func(s *cluster.State, _ *client.Status) { useFormat(s, oldestRollingFormat-1) },
+		"needs-stop,not-power-fencing/": func(s *cluster.State, status *client.Status) {
+			configure(device("fence_aws_vpc_net", ""))(s, status)
+			useFormat(s, cluster.FormatFacts-1)
+		},
+		"/node-off,last-node": func(s *cluster.State, _ *client.Status) {
+			s.Format = oldestRollingFormat - 1
+			s.Members[1].Format, s.Members[1].State = s.Format, cluster.NodeOffline
+		},
+		"/node-off":      func(s *cluster.State, _ *client.Status) { s.Members[1].State = cluster.NodeOffline },
+		"/last-node":     func(s *cluster.State, _ *client.Status) { s.Members[1].Format = cluster.Format },
+		"/configuration": configure("fence_device \"power\" {\nagent = \"fence_lab\"\nhosts = [\"nobody\"]\nmeta = { target_role = \"stopped\" }\n}"),
 	} {
-		state, status := &cluster.State{}, &client.Status{Node: "a", Leader: "a", Quorate: true}
+		state, status := &cluster.State{Format: oldestRollingFormat}, &client.Status{Node: "a", Leader: "a", Quorate: true}
 		configure("")(state, status)
 		for _, name := range []string{"a", "b"} {
-			state.Members = append(state.Members, cluster.Member{Name: name, State: cluster.NodeOnline, Reported: true, Version: "1"})
+			state.Members = append(state.Members, cluster.Member{Name: name, State: cluster.NodeOnline, Reported: true, Version: "1", Format: oldestRollingFormat})
 			status.Nodes = append(status.Nodes, client.Node{Name: name, State: "online", Reachable: true})
 		}
 		change(state, status)
 		if r := Check("2", state, status); codes(r.Obstacles)+"/"+codes(r.Notes) != want {
 			t.Errorf("want %s, got %v and %v", want, r.Obstacles, r.Notes)
 		}
+	}
+}
+
+func useFormat(s *cluster.State, format int) {
+	s.Format = format
+	for i := range s.Members {
+		s.Members[i].Format = format
 	}
 }
 
@@ -60,17 +75,6 @@ func TestTheEncryptionOfAVolumeIsAnnounced(t *testing.T) {
 
 func device(agent, params string) string {
 	return fmt.Sprintf("fence_device \"d\" {\nagent = %q\nparams = { %s }\nmeta = { target_role = \"stopped\" }\n}", agent, params)
-}
-
-func TestAFailingDiskBlocksTheRestartOfAnOldDaemon(t *testing.T) {
-	state := &cluster.State{Config: cluster.Config{Tiebreaker: &tiebreaker.Store{Disks: []string{"/dev/a", "/dev/b", "/dev/c"}}}}
-	status := &client.Status{Tiebreaker: &client.Tiebreaker{}, Warnings: []client.Warning{{Code: "tiebreaker-degraded"}}}
-	for version, want := range map[string]string{"0.5.0": "tiebreaker-disk", "0.6.0": ""} {
-		r := &Report{Nodes: []Node{{Version: version}}}
-		if r.checkTiebreaker(state, status); codes(r.Obstacles) != want {
-			t.Errorf("from %s: %v", version, r.Obstacles)
-		}
-	}
 }
 
 func codes(findings []Finding) string {
