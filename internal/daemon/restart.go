@@ -5,13 +5,13 @@ import (
 	"encoding/json"
 	"fmt"
 	"os"
-	"os/exec"
 	"slices"
 	"time"
 
 	"github.com/coreos/go-systemd/v22/dbus"
 
 	"linuxha/client"
+	"linuxha/internal/host/spawn"
 )
 
 // askTime bounds each question that a daemon asks before it ends.
@@ -74,7 +74,7 @@ func (d *Daemon) CheckSuccessor(ctx context.Context, program string) error {
 		Format  int    `json:"format"`
 		Refusal string `json:"refusal"`
 	}
-	text, err := exec.CommandContext(ctx, program, "version", "--json").Output()
+	text, err := spawn.Command(ctx, program, "version", "--json").Output()
 	if err == nil {
 		err = json.Unmarshal(text, &told)
 	}

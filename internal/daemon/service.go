@@ -5,7 +5,6 @@ import (
 	_ "embed"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -51,7 +50,7 @@ func StartService(ctx context.Context, root Root) (bool, error) {
 		}
 	}
 	for _, args := range [][]string{{"daemon-reload"}, {"enable", "--now", unitName}} {
-		if out, err := exec.CommandContext(ctx, "systemctl", args...).CombinedOutput(); err != nil {
+		if out, err := spawn.Command(ctx, "systemctl", args...).CombinedOutput(); err != nil {
 			return false, fmt.Errorf("systemctl %s: %w: %s", strings.Join(args, " "), err, strings.TrimSpace(string(out)))
 		}
 	}

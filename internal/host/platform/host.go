@@ -3,10 +3,11 @@ package platform
 import (
 	"context"
 	"os"
-	"os/exec"
 	"slices"
 
 	"golang.org/x/sys/unix"
+
+	"linuxha/internal/host/spawn"
 )
 
 // CheckHost returns what this host lacks to be a node.
@@ -15,7 +16,7 @@ func CheckHost(ctx context.Context) []error {
 	_ = unix.Uname(&name) // it fails only for a bad pointer
 	lacks := []error{Linux.Check(unix.ByteSliceToString(name.Release[:]))}
 	if _, err := os.Stat("/run/systemd/system"); err == nil {
-		version, _ := exec.CommandContext(ctx, "systemctl", "--version").Output()
+		version, _ := spawn.Command(ctx, "systemctl", "--version").Output()
 		lacks = append(lacks, Systemd.Check(string(version)))
 	}
 	return slices.DeleteFunc(lacks, func(err error) bool { return err == nil })

@@ -38,3 +38,21 @@ func TestOnlyHostKillsGroupsAndStartsWorkers(t *testing.T) {
 		}
 	}
 }
+
+var directStart = regexp.MustCompile(`\b(exec\.Command(Context)?\(|exec\.Cmd\{|(os|syscall)\.StartProcess\(|(syscall|unix)\.(Fork)?Exec\()`)
+
+// A program that the daemon starts directly inherits its priority and its OOM score.
+func TestTheDaemonStartsProgramsThroughSpawn(t *testing.T) {
+	if !directStart.MatchString(`exec.CommandContext(ctx, program, "version")`) {
+		t.Fatal("the pattern misses a direct start")
+	}
+	for path, source := range read(t, moduleRoot(t), ".go") {
+		// The command line, Pacemaker's tools and the test rigs run in processes of their own.
+		if strings.HasSuffix(path, "_test.go") || inPackages(path, "host/spawn", "cli", "compat/crm", "testbed", "driver/nettest") {
+			continue
+		}
+		if found := directStart.FindString(source); found != "" {
+			t.Errorf("%s has %s: use spawn.Run or spawn.Command", path, found)
+		}
+	}
+}
