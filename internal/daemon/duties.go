@@ -3,10 +3,12 @@ package daemon
 import (
 	"context"
 	"crypto/tls"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
 
+	"linuxha/client"
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/driver/stream"
 )
@@ -53,4 +55,21 @@ func (d *Daemon) serveFeature(protocol string) stream.Handler {
 			}
 		}
 	}
+}
+
+// askFeatures passes a request to this host on to the feature that answers it.
+func (d *Daemon) askFeatures(ctx context.Context, q client.HostQuestion, view *client.HostView) error {
+	l := d.life.Load()
+	if l == nil {
+		return errNotTakingPart
+	}
+	for _, duties := range l.duties {
+		if duties.Answer == nil {
+			continue
+		}
+		if answered, err := duties.Answer(ctx, q, view); answered {
+			return err
+		}
+	}
+	return errors.New("no feature of its daemon answers this request")
 }

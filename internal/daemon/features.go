@@ -2,13 +2,11 @@ package daemon
 
 import (
 	"context"
-	"errors"
 	"strings"
 
 	"linuxha/client"
 	"linuxha/internal/agent/container"
 	"linuxha/internal/agent/plugin"
-	"linuxha/internal/agent/postgres"
 	"linuxha/internal/agent/reboot"
 	"linuxha/internal/api/healthport"
 	"linuxha/internal/cluster"
@@ -67,24 +65,6 @@ func (l *life) openFeatures() []plugin.Feature {
 
 func (l *life) containers() *container.Agent {
 	return l.runner.Builtin(cluster.ContainerAgent).(*container.Agent)
-}
-
-func (d *Daemon) reloadDatabase(ctx context.Context, by, resource string) (*client.Reloaded, error) {
-	ctx, cancel := context.WithTimeout(ctx, checkTime)
-	defer cancel()
-	l := d.life.Load()
-	if l == nil {
-		return nil, errors.New("the daemon is restarting; try again")
-	}
-	return l.runner.Builtin(cluster.PostgresAgent).(*postgres.Agent).ReloadOnRequest(ctx, by, resource, d.announce)
-}
-
-func (d *Daemon) answerVolume(ctx context.Context, by string, r *client.VolumeRequest) (*client.VolumeAnswer, error) {
-	l := d.life.Load()
-	if l == nil {
-		return nil, errNotTakingPart
-	}
-	return l.runner.Volumes().CarryOut(ctx, by, *r)
 }
 
 func (r Root) fileSets() string { return r.path("var/lib/ha/files") }

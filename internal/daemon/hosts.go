@@ -96,24 +96,19 @@ func (d *Daemon) answerHost(ctx context.Context, q client.HostQuestion) *client.
 		v.Journal, err = d.failureJournal(ctx, q.Journal)
 	case q.Log != nil:
 		v.Log, err = d.readLog(ctx, q.Log)
-	case q.Unit != nil:
-		v.Unit, err = d.answerUnit(ctx, q.By, q.Unit)
-	case q.Disk != nil:
-		v.Disk, err = d.answerDisk(ctx, q.Disk)
 	case q.Handover != nil:
 		v.Handover, err = d.answerHandover(ctx, q.By, q.Handover)
 	case q.Tiebreaker != nil:
 		v.Tiebreaker = d.testStore(ctx, q.Tiebreaker)
-	case q.Reload != "":
-		v.Reloaded, err = d.reloadDatabase(ctx, q.By, q.Reload)
-	case q.Volume != nil:
-		v.Volume, err = d.answerVolume(ctx, q.By, q.Volume)
-		v.Index = d.hostView().Index // The request may have changed the volume's record.
 	case q.SBD:
 		v.SBDRuns = new(bool)
 		*v.SBDRuns, err = disk.SBDRuns()
 	case !q.Since.IsZero():
 		v.Files = d.reportFiles(ctx, q.Since)
+	case q != client.HostQuestion{By: q.By}: // An empty question gets only the view.
+		err = d.askFeatures(ctx, q, v)
+		state, _ := d.State()
+		v.Index = state.Index // The feature may have committed something.
 	}
 	if err != nil && !errors.As(err, &v.Error) {
 		v.Error = event.Refuse(cluster.RefusedConflict, "%s: %v", v.Node, err)
@@ -141,22 +136,4 @@ func (d *Daemon) announce(ctx context.Context, e cluster.Event) error {
 		return reply.Err
 	}
 	return nil
-}
-
-func (d *Daemon) answerDisk(ctx context.Context, q *client.DiskQuestion) (*client.DiskAnswer, error) {
-	ctx, cancel := context.WithTimeout(ctx, checkTime)
-	defer cancel()
-	l := d.life.Load()
-	if l == nil {
-		return nil, errNotTakingPart
-	}
-	return l.runner.Storage().Answer(ctx, *q)
-}
-
-func (d *Daemon) answerUnit(ctx context.Context, by string, q *client.UnitQuestion) (*client.UnitFacts, error) {
-	l := d.life.Load()
-	if l == nil {
-		return nil, errNotTakingPart
-	}
-	return l.units.Answer(ctx, by, q)
 }

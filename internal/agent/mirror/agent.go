@@ -110,7 +110,10 @@ func (a *Agent) deliver(id string, call net.Conn) bool {
 
 // Duties start the loops without any operation, because a frozen primary waits for its loop even in maintenance.
 func (a *Agent) Duties() plugin.Duties {
-	return plugin.Duties{Refresh: a.refresh, Collect: a.collect, Servers: map[string]plugin.Server{stream.ProtocolVolume: a.serve}}
+	return plugin.Duties{
+		Refresh: a.refresh, Collect: a.collect, Answer: a.answerHost,
+		Servers: map[string]plugin.Server{stream.ProtocolVolume: a.serve},
+	}
 }
 
 func (a *Agent) refresh(state *cluster.State, _ *event.Local, routine bool) {

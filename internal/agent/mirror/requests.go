@@ -17,8 +17,16 @@ import (
 	"linuxha/internal/host/cadence"
 )
 
-// CarryOut runs a command of 'ha volume' on this node. by is the administrator.
-func (a *Agent) CarryOut(ctx context.Context, by string, r client.VolumeRequest) (*client.VolumeAnswer, error) {
+func (a *Agent) answerHost(ctx context.Context, q client.HostQuestion, view *client.HostView) (answered bool, err error) {
+	if q.Volume == nil {
+		return false, nil
+	}
+	view.Volume, err = a.carryOutRequest(ctx, q.By, *q.Volume)
+	return true, err
+}
+
+// carryOutRequest runs a command of 'ha volume' on this node. by is the administrator.
+func (a *Agent) carryOutRequest(ctx context.Context, by string, r client.VolumeRequest) (*client.VolumeAnswer, error) {
 	// These requests may precede the volume's block.
 	switch {
 	case r.Do == client.VolumeDescribeDisk:

@@ -4,6 +4,7 @@ import (
 	"context"
 	"net"
 
+	"linuxha/client"
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 )
@@ -28,6 +29,8 @@ type Duties struct {
 	Collect func(state *cluster.State, self *cluster.Member) []cluster.Command
 	// Servers answer other nodes, by the name of the protocol, which must begin with "ha-".
 	Servers map[string]Server
+	// Answer gets each request to this host that the daemon does not answer itself.
+	Answer Answerer
 }
 
 // Task runs in its own goroutine. Its context ends with the core.
@@ -36,3 +39,7 @@ type Task func(ctx context.Context)
 // Server answers a connection from a member whose key the daemon has verified. Its context ends with
 // the core. The daemon closes the connection when it returns.
 type Server func(ctx context.Context, conn net.Conn, peer string)
+
+// Answerer carries out a request to this host, and fills in its part of the view. It returns false if
+// the request is for another feature. ctx may have no deadline, so it sets its own time limit.
+type Answerer func(ctx context.Context, q client.HostQuestion, view *client.HostView) (answered bool, err error)

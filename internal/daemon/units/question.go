@@ -25,8 +25,16 @@ import (
 	"linuxha/internal/view/coverage"
 )
 
-// Answer inspects, claims or releases a systemd unit, for 'ha protect' and 'ha unprotect'.
-func (u *Units) Answer(ctx context.Context, by string, q *client.UnitQuestion) (*client.UnitFacts, error) {
+func (u *Units) answerHost(ctx context.Context, q client.HostQuestion, view *client.HostView) (answered bool, err error) {
+	if q.Unit == nil {
+		return false, nil
+	}
+	view.Unit, err = u.answerUnit(ctx, q.By, q.Unit)
+	return true, err
+}
+
+// answerUnit inspects, claims or releases a systemd unit, for 'ha protect' and 'ha unprotect'.
+func (u *Units) answerUnit(ctx context.Context, by string, q *client.UnitQuestion) (*client.UnitFacts, error) {
 	if q.Disable || q.Release {
 		return u.handOverUnit(ctx, by, q)
 	}

@@ -43,10 +43,11 @@ func New(o Options) *Units { return &Units{o: o, guard: o.Runner.Systemd().Guard
 
 // Duties implements plugin.Feature. A shutdown waits for the task, which may then remove the drop-ins.
 func (u *Units) Duties() plugin.Duties {
-	if !u.o.OwnsHost {
-		return plugin.Duties{}
+	duties := plugin.Duties{Answer: u.answerHost}
+	if u.o.OwnsHost {
+		duties.Tasks = []plugin.Task{u.guardUnits}
 	}
-	return plugin.Duties{Tasks: []plugin.Task{u.guardUnits}}
+	return duties
 }
 
 // GuardError returns why the drop-ins could not be written the last time, or "".
