@@ -1,5 +1,6 @@
-// Package cli is the command line: one file per command, each a thin client of
-// the daemon's API.
+// Package cli is the command line, with one file per command. Most commands send a request to the
+// daemon's API and word the answer. Some, such as 'ha protect', run several steps themselves, and
+// others, such as 'ha import', 'ha simulate' and 'ha lab', need no daemon.
 package cli
 
 import (

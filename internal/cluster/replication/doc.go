@@ -1,6 +1,6 @@
 // Package replication decides which copy of a replicated database may become the primary, and what
-// every other copy does, so that no acknowledged commit is lost. It is pure: it has no clock, no I/O
-// and no knowledge of a particular database server.
+// every other copy does, so that no acknowledged commit is lost. It is pure: it has no clock and no
+// I/O. Its rules are those of PostgreSQL: they assume WAL positions and timelines.
 //
 // The cluster's log holds one [Record] for each database, with this invariant:
 //
