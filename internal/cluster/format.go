@@ -1,7 +1,7 @@
 package cluster
 
 // The format that introduced each feature. A feature has no effect until its format is in use.
-// docs/internals/PROTOCOL.md describes the behaviour before that.
+// docs/internals/PROTOCOL.md lists the releases, and explains why the old formats stay.
 const (
 	FormatOwnership      = 2 // ownership is derived from the whole configuration
 	FormatLostRecords    = 2 // grants are uncertain after operation records are lost

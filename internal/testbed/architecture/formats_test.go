@@ -43,7 +43,7 @@ func features(t *testing.T) map[string]int {
 	return formats
 }
 
-// The table of formats has a row for each format and each feature, and names no other feature.
+// The table of formats has a row for each one that stored data can have.
 func TestFormatsAreDocumented(t *testing.T) {
 	const page = "docs/internals/PROTOCOL.md"
 	_, versions, _ := strings.Cut(read(t, moduleRoot(t), ".md")[page], "\n## Versions\n")
@@ -51,20 +51,6 @@ func TestFormatsAreDocumented(t *testing.T) {
 	for _, format := range append(slices.Clip(releasedFormats), cluster.Format) {
 		if !strings.Contains(versions, fmt.Sprintf("\n| %d | ", format)) {
 			t.Errorf("%s has no row for format %d under \"Versions\"", page, format)
-		}
-	}
-	formats, documented := features(t), map[string]bool{}
-	for _, row := range regexp.MustCompile(`(?m)^\| (\d+) \|([^|]*)\|`).FindAllStringSubmatch(versions, -1) {
-		for _, name := range regexp.MustCompile(`Format\w+`).FindAllString(row[2], -1) {
-			documented[name] = true
-			if strconv.Itoa(formats[name]) != row[1] {
-				t.Errorf("%s lists %s under format %s, but format.go does not", page, name, row[1])
-			}
-		}
-	}
-	for name, format := range formats {
-		if !documented[name] {
-			t.Errorf("%s has no row for %s (format %d) under \"Versions\"", page, name, format)
 		}
 	}
 }
