@@ -3,11 +3,10 @@ package cluster
 // The format that introduced each feature. A feature has no effect until its format is in use.
 // docs/internals/PROTOCOL.md describes the behaviour before that.
 const (
-	FormatOwnership      = 2 // ownership is derived from the whole configuration
-	FormatLostRecords    = 2 // grants are uncertain after operation records are lost
-	FormatCulprits       = 2 // a fencing names the resources that caused it
-	FormatRequester      = 2 // a cleanup names its user
-	FormatPartialResults = 2 // a node may send only the results that are new
+	FormatOwnership   = 2 // ownership is derived from the whole configuration
+	FormatLostRecords = 2 // grants are uncertain after operation records are lost
+	FormatCulprits    = 2 // a fencing names the resources that caused it
+	FormatRequester   = 2 // a cleanup names its user
 
 	FormatClusterStop      = 3
 	FormatRemovedResources = 3 // their stop settings are kept
@@ -24,7 +23,7 @@ const (
 	FormatSessions     = 5
 	FormatChronicle    = 5 // the availability history, and drills
 
-	FormatSatellites = 6 // they watch only the voters
+	FormatSatellites = 6 // it added no stored data, and nothing waits for it
 
 	// Formats 7 to 15 were never released.
 	FormatSuspects        = 16 // readmission, a suspect keeps its moves, two-node fence calls are recorded
@@ -86,7 +85,6 @@ const (
 	FormatCheckResults = 18 // nodes report each check, and an instance that serves some page is present
 
 	FormatThirdVote     = 18 // an absent member votes beside two that cannot fence each other, and can be removed as a voter
-	FormatAbstention    = 18 // a former third voter stores a promise that stands in for a peer's confirmation
 	FormatUnheardCopies = 18 // a promotion waits for the last primary after a maintenance, and not for a lost replica
 
 	FormatParking = 18 // fencing and alerts can be suspended without a change of their configuration

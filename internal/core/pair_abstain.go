@@ -4,7 +4,6 @@ import (
 	"go.etcd.io/raft/v3"
 	"go.etcd.io/raft/v3/raftpb"
 
-	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 )
 
@@ -52,7 +51,7 @@ func (c *Core) neededAbstention() (third string, a event.Abstention) {
 		return "", a
 	}
 	former, known := c.formerThird()
-	if !known || c.state.FormatInUse() < cluster.FormatAbstention {
+	if !known {
 		return "", a
 	}
 	return c.nodeOf(former.RaftID), event.Abstention{Peer: m.RaftID, Voters: former.Voters}

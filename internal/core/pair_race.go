@@ -50,8 +50,7 @@ func (c *Core) hasTurn(m *cluster.Member) bool {
 	if p.unmet && c.watchedFor() < c.detector.Times().Dead {
 		return false
 	}
-	// An older peer knows no turns: it fences at once, after the configured delay.
-	if !p.unmet && (c.state.LossIsFinal(m) || m.Format < cluster.FormatSuspects) {
+	if !p.unmet && c.state.LossIsFinal(m) {
 		return true
 	}
 	x, e := c.suspect(m, v, c.needsCommit())

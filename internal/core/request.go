@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/settings"
 	"linuxha/internal/core/event"
 )
 
@@ -83,21 +82,8 @@ func (c *Core) requested(e event.Requested) {
 		c.out.Replies = append(c.out.Replies, event.Reply{ID: e.ID, Err: event.Refuse(cluster.RefusedUnsafe, "only the cluster reports on the copies of a database")})
 		return
 	}
-	if c.setsNewOption(&e.Request) {
-		c.out.Replies = append(c.out.Replies, event.Reply{ID: e.ID, Err: event.Refuse(cluster.RefusedConflict,
-			"fencing_wait is ignored by nodes that run an older version of ha: upgrade all nodes first")})
-		return
-	}
 	c.number++
 	c.requests.list = append(c.requests.list, &request{id: e.ID, number: c.number, wish: e.Request, deadline: c.now.Mono + requestTime})
-}
-
-// setsNewOption tells whether a request introduces fencing_wait before every node knows it.
-func (c *Core) setsNewOption(r *event.Request) bool {
-	sets := func(x cluster.Command) bool {
-		return x.Config != nil && cluster.Agree(&x.Config.Config).FenceWait != c.state.Agreed().FenceWait
-	}
-	return c.state.FormatKnown() < cluster.FormatSuspects && c.state.Agreed().FenceWait == settings.AutomaticWait && slices.ContainsFunc(r.Commands, sets)
 }
 
 // keepRequests hands requests to the leader.

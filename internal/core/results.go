@@ -40,7 +40,7 @@ func (c *Core) takeExecutor() {
 		return
 	}
 	after := 0
-	if c.state.FormatInUse() >= cluster.FormatPartialResults && s.leader == leader && s.term == c.raft.Term() && c.now.Mono-s.at < repeatResults {
+	if s.leader == leader && s.term == c.raft.Term() && c.now.Mono-s.at < repeatResults {
 		for len(results) > 0 && results[0].Entry.CallID <= s.newest {
 			results = results[1:]
 		}

@@ -46,10 +46,9 @@ func (c *Core) isPeer(name string) bool {
 	return name != c.self.Node && c.state.Member(name) != nil
 }
 
-// large tells whether satellites do without each other's heartbeats. Before format 6 some
-// member may have a version that takes no part in a search.
+// large tells whether satellites do without each other's heartbeats.
 func (c *Core) large() bool {
-	return len(c.members()) > cmp.Or(c.options.FullMesh, fullMesh) && (len(c.state.Members) == 0 || c.state.FormatInUse() >= cluster.FormatSatellites)
+	return len(c.members()) > cmp.Or(c.options.FullMesh, fullMesh)
 }
 
 // keepWatching follows the voters and the searches. Whoever may decide something watches everybody.

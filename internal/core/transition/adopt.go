@@ -159,8 +159,8 @@ func (e *Engine) engaged(s *step) bool {
 	return false
 }
 
-// awaitsUnnamed tells whether a node older than 0.4, which does not name its orders, has reported
-// a start or promotion in progress there.
+// awaitsUnnamed tells whether a node has reported a start or promotion in progress there that no
+// leader has ordered, as it starts a stateless instance without quorum.
 func (e *Engine) awaitsUnnamed(at place) bool {
 	return e.busy[at] == "start" || e.busy[at] == "promote"
 }

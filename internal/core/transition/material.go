@@ -75,8 +75,7 @@ func (e *Engine) materialMember(o, n *cluster.Member, c *cluster.Config) bool {
 		return false
 	}
 	changes := changedHistories(o.History, n.History)
-	erased := func(c historyChange) bool { return c.erasesFailure(o.LastCall != n.LastCall) }
-	if (len(n.History) < len(o.History) || slices.ContainsFunc(changes, erased)) && !e.forgetting(n.Name) {
+	if (len(n.History) < len(o.History) || slices.ContainsFunc(changes, historyChange.erasesFailure)) && !e.forgetting(n.Name) {
 		return true
 	}
 	unexpected := func(entry cluster.HistoryEntry) bool { return entry.CallID > o.LastCall && !e.expected(&entry) }
@@ -111,10 +110,9 @@ func changedHistories(old, new []cluster.ResourceHistory) (changes []historyChan
 func sameArray[T any](a, b []T) bool { return len(a) > 0 && len(a) == len(b) && &a[0] == &b[0] }
 
 // erasesFailure reports whether a cleanup has removed the resource's failures. A failed probe has no
-// fail count, so no attribute shows that. An older node erases the failure of a monitor with a result,
-// in the middle of the recovery; that is no cleanup.
-func (c historyChange) erasesFailure(withResults bool) bool {
-	failed := func(e cluster.HistoryEntry) bool { return e.Failed() && (e.IntervalMS == 0 || !withResults) }
+// fail count, so no attribute shows that.
+func (c historyChange) erasesFailure() bool {
+	failed := func(e cluster.HistoryEntry) bool { return e.Failed() }
 	return slices.ContainsFunc(c.before, failed) && !slices.ContainsFunc(c.after, failed)
 }
 

@@ -172,19 +172,6 @@ func TestABootedSatelliteShootsNobody(t *testing.T) {
 	})
 }
 
-// TestLargeBesideAnOlderVersion: that one would take no part in a search, so all watch all.
-func TestLargeBesideAnOlderVersion(t *testing.T) {
-	world := large(2)
-	world.Format, world.Versions = 5, "mixed"
-	play(t, world, func(s *stage) {
-		for _, h := range s.hosts {
-			if b := h.daemon.beat; len(b.Peers) != 8 || len(b.Packet.Heard) != 8 {
-				t.Errorf("%v: %s sends to %v, and names %v", s, h.name, b.Peers, b.Packet.Heard)
-			}
-		}
-	})
-}
-
 // TestTwoDieTogether: the recovery is named after the one that had the service.
 func TestTwoDieTogether(t *testing.T) {
 	world := large(2)
