@@ -50,7 +50,7 @@ func (w *world) fencing(node string, action cluster.FencingAction, result cluste
 	w.change(func(s *cluster.State) {
 		f := cluster.Fencing{ID: 1, Target: life(node), Action: action, Result: result, Attempts: 1, Begun: time.Now()}
 		if d := s.Config.FenceDevices()[0]; result == cluster.FencingFailed {
-			f.Failed = []cluster.FailedDevice{{Device: d.ID, Digest: cluster.FenceDigest(s.Config.FenceParams(d))}}
+			f.Failed = []cluster.FailedDevice{{Device: d.ID, Digest: cluster.FenceDigest(s.Config.ParamsOf(d))}}
 		}
 		s.Fencings = append(slices.Clip(s.Fencings), f)
 	})

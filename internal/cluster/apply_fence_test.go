@@ -8,7 +8,7 @@ import (
 func (w *world) device(change func(*DeviceState)) Command {
 	d := &DeviceState{ID: "disk"}
 	if r := w.s.Config.FindResource("disk"); r != nil {
-		d.Digest = FenceDigest(w.s.Config.FenceParams(r))
+		d.Digest = FenceDigest(w.s.Config.ParamsOf(r))
 	}
 	change(d)
 	return Command{Device: d}

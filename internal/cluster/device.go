@@ -35,10 +35,9 @@ type DeviceState struct {
 // maxPlugs bounds what is kept of a device's list.
 const maxPlugs = 2000
 
-// FenceParams returns the agent and the parameters of a fence device, or of another
-// primitive, as configured, its template's included: of each name the first that
-// counts, in no rule.
-func (c *Config) FenceParams(r *Resource) (Agent, []NVPair) {
+// ParamsOf returns the agent and the unconditional parameters of a primitive, including those of its
+// template. If a name occurs more than once, its first value counts.
+func (c *Config) ParamsOf(r *Resource) (Agent, []NVPair) {
 	agent, sets := r.Agent, r.Params
 	for i := range c.Templates {
 		if t := &c.Templates[i]; t.ID == r.Template && r.Template != "" {
@@ -139,7 +138,7 @@ func (a *applier) device(d *DeviceState) *Rejection {
 	if r == nil || !r.Agent.IsFence() {
 		return reject(RefusedNotFound, "there is no fence device %s", d.ID)
 	}
-	if agent, params := a.s.Config.FenceParams(r); FenceDigest(agent, params) != d.Digest {
+	if agent, params := a.s.Config.ParamsOf(r); FenceDigest(agent, params) != d.Digest {
 		return reject(RefusedConflict, "fence device %s was changed meanwhile", d.ID)
 	}
 	now := *d
@@ -166,7 +165,7 @@ func (a *applier) device(d *DeviceState) *Rejection {
 // fenceDigest returns the digest of a device's definition, "" if there is none.
 func (c *Config) fenceDigest(id string) string {
 	if r := c.FindResource(id); r != nil {
-		return FenceDigest(c.FenceParams(r))
+		return FenceDigest(c.ParamsOf(r))
 	}
 	return ""
 }

@@ -27,7 +27,7 @@ func DRBDMirrors(s *State) (mirrors []DRBDMirror) {
 		}
 		clone := c.FindResource(v.ID)
 		for _, r := range clone.Primitives() {
-			agent, _ := c.FenceParams(r)
+			agent, _ := c.ParamsOf(r)
 			m := DRBDMirror{Resource: r.ID, Clone: v.ID, Name: c.Param(r, "drbd_resource"), ConfigFile: c.Param(r, "drbdconf")}
 			m.OnePrimary = s.Agreed().promotedMax(r.ID) == 1
 			if IsDRBDAgent(agent) && m.Name != "" && Value(clone.Meta, settings.CloneMax.Name) != "1" {

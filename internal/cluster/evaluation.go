@@ -51,7 +51,7 @@ func (e *Evaluation) Timeout(r *Resource, action string) (limit time.Duration, b
 	if t := e.operation(r, e.configured(r, action)).Timeout; t >= 0 {
 		return t, false
 	}
-	agent, _ := e.config.FenceParams(r)
+	agent, _ := e.config.ParamsOf(r)
 	return DefaultTimeout(agent, action), e.config.DefaultsToUnitTimeout(agent, action)
 }
 

@@ -84,7 +84,7 @@ func RunsUnit(c *Config, r *Resource, unit string) bool {
 	if r == nil {
 		return false
 	}
-	agent, _ := c.FenceParams(r)
+	agent, _ := c.ParamsOf(r)
 	return agent.MayBeUnit() && strings.TrimSuffix(agent.Type, ".service") == strings.TrimSuffix(unit, ".service")
 }
 

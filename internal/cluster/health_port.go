@@ -58,7 +58,7 @@ func (c *Config) ServedPorts(r *Resource, virtual netip.Addr) (ports []uint16) {
 		parsed, _ := ParsePorts(port) // a value from a file is unknown here
 		ports = append(ports, parsed...)
 	}
-	if agent, _ := c.FenceParams(r); DefaultPorts[agent] != "" {
+	if agent, _ := c.ParamsOf(r); DefaultPorts[agent] != "" {
 		add(cmp.Or(c.Param(r, "port"), DefaultPorts[agent]))
 	}
 	for _, check := range c.ChecksOf(r) {

@@ -41,7 +41,7 @@ func (e *Evaluation) monitor(r *Resource) (m Monitor) {
 		}
 	}
 	if m.Timeout <= 0 {
-		agent, _ := e.config.FenceParams(r)
+		agent, _ := e.config.ParamsOf(r)
 		m.Timeout = DefaultTimeout(agent, "monitor")
 	}
 	return m

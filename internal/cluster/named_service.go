@@ -125,7 +125,7 @@ func (a *agreement) ownersOfAddresses() map[*Service]*Service {
 // hasOnly reports whether the agents of all parts of v are of one kind.
 func (a *agreement) hasOnly(v *Service, isOfKind func(Agent) bool) bool {
 	for _, part := range v.Parts {
-		agent, _ := a.config.FenceParams(a.config.FindResource(part))
+		agent, _ := a.config.ParamsOf(a.config.FindResource(part))
 		if !isOfKind(agent) {
 			return false
 		}

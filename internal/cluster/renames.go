@@ -62,7 +62,7 @@ func (c *Config) AddedSince(old *Config) (added []*Resource) {
 }
 
 func (c *Config) definitionOf(r *Resource) string {
-	agent, params := c.FenceParams(r)
+	agent, params := c.ParamsOf(r)
 	slices.SortFunc(params, func(a, b NVPair) int { return compareText(a.Name, b.Name) })
 	return FenceDigest(agent, params)
 }

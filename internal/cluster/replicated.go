@@ -79,7 +79,7 @@ func (c *Config) replicates(r *Resource) bool {
 	if r.Kind != Primitive || r.Agent != PostgresAgent && r.Template == "" {
 		return false
 	}
-	agent, _ := c.FenceParams(r)
+	agent, _ := c.ParamsOf(r)
 	return agent == PostgresAgent
 }
 

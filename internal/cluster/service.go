@@ -45,7 +45,7 @@ func (a *agreement) serve(path []*Resource, says *settings.Resource) *Service {
 		a.classify(a.service, r, says)
 	}
 	v := a.service
-	if agent, _ := a.config.FenceParams(r); agent.IsFence() || top.Kind == Bundle {
+	if agent, _ := a.config.ParamsOf(r); agent.IsFence() || top.Kind == Bundle {
 		return nil
 	}
 	if r.Kind != Primitive {

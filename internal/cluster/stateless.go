@@ -22,7 +22,7 @@ var VirtualIPAgent = Agent{Class: "ha", Type: "ip"}
 
 // Param returns the value that a parameter of a primitive has under no condition, or "".
 func (c *Config) Param(r *Resource, name string) string {
-	_, params := c.FenceParams(r)
+	_, params := c.ParamsOf(r)
 	if i := slices.IndexFunc(params, func(p NVPair) bool { return p.Name == name }); i >= 0 {
 		return params[i].Value
 	}
@@ -34,7 +34,7 @@ func (c *Config) UsesVRRP(r *Resource) bool {
 	if r.Kind != Primitive || r.Agent != VirtualIPAgent && r.Template == "" {
 		return false
 	}
-	agent, _ := c.FenceParams(r)
+	agent, _ := c.ParamsOf(r)
 	return agent == VirtualIPAgent && c.Param(r, TakeoverParam) == TakeoverVRRP
 }
 

@@ -116,7 +116,7 @@ func DataDirectories(s *State, id string) (directories []string) {
 		return nil
 	}
 	r := s.Config.FindResource(id)
-	agent, _ := s.Config.FenceParams(r)
+	agent, _ := s.Config.ParamsOf(r)
 	if IsMountAgent(agent) || !agent.MayBeUnit() && Value(r.Meta, settings.Data.Name) == "" {
 		return nil
 	}

@@ -25,7 +25,7 @@ func Successions(s *State, old, next *Config) map[string]Succession {
 	byAgent := map[Agent][]string{}
 	for _, r := range next.AddedSince(old) {
 		if !renamed[r.ID] {
-			agent, _ := next.FenceParams(r)
+			agent, _ := next.ParamsOf(r)
 			added = append(added, r.ID)
 			byAgent[agent] = append(byAgent[agent], r.ID)
 		}
@@ -54,7 +54,7 @@ func Successions(s *State, old, next *Config) map[string]Succession {
 // grantedAgent returns the agent of a grant's resource, which the configuration may already lack.
 func grantedAgent(s *State, c *Config, g *Grant) Agent {
 	if r := c.FindResource(g.Resource); r != nil {
-		agent, _ := c.FenceParams(r)
+		agent, _ := c.ParamsOf(r)
 		return agent
 	}
 	agent := g.Succession.Agent

@@ -74,7 +74,7 @@ func (c *Config) VirtualIPs() (out []VirtualIP) {
 		if r.Agent != VirtualIPAgent && r.Template == "" {
 			return
 		}
-		if agent, _ := c.FenceParams(r); agent == VirtualIPAgent {
+		if agent, _ := c.ParamsOf(r); agent == VirtualIPAgent {
 			param := func(name string) string { return c.Param(r, name) }
 			out = append(out, VirtualIP{r.ID, param("address"), param("link"), param(ServesParam), param("gateway"), param(BalanceParam), param(DrainParam), c.UsesVRRP(r), param(ClaimParam) != ""})
 		}

@@ -36,7 +36,7 @@ func (c *Config) IsVM(r *Resource) bool {
 	if r.Template == "" {
 		return r.Agent == VMAgent
 	}
-	agent, _ := c.FenceParams(r)
+	agent, _ := c.ParamsOf(r)
 	return agent == VMAgent
 }
 

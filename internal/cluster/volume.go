@@ -80,7 +80,7 @@ func isVolume(c *Config, r *Resource) bool {
 	if r.Kind != Primitive || r.Agent != VolumeAgent && r.Template == "" {
 		return false
 	}
-	agent, _ := c.FenceParams(r)
+	agent, _ := c.ParamsOf(r)
 	return agent == VolumeAgent
 }
 

@@ -37,7 +37,7 @@ type held struct {
 func heldAddresses(cfg *cluster.Config) []held {
 	var out []held
 	for at, r := range primitives(cfg) {
-		agent, params := cfg.FenceParams(r)
+		agent, params := cfg.ParamsOf(r)
 		names, ok := ocfHolders[agent]
 		if builtin.CapabilitiesOf(agent).VirtualIP {
 			names, ok = addressParams{address: "address", link: "link"}, true

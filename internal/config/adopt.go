@@ -139,7 +139,7 @@ func (a *adopter) config(name string) *cluster.Config {
 func lacksPowerFencing(c *cluster.Config) bool {
 	devices, agreed := c.FenceDevices(), cluster.Agree(c)
 	return len(devices) > 0 && !slices.ContainsFunc(devices, func(d *cluster.Resource) bool {
-		agent, params := c.FenceParams(d)
+		agent, params := c.ParamsOf(d)
 		return !fencesafety.LeavesRunning(agent.Type, params, string(agreed.FenceAction)) && agent.Type != "fence_kdump" && !agreed.Unfences(d.ID)
 	})
 }

@@ -20,7 +20,7 @@ func (v *validator) claims(ip cluster.VirtualIP) {
 			return
 		}
 	}
-	_, params := v.cfg.FenceParams(r)
+	_, params := v.cfg.ParamsOf(r)
 	if _, name, err := claim.Parse(params); err != nil {
 		v.add(at, ParamMember(name), "", "parameter %s: %v", name, err)
 	}

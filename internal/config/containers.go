@@ -23,7 +23,7 @@ func checkContainers(cfg *cluster.Config) (out []Problem) {
 		add := func(parameter, text, hint string) {
 			out = append(out, Problem{At: title(r), Member: ParamMember(parameter), Text: text, Hint: hint})
 		}
-		_, params := cfg.FenceParams(r)
+		_, params := cfg.ParamsOf(r)
 		values, given := map[string]string{}, map[string]bool{}
 		for _, p := range params {
 			if given[p.Name] = true; p.File == "" {

@@ -24,7 +24,7 @@ func needsCorosync(a cluster.Agent) bool {
 
 // corosyncStorage names the cluster file system or shared volume group that r uses, if any.
 func corosyncStorage(cfg *cluster.Config, r *cluster.Resource) string {
-	agent, _ := cfg.FenceParams(r)
+	agent, _ := cfg.ParamsOf(r)
 	if fs := cfg.Param(r, "fstype"); agent.Type == "Filesystem" && (fs == "gfs2" || fs == "ocfs2") {
 		return "the file system " + fs
 	}

@@ -12,7 +12,7 @@ import (
 func CheckData(cfg *cluster.Config, running *cluster.State) (out []Problem) {
 	cfg.EachPath(func(path []*cluster.Resource) {
 		r := path[len(path)-1]
-		agent, _ := cfg.FenceParams(r)
+		agent, _ := cfg.ParamsOf(r)
 		warn := func(text, hint string) {
 			out = append(out, Problem{At: title(r), Remark: true, Text: text, Hint: hint})
 		}

@@ -56,7 +56,7 @@ func namedNodes(cfg *cluster.Config, each func(at, member, name string)) {
 		}
 	}
 	for _, d := range cfg.FenceDevices() {
-		_, params := cfg.FenceParams(d)
+		_, params := cfg.ParamsOf(d)
 		fences, _ := cluster.ParseFenceDevice(params) // what is wrong with them was said
 		for _, host := range fences.Hosts {
 			each(title(d), "hosts", host)

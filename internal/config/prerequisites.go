@@ -23,7 +23,7 @@ func mayProvide(cfg *cluster.Config, id, path string) bool {
 	if r == nil || path == "" {
 		return true
 	}
-	agent, _ := cfg.FenceParams(r)
+	agent, _ := cfg.ParamsOf(r)
 	directory := cfg.Param(r, "directory")
 	switch {
 	case agent == cluster.VolumeAgent, cluster.IsDRBDAgent(agent): // These supply only a device.
@@ -43,7 +43,7 @@ func Prerequisites(cfg *cluster.Config, id string) (providers, addresses []strin
 			providers = append(providers, id)
 			continue
 		}
-		if agent, _ := cfg.FenceParams(r); agent == cluster.VirtualIPAgent {
+		if agent, _ := cfg.ParamsOf(r); agent == cluster.VirtualIPAgent {
 			addresses = append(addresses, id)
 		} else if r.Kind == cluster.Primitive && !builtin.CapabilitiesOf(agent).ProvidesNothing {
 			providers = append(providers, id)

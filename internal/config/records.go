@@ -49,7 +49,7 @@ func recordOwners(cfg *cluster.Config) func(attribute string) string {
 				continue
 			}
 			byName["master-"+r.ID], byName[r.ID+"-data-status"] = r.ID, r.ID
-			switch agent, _ := cfg.FenceParams(r); agent.Type {
+			switch agent, _ := cfg.ParamsOf(r); agent.Type {
 			case "SAPHana", "SAPHanaController":
 				byPrefix["hana"], byPrefix["lpa"] = r.ID, r.ID
 			case "db2":

@@ -31,7 +31,7 @@ func isAgentProperty(name string) bool {
 func propertyOwner(cfg *cluster.Config, name string) (owner string) {
 	cfg.EachPath(func(path []*cluster.Resource) {
 		r := path[len(path)-1]
-		if agent, _ := cfg.FenceParams(r); owner == "" && (name == r.ID+replicationInfo || slices.Contains(propertyWriters(name), agent.Type)) {
+		if agent, _ := cfg.ParamsOf(r); owner == "" && (name == r.ID+replicationInfo || slices.Contains(propertyWriters(name), agent.Type)) {
 			owner = r.ID
 		}
 	})

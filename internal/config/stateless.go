@@ -74,7 +74,7 @@ func (v *validator) statelessOptions(r *cluster.Resource, says *settings.Resourc
 
 // takeover refuses a takeover parameter that nodes could evaluate differently.
 func (v *validator) takeover(at string, r *cluster.Resource, template bool) {
-	if agent, _ := v.cfg.FenceParams(r); agent != cluster.VirtualIPAgent {
+	if agent, _ := v.cfg.ParamsOf(r); agent != cluster.VirtualIPAgent {
 		return
 	}
 	refuse := func(how string) {

@@ -51,7 +51,7 @@ func Uses(cfg *cluster.Config) []Use {
 			only := slices.Concat(only, confined[r.ID])
 			promotable := promotable || isPromotable(r)
 			if _, never := obsolete(r.Agent); r.Kind == cluster.Primitive && !never {
-				agent, params := cfg.FenceParams(r)
+				agent, params := cfg.ParamsOf(r)
 				use := cluster.AgentUse{Resource: r.ID, Agent: agent, Params: params, Promotable: promotable}
 				if agent.Class == "ocf" || agent.MayBeUnit() {
 					use.Timeouts = timeouts(now, r, promotable)

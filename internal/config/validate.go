@@ -280,7 +280,7 @@ func (v *validator) fencing() {
 
 // fenceDevice checks what the cluster itself reads of a fence device's parameters.
 func (v *validator) fenceDevice(d *cluster.Resource) {
-	_, params := v.cfg.FenceParams(d)
+	_, params := v.cfg.ParamsOf(d)
 	for _, p := range params {
 		_, err := cluster.ParseFenceDevice([]cluster.NVPair{p})
 		if err == nil {

@@ -23,7 +23,7 @@ func (v *validator) vms() {
 		if slices.Contains(options.OnFail(r, "stop"), settings.FailIgnore) {
 			v.add(at, "", `set on_fail = "fence" or "block" in op "stop"`, "a guest cannot ignore a failed stop: it could then run on two nodes")
 		}
-		_, params := v.cfg.FenceParams(r)
+		_, params := v.cfg.ParamsOf(r)
 		if slices.ContainsFunc(params, func(p cluster.NVPair) bool { return p.Name == cluster.ShutdownTimeoutParam && p.File != "" }) {
 			v.add(at, ParamMember(cluster.ShutdownTimeoutParam), "write the duration itself", "shutdown_timeout cannot be a file: the timeout of the stop depends on it")
 		}

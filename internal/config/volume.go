@@ -290,7 +290,7 @@ func (v *validator) volumes() {
 	v.cfg.EachPath(func(path []*cluster.Resource) {
 		r := path[len(path)-1]
 		isPromotableClone := len(path) == 2 && path[0].Kind == cluster.Clone && isPromotable(path[0])
-		if agent, _ := v.cfg.FenceParams(r); agent == cluster.VolumeAgent && !isPromotableClone {
+		if agent, _ := v.cfg.ParamsOf(r); agent == cluster.VolumeAgent && !isPromotableClone {
 			v.add(title(r), "agent", "use a volume block", "ha:volume works only in a promotable clone of its own")
 		}
 	})

@@ -109,7 +109,7 @@ func runningUser(id string, running, next *cluster.State) (user, service string)
 
 // usesDisk is false for an address, which only follows its service.
 func usesDisk(cfg *cluster.Config, id string) bool {
-	agent, _ := cfg.FenceParams(cfg.FindResource(id))
+	agent, _ := cfg.ParamsOf(cfg.FindResource(id))
 	return !cluster.IsAddressAgent(agent)
 }
 

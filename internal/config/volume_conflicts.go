@@ -32,7 +32,7 @@ func (v volumeNeeds) problem(member, hint, format string, args ...any) Problem {
 func needsOfVolumes(cfg *cluster.Config, running *cluster.State) []volumeNeeds {
 	var created, planned []volumeNeeds
 	for _, r := range primitives(cfg) {
-		agent, pairs := cfg.FenceParams(r)
+		agent, pairs := cfg.ParamsOf(r)
 		if agent != cluster.VolumeAgent {
 			continue
 		}

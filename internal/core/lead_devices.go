@@ -82,7 +82,7 @@ func (c *Core) learnDevices() {
 func (c *Core) reviewStudies() {
 	var studies []*study
 	for _, d := range c.state.Config.FenceDevices() {
-		digest := cluster.FenceDigest(c.state.Config.FenceParams(d))
+		digest := cluster.FenceDigest(c.state.Config.ParamsOf(d))
 		i := slices.IndexFunc(c.lead.studies, func(s *study) bool { return s.device == d.ID && s.digest == digest })
 		if i >= 0 {
 			studies = append(studies, c.lead.studies[i])
@@ -129,7 +129,7 @@ func (c *Core) askNext(s *study) bool {
 // failed to: only then is it known by which of them a node has to be unfenced.
 func (c *Core) devicesAsked() bool {
 	for _, d := range c.state.Config.FenceDevices() {
-		digest := cluster.FenceDigest(c.state.Config.FenceParams(d))
+		digest := cluster.FenceDigest(c.state.Config.ParamsOf(d))
 		if c.state.Device(d.ID, digest) == nil && len(c.callers("", fencing.Step{Call: event.FenceCall{Device: d.ID}})) > 0 {
 			return false
 		}
@@ -149,7 +149,7 @@ func (c *Core) learnt(e event.FenceCalled) {
 	if d == nil {
 		return
 	}
-	_, params := c.state.Config.FenceParams(d)
+	_, params := c.state.Config.ParamsOf(d)
 	device, _ := cluster.ParseFenceDevice(params)
 	if !e.OK && c.askNext(s) {
 		return

@@ -101,7 +101,7 @@ func (d *Daemon) tryDevice(id string) (*client.AgentResult, error) {
 	}
 	// Only a monitor with an interval calls the device; a probe does not.
 	op := &event.Operation{ID: "test-" + randomHex(), Name: id, Resource: id, Instance: id, Action: "monitor", Interval: time.Minute, Timeout: forecast.DeviceTime}
-	op.Agent, op.Params = state.Config.FenceParams(r)
+	op.Agent, op.Params = state.Config.ParamsOf(r)
 	return l.try(op, false), nil
 }
 

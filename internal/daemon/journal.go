@@ -29,7 +29,7 @@ func (d *Daemon) unitOf(state *cluster.State, resource string) string {
 	if l == nil || r == nil {
 		return ""
 	}
-	agent, _ := state.Config.FenceParams(r)
+	agent, _ := state.Config.ParamsOf(r)
 	return l.runner.Unit(agent)
 }
 

@@ -25,7 +25,7 @@ func (d *Daemon) readLog(ctx context.Context, q *client.LogQuestion) (*client.Lo
 		return nil, errors.New("its daemon is starting")
 	}
 	use := cluster.AgentUse{Resource: q.Resource}
-	use.Agent, use.Params = state.Config.FenceParams(r)
+	use.Agent, use.Params = state.Config.ParamsOf(r)
 	request := logtail.Request{Lines: min(max(q.Lines, 0), client.MaxLogLines), After: q.After, Within: q.Within, Follow: q.Follow}
 
 	ctx, cancel := context.WithTimeoutCause(ctx, checkTime, errors.New("reading the log takes too long; check the file system that holds it"))

@@ -164,8 +164,8 @@ func addsUnsafeDevice(state *cluster.State, cfg *cluster.Config, id string) bool
 	if _, was := fencesafety.Check(&state.Config, state.Members)[id]; !was {
 		return true
 	}
-	before, _ := state.Config.FenceParams(state.Config.FindResource(id))
-	after, _ := cfg.FenceParams(cfg.FindResource(id))
+	before, _ := state.Config.ParamsOf(state.Config.FindResource(id))
+	after, _ := cfg.ParamsOf(cfg.FindResource(id))
 	return before != after
 }
 

@@ -98,7 +98,7 @@ func TestEveryOperation(t *testing.T) {
 				w.s.Volumes = withVolume(t).s.Volumes
 			case "device-repaired":
 				w.refused(x.Order, client.RefusedConflict, "false success")
-				digest := cluster.FenceDigest(w.s.Config.FenceParams(w.s.Config.FindResource("power")))
+				digest := cluster.FenceDigest(w.s.Config.ParamsOf(w.s.Config.FindResource("power")))
 				w.s.Facts.FalseReports = []cluster.FalseReport{{Device: "power", Digest: digest}}
 				w.s.Member("b").State = cluster.NodeLost
 				w.refused(x.Order, cluster.RefusedUnsafe, "b is lost")

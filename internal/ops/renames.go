@@ -79,7 +79,7 @@ func deferredStops(s *cluster.State, cfg *cluster.Config, now time.Time) (remark
 // newOfSameAgent returns the first candidate that old lacks, and that has the agent of the removed resource.
 func newOfSameAgent(old, next *cluster.Config, x cluster.Succession) string {
 	for _, id := range x.Candidates {
-		agent, _ := next.FenceParams(next.FindResource(id))
+		agent, _ := next.ParamsOf(next.FindResource(id))
 		if agent == x.Agent && old.FindResource(id) == nil {
 			return id
 		}

@@ -84,7 +84,7 @@ func (d *drbd) params() (builtin.VolumeParams, error) {
 	if !cluster.IsVolume(state, d.id) {
 		return builtin.VolumeParams{}, fmt.Errorf("there is no volume %.60q in the configuration", d.id)
 	}
-	_, pairs := state.Config.FenceParams(state.Config.FindResource(d.id))
+	_, pairs := state.Config.ParamsOf(state.Config.FindResource(d.id))
 	return parseParams(pairs)
 }
 

@@ -130,7 +130,7 @@ func (s *subject) findProviders(cfg *cluster.Config) {
 		var agent cluster.Agent
 		hasOwnData := false
 		if r := cfg.FindResource(id); r != nil {
-			agent, _ = cfg.FenceParams(r)
+			agent, _ = cfg.ParamsOf(r)
 			hasOwnData = strings.Contains(cluster.Value(r.Meta, settings.Data.Name), "/")
 		}
 		switch {

@@ -27,7 +27,7 @@ func (a *Agent) readDefinitions(ctx context.Context) {
 			revision = state.Revision
 			definitions := map[string]cluster.VMDefinition{}
 			for _, id := range state.Agreed().VMs() {
-				_, params := state.Config.FenceParams(state.Config.FindResource(id))
+				_, params := state.Config.ParamsOf(state.Config.FindResource(id))
 				if d := definitionOf(cluster.AgentUse{Resource: id, Agent: cluster.VMAgent, Params: params}); d.UUID != "" {
 					d.Autostart = a.endAutostart(ctx, state, id, d)
 					definitions[id] = d

@@ -26,7 +26,7 @@ func (a *Agent) admit(ctx context.Context, resource string) (net.Conn, error) {
 	if r == nil {
 		return nil, fmt.Errorf("%s is no longer configured", resource)
 	}
-	if agent, _ := state.Config.FenceParams(r); agent != cluster.VMAgent {
+	if agent, _ := state.Config.ParamsOf(r); agent != cluster.VMAgent {
 		return nil, fmt.Errorf("the agent %s does not migrate over the cluster's port", agent)
 	}
 	return a.receive(ctx, resource)

@@ -80,7 +80,7 @@ func (f *Forecaster) survey(ctx context.Context, wanted func(service string) boo
 
 // surveyUnit adds the results for one primitive, if it is a unit that clients use.
 func (f *Forecaster) surveyUnit(ctx context.Context, state *cluster.State, s report.Service, id string, found *serviceSurvey) {
-	agent, _ := state.Config.FenceParams(state.Config.FindResource(id))
+	agent, _ := state.Config.ParamsOf(state.Config.FindResource(id))
 	node, address := frontOf(state, s)
 	q, _ := siteQuestion(state, id, address)
 	checks := state.Config.ChecksOf(state.Config.FindResource(id))
@@ -166,7 +166,7 @@ func siteQuestion(state *cluster.State, id, address string) (*client.UnitQuestio
 	if r == nil {
 		return nil, nil
 	}
-	agent, _ := state.Config.FenceParams(r)
+	agent, _ := state.Config.ParamsOf(r)
 	checks, known := state.Config.ChecksOf(r), coverage.IsWebServer(agent.Type)
 	mayBeWeb := (r.Validate != "" || state.Agreed().Stateless(id)) && coverage.ServesPages(checks)
 	if !agent.MayBeUnit() || !known && !mayBeWeb {

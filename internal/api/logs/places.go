@@ -40,7 +40,7 @@ func primitivesOf(s *cluster.State, id string) ([]primitive, *client.Refusal) {
 		if r.Kind != cluster.Primitive {
 			return
 		}
-		agent, _ := s.Config.FenceParams(r)
+		agent, _ := s.Config.ParamsOf(r)
 		keepsLog := agent.MayBeUnit() || builtin.CapabilitiesOf(agent).Logs
 		if keepsLog || slices.ContainsFunc(s.Config.ChecksOf(r), settings.RunsCommand) {
 			service := s.Agreed().ServiceOf(r.ID)
@@ -52,7 +52,7 @@ func primitivesOf(s *cluster.State, id string) ([]primitive, *client.Refusal) {
 	if walk(top); found != nil {
 		return found, nil
 	}
-	agent, _ := s.Config.FenceParams(top)
+	agent, _ := s.Config.ParamsOf(top)
 	if n := cluster.NamedServiceOf(s, id); n != nil && n.Name != id && cluster.IsAddressAgent(agent) {
 		if _, no := primitivesOf(s, n.Name); no == nil {
 			return nil, event.Refuse(cluster.RefusedInvalid, "%s has no log of its own; for that of its service, run 'ha resource logs %s'", id, n.Name)

@@ -49,7 +49,7 @@ func Remove(cfg *cluster.Config, units ...string) (*Removal, error) {
 func untying(cfg *cluster.Config, units, others []string) string {
 	all := slices.Clone(units)
 	for _, id := range others {
-		agent, _ := cfg.FenceParams(cfg.FindResource(id))
+		agent, _ := cfg.ParamsOf(cfg.FindResource(id))
 		if !agent.MayBeUnit() {
 			return "name the units of all services on a disk together; if it needs anything else, stop the service with 'ha resource stop' and then remove it; otherwise first separate them with 'ha config edit'"
 		}
@@ -95,7 +95,7 @@ func (r *Removal) addMounts(cfg *cluster.Config, unit string, members []string) 
 		if member == nil || slices.Contains(r.Mounts[unit], id) {
 			continue
 		}
-		if agent, _ := cfg.FenceParams(member); cluster.MountsDirectly(agent) {
+		if agent, _ := cfg.ParamsOf(member); cluster.MountsDirectly(agent) {
 			r.Mounts[unit] = append(r.Mounts[unit], id)
 			r.Fstab[id] = fstabLine(cfg, member)
 		}

@@ -121,7 +121,7 @@ func (r *Report) checkFenceDevices(state *cluster.State, status *client.Status) 
 		if node := fencesafety.InferredTarget(&state.Config, state.Members, d); node != "" {
 			r.note("fixed-plug", fmt.Sprintf("if that is right, set hosts = [%q]", node), "fence device %s has a fixed plug, so version %s uses it only for %s", d.ID, r.Version, node)
 		}
-		agent, params := state.Config.FenceParams(d)
+		agent, params := state.Config.ParamsOf(d)
 		if fencesafety.LeavesRunning(agent.Type, params, string(state.Agreed().FenceAction)) && !state.Agreed().Unfences(d.ID) {
 			report := r.note
 			if state.Config.Watchdog == nil && state.FormatInUse() < cluster.FormatFacts && lacksPowerFencing(state, d.ID) {

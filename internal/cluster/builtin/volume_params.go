@@ -128,7 +128,7 @@ func parseResyncRate(text string) (int, error) {
 
 // VolumeLink returns the number of the cluster link that carries the replication of a volume.
 func VolumeLink(cfg *cluster.Config, id string) int {
-	_, pairs := cfg.FenceParams(cfg.FindResource(id))
+	_, pairs := cfg.ParamsOf(cfg.FindResource(id))
 	params, _, _ := ParseVolume(pairs) // The configuration was validated.
 	return params.Link
 }

@@ -34,7 +34,7 @@ type controller struct {
 }
 
 func asController(c *cluster.Config, r *cluster.Resource) (d controller, single bool) {
-	agent, params := c.FenceParams(r)
+	agent, params := c.ParamsOf(r)
 	d = controller{id: r.ID, agent: agent.Type, params: params}
 	d.settings, _ = cluster.ParseFenceDevice(params)                                                                     // validation reports bad parameters
 	chassis := d.agent == "fence_drac5" && slices.Contains([]string{"DRAC CMC", "DRAC MC"}, d.value("", "drac_version")) // the plug selects the blade

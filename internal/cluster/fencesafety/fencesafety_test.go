@@ -158,7 +158,7 @@ func TestLeavesRunning(t *testing.T) {
 		"fence_ipmilan pcmk_off_action=diag":    false,
 	} {
 		c := config("x " + device)
-		if agent, params := c.FenceParams(&c.Resources[0]); LeavesRunning(agent.Type, params, "reboot") != want {
+		if agent, params := c.ParamsOf(&c.Resources[0]); LeavesRunning(agent.Type, params, "reboot") != want {
 			t.Errorf("%s: want %t", device, want)
 		}
 	}

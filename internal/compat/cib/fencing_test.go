@@ -82,7 +82,7 @@ func TestFencingOfACIB(t *testing.T) {
 		if base != 2*time.Second || extra != 2*time.Second {
 			t.Errorf("%s: delay of beta %v and up to %v", name, base, extra)
 		}
-		_, params := c.FenceParams(c.FindResource("ipmi"))
+		_, params := c.ParamsOf(c.FindResource("ipmi"))
 		device, err := cluster.ParseFenceDevice(params)
 		if err != nil {
 			t.Fatal(err)

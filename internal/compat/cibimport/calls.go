@@ -39,7 +39,7 @@ func (c *converter) calls(root fs.FS) {
 		}
 	}
 	for _, p := range c.primitives() {
-		agent, params := c.cfg.FenceParams(p.primitive())
+		agent, params := c.cfg.ParamsOf(p.primitive())
 		at := c.title(p)
 		if file := ownAgentFile(agent); file != "" {
 			search(at, "its agent", file)

@@ -76,7 +76,7 @@ func (c *converter) primitives() (paths []path) {
 }
 
 func (c *converter) agent(p path) cluster.Agent {
-	agent, _ := c.cfg.FenceParams(p.primitive())
+	agent, _ := c.cfg.ParamsOf(p.primitive())
 	return agent
 }
 

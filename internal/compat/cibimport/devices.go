@@ -55,7 +55,7 @@ func (c *converter) copyDevices(ids prune.Set, to *cluster.Config) {
 	quiet := &converter{cfg: to} // their remarks concern nothing that is applied
 	for _, p := range c.primitives() {
 		if id := p.primitive().ID; ids[id] {
-			agent, params := c.cfg.FenceParams(p.primitive())
+			agent, params := c.cfg.ParamsOf(p.primitive())
 			device := cluster.Resource{ID: id, Kind: cluster.Primitive, Agent: agent, Params: []cluster.AttrSet{{Pairs: slices.Clone(params)}}}
 			quiet.secrets(path{&device})
 			quiet.action(&device, "")

@@ -35,7 +35,7 @@ func unsupported(s *snapshot) (out []string) {
 }
 
 func unsupportedResource(cfg *cluster.Config, agreed *cluster.Agreed, r *cluster.Resource) string {
-	switch agent, _ := cfg.FenceParams(r); {
+	switch agent, _ := cfg.ParamsOf(r); {
 	case r.Kind == cluster.Bundle:
 		return "the containers of a bundle have to be recreated"
 	case agent.IsConnection(), r.IsGuest():

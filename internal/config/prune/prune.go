@@ -18,7 +18,7 @@ func (r Set) Has(id string) bool { return r[id] }
 // constraints that change, and call such a resource what.
 func Agents(cfg *cluster.Config, matches func(cluster.Agent) bool, what string) (Set, []config.Remark) {
 	return Resources(cfg, func(r *cluster.Resource) bool {
-		agent, _ := cfg.FenceParams(r)
+		agent, _ := cfg.ParamsOf(r)
 		return matches(agent)
 	}, what)
 }

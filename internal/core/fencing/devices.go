@@ -224,7 +224,7 @@ type device struct {
 
 func open(s *cluster.State, r *cluster.Resource) device {
 	d := device{state: s, resource: r}
-	d.agent, d.params = s.Config.FenceParams(r)
+	d.agent, d.params = s.Config.ParamsOf(r)
 	// What is wrong with the parameters was said when they were set.
 	d.settings, _ = cluster.ParseFenceDevice(d.params)
 	d.learnt = s.Device(r.ID, cluster.FenceDigest(d.agent, d.params))

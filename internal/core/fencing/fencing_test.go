@@ -36,7 +36,7 @@ func config(lines ...string) *cluster.State {
 
 // learn makes the state know of a device what the fields of d say.
 func learn(s *cluster.State, d cluster.DeviceState) *cluster.State {
-	d.Digest = cluster.FenceDigest(s.Config.FenceParams(s.Config.FindResource(d.ID)))
+	d.Digest = cluster.FenceDigest(s.Config.ParamsOf(s.Config.FindResource(d.ID)))
 	d.Known = true
 	s.Devices = append(s.Devices, d)
 	return s

@@ -109,7 +109,7 @@ func (rt *Runtime) reloadBackEnd(ctx context.Context, unit string, ran bool, res
 func (rt *Runtime) reloadPrimitive(ctx context.Context, state *cluster.State, node string, r *cluster.Resource, result *Reloaded) error {
 	ctx, cancel := context.WithTimeout(ctx, reloadTime)
 	defer cancel()
-	agent, _ := state.Config.FenceParams(r)
+	agent, _ := state.Config.ParamsOf(r)
 	needsGrant := !state.Agreed().Stateless(r.ID)
 	reloaded, err := rt.ReloadUnit(ctx, agent, needsGrant)
 	self := state.Member(node)

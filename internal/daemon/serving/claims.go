@@ -51,7 +51,7 @@ func tellOfPeers(x *claim.Schedule, id string, s *cluster.State, local *event.Lo
 func (sv *Serving) claimsIn(s *cluster.State) map[string]claim.Config {
 	all, inspected := map[string]claim.Config{}, sv.Spares()
 	for _, id := range s.Agreed().ClaimedAddresses() {
-		_, params := s.Config.FenceParams(s.Config.FindResource(id))
+		_, params := s.Config.ParamsOf(s.Config.FindResource(id))
 		c, _, err := claim.Parse(params)
 		if v := s.Agreed().ServiceOf(id); v.Stopped || s.Config.Bans(v.ID, sv.Node) || inspected != nil && slices.Contains(inspected.Excluded, id) {
 			c.Verify = "" // it needs no access to the provider, but keeps what it knows

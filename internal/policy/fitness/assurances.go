@@ -15,7 +15,7 @@ import (
 // assurances returns what each source that applies has verified on m, unless it has found a fault.
 func (t *Table) assurances(v *cluster.Service, m *cluster.Member) (f Fitness) {
 	for _, id := range t.parts(v) {
-		agent, _ := t.s.Config.FenceParams(t.s.Config.FindResource(id))
+		agent, _ := t.s.Config.ParamsOf(t.s.Config.FindResource(id))
 		isSideAddress := agent == cluster.VirtualIPAgent && len(t.parts(v)) > 1 // its start says nothing of the service
 		if !isSideAddress {
 			f = append(f, t.startAssurances(m, id, agent)...)
@@ -45,7 +45,7 @@ func (t *Table) assurances(v *cluster.Service, m *cluster.Member) (f Fitness) {
 func (t *Table) portAssurances(v *cluster.Service, m *cluster.Member) Fitness {
 	const text = "the ports of %s (%s)"
 	isAddress := func(id string) bool {
-		agent, _ := t.s.Config.FenceParams(t.s.Config.FindResource(id))
+		agent, _ := t.s.Config.ParamsOf(t.s.Config.FindResource(id))
 		return cluster.IsAddressAgent(agent)
 	}
 	switch r, id := portprobe.Node(t.s, v, m.Name), t.front(v); {

@@ -60,7 +60,7 @@ func (t *Table) holderDoubts(id string) (f Fitness) {
 
 func (t *Table) hasMount(v *cluster.Service) bool {
 	return slices.ContainsFunc(v.Parts, func(id string) bool {
-		agent, _ := t.s.Config.FenceParams(t.s.Config.FindResource(id))
+		agent, _ := t.s.Config.ParamsOf(t.s.Config.FindResource(id))
 		return cluster.IsMountAgent(agent)
 	})
 }
@@ -153,7 +153,7 @@ func (t *Table) handlerFault(m *cluster.Member, id string) string {
 // drbdScores returns what DRBD's agent gives to an up-to-date disk, and to one that also knows all its peers.
 func (t *Table) drbdScores(id string) (upToDate, connected int, isDRBD bool) {
 	r := t.s.Config.FindResource(id)
-	agent, _ := t.s.Config.FenceParams(r)
+	agent, _ := t.s.Config.ParamsOf(r)
 	upToDate, connected = 1000, 10000
 	if scores := strings.Fields(t.s.Config.Param(r, "adjust_master_score")); len(scores) == 4 {
 		upToDate, connected = settings.ScoreOr(scores[2], upToDate), settings.ScoreOr(scores[3], connected)

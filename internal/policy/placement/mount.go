@@ -39,7 +39,7 @@ func awaitsConversion(s *cluster.State, h *cluster.ResourceHistory) bool {
 	if r == nil {
 		return false
 	}
-	agent, params := s.Config.FenceParams(r)
+	agent, params := s.Config.ParamsOf(r)
 	digests := []string{digestOf(params), digestOf(append(params, cluster.FastStop))}
 	mountedSo := func(e cluster.HistoryEntry) bool {
 		return e.IntervalMS == 0 && !e.Failed() && slices.Contains(digests, e.OpDigest)

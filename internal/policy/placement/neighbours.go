@@ -73,7 +73,7 @@ func workingNeighbour(s *cluster.State, id string, target *cluster.Member) strin
 func servesNobody(s *cluster.State, m *cluster.Member, part, id string) bool {
 	v := s.Agreed().ServiceOf(id)
 	addresses := slices.DeleteFunc(slices.Clone(v.Parts), func(member string) bool {
-		agent, _ := s.Config.FenceParams(s.Config.FindResource(member))
+		agent, _ := s.Config.ParamsOf(s.Config.FindResource(member))
 		return !cluster.IsAddressAgent(agent)
 	})
 	isUp := func(address string) bool { return cluster.InstanceOn(s, m, address).Serves() }

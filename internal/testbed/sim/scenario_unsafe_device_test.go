@@ -52,7 +52,7 @@ func TestADeviceIsNotUsedAfterAFalseSuccess(t *testing.T) {
 	for _, nodes := range []int{2, 3} {
 		play(t, shape(nodes), func(s *stage) {
 			c := s.shape.config()
-			digest := cluster.FenceDigest(c.FenceParams(c.FindResource(devicePower)))
+			digest := cluster.FenceDigest(c.ParamsOf(c.FindResource(devicePower)))
 			alarm := cluster.Event{Kind: "alarm", Node: "n1", Resource: devicePower, Details: map[string]string{cluster.FalseReportDigest: digest}}
 			s.wish(s.leader(), event.Request{Commands: []cluster.Command{{Event: &alarm}}})
 			s.pass(2)
@@ -82,7 +82,7 @@ func TestARenamedDeviceStaysUnused(t *testing.T) {
 			s.pass(5)
 		}
 		c := s.shape.config()
-		digest := cluster.FenceDigest(c.FenceParams(c.FindResource(devicePower)))
+		digest := cluster.FenceDigest(c.ParamsOf(c.FindResource(devicePower)))
 		ask(cluster.Command{Event: &cluster.Event{Kind: "alarm", Node: "n1", Resource: devicePower, Details: map[string]string{cluster.FalseReportDigest: digest}}})
 		c.FindResource(devicePower).ID, s.devices[0].id = renamed, renamed
 		s.wish(s.leader(), apply(c))

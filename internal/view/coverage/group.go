@@ -17,10 +17,10 @@ func NeedsLaterMember(cfg *cluster.Config, id string, symptom traffic.Symptom) b
 	members := path[len(path)-2].Children
 	own := slices.IndexFunc(members, func(r cluster.Resource) bool { return r.ID == id })
 	mayBeBackEnd := func(r cluster.Resource) bool {
-		agent, _ := cfg.FenceParams(&r)
+		agent, _ := cfg.ParamsOf(&r)
 		return !cluster.IsAddressAgent(agent)
 	}
-	agent, _ := cfg.FenceParams(&members[own])
+	agent, _ := cfg.ParamsOf(&members[own])
 	return lacksBackEnd(agent, symptom) && slices.ContainsFunc(members[own+1:], mayBeBackEnd)
 }
 

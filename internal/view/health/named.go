@@ -93,7 +93,7 @@ func (f *facts) lacksItsServer(s *service) bool {
 // servers returns the primitives of a service that are neither addresses nor mounts.
 func (f *facts) servers(s *service) []string {
 	return slices.DeleteFunc(slices.Clone(s.Main.Parts), func(id string) bool {
-		agent, _ := f.State.Config.FenceParams(f.State.Config.FindResource(id))
+		agent, _ := f.State.Config.ParamsOf(f.State.Config.FindResource(id))
 		return cluster.IsAddressAgent(agent) || cluster.IsMountAgent(agent)
 	})
 }

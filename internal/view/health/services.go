@@ -156,7 +156,7 @@ func BlockedRemedy(s *cluster.State, id, node string) string {
 	}
 	// A cleanup that finds a unit still failed takes that for another failed stop.
 	if r := s.Config.FindResource(id); r != nil {
-		if agent, _ := s.Config.FenceParams(r); agent.MayBeUnit() {
+		if agent, _ := s.Config.ParamsOf(r); agent.MayBeUnit() {
 			return "end its processes yourself (a failed unit ignores 'systemctl stop'), and run 'systemctl reset-failed UNIT'"
 		}
 	}

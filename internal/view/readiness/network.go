@@ -63,7 +63,7 @@ func (m *Model) findAddresses() {
 	var watchers []linkWatcher
 	for _, v := range m.agreed.Services() {
 		for _, part := range v.Parts {
-			agent, params := m.State.Config.FenceParams(m.State.Config.FindResource(part))
+			agent, params := m.State.Config.ParamsOf(m.State.Config.FindResource(part))
 			param := func(name string) string { return cluster.Value([]cluster.AttrSet{{Pairs: params}}, name) }
 			a := address{resource: part}
 			switch {

@@ -152,7 +152,7 @@ func TestWhatKeepsAServiceFromComingBack(t *testing.T) {
 		{"fencing_wait", 3, patient + power + web, nil, "node:n1", "moves|detect 10m1s"},
 		{"fencing_wait in a pair", 2, patient + power + web, nil, "node:n1", "moves|detect 10m7.3s"},
 		{"a device that cannot report the power state", 3, power + web, func(f *Facts) {
-			digest := cluster.FenceDigest(f.State.Config.FenceParams(f.State.Config.FindResource("power")))
+			digest := cluster.FenceDigest(f.State.Config.ParamsOf(f.State.Config.FindResource("power")))
 			f.State.Devices = []cluster.DeviceState{{ID: "power", Digest: digest, Known: true, Actions: []string{"reboot", "off", "on"}}}
 		}, "node:n1", "moves|detect 5s"},
 		{"a pair is cut", 2, power + web, nil, "network:1 network:2", "<nil>"},

@@ -61,7 +61,7 @@ func Unchecked(cfg *cluster.Config, primitives []string) (out []string) {
 		if r == nil || slices.ContainsFunc(cfg.ChecksOf(r), NoticesHangs) || bindsCheckedPath(cfg, r) {
 			continue
 		}
-		agent, _ := cfg.FenceParams(r)
+		agent, _ := cfg.ParamsOf(r)
 		hasType := func(suffix string) bool { return strings.HasSuffix(agent.Type, suffix) }
 		deep := func(op cluster.Operation) bool { return cluster.Value(op.Params, "OCF_CHECK_LEVEL") > "0" }
 		switch {

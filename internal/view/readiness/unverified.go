@@ -55,7 +55,7 @@ func (m *Model) unverifiedPart(id string) (all []report.Unverified) {
 		all = append(all, report.Unverified{Text: fmt.Sprintf(format, id), Remedy: remedy, Rank: rank})
 	}
 	cfg := &m.State.Config
-	agent, _ := cfg.FenceParams(cfg.FindResource(id))
+	agent, _ := cfg.ParamsOf(cfg.FindResource(id))
 	addCheck := "add a check with 'ha config edit'"
 	if agent.Class == "systemd" {
 		addCheck = CheckCommand(agent.Type, "URL_OR_COMMAND")

@@ -26,7 +26,7 @@ func (p *Past) Add(cfg *cluster.Config) {
 	walk(reflect.ValueOf(cfg), func(part any) {
 		secretsIn(part, nothingPrivate, func(value *string) { p.values.Store(pastValue{value: *value}, true) })
 		if r, is := part.(*cluster.Resource); is {
-			if agent, params := cfg.FenceParams(r); declaresPrivate(agent) {
+			if agent, params := cfg.ParamsOf(r); declaresPrivate(agent) {
 				for _, param := range params {
 					p.values.Store(pastValue{agent, param.Name, param.Value}, true)
 				}

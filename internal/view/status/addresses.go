@@ -26,6 +26,6 @@ func (v *View) addAddresses() {
 }
 
 func (v *View) isVirtualIP(id string) bool {
-	agent, _ := v.State.Config.FenceParams(v.State.Config.FindResource(id))
+	agent, _ := v.State.Config.ParamsOf(v.State.Config.FindResource(id))
 	return agent == cluster.VirtualIPAgent
 }

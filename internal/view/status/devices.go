@@ -17,7 +17,7 @@ func Devices(s *cluster.State) []client.Device {
 	var out []client.Device
 	unsafe := fencesafety.Check(&s.Config, s.Members)
 	for _, r := range s.Config.FenceDevices() {
-		agent, params := s.Config.FenceParams(r)
+		agent, params := s.Config.ParamsOf(r)
 		settings, _ := cluster.ParseFenceDevice(params) // what is wrong was said when it was applied
 		learnt := s.Device(r.ID, cluster.FenceDigest(agent, params))
 		d := client.Device{ID: r.ID, Agent: agent.Type, State: "unknown", Check: string(settings.HostCheck(learnt)), Limit: settings.ActionLimit}

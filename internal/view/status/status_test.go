@@ -343,7 +343,7 @@ func TestADeviceThatHasFailedToFence(t *testing.T) {
 			f := cluster.Fencing{Target: b.Incarnation, Action: cluster.FenceReboot, Result: cluster.FencingFailed, Attempts: 1}
 			for id := range strings.FieldsSeq(tt.failed) {
 				c := &x.state.Config
-				f.Failed = append(f.Failed, cluster.FailedDevice{Device: id, Digest: cluster.FenceDigest(c.FenceParams(c.FindResource(cluster.ConfiguredID(id))))})
+				f.Failed = append(f.Failed, cluster.FailedDevice{Device: id, Digest: cluster.FenceDigest(c.ParamsOf(c.FindResource(cluster.ConfiguredID(id))))})
 			}
 			x.state.Fencings = []cluster.Fencing{f}
 			if d := x.view().Devices; d[0].State+" "+d[1].State != tt.want {
@@ -358,7 +358,7 @@ func TestADeviceThatAnotherHasReplaced(t *testing.T) {
 	c := &x.state.Config
 	x.state.Fencings = []cluster.Fencing{{
 		Target: x.state.Member("b").Incarnation, Action: cluster.FenceReboot, Result: cluster.FencingOK, Device: "spare",
-		Failed: []cluster.FailedDevice{{Device: "power", Digest: cluster.FenceDigest(c.FenceParams(c.FindResource("power")))}},
+		Failed: []cluster.FailedDevice{{Device: "power", Digest: cluster.FenceDigest(c.ParamsOf(c.FindResource("power")))}},
 	}}
 	if v := x.view(); v.Devices[0].State != "doubtful" || v.Devices[1].State == "doubtful" || v.FailedFencings != nil {
 		t.Errorf("%+v, %+v", v.Devices, v.FailedFencings)

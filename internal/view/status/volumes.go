@@ -43,7 +43,7 @@ func (v *View) freezesWithoutQuorum(record volume.Record) bool {
 
 func (v *View) uncreatedVolume(id string) client.Volume {
 	x := client.Volume{ID: id, Copies: []client.VolumeCopy{}}
-	_, pairs := v.State.Config.FenceParams(v.State.Config.FindResource(id))
+	_, pairs := v.State.Config.ParamsOf(v.State.Config.FindResource(id))
 	params, _, _ := builtin.ParseVolume(pairs) // Invalid parameters name no copies.
 	for _, disk := range params.Disks {
 		c := client.VolumeCopy{Node: disk.Node, State: client.VolumeCopyMissing}

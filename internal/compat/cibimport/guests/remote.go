@@ -16,7 +16,7 @@ const remoteAttribute = "remote"
 func (c *converter) remoteNodes() {
 	var names []string
 	for _, r := range c.primitives() {
-		if agent, _ := c.cfg.FenceParams(r); agent.IsConnection() {
+		if agent, _ := c.cfg.ParamsOf(r); agent.IsConnection() {
 			c.satellite(r)
 			names = append(names, r.ID)
 		}

@@ -40,7 +40,7 @@ func isSBD(a cluster.Agent) bool {
 func (c *converter) devices() (found []device) {
 	for i := range c.cfg.Resources {
 		for _, r := range c.cfg.Resources[i].Primitives() {
-			if agent, params := c.cfg.FenceParams(r); isSBD(agent) {
+			if agent, params := c.cfg.ParamsOf(r); isSBD(agent) {
 				found = append(found, device{new(*r), params, agent.Type != "fence_watchdog"})
 			}
 		}
