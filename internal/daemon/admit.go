@@ -81,7 +81,7 @@ func (d *Daemon) admitNode(request *joinRequest, peer string, conn *tls.Conn) (*
 	patience := leaderTime
 	if request.Token == "" {
 		patience /= 5
-		if l := d.life.Load(); l != nil && peer != "" && peer == request.Node {
+		if l := d.coreRun.Load(); l != nil && peer != "" && peer == request.Node {
 			l.post(d.signOf(request, conn)) // it is up
 		}
 	}

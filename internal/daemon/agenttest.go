@@ -22,7 +22,7 @@ var TestActions = []string{"monitor", "validate-all", "start", "stop", "promote"
 
 // testAgent runs one action of a resource's agent on this host, outside of any plan.
 func (d *Daemon) testAgent(ctx context.Context, by string, t *client.AgentTest) (*client.AgentResult, error) {
-	l := d.life.Load()
+	l := d.coreRun.Load()
 	switch {
 	case !slices.Contains(TestActions, t.Action):
 		return nil, event.Refuse(cluster.RefusedInvalid, "there is no action %.30q to test; there are %s", t.Action, strings.Join(TestActions, ", "))
@@ -92,7 +92,7 @@ func (d *Daemon) endInterruptedTest(ctx context.Context) {
 // tryDevice finds out whether this host reaches a fence device.
 func (d *Daemon) tryDevice(id string) (*client.AgentResult, error) {
 	state, _ := d.State()
-	l, r := d.life.Load(), state.Config.FindResource(id)
+	l, r := d.coreRun.Load(), state.Config.FindResource(id)
 	switch {
 	case r == nil || !r.Agent.IsFence():
 		return nil, event.Refuse(cluster.RefusedNotFound, "there is no fence device %.60q", id)
@@ -105,7 +105,7 @@ func (d *Daemon) tryDevice(id string) (*client.AgentResult, error) {
 	return l.try(op, false), nil
 }
 
-func (l *life) try(op *event.Operation, trace bool) *client.AgentResult {
+func (l *coreRun) try(op *event.Operation, trace bool) *client.AgentResult {
 	r := l.runner.Try(*op, trace)
 	entry := cluster.HistoryEntry{RC: r.Code, Status: r.Status, ExitReason: r.Reason}
 	return &client.AgentResult{

@@ -51,8 +51,8 @@ type borrower struct {
 	d         *Daemon
 	restarted bool           // another daemon has run in this boot
 	state     *cluster.State // nil: none is borrowed
-	kept      loan           // belongs to the life, while one runs
-	stop      func()         // ends the life that runs them; nil: none does
+	kept      loan           // belongs to the coreRun, while there is one
+	stop      func()         // ends the coreRun that runs them; nil: none does
 	ownName   time.Time      // when no other host was last known to use this node's name
 }
 
@@ -119,7 +119,7 @@ func (b *borrower) resume(ctx context.Context) {
 	}
 	d := b.d
 	d.log.Warn("running the stateless services by a member's configuration", "revision", b.state.Revision)
-	l := d.newLife(savingNode{interim.New(clock.Now(), d.settings.Node, d.boot, b.state, b.kept.StandbyEnd), b})
+	l := d.newCoreRun(savingNode{interim.New(clock.Now(), d.settings.Node, d.boot, b.state, b.kept.StandbyEnd), b})
 	ctx, cancel := context.WithCancel(ctx)
 	ended := make(chan struct{})
 	b.stop = func() { cancel(); <-ended }

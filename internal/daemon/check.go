@@ -50,7 +50,7 @@ func (d *Daemon) CheckAgents(ctx context.Context, questions map[string][]cluster
 }
 
 func (d *Daemon) checkHere(ctx context.Context, uses []cluster.AgentUse) (a cluster.HostAnswer, err error) {
-	l := d.life.Load()
+	l := d.coreRun.Load()
 	if l == nil {
 		return a, errNotTakingPart
 	}
@@ -71,7 +71,7 @@ func (d *Daemon) checkHere(ctx context.Context, uses []cluster.AgentUse) (a clus
 
 // AgentMetadata returns an agent's metadata if this node has read it, else nil.
 func (d *Daemon) AgentMetadata(agent cluster.Agent) *cluster.AgentMetadata {
-	if l := d.life.Load(); l != nil {
+	if l := d.coreRun.Load(); l != nil {
 		return l.runner.KnownMetadata(agent)
 	}
 	return nil

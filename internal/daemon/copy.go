@@ -90,8 +90,8 @@ func (c *copies) write(root Root) error {
 	return nil
 }
 
-// copyConfiguration writes each new configuration down, until this life ends.
-func (l *life) copyConfiguration() {
+// copyConfiguration writes each new configuration down, until this run of the core ends.
+func (l *coreRun) copyConfiguration() {
 	for failed := false; ; {
 		changed := l.d.Changed()
 		err := l.d.copies.write(l.d.root)

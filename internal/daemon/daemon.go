@@ -81,7 +81,7 @@ type Daemon struct {
 	stopping    chan event.Stopping
 	ended       chan struct{} // closed when Run returns
 	ready       sync.Once
-	life        atomic.Pointer[life]    // the present one; nil between lives
+	coreRun     atomic.Pointer[coreRun] // the present one; nil between two runs
 	outside     atomic.Pointer[outside] // nil unless the daemon asks to be let in
 	refused     atomic.Pointer[turnedAway]
 	identity    event.Identity // the newest that was written

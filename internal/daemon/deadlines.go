@@ -15,7 +15,7 @@ import (
 const deadlinePause = time.Second
 
 // keepDeadlines ends what is due while this node leads. What fails is due the next time, too.
-func (l *life) keepDeadlines() {
+func (l *coreRun) keepDeadlines() {
 	ctx, cancel := l.context()
 	defer cancel()
 	var clock clockWatch
@@ -59,7 +59,7 @@ func (w *clockWatch) isInDoubt(wall time.Time, monotonic, apart time.Duration) b
 const deadlinesAtOnce = 100
 
 // meetDeadline acts on one deadline that has passed, and reports whether it did.
-func (l *life) meetDeadline(ctx context.Context) bool {
+func (l *coreRun) meetDeadline(ctx context.Context) bool {
 	state, local := l.d.State()
 	if !local.Quorate || local.Leader != local.Node || state.Stop != nil {
 		return false

@@ -24,8 +24,8 @@ func checkProtocols(all []plugin.Duties) error {
 	return nil
 }
 
-// startTasks starts those of all features. ctx ends with this life.
-func (l *life) startTasks(ctx context.Context) {
+// startTasks starts those of all features. ctx ends with this run of the core.
+func (l *coreRun) startTasks(ctx context.Context) {
 	for _, duties := range l.duties {
 		for _, task := range duties.Tasks {
 			l.working.Go(func() { task(ctx) })
@@ -40,7 +40,7 @@ func (l *life) startTasks(ctx context.Context) {
 func (d *Daemon) serveFeature(protocol string) stream.Handler {
 	return func(conn *tls.Conn, peer string) {
 		defer conn.Close()
-		l := d.life.Load()
+		l := d.coreRun.Load()
 		if l == nil || !d.fromMember(conn, peer) {
 			return
 		}

@@ -41,7 +41,7 @@ func (d *Daemon) saveFalseReport(alarm *cluster.Event) {
 }
 
 // raiseFalseReport commits the saved alarm, if there is one.
-func (l *life) raiseFalseReport() {
+func (l *coreRun) raiseFalseReport() {
 	path := l.d.root.falseReport()
 	data, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {

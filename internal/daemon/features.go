@@ -40,8 +40,8 @@ type coreFeatures struct {
 // between two cores, because a peer takes a missing protocol for an older version.
 var featureProtocols = []string{stream.ProtocolMigrate, stream.ProtocolFiles, stream.ProtocolReach, stream.ProtocolClients, stream.ProtocolVolume}
 
-// openServing precedes the runner, whose agents depend on it. ctx ends with this life.
-func (l *life) openServing(ctx context.Context) (err error) {
+// openServing precedes the runner, whose agents depend on it. ctx ends with this run of the core.
+func (l *coreRun) openServing(ctx context.Context) (err error) {
 	d := l.d
 	l.serving, err = serving.Open(ctx, serving.Options{
 		Daemon: l.node(), Cluster: d, Node: d.settings.Node, Boot: d.boot, RunDir: d.root.run(), Links: d.linkAddresses(), Log: d.log,
@@ -50,8 +50,8 @@ func (l *life) openServing(ctx context.Context) (err error) {
 	return err
 }
 
-// openFeatures returns those that run with this life's core, in the order of their reports.
-func (l *life) openFeatures() []plugin.Feature {
+// openFeatures returns those that run with the core of this run, in the order of their reports.
+func (l *coreRun) openFeatures() []plugin.Feature {
 	d := l.d
 	l.units = units.New(units.Options{
 		Daemon: l.node(), Node: d.settings.Node, Runner: l.runner, Log: d.log, OwnsHost: d.root.path() == "/",
@@ -65,14 +65,14 @@ func (l *life) openFeatures() []plugin.Feature {
 	return append([]plugin.Feature{l.serving, d.files, l.units, workflows, drbd.New(l.node(), d.log)}, l.runner.Features()...)
 }
 
-func (l *life) containers() *container.Agent {
+func (l *coreRun) containers() *container.Agent {
 	return l.runner.Builtin(cluster.ContainerAgent).(*container.Agent)
 }
 
 func (d *Daemon) reloadDatabase(ctx context.Context, by, resource string) (*client.Reloaded, error) {
 	ctx, cancel := context.WithTimeout(ctx, checkTime)
 	defer cancel()
-	l := d.life.Load()
+	l := d.coreRun.Load()
 	if l == nil {
 		return nil, errors.New("the daemon is restarting; try again")
 	}
@@ -80,7 +80,7 @@ func (d *Daemon) reloadDatabase(ctx context.Context, by, resource string) (*clie
 }
 
 func (d *Daemon) answerVolume(ctx context.Context, by string, r *client.VolumeRequest) (*client.VolumeAnswer, error) {
-	l := d.life.Load()
+	l := d.coreRun.Load()
 	if l == nil {
 		return nil, errNotTakingPart
 	}
@@ -96,7 +96,7 @@ func (d *Daemon) openFiles() {
 		Daemon: d, Node: d.settings.Node, Root: strings.TrimSuffix(d.root.path(), "/"), Dir: d.root.fileSets(), Log: d.log,
 		View: d.View, Announce: d.announce, MisleadingChecks: d.forecaster.MisleadingChecks,
 		Runtime: func() *files.Runtime {
-			l := d.life.Load()
+			l := d.coreRun.Load()
 			if l == nil {
 				return nil
 			}

@@ -7,7 +7,7 @@ import (
 )
 
 // newGates returns the driver for the gates of the databases that do not wait for fencing.
-func (l *life) newGates() *gate.Servers {
+func (l *coreRun) newGates() *gate.Servers {
 	report := func(s gate.Server, err error) {
 		if err != nil && l.d.gateIsNeeded(s.Name) {
 			l.d.log.Error("a database has no working gate: if this node is lost, it must be fenced", "resource", s.Name, "error", err)
@@ -24,7 +24,7 @@ func (d *Daemon) gateIsNeeded(id string) bool {
 	return g == nil || g.State != cluster.GateWanted || g.Problem == ""
 }
 
-func (l *life) setGates(gates []event.Gate) {
+func (l *coreRun) setGates(gates []event.Gate) {
 	servers := make([]gate.Server, len(gates))
 	for i, g := range gates {
 		servers[i] = gate.Server{Name: g.Resource, Port: g.Port, Addresses: g.Addresses, Until: g.Until}

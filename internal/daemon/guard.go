@@ -9,7 +9,7 @@ import (
 )
 
 // guard does what the core wants of the watchdog.
-func (l *life) guard(action event.WatchdogAction) {
+func (l *coreRun) guard(action event.WatchdogAction) {
 	switch action {
 	case event.WatchdogArm:
 		// When the settings change, the core may release and arm within one batch of events,
@@ -33,7 +33,7 @@ func (l *life) guard(action event.WatchdogAction) {
 }
 
 // releaseWatchdog disarms the watchdog if it is armed.
-func (l *life) releaseWatchdog() {
+func (l *coreRun) releaseWatchdog() {
 	device := l.watchdog.Swap(nil)
 	if device == nil {
 		return
@@ -44,7 +44,7 @@ func (l *life) releaseWatchdog() {
 }
 
 // armWatchdog arms the configured watchdog and says what came of it.
-func (l *life) armWatchdog() {
+func (l *coreRun) armWatchdog() {
 	state, _ := l.d.State()
 	wanted := state.Config.Watchdog
 	if wanted == nil {

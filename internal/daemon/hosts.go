@@ -146,7 +146,7 @@ func (d *Daemon) announce(ctx context.Context, e cluster.Event) error {
 func (d *Daemon) answerDisk(ctx context.Context, q *client.DiskQuestion) (*client.DiskAnswer, error) {
 	ctx, cancel := context.WithTimeout(ctx, checkTime)
 	defer cancel()
-	l := d.life.Load()
+	l := d.coreRun.Load()
 	if l == nil {
 		return nil, errNotTakingPart
 	}
@@ -154,7 +154,7 @@ func (d *Daemon) answerDisk(ctx context.Context, q *client.DiskQuestion) (*clien
 }
 
 func (d *Daemon) answerUnit(ctx context.Context, by string, q *client.UnitQuestion) (*client.UnitFacts, error) {
-	l := d.life.Load()
+	l := d.coreRun.Load()
 	if l == nil {
 		return nil, errNotTakingPart
 	}

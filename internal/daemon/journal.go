@@ -25,7 +25,7 @@ const (
 
 // unitOf returns the systemd unit that a resource is on this node, or "".
 func (d *Daemon) unitOf(state *cluster.State, resource string) string {
-	l, r := d.life.Load(), state.Config.FindResource(resource)
+	l, r := d.coreRun.Load(), state.Config.FindResource(resource)
 	if l == nil || r == nil {
 		return ""
 	}

@@ -17,7 +17,7 @@ var logReaders = make(chan struct{}, 8)
 // readLog reads this node's log of a resource. Like a journal, it never enters the replicated state.
 func (d *Daemon) readLog(ctx context.Context, q *client.LogQuestion) (*client.LogPart, error) {
 	state, _ := d.State()
-	l, r := d.life.Load(), state.Config.FindResource(cluster.ConfiguredID(q.Resource))
+	l, r := d.coreRun.Load(), state.Config.FindResource(cluster.ConfiguredID(q.Resource))
 	switch {
 	case r == nil:
 		return nil, event.Refuse(cluster.RefusedNotFound, "there is no resource %.60q", q.Resource)

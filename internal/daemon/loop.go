@@ -21,7 +21,7 @@ const (
 
 // loop runs the core until it exits or ctx ends. The timer and routine heartbeats are handled by the
 // goroutines that notice them, because handing them over would wake a second thread each time.
-func (l *life) loop(ctx context.Context) *event.Exit {
+func (l *coreRun) loop(ctx context.Context) *event.Exit {
 	var err error
 	if l.timer, err = clock.NewTimer(); err != nil {
 		return &event.Exit{Code: 1, Reason: err.Error()}
@@ -54,7 +54,7 @@ func (l *life) loop(ctx context.Context) *event.Exit {
 
 // turn gives the core events, and carries out what it wants. It returns nil unless the core has exited.
 // A panic leaves the mutex locked, so that nothing acts on a half-changed core.
-func (l *life) turn(steps ...func()) *event.Exit {
+func (l *coreRun) turn(steps ...func()) *event.Exit {
 	l.turning.Lock()
 	l.hear()
 	for _, step := range steps {
@@ -72,7 +72,7 @@ func (l *life) turn(steps ...func()) *event.Exit {
 }
 
 // tick takes the turn at the core's deadline. It leaves the queue of events to loop, which keeps their order.
-func (l *life) tick() {
+func (l *coreRun) tick() {
 	exit := l.turn(func() {
 		if late := clock.Mono() - l.armed; l.armed != 0 && late > 0 {
 			l.d.measures.loop.add(late)
@@ -86,7 +86,7 @@ func (l *life) tick() {
 }
 
 // receive takes a heartbeat from the links. It never waits for a turn.
-func (l *life) receive(link int, p heartbeat.Packet) {
+func (l *coreRun) receive(link int, p heartbeat.Packet) {
 	select {
 	case l.heartbeats <- event.HeartbeatReceived{Link: link, Packet: p}:
 	default: // the loop stands still
@@ -98,7 +98,7 @@ func (l *life) receive(link int, p heartbeat.Packet) {
 }
 
 // hearQuietly steps the heartbeats if the core is at rest, and reports whether it still is afterwards.
-func (l *life) hearQuietly() bool {
+func (l *coreRun) hearQuietly() bool {
 	if !l.turning.TryLock() {
 		return false
 	}
@@ -113,14 +113,14 @@ func (l *life) hearQuietly() bool {
 
 // hear steps the heartbeats that wait. They come before other events, as they
 // came in: one that is older than a fencing must not seem to follow it.
-func (l *life) hear() {
+func (l *coreRun) hear() {
 	for range len(l.heartbeats) {
 		l.step(<-l.heartbeats)
 	}
 }
 
 // drain steps what has come meanwhile, as far as a batch goes.
-func (l *life) drain() {
+func (l *coreRun) drain() {
 	end := clock.Mono() + batchTime
 	for range batch {
 		if clock.Mono() > end {
@@ -139,7 +139,7 @@ func (l *life) drain() {
 }
 
 // step gives the core one event.
-func (l *life) step(e event.Event) {
+func (l *coreRun) step(e event.Event) {
 	if p, ok := e.(event.Persisted); ok && p.Err == nil && l.links == nil && l.exit == nil {
 		if err := l.connect(); err != nil {
 			l.exit = &event.Exit{Code: 1, Reason: err.Error()}
@@ -150,7 +150,7 @@ func (l *life) step(e event.Event) {
 }
 
 // handle does what the core wants. What is slow is begun here and ends elsewhere.
-func (l *life) handle(r event.Ready) {
+func (l *coreRun) handle(r event.Ready) {
 	if r.Gates != nil { // before anything leaves from which others conclude that one is closed
 		l.setGates(*r.Gates)
 	}
@@ -216,7 +216,7 @@ func (l *life) handle(r event.Ready) {
 }
 
 // act hands operations, fence calls and schedules to those who carry them out.
-func (l *life) act(r *event.Ready) {
+func (l *coreRun) act(r *event.Ready) {
 	for _, op := range r.Operations {
 		l.do(func() { l.serving.Run(op) })
 	}
@@ -252,7 +252,7 @@ func (l *life) act(r *event.Ready) {
 	}
 }
 
-func (l *life) do(f func()) {
+func (l *coreRun) do(f func()) {
 	select {
 	case l.work <- f:
 	case <-l.ended:
@@ -260,7 +260,7 @@ func (l *life) do(f func()) {
 }
 
 // updatePeers follows the members and their addresses.
-func (l *life) updatePeers(state *cluster.State) {
+func (l *coreRun) updatePeers(state *cluster.State) {
 	if state != nil && len(state.Members) > 0 {
 		changed := !slices.EqualFunc(l.peers, state.Members, sameAddress)
 		before := l.peers
@@ -292,7 +292,7 @@ func sameAddress(a, b cluster.Member) bool {
 }
 
 // updateLinks tells the streams which links are heard.
-func (l *life) updateLinks(local *event.Local) {
+func (l *coreRun) updateLinks(local *event.Local) {
 	if l.streams == nil {
 		return
 	}

@@ -28,7 +28,7 @@ type otherManagers struct {
 }
 
 // watchManagers looks periodically, and after a change of the configuration.
-func (l *life) watchManagers() {
+func (l *coreRun) watchManagers() {
 	var due time.Time
 	var revision uint64
 	for {

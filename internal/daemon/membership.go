@@ -49,7 +49,7 @@ func (d *Daemon) serveMembership(conn *tls.Conn, peer string) {
 
 // look has the addresses of a member tried that is not heard. If its daemon is up, it is
 // asked whether it has quorum, and whether this node is still a member.
-func (l *life) look(name string) {
+func (l *coreRun) look(name string) {
 	addresses := l.addresses()[name]
 	l.working.Go(func() {
 		ctx, cancel := l.context()

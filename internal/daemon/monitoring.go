@@ -66,7 +66,7 @@ func (path alertNotes) Save(open map[string]*cluster.Notice) error {
 	return writeJSON(string(path), open, 0o600)
 }
 
-// sendAlerts begins to send alerts and returns what ends it. It outlasts the lives of the
+// sendAlerts begins to send alerts and returns what ends it. It outlasts the runs of the
 // daemon: who has told of a lost quorum and then joins afresh still tells that it is back.
 func (d *Daemon) sendAlerts() (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())

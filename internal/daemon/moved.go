@@ -84,7 +84,7 @@ func (m *moves) linksOf(member *cluster.Member) []string {
 }
 
 // announceMove tells the members of this node's links until the log has them.
-func (l *life) announceMove() {
+func (l *coreRun) announceMove() {
 	ctx, cancel := l.context()
 	defer cancel()
 	for own := l.d.settings; ; {

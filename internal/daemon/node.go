@@ -48,19 +48,19 @@ func (d *Daemon) Dial(ctx context.Context, to *cluster.Member, protocol string) 
 }
 
 func (d *Daemon) AwaitApplied(ctx context.Context, index uint64) {
-	if l := d.life.Load(); l != nil {
+	if l := d.coreRun.Load(); l != nil {
 		l.node().AwaitApplied(ctx, index)
 	}
 }
 
 func (d *Daemon) Wake(loop plugin.Loop) {
-	if l := d.life.Load(); l != nil {
+	if l := d.coreRun.Load(); l != nil {
 		l.node().Wake(loop)
 	}
 }
 
 func (d *Daemon) Notify(notice event.Notice) {
-	if l := d.life.Load(); l != nil {
+	if l := d.coreRun.Load(); l != nil {
 		l.post(notice)
 	}
 }
@@ -69,10 +69,10 @@ func (d *Daemon) Notify(notice event.Notice) {
 // are opened, before that core is the daemon's present one, and a late notice must not reach the next.
 type coreNode struct {
 	*Daemon
-	l *life
+	l *coreRun
 }
 
-func (l *life) node() coreNode { return coreNode{l.d, l} }
+func (l *coreRun) node() coreNode { return coreNode{l.d, l} }
 
 func (n coreNode) Notify(notice event.Notice) { n.l.post(notice) }
 

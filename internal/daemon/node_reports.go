@@ -11,7 +11,7 @@ import (
 // network calls it from its own goroutine, so that it never delays a failed check.
 
 // publishReports keeps the reports that this node has in memory in the replicated state.
-func (l *life) publishReports() {
+func (l *coreRun) publishReports() {
 	ctx, cancel := l.context()
 	defer cancel()
 	for {
@@ -40,7 +40,7 @@ func (l *life) publishReports() {
 }
 
 // reportChanges compares the collectors' latest results with the state. None of these calls may block.
-func (l *life) reportChanges(state *cluster.State, m *cluster.Member) []cluster.Command {
+func (l *coreRun) reportChanges(state *cluster.State, m *cluster.Member) []cluster.Command {
 	if state.FormatInUse() < cluster.FormatChecks { // the oldest of these reports
 		return nil
 	}

@@ -43,7 +43,7 @@ func (d *Daemon) recallSecrets() func() {
 func (d *Daemon) PastSecrets() *redact.Past {
 	d.copies.recall()
 	d.copies.pending()
-	if l := d.life.Load(); l != nil && d.copies.learntBy.Swap(l.runner) != l.runner {
+	if l := d.coreRun.Load(); l != nil && d.copies.learntBy.Swap(l.runner) != l.runner {
 		go func() {
 			for _, former := range d.copies.secrets.Agents() {
 				_, _ = l.runner.Metadata(context.Background(), former) // without it, all its parameters stay hidden

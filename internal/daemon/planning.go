@@ -47,7 +47,7 @@ func (s *scheduling) noteResult(err error) (changed bool) {
 	return s.failure != last
 }
 
-func (s *scheduling) begin(l *life, r *event.ScheduleRequest) {
+func (s *scheduling) begin(l *coreRun, r *event.ScheduleRequest) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.next = r
@@ -58,7 +58,7 @@ func (s *scheduling) begin(l *life, r *event.ScheduleRequest) {
 	l.working.Go(func() { s.run(l) })
 }
 
-func (s *scheduling) run(l *life) {
+func (s *scheduling) run(l *coreRun) {
 	for {
 		s.mu.Lock()
 		r := s.next

@@ -23,7 +23,7 @@ func (d *Daemon) Request(ctx context.Context, r event.Request) event.Reply {
 
 // request hands a request to the core and waits for its answer.
 func (d *Daemon) request(ctx context.Context, r event.Request) event.Reply {
-	l := d.life.Load()
+	l := d.coreRun.Load()
 	if l == nil {
 		return event.Reply{Err: stopped()}
 	}
@@ -48,7 +48,7 @@ func stopped() *event.Refusal {
 }
 
 // ask gives the core a request.
-func (l *life) ask(a ask) {
+func (l *coreRun) ask(a ask) {
 	l.nextRequest++
 	l.waiting[l.nextRequest] = a.answer
 	l.step(event.Requested{ID: l.nextRequest, Request: a.request})

@@ -25,7 +25,7 @@ const (
 
 // watchSpare repeatedly inspects the resources that this node does not run. A dead network file
 // system can block it for good, so the daemon does not wait for its end.
-func (l *life) watchSpare() {
+func (l *coreRun) watchSpare() {
 	ctx, cancel := l.context()
 	defer cancel()
 	var due time.Time
@@ -67,7 +67,7 @@ func (l *life) watchSpare() {
 
 // reinspect repeats the inspection if the state has an obstacle on this node, and waits until it has the
 // result. A command that follows a repair would otherwise be refused for the former finding.
-func (l *life) reinspect(ctx context.Context) {
+func (l *coreRun) reinspect(ctx context.Context) {
 	if m := plugin.ReportingMember(l.d.State()); m == nil || len(m.Unprepared()) == 0 {
 		return
 	}
@@ -85,7 +85,7 @@ func (l *life) reinspect(ctx context.Context) {
 func hasFindings(f *spare.Findings) bool { return f != nil && len(f.Strays)+len(f.CannotStart) > 0 }
 
 // unpreparedChanges returns the commands that tell the scheduler what this node could not start.
-func (l *life) unpreparedChanges(m *cluster.Member) []cluster.Command {
+func (l *coreRun) unpreparedChanges(m *cluster.Member) []cluster.Command {
 	found := l.spare.Load()
 	if m.State != cluster.NodeOnline || found == nil {
 		return nil
@@ -98,7 +98,7 @@ func (l *life) unpreparedChanges(m *cluster.Member) []cluster.Command {
 }
 
 // addSpareFacts adds the findings of the last inspection.
-func (l *life) addSpareFacts(h *health.Host) {
+func (l *coreRun) addSpareFacts(h *health.Host) {
 	found := l.spare.Load()
 	if found == nil {
 		return

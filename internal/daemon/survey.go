@@ -11,7 +11,7 @@ import (
 )
 
 // survey answers the core's question about the network and the peer, off the loop.
-func (l *life) survey(s event.Survey) {
+func (l *coreRun) survey(s event.Survey) {
 	peer := l.addresses()[s.Peer]
 	l.working.Go(func() {
 		ctx, cancel := l.context()
@@ -31,7 +31,7 @@ func (l *life) survey(s event.Survey) {
 }
 
 // virtualIPs returns the configured virtual IPs, each with the interface that it would use here.
-func (l *life) virtualIPs() ([]survey.Address, error) {
+func (l *coreRun) virtualIPs() ([]survey.Address, error) {
 	state, _ := l.d.State()
 	var out []survey.Address
 	for _, v := range config.VirtualIPs(&state.Config) {

@@ -45,7 +45,7 @@ func TestSurveyIsAnswered(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer runner.Close()
-	l := &life{d: d, runner: runner, events: make(chan event.Event, 8), peers: []cluster.Member{{Name: "b", Links: []string{"10.2.0.11:7700"}}}}
+	l := &coreRun{d: d, runner: runner, events: make(chan event.Event, 8), peers: []cluster.Member{{Name: "b", Links: []string{"10.2.0.11:7700"}}}}
 	l.surveyor = survey.New([]netip.Addr{netip.MustParseAddr("10.2.0.10")}, l.virtualIPs, d.log)
 
 	for _, s := range []event.Survey{{Limit: time.Hour}, {Peer: "b", Limit: 2 * time.Second}} {

@@ -10,7 +10,7 @@ import (
 )
 
 // callTiebreaker carries out the core's request off the loop.
-func (l *life) callTiebreaker(q tiebreaker.Request) {
+func (l *coreRun) callTiebreaker(q tiebreaker.Request) {
 	l.working.Go(func() {
 		ctx, cancel := l.context()
 		defer cancel()

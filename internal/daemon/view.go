@@ -96,7 +96,7 @@ func (d *Daemon) Changed() <-chan struct{} {
 
 // withOwnFindings adds what this node has found and cannot commit.
 func (d *Daemon) withOwnFindings(state *cluster.State, local *event.Local) *cluster.State {
-	if l := d.life.Load(); l != nil && !local.CanCommit() {
+	if l := d.coreRun.Load(); l != nil && !local.CanCommit() {
 		return l.serving.WithOwnFindings(state, local)
 	}
 	return state

@@ -24,7 +24,7 @@ func (d *Daemon) hostFacts() *health.Host {
 		h.Outside = o.describe(d.root)
 		return h
 	}
-	if l := d.life.Load(); l != nil {
+	if l := d.coreRun.Load(); l != nil {
 		l.addHostFacts(h)
 	}
 	h.UnboundPorts = d.healthPorts.Failures()
@@ -55,7 +55,7 @@ func persists(since, last time.Time) bool {
 	return time.Since(last) < asksAnew && last.Sub(since) > asksAnew/2
 }
 
-func (l *life) addHostFacts(h *health.Host) {
+func (l *coreRun) addHostFacts(h *health.Host) {
 	if beats := l.beats.Load(); beats != nil {
 		l.d.measures.beat.add(beats.Delay())
 		if f := beats.Foreign(); f != nil && persists(f.Since, f.Last) {
@@ -76,7 +76,7 @@ func (l *life) addHostFacts(h *health.Host) {
 
 // tellTroubles has the troubles of this host logged when they begin and when they are over,
 // so that every node shows them.
-func (l *life) tellTroubles() {
+func (l *coreRun) tellTroubles() {
 	ctx, cancel := l.context()
 	defer cancel()
 	began := time.Now()

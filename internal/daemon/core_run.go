@@ -31,8 +31,8 @@ import (
 	"linuxha/internal/host/cadence"
 )
 
-// life is one run of one core with its drivers.
-type life struct {
+// coreRun is one run of a core with its drivers. A daemon begins another one when its node rejoins.
+type coreRun struct {
 	coreFeatures
 
 	d        *Daemon
@@ -109,13 +109,13 @@ func (d *Daemon) live(ctx context.Context, stored event.Stored) (*event.Exit, er
 	if err != nil {
 		return nil, err
 	}
-	l := d.newLife(c)
+	l := d.newCoreRun(c)
 	l.peers, l.stored, l.stopping = peers, stored.HardState.GetCommit(), d.stopping
 	return l.run(ctx, stored.Identity.Boot == d.boot)
 }
 
-func (d *Daemon) newLife(c event.Machine) *life {
-	l := &life{
+func (d *Daemon) newCoreRun(c event.Machine) *coreRun {
+	l := &coreRun{
 		d: d, ended: make(chan struct{}), core: c,
 		events: make(chan event.Event, eventQueue), heartbeats: make(chan event.HeartbeatReceived, heartbeatQueue),
 		saves: make(chan *event.Persist, 1), work: make(chan func(), workQueue), members: make(chan []cluster.Member, 1),
@@ -127,7 +127,7 @@ func (d *Daemon) newLife(c event.Machine) *life {
 }
 
 // run drives the core until it exits or ctx ends. restarted: another daemon has run in this boot.
-func (l *life) run(ctx context.Context, restarted bool) (_ *event.Exit, err error) {
+func (l *coreRun) run(ctx context.Context, restarted bool) (_ *event.Exit, err error) {
 	d := l.d
 	tasks, endTasks := context.WithCancel(context.Background())
 	defer endTasks()
@@ -169,7 +169,7 @@ func (l *life) run(ctx context.Context, restarted bool) (_ *event.Exit, err erro
 	d.view.forget()
 	d.vitals.LoopTurned()
 	d.vitals.SyncEnded()
-	d.life.Store(l)
+	d.coreRun.Store(l)
 	l.startTasks(tasks)
 	l.working.Go(l.save)
 	l.working.Go(l.runWork)
@@ -189,7 +189,7 @@ func (l *life) run(ctx context.Context, restarted bool) (_ *event.Exit, err erro
 		}
 		d.reset(exit.Reason)
 	}
-	d.life.Store(nil)
+	d.coreRun.Store(nil)
 	close(l.ended)
 	endTasks()
 	if exit != nil && !exit.Rejoin && l.streams != nil {
@@ -199,8 +199,8 @@ func (l *life) run(ctx context.Context, restarted bool) (_ *event.Exit, err erro
 	return exit, nil
 }
 
-// close ends the drivers of this life; services go on.
-func (l *life) close() {
+// close ends the drivers of this run of the core; services go on.
+func (l *coreRun) close() {
 	if l.links != nil {
 		l.d.closing("links", l.links.Close)
 	}
@@ -215,7 +215,7 @@ func (l *life) close() {
 		l.releaseWatchdog() // it was being armed when it was to be released
 	}
 	if device := l.watchdog.Load(); device != nil {
-		l.d.closing("watchdog", device.Abandon) // it goes on counting: the next life arms it anew
+		l.d.closing("watchdog", device.Abandon) // it goes on counting: the next run arms it again
 	}
 	for _, answer := range l.waiting {
 		answer <- event.Reply{Err: stopped()}
@@ -223,7 +223,7 @@ func (l *life) close() {
 }
 
 // post gives the loop an event. It does not wait for a loop that has ended.
-func (l *life) post(e event.Event) {
+func (l *coreRun) post(e event.Event) {
 	select {
 	case l.events <- e:
 	case <-l.ended:
@@ -231,7 +231,7 @@ func (l *life) post(e event.Event) {
 }
 
 // save makes batches durable, one after the other.
-func (l *life) save() {
+func (l *coreRun) save() {
 	for {
 		select {
 		case <-l.ended:
@@ -253,7 +253,7 @@ func (l *life) save() {
 }
 
 // saveWhenFreed repeats a batch for as long as the disk is full.
-func (l *life) saveWhenFreed(batch *event.Persist) {
+func (l *coreRun) saveWhenFreed(batch *event.Persist) {
 	for {
 		select {
 		case <-l.ended:
@@ -269,7 +269,7 @@ func (l *life) saveWhenFreed(batch *event.Persist) {
 
 // runWork does what the loop asks of agents: it writes files, so the loop does
 // not wait for it, and one order comes after the other.
-func (l *life) runWork() {
+func (l *coreRun) runWork() {
 	for {
 		select {
 		case <-l.ended:
@@ -282,7 +282,7 @@ func (l *life) runWork() {
 
 // connect opens the network once the incarnation is durable: nothing leaves
 // before.
-func (l *life) connect() error {
+func (l *coreRun) connect() error {
 	d := l.d
 	var err error
 	l.streams = stream.New(stream.Options{
@@ -311,8 +311,8 @@ func (l *life) connect() error {
 	return nil
 }
 
-// context ends with this life.
-func (l *life) context() (context.Context, context.CancelFunc) {
+// context ends with this run of the core.
+func (l *coreRun) context() (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancel(context.Background())
 	go func() {
 		select {
@@ -333,7 +333,7 @@ func (d *Daemon) linkAddresses() []netip.Addr {
 	return addresses
 }
 
-func (l *life) watchCarriers() {
+func (l *coreRun) watchCarriers() {
 	ctx, cancel := l.context()
 	defer cancel()
 	addresses := l.d.linkAddresses()
@@ -363,7 +363,7 @@ func (d *Daemon) allowed(peer string, certificate *x509.Certificate) error {
 }
 
 // addresses returns where each peer listens, by link.
-func (l *life) addresses() map[string][]netip.AddrPort {
+func (l *coreRun) addresses() map[string][]netip.AddrPort {
 	out := map[string][]netip.AddrPort{}
 	for _, m := range l.peers {
 		addresses, err := link.ParseAddresses(l.d.moves.linksOf(&m))
@@ -379,7 +379,7 @@ func (l *life) addresses() map[string][]netip.AddrPort {
 }
 
 // keepMembers has it written down whom to ask when the state is lost.
-func (l *life) keepMembers(members []cluster.Member) {
+func (l *coreRun) keepMembers(members []cluster.Member) {
 	select {
 	case <-l.members: // what was not written yet is out of date
 	default:
@@ -388,7 +388,7 @@ func (l *life) keepMembers(members []cluster.Member) {
 }
 
 // writeDown writes down the members as they change.
-func (l *life) writeDown() {
+func (l *coreRun) writeDown() {
 	for {
 		select {
 		case members := <-l.members:
@@ -404,14 +404,14 @@ func (l *life) writeDown() {
 	}
 }
 
-func (l *life) writeMembers(members []cluster.Member) {
+func (l *coreRun) writeMembers(members []cluster.Member) {
 	if err := writeMembers(l.d.root, members); err != nil {
 		l.d.log.Error("cannot save the list of members", "error", err)
 	}
 }
 
 // detection returns the times in force.
-func (l *life) detection() cluster.Detection {
+func (l *coreRun) detection() cluster.Detection {
 	state, _ := l.d.State()
 	return state.Config.Detection.Resolve()
 }
