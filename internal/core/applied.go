@@ -23,7 +23,7 @@ func (c *Core) changed(old *cluster.State, entry *cluster.Entry, rejections []*c
 	c.replies(entry, rejections)
 	c.forgetEndedFailover(entry)
 	c.followLife()
-	c.followContact(old)
+	c.followLease(old)
 	if c.identity.Forced != nil && c.state.Lineage.ID == c.identity.Lineage.ID {
 		c.identity.Forced = nil
 		c.disk.identity = true

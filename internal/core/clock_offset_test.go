@@ -14,11 +14,11 @@ func TestADelayIsNoClockOffset(t *testing.T) {
 		{33 * time.Second, -time.Hour, -time.Hour},
 		{30 * time.Second, time.Minute, 30 * time.Second},
 	} {
-		var k contact
+		var k lease
 		asked := time.Unix(1_700_000_000, 0)
-		k.compareClocks(&event.Contact{Wall: asked.Add(c.offset)}, event.Time{Boot: c.delay, Wall: asked.Add(c.delay)})
-		if k.apart != c.want {
-			t.Errorf("%v: the offset is %v", c, k.apart)
+		k.compareClocks(&event.LeaseMessage{Wall: asked.Add(c.offset)}, event.Time{Boot: c.delay, Wall: asked.Add(c.delay)})
+		if k.clockOffset != c.want {
+			t.Errorf("%v: the offset is %v", c, k.clockOffset)
 		}
 	}
 }

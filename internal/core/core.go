@@ -85,7 +85,7 @@ type Core struct {
 	reports   reporting
 	schedule  scheduling
 	requests  requests
-	contact   contact
+	lease     lease
 	board     bulletin.Board
 	guard     guard
 	leave     leaving
@@ -222,9 +222,9 @@ func (c *Core) Step(now event.Time, ev event.Event) {
 		c.ranLate(now, late)
 	}
 	c.now = now
-	gaveUp := c.contact.gaveUp
+	gaveUp := c.lease.expired
 	if !c.disk.first() {
-		c.judgeContact() // before anything that came late can be obeyed
+		c.judgeLease() // before anything that came late can be obeyed
 	}
 	routine, taken, crowd := false, false, false
 	switch e := ev.(type) {
@@ -268,7 +268,7 @@ func (c *Core) Step(now event.Time, ev event.Event) {
 	case event.WatchdogState:
 		c.watchdogChanged(e)
 	case event.GateState:
-		c.contact.gates.Changed(e)
+		c.lease.gates.Changed(e)
 	case event.Stopping:
 		c.stopping(e)
 	case event.Looked:
@@ -281,7 +281,7 @@ func (c *Core) Step(now event.Time, ev event.Event) {
 	if crowd && !routine {
 		routine, c.deadline = true, min(c.deadline, max(now.Mono, c.settledAt+gatherNews))
 	}
-	if routine && late == 0 && gaveUp == c.contact.gaveUp && now.Mono < c.deadline {
+	if routine && late == 0 && gaveUp == c.lease.expired && now.Mono < c.deadline {
 		return // nothing that anyone has to look at before the deadline
 	}
 	c.news = true
@@ -324,7 +324,7 @@ func (c *Core) settle() {
 		if c.lead.active {
 			c.doLead()
 		}
-		c.keepContact()
+		c.keepLease()
 		c.keepStateless()
 		c.executor.Tick(c.now)
 		if c.quorate() {

@@ -61,11 +61,11 @@ func (c *Core) goOn() {
 	}
 	c.raft = raft
 	c.lead, c.schedule, c.reports, c.election = leadership{}, scheduling{}, reporting{}, election{}
-	c.contact.since, c.contact.had = c.now.Boot, true // the vote counts as contact
+	c.lease.askedAt, c.lease.everHeld = c.now.Boot, true // the vote counts as contact
 	for _, f := range c.solo.open {
 		c.recordEnd(c.solo.calls.Outcome(f.ID, "given up: this node goes on alone"))
 	}
-	c.fork, c.solo.open, c.contact.round, c.contact.waiting = nil, nil, false, nil
+	c.fork, c.solo.open, c.lease.round, c.lease.waiting = nil, nil, false, nil
 	clear(c.parted) // who is heard is compared with the new lineage
 	c.sayParted()
 }

@@ -13,17 +13,17 @@ import (
 
 // steerGates returns Ready.Gates. A new daemon leaves its predecessor's gates alone until it knows better.
 func (c *Core) steerGates() *[]event.Gate {
-	k, m := &c.contact, c.state.Member(c.self.Node)
+	k, m := &c.lease, c.state.Member(c.self.Node)
 	switch {
 	case c.over && (c.leave.asked && !c.leave.restart || c.hasAppliedRemoval()) && c.executor.Idle() && !c.executor.Lost():
 		return k.gates.Steer(nil, 0) // or an administrator could not use the port without the cluster
 	case m == nil || m.Incarnation.Boot != c.self.Boot || m.State == cluster.NodeFenced || c.disk.first():
 		return nil
 	case len(m.Gates) > 0 && c.keepsAsPair():
-		return k.gates.Steer(m.Gates, c.now.Boot.Truncate(c.contactInterval())+c.lease())
+		return k.gates.Steer(m.Gates, c.now.Boot.Truncate(c.renewalInterval())+c.leaseDuration())
 	case m.Incarnation != c.self:
-	case k.had:
-		return k.gates.Steer(m.Gates, k.since+c.lease())
+	case k.everHeld:
+		return k.gates.Steer(m.Gates, k.askedAt+c.leaseDuration())
 	case len(m.Gates) == 0, len(m.BarredGates()) > 0:
 		return k.gates.Steer(m.Gates, 0)
 	}
@@ -41,15 +41,15 @@ func (c *Core) keepGates() {
 		return
 	}
 	yielded := func(g *cluster.Gate) bool { return c.executor.HasEnded(g.Parts) && c.state.HasYielded(m, g) }
-	for _, command := range c.contact.gates.Proposals(c.now.Mono, m, yielded) {
+	for _, command := range c.lease.gates.Proposals(c.now.Mono, m, yielded) {
 		c.requested(event.Requested{Request: event.Request{Commands: []cluster.Command{command}}})
 	}
 }
 
 // closedGates returns Local.ClosedGates. The predecessor's have closed if this daemon has gone without a first lease.
 func (c *Core) closedGates() (ids []string) {
-	k, m := &c.contact, c.state.Member(c.self.Node)
-	if m == nil || len(m.Gates) == 0 || k.had || k.since == 0 || c.inContact() {
+	k, m := &c.lease, c.state.Member(c.self.Node)
+	if m == nil || len(m.Gates) == 0 || k.everHeld || k.askedAt == 0 || c.countsAsLeased() {
 		return k.gates.Closed(c.now.Boot)
 	}
 	for _, g := range m.Gates {
@@ -81,7 +81,7 @@ func (c *Core) mayBeDeposed(op *event.Operation) bool {
 // inMinority reports whether the others may be about to revoke this node's databases. Silence proves
 // nothing to a daemon that has just started, or between two voters before one has the tie-breaker.
 func (c *Core) inMinority() bool {
-	return len(c.state.Agreed().Revocable()) > 0 && c.contact.had && !c.raft.Pair() && !c.hearsMajority()
+	return len(c.state.Agreed().Revocable()) > 0 && c.lease.everHeld && !c.raft.Pair() && !c.hearsMajority()
 }
 
 // leadRevocations proposes those that are due.

@@ -107,7 +107,7 @@ func (c *Core) watchLeadership() {
 			c.trace("leads no more, term %d", l.term)
 			c.lead = leadership{}
 			c.schedule = scheduling{}
-			c.contact.nextAsk = 0
+			c.lease.nextAsk = 0
 		}
 		return
 	}
@@ -154,7 +154,7 @@ func (c *Core) assume() {
 		c.lead.elected = max(c.now.Mono-e.lost.at, 1)
 		e.lost = lossOfLeader{}
 	}
-	c.contact.round, c.contact.waiting, c.contact.served, c.contact.nextAsk = false, nil, map[string]uint64{}, 0
+	c.lease.round, c.lease.waiting, c.lease.served, c.lease.nextAsk = false, nil, map[string]uint64{}, 0
 	c.requests.asked = nil
 	c.trace("leads, term %d, from %d", c.lead.term, last)
 	c.engine.Lead(c.lead.term)

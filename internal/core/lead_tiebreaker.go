@@ -10,7 +10,7 @@ import (
 // mayCreateRecord tells whether this node would activate a new record (T6). A sole voter does not
 // wait for the store to prove itself: after forced quorum, the old record must go at once.
 func (c *Core) mayCreateRecord() bool {
-	if !c.settled() || !c.leased() || c.deactivation() != nil || c.state.Stop != nil || !c.state.Config.AllMayVote(c.state.Members) {
+	if !c.settled() || !c.holdsLease() || c.deactivation() != nil || c.state.Stop != nil || !c.state.Config.AllMayVote(c.state.Members) {
 		return false
 	}
 	return c.state.Tiebreaker != nil || c.soleVoter() || c.peerHasAll() && c.tie.monitor.Works(c.now.Mono)

@@ -194,7 +194,7 @@ func (c *Core) end(reason string) {
 // no contact since. Nobody counts on its watchdog then, nor on its stopping them (SAFETY.md 5).
 func (c *Core) detached() bool {
 	m := c.state.Member(c.self.Node)
-	return m != nil && m.Detached && m.Incarnation.Boot == c.self.Boot && (m.Incarnation == c.self || !c.contact.had)
+	return m != nil && m.Detached && m.Incarnation.Boot == c.self.Boot && (m.Incarnation == c.self || !c.lease.everHeld)
 }
 
 // hasLeft tells whether it is committed that this node has stopped everything, or detached:

@@ -79,11 +79,11 @@ func (c *Core) viewLocal() {
 		}
 	}
 	if !c.lead.active {
-		l.Apart = c.contact.apart
+		l.Apart = c.lease.clockOffset
 	}
 	l.Age, l.Contact = now.Mono-c.started, -1
-	if c.contact.had {
-		l.Contact = max(0, now.Boot-c.contact.since)
+	if c.lease.everHeld {
+		l.Contact = max(0, now.Boot-c.lease.askedAt)
 	}
 	news := c.board.Current()
 	l.Endings = append(slices.DeleteFunc(slices.Clone(news.Endings), func(e event.Ending) bool { return e.Node == c.self.Node }), c.executor.Endings()...)
@@ -134,5 +134,5 @@ func (c *Core) leaderName() string {
 
 // quorate tells whether this node takes part in a cluster with quorum.
 func (c *Core) quorate() bool {
-	return c.lead.active || c.leaderHeard() && c.contact.had && c.leased()
+	return c.lead.active || c.leaderHeard() && c.lease.everHeld && c.holdsLease()
 }

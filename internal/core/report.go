@@ -25,13 +25,13 @@ func (c *Core) report(ask event.Ask, term uint64) (*event.NodeReport, bool) {
 	c.guard.told = true
 	return &event.NodeReport{
 		Report: *report, Before: ask.Before, Version: c.options.Version, Format: c.options.Format, Links: c.options.Links,
-		WatchdogTimeout: c.guard.declared, Lease: c.tellLease(), Orders: c.executor.Orders(), Untold: c.executor.Untold(c.now),
+		WatchdogTimeout: c.guard.declared, Lease: c.announceLease(), Orders: c.executor.Orders(), Untold: c.executor.Untold(c.now),
 	}, true
 }
 
 // reportLapses has the short faults of this node logged, once it takes part again.
 func (c *Core) reportLapses() {
-	if !c.online() || !c.quorate() || !c.contact.had {
+	if !c.online() || !c.quorate() || !c.lease.everHeld {
 		return
 	}
 	for _, text := range c.lapses.Take() {

@@ -9,7 +9,7 @@ import (
 
 // restrain has the executor give up what this node may no longer keep, or obey the leader again.
 func (c *Core) restrain() {
-	policy := c.contact.policy
+	policy := c.lease.policy
 	switch {
 	case c.state.Agreed().HasStateless() && (c.leave.alone || c.knowsRemoval()):
 		policy = executor.Shutdown
@@ -39,7 +39,7 @@ func (c *Core) inGrace() bool {
 	if watched {
 		return false
 	}
-	return c.now.Boot < c.contact.since+c.lease()+c.state.Config.QuorumGrace()
+	return c.now.Boot < c.lease.askedAt+c.leaseDuration()+c.state.Config.QuorumGrace()
 }
 
 // mustYield tells whether this node knows that its fencing has begun, and may be readmitted once

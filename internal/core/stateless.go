@@ -16,7 +16,7 @@ func (c *Core) keepStateless() {
 	if c.state.Agreed().HasStateless() && c.hasAppliedRemoval() && !c.over {
 		c.followLife()
 	}
-	alone := c.state.Agreed().HasStateless() && (!c.quorate() && !c.leased() || c.disksBlockCommits()) &&
+	alone := c.state.Agreed().HasStateless() && (!c.quorate() && !c.holdsLease() || c.disksBlockCommits()) &&
 		!c.leave.asked && !c.knowsRemoval() && c.executor.Knows()
 	if !alone {
 		if c.keeper != nil {

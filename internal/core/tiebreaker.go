@@ -69,7 +69,7 @@ func (c *Core) hasWon() bool {
 // services by the record or is about to. A hold does not survive a restart of the daemon.
 func (c *Core) reliesOnTiebreaker() bool {
 	m := c.other()
-	return m != nil && c.state.Tiebreaker != nil && !c.peer(m.Name).Reachable && c.sure() && c.inContact()
+	return m != nil && c.state.Tiebreaker != nil && !c.peer(m.Name).Reachable && c.sure() && c.countsAsLeased()
 }
 
 // partner returns the other one of two members, whether or not it votes; nil if there are not two.
@@ -161,8 +161,8 @@ func (c *Core) takeAt() (due time.Duration) {
 	if m == nil || c.state.Tiebreaker == nil {
 		return 0
 	}
-	age := c.now.Boot - c.contact.since
-	if !c.mayTake() || t.lostAt == 0 && (c.contact.since == 0 || age < (tiebreaker.Standing{}).LeaseLimit(c.lease())) {
+	age := c.now.Boot - c.lease.askedAt
+	if !c.mayTake() || t.lostAt == 0 && (c.lease.askedAt == 0 || age < (tiebreaker.Standing{}).LeaseLimit(c.leaseDuration())) {
 		return 0
 	}
 	standing := c.standing(m)
@@ -171,8 +171,8 @@ func (c *Core) takeAt() (due time.Duration) {
 	} else {
 		standing.Outranked = standing.Outranked || t.lostAt > 0 || c.diskOf(c.self.Node).Stalled()
 	}
-	if c.sure() && (c.leased() || !c.nothingRuns()) { // else it has nothing to keep
-		due = earlier(due, max(1, c.now.Mono+standing.LeaseLimit(c.lease())-age))
+	if c.sure() && (c.holdsLease() || !c.nothingRuns()) { // else it has nothing to keep
+		due = earlier(due, max(1, c.now.Mono+standing.LeaseLimit(c.leaseDuration())-age))
 	}
 	return due
 }

@@ -49,9 +49,9 @@ func (c *Core) keepWatchdog() {
 	stale := g.state.Armed && (wanted == nil || *wanted != g.asked)
 	c.declareWatchdog(stale)
 	if c.lead.active && c.settled() {
-		c.countOn(c.self, c.tellWatchdog(), c.tellLease())
+		c.countOn(c.self, c.tellWatchdog(), c.announceLease())
 	}
-	earned := c.contact.had && c.leased() || c.keepsAsPair()
+	earned := c.lease.everHeld && c.holdsLease() || c.keepsAsPair()
 	switch {
 	case stale && g.declared == 0 && c.declaredAgreed():
 		g.state = event.WatchdogState{}

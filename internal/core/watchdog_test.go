@@ -80,7 +80,7 @@ func TestWatchdogIsToldAtOnce(t *testing.T) {
 	}
 	w.until(10*time.Second, "every watchdog counts", func() bool { return counted("a") && counted("b") && counted("c") })
 	w.sent = func(from *node, m *event.Message) {
-		if k := m.Contact; k != nil && !k.Answer && k.Lease > 0 && k.Watchdog == 0 {
+		if k := m.Lease; k != nil && !k.Answer && k.Lease > 0 && k.Watchdog == 0 {
 			t.Errorf("%s says that it has no watchdog", from.name) // and might take back what its report has said
 		}
 	}

@@ -91,8 +91,8 @@ func (c *Core) received(e event.MessageReceived) (news bool) {
 	case m.Raft != nil:
 		first := c.firstAnswer(m.From)
 		return c.receivedRaft(m) || first
-	case m.Contact != nil:
-		return c.contacted(m)
+	case m.Lease != nil:
+		return c.takeLeaseMessage(m)
 	case m.Dispatch != nil:
 		if m.For == c.self && m.Term >= c.raft.Term() {
 			c.executor.Dispatch(c.now, m.Term, m.Dispatch)

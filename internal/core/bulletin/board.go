@@ -31,7 +31,7 @@ type word struct {
 
 // NoteRequest replaces what a node has said by the content of its lease request, unless a later
 // request has overtaken that one.
-func (b *Board) NoteRequest(from cluster.Incarnation, request *event.Contact) {
+func (b *Board) NoteRequest(from cluster.Incarnation, request *event.LeaseMessage) {
 	if last := b.newest[from.Node]; last.from == from && request.SentAt < last.sentAt {
 		return
 	}

@@ -65,7 +65,7 @@ func TestABulletinOfALargeClusterIsShort(t *testing.T) {
 func TestALateRequestReplacesNoNewerOne(t *testing.T) {
 	var b Board
 	say := func(counter uint64, sentAt time.Duration, name string) {
-		request := &event.Contact{SentAt: sentAt, Bulletin: event.Bulletin{Endings: stop("n0", name)}}
+		request := &event.LeaseMessage{SentAt: sentAt, Bulletin: event.Bulletin{Endings: stop("n0", name)}}
 		b.NoteRequest(cluster.Incarnation{Node: "n0", Counter: counter}, request)
 	}
 	say(1, 9*time.Second, "newer")

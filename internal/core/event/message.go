@@ -30,19 +30,19 @@ type Message struct {
 	For cluster.Incarnation `json:"for,omitzero"`
 
 	// Exactly one of the following.
-	Raft     []byte       `json:"raft,omitempty"` // a raftpb.Message
-	Dispatch *Dispatch    `json:"dispatch,omitempty"`
-	Results  *Results     `json:"results,omitempty"`
-	Ask      *Ask         `json:"ask,omitempty"`    // leader to a node: report, please
-	Report   *NodeReport  `json:"report,omitempty"` // the answer, or unasked at start
-	Contact  *Contact     `json:"contact,omitempty"`
-	Propose  *Proposal    `json:"propose,omitempty"`
-	Answer   *Reply       `json:"answer,omitempty"` // of a Proposal
-	Fence    *FenceOrder  `json:"fence,omitempty"`  // leader to a node: call this device
-	Fenced   *FenceResult `json:"fenced,omitempty"` // its answer
-	Leave    *Leave       `json:"leave,omitempty"`
-	Stale    *Stale       `json:"stale,omitempty"`
-	Known    *Known       `json:"known,omitempty"`
+	Raft     []byte        `json:"raft,omitempty"` // a raftpb.Message
+	Dispatch *Dispatch     `json:"dispatch,omitempty"`
+	Results  *Results      `json:"results,omitempty"`
+	Ask      *Ask          `json:"ask,omitempty"`    // leader to a node: report, please
+	Report   *NodeReport   `json:"report,omitempty"` // the answer, or unasked at start
+	Lease    *LeaseMessage `json:"contact,omitempty"`
+	Propose  *Proposal     `json:"propose,omitempty"`
+	Answer   *Reply        `json:"answer,omitempty"` // of a Proposal
+	Fence    *FenceOrder   `json:"fence,omitempty"`  // leader to a node: call this device
+	Fenced   *FenceResult  `json:"fenced,omitempty"` // its answer
+	Leave    *Leave        `json:"leave,omitempty"`
+	Stale    *Stale        `json:"stale,omitempty"`
+	Known    *Known        `json:"known,omitempty"`
 
 	Abstain   *Abstention `json:"abstain,omitempty"`   // one of two voters to the former third
 	Abstained *Abstained  `json:"abstained,omitempty"` // its answer
@@ -126,11 +126,11 @@ type NodeReport struct {
 	Untold []OrderResult `json:"untold,omitempty"`
 }
 
-// Contact is a lease request (Answer false) or the leader's answer. The lease
+// LeaseMessage is a lease request (Answer false) or the leader's answer. The lease
 // counts from SentAt, the requester's boot-time clock, which the answer repeats.
 // A request says what others may count on: the time-out of the requester's
 // watchdog, 0 for none, and its lease.
-type Contact struct {
+type LeaseMessage struct {
 	// Barred, in an answer, are the replicated resources whose gates this lease does not open.
 	Barred []string `json:"barred,omitempty"`
 

@@ -194,7 +194,7 @@ func (n *network) encoded(from, to *Host, m event.Message) event.Message {
 	if !from.daemon.next {
 		return m
 	}
-	if m.Raft != nil || m.Contact != nil { // most messages by far, and all alike
+	if m.Raft != nil || m.Lease != nil { // most messages by far, and all alike
 		if n.alike++; n.alike%16 != 0 {
 			return m
 		}

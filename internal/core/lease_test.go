@@ -12,12 +12,12 @@ func TestADelayedAnswerBringsNoOldBulletin(t *testing.T) {
 	w.until(10*time.Second, "formed", func() bool { return w.allOnline(3) })
 	var delayed event.Message
 	w.sent = func(_ *node, m *event.Message) {
-		if m.Contact != nil && m.Contact.Answer && delayed.Contact == nil {
+		if m.Lease != nil && m.Lease.Answer && delayed.Lease == nil {
 			delayed = *m
 		}
 	}
 	w.run(3 * time.Second)
-	delayed.Contact.Bulletin.Failing = []event.FailedCall{{Node: "c", Device: "power"}}
+	delayed.Lease.Bulletin.Failing = []event.FailedCall{{Node: "c", Device: "power"}}
 	follower := w.nodes[delayed.To]
 	follower.step(event.MessageReceived{Peer: delayed.From.Node, Message: delayed})
 	for range 100 {
