@@ -1,9 +1,9 @@
-// Package core is one node's brain as a deterministic state machine. It is
-// driven like a Raft library: Step tells it what happened, Ready returns what it
-// wants done. It has no clock, no randomness and no I/O of its own.
+// Package core makes the decisions of one node, as a deterministic state machine. It is driven like
+// a Raft library: Step takes an event, and Ready returns the actions that follow. It has no clock,
+// randomness or I/O of its own.
 //
-// What only the leader does is in the files whose names begin with lead; what the others
-// hold is done by every node.
+// Only the leader runs the code in the files whose names begin with "lead". Every node runs the rest.
+// A reference such as SAFETY.md#lease names a rule in docs/internals/SAFETY.md.
 package core
 
 import (
@@ -57,11 +57,11 @@ type Core struct {
 	identity  event.Identity
 	disk      disk
 	out       event.Ready
-	deadline  time.Duration // the last one given
-	settledAt time.Duration // when every part last looked at what has changed
-	news      bool          // something but routine has happened since the last Ready
-	taken     bool          // something has been taken in that Ready has to settle
-	over      bool          // Exit was given: nothing more happens
+	deadline  time.Duration // the last one that Ready returned
+	settledAt time.Duration // when settle last ran
+	news      bool          // more than routine has happened since the last Ready
+	taken     bool          // Step has taken an event that Ready has to settle
+	over      bool          // the core has asked to exit, and ignores all further events
 
 	state    *cluster.State
 	raft     *consensus.Node
@@ -94,14 +94,14 @@ type Core struct {
 	two       pairing
 	tie       tiebreaking
 	solo      solo
-	order     *order   // nil unless an administrator forces quorum
-	fork      *forking // nil unless a new lineage is about to begin
+	forcing   *forceRequest // nil unless an administrator forces quorum
+	fork      *forking      // nil unless a new lineage is about to begin
 	boot      certainty
 	helping   []*help
 	graces    map[string]grace   // announced restarts of daemons, by node
-	parted    map[string]parting // by node: histories of this cluster that are heard and have parted from ours
-	partedWhy string             // in words
-	toldStale time.Duration      // before which no node is told anew that its state is old
+	parted    map[string]parting // by node, the reachable lineages that have diverged from this one
+	partedWhy string             // describes those for the administrator
+	toldStale time.Duration      // before then, no node is told again that its state is stale
 
 	lastPacket  *event.Heartbeat
 	lastLocal   *event.Local
@@ -113,10 +113,9 @@ type Core struct {
 	}
 }
 
-// New returns the Core of one daemon start. State that must not be used (torn,
-// of another machine, given up) does not make New fail: the first Ready then
-// says that the node has to join afresh. State of a newer version does
-// (cluster.ErrFormat), and stays as it is.
+// New returns the Core for one start of the daemon. If the stored state is damaged, missing or copied
+// from another machine, New succeeds, and the first Ready asks the daemon to rejoin. If the state has
+// a newer format, New fails with cluster.ErrFormat and leaves it unchanged.
 func New(o Options) (*Core, error) {
 	if o.Node == "" || o.Boot == "" {
 		return nil, fmt.Errorf("start core: a node name and a boot id are needed, have %q and %q", o.Node, o.Boot)
@@ -137,8 +136,8 @@ func New(o Options) (*Core, error) {
 		fences: fencing.New(), solo: solo{calls: fencing.New()}, graces: map[string]grace{}, parted: map[string]parting{},
 	}
 	c.engine = transition.New(c.knownTo)
-	if reason := unusable(&o); reason != "" {
-		c.exit(event.Exit{Code: 1, Rejoin: true, Reason: reason})
+	if err := checkStored(&o); err != nil {
+		c.exit(event.Exit{Code: 1, Rejoin: true, Reason: err.Error()})
 		return c, nil
 	}
 	c.boot.restarted = c.identity.Boot == o.Boot
@@ -163,18 +162,18 @@ func New(o Options) (*Core, error) {
 	return c, nil
 }
 
-// unusable tells why the stored state must not be used, or "".
-func unusable(o *Options) string {
+// checkStored returns an error if the stored state must not be used (SAFETY.md#lost-state).
+func checkStored(o *Options) error {
 	id := &o.Stored.Identity
 	switch {
 	case o.Stored.Torn != "":
-		return "the stored state is damaged: " + o.Stored.Torn
+		return errors.New("the stored state is damaged: " + o.Stored.Torn)
 	case o.Stored.Fresh || id.RaftID == 0 || id.Lineage.ID == "":
-		return "there is no stored identity"
+		return errors.New("there is no stored identity")
 	case id.CopiedTo(o.Machine):
-		return "the stored state was copied from another machine"
+		return errors.New("the stored state was copied from another machine")
 	}
-	return ""
+	return nil
 }
 
 // restore brings back state and log from the disk's content.
@@ -205,14 +204,36 @@ func (c *Core) monitors() map[string]cluster.Monitor {
 	return c.state.Monitors(c.self, c.now.Wall)
 }
 
+// memberOfThisBoot returns this node's member if the log records the host's present boot for it, and
+// otherwise nil. The recorded incarnation may be an earlier daemon's.
+func (c *Core) memberOfThisBoot() *cluster.Member {
+	m := c.state.Member(c.self.Node)
+	if m == nil || m.Incarnation.Boot != c.self.Boot {
+		return nil
+	}
+	return m
+}
+
+// memberOfThisDaemon returns this node's member if the log records this very incarnation, and otherwise nil.
+func (c *Core) memberOfThisDaemon() *cluster.Member { return c.memberOf(c.self) }
+
+// memberOf returns the member whose recorded incarnation is i, or nil if there is none.
+func (c *Core) memberOf(i cluster.Incarnation) *cluster.Member {
+	m := c.state.Member(i.Node)
+	if m == nil || m.Incarnation != i {
+		return nil
+	}
+	return m
+}
+
 // times returns the detection times in force.
 func (c *Core) times() heartbeat.Times {
 	d := c.state.Config.Detection.Resolve()
 	return heartbeat.Times{Interval: d.Interval, Dead: d.DeadTime, Stall: d.StallTime()}
 }
 
-// Step takes one event. Time never goes back between calls. Heartbeats, orders, results and
-// what a leader is told come many at a time. They are only taken in: Ready settles what follows.
+// Step takes one event. Time never goes back between calls. Heartbeats, operation requests, results
+// and a leader's messages arrive in bursts, so Step only takes them in, and Ready settles them together.
 func (c *Core) Step(now event.Time, ev event.Event) {
 	if c.over {
 		return
@@ -222,9 +243,9 @@ func (c *Core) Step(now event.Time, ev event.Event) {
 		c.ranLate(now, late)
 	}
 	c.now = now
-	gaveUp := c.lease.expired
+	hadExpired := c.lease.expired
 	if !c.disk.first() {
-		c.judgeLease() // before anything that came late can be obeyed
+		c.judgeLease() // This comes first, so that a request is not obeyed after the lease has ended.
 	}
 	routine, taken, crowd := false, false, false
 	switch e := ev.(type) {
@@ -281,8 +302,8 @@ func (c *Core) Step(now event.Time, ev event.Event) {
 	if crowd && !routine {
 		routine, c.deadline = true, min(c.deadline, max(now.Mono, c.settledAt+gatherNews))
 	}
-	if routine && late == 0 && gaveUp == c.lease.expired && now.Mono < c.deadline {
-		return // nothing that anyone has to look at before the deadline
+	if routine && late == 0 && hadExpired == c.lease.expired && now.Mono < c.deadline {
+		return // Nothing needs a decision before the deadline.
 	}
 	c.news = true
 	if taken && late == 0 {
@@ -305,13 +326,13 @@ func (c *Core) settle() {
 	}
 	c.detector.Tick(c.now.Mono)
 	c.reunite()
-	for range 50 { // a bound against a fault of ours, far above what happens
+	for range 50 { // The bound guards against a bug, and is far above what occurs.
 		c.drain()
 		c.keepWatching()
 		c.keepSuspects()
 		c.keepAlone()
 		if c.fork != nil && c.fork.out {
-			break // the history so far has ended
+			break // The present lineage has ended.
 		}
 		c.elect()
 		c.watchLeadership()
@@ -385,7 +406,7 @@ func (c *Core) trace(format string, args ...any) {
 }
 
 func (c *Core) exit(e event.Exit) {
-	if (c.guard.state.Armed || c.guard.arming) && !e.Reset && (c.hasLeft() || c.executor != nil && c.nothingRuns()) {
+	if !e.Reset && c.mayReleaseWatchdog() {
 		c.out.Watchdog = event.WatchdogRelease
 	}
 	c.out.Exit = &e

@@ -18,8 +18,8 @@ const (
 	switchTime = 30 * time.Second
 )
 
-// order is people's order to go on without a majority, until the new history begins.
-type order struct {
+// forceRequest is an administrator's request to force quorum, until the new lineage begins.
+type forceRequest struct {
 	id    uint64 // of the request
 	by    string
 	only  bool // they only ask what it would mean
@@ -42,19 +42,19 @@ type order struct {
 // (SAFETY.md 7). Every member is asked for a sign of life first, at each of its addresses.
 func (c *Core) forceQuorum(id uint64, r *event.Request) {
 	refusal := c.mayNotForce()
-	if refusal == nil && c.order != nil {
+	if refusal == nil && c.forcing != nil {
 		refusal = event.Refuse(cluster.RefusedConflict, "it is already in progress")
 	}
 	if refusal != nil {
 		c.out.Replies = append(c.out.Replies, event.Reply{ID: id, Err: refusal})
 		return
 	}
-	c.order = &order{id: id, by: r.By, only: r.Ask, vouched: r.Vouched, since: c.now.Mono}
+	c.forcing = &forceRequest{id: id, by: r.By, only: r.Ask, vouched: r.Vouched, since: c.now.Mono}
 }
 
 // askSilent asks the silent members for a sign of life, and tells whether it has. A satellite
 // of a large cluster has to find out first who they are.
-func (c *Core) askSilent(o *order) bool {
+func (c *Core) askSilent(o *forceRequest) bool {
 	if o.asked || c.watchedFor() < c.answerTime() {
 		return o.asked
 	}
@@ -120,7 +120,7 @@ func (c *Core) knowsMore() string {
 // keepOrder goes on with the order: it is refused as soon as anyone that would be left
 // out gives a sign of life, and carried out when nobody does.
 func (c *Core) keepOrder() {
-	o := c.order
+	o := c.forcing
 	if o == nil {
 		return
 	}
@@ -136,7 +136,7 @@ func (c *Core) keepOrder() {
 		}
 		if refusal != nil {
 			c.answerOrder(event.Reply{Err: refusal})
-			c.order = nil
+			c.forcing = nil
 		} else if done {
 			c.answerOrder(event.Reply{Off: o.off, Text: c.mayBeLost(o.off)})
 			c.beginForcing(o)
@@ -145,13 +145,13 @@ func (c *Core) keepOrder() {
 	}
 	if c.overtaken(o) {
 		c.trace("quorum is not forced after all: an excluded node or a leader is reachable")
-		c.order = nil
+		c.forcing = nil
 		return
 	}
 	if len(o.targets) > 0 && c.now.Mono-o.since < switchTime || c.revokesRecord(o) {
 		return // the devices, or the store, are at work
 	}
-	c.order = nil
+	c.forcing = nil
 	reason := event.Forced{Off: o.off, Result: cluster.FencingConfirmed, By: o.by, Switched: o.switched}
 	if c.soleVoter() && c.state.Lineage.ID != c.identity.Lineage.ID {
 		// Its forced lineage is on this disk only, and its first entry waits for this very
@@ -171,15 +171,15 @@ func (c *Core) keepOrder() {
 }
 
 // overtaken tells whether the cluster has come back while the order waited for a device or the store.
-func (c *Core) overtaken(o *order) bool {
+func (c *Core) overtaken(o *forceRequest) bool {
 	isBack := func(name string) bool { return c.peer(name).Reachable }
 	return slices.ContainsFunc(o.off, isBack) || c.leaderHeard() && !c.raft.Leads()
 }
 
 // beginForcing has whoever is left out switched off, where a fence device can.
-func (c *Core) beginForcing(o *order) {
+func (c *Core) beginForcing(o *forceRequest) {
 	if o.only {
-		c.order = nil
+		c.forcing = nil
 		return
 	}
 	c.trace("quorum is forced by %s; left out: %v", o.by, o.off)
@@ -192,13 +192,13 @@ func (c *Core) beginForcing(o *order) {
 }
 
 func (c *Core) answerOrder(r event.Reply) {
-	r.ID = c.order.id
+	r.ID = c.forcing.id
 	c.out.Replies = append(c.out.Replies, r)
 }
 
 // leftOut finds who gives no sign at all: done tells whether all have been asked. Whoever
 // gives one is up, and is not left out.
-func (c *Core) leftOut(o *order) (done bool, refusal *event.Refusal) {
+func (c *Core) leftOut(o *forceRequest) (done bool, refusal *event.Refusal) {
 	done, o.off = true, nil
 	for _, name := range c.appendPeers(nil) {
 		v, _ := c.detector.Peer(c.now.Mono, name)
@@ -270,7 +270,7 @@ func (c *Core) lastKnown() time.Time {
 // switchedOff notes how a device's call for one of those ended: where it failed,
 // people's word has to do.
 func (c *Core) switchedOff(end cluster.FenceEnd) {
-	o := c.order
+	o := c.forcing
 	o.targets = slices.DeleteFunc(o.targets, func(t cluster.Incarnation) bool { return t == end.Target })
 	if end.Result == cluster.FencingOK {
 		o.switched = append(o.switched, end.Target.Node)

@@ -9,19 +9,20 @@ import (
 	"linuxha/internal/core/revocation"
 )
 
-// This file connects package revocation to the core (SAFETY.md 17).
+// This file connects package revocation to the core (SAFETY.md#revocation).
 
-// steerGates returns Ready.Gates. A new daemon leaves its predecessor's gates alone until it knows better.
+// steerGates returns Ready.Gates. A new daemon leaves its predecessor's gates alone until it has a lease.
 func (c *Core) steerGates() *[]event.Gate {
-	k, m := &c.lease, c.state.Member(c.self.Node)
+	k, m := &c.lease, c.memberOfThisBoot()
 	switch {
-	case c.over && (c.leave.asked && !c.leave.restart || c.hasAppliedRemoval()) && c.executor.Idle() && !c.executor.Lost():
-		return k.gates.Steer(nil, 0) // or an administrator could not use the port without the cluster
-	case m == nil || m.Incarnation.Boot != c.self.Boot || m.State == cluster.NodeFenced || c.disk.first():
+	case c.exitsWithAllStopped():
+		return k.gates.Steer(nil, 0) // Otherwise an administrator could not use the port without the cluster.
+	case m == nil || m.State == cluster.NodeFenced || c.disk.first():
 		return nil
 	case len(m.Gates) > 0 && c.keepsAsPair():
 		return k.gates.Steer(m.Gates, c.now.Boot.Truncate(c.renewalInterval())+c.leaseDuration())
 	case m.Incarnation != c.self:
+		return nil
 	case k.everHeld:
 		return k.gates.Steer(m.Gates, k.askedAt+c.leaseDuration())
 	case len(m.Gates) == 0, len(m.BarredGates()) > 0:
@@ -30,10 +31,19 @@ func (c *Core) steerGates() *[]event.Gate {
 	return nil
 }
 
-// keepGates stops what was revoked from this node, and tells the log about its gates.
+// exitsWithAllStopped reports whether the daemon ends after a shutdown or a removal, and leaves nothing running.
+func (c *Core) exitsWithAllStopped() bool {
+	if !c.over {
+		return false
+	}
+	leavesCluster := c.shutsDown() || c.hasAppliedRemoval()
+	return leavesCluster && c.executor.Idle() && !c.executor.Lost()
+}
+
+// keepGates stops what was revoked from this node, and reports the state of its gates to the log.
 func (c *Core) keepGates() {
-	m := c.state.Member(c.self.Node)
-	if m == nil || m.Incarnation != c.self { // a daemon that is catching up may see a revocation that has long ended
+	m := c.memberOfThisDaemon()
+	if m == nil { // A daemon that is catching up may see a revocation that has long ended.
 		return
 	}
 	c.executor.Revoke(c.now, revocation.Parts(m))
@@ -46,10 +56,13 @@ func (c *Core) keepGates() {
 	}
 }
 
-// closedGates returns Local.ClosedGates. The predecessor's have closed if this daemon has gone without a first lease.
+// closedGates returns Local.ClosedGates. The predecessor's gates have closed if this daemon's first
+// lease is overdue.
 func (c *Core) closedGates() (ids []string) {
 	k, m := &c.lease, c.state.Member(c.self.Node)
-	if m == nil || len(m.Gates) == 0 || k.everHeld || k.askedAt == 0 || c.countsAsLeased() {
+	hasGates := m != nil && len(m.Gates) > 0
+	awaitsFirstLease := !k.everHeld && k.askedAt != 0
+	if !hasGates || !awaitsFirstLease || c.countsAsLeased() {
 		return k.gates.Closed(c.now.Boot)
 	}
 	for _, g := range m.Gates {
@@ -63,7 +76,10 @@ func (c *Core) closedGates() (ids []string) {
 // restartClosesGate reports whether a primary's lease goes on, but its next daemon would get none:
 // that takes a commit, and a write of its own.
 func (c *Core) restartClosesGate() bool {
-	return revocation.PrimaryGate(c.state, c.self.Node) != nil && c.quorate() && (!c.disksWork() || c.diskOf(c.self.Node).Stalled())
+	if revocation.PrimaryGate(c.state, c.self.Node) == nil || !c.quorate() {
+		return false
+	}
+	return !c.disksWork() || c.diskOf(c.self.Node).Stalled()
 }
 
 // gateNeedsLink reports whether this node or a peer is a primary that serves only with a lease.
@@ -84,9 +100,9 @@ func (c *Core) inMinority() bool {
 	return len(c.state.Agreed().Revocable()) > 0 && c.lease.everHeld && !c.raft.Pair() && !c.hearsMajority()
 }
 
-// leadRevocations proposes those that are due.
+// leadRevocations proposes the revocations that are due.
 func (c *Core) leadRevocations() {
-	if c.frozen() { // the other history may be giving leases
+	if c.frozen() { // A leader of the diverged lineage may be giving leases.
 		c.lead.revocations = revocation.Timer{}
 		return
 	}
@@ -108,7 +124,7 @@ func (c *Core) judgeForRevocation(m *cluster.Member) revocation.Evidence {
 	return revocation.Evidence{Patience: patience, Alive: alive, Applied: c.knownTo(m.Incarnation)}
 }
 
-// awaitsRevocation reports whether plans are premature.
+// awaitsRevocation reports whether a revocation is pending, so that a plan would be premature.
 func (c *Core) awaitsRevocation() bool {
 	return slices.ContainsFunc(c.state.Members, func(m cluster.Member) bool { return revocation.Pending(c.state, &m) })
 }

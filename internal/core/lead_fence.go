@@ -190,6 +190,11 @@ func (c *Core) ending(id uint64) bool {
 	return w.entry != 0 || c.now.Mono < w.until
 }
 
+// suppressCalls keeps devices from being called for a fencing whose end is being proposed.
+func (c *Core) suppressCalls(f *cluster.Fencing) {
+	c.lead.wishes[fencedKey(f.ID)] = wish{until: c.now.Mono + c.detector.Times().Dead}
+}
+
 // callDevice has a device called, by this node or by another.
 func (c *Core) callDevice(call event.FenceCall) {
 	if !call.Asks() {

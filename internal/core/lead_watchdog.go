@@ -7,12 +7,15 @@ import (
 	"linuxha/internal/cluster"
 )
 
-// countOn commits what a node says of its watchdog and lease. The caller makes sure that it
-// was said to the leader of this term: within one, words come in order. It tells
-// whether there is something to commit.
-func (c *Core) countOn(from cluster.Incarnation, timeout, lease time.Duration) bool {
-	m := c.state.Member(from.Node)
-	if m == nil || m.Incarnation != from || m.State != cluster.NodeOnline || m.WatchdogTimeout == timeout && m.Lease >= lease || lease <= 0 {
+// commitAnnouncement commits the watchdog timeout and the lease that a node has announced, and reports
+// whether that was necessary. The caller checks that the announcement is from the present term,
+// within which announcements arrive in order.
+func (c *Core) commitAnnouncement(from cluster.Incarnation, timeout, lease time.Duration) bool {
+	m := c.memberOf(from)
+	if m == nil || m.State != cluster.NodeOnline || lease <= 0 {
+		return false
+	}
+	if isKnown := m.WatchdogTimeout == timeout && m.Lease >= lease; isKnown {
 		return false
 	}
 	return c.want("watchdog/"+from.Cause(), cluster.Command{Node: &cluster.NodeChange{
@@ -20,27 +23,30 @@ func (c *Core) countOn(from cluster.Incarnation, timeout, lease time.Duration) b
 	}})
 }
 
-// watchdogKnown tells whether a report can say what the watchdog is: others count
-// on it.
+// watchdogKnown reports whether this node can state its watchdog in a report, on which other nodes rely.
 func (c *Core) watchdogKnown() bool {
 	return c.wantedWatchdog() == nil || c.guard.state.Armed || c.guard.state.Err != nil
 }
 
-// timeCounts tells whether a lost node, heard or not, has to stop for time alone: of a
-// pair none has to, and another history may have given it contact. When neither is so any
-// more, time counts anew. That the voters applied here tell whether a lost node is one of
-// two: it is from when it knows that change to be committed, which this leader has applied
-// before; until it has the next one in its log (keepsAsPair), which is committed with its
-// answer only, or after its boot has ended.
-//
-// The other member of a sole voter has to stop too: either it has no vote, or it has lost the
-// tie-breaker (T2).
+// timeCounts reports whether elapsed time can prove that a lost node is off (SAFETY.md#watchdog).
+// The countdown begins again after any period in which it cannot.
 func (c *Core) timeCounts() bool {
-	return (len(c.raft.Conf().GetVoters()) > 2 || c.soleVoter() && len(c.state.Members) == 2) && !c.frozen()
+	if c.frozen() {
+		return false // A leader of the diverged lineage may be giving that node leases.
+	}
+	// The other member beside a sole voter needs a lease: it has no vote, or has lost the tie-breaker (T2).
+	if c.soleVoter() && len(c.state.Members) == 2 {
+		return true
+	}
+	// One of two voters needs no lease. This leader's configuration tells whether the lost node is one:
+	// the node applies a change to two voters only after this leader has. It stops counting as one
+	// when its log has the next change (keepsAsPair), which commits only with its acknowledgement, or
+	// after its boot has ended.
+	return len(c.raft.Conf().GetVoters()) > 2
 }
 
-// countdown waits for what a lost node's watchdog must have done by then (SAFETY.md 8):
-// counted from when this leader knows the loss to be committed, on its own clock.
+// countdown commits that a lost node is off once its watchdog must have reset it (SAFETY.md#watchdog).
+// The time runs on this leader's clock, from when it knows that the loss is committed.
 func (c *Core) countdown(m *cluster.Member) {
 	if !c.timeCounts() || m.WatchdogTimeout <= 0 || m.Lease <= 0 {
 		return
@@ -53,7 +59,7 @@ func (c *Core) countdown(m *cluster.Member) {
 	if c.now.Boot-since < m.WatchdogWait() {
 		return
 	}
-	state := cluster.NodeOffline // it may come back in the same boot: everything is stopped there
+	state := cluster.NodeOffline // It may return in the same boot, with everything stopped.
 	if c.state.LossIsFinal(m) {
 		state = cluster.NodeFenced
 	}
@@ -65,10 +71,10 @@ func (c *Core) countdown(m *cluster.Member) {
 		if c.fences.Halfway(f.ID) {
 			return // Only a fencing that succeeds switches its power supplies on again.
 		}
-		// A call that is under way goes on, and keeps the next boot out until it has ended.
+		// A call that is in progress continues, and keeps the next boot out until it has ended.
 		end := c.fences.Outcome(f.ID, cluster.WatchdogFirst)
 		if end.Result == cluster.FencingOK && !end.Cut {
-			return // that is about to be committed
+			return // That success is about to be committed.
 		}
 		if c.fences.CallsOneOfSeveral(f.ID) { // Waiting for a device that hangs would delay the failover.
 			c.alarm(fencedKey(f.ID), m.Name, fmt.Sprintf(
@@ -79,14 +85,19 @@ func (c *Core) countdown(m *cluster.Member) {
 			end.Result, end.Error = cluster.FencingOK, ""
 			commands = nil
 		}
-		c.lead.wishes[fencedKey(f.ID)] = wish{until: c.now.Mono + c.detector.Times().Dead} // nothing is called for it any more
+		c.suppressCalls(f)
 		commands = append([]cluster.Command{{FenceDone: &end}}, commands...)
 	}
 	c.want(lifeKey(m.Incarnation, state), commands...)
 }
 
-// mayOrderReset tells whether a plan may have m fenced by its watchdog. A lost node needs no
-// order, and may yet return. A sole voter has nobody who could give it one.
+// mayOrderReset reports whether a plan may have m fenced by its watchdog.
 func (c *Core) mayOrderReset(m *cluster.Member) bool {
-	return c.state.WatchdogFences(m, cluster.FenceReboot) && m.State != cluster.NodeLost && (m.Name != c.self.Node || !c.soleVoter())
+	if m.State == cluster.NodeLost {
+		return false // Its countdown already runs, and it may still return.
+	}
+	if m.Name == c.self.Node && c.soleVoter() {
+		return false // No other node could take over and commit the fencing.
+	}
+	return c.state.WatchdogFences(m, cluster.FenceReboot)
 }

@@ -11,7 +11,7 @@ import (
 )
 
 // lease is the period for which this node may assume that a leader with a majority knows of it
-// (SAFETY.md 8). It runs on the boot-time clock, which includes suspend, from when this node asked.
+// (SAFETY.md#lease). It runs on the boot-time clock, which includes suspend, from when this node asked.
 //
 // Its duration passes through three values. The configuration gives configuredLease. The node
 // announces that to the leader, and may use it once the other nodes are sure to wait as long.
@@ -42,16 +42,16 @@ type leaseRequest struct {
 	sentAt time.Duration
 }
 
-// lease is how long contact lasts: the stall time, so that the election after a
-// leader's crash does not make anyone stop; but no longer than others count (SAFETY.md 8).
+// leaseDuration returns how long a lease lasts. It is never longer than the other nodes wait for this one.
 func (c *Core) leaseDuration() time.Duration {
 	return cmp.Or(c.lease.usable, c.configuredLease())
 }
 
+// configuredLease is at least the stall time, so that the election after a leader's crash stops no service.
 func (c *Core) configuredLease() time.Duration { return max(c.detector.Times().Stall, c.state.Lease()) }
 
-// announceLease returns the lease for a message to others. It never gets shorter, so whichever
-// word is committed later covers what this node has taken from an earlier one.
+// announceLease returns the duration for a message to the leader. It never gets shorter, so an
+// announcement that is committed later covers the duration that this node took from an earlier one.
 func (c *Core) announceLease() time.Duration {
 	k := &c.lease
 	k.announced = max(k.announced, c.configuredLease())
@@ -59,12 +59,14 @@ func (c *Core) announceLease() time.Duration {
 	return k.announced
 }
 
-// leased tells whether the lease has not run out. It is counted with the length that
-// it has now, not with that of the moment at which it was given.
+// holdsLease reports whether the lease has not run out. It counts with the present duration, not with
+// that of the last renewal. A new daemon holds a lease for one duration without any answer.
 func (c *Core) holdsLease() bool { return c.now.Boot < c.lease.askedAt+c.leaseDuration() }
 
-// renewalInterval is how often the lease is renewed: often enough that most of it
-// is left when a leader falls silent.
+// holdsConfirmedLease is holdsLease without that advance: a leader has given this lease.
+func (c *Core) holdsConfirmedLease() bool { return c.lease.everHeld && c.holdsLease() }
+
+// renewalInterval is short enough that most of the lease is left when a leader becomes unreachable.
 func (c *Core) renewalInterval() time.Duration {
 	t := c.detector.Times()
 	if c.state.Tiebreaker != nil { // The ranking of the two nodes must fit into the first half.
@@ -76,72 +78,72 @@ func (c *Core) renewalInterval() time.Duration {
 // keepLease renews the lease, and acts when it has run out.
 func (c *Core) keepLease() {
 	k := &c.lease
-	now := c.now
 	if k.askedAt == 0 {
-		k.askedAt = now.Boot // the first lease has to be earned within its own time
+		k.askedAt = c.now.Boot // The first answer is due within one duration.
 	}
-	if k.nextAsk > now.Mono+promptBulletin && c.awaitsCommits() {
-		k.nextAsk = now.Mono + promptBulletin
+	if k.nextAsk > c.now.Mono+promptBulletin && c.awaitsCommits() {
+		k.nextAsk = c.now.Mono + promptBulletin
 	}
-	leader := c.raft.Leader()
-	switch {
-	case c.renewsLeases():
+	if c.renewsLeases() {
 		c.answerLeaseRequests()
-	case leader != 0 && leader != c.identity.RaftID && (now.Mono >= k.nextAsk || leader != k.askedTo):
-		k.nextAsk, k.askedTo = now.Mono+c.renewalInterval(), leader
-		ask := event.LeaseMessage{SentAt: now.Boot, Bulletin: event.Bulletin{Endings: c.executor.Endings(), Replicas: c.replicas.Reports()}}
-		if c.online() {
-			ask.Watchdog, ask.Lease = c.tellWatchdog(), c.announceLease()
-		}
-		c.send(c.nodeOf(leader), event.Message{Lease: &ask})
+	} else {
+		c.requestLease()
 	}
 	c.judgeLease()
 }
 
-// followLease has contact asked for at once when the applied state says something
-// new of this node: what it asked for before was not answered to who was lost or off.
-// Other detection times may need a longer lease, which counts once it is committed.
+// requestLease asks another node that leads for a renewal, if one is due or the leader is new.
+func (c *Core) requestLease() {
+	k, leader := &c.lease, c.raft.Leader()
+	if leader == 0 || leader == c.identity.RaftID {
+		return
+	}
+	if leader == k.askedTo && c.now.Mono < k.nextAsk {
+		return
+	}
+	k.nextAsk, k.askedTo = c.now.Mono+c.renewalInterval(), leader
+	request := event.LeaseMessage{SentAt: c.now.Boot, Bulletin: event.Bulletin{Endings: c.executor.Endings(), Replicas: c.replicas.Reports()}}
+	if c.online() {
+		request.Watchdog, request.Lease = c.announceWatchdog(), c.announceLease()
+	}
+	c.send(c.nodeOf(leader), event.Message{Lease: &request})
+}
+
+// followLease adapts the lease to a new applied state.
 func (c *Core) followLease(old *cluster.State) {
+	// The leader does not answer a node that is lost or off, so a change of that is a reason to ask at once.
 	was, is := old.Member(c.self.Node), c.state.Member(c.self.Node)
-	if is != nil && (was == nil || was.State != is.State || was.Incarnation != is.Incarnation) {
+	if is != nil && !sameLifeAndState(was, is) {
 		c.lease.askedTo = 0
 	}
+	// Other detection times may need a longer lease, which this node has to announce.
 	if old.Config.Detection != c.state.Config.Detection || old.Lease() != c.state.Lease() {
 		c.lease.askedTo, c.lease.nextAsk = 0, 0
 	}
-	if is != nil && is.Incarnation == c.self {
-		c.lease.usable = max(c.lease.usable, is.Lease)
+	if m := c.memberOfThisDaemon(); m != nil {
+		c.lease.usable = max(c.lease.usable, m.Lease)
 	}
 }
 
-// takeLeaseMessage takes a lease request, or the answer to ours. It tells whether somebody
-// has to look at that.
-func (c *Core) takeLeaseMessage(m *event.Message) (news bool) {
+// sameLifeAndState reports whether a member has kept its incarnation and its state. was is nil for a new member.
+func sameLifeAndState(was, is *cluster.Member) bool {
+	return was != nil && was.State == is.State && was.Incarnation == is.Incarnation
+}
+
+// takeLeaseAnswer takes a leader's answer, and reports whether that is more than routine.
+func (c *Core) takeLeaseAnswer(m *event.Message) (news bool) {
 	k := &c.lease
-	if m.Lease.Answer {
-		news = !k.everHeld || k.expired || !c.holdsLease()
-		if m.For == c.self && m.Term >= c.raft.Term() {
-			if overtaken := m.Lease.SentAt < k.askedAt; !overtaken {
-				news = c.board.Take(m.Lease.Bulletin) || news
-			}
-			k.askedAt, k.everHeld = max(k.askedAt, m.Lease.SentAt), true
-			k.gates.Leased(m.Lease.SentAt, m.Lease.Barred)
-			k.compareClocks(m.Lease, c.now)
-		}
+	news = k.expired || !c.holdsConfirmedLease()
+	if !c.isFromPresentLeader(m) {
 		return news
 	}
-	if c.lead.active && m.Term == c.raft.Term() {
-		news = c.countOn(m.From, m.Lease.Watchdog, m.Lease.Lease)
+	if overtaken := m.Lease.SentAt < k.askedAt; !overtaken {
+		news = c.board.Take(m.Lease.Bulletin) || news
 	}
-	if c.renewsLeases() && len(k.waiting) < max(1000, 4*len(c.state.Members)) {
-		k.waiting = append(k.waiting, leaseRequest{m.From, m.Lease.SentAt})
-		c.board.NoteRequest(m.From, m.Lease)
-		// Nothing starts on a new node before the answer; with a tie-breaker, an old lease looks like a fault.
-		if k.served[m.From.Node] != m.From.Counter || c.state.Tiebreaker != nil {
-			k.nextAsk = min(k.nextAsk, c.now.Mono)
-		}
-	}
-	return news || !k.round && c.now.Mono >= k.nextAsk
+	k.askedAt, k.everHeld = max(k.askedAt, m.Lease.SentAt), true
+	k.gates.Leased(m.Lease.SentAt, m.Lease.Barred)
+	k.compareClocks(m.Lease, c.now)
+	return news
 }
 
 // compareClocks takes the leader's time from an answer. It was read at some point of the round trip,
@@ -160,41 +162,44 @@ func (k *lease) compareClocks(answer *event.LeaseMessage, now event.Time) {
 	}
 }
 
-// countsAsLeased tells whether this node may count on a quorate leader.
+// countsAsLeased reports whether this node may keep its services.
 func (c *Core) countsAsLeased() bool { return c.holdsLease() || c.keepsAsPair() }
 
-// keepsAsPair tells whether this node is one of two voters, as far as its whole
-// log says: those keep what they were granted. Nothing can be recovered against
-// them without safety rule 6, and time is no vote. With a tie-breaker that holds
-// only for the one that has taken it (T2).
+// keepsAsPair reports whether this node needs no lease, because its whole log makes it one of two
+// voters. The other voter can recover its services only by a deciding vote, and elapsed time is none
+// (SAFETY.md#deciding-vote). With a tie-breaker, that holds only for the node that has taken it (T2).
 func (c *Core) keepsAsPair() bool {
 	m := c.other()
-	return m != nil && !c.votersChange(m) && (c.state.Tiebreaker == nil || c.holdsTiebreaker())
+	if m == nil || c.votersChange(m) {
+		return false
+	}
+	return c.state.Tiebreaker == nil || c.holdsTiebreaker()
 }
 
-// votersChange tells whether the log of one of two voters holds a change of voters that is not
-// applied. The departure of the other one does not count: with or without it, no majority lacks
+// votersChange reports whether the log of one of two voters has a change of voters that is not
+// applied. The departure of the other voter does not count: with or without it, no majority lacks
 // this node.
 func (c *Core) votersChange(other *cluster.Member) bool {
 	return c.raft.ConfPendingBesides(other.RaftID)
 }
 
-// judgeLease gives up what the policy says when the lease has run out.
+// judgeLease applies the no-quorum policy when the lease runs out, and lifts it when the lease is back.
 func (c *Core) judgeLease() {
 	k := &c.lease
-	switch {
-	case c.countsAsLeased() && k.expired:
+	switch leased := c.countsAsLeased(); {
+	case leased && k.expired:
 		k.expired, k.policy = false, ""
-		if c.lead.active && c.lead.told && k.lost > 0 { // it has led all the time, without a majority
+		hasLedThroughout := c.lead.active && c.lead.told && k.lost > 0
+		if hasLedThroughout {
 			c.tellQuorum(c.self.Node+" leads again", c.quorumLostFor("after", c.now.Boot-k.lost))
 		}
-	case !c.countsAsLeased() && !k.expired:
+	case !leased && !k.expired:
 		k.expired, k.lost, k.policy = true, k.askedAt, c.noQuorumPolicy()
 		if c.detached() {
 			k.policy = "freeze"
 		}
 		c.trace("no contact with a quorate leader for %v: %s", c.leaseDuration(), k.policy)
-		if k.policy == "fence" && k.everHeld && !c.nothingRuns() && !c.leave.alone {
+		if c.mustFenceItself() {
 			c.exit(event.Exit{Code: 1, Reset: true, Reason: "quorum is lost, and the policy is to fence"})
 			return
 		}
@@ -202,18 +207,31 @@ func (c *Core) judgeLease() {
 	c.restrain()
 }
 
-// nothingRuns tells whether nothing that needs quorum is, or may be, active here or in flight.
-// What a migration brings is active before the executor has heard of it.
-func (c *Core) nothingRuns() bool {
-	m := c.state.Member(c.self.Node)
-	return c.executor.IdleExceptStateless() && !c.executor.Lost() && (m == nil || m.Incarnation.Boot != c.self.Boot || len(m.Arriving) == 0)
+// mustFenceItself reports whether the policy "fence" resets this host now. A node that has never had
+// quorum, or is already stopping its services for a shutdown, only stops them.
+func (c *Core) mustFenceItself() bool {
+	if c.lease.policy != "fence" {
+		return false
+	}
+	return c.lease.everHeld && !c.leave.alone && !c.nothingRuns()
 }
 
-// noQuorumPolicy returns what a node without quorum does: stop, fence, demote,
-// freeze or ignore.
+// nothingRuns reports whether this node is sure that no resource which needs quorum is active or starting here.
+func (c *Core) nothingRuns() bool {
+	// A migrating resource is active on its target before the target's executor knows of it.
+	if m := c.memberOfThisBoot(); m != nil && len(m.Arriving) > 0 {
+		return false
+	}
+	return c.executor.IdleExceptStateless() && !c.executor.Lost()
+}
+
+// noQuorumPolicy returns what a node without quorum does: stop, fence, demote, freeze or ignore.
 func (c *Core) noQuorumPolicy() string {
 	return string(c.state.Agreed().NoQuorum)
 }
+
+// endsAllServices reports whether a no-quorum policy leaves nothing running that needs quorum.
+func endsAllServices(policy string) bool { return policy == "stop" || policy == "fence" }
 
 // quorumLoss is a time without quorum that has just ended.
 type quorumLoss struct {
@@ -226,17 +244,16 @@ func (c *Core) quorumLostFor(lead string, length time.Duration) *quorumLoss {
 	return &quorumLoss{began: c.now.Wall.Add(-length), text: text}
 }
 
-// withoutQuorum says for how long there was no quorum as far as this node knows; nil: it was
-// not lost.
+// withoutQuorum returns for how long this node has had no quorum, or nil if it has not lost it.
 func (c *Core) withoutQuorum() *quorumLoss {
 	k := &c.lease
-	if k.everHeld && c.holdsLease() || len(c.state.Members) < 2 || c.state.Facts.LastEvent.IsZero() {
+	if c.holdsConfirmedLease() || len(c.state.Members) < 2 || c.state.Facts.LastEvent.IsZero() {
 		return nil
 	}
 	if k.everHeld {
 		return c.quorumLostFor("after", c.now.Boot-k.askedAt)
 	}
-	// This daemon knows only when the newest thing happened that is on its disk.
+	// A new daemon knows only the time of the newest event on its disk.
 	since := c.now.Wall.Sub(c.state.Facts.LastEvent)
 	if since < c.leaseDuration() {
 		return nil
@@ -244,11 +261,11 @@ func (c *Core) withoutQuorum() *quorumLoss {
 	return c.quorumLostFor("after at most", since)
 }
 
-// tellQuorum logs who leads, and that there was no quorum before.
+// tellQuorum logs which node leads, and for how long there was no quorum before.
 func (c *Core) tellQuorum(text string, without *quorumLoss) {
 	e := cluster.Event{Kind: "quorum", Node: c.self.Node, Text: text}
 	if without != nil {
-		c.lease.lost = 0 // told
+		c.lease.lost = 0
 		e.Severity, e.Text = "warning", text+", "+without.text
 		e.Details = map[string]string{cluster.QuorumLost: without.began.UTC().Format(time.RFC3339Nano)}
 	}

@@ -41,6 +41,9 @@ type leaving struct {
 	delayed time.Duration // since when a restart waits, before it counts as asked; 0: none does
 }
 
+// shutsDown reports whether this daemon was asked to stop its services and exit, as opposed to a restart.
+func (c *Core) shutsDown() bool { return c.leave.asked && !c.leave.restart }
+
 // stopping begins an orderly stop. A restart tells the others and ends at once:
 // services go on. So people can turn a stop that does not come to its end into a restart.
 func (c *Core) stopping(e event.Stopping) {
@@ -199,10 +202,10 @@ func (c *Core) detached() bool {
 
 // hasLeft tells whether it is committed that this node has stopped everything, or detached:
 // nobody counts on its watchdog any more, whatever is still being probed here.
-func (c *Core) hasLeft() bool { return c.isHeldFor(cluster.NodeOffline) }
+func (c *Core) hasLeft() bool { return c.isRecordedAs(cluster.NodeOffline) }
 
-// isHeldFor tells whether the applied state has this life of this node in a state.
-func (c *Core) isHeldFor(state cluster.NodeState) bool {
+// isRecordedAs tells whether the applied state has this life of this node in a state.
+func (c *Core) isRecordedAs(state cluster.NodeState) bool {
 	m := c.state.Member(c.self.Node)
 	return m != nil && m.Incarnation == c.self && m.State == state
 }

@@ -29,7 +29,7 @@ func (c *Core) gaveUpState(name string) bool {
 // continueToReadmit takes that request as the deciding vote. It does not show that the peer is off.
 func (c *Core) continueToReadmit() {
 	m := c.other()
-	if m == nil || c.order != nil || !c.gaveUpState(m.Name) || !c.unfencedPair() {
+	if m == nil || c.forcing != nil || !c.gaveUpState(m.Name) || !c.unfencedPair() {
 		return
 	}
 	if s := c.signOf(m.Name); s.Copied || s.Former != "" && !c.related(s.Former) {

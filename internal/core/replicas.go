@@ -13,7 +13,7 @@ import (
 // This file connects the replicated resources to the core.
 
 func (c *Core) keepReplicas() {
-	admitted := c.online() || c.isHeldFor(cluster.NodeLeaving)
+	admitted := c.online() || c.isRecordedAs(cluster.NodeLeaving)
 	c.replicas.Tick(c.now.Mono, replica.View{State: c.state, Member: admitted && c.quorate(), AtRest: c.executor.AtRest})
 	c.takeReplicas()
 }

@@ -7,7 +7,7 @@ import (
 	"linuxha/internal/core/executor"
 )
 
-// restrain has the executor give up what this node may no longer keep, or obey the leader again.
+// restrain makes the executor give up what this node may no longer run, or obey the leader again.
 func (c *Core) restrain() {
 	policy := c.lease.policy
 	switch {
@@ -18,8 +18,9 @@ func (c *Core) restrain() {
 	case policy == "stop" && c.inGrace():
 		policy = "freeze"
 	}
+	stopsAll := endsAllServices(policy) || policy == executor.Shutdown
 	switch {
-	case policy != "stop" && policy != "fence" && policy != executor.Shutdown && c.mustYield():
+	case !stopsAll && c.mustYield():
 		c.executor.Yield(c.now, c.yields())
 	case policy != "":
 		c.executor.StopAll(c.now, policy)
@@ -28,28 +29,30 @@ func (c *Core) restrain() {
 	}
 }
 
-// inGrace tells whether a node whose lease has ended still keeps its services (SAFETY.md 8). They
+// inGrace reports whether a node whose lease has ended still keeps its services (SAFETY.md#lease). They
 // start elsewhere only after it was fenced, so stopping them sooner would only add an outage.
 func (c *Core) inGrace() bool {
-	m := c.state.Member(c.self.Node)
-	if m != nil && m.Incarnation.Boot == c.self.Boot && c.state.LossIsFinal(m) {
+	if m := c.memberOfThisBoot(); m != nil && c.state.LossIsFinal(m) {
 		return false
 	}
-	watched := c.guard.state.Armed || m != nil && m.WatchdogTimeout > 0 // the configuration may be ahead of that
+	// Other nodes may still rely on a watchdog that the configuration no longer has.
+	m := c.state.Member(c.self.Node)
+	isCommitted := m != nil && m.WatchdogTimeout > 0
+	watched := c.guard.state.Armed || isCommitted
 	if watched {
 		return false
 	}
 	return c.now.Boot < c.lease.askedAt+c.leaseDuration()+c.state.Config.QuorumGrace()
 }
 
-// mustYield tells whether this node knows that its fencing has begun, and may be readmitted once
-// it has stopped its exclusive resources (SAFETY.md 4).
+// mustYield reports whether this node knows that its fencing has begun, and may be readmitted once
+// it has stopped its exclusive resources (SAFETY.md#readmission).
 func (c *Core) mustYield() bool {
-	m := c.state.Member(c.self.Node)
-	return m != nil && m.Incarnation.Boot == c.self.Boot && c.state.MayBeReadmitted(m)
+	m := c.memberOfThisBoot()
+	return m != nil && c.state.MayBeReadmitted(m)
 }
 
-// yields returns how far each instance is brought down for that.
+// yields returns the operation by which each instance yields: a stop, a demotion or none.
 func (c *Core) yields() executor.Yielding {
 	state, unmanaged := c.state, c.state.LeftAlone(c.self.Node, c.now.Wall).Instances
 	return func(instance string) string {
@@ -63,14 +66,19 @@ func (c *Core) yields() executor.Yielding {
 	}
 }
 
-// hasYielded tells whether that is done.
+// hasYielded reports whether a node that must yield has done so.
 func (c *Core) hasYielded() bool {
 	if !c.mustYield() || !c.executor.Knows() || c.executor.Lost() {
 		return false
 	}
 	yields := c.yields()
 	return !slices.ContainsFunc(c.executor.Active(), func(r cluster.Running) bool {
-		action := yields(r.Instance)
-		return action == "stop" || action == "demote" && r.Role == cluster.GrantPromoted
+		switch yields(r.Instance) {
+		case "stop":
+			return true
+		case "demote":
+			return r.Role == cluster.GrantPromoted
+		}
+		return false
 	})
 }

@@ -18,7 +18,7 @@ func (c *Core) seeks() (names []string) {
 			names = append(names, name)
 		}
 	}
-	if o := c.order; o != nil {
+	if o := c.forcing; o != nil {
 		for _, name := range o.sought {
 			add(name)
 		}
@@ -54,7 +54,7 @@ func (c *Core) searched(name string, since *time.Duration) bool {
 
 // searchedAll has the silent members sought that an order would leave out, some at a time, and
 // tells whether that is done.
-func (c *Core) searchedAll(o *order) bool {
+func (c *Core) searchedAll(o *forceRequest) bool {
 	if len(o.sought) > 0 && c.toldSince(o.soughtAt+c.answerTime()) {
 		o.sought, o.soughtAt = o.sought[min(len(o.sought), heartbeat.MaxSought):], c.now.Mono
 	}

@@ -76,7 +76,7 @@ func (c *Core) keepSolo() {
 			continue
 		}
 		// An administrator who forces quorum waits neither for a back-off nor for this node's turn.
-		if ordered := c.order != nil && c.order.begun; !ordered {
+		if ordered := c.forcing != nil && c.forcing.begun; !ordered {
 			if m := c.other(); !s.calls.MayBegin(c.now.Mono, t.Node, c.fenceAction()) || m != nil && c.sure() && !c.hasTurn(m) {
 				continue
 			}
@@ -140,13 +140,13 @@ func (c *Core) soloEnded(end cluster.FenceEnd, targets []cluster.Incarnation) {
 	name := end.Target.Node
 	s.open = slices.DeleteFunc(s.open, func(f cluster.Fencing) bool { return f.ID == end.ID })
 	c.trace("vote: fencing of %s: %s %s", name, end.Result, end.Error)
-	counts := end.Result == cluster.FencingOK && c.sure() && (c.order == nil || !c.order.begun) && slices.Contains(targets, end.Target)
+	counts := end.Result == cluster.FencingOK && c.sure() && (c.forcing == nil || !c.forcing.begun) && slices.Contains(targets, end.Target)
 	if counts {
 		c.forgetRecord(end.ID) // the first entry of the new lineage tells of it
 	} else {
 		c.recordEnd(end)
 	}
-	if c.order != nil && c.order.begun {
+	if c.forcing != nil && c.forcing.begun {
 		c.switchedOff(end)
 		return
 	}
@@ -176,7 +176,7 @@ func (c *Core) soloTargets() []cluster.Incarnation {
 	if c.lead.active || c.detector.InDoubt(c.now.Mono) || !c.mayFenceAlone() {
 		return nil
 	}
-	if o := c.order; o != nil && o.begun {
+	if o := c.forcing; o != nil && o.begun {
 		return o.targets
 	}
 	if !c.sure() {
@@ -188,7 +188,7 @@ func (c *Core) soloTargets() []cluster.Incarnation {
 // soloAction is what this node has done to them: who is left out on people's order
 // stays off until they switch it on.
 func (c *Core) soloAction() cluster.FencingAction {
-	if c.order != nil {
+	if c.forcing != nil {
 		return cluster.FenceOff
 	}
 	return c.fenceAction()
@@ -217,7 +217,7 @@ func onlySelf(string, fencing.Step) []string { return []string{""} }
 // soloHeadStart is the delay before the first call: what the device has, and what
 // priority_fencing_delay gives a target that runs what matters more.
 func (c *Core) soloHeadStart(f *cluster.Fencing) time.Duration {
-	if c.order != nil {
+	if c.forcing != nil {
 		return 0
 	}
 	routes := c.soloRoutes(f)

@@ -101,7 +101,7 @@ func (c *Core) tiebreakerView() tiebreaker.View {
 		v.PeerExcluded = c.peer(m.Name).Packet.Tiebreaker.Excluded
 	}
 	v.Waiting = c.now.Mono < c.tie.due
-	v.Force, v.NewID = c.order != nil && c.order.begun, c.random.id
+	v.Force, v.NewID = c.forcing != nil && c.forcing.begun, c.random.id
 	return v
 }
 
@@ -199,7 +199,7 @@ func (c *Core) tiebreakerSign() (done bool, refusal *event.Refusal) {
 
 // revokesRecord tells whether forced quorum still waits for the write that keeps the other node
 // from winning after a boot (T7). If that fails, the leader retries it.
-func (c *Core) revokesRecord(o *order) bool {
+func (c *Core) revokesRecord(o *forceRequest) bool {
 	store := c.state.TiebreakerStore()
 	id, _ := c.tie.keeper.Created()
 	return store != nil && c.partner() != nil && id == "" && c.now.Mono-o.since < 3*store.RequestTimeout()

@@ -54,7 +54,7 @@ func (c *Core) large() bool {
 // keepWatching follows the voters and the searches. Whoever may decide something watches everybody.
 func (c *Core) keepWatching() {
 	w := &c.watch
-	narrow := c.large() && !c.raft.IsVoter(c.identity.RaftID) && !c.raft.Leads() && c.order == nil && c.fork == nil
+	narrow := c.large() && !c.raft.IsVoter(c.identity.RaftID) && !c.raft.Leads() && c.forcing == nil && c.fork == nil
 	if w.narrow && !narrow {
 		w.widened = c.now.Mono
 	}

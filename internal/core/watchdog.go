@@ -7,92 +7,112 @@ import (
 	"linuxha/internal/core/event"
 )
 
-// guard is this node's watchdog. What others count on is committed: it is armed
-// before that, and not released or changed before others have agreed not to count
-// on it any more.
+// guard is this node's watchdog (SAFETY.md#watchdog). The other nodes rely on the timeout that the log
+// has. So the device is armed before that is announced, and is not released or changed before the
+// announcement of "none" is committed.
 type guard struct {
 	state    event.WatchdogState
 	asked    cluster.Watchdog // what the driver was last asked to arm
-	arming   bool             // and has not answered yet
-	retry    time.Duration    // Mono: when to try again to arm what could not be
+	arming   bool             // the driver has not answered that yet
+	retry    time.Duration    // Mono: when to try again after arming has failed
 	nextFeed time.Duration    // Mono
-	// declared is the time-out that this node tells others, 0 for none; told, that it
-	// may have reached somebody. Then it stays until it is committed, so that no
-	// earlier word can be committed after a later one.
+
+	// declared is the timeout that this node announces, or 0 for none. told is true once a leader
+	// may have received it. It then stays until it is committed, so that an earlier announcement
+	// cannot be committed after a later one.
 	declared time.Duration
 	told     bool
 }
 
-// watchdogRetry is how long a watchdog that cannot be armed is left alone.
+// watchdogRetry is the pause after a watchdog could not be armed.
 const watchdogRetry = 10 * time.Second
 
-// wantedWatchdog returns the configured watchdog if the policy has a use for it:
-// others than stop and fence keep what runs, and a reset would end it.
+// wantedWatchdog returns the configured watchdog, or nil if the no-quorum policy keeps services
+// running, which a reset would end.
 func (c *Core) wantedWatchdog() *cluster.Watchdog {
-	if policy := c.noQuorumPolicy(); policy == "stop" || policy == "fence" {
+	if endsAllServices(c.noQuorumPolicy()) {
 		return c.state.Config.Watchdog
 	}
 	return nil
 }
 
-// keepWatchdog arms the watchdog that is wanted, and feeds it, only in contact or
-// with everything stopped: arming begins the countdown anew, and the one that a former
-// daemon of this boot began goes on. It stays armed until the daemon has stopped everything
-// and ends, or the configuration wants another or none.
+// keepWatchdog arms, feeds and releases the watchdog. The device stays armed until the daemon has
+// stopped everything and exits, or the configuration has another device or none.
 func (c *Core) keepWatchdog() {
 	if c.over {
-		return // the end has said what becomes of it
+		return // exit has decided what becomes of the device.
 	}
-	g := &c.guard
-	now := c.now.Mono
+	g, now := &c.guard, c.now.Mono
 	wanted := c.wantedWatchdog()
-	stale := g.state.Armed && (wanted == nil || *wanted != g.asked)
-	c.declareWatchdog(stale)
-	if c.lead.active && c.settled() {
-		c.countOn(c.self, c.tellWatchdog(), c.announceLease())
+	isOutdated := g.state.Armed && (wanted == nil || *wanted != g.asked)
+	c.declareWatchdog(isOutdated)
+	if c.settled() {
+		c.commitAnnouncement(c.self, c.announceWatchdog(), c.announceLease())
 	}
-	earned := c.lease.everHeld && c.holdsLease() || c.keepsAsPair()
 	switch {
-	case stale && g.declared == 0 && c.declaredAgreed():
+	case isOutdated && g.declared == 0 && c.declarationIsCommitted():
 		g.state = event.WatchdogState{}
 		c.out.Watchdog = event.WatchdogRelease
-		return
-	case wanted != nil && !g.state.Armed && !g.arming && (g.state.Err == nil || now >= g.retry) && (earned || c.nothingRuns()):
+	case wanted != nil && g.canBeArmed(now) && c.mayFeedWatchdog():
 		g.arming, g.asked = true, *wanted
 		c.out.Watchdog = event.WatchdogArm
-		return
-	}
-	if g.state.Armed && now >= g.nextFeed && (earned || c.nothingRuns()) {
+	case g.state.Armed && now >= g.nextFeed && c.mayFeedWatchdog():
 		g.nextFeed = now + max(g.state.Timeout/5, 10*time.Millisecond)
 		c.out.Watchdog = event.WatchdogFeed
 	}
 }
 
-// declareWatchdog chooses what others are told: what is armed, unless it is to be
-// released.
-func (c *Core) declareWatchdog(stale bool) {
-	g := &c.guard
-	should := time.Duration(0)
-	if g.state.Armed && !stale {
-		should = g.state.Timeout
+// canBeArmed reports whether the device is idle, and the pause after a failed attempt has passed.
+func (g *guard) canBeArmed(now time.Duration) bool {
+	if g.state.Armed || g.arming {
+		return false
 	}
-	if g.declared != should && (!g.told || c.declaredAgreed()) {
-		g.declared, g.told = should, false
+	return g.state.Err == nil || now >= g.retry
+}
+
+// mayFeedWatchdog reports whether this node may restart the watchdog's countdown. Arming counts as
+// feeding, because an earlier daemon of this boot may have left a countdown running.
+func (c *Core) mayFeedWatchdog() bool {
+	return c.holdsConfirmedLease() || c.keepsAsPair() || c.nothingRuns()
+}
+
+// mayReleaseWatchdog reports whether an exiting daemon has a watchdog on which no other node relies.
+func (c *Core) mayReleaseWatchdog() bool {
+	if !c.guard.state.Armed && !c.guard.arming {
+		return false
+	}
+	if c.hasLeft() {
+		return true
+	}
+	return c.executor != nil && c.nothingRuns()
+}
+
+// declareWatchdog chooses the timeout to announce: that of the armed device, unless it is to be released.
+func (c *Core) declareWatchdog(isOutdated bool) {
+	g := &c.guard
+	timeout := time.Duration(0)
+	if g.state.Armed && !isOutdated {
+		timeout = g.state.Timeout
+	}
+	if g.declared == timeout {
+		return
+	}
+	if !g.told || c.declarationIsCommitted() {
+		g.declared, g.told = timeout, false
 	}
 }
 
-// declaredAgreed tells whether what was declared is what others count on.
-func (c *Core) declaredAgreed() bool {
+// declarationIsCommitted reports whether the log has the timeout that this node announces.
+func (c *Core) declarationIsCommitted() bool {
 	return c.online() && c.state.Member(c.self.Node).WatchdogTimeout == c.guard.declared
 }
 
-// online tells whether this node is online, as far as it knows. Until then it says
-// nothing of its watchdog but in its report: what it asks for while it catches up may
-// reach the leader after that report is committed, and would take it back.
-func (c *Core) online() bool { return c.isHeldFor(cluster.NodeOnline) }
+// online reports whether the applied state has this incarnation as online.
+func (c *Core) online() bool { return c.isRecordedAs(cluster.NodeOnline) }
 
-// tellWatchdog returns what others are told; 0 until this node is online.
-func (c *Core) tellWatchdog() time.Duration {
+// announceWatchdog returns the timeout for a lease request. Until this node is online, only its report
+// announces one: a request from that time could reach the leader after the report, and undo it.
+func (c *Core) announceWatchdog() time.Duration {
 	if !c.online() {
 		return 0
 	}
@@ -100,10 +120,10 @@ func (c *Core) tellWatchdog() time.Duration {
 	return c.guard.declared
 }
 
-// watchdogChanged takes what the driver did.
+// watchdogChanged takes the driver's answer.
 func (c *Core) watchdogChanged(w event.WatchdogState) {
 	c.guard.state, c.guard.arming = w, false
-	c.guard.nextFeed = 0 // What was due by a longer time-out would come too late.
+	c.guard.nextFeed = 0 // A feed that was scheduled by a longer timeout would come too late.
 	if w.Err != nil {
 		c.guard.retry = c.now.Mono + watchdogRetry
 		c.trace("watchdog: %v", w.Err)

@@ -68,20 +68,11 @@ func (c *Core) nodeOf(id uint64) string {
 	return ""
 }
 
-// received filters a message by safety rules 4 and 5, and hands it on. It tells whether
-// that may have changed more than what goes on all the time: beats of Raft and leases.
+// received filters a message and dispatches it. It reports whether the message may be more than
+// routine, which Raft's heartbeats and the renewals of leases are.
 func (c *Core) received(e event.MessageReceived) (news bool) {
 	m := &e.Message
-	if c.disk.first() || e.Peer != m.From.Node || m.To != c.self.Node || m.From.Node == c.self.Node {
-		return false
-	}
-	if !m.For.IsZero() && m.For != c.self {
-		return false
-	}
-	if c.outlived(m.From) {
-		return false
-	}
-	if m.Lineage != c.identity.Lineage.ID || c.removed(m.RaftID) {
+	if c.disk.first() || !c.accepts(e.Peer, m) {
 		return false
 	}
 	if c.names[m.RaftID] != m.From.Node {
@@ -91,10 +82,12 @@ func (c *Core) received(e event.MessageReceived) (news bool) {
 	case m.Raft != nil:
 		first := c.firstAnswer(m.From)
 		return c.receivedRaft(m) || first
+	case m.Lease != nil && m.Lease.Answer:
+		return c.takeLeaseAnswer(m)
 	case m.Lease != nil:
-		return c.takeLeaseMessage(m)
+		return c.takeLeaseRequest(m)
 	case m.Dispatch != nil:
-		if m.For == c.self && m.Term >= c.raft.Term() {
+		if c.isFromPresentLeader(m) {
 			c.executor.Dispatch(c.now, m.Term, m.Dispatch)
 		}
 	case m.Results != nil:
@@ -102,7 +95,7 @@ func (c *Core) received(e event.MessageReceived) (news bool) {
 			c.results(m.From, m.Results.Done)
 		}
 	case m.Ask != nil:
-		if m.For == c.self && m.Term >= c.raft.Term() {
+		if c.isFromPresentLeader(m) {
 			c.asked(m)
 		}
 	case m.Report != nil:
@@ -132,6 +125,22 @@ func (c *Core) received(e event.MessageReceived) (news bool) {
 		}
 	}
 	return true
+}
+
+// accepts reports whether a message that arrived from peer is meant for this incarnation, and comes from
+// a present one of this lineage (SAFETY.md#addressed-requests and #voters).
+func (c *Core) accepts(peer string, m *event.Message) bool {
+	isMisrouted := peer != m.From.Node || m.To != c.self.Node || m.From.Node == c.self.Node
+	isForOtherIncarnation := !m.For.IsZero() && m.For != c.self
+	if isMisrouted || isForOtherIncarnation || c.outlived(m.From) {
+		return false
+	}
+	return m.Lineage == c.identity.Lineage.ID && !c.removed(m.RaftID)
+}
+
+// isFromPresentLeader reports whether a leader's message names this incarnation, and no newer term has begun.
+func (c *Core) isFromPresentLeader(m *event.Message) bool {
+	return m.For == c.self && m.Term >= c.raft.Term()
 }
 
 // stale tells a node that starts from state older than what is remembered of it,
