@@ -12,55 +12,53 @@ import (
 )
 
 const (
-	// lookEvery is the time between two looks for members that are not heard.
+	// lookEvery is the time between two attempts to connect to unreachable members.
 	lookEvery = 2 * time.Second
-	// signHolds is for how long what such a look has found counts.
+	// signHolds is for how long the result of such an attempt counts.
 	signHolds = 10 * time.Second
-	// looking marks the ids of calls that ask a device whether a member has power.
+	// looking marks the IDs of calls that ask a device whether a member has power.
 	looking = uint64(1) << 60
 )
 
-// certainty is what a node that has booted needs before it decides anything: a boot
-// ends every right to decide alone (SAFETY.md 7). Others may have gone on without it, by
-// people's word as well, and hold it for off.
+// certainty is what a node has learnt since its boot, which ends every right to decide alone
+// (SAFETY.md#boot). The other nodes may have continued without it, by a vote or by forced quorum.
 type certainty struct {
-	restarted bool             // another daemon has run in this boot
-	met       map[string]bool  // members whose daemons have compared this life with what they remember, and have no other history
-	off       map[string]bool  // members that were fenced since, to be sure
-	signs     map[string]*sign // of members that are not heard
-	looked    time.Duration    // when they were last looked for
-	many      bool             // a majority of the members that have ever voted is met
-	awaited   []event.Awaited
-	removed   bool // a member has told this daemon that the node was removed, so it does not campaign
+	restarted   bool             // another daemon has run in this boot
+	met         map[string]bool  // members that have compared this incarnation with their memory, and have no newer log
+	off         map[string]bool  // members that this node has fenced since, to be sure of them
+	signs       map[string]*sign // of unreachable members
+	looked      time.Duration    // when their addresses were last tried
+	metMajority bool             // it has met a majority of the members that have ever voted
+	awaited     []event.Awaited  // the members without which it does not lead
+	removed     bool             // a member has told this daemon that the node was removed, so it does not campaign
 }
 
-// sign is the newest that is known of a member which is not heard.
+// sign is the newest evidence on an unreachable member.
 type sign struct {
 	event.Looked
 	at      time.Duration // Mono
-	power   string        // on, off, "" unknown
+	power   string        // "on", "off", or "" if unknown
 	powerAt time.Duration
-	asked   map[string]string // answers to the question that is open, by device; "": none yet
+	asked   map[string]string // by device, the answers to the open power query; "": none yet
 	askedAt time.Duration
-	queries []event.FenceCall // of that question, not answered yet
+	queries []event.FenceCall // the calls of that query that have no answer yet
 }
 
-// sure tells whether this node may decide, as far as its boot goes. A daemon that was
-// started again in the same boot knows what it knew.
+// sure reports whether this node has regained the right to lead and to fence since its boot. The right
+// is stored with the boot ID, so a daemon that restarts in the same boot keeps it.
 func (c *Core) sure() bool {
 	return c.identity.Sure == c.self.Boot
 }
 
-// becomeSure takes the right to decide. unheard is the peer whose lack of power had to do for that.
+// becomeSure takes that right. unheard names the peer whose lack of power stood in for meeting it, if any.
 func (c *Core) becomeSure(unheard string) {
 	c.identity.Sure, c.identity.Unheard, c.disk.identity = c.self.Boot, unheard, true
 	c.boot.awaited = nil
 }
 
-// makeSure looks whether this node, which has booted, has met whom it needs: a majority
-// of the members that have ever voted, itself included; in a pair a fence device's word
-// that the other one has no power will do. Then it asks after each silent one that the
-// log holds for off, since people may have made that one go on.
+// makeSure decides whether a booted node has regained its right (SAFETY.md#boot). It needs a majority of
+// the members that have ever voted, and then evidence on each unreachable member that its log
+// records as off, because an administrator may have forced quorum there.
 func (c *Core) makeSure() {
 	b := &c.boot
 	if len(c.state.Members) == 0 {
@@ -73,73 +71,77 @@ func (c *Core) makeSure() {
 		b.removed = false
 		c.storeRemoval("")
 		if !c.sure() && !c.raft.Leads() {
-			c.becomeSure("") // who leads was sure
+			c.becomeSure("") // The leader has passed this test.
 		}
 	}
-	if c.sure() || c.watch.narrow { // Who hears only a few waits for a leader.
-		b.many, b.awaited = false, nil
+	if c.sure() || c.watch.narrow { // A satellite that watches only the voters waits for a leader.
+		b.metMajority, b.awaited = false, nil
 		if !c.leaderHeard() {
 			c.lookAround()
 		}
 		return
 	}
-	voted, met := 1, 1
-	var silent []*cluster.Member
-	for i := range c.state.Members {
-		m := &c.state.Members[i]
-		if m.Name == c.self.Node {
-			continue
-		}
-		here := c.meets(m)
-		if m.Voted {
-			voted++
-			if here {
-				met++
-			}
-		}
-		if !here && (m.Voted || m.Incarnation.Counter > 0) {
-			silent = append(silent, m)
-		}
-	}
+
+	met, voted, silent := c.countMet()
 	unheard := ""
-	if c.soleVoter() && c.holdsTiebreaker() { // T7
+	peerIsMissing := voted == 2 && met == 1
+	switch {
+	case c.soleVoter() && c.holdsTiebreaker(): // T7
 		met = voted
-	} else if voted == 2 && met == 1 && c.state.Tiebreaker == nil {
+	case peerIsMissing && c.state.Tiebreaker == nil:
 		for _, m := range silent {
 			if m.Voted && c.powerOf(m.Name) == "off" {
 				met, unheard = 2, m.Name
 			}
 		}
 	}
-	b.many = cluster.IsMajority(met, voted)
+	b.metMajority = cluster.IsMajority(met, voted)
 	b.awaited = b.awaited[:0:0]
 	for _, m := range silent {
-		if why := c.awaits(m); why != "" {
-			s := c.signOf(m.Name)
-			v := c.peer(m.Name)
-			b.awaited = append(b.awaited, event.Awaited{
-				Node: m.Name, Sign: s.Sign, Cluster: s.Cluster, Power: c.powerOf(m.Name), Why: why,
-				OtherHistory: v.Heard && c.rivals(&v.Packet),
-			})
+		if c.awaits(m) {
+			b.awaited = append(b.awaited, c.describeAwaited(m))
 		}
 	}
-	if b.many && len(b.awaited) == 0 {
+	if b.metMajority && len(b.awaited) == 0 {
 		c.becomeSure(unheard)
 		return
 	}
 	c.look(silent)
 }
 
-// meets tells whether a member counts as heard: its history is ours, or is the one that
-// ours came from and did not go on; or it has none, and asks to be let into ours.
+// countMet counts the members that have ever voted, and those of them that this node has met. Both
+// include this node. silent are the members that have ever taken part, and that it has not met.
+func (c *Core) countMet() (met, voted int, silent []*cluster.Member) {
+	met, voted = 1, 1
+	for i := range c.state.Members {
+		m := &c.state.Members[i]
+		if m.Name == c.self.Node {
+			continue
+		}
+		isMet := c.meets(m)
+		if m.Voted {
+			voted++
+			if isMet {
+				met++
+			}
+		}
+		hasTakenPart := m.Voted || m.Incarnation.Counter > 0
+		if !isMet && hasTakenPart {
+			silent = append(silent, m)
+		}
+	}
+	return met, voted, silent
+}
+
+// meets reports whether a member counts as reached after this node's boot. It does if its log has no
+// commit that this node lacks, or if it has lost its state and asks to rejoin.
 func (c *Core) meets(m *cluster.Member) bool {
 	b := &c.boot
 	if b.met[m.Name] {
 		return true
 	}
 	v, _ := c.detector.Peer(c.now.Mono, m.Name)
-	s := c.signOf(m.Name)
-	if !v.Heard && s.Sign == event.SignAsks && (s.Lineage == "" || c.related(s.Lineage)) {
+	if !v.Heard && c.asksToJoinThisLineage(c.signOf(m.Name)) {
 		return true
 	}
 	if !v.Reachable || !c.follows(&v.Packet) {
@@ -152,7 +154,15 @@ func (c *Core) meets(m *cluster.Member) bool {
 	return true
 }
 
-// follows tells whether who sent a packet knows of nothing committed that this node lacks.
+// asksToJoinThisLineage reports whether a sign is the request of a member without state that would accept this node's log.
+func (c *Core) asksToJoinThisLineage(s event.Looked) bool {
+	if s.Sign != event.SignAsks {
+		return false
+	}
+	return s.Lineage == "" || c.related(s.Lineage)
+}
+
+// follows reports whether the sender of a packet knows of no commit that this node lacks.
 func (c *Core) follows(p *heartbeat.Packet) bool {
 	if _, parted := c.parted[p.Node]; parted {
 		return false
@@ -165,18 +175,32 @@ func (c *Core) follows(p *heartbeat.Packet) bool {
 	return i >= 0 && p.Commit <= c.ancestors()[i].Branch
 }
 
-// rivals tells whether who sent a packet has another history, of which ours is no part and
-// which is no part of ours.
-func (c *Core) rivals(p *heartbeat.Packet) bool {
-	own := c.identity.Lineage.ID
-	contains := func(a heartbeat.Ancestor) bool { return a.Lineage == own && a.Branch >= c.raft.Commit() }
-	return p.Lineage != own && p.Commit > 0 && c.knowsLineage() && !c.follows(p) && !slices.ContainsFunc(p.Ancestors, contains)
+// isAheadInOtherLineage reports whether the sender of a packet has another lineage, with commits that this node lacks.
+func (c *Core) isAheadInOtherLineage(p *heartbeat.Packet) bool {
+	if p.Lineage == c.identity.Lineage.ID || p.Commit == 0 {
+		return false
+	}
+	return c.knowsLineage() && !c.follows(p)
 }
 
-// signOf returns what was last found of a member that is not heard, as long as it counts.
+// rivals reports whether the sender of a packet and this node each have commits that the other lacks.
+func (c *Core) rivals(p *heartbeat.Packet) bool {
+	containsOurLog := func(a heartbeat.Ancestor) bool {
+		return a.Lineage == c.identity.Lineage.ID && a.Branch >= c.raft.Commit()
+	}
+	return c.isAheadInOtherLineage(p) && !slices.ContainsFunc(p.Ancestors, containsOurLog)
+}
+
+// wasTriedLately reports whether there is a sign of an unreachable member that still counts, if only that nothing answered.
+func (c *Core) wasTriedLately(name string) bool {
+	s := c.boot.signs[name]
+	return s != nil && s.at > 0 && c.now.Mono-s.at < signHolds
+}
+
+// signOf returns the last sign of an unreachable member, for as long as it counts.
 func (c *Core) signOf(name string) event.Looked {
-	if s := c.boot.signs[name]; s != nil && s.at > 0 && c.now.Mono-s.at < signHolds {
-		return s.Looked
+	if c.wasTriedLately(name) {
+		return c.boot.signs[name].Looked
 	}
 	return event.Looked{Node: name}
 }
@@ -189,26 +213,62 @@ func (c *Core) powerOf(name string) string {
 	return ""
 }
 
-// awaits tells why this node does not lead without a member that is not heard, "" if it does.
-func (c *Core) awaits(m *cluster.Member) string {
+// awaits reports whether a booted node must not lead without a member that it has not met.
+func (c *Core) awaits(m *cluster.Member) bool {
+	v, _ := c.detector.Peer(c.now.Mono, m.Name)
+	switch {
+	case v.Heard && !c.follows(&v.Packet):
+		return true // It may come to lead, or an administrator has to choose between the two logs.
+	case !v.Heard && c.isIdleInOtherLineage(c.signOf(m.Name)):
+		return true // It may be about to lead, supported by the same members as this node.
+	case !c.boot.metMajority:
+		return m.Voted
+	case c.holdsTiebreaker():
+		return false // Forced quorum would have replaced the record.
+	case v.Heard || !m.Off():
+		return false // The leader will admit or fence it, like any member.
+	}
+	return !c.cannotHaveForcedQuorum(m.Name)
+}
+
+// cannotHaveForcedQuorum reports whether this node may assume that an unreachable member, which its log
+// records as off, is not leading by forced quorum.
+func (c *Core) cannotHaveForcedQuorum(name string) bool {
+	if c.boot.off[name] || c.powerOf(name) == "off" {
+		return true
+	}
+	switch s := c.signOf(name); s.Sign {
+	case event.SignRefuses:
+		return true
+	case event.SignIdle:
+		return s.Lineage == c.identity.Lineage.ID // Raft keeps a node of this lineage from leading beside this one.
+	case event.SignForeign:
+		return s.Cluster != c.state.Config.Name
+	case event.SignNone:
+		// Without a fence device, an attempt that found nothing is the best evidence that there can be.
+		tried := c.boot.signs[name]
+		return tried != nil && tried.at > 0 && !c.canEnd(name)
+	}
+	return false
+}
+
+// isIdleInOtherLineage reports whether a sign comes from a daemon without quorum that names another lineage.
+func (c *Core) isIdleInOtherLineage(s event.Looked) bool {
+	return s.Sign == event.SignIdle && s.Lineage != "" && s.Lineage != c.identity.Lineage.ID
+}
+
+// describeAwaited returns what the status shows of a member that this node awaits.
+func (c *Core) describeAwaited(m *cluster.Member) event.Awaited {
+	s, v := c.signOf(m.Name), c.peer(m.Name)
+	return event.Awaited{
+		Node: m.Name, Sign: s.Sign, Cluster: s.Cluster, Power: c.powerOf(m.Name), Why: c.whyAwaited(m),
+		OtherHistory: v.Heard && c.rivals(&v.Packet),
+	}
+}
+
+func (c *Core) whyAwaited(m *cluster.Member) string {
 	s, power := c.signOf(m.Name), c.powerOf(m.Name)
 	v, _ := c.detector.Peer(c.now.Mono, m.Name)
-	idle := s.Sign == event.SignIdle && s.Lineage == c.identity.Lineage.ID // Raft keeps it from leading beside this node
-	apart := s.Sign == event.SignIdle && s.Lineage != "" && !idle
-	switch {
-	case v.Heard && !c.follows(&v.Packet): // it may lead, or people decide
-	case !v.Heard && apart: // it may be about to lead, with the same members behind it
-	case c.boot.many && c.holdsTiebreaker(): // forced quorum would have replaced the record
-		return ""
-	case c.boot.many && (v.Heard || !m.Off() || c.boot.off[m.Name]):
-		return "" // the leader will see to it
-	case c.boot.many && (power == "off" || s.Sign == event.SignRefuses || idle || s.Sign == event.SignForeign && s.Cluster != c.state.Config.Name):
-		return ""
-	case c.boot.many && s.Sign == event.SignNone && !c.canEnd(m.Name) && c.boot.signs[m.Name] != nil && c.boot.signs[m.Name].at > 0:
-		return "" // it was looked for: the log has to do
-	case !c.boot.many && !m.Voted:
-		return ""
-	}
 	switch {
 	case v.Heard && v.Packet.Lineage != c.identity.Lineage.ID:
 		return m.Name + " has another history of this cluster"
@@ -216,7 +276,7 @@ func (c *Core) awaits(m *cluster.Member) string {
 		return m.Name + " has a newer log than this node"
 	case v.Heard:
 		return m.Name + " does not receive this node's heartbeats"
-	case apart:
+	case c.isIdleInOtherLineage(s):
 		return m.Name + " is up with another history of this cluster, and its heartbeats do not arrive"
 	case s.Sign == event.SignOurs, s.Sign == event.SignIdle:
 		return m.Name + " is up, and its heartbeats do not arrive"
@@ -238,16 +298,17 @@ func (c *Core) awaits(m *cluster.Member) string {
 	return m.Name + " does not respond"
 }
 
-// canEnd tells whether a fence device surely ends a member's boot.
+// canEnd reports whether a fence device is sure to end a member's boot.
 func (c *Core) canEnd(name string) bool {
 	return c.state.Agreed().Fencing && len(c.endingRoutes(name, c.fenceAction())) > 0
 }
 
-// lookAround has the addresses of silent members tried while nobody leads: one of them may
+// lookAround tries the addresses of unreachable members while there is no leader. One of them may
 // know that this node was removed.
 func (c *Core) lookAround() {
 	b, now := &c.boot, c.now.Mono
-	if now-max(c.started, c.election.since) < lookEvery || b.looked > 0 && now-b.looked < signHolds/2 {
+	withoutLeader := now - max(c.started, c.election.since)
+	if withoutLeader < lookEvery || c.isWithin(signHolds/2, b.looked) {
 		return
 	}
 	b.looked = now
@@ -258,11 +319,11 @@ func (c *Core) lookAround() {
 	}
 }
 
-// look has the addresses of silent members tried, and fence devices asked for their power.
+// look tries the addresses of unreachable members, and asks fence devices whether they have power.
 func (c *Core) look(silent []*cluster.Member) {
 	b := &c.boot
 	now := c.now.Mono
-	if len(silent) == 0 || c.watchedFor() < 2*c.detector.Times().Dead || b.looked > 0 && now-b.looked < lookEvery {
+	if len(silent) == 0 || c.watchedFor() < 2*c.detector.Times().Dead || c.isWithin(lookEvery, b.looked) {
 		return
 	}
 	b.looked = now
@@ -270,17 +331,16 @@ func (c *Core) look(silent []*cluster.Member) {
 		c.lookAt(m.Name)
 		s := c.boot.signs[m.Name]
 		if s.asked != nil && now-s.askedAt < 3*signHolds {
-			continue // the devices have not answered yet
+			continue // The devices have not answered yet.
 		}
 		s.asked, s.queries = nil, nil
-		for _, r := range c.endingRoutes(m.Name, c.fenceAction()) {
-			c.askPower(m, r)
-			break // others cut the same power
+		if routes := c.endingRoutes(m.Name, c.fenceAction()); len(routes) > 0 {
+			c.askPower(m, routes[0]) // The other routes cut the same power.
 		}
 	}
 }
 
-// signAt returns what is known of a member that is not heard, for changing.
+// signAt returns the stored sign of a member for a change, and creates it if necessary.
 func (c *Core) signAt(name string) *sign {
 	if c.boot.signs == nil {
 		c.boot.signs = map[string]*sign{}
@@ -291,7 +351,7 @@ func (c *Core) signAt(name string) *sign {
 	return c.boot.signs[name]
 }
 
-// lookAt has a member's addresses tried.
+// lookAt asks the driver to try a member's addresses.
 func (c *Core) lookAt(name string) {
 	c.signAt(name)
 	c.out.Looks = append(c.out.Looks, name)
@@ -314,7 +374,7 @@ func (c *Core) askPower(m *cluster.Member, r fencing.Route) {
 	}
 }
 
-// toldPower takes a device's answer: a member has no power if each of them says so.
+// toldPower takes a device's answer. A member has no power only if each device of the route says so.
 func (c *Core) toldPower(e event.FenceCalled) {
 	s := c.boot.signs[e.Call.Target.Node]
 	answers := func(q event.FenceCall) bool { return q.Order == e.Call.Order }
@@ -354,34 +414,29 @@ func (c *Core) lookedAt(e event.Looked) {
 		c.storeRemoval(e.Node)
 	}
 	if e.Sign != event.SignAsks && s.Sign == event.SignAsks && c.now.Mono-s.at < signHolds {
-		return // its daemon answers, too: that says less
+		return // A request to rejoin says more than the answer of the same daemon.
 	}
 	s.Looked, s.at = e, c.now.Mono
 }
 
-// formerToFence returns the members that are fenced before this node leads: the log
-// holds them for off, and they have power, or may have, and give no sign of life. Of
-// those who meet, the one that is likely to lead does it, and if it cannot the next one.
+// formerToFence returns the members that a booted node fences before it leads. Its log records them as
+// off, but they may have power, and show no sign of life. The node that is likely to lead goes first,
+// and the others follow by their rank.
 func (c *Core) formerToFence() (targets []cluster.Incarnation) {
-	b := &c.boot
-	grace := c.firstGrace()
-	if c.sure() || !b.many || c.watchedFor() < grace*time.Duration(1+c.rank()) {
+	if c.sure() || !c.boot.metMajority || c.watchedFor() < c.firstGrace()*time.Duration(1+c.rank()) {
 		return nil
 	}
-	for _, a := range b.awaited {
-		m := c.state.Member(a.Node)
+	for _, a := range c.boot.awaited {
 		v, _ := c.detector.Peer(c.now.Mono, a.Node)
-		if s := b.signs[a.Node]; m == nil || v.Heard || a.Sign != event.SignNone || s == nil || s.at == 0 || c.now.Mono-s.at >= signHolds {
-			continue
-		}
-		if c.canEnd(a.Node) {
+		showsNoSign := !v.Heard && a.Sign == event.SignNone && c.wasTriedLately(a.Node)
+		if m := c.state.Member(a.Node); m != nil && showsNoSign && c.canEnd(a.Node) {
 			targets = append(targets, m.Incarnation)
 		}
 	}
 	return targets
 }
 
-// formerFenced notes that one of them is off.
+// formerFenced notes that one of those members is off.
 func (c *Core) formerFenced(name string) {
 	if c.boot.off == nil {
 		c.boot.off = map[string]bool{}

@@ -415,6 +415,12 @@ func (c *Core) exit(e event.Exit) {
 	c.trace("exit: %s", e.Reason)
 }
 
+// isWithin reports whether less than a period has passed since a moment on the monotonic clock. The
+// moment 0 stands for never.
+func (c *Core) isWithin(period, since time.Duration) bool {
+	return since > 0 && c.now.Mono-since < period
+}
+
 // nextDeadline returns when the core wants to be called at the latest.
 func (c *Core) nextDeadline() time.Duration {
 	now := c.now.Mono

@@ -44,7 +44,10 @@ func (e *election) hold(now time.Duration, m *raftpb.Message) {
 	e.held = append(e.held, heldVote{now, m})
 }
 
-// leaderHeard tells whether there is a leader that leads and that this node hears.
+// followsLeader reports whether another node leads, and this one reaches it.
+func (c *Core) followsLeader() bool { return !c.raft.Leads() && c.leaderHeard() }
+
+// leaderHeard reports whether this node leads a majority, or reaches a node that claims to lead.
 func (c *Core) leaderHeard() bool {
 	if c.raft.Leads() {
 		return c.mayLead()
@@ -54,7 +57,11 @@ func (c *Core) leaderHeard() bool {
 		return false
 	}
 	v := c.peer(c.nodeOf(id))
-	return v.Reachable && v.Packet.RaftID == id && (v.Packet.Leader == id || v.Packet.Term < c.raft.Term())
+	if !v.Reachable || v.Packet.RaftID != id {
+		return false
+	}
+	heartbeatPredatesElection := v.Packet.Term < c.raft.Term()
+	return v.Packet.Leader == id || heartbeatPredatesElection
 }
 
 // elect starts elections when no leader is heard, in an order of rank: who is

@@ -12,36 +12,38 @@ import (
 )
 
 const (
-	// askTime bounds the question, before quorum is forced, who gives a sign of life.
+	// askTime bounds the search for signs of life before quorum is forced.
 	askTime = 8 * time.Second
-	// switchTime bounds how long fence devices may take to switch off who gives none.
+	// switchTime bounds how long fence devices may take to switch off the excluded members.
 	switchTime = 30 * time.Second
 )
 
 // forceRequest is an administrator's request to force quorum, until the new lineage begins.
 type forceRequest struct {
-	id    uint64 // of the request
-	by    string
-	only  bool // they only ask what it would mean
-	since time.Duration
+	id      uint64 // of the request
+	by      string
+	dryRun  bool // the administrator only asks what it would mean
+	since   time.Duration
+	vouched []string // the only members that it may exclude; nil: any
 
-	vouched []string // the only members that it may leave out; nil: any
+	asked    bool          // the addresses of the unreachable members are being tried
+	sought   []string      // those of them that the other nodes have yet to listen for
+	soughtAt time.Duration // since when they listen for the first of those
+	up       []string      // the members that have been reachable during the request
 
-	asked    bool          // the silent members are tried at their addresses
-	sought   []string      // those of them that the others have yet to listen for
-	soughtAt time.Duration // since when they do so for the first ones
-	up       []string      // the members that have been reachable meanwhile
-
-	begun    bool                  // nobody gave a sign: the rest is switched off where a device can
-	off      []string              // who is left out
-	targets  []cluster.Incarnation // of whom a device is still to say so
-	switched []string              // of whom one has
+	begun    bool                  // no excluded member showed a sign of life, and devices switch them off
+	off      []string              // the excluded members
+	targets  []cluster.Incarnation // those whose device has not answered yet
+	switched []string              // those that a device has switched off
 }
 
-// forceQuorum takes an administrator's order to go on with this node as the only voter
-// (SAFETY.md 7). Every member is asked for a sign of life first, at each of its addresses.
+// isForcing reports whether a request to force quorum was accepted, and is being carried out.
+func (c *Core) isForcing() bool { return c.forcing != nil && c.forcing.begun }
+
+// forceQuorum takes an administrator's request to continue with this node as the only voter
+// (SAFETY.md#forced-quorum). Every member is first asked for a sign of life, at each of its addresses.
 func (c *Core) forceQuorum(id uint64, r *event.Request) {
-	refusal := c.mayNotForce()
+	refusal := c.checkForce()
 	if refusal == nil && c.forcing != nil {
 		refusal = event.Refuse(cluster.RefusedConflict, "it is already in progress")
 	}
@@ -49,11 +51,11 @@ func (c *Core) forceQuorum(id uint64, r *event.Request) {
 		c.out.Replies = append(c.out.Replies, event.Reply{ID: id, Err: refusal})
 		return
 	}
-	c.forcing = &forceRequest{id: id, by: r.By, only: r.Ask, vouched: r.Vouched, since: c.now.Mono}
+	c.forcing = &forceRequest{id: id, by: r.By, dryRun: r.Ask, vouched: r.Vouched, since: c.now.Mono}
 }
 
-// askSilent asks the silent members for a sign of life, and tells whether it has. A satellite
-// of a large cluster has to find out first who they are.
+// askSilent asks the unreachable members for a sign of life, and reports whether it has done so. A
+// satellite of a large cluster first has to find out which members those are.
 func (c *Core) askSilent(o *forceRequest) bool {
 	if o.asked || c.watchedFor() < c.answerTime() {
 		return o.asked
@@ -70,8 +72,8 @@ func (c *Core) askSilent(o *forceRequest) bool {
 	return true
 }
 
-// mayNotForce returns what forbids to force quorum on this node, as far as it knows by itself.
-func (c *Core) mayNotForce() *event.Refusal {
+// checkForce returns the refusal that this node can give without asking other members, or nil.
+func (c *Core) checkForce() *event.Refusal {
 	switch {
 	case c.lead.active || c.leaderHeard():
 		return event.Refuse(cluster.RefusedConflict, "the cluster has quorum: there is nothing to force")
@@ -87,98 +89,109 @@ func (c *Core) mayNotForce() *event.Refusal {
 	case c.frozen():
 		return event.Refuse(cluster.RefusedUnsafe, "%s; decide which one to keep, and stop the other first", c.partedWhy)
 	}
-	if who := c.knowsMore(); who != "" {
+	if who, found := c.peerWithNewerLog(); found {
 		return event.Refuse(cluster.RefusedConflict, "%s has a newer log than %s: force quorum there", who, c.self.Node)
 	}
 	return nil
 }
 
-// hearsFormerVoter tells whether this node, or one that it reaches, has ever voted. A booted voter
-// waits only for those.
+// hearsFormerVoter reports whether this node, or one that it reaches, has ever voted. A booted voter
+// waits only for such members.
 func (c *Core) hearsFormerVoter() bool {
 	return slices.ContainsFunc(c.state.Members, func(m cluster.Member) bool {
 		return m.Voted && (m.Name == c.self.Node || c.peer(m.Name).Reachable)
 	})
 }
 
-// knowsMore returns who is heard and has a newer log than this node, "" if nobody has.
-func (c *Core) knowsMore() string {
-	index, term := c.raft.Last()
+// peerWithNewerLog returns a node that this one hears, and whose log is newer.
+func (c *Core) peerWithNewerLog() (name string, found bool) {
+	isOurs := func(a heartbeat.Ancestor) bool { return a.Lineage == c.identity.Lineage.ID }
 	for _, v := range c.detector.Peers(c.now.Mono) {
-		p := &v.Packet
 		if !v.Heard {
 			continue
 		}
-		descends := slices.ContainsFunc(p.Ancestors, func(a heartbeat.Ancestor) bool { return a.Lineage == c.identity.Lineage.ID })
-		if descends || p.Lineage == c.identity.Lineage.ID && (p.LastTerm > term || p.LastTerm == term && p.LastIndex > index) {
-			return p.Node
+		p := &v.Packet
+		descendsFromOurs := slices.ContainsFunc(p.Ancestors, isOurs)
+		isAhead := p.Lineage == c.identity.Lineage.ID && c.endOfLog().isBefore(position{p.LastTerm, p.LastIndex})
+		if descendsFromOurs || isAhead {
+			return p.Node, true
 		}
 	}
-	return ""
+	return "", false
 }
 
-// keepOrder goes on with the order: it is refused as soon as anyone that would be left
-// out gives a sign of life, and carried out when nobody does.
-func (c *Core) keepOrder() {
-	o := c.forcing
-	if o == nil {
-		return
+// keepForcing advances a request to force quorum.
+func (c *Core) keepForcing() {
+	switch o := c.forcing; {
+	case o == nil:
+	case o.begun:
+		c.completeForcing(o)
+	default:
+		c.examineForcing(o)
 	}
-	if !o.begun {
-		refusal := c.mayNotForce()
-		done := false
-		if refusal == nil && c.askSilent(o) {
-			done, refusal = c.leftOut(o)
-			done = c.searchedAll(o) && done
-		}
-		if refusal == nil && done {
-			done, refusal = c.tiebreakerSign()
-		}
-		if refusal != nil {
-			c.answerOrder(event.Reply{Err: refusal})
-			c.forcing = nil
-		} else if done {
-			c.answerOrder(event.Reply{Off: o.off, Text: c.mayBeLost(o.off)})
-			c.beginForcing(o)
-		}
-		return
+}
+
+// examineForcing refuses the request as soon as a member that it would exclude shows a sign of life,
+// and accepts it once all have been asked.
+func (c *Core) examineForcing(o *forceRequest) {
+	refusal := c.checkForce()
+	done := false
+	if refusal == nil && c.askSilent(o) {
+		done, refusal = c.findExcluded(o)
+		done = c.searchedAll(o) && done
 	}
+	if refusal == nil && done {
+		done, refusal = c.tiebreakerSign()
+	}
+	if refusal != nil {
+		c.answerForcing(event.Reply{Err: refusal})
+		c.forcing = nil
+	} else if done {
+		c.answerForcing(event.Reply{Off: o.off, Text: c.mayBeLost(o.off)})
+		c.beginForcing(o)
+	}
+}
+
+// completeForcing begins the new lineage once the fence devices and the tie-breaker's store have answered.
+func (c *Core) completeForcing(o *forceRequest) {
 	if c.overtaken(o) {
 		c.trace("quorum is not forced after all: an excluded node or a leader is reachable")
 		c.forcing = nil
 		return
 	}
-	if len(o.targets) > 0 && c.now.Mono-o.since < switchTime || c.revokesRecord(o) {
-		return // the devices, or the store, are at work
+	awaitsDevices := len(o.targets) > 0 && c.now.Mono-o.since < switchTime
+	if awaitsDevices || c.revokesRecord(o) {
+		return
 	}
 	c.forcing = nil
 	reason := event.Forced{Off: o.off, Result: cluster.FencingConfirmed, By: o.by, Switched: o.switched}
-	if c.soleVoter() && c.state.Lineage.ID != c.identity.Lineage.ID {
-		// Its forced lineage is on this disk only, and its first entry waits for this very
-		// word: another one could not say where it comes from.
-		if before := c.identity.Forced; before != nil {
-			for _, name := range before.Off {
-				if !slices.Contains(o.off, name) {
-					reason.Off = append(reason.Off, name)
-				}
-			}
-		}
-		c.identity.Forced = &reason
-		c.becomeSure("")
+	hasUncommittedLineage := c.soleVoter() && c.state.Lineage.ID != c.identity.Lineage.ID
+	if !hasUncommittedLineage {
+		c.fork = &forking{reason: reason}
 		return
 	}
-	c.fork = &forking{reason: reason}
+	// An earlier fork is only on this disk, and its first entry waits for this request. The node
+	// continues with that lineage, because a further one could not state where it came from.
+	if before := c.identity.Forced; before != nil {
+		for _, name := range before.Off {
+			if !slices.Contains(o.off, name) {
+				reason.Off = append(reason.Off, name)
+			}
+		}
+	}
+	c.identity.Forced = &reason
+	c.becomeSure("")
 }
 
-// overtaken tells whether the cluster has come back while the order waited for a device or the store.
+// overtaken reports whether the cluster has come back while the request waited for a device or the store.
 func (c *Core) overtaken(o *forceRequest) bool {
 	isBack := func(name string) bool { return c.peer(name).Reachable }
-	return slices.ContainsFunc(o.off, isBack) || c.leaderHeard() && !c.raft.Leads()
+	return slices.ContainsFunc(o.off, isBack) || c.followsLeader()
 }
 
-// beginForcing has whoever is left out switched off, where a fence device can.
+// beginForcing has the excluded members switched off, as far as fence devices can.
 func (c *Core) beginForcing(o *forceRequest) {
-	if o.only {
+	if o.dryRun {
 		c.forcing = nil
 		return
 	}
@@ -191,25 +204,26 @@ func (c *Core) beginForcing(o *forceRequest) {
 	}
 }
 
-func (c *Core) answerOrder(r event.Reply) {
+func (c *Core) answerForcing(r event.Reply) {
 	r.ID = c.forcing.id
 	c.out.Replies = append(c.out.Replies, r)
 }
 
-// leftOut finds who gives no sign at all: done tells whether all have been asked. Whoever
-// gives one is up, and is not left out.
-func (c *Core) leftOut(o *forceRequest) (done bool, refusal *event.Refusal) {
+// findExcluded lists the members that show no sign of life in o.off, and reports whether all have been
+// asked. It refuses if a member is up but could not take part in the new lineage.
+func (c *Core) findExcluded(o *forceRequest) (done bool, refusal *event.Refusal) {
 	done, o.off = true, nil
 	for _, name := range c.appendPeers(nil) {
 		v, _ := c.detector.Peer(c.now.Mono, name)
-		if c.peer(name).Reachable || v.Heard && c.follows(&v.Packet) {
+		canRejoin := v.Heard && c.follows(&v.Packet)
+		if c.peer(name).Reachable || canRejoin {
 			if !slices.Contains(o.up, name) {
 				o.up = append(o.up, name)
 			}
-			continue // it will vote, or be let in
+			continue
 		}
-		if who := c.hearer(name); who != "" {
-			return true, event.Refuse(cluster.RefusedUnsafe, "%s still receives heartbeats from %s, so it is not off; power it off and try again", who, name)
+		if who, isHeard := c.hearer(name); isHeard {
+			return true, stillHeard(who, name)
 		}
 		s := c.boot.signs[name]
 		if s == nil || s.at < o.since {
@@ -217,11 +231,11 @@ func (c *Core) leftOut(o *forceRequest) (done bool, refusal *event.Refusal) {
 				done = false
 				continue
 			}
-			s = &sign{} // it was tried for long enough
+			s = &sign{} // It was tried for long enough.
 		}
 		switch s.Sign {
 		case event.SignAsks:
-			continue // it is up, and wants to be let in: what it holds stays its own until it has reported
+			continue // It is up and asks to rejoin, so it keeps its grants until it has reported.
 		case event.SignRefuses:
 			return true, event.Refuse(cluster.RefusedUnsafe, "%s is up, and ha is not running there: start it there first, it may have a newer log than %s; or power it off, and try again", name, c.self.Node)
 		case event.SignForeign:
@@ -229,21 +243,29 @@ func (c *Core) leftOut(o *forceRequest) (done bool, refusal *event.Refusal) {
 		case event.SignOurs, event.SignIdle:
 			return true, event.Refuse(cluster.RefusedUnsafe, "%s responds on its port, so it is not off; power it off and try again", name)
 		}
-		if slices.Contains(o.up, name) || o.vouched != nil && !slices.Contains(o.vouched, name) {
+		isUnconfirmed := o.vouched != nil && !slices.Contains(o.vouched, name)
+		if slices.Contains(o.up, name) || isUnconfirmed {
 			return true, event.Refuse(cluster.RefusedUnsafe, "%s was reachable a moment ago, so it may still be running; reconnect it or power it off, and try again", name)
 		}
 		o.off = append(o.off, name)
 	}
-	if !done || len(o.off) > 0 || c.soleVoter() && !c.sure() {
-		return done, nil
+	if done && len(o.off) == 0 && c.electsWithoutForce() {
+		return true, event.Refuse(cluster.RefusedConflict, "every member is reachable: they will elect a leader automatically")
 	}
-	if slices.ContainsFunc(c.state.Members, func(m cluster.Member) bool { return c.signOf(m.Name).Sign == event.SignAsks }) {
-		return done, nil
-	}
-	return done, event.Refuse(cluster.RefusedConflict, "every member is reachable: they will elect a leader automatically")
+	return done, nil
 }
 
-// mayBeLost says what people give up with those who are left out.
+// electsWithoutForce reports whether members that are all up will find a leader by themselves. A booted
+// sole voter may be waiting in vain, and a member without state cannot vote.
+func (c *Core) electsWithoutForce() bool {
+	if c.soleVoter() && !c.sure() {
+		return false
+	}
+	hasNoState := func(m cluster.Member) bool { return c.signOf(m.Name).Sign == event.SignAsks }
+	return !slices.ContainsFunc(c.state.Members, hasNoState)
+}
+
+// mayBeLost describes what the administrator gives up with the excluded members.
 func (c *Core) mayBeLost(off []string) string {
 	if len(off) == 0 {
 		return ""
@@ -256,7 +278,7 @@ func (c *Core) mayBeLost(off []string) string {
 	return fmt.Sprintf("the changes that %s committed, and the data that services wrote there, %s", strings.Join(off, " and "), since)
 }
 
-// lastKnown is the time of the newest thing that this node's state knows of.
+// lastKnown returns the time of the newest change in this node's state.
 func (c *Core) lastKnown() time.Time {
 	newest := c.state.Facts.LastEvent
 	for i := range c.state.Members {
@@ -267,8 +289,8 @@ func (c *Core) lastKnown() time.Time {
 	return newest
 }
 
-// switchedOff notes how a device's call for one of those ended: where it failed,
-// people's word has to do.
+// switchedOff takes the result of the fencing of an excluded member. If it has failed, the
+// administrator's confirmation has to do.
 func (c *Core) switchedOff(end cluster.FenceEnd) {
 	o := c.forcing
 	o.targets = slices.DeleteFunc(o.targets, func(t cluster.Incarnation) bool { return t == end.Target })

@@ -33,7 +33,7 @@ func (c *Core) leadRequests() {
 			p.since, p.sought = c.now.Mono, c.now.Mono
 		}
 		// Nothing can be proposed during a handover. If that succeeds, the next leader is asked.
-		if c.raft.Transferring() || p.wish.Confirm != "" && c.hearer(p.wish.Confirm) == "" && !c.searched(p.wish.Confirm, &p.sought) {
+		if c.raft.Transferring() || c.awaitsSearch(&p) {
 			if c.now.Mono-p.since < requestTime {
 				c.requests.asked = append(c.requests.asked, p)
 			}
@@ -43,6 +43,16 @@ func (c *Core) leadRequests() {
 			c.answer(p, event.Reply{Err: refusal})
 		}
 	}
+}
+
+// awaitsSearch reports whether a proposal confirms a node off for which other nodes are still listening.
+func (c *Core) awaitsSearch(p *proposal) bool {
+	name := p.wish.Confirm
+	if name == "" {
+		return false
+	}
+	_, isHeard := c.hearer(name)
+	return !isHeard && !c.searched(name, &p.sought)
 }
 
 // answer replies to a proposal: by message, or at once if it is our own.
@@ -161,8 +171,8 @@ func (c *Core) checkAdmit(admit *cluster.Admit) *event.Refusal {
 	return c.asksAgain(admit)
 }
 
-// mayGrow refuses a new member while most of those who have ever voted are away: they do
-// not know of it, and people may have them go on without those who do (SAFETY.md 7).
+// mayGrow refuses a new member while most members that have ever voted are offline. They would not know
+// of it, and an administrator could force quorum among them (SAFETY.md#new-members).
 func (c *Core) mayGrow(name string) *event.Refusal {
 	voted := 0
 	var away []string
@@ -221,8 +231,8 @@ func requester(p proposal) string {
 	return p.from.Node
 }
 
-// carryOutConfirm takes an administrator's word that a node is off, unless anyone
-// hears it (SAFETY.md 3).
+// carryOutConfirm takes an administrator's confirmation that a node is off, unless any node hears it
+// (SAFETY.md#proof-of-off).
 func (c *Core) carryOutConfirm(p proposal) *event.Refusal {
 	name := p.wish.Confirm
 	m := c.state.Member(name)
@@ -234,7 +244,7 @@ func (c *Core) carryOutConfirm(p proposal) *event.Refusal {
 	case name == c.self.Node:
 		return event.Refuse(cluster.RefusedUnsafe, "%s is up: it is handling this request", name)
 	}
-	if who := c.hearer(name); who != "" {
+	if who, isHeard := c.hearer(name); isHeard {
 		return stillHeard(who, name)
 	}
 	if m.State != cluster.NodeLost && !m.Off() {
@@ -242,7 +252,7 @@ func (c *Core) carryOutConfirm(p proposal) *event.Refusal {
 	}
 	var commands []cluster.Command
 	if f := c.state.OpenFencing(name); f != nil {
-		c.lead.wishes[fencedKey(f.ID)] = wish{until: c.now.Mono + c.detector.Times().Dead} // nothing is called for it any more
+		c.suppressCalls(f)
 	} else {
 		commands = append(commands, cluster.Command{Fence: &cluster.FenceBegin{
 			Target: m.Incarnation, Action: cluster.FenceOff, Reason: "confirmed by " + requester(p), Requested: requester(p),

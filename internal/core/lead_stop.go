@@ -10,13 +10,12 @@ import (
 	"linuxha/internal/core/membership"
 )
 
-// The stop of the whole cluster (SAFETY.md 7): everything stops, and the voters stay as they
-// are, so that any majority of them can start it again.
+// In a stop of the whole cluster the voters stay unchanged, so that any majority of them can start it
+// again (SAFETY.md#cluster-stop).
 
-// leadStop goes on with it. It begins by itself when everyone who is up was asked to stop:
-// one after the other they could not, since the last ones need each other to leave. Where nodes
-// cannot detach, it does not begin while something is left alone: it would not end, and people
-// could not change that.
+// leadStop advances such a stop. It begins one if all running nodes were asked to stop, because the last
+// ones could not leave one by one without each other's votes. In a format without detaching, it does
+// not while a resource is unmanaged: the stop would never end, and no change is accepted meanwhile.
 func (c *Core) leadStop() {
 	switch {
 	case c.state.Stop == nil:
@@ -28,8 +27,8 @@ func (c *Core) leadStop() {
 		} else {
 			c.want("stop", cluster.Command{Stop: &cluster.StopStep{Step: cluster.StopAsked, By: cluster.StopByDaemons}})
 		}
-	case c.state.Stop.By == cluster.StopByDaemons && (c.raft.HasQuorum(c.stays) || slices.ContainsFunc(c.state.Members, c.canTakeOver)):
-		// Those daemons were killed before it ended, or another node has come. New daemons are started to run services.
+	case c.state.Stop.By == cluster.StopByDaemons && c.hasDaemonsThatStay():
+		// The daemons that asked were killed before the end, or another node has come. New daemons are to run services.
 		c.want("start", cluster.Command{Stop: &cluster.StopStep{Step: cluster.StopOver}})
 	case c.votesAreBack():
 		var detached []string
@@ -44,7 +43,12 @@ func (c *Core) leadStop() {
 	}
 }
 
-// stays tells whether a member's daemon runs, and was not asked to stop.
+// hasDaemonsThatStay reports whether a majority of the voters, or an online node, was not asked to stop.
+func (c *Core) hasDaemonsThatStay() bool {
+	return c.raft.HasQuorum(c.stays) || slices.ContainsFunc(c.state.Members, c.canTakeOver)
+}
+
+// stays reports whether a member's daemon runs, and was not asked to stop.
 func (c *Core) stays(id uint64) bool {
 	if id == c.identity.RaftID {
 		return !c.leave.asked
@@ -58,9 +62,9 @@ func (c *Core) canTakeOver(m cluster.Member) bool {
 	return m.State == cluster.NodeOnline && !c.state.IsWitness(&m) && c.stays(m.RaftID)
 }
 
-// allLeave tells whether everyone who is up was asked to stop, and that is more than one.
+// allLeave reports whether more than one node is up, and all of them were asked to stop.
 func (c *Core) allLeave() bool {
-	if c.state.FormatInUse() < cluster.FormatClusterStop || !c.leave.asked || c.leave.restart {
+	if c.state.FormatInUse() < cluster.FormatClusterStop || !c.shutsDown() {
 		return false
 	}
 	up := 1
@@ -77,7 +81,7 @@ func (c *Core) allLeave() bool {
 	return up > 1
 }
 
-// leftAlone refuses to stop all services while some node runs what nobody stops.
+// leftAlone refuses a stop of the cluster while a node runs an unmanaged resource, and cannot detach.
 func (c *Core) leftAlone() *event.Refusal {
 	if r := c.state.CannotStop(c.now.Wall); r != nil {
 		return event.Refuse(r.Kind, "%s", r.Text)
@@ -85,9 +89,8 @@ func (c *Core) leftAlone() *event.Refusal {
 	return nil
 }
 
-// votesAreBack gives a vote to those who had left in good order before, though they are not
-// up, as far as those who are up remain a majority: any majority of all of them can then
-// start the cluster. It tells whether that is done.
+// votesAreBack returns their votes to the nodes that have left gracefully, as far as the running nodes
+// remain a majority. Any majority of them all can then start the cluster. It reports whether that is done.
 func (c *Core) votesAreBack() bool {
 	conf := c.raft.Conf()
 	if len(conf.GetVotersOutgoing()) > 0 || c.raft.ConfPending() {
@@ -146,10 +149,10 @@ func (c *Core) formerVoters() []uint64 {
 	return append(nodes, witness.RaftID)
 }
 
-// leadAgain ends the stop when a majority of the voters are daemons that were started since:
-// one that systemd has restarted, say, while others are about to end, starts nothing.
+// leadAgain ends the stop when a majority of the voters are daemons that have started since. A single
+// daemon that systemd has restarted, while the others are about to exit, therefore starts nothing.
 func (c *Core) leadAgain() {
-	anew := c.raft.HasQuorum(func(id uint64) bool {
+	majorityIsNew := c.raft.HasQuorum(func(id uint64) bool {
 		m := c.state.Member(c.nodeOf(id))
 		switch {
 		case m == nil:
@@ -160,7 +163,7 @@ func (c *Core) leadAgain() {
 		v := c.peer(m.Name)
 		return v.Reachable && v.Packet.Counter > m.Incarnation.Counter
 	})
-	if c.settled() && anew {
+	if c.settled() && majorityIsNew {
 		c.want("start", cluster.Command{Stop: &cluster.StopStep{Step: cluster.StopOver}})
 	}
 }

@@ -8,7 +8,7 @@ import (
 )
 
 // endedTickets returns the commands that revoke all tickets, if no node has stayed up while the
-// one that joins with a new boot was down (SAFETY.md 7). The site may have been without power,
+// one that joins with a new boot was down (SAFETY.md#tickets). The site may have been without power,
 // and its tickets granted elsewhere.
 //
 // Each new boot is admitted under this rule, so a recorded boot that is still up is the end of

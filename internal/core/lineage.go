@@ -10,11 +10,14 @@ import (
 	"linuxha/internal/core/heartbeat"
 )
 
-// knowsLineage tells whether the applied state says where this node's lineage comes
-// from. That of a node which is still catching up does not.
+// knowsLineage reports whether the applied state shows where this node's lineage comes from. The state
+// of a node that is still catching up does not.
 func (c *Core) knowsLineage() bool {
-	own := &c.identity.Lineage
-	return c.state.Lineage.ID != "" && (c.state.Lineage.ID == own.ID || c.state.Lineage.ID == own.Parent)
+	own, applied := &c.identity.Lineage, c.state.Lineage.ID
+	if applied == "" {
+		return false
+	}
+	return applied == own.ID || applied == own.Parent
 }
 
 // ancestors returns the lineages that ours came from, newest first, each with the
@@ -38,24 +41,30 @@ func (c *Core) ancestors() []heartbeat.Ancestor {
 	return list
 }
 
-// related tells whether a lineage is ours, or ours came from it: whoever has it has
-// not gone on without us.
+// related reports whether a lineage is this node's, or one of its ancestors.
 func (c *Core) related(lineage string) bool {
 	return lineage == c.identity.Lineage.ID || slices.ContainsFunc(c.ancestors(), func(a heartbeat.Ancestor) bool { return a.Lineage == lineage })
 }
 
-// parting is what is known, by the heartbeats of one node, of a history of this
-// cluster that has parted from ours.
+// parting is what the heartbeats of one node show of a lineage that has diverged from this node's.
 type parting struct {
-	lineage string // of the node, if that is the other one
-	why     string // it has parted
-	told    bool   // the node is one of ours, and hears the other history
+	lineage string // of that node, if it has the diverged lineage itself
+	why     string // how it has diverged
+	told    bool   // that node has this node's lineage, and reaches a node with the diverged one
 }
 
-// meet looks at the lineage of a node that is heard (SAFETY.md 7). If a quorate leader
-// leads a history that came from ours, and nothing that we know to be committed
-// is missing in it, ours is over: this node joins afresh. If the histories have
-// parted both are kept, and neither side grants anything as long as they hear each other.
+// relation is what follows from a comparison with another node's lineage.
+type relation int
+
+const (
+	harmless   relation = iota // the other lineage has no leader or no commit of its own, or too little is known
+	superseded                 // the other lineage has all of this node's commits, and continues
+	diverged                   // the other lineage has a leader, and each lacks commits of the other
+)
+
+// meet compares the lineage in a heartbeat with this node's (SAFETY.md#diverged-logs). A superseded node
+// rejoins. After a divergence both logs are kept, and neither side grants anything while they reach
+// each other.
 func (c *Core) meet(p *heartbeat.Packet) {
 	own := c.identity.Lineage.ID
 	known, parted := c.parted[p.Node]
@@ -67,51 +76,56 @@ func (c *Core) meet(p *heartbeat.Packet) {
 			c.together(p.Node)
 		}
 		return
-	case p.Lineage == "" || own == "", parted && known.lineage == p.Lineage:
-		return // histories that have parted once do not come together again
+	case p.Lineage == "" || own == "":
+		return
+	case parted && known.lineage == p.Lineage:
+		return // Lineages that have diverged never converge again.
 	}
-	why, over := c.compare(p)
-	switch {
-	case over:
+	switch r, how := c.compare(p); r {
+	case superseded:
 		c.exit(event.Exit{Code: 1, Rejoin: true, History: p.Lineage, Reason: "the cluster continued without this node, led by " + p.Node})
-	case why != "":
-		c.part(p.Node, parting{lineage: p.Lineage, why: why})
+	case diverged:
+		c.part(p.Node, parting{lineage: p.Lineage, why: how})
 	}
 }
 
-// compare tells why the history of a node with another lineage and ours have
-// parted, "" if they have not; or that ours is over, since that node leads one
-// which has all of it. Of a node that has nothing yet, or of which this one cannot
-// know where it comes from, nothing is said; nor of one that nobody leads: a history
-// that leads is held up only by another one that does.
-func (c *Core) compare(p *heartbeat.Packet) (why string, over bool) {
-	own := c.identity.Lineage.ID
+// compare returns this node's relation to the sender of a packet with another lineage, and describes a
+// divergence. A lineage without a leader never counts as diverged, so that it cannot block a working cluster.
+func (c *Core) compare(p *heartbeat.Packet) (r relation, how string) {
+	hasLeader := p.Leader != 0
 	for _, a := range p.Ancestors {
-		if a.Lineage == own {
-			if a.Branch < c.raft.Commit() && p.Leader != 0 {
-				return "it branched from ours and lacks what was committed here after that", false
-			}
-			// In an unfenced pair, the other node may be unable to lead until this one asks to rejoin.
-			return "", a.Branch >= c.raft.Commit() && (p.Leader != 0 && p.Leader == p.RaftID || c.unfencedPair())
+		if a.Lineage != c.identity.Lineage.ID {
+			continue
 		}
+		hasOurCommits := a.Branch >= c.raft.Commit()
+		senderLeads := hasLeader && p.Leader == p.RaftID
+		switch {
+		case !hasOurCommits && hasLeader:
+			return diverged, "it branched from ours and lacks what was committed here after that"
+		case hasOurCommits && senderLeads:
+			return superseded, ""
+		case hasOurCommits && c.unfencedPair(): // The other node may be unable to lead until this one asks to rejoin.
+			return superseded, ""
+		}
+		return harmless, ""
 	}
 	for _, a := range c.ancestors() {
-		if a.Lineage == p.Lineage {
-			if a.Branch < p.Commit && p.Leader != 0 {
-				return "ours branched from it and lacks what was committed there after that", false
-			}
-			return "", false
+		if a.Lineage != p.Lineage {
+			continue
 		}
+		if a.Branch < p.Commit && hasLeader {
+			return diverged, "ours branched from it and lacks what was committed there after that"
+		}
+		return harmless, ""
 	}
-	if c.knowsLineage() && p.Commit > 0 && p.Leader != 0 {
-		return "neither came from the other", false
+	if c.knowsLineage() && p.Commit > 0 && hasLeader {
+		return diverged, "neither came from the other"
 	}
-	return "", false
+	return harmless, ""
 }
 
-// part notes that a node is heard by whose history, or by whose word of another one,
-// two histories of this cluster have parted. From now on nothing is granted, and
-// nobody fenced: only people can say which history counts.
+// part notes that a node has a diverged lineage, or reaches one. From now on this side grants and fences
+// nothing, because only an administrator can decide which log to keep.
 func (c *Core) part(node string, x parting) {
 	if c.parted[node] == x {
 		return
@@ -124,20 +138,19 @@ func (c *Core) part(node string, x parting) {
 	}
 }
 
-// together notes that a node is not heard any more with what parted us.
+// together notes that a node no longer shows a diverged lineage.
 func (c *Core) together(node string) {
 	delete(c.parted, node)
 	c.sayParted()
 	c.trace("no other history is heard by %s any more; left: %d", node, len(c.parted))
 }
 
-// frozen tells whether nothing may be granted and nobody fenced, since a history of
-// this cluster is heard, here or by one of ours, that has parted from ours.
+// frozen reports whether this side must not grant or fence, because one of its nodes reaches a diverged lineage.
 func (c *Core) frozen() bool {
 	return len(c.parted) > 0
 }
 
-// hearsParted tells whether this very node hears such a history.
+// hearsParted reports whether this node itself reaches a diverged lineage.
 func (c *Core) hearsParted() bool {
 	for _, x := range c.parted {
 		if !x.told {
@@ -147,7 +160,7 @@ func (c *Core) hearsParted() bool {
 	return false
 }
 
-// sayParted puts into words what an administrator has to know.
+// sayParted words the divergence for the administrator.
 func (c *Core) sayParted() {
 	c.partedWhy = ""
 	if len(c.parted) == 0 {
@@ -164,11 +177,12 @@ func (c *Core) sayParted() {
 	c.partedWhy = what + ": split brain, each side has continued without the other; services keep running, but this side starts, moves and fences nothing while it can reach the other"
 }
 
-// reunite ends that, once the other history is heard no more.
+// reunite forgets each divergence whose node has become unreachable, or has rejoined this lineage.
 func (c *Core) reunite() {
 	for _, node := range slices.Sorted(maps.Keys(c.parted)) {
-		x := c.parted[node]
-		if v, _ := c.detector.Peer(c.now.Mono, node); !v.Heard || !x.told && v.Packet.Lineage == c.identity.Lineage.ID {
+		v, _ := c.detector.Peer(c.now.Mono, node)
+		hasRejoined := !c.parted[node].told && v.Packet.Lineage == c.identity.Lineage.ID
+		if !v.Heard || hasRejoined {
 			c.together(node)
 		}
 	}

@@ -36,6 +36,19 @@ type pairing struct {
 // position is the end of a log.
 type position struct{ term, index uint64 }
 
+// isBefore compares two logs by Raft's order.
+func (p position) isBefore(other position) bool {
+	if p.term != other.term {
+		return p.term < other.term
+	}
+	return p.index < other.index
+}
+
+func (c *Core) endOfLog() position {
+	index, term := c.raft.Last()
+	return position{term, index}
+}
+
 // other returns the other one of two voters, nil if there are not two.
 func (c *Core) other() *cluster.Member {
 	if !c.raft.Pair() {

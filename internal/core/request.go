@@ -109,16 +109,19 @@ func (c *Core) keepRequests() {
 	c.refuseHeard()
 }
 
-// refuseHeard refuses the word that a node is off as soon as anyone hears it, also
-// while there is no leader to tell: when there is one, who heard it may be lost, too.
+// refuseHeard refuses a confirmation that a node is off as soon as any node hears it. It does not wait
+// for a leader, because the node that heard it may be lost too by then.
 func (c *Core) refuseHeard() {
 	r := &c.requests
 	r.list = slices.DeleteFunc(r.list, func(q *request) bool {
-		if q.wish.Confirm == "" || q.leader != 0 && c.leaderHeard() {
+		if q.wish.Confirm == "" {
 			return false
 		}
-		who := c.hearer(q.wish.Confirm)
-		if who == "" {
+		if leaderDecides := q.leader != 0 && c.leaderHeard(); leaderDecides {
+			return false
+		}
+		who, isHeard := c.hearer(q.wish.Confirm)
+		if !isHeard {
 			return false
 		}
 		refusal := stillHeard(who, q.wish.Confirm)

@@ -7,11 +7,12 @@ import (
 	"linuxha/internal/core/heartbeat"
 )
 
-// People's word that a node is off is refused while anyone hears it (SAFETY.md 3 and 7). In a
-// large cluster most nodes do not listen for it, and heartbeats name only a few. So the node
-// that takes such a word names it as sought: everybody watches it then, and says if it answers.
+// An administrator's confirmation that a node is off is refused while any node hears it
+// (SAFETY.md#proof-of-off and #forced-quorum). In a large cluster most nodes do not listen for it, and
+// heartbeats name only a few. So the node that takes the confirmation names it as sought. Every node
+// then watches it, and reports whether it answers.
 
-// seeks returns the members that people call off just now, as many as a heartbeat takes.
+// seeks returns the members that an administrator is declaring off, as many as a heartbeat can name.
 func (c *Core) seeks() (names []string) {
 	add := func(name string) {
 		if len(names) < heartbeat.MaxSought && c.isPeer(name) && !slices.Contains(names, name) {
@@ -43,8 +44,8 @@ func (c *Core) answerTime() time.Duration {
 	return min(c.detector.Times().Dead, time.Second)
 }
 
-// searched tells whether everybody has said if it hears a node that people have called off at
-// since. That moment is moved on while the node waits for its place in the heartbeats.
+// searched reports whether every node has said if it hears a member that was declared off at since.
+// That moment advances while the member waits for its place in the heartbeats.
 func (c *Core) searched(name string, since *time.Duration) bool {
 	if c.large() && c.isPeer(name) && !slices.Contains(c.watch.seeks, name) {
 		*since = c.now.Mono
@@ -52,8 +53,7 @@ func (c *Core) searched(name string, since *time.Duration) bool {
 	return c.toldSince(*since + c.answerTime())
 }
 
-// searchedAll has the silent members sought that an order would leave out, some at a time, and
-// tells whether that is done.
+// searchedAll seeks the members that forced quorum would exclude, a few at a time, and reports whether that is done.
 func (c *Core) searchedAll(o *forceRequest) bool {
 	if len(o.sought) > 0 && c.toldSince(o.soughtAt+c.answerTime()) {
 		o.sought, o.soughtAt = o.sought[min(len(o.sought), heartbeat.MaxSought):], c.now.Mono
@@ -61,10 +61,10 @@ func (c *Core) searchedAll(o *forceRequest) bool {
 	return len(o.sought) == 0
 }
 
-// hearer returns who hears a node, "" if nobody does as far as is known here.
-func (c *Core) hearer(name string) string {
+// hearer returns a node that hears the named one, as far as this node knows.
+func (c *Core) hearer(name string) (who string, isHeard bool) {
 	if v, _ := c.detector.Peer(c.now.Mono, name); v.Heard {
-		return c.self.Node
+		return c.self.Node, true
 	}
 	for _, v := range c.detector.Peers(c.now.Mono) {
 		if !v.Heard {
@@ -72,15 +72,14 @@ func (c *Core) hearer(name string) string {
 		}
 		for _, h := range v.Packet.Heard {
 			if h.Node == name {
-				return v.Node
+				return v.Node, true
 			}
 		}
 	}
-	return ""
+	return "", false
 }
 
-// toldSince tells whether everyone who is heard has said whom he hears in words
-// sent after since.
+// toldSince reports whether every node that is heard has sent a heartbeat, with its list of heard nodes, after since.
 func (c *Core) toldSince(since time.Duration) bool {
 	sent := since + 2*c.detector.Times().Interval
 	if c.now.Mono < sent {

@@ -31,7 +31,7 @@ func (c *Core) keepAlone() {
 		c.makeSure()
 		c.askToAbstain()
 		c.keepSurveys()
-		c.keepOrder()
+		c.keepForcing()
 	}
 	c.keepTiebreaker()
 	if c.fork == nil {
