@@ -15,13 +15,13 @@ type forking struct {
 	out    bool // the transaction is with the disk
 }
 
-// soleVoter tells whether this node alone decides.
+// soleVoter reports whether this node is the only voter.
 func (c *Core) soleVoter() bool {
 	conf := c.raft.Conf()
 	return len(conf.GetVoters()) == 1 && conf.GetVoters()[0] == c.identity.RaftID && len(conf.GetVotersOutgoing()) == 0
 }
 
-// beginFork takes that decision.
+// beginFork decides to continue as the sole voter of a new lineage.
 func (c *Core) beginFork(reason event.Forced) {
 	c.fork = &forking{reason: reason}
 	c.tryFork()
@@ -61,17 +61,17 @@ func (c *Core) goOn() {
 	}
 	c.raft = raft
 	c.lead, c.schedule, c.reports, c.election = leadership{}, scheduling{}, reporting{}, election{}
-	c.lease.askedAt, c.lease.everHeld = c.now.Boot, true // the vote counts as contact
+	c.lease.askedAt, c.lease.everHeld = c.now.Boot, true // The deciding vote counts as a lease.
 	for _, f := range c.solo.open {
 		c.recordEnd(c.solo.calls.Outcome(f.ID, "given up: this node goes on alone"))
 	}
 	c.fork, c.solo.open, c.lease.round, c.lease.waiting = nil, nil, false, nil
-	clear(c.parted) // who is heard is compared with the new lineage
+	clear(c.parted) // The next heartbeats are compared with the new lineage.
 	c.sayParted()
 }
 
-// forkCommands are the first of a forced lineage: what the disk knows and the
-// log does not yet. Nil if there is nothing to say.
+// forkCommands returns the first commands of a new lineage, which record why it began. It returns nil
+// once the log has them.
 func (c *Core) forkCommands() []cluster.Command {
 	if c.state.Lineage.ID == c.identity.Lineage.ID {
 		return nil
@@ -102,7 +102,10 @@ func (c *Core) forkCommands() []cluster.Command {
 	}
 	for _, name := range f.Off {
 		m := c.state.Member(name)
-		if m == nil || m.Off() && !m.Detached {
+		if m == nil {
+			continue
+		}
+		if holdsNothing := m.Off() && !m.Detached; holdsNothing {
 			continue
 		}
 		if v, ok := c.detector.Peer(c.now.Mono, name); ok {

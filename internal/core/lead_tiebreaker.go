@@ -10,10 +10,16 @@ import (
 // mayCreateRecord tells whether this node would activate a new record (T6). A sole voter does not
 // wait for the store to prove itself: after forced quorum, the old record must go at once.
 func (c *Core) mayCreateRecord() bool {
-	if !c.settled() || !c.holdsLease() || c.deactivation() != nil || c.state.Stop != nil || !c.state.Config.AllMayVote(c.state.Members) {
+	if !c.settled() || !c.holdsLease() || c.state.Stop != nil {
 		return false
 	}
-	return c.state.Tiebreaker != nil || c.soleVoter() || c.peerHasAll() && c.tie.monitor.Works(c.now.Mono)
+	if c.deactivation() != nil || !c.state.Config.AllMayVote(c.state.Members) {
+		return false
+	}
+	if c.state.Tiebreaker != nil || c.soleVoter() {
+		return true
+	}
+	return c.peerHasAll() && c.tie.monitor.Works(c.now.Mono)
 }
 
 // deactivation returns the change that ends the active tie-breaker, or nil if it stays.
@@ -76,5 +82,8 @@ func (c *Core) reviewTiebreaker() {
 
 // mayAddVoter tells whether the tie-breaker lets this leader give another node a vote (T4).
 func (c *Core) mayAddVoter() bool {
-	return c.state.Tiebreaker == nil || len(c.state.Members) <= 2 && c.holdsTiebreaker()
+	if c.state.Tiebreaker == nil {
+		return true
+	}
+	return len(c.state.Members) <= 2 && c.holdsTiebreaker()
 }

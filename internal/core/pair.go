@@ -1,7 +1,6 @@
 package core
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
@@ -12,23 +11,24 @@ import (
 )
 
 // pairing is what one of two voters has to know of the other before a fencing may count as the
-// deciding vote (SAFETY.md 6).
+// deciding vote (SAFETY.md#deciding-vote).
 type pairing struct {
-	// seen is the newest change of voters that the other one has reported applied
-	// and synced since this host booted, or that this node made as sole voter.
+	conf uint64 // the index of the voter configuration that followVoters saw last
+	sole bool   // that configuration has this node as the only voter
+	// held is the end of the peer's log when it first reported conf, while one of the two led. The
+	// former voters may have committed that much without this node. An abstention stands in for the
+	// report. It is zero until either has arrived.
+	held position
+	// seen is the newest conf that the peer has confirmed since this host booted, and for which this
+	// node's log has reached held. A sole voter that adds its peer needs no confirmation.
 	seen uint64
-	conf uint64 // index of the configuration last looked at
-	// held is how long the other one's log was when it first reported conf, while one
-	// of the two led: so much may have been committed by the voters of before, without
-	// this node. An abstention stands in for that report. Zero: neither has come yet.
-	held  position
-	unmet bool // an earlier daemon has stored what it knew of the other, and this one has not reached that yet
-	sole  bool // it had this node as the only voter
+	// unmet is true while this daemon relies on what an earlier one has stored, and has not reached the peer.
+	unmet bool
 
 	askAt           time.Duration // when the former third voter may next be asked to abstain
 	abstentionBatch uint64        // the batch that stores this node's own abstention
 
-	why     string // what keeps this node from voting, as last traced
+	why     string // the last refusal of checkFencePeer, so that each is traced once
 	surveys suspicion.Surveys
 	work    suspicion.PendingWork
 }
@@ -63,41 +63,52 @@ func (c *Core) other() *cluster.Member {
 	return nil
 }
 
-// followVoters notes who is known to have the applied configuration.
+// followVoters notes whether the other voter has confirmed the applied configuration.
 func (c *Core) followVoters() {
 	p := &c.two
 	if at := c.raft.ConfIndex(); at != p.conf {
-		made := p.sole && c.raft.Leads()
-		p.conf, p.sole, p.held, p.unmet = at, c.soleVoter(), position{}, false
-		if kept := c.identity.Pair; kept.Boot == c.self.Boot && kept.Lineage == c.identity.Lineage.ID && kept.Voters <= at && at <= kept.Through {
-			p.held, p.unmet = position{kept.Term, kept.Index}, true
-		}
-		if _, stored := c.formerThird(); stored {
-			p.unmet = true
-		}
-		if made {
-			p.held = position{c.raft.Term(), at}
-		}
+		c.beginPairing(at)
 	}
 	c.noteFormerThird()
-	if m := c.other(); p.unmet && m != nil && c.peer(m.Name).Reachable {
-		p.unmet = false
-	}
-	if m := c.other(); m != nil && p.held == (position{}) {
+	if m := c.other(); m != nil {
 		v := c.peer(m.Name)
-		if v.Heard && c.wasPartner(m, &v.Packet) && v.Packet.Voters >= p.conf {
+		if v.Reachable {
+			p.unmet = false
+		}
+		awaitsReport := p.held == position{}
+		if awaitsReport && v.Heard && c.wasPartner(m, &v.Packet) && v.Packet.Voters >= p.conf {
 			p.held = position{v.Packet.LastTerm, v.Packet.LastIndex}
 		}
 	}
-	// A log that is as new by Raft's order has all that was committed in the other
-	// (Raft paper, 5.4); what is committed after the report needs this node.
-	index, term := c.raft.Last()
-	newer := term > p.held.term || term == p.held.term && index >= p.held.index
-	if p.held == (position{}) || !newer || p.seen == p.conf {
+	if p.held == (position{}) || p.seen == p.conf {
+		return
+	}
+	// A log that is as new by Raft's order has all that was committed in the other (Raft paper, 5.4).
+	// Whatever is committed after the report needs this node.
+	if c.endOfLog().isBefore(p.held) {
 		return
 	}
 	p.seen = p.conf
 	c.keepConfirmation()
+}
+
+// beginPairing forgets the confirmation of the former voters, and takes over what an earlier daemon of
+// this boot has stored of the voters at the given index.
+func (c *Core) beginPairing(at uint64) {
+	p := &c.two
+	hasAddedPeer := p.sole && c.raft.Leads()
+	p.conf, p.sole, p.held, p.unmet = at, c.soleVoter(), position{}, false
+	kept := c.identity.Pair
+	sameHistory := kept.Boot == c.self.Boot && kept.Lineage == c.identity.Lineage.ID
+	if sameHistory && kept.Voters <= at && at <= kept.Through {
+		p.held, p.unmet = position{kept.Term, kept.Index}, true
+	}
+	if _, stored := c.formerThird(); stored {
+		p.unmet = true
+	}
+	if hasAddedPeer {
+		p.held = position{c.raft.Term(), at}
+	}
 }
 
 // keepConfirmation stores what the other voter has confirmed, for the next daemon of this boot. It
@@ -121,8 +132,8 @@ func (c *Core) wasPartner(m *cluster.Member, p *heartbeat.Packet) bool {
 	return same && led && c.namesUs(p)
 }
 
-// namesUs tells whether a packet says that its sender hears this very incarnation:
-// one that was under way since before, or is replayed, does not.
+// namesUs reports whether the sender of a packet hears this very incarnation. A packet that was
+// delayed since before this daemon started, or is replayed, does not show that.
 func (c *Core) namesUs(p *heartbeat.Packet) bool {
 	return slices.ContainsFunc(p.Heard, func(h heartbeat.Heard) bool { return h.Node == c.self.Node && h.Counter == c.self.Counter })
 }
@@ -133,59 +144,73 @@ func (c *Core) voteTarget() []cluster.Incarnation {
 	if m == nil {
 		return nil
 	}
-	why := c.mayNotVote(m)
-	if why != c.two.why && why != "" && !c.peer(m.Name).Reachable {
-		c.trace("cannot go for the vote: %s", why)
+	refusal := c.checkFencePeer(m)
+	if refusal == nil {
+		c.two.why = ""
+		return []cluster.Incarnation{c.newestOf(m)}
 	}
-	if c.two.why = why; why != "" {
-		return nil
+	if refusal.reason != c.two.why && !c.peer(m.Name).Reachable {
+		c.trace("cannot go for the vote: %s", refusal.reason)
 	}
-	return []cluster.Incarnation{c.newestOf(m)}
+	c.two.why = refusal.reason
+	return nil
 }
 
-// mayNotVote returns what forbids to fence the other voter and go on alone, ""
-// if nothing does (SAFETY.md 6).
-func (c *Core) mayNotVote(m *cluster.Member) string {
-	switch why := c.mayNotContinue(m); {
-	case why != "":
-		return why
-	case !c.state.Agreed().Fencing:
-		return "fencing is switched off"
-	case len(c.endingRoutes(m.Name, c.fenceAction())) == 0:
-		return fmt.Sprintf("no fence device can cut the power of %s", m.Name)
+// pairRefusal is why one of two voters may not decide alone.
+type pairRefusal struct{ reason string }
+
+// checkFencePeer returns nil if this node may fence the other voter, and take that as the deciding vote.
+func (c *Core) checkFencePeer(m *cluster.Member) *pairRefusal {
+	if refusal := c.checkContinueAlone(m); refusal != nil {
+		return refusal
 	}
-	return ""
+	if !c.state.Agreed().Fencing {
+		return &pairRefusal{"fencing is switched off"}
+	}
+	if len(c.endingRoutes(m.Name, c.fenceAction())) == 0 {
+		return &pairRefusal{"no fence device can cut the power of " + m.Name}
+	}
+	return nil
 }
 
-// mayNotContinue returns what forbids to continue without the other voter even with a deciding vote.
-func (c *Core) mayNotContinue(m *cluster.Member) string {
-	v := c.peer(m.Name)
-	self := c.state.Member(c.self.Node)
-	_, synced := c.raft.Synced()
+// checkContinueAlone returns nil if a deciding vote would let this node continue without the other
+// voter (SAFETY.md#deciding-vote).
+func (c *Core) checkContinueAlone(m *cluster.Member) *pairRefusal {
+	// A stopped cluster decides nothing, and only one kind of vote may count at a time (T3).
 	switch {
 	case c.state.HasStopped():
-		return "the whole cluster has stopped"
+		return &pairRefusal{"the whole cluster has stopped"}
 	case c.state.Tiebreaker != nil:
-		return "the tie-breaker decides"
-	case v.Reachable, v.New:
-		return fmt.Sprintf("%s is heard", m.Name)
-	case v.Heard && v.Packet.Lineage != c.identity.Lineage.ID:
-		return fmt.Sprintf("%s is heard, with another history", m.Name)
-	case c.restarts(m.Name):
-		return fmt.Sprintf("the daemon of %s restarts", m.Name)
-	case c.votersPending():
-		return "a change of voters is under way"
-	case synced != c.raft.ConfIndex():
-		return "this node has not synced the voters"
-	case c.two.seen != c.raft.ConfIndex():
-		return fmt.Sprintf("%s has not confirmed, since this host booted, who votes", m.Name)
-	case self == nil || c.state.LossIsFinal(self):
-		return "this node is to be fenced itself"
+		return &pairRefusal{"the tie-breaker decides"}
 	}
-	return ""
+
+	// The peer must be lost.
+	switch v := c.peer(m.Name); {
+	case v.Reachable, v.New:
+		return &pairRefusal{m.Name + " is heard"}
+	case v.Heard && v.Packet.Lineage != c.identity.Lineage.ID:
+		return &pairRefusal{m.Name + " is heard, with another history"}
+	case c.restarts(m.Name):
+		return &pairRefusal{"the daemon of " + m.Name + " restarts"}
+	}
+
+	// Both nodes must have these two voters on disk, or the peer could form a majority with a third node.
+	switch _, synced := c.raft.Synced(); {
+	case c.votersPending():
+		return &pairRefusal{"a change of voters is under way"}
+	case synced != c.raft.ConfIndex():
+		return &pairRefusal{"this node has not synced the voters"}
+	case c.two.seen != c.raft.ConfIndex():
+		return &pairRefusal{m.Name + " has not confirmed, since this host booted, who votes"}
+	}
+
+	if self := c.state.Member(c.self.Node); self == nil || c.state.LossIsFinal(self) {
+		return &pairRefusal{"this node is to be fenced itself"}
+	}
+	return nil
 }
 
-// votersPending tells whether a change of voters in the log keeps this node from deciding alone.
+// votersPending reports whether a change of voters in the log keeps this node from deciding alone.
 // Only the leader of two knows that the other one has not applied its own departure either.
 func (c *Core) votersPending() bool {
 	if m := c.other(); m != nil && c.raft.Leads() {

@@ -9,7 +9,7 @@ import (
 
 // When three voters become two, one of the two may fail before it has confirmed that. It could then
 // form a majority with the former third, so that node's promise not to help it is as good as the
-// confirmation (SAFETY.md 6).
+// confirmation (SAFETY.md#deciding-vote).
 
 // formerThird returns what this boot knows of the change that has led to the applied two voters, if
 // the third voter of before may abstain.
@@ -103,5 +103,8 @@ func (c *Core) abstainsFrom(r *raftpb.Message) bool {
 // helpsOldMajority reports whether a message could let its sender or its receiver count the other by
 // the former voters. The receiver counts only responses, and needs the rest to catch up.
 func helpsOldMajority(t raftpb.MessageType, senderKnows, receiverKnows bool) bool {
-	return !senderKnows || !receiverKnows && raft.IsResponseMsg(t)
+	if !senderKnows {
+		return true
+	}
+	return !receiverKnows && raft.IsResponseMsg(t)
 }

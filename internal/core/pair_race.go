@@ -10,10 +10,10 @@ import (
 )
 
 // Two voters that have lost each other may both fence. This file decides when it is this node's
-// turn, so that the one which can serve survives (SAFETY.md 6).
+// turn, so that the one which can serve survives (SAFETY.md#fencing-race).
 
-// keepSurveys has the driver look at the network: rarely while the other voter is heard, and
-// from half the dead time on when it is not, so that the answer is there when it is lost.
+// keepSurveys has the driver examine the network. That happens rarely while the other voter is heard,
+// and after half a dead time of silence, so that the answer is there when the peer counts as lost.
 func (c *Core) keepSurveys() {
 	m := c.other()
 	if m == nil {
@@ -35,13 +35,13 @@ func (c *Core) surveyed(e event.Surveyed) {
 	}
 }
 
-// races tells whether this node has lost the other voter and may fence it, or has just done so.
+// races reports whether this node has lost the other voter and may fence it, or has just done so.
 func (c *Core) races() bool {
 	if c.fork != nil {
 		return true
 	}
 	m := c.other()
-	return m != nil && c.sure() && c.mayFenceAlone() && c.mayNotVote(m) == ""
+	return m != nil && c.sure() && c.mayFenceAlone() && c.checkFencePeer(m) == nil
 }
 
 // hasTurn tells whether this node has waited long enough for the other voter.
@@ -54,41 +54,58 @@ func (c *Core) hasTurn(m *cluster.Member) bool {
 		return true
 	}
 	x, e := c.suspect(m, v, c.needsCommit())
-	e.Rebooting = c.solo.hitAt > 0 && c.now.Mono-c.solo.hitAt < suspicion.IdleWait
+	e.Rebooting = c.isWithin(suspicion.IdleWait, c.solo.hitAt)
 	self, peer := c.contender(c.self.Node, m.Name), c.contender(m.Name, c.self.Node)
+	givesWay := p.surveys.Isolated() && !self.Irreplaceable(peer)
+	peerDiskIsDown := v.Heard && v.Stalled
 	race := suspicion.Race{
-		Self: self, Peer: peer,
-		Evidence: e, Isolated: p.surveys.Isolated() && !self.Irreplaceable(peer) || p.unmet, Stalled: p.surveys.Stalled() || v.Heard && v.Stalled,
-		Absent: p.surveys.Absent() && v.Packet.Watchful,
+		Self: self, Peer: peer, Evidence: e,
+		Isolated: givesWay || p.unmet,
+		Stalled:  p.surveys.Stalled() || peerDiskIsDown,
+		Absent:   p.surveys.Absent() && v.Packet.Watchful,
 	}
-	if p.unmet { // It does not know when the silence began, and the peer may be waiting for its restart.
+	if p.unmet { // This daemon does not know when the silence began, and the peer may be waiting for its restart.
 		race.PeerWaits = restartGrace
 	}
 	if x.Due > c.now.Mono {
 		race.Waited = c.now.Mono - x.Began
 	}
 	turn := c.waitPolicy().Turn(race)
-	return c.waited(m, x, turn) && (e.NoPower || !p.surveys.Awaited())
+	if !c.waited(m, x, turn) {
+		return false
+	}
+	return e.NoPower || !p.surveys.Awaited()
 }
 
 func (c *Core) contender(node, target string) suspicion.Contender {
 	return suspicion.ContenderOf(c.state, node, suspicion.StakeOf(c.state, node), target)
 }
 
-// needsCommit tells whether something waits that two voters can only commit together.
+// needsCommit reports whether work is waiting that two voters can only commit together.
 func (c *Core) needsCommit() bool {
-	changes := func(q *request) bool {
-		return q.wish.Fence != nil || q.wish.Refresh != nil ||
-			slices.ContainsFunc(q.wish.Commands, func(x cluster.Command) bool {
-				return x.Event == nil && x.Outbox == nil && x.Called == nil && (x.Replication == nil || x.Replication.Change.Kind != replication.ChangeFlush)
-			})
-	}
-	unsettled := func(m cluster.Member) bool {
-		return m.State == cluster.NodeLost || m.State == cluster.NodeJoining && m.Name == c.self.Node
-	}
 	needsQuorum := func(r event.OrderResult) bool { return !c.state.Agreed().Stateless(r.Operation.Name) }
-	return slices.ContainsFunc(c.executor.Results(), needsQuorum) || slices.ContainsFunc(c.requests.list, changes) || slices.ContainsFunc(c.state.Members, unsettled) ||
-		c.lead.term != 0 && c.engine.Active() || c.servicesWait()
+	isUnsettled := func(m cluster.Member) bool {
+		isJoiningSelf := m.State == cluster.NodeJoining && m.Name == c.self.Node
+		return m.State == cluster.NodeLost || isJoiningSelf
+	}
+	switch {
+	case slices.ContainsFunc(c.executor.Results(), needsQuorum),
+		slices.ContainsFunc(c.requests.list, (*request).changesCluster),
+		slices.ContainsFunc(c.state.Members, isUnsettled),
+		c.lead.term != 0 && c.engine.Active():
+		return true
+	}
+	return c.servicesWait()
+}
+
+// changesCluster reports whether a request does more than keep records, which can wait for the peer.
+func (q *request) changesCluster() bool {
+	isChange := func(x cluster.Command) bool {
+		isFlush := x.Replication != nil && x.Replication.Change.Kind == replication.ChangeFlush
+		isRecord := x.Event != nil || x.Outbox != nil || x.Called != nil
+		return !isRecord && !isFlush
+	}
+	return q.wish.Fence != nil || q.wish.Refresh != nil || slices.ContainsFunc(q.wish.Commands, isChange)
 }
 
 // servicesWait reports whether a leader would now recover a service that is down.

@@ -7,7 +7,7 @@ import (
 	"linuxha/internal/core/event"
 )
 
-// One of two voters that has lost its state cannot vote for its own readmission (SAFETY.md 9).
+// One of two voters that has lost its state cannot vote for its own readmission (SAFETY.md#lost-state).
 
 // unfencedPair reports whether the cluster has two members, and no means to decide between them.
 func (c *Core) unfencedPair() bool {
@@ -19,7 +19,7 @@ func (c *Core) unfencedPair() bool {
 // gaveUpState reports whether a member's own host has asked to rejoin this lineage since its last heartbeat.
 func (c *Core) gaveUpState(name string) bool {
 	s := c.signOf(name)
-	if s.Sign != event.SignAsks || s.Clone || s.Lineage != "" && !c.related(s.Lineage) {
+	if !c.asksToJoinThisLineage(s) || s.Clone {
 		return false
 	}
 	v := c.peer(name)
@@ -32,13 +32,15 @@ func (c *Core) continueToReadmit() {
 	if m == nil || c.forcing != nil || !c.gaveUpState(m.Name) || !c.unfencedPair() {
 		return
 	}
-	if s := c.signOf(m.Name); s.Copied || s.Former != "" && !c.related(s.Former) {
-		return // the original may still run, or the peer has continued without this node
+	s := c.signOf(m.Name)
+	hasContinuedAlone := s.Former != "" && !c.related(s.Former)
+	if s.Copied || hasContinuedAlone {
+		return // The original may still run, or this node lacks the peer's commits.
 	}
 	if len(c.state.Agreed().Replicated()) > 0 || len(c.state.Volumes) > 0 {
-		return // the peer may have lost all trace of a forced quorum, and of a promotion after it
+		return // The peer may have lost all trace of a forced quorum, and of a promotion after it.
 	}
-	if c.sure() && c.mayFenceAlone() && c.mayNotContinue(m) == "" {
+	if c.sure() && c.mayFenceAlone() && c.checkContinueAlone(m) == nil {
 		c.fork = &forking{reason: event.Forced{Readmits: m.Name}}
 	}
 }
@@ -46,8 +48,11 @@ func (c *Core) continueToReadmit() {
 // awaitingForce returns the members without state, if only forced quorum can readmit them and it
 // would exclude no node.
 func (c *Core) awaitingForce() (names []string) {
-	if c.leaderHeard() || c.hearsMajority() || c.fork != nil || c.state.Tiebreaker != nil || c.races() {
+	if c.leaderHeard() || c.hearsMajority() {
 		return nil
+	}
+	if c.state.Tiebreaker != nil || c.races() {
+		return nil // This node can get a deciding vote.
 	}
 	for _, name := range c.appendPeers(nil) {
 		if c.gaveUpState(name) && !c.restarts(name) {

@@ -8,8 +8,8 @@ import (
 	"linuxha/internal/core/fencing"
 )
 
-// solo is the fencing that a node does without a majority. Three things ask for it: the deciding
-// vote of two voters (pair.go), a boot (boot.go), and forced quorum (force.go).
+// solo is the fencing that a node does without a majority. It has three causes: the deciding vote of
+// two voters (pair.go), a boot (boot.go), and forced quorum (force.go).
 type solo struct {
 	calls  *fencing.Coordinator
 	open   []cluster.Fencing // one for each target
@@ -53,46 +53,24 @@ func (c *Core) keepSolo() {
 		s.calls.Forgive(m.Name)
 	}
 	for _, end := range c.fences.Ended() {
-		// One that was committed while there still was a majority is as good a vote.
+		// A fencing that was committed while there still was a majority is as good a vote.
 		f := c.fencingByID(end.ID)
-		if end.Result == cluster.FencingOK && !end.Cut && f != nil && f.Action != cluster.FenceOn && slices.Contains(targets, end.Target) {
+		if endsBoot(f, &end) && slices.Contains(targets, end.Target) {
 			s.began, s.reason = c.now.Mono-max(c.now.Wall.Sub(f.Begun), 0), f.Reason
 			c.soloEnded(end, targets)
 			return
 		}
 	}
 	for _, t := range targets {
-		if f := c.state.OpenFencing(t.Node); f != nil {
-			if busy, _ := c.fences.Busy(f.ID); busy {
-				continue // its answer may be the vote
-			}
+		if !c.hasCallFor(t.Node) && c.soloIsDue(t.Node) {
+			c.beginSolo(t)
 		}
-		if f := c.state.OpenOn(t.Node); f != nil {
-			if busy, _ := c.fences.Busy(f.ID); busy {
-				continue // it could switch on again what the vote switches off
-			}
-		}
-		if slices.ContainsFunc(s.open, func(f cluster.Fencing) bool { return f.Target.Node == t.Node }) {
-			continue
-		}
-		// An administrator who forces quorum waits neither for a back-off nor for this node's turn.
-		if ordered := c.forcing != nil && c.forcing.begun; !ordered {
-			if m := c.other(); !s.calls.MayBegin(c.now.Mono, t.Node, c.fenceAction()) || m != nil && c.sure() && !c.hasTurn(m) {
-				continue
-			}
-		}
-		s.nextID++
-		s.began, s.reason = c.now.Mono+c.state.PriorityDelay(c.self.Node, t.Node), c.peer(t.Node).Reason
-		f := cluster.Fencing{ID: localFence | s.nextID, Target: t, Action: c.soloAction(), Reason: s.reason, Caller: c.self.Node, Begun: c.now.Wall}
-		s.open = append(s.open, f)
-		c.recordIntent(f) // it is synced before the call
-		c.trace("goes for the vote: fences %s", t.Node)
 	}
 	for _, t := range s.calls.Review(c.now.Mono, &cluster.State{Fencings: s.open}, c.soloRoutes, c.soloHeadStart) {
 		c.trace("%s", t)
 	}
 	if c.disk.identity || c.disk.out {
-		return
+		return // The record of a call must be on the disk first.
 	}
 	for _, id := range s.calls.Due(c.now.Mono, onlySelf) {
 		if call := s.calls.Call(id); call != nil {
@@ -105,8 +83,53 @@ func (c *Core) keepSolo() {
 	}
 }
 
-// withdrawSolo ends the fencings whose target this node may not fence any more. A call that is
-// under way is waited for, and cancelled if its target is back.
+// endsBoot reports whether the end of the fencing f, which may be nil, proves that its target's boot is over.
+func endsBoot(f *cluster.Fencing, end *cluster.FenceEnd) bool {
+	if f == nil || f.Action == cluster.FenceOn {
+		return false
+	}
+	return end.Result == cluster.FencingOK && !end.Cut
+}
+
+// hasCallFor reports whether this node is already working on a node's power. The answer to a committed
+// fencing may be the vote, and a call to switch the node on could undo the vote.
+func (c *Core) hasCallFor(node string) bool {
+	for _, f := range []*cluster.Fencing{c.state.OpenFencing(node), c.state.OpenOn(node)} {
+		if f == nil {
+			continue
+		}
+		if busy, _ := c.fences.Busy(f.ID); busy {
+			return true
+		}
+	}
+	return slices.ContainsFunc(c.solo.open, func(f cluster.Fencing) bool { return f.Target.Node == node })
+}
+
+// soloIsDue reports whether the back-off after a failed fencing has passed, and it is this node's turn.
+func (c *Core) soloIsDue(node string) bool {
+	if c.isForcing() {
+		return true // An administrator waits for neither.
+	}
+	if !c.solo.calls.MayBegin(c.now.Mono, node, c.fenceAction()) {
+		return false
+	}
+	peer := c.other()
+	isRace := peer != nil && c.sure()
+	return !isRace || c.hasTurn(peer)
+}
+
+func (c *Core) beginSolo(target cluster.Incarnation) {
+	s := &c.solo
+	s.nextID++
+	s.began, s.reason = c.now.Mono+c.state.PriorityDelay(c.self.Node, target.Node), c.peer(target.Node).Reason
+	f := cluster.Fencing{ID: localFence | s.nextID, Target: target, Action: c.soloAction(), Reason: s.reason, Caller: c.self.Node, Begun: c.now.Wall}
+	s.open = append(s.open, f)
+	c.recordIntent(f)
+	c.trace("goes for the vote: fences %s", target.Node)
+}
+
+// withdrawSolo ends the fencings whose target this node may no longer fence. It waits for a call in
+// progress, and cancels the call if the target is back.
 func (c *Core) withdrawSolo(targets []cluster.Incarnation) {
 	s := &c.solo
 	s.open = slices.DeleteFunc(s.open, func(f cluster.Fencing) bool {
@@ -134,19 +157,19 @@ func (c *Core) withdrawSolo(targets []cluster.Incarnation) {
 	})
 }
 
-// soloEnded passes the result of a fencing to whatever has asked for it.
+// soloEnded passes the result of a fencing on to its cause.
 func (c *Core) soloEnded(end cluster.FenceEnd, targets []cluster.Incarnation) {
 	s := &c.solo
 	name := end.Target.Node
 	s.open = slices.DeleteFunc(s.open, func(f cluster.Fencing) bool { return f.ID == end.ID })
 	c.trace("vote: fencing of %s: %s %s", name, end.Result, end.Error)
-	counts := end.Result == cluster.FencingOK && c.sure() && (c.forcing == nil || !c.forcing.begun) && slices.Contains(targets, end.Target)
-	if counts {
-		c.forgetRecord(end.ID) // the first entry of the new lineage tells of it
+	isVote := end.Result == cluster.FencingOK && c.sure() && !c.isForcing() && slices.Contains(targets, end.Target)
+	if isVote {
+		c.forgetRecord(end.ID) // The first entry of the new lineage records it.
 	} else {
 		c.recordEnd(end)
 	}
-	if c.forcing != nil && c.forcing.begun {
+	if c.isForcing() {
 		c.switchedOff(end)
 		return
 	}
@@ -171,13 +194,13 @@ func (c *Core) mayFenceAlone() bool {
 	return !c.leave.asked && !c.frozen() && c.identity.RemovedBy == ""
 }
 
-// soloTargets returns whom this node may fence by itself now.
+// soloTargets returns the incarnations that this node may fence without a majority now.
 func (c *Core) soloTargets() []cluster.Incarnation {
 	if c.lead.active || c.detector.InDoubt(c.now.Mono) || !c.mayFenceAlone() {
 		return nil
 	}
-	if o := c.forcing; o != nil && o.begun {
-		return o.targets
+	if c.isForcing() {
+		return c.forcing.targets
 	}
 	if !c.sure() {
 		return c.formerToFence()
@@ -185,8 +208,8 @@ func (c *Core) soloTargets() []cluster.Incarnation {
 	return c.voteTarget()
 }
 
-// soloAction is what this node has done to them: who is left out on people's order
-// stays off until they switch it on.
+// soloAction returns the action of those fencings. A member that forced quorum excludes stays off until
+// an administrator switches it on.
 func (c *Core) soloAction() cluster.FencingAction {
 	if c.forcing != nil {
 		return cluster.FenceOff
@@ -211,11 +234,11 @@ func (c *Core) soloRoutes(f *cluster.Fencing) []fencing.Route {
 	return c.endingRoutes(f.Target.Node, f.Action)
 }
 
-// onlySelf: nobody else can be asked to call a device without a majority.
+// onlySelf names the callers of a device: without a majority, no other node can be asked.
 func onlySelf(string, fencing.Step) []string { return []string{""} }
 
-// soloHeadStart is the delay before the first call: what the device has, and what
-// priority_fencing_delay gives a target that runs what matters more.
+// soloHeadStart returns the delay before the first call. It consists of the device's delay, and of
+// priority_fencing_delay if the target runs the more important services.
 func (c *Core) soloHeadStart(f *cluster.Fencing) time.Duration {
 	if c.forcing != nil {
 		return 0

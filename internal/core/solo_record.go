@@ -50,7 +50,9 @@ func (c *Core) recordEnd(end cluster.FenceEnd) {
 		if i == 0 {
 			return records
 		}
-		if before := &records[i-1]; f.Result == cluster.FencingFailed && before.Result == f.Result && before.Target == f.Target && before.Error == f.Error {
+		before := &records[i-1]
+		bothFailed := f.Result == cluster.FencingFailed && before.Result == cluster.FencingFailed
+		if bothFailed && before.Target == f.Target && before.Error == f.Error {
 			before.Attempts, before.Ended, before.Failed = before.Attempts+f.Attempts, f.Ended, f.Failed
 			return slices.Delete(records, i, i+1)
 		}

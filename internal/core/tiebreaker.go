@@ -10,7 +10,7 @@ import (
 	"linuxha/internal/core/event"
 )
 
-// tiebreaking connects package tiebreaker to the core (SAFETY.md 16).
+// tiebreaking connects package tiebreaker to the core (SAFETY.md#tie-breaker).
 type tiebreaking struct {
 	keeper  *tiebreaker.Keeper
 	monitor tiebreaker.Monitor
@@ -26,12 +26,15 @@ func (c *Core) holdsTiebreaker() bool { return c.tie.keeper.Holds(c.state.Tiebre
 // keepTiebreaker uses the record, and continues alone if it has won it.
 func (c *Core) keepTiebreaker() {
 	t := &c.tie
-	if f := c.fork; f != nil && (f.out || !f.reason.Tiebreaker) {
-		return
+	if f := c.fork; f != nil {
+		if f.out || !f.reason.Tiebreaker {
+			return
+		}
 	}
 	// While a fork waits for the disk, the peer may return, and have this node acknowledge a change
 	// of the tie-breaker that the fork would discard (T5).
-	if c.followLoss(); c.fork != nil && c.hasWon() {
+	c.followLoss()
+	if c.fork != nil && c.hasWon() {
 		return
 	}
 	c.fork, t.due = nil, c.takeAt()
@@ -69,7 +72,10 @@ func (c *Core) hasWon() bool {
 // services by the record or is about to. A hold does not survive a restart of the daemon.
 func (c *Core) reliesOnTiebreaker() bool {
 	m := c.other()
-	return m != nil && c.state.Tiebreaker != nil && !c.peer(m.Name).Reachable && c.sure() && c.countsAsLeased()
+	if m == nil || c.state.Tiebreaker == nil {
+		return false
+	}
+	return !c.peer(m.Name).Reachable && c.sure() && c.countsAsLeased()
 }
 
 // partner returns the other one of two members, whether or not it votes; nil if there are not two.
@@ -101,7 +107,7 @@ func (c *Core) tiebreakerView() tiebreaker.View {
 		v.PeerExcluded = c.peer(m.Name).Packet.Tiebreaker.Excluded
 	}
 	v.Waiting = c.now.Mono < c.tie.due
-	v.Force, v.NewID = c.forcing != nil && c.forcing.begun, c.random.id
+	v.Force, v.NewID = c.isForcing(), c.random.id
 	return v
 }
 
@@ -161,17 +167,25 @@ func (c *Core) takeAt() (due time.Duration) {
 	if m == nil || c.state.Tiebreaker == nil {
 		return 0
 	}
+	if !c.mayTake() {
+		return 0
+	}
 	age := c.now.Boot - c.lease.askedAt
-	if !c.mayTake() || t.lostAt == 0 && (c.lease.askedAt == 0 || age < (tiebreaker.Standing{}).LeaseLimit(c.leaseDuration())) {
+	peerIsLost := t.lostAt > 0
+	leaseRunsLow := c.lease.askedAt != 0 && age >= (tiebreaker.Standing{}).LeaseLimit(c.leaseDuration())
+	if !peerIsLost && !leaseRunsLow {
 		return 0
 	}
 	standing := c.standing(m)
-	if synced := c.disk.seq > t.proof || c.disk.seq == t.proof && !c.disk.out; t.lostAt > 0 && synced {
+	if peerIsLost && c.disk.hasWritten(t.proof) {
 		due = t.lostAt + standing.Delay()
 	} else {
-		standing.Outranked = standing.Outranked || t.lostAt > 0 || c.diskOf(c.self.Node).Stalled()
+		standing.Outranked = standing.Outranked || peerIsLost || c.diskOf(c.self.Node).Stalled()
 	}
-	if c.sure() && (c.holdsLease() || !c.nothingRuns()) { // else it has nothing to keep
+	if !c.sure() {
+		return due
+	}
+	if hasServicesToKeep := c.holdsLease() || !c.nothingRuns(); hasServicesToKeep {
 		due = earlier(due, max(1, c.now.Mono+standing.LeaseLimit(c.leaseDuration())-age))
 	}
 	return due
