@@ -14,7 +14,7 @@ func (c *Core) beat() {
 	index, term := c.raft.Last()
 	p := heartbeat.Packet{
 		Node: c.self.Node, Counter: c.self.Counter, Boot: c.self.Boot, RaftID: c.identity.RaftID,
-		Leaving: c.leave.asked && !c.leave.restart, Lineage: c.identity.Lineage.ID, Term: c.raft.Term(), Leader: c.raft.Leader(),
+		Leaving: c.shutsDown(), Lineage: c.identity.Lineage.ID, Term: c.raft.Term(), Leader: c.raft.Leader(),
 		LastIndex: index, LastTerm: term, Interval: t.Interval,
 		Heard: c.detector.AppendHeard(c.scratch.heard[:0], c.now.Mono), Parted: c.hearsParted(),
 		Yielded: c.hasYielded(), DiskFailed: c.disk.failed != nil, Watchful: c.raft.Pair() && c.two.surveys.Watchful(),
@@ -25,7 +25,8 @@ func (c *Core) beat() {
 	p.Ancestors = p.Ancestors[:min(len(p.Ancestors), heartbeat.MaxAncestors)]
 	p.Commit, _ = c.raft.Synced()
 	p.Voters = c.raft.Settled()
-	if c.raft.Leads() && !c.mayLead() || c.state.Lineage.ID != c.identity.Lineage.ID {
+	lacksMajority := c.raft.Leads() && !c.mayLead()
+	if lacksMajority || c.state.Lineage.ID != c.identity.Lineage.ID {
 		p.Leader = 0
 	}
 	peers := c.appendPeers(c.scratch.peers[:0])
@@ -42,8 +43,8 @@ func (c *Core) beat() {
 	c.out.Heartbeat = c.lastPacket
 }
 
-// shorten keeps the size of a heartbeat from growing with the cluster. Of a satellite that is
-// heard only that one is told, by its note.
+// shorten keeps a heartbeat from growing with the cluster. That a satellite is heard is told only to
+// that satellite, in its note.
 func (c *Core) shorten(p *heartbeat.Packet, peers []string) []event.Note {
 	notes := make([]event.Note, len(peers))
 	for i, name := range peers {

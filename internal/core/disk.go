@@ -64,10 +64,12 @@ func (c *Core) maybePersist() {
 		c.out.Persist = &event.Persist{Seq: d.seq, Reset: true, Identity: &id, Snapshot: d.forced.Snapshot, Entries: d.forced.Entries, HardState: d.forced.HardState}
 		return
 	}
-	now, lazy := c.raft.Pending()
+	urgent, lazy := c.raft.Pending()
 	d.lazyDue = dueFrom(lazy, d.lazyDue, c.now.Mono+lazyCommit)
-	late := lazy && c.now.Mono >= d.lazyDue
-	if probe := c.now.Mono-d.since >= diskProbe; !now && !late && !probe && !d.identity && d.snapshot == nil {
+	raftIsDue := urgent || lazy && c.now.Mono >= d.lazyDue
+	ownIsDue := d.identity || d.snapshot != nil
+	probeIsDue := c.now.Mono-d.since >= diskProbe
+	if !raftIsDue && !ownIsDue && !probeIsDue {
 		return
 	}
 	d.seq, d.since = d.seq+1, c.now.Mono
@@ -98,7 +100,7 @@ const rememberEvery = time.Minute
 // remember brings the memory of peers up to date now and then, and tells whether it did.
 func (c *Core) remember() bool {
 	d := &c.disk
-	if d.first() || d.remembered > 0 && c.now.Mono-d.remembered < rememberEvery {
+	if d.first() || c.isWithin(rememberEvery, d.remembered) {
 		return false
 	}
 	d.remembered = c.now.Mono
@@ -187,7 +189,7 @@ func (c *Core) drain() (news bool) {
 		if err == nil && out.Empty() {
 			return news
 		}
-		news = news || err != nil || out.Restored != nil || len(out.Committed) > 0 || len(out.Confirmed) > 0 || len(out.Trace) > 0
+		news = news || err != nil || out.HasMoreThanMessages()
 		c.take(out, err)
 	}
 	return news

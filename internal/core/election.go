@@ -13,16 +13,16 @@ import (
 	"linuxha/internal/core/heartbeat"
 )
 
-// election is this node's part in finding a leader. Raft's own timers are not
-// used: the failure detector says when.
+// election is this node's part in finding a leader. Raft's own timers are not used, because the
+// failure detector knows sooner.
 type election struct {
-	since  time.Duration // no leader is heard since then; 0: one is
-	due    time.Duration // next campaign of this node; 0: none planned
+	since  time.Duration // since when no leader is reachable; 0: one is
+	due    time.Duration // this node's next campaign; 0: none is planned
 	tries  int
-	term   uint64        // newest seen
+	term   uint64        // the newest term that this node has seen
 	termAt time.Duration // since when
 	held   []heldVote    // vote requests that wait for the leader to be lost
-	told   time.Duration // when others were last told what is committed
+	told   time.Duration // when the other nodes were last told what is committed
 	lost   lossOfLeader
 }
 
@@ -64,8 +64,8 @@ func (c *Core) leaderHeard() bool {
 	return v.Packet.Leader == id || heartbeatPredatesElection
 }
 
-// elect starts elections when no leader is heard, in an order of rank: who is
-// more likely to win goes first, the others wait a little longer each.
+// elect starts an election when no leader is reachable. The voter that is most likely to win campaigns
+// first, and each of the others waits a little longer.
 func (c *Core) elect() {
 	e := &c.election
 	now := c.now.Mono
@@ -112,7 +112,7 @@ func (c *Core) elect() {
 			return
 		}
 	}
-	if !c.raft.IsVoter(c.identity.RaftID) || !c.hearsMajority() || c.leave.asked && !c.allLeave() || !c.sure() || c.boot.removed {
+	if !c.mayCampaign() {
 		e.due = 0
 		return
 	}
@@ -130,7 +130,7 @@ func (c *Core) elect() {
 			e.due = e.since + wait
 		}
 		if c.raft.Leader() == 0 && len(c.raft.Conf().GetVoters()) > 1 {
-			// Somebody's election is under way: it gets its chance.
+			// Another node's election is in progress, and gets its chance.
 			e.due = max(e.due, e.termAt+step+wait)
 		}
 	}
@@ -148,26 +148,36 @@ func (c *Core) elect() {
 	}
 }
 
-// wouldWait tells whether this daemon, as the leader, would have to wait for a voter that an older
-// daemon knows to be lost. It then campaigns last.
+// mayCampaign reports whether this node could win an election, and would be allowed to lead.
+func (c *Core) mayCampaign() bool {
+	if !c.raft.IsVoter(c.identity.RaftID) || !c.hearsMajority() {
+		return false
+	}
+	if c.leave.asked && !c.allLeave() {
+		return false // It would hand over at once. Only a stop of the whole cluster needs a leader that leaves.
+	}
+	return c.sure() && !c.boot.removed
+}
+
+// wouldWait reports whether this daemon, as the leader, would have to wait for a voter that a daemon
+// with a longer uptime knows to be lost. It then campaigns last.
 func (c *Core) wouldWait() bool {
 	return slices.ContainsFunc(c.state.Members, func(m cluster.Member) bool { return c.raft.IsVoter(m.RaftID) && c.inFirstGrace(&m) })
 }
 
-// votesCanBeWritten tells whether this node and a majority are not in the middle of a slow write.
-// That may be a vote, and a new campaign would void it.
+// votesCanBeWritten reports whether neither this node nor a majority is in the middle of a slow write.
+// That write may be a vote, which a new campaign would void.
 func (c *Core) votesCanBeWritten() bool {
 	free := func(d event.Disk) bool { return !d.Failed && d.Writing <= c.detector.Times().Interval }
 	return free(c.diskOf(c.self.Node)) && c.majorityWrites(free)
 }
 
-// tellCommitted tells those who know less what is committed, while no leader does.
-// Who applied a change of voters may have no vote any more, and who should decide
-// now may not know of the change: the leader that told one of them is gone. Neither
-// could win by the voters that it goes by.
+// tellCommitted sends this node's commit position to the peers that know less, while there is no leader.
+// A node that has applied a change of voters may have lost its vote, while the node that should now
+// decide does not know of the change. Neither could win an election (SAFETY.md#deciding-vote).
 func (c *Core) tellCommitted() {
 	e := &c.election
-	if e.told > 0 && c.now.Mono-e.told < c.detector.Times().Dead {
+	if c.isWithin(c.detector.Times().Dead, e.told) {
 		return
 	}
 	e.told = c.now.Mono
@@ -177,7 +187,7 @@ func (c *Core) tellCommitted() {
 			continue
 		}
 		last := uint64(0)
-		// The newest that it may have; and the change of voters, should its log differ behind that.
+		// It names the newest entry that the peer may have, and the change of voters in case the logs differ after that.
 		for _, limit := range []uint64{v.Packet.LastIndex, min(v.Packet.LastIndex, c.raft.ConfIndex())} {
 			if index, term, ok := c.raft.Committed(limit); ok && index > v.Packet.Commit && index != last {
 				last = index
@@ -187,10 +197,10 @@ func (c *Core) tellCommitted() {
 	}
 }
 
-// learnCommitted takes such a word, unless a leader will tell it.
+// learnCommitted takes a peer's commit position, unless a leader will send it.
 func (c *Core) learnCommitted(from string, k *event.Known) {
 	if c.leaderHeard() || c.disk.out || c.fork != nil {
-		return // it comes again
+		return // The peer repeats it.
 	}
 	news, err := c.raft.Learn(k.Index, k.Term)
 	if err != nil {
@@ -199,7 +209,7 @@ func (c *Core) learnCommitted(from string, k *event.Known) {
 	}
 	if news {
 		c.trace("%s knows that %d is committed", from, k.Index)
-		c.identity.Sure = "" // whom it needs may be others now
+		c.identity.Sure = "" // The members that have ever voted may be others now.
 	}
 }
 

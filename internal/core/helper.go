@@ -7,9 +7,10 @@ import (
 	"linuxha/internal/core/event"
 )
 
-// orderedCall takes a leader's order to call a device.
+// orderedCall takes a leader's request to call a fence device. The leader first asks whether this node
+// is ready, and gives the permission only after a majority has confirmed its leadership.
 func (c *Core) orderedCall(m *event.Message) {
-	if m.For != c.self || m.Term < c.raft.Term() {
+	if !c.isFromPresentLeader(m) {
 		return
 	}
 	call := m.Fence.Call
@@ -21,8 +22,9 @@ func (c *Core) orderedCall(m *event.Message) {
 		answer.Error = text
 		c.send(m.From.Node, event.Message{For: m.From, Fenced: &answer})
 	}
+	fencesItself := call.Target.Node == c.self.Node && call.Action != "on" && !call.Asks()
 	switch {
-	case call.Caller != c.self.Node || call.Target.Node == c.self.Node && call.Action != "on" && !call.Asks():
+	case call.Caller != c.self.Node || fencesItself:
 		refuse("a node cannot fence itself")
 	case call.Asks() && i < 0:
 		c.helping = append(c.helping, &help{call: call, from: m.From, term: m.Term, begun: true})
@@ -36,7 +38,7 @@ func (c *Core) orderedCall(m *event.Message) {
 		answer.Ready = true
 		c.send(m.From.Node, event.Message{For: m.From, Fenced: &answer})
 	case i < 0 || c.helping[i].begun:
-		// repeated, or of before: nothing is called twice
+		// The permission is a repetition, or was meant for an earlier request. No device is called twice.
 	case c.helping[i].term != m.Term || c.now.Boot-c.helping[i].ready > 2*c.detector.Times().Dead:
 		c.helping[i].answer, c.helping[i].done = &answer, c.now.Boot
 		refuse("the permission to call the device came too late")
@@ -45,17 +47,24 @@ func (c *Core) orderedCall(m *event.Message) {
 		c.trace("calls %s to %s %s for %s", call.Device, call.Action, call.Target.Node, m.From.Node)
 		c.out.Fences = append(c.out.Fences, call)
 	}
-	// What was said to be ready and never begun, and old answers, are of no use any more.
 	c.helping = slices.DeleteFunc(c.helping, func(h *help) bool {
-		return !h.begun && c.now.Boot-h.ready > time.Minute || h.answer != nil && c.now.Boot-h.done > keepAnswers
+		wasNeverPermitted := !h.begun && c.now.Boot-h.ready > time.Minute
+		answerIsOld := h.answer != nil && c.now.Boot-h.done > keepAnswers
+		return wasNeverPermitted || answerIsOld
 	})
 }
 
-// helped tells the leader what became of a call that it ordered.
+// awaits reports whether this is the call in progress to which a device has answered.
+func (h *help) awaits(call *event.FenceCall) bool {
+	if !h.begun || h.answer != nil {
+		return false
+	}
+	return h.call.ID == call.ID && h.call.Order == call.Order && h.call.Device == call.Device && h.call.Action == call.Action
+}
+
+// helped sends the leader the result of a call that it has requested.
 func (c *Core) helped(e event.FenceCalled) {
-	i := slices.IndexFunc(c.helping, func(h *help) bool {
-		return h.begun && h.answer == nil && h.call.ID == e.Call.ID && h.call.Order == e.Call.Order && h.call.Device == e.Call.Device && h.call.Action == e.Call.Action
-	})
+	i := slices.IndexFunc(c.helping, func(h *help) bool { return h.awaits(&e.Call) })
 	if i < 0 {
 		return
 	}

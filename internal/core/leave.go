@@ -44,10 +44,11 @@ type leaving struct {
 // shutsDown reports whether this daemon was asked to stop its services and exit, as opposed to a restart.
 func (c *Core) shutsDown() bool { return c.leave.asked && !c.leave.restart }
 
-// stopping begins an orderly stop. A restart tells the others and ends at once:
-// services go on. So people can turn a stop that does not come to its end into a restart.
+// stopping begins a shutdown or a restart. A restart informs the other nodes and exits at once, while
+// the services keep running. An administrator can therefore turn a shutdown that hangs into a restart.
 func (c *Core) stopping(e event.Stopping) {
-	if c.leave.asked && (c.leave.restart || !e.Restart) {
+	turnsIntoRestart := c.shutsDown() && e.Restart
+	if c.leave.asked && !turnsIntoRestart {
 		return
 	}
 	if e.Restart && c.delaysRestart() {
@@ -71,7 +72,20 @@ func (c *Core) stopping(e event.Stopping) {
 // takesPart tells whether a leader would stop this node's resources and let it go.
 func (c *Core) takesPart() bool {
 	m := c.state.Member(c.self.Node)
-	return m != nil && (m.State == cluster.NodeOnline || m.State == cluster.NodeLeaving || m.State == cluster.NodeJoining)
+	return m != nil && isUp(m)
+}
+
+// isUp reports whether the log has a member as joining, online or leaving.
+func isUp(m *cluster.Member) bool { return m.State == cluster.NodeJoining || hasJoined(m) }
+
+// hasJoined reports whether a member has reported, and can be sent operations.
+func hasJoined(m *cluster.Member) bool {
+	return m.State == cluster.NodeOnline || m.State == cluster.NodeLeaving
+}
+
+// isStaying reports whether a member is up, and is not leaving.
+func isStaying(m *cluster.Member) bool {
+	return m.State == cluster.NodeOnline || m.State == cluster.NodeJoining
 }
 
 // leftWithStateless tells whether this node has to stop stateless resources that no leader knows of.
@@ -84,8 +98,12 @@ func (c *Core) leftWithStateless() bool {
 // node relies on the tie-breaker, or the next daemon could not keep a gate open.
 func (c *Core) delaysRestart() bool {
 	l := &c.leave
-	untold := l.delayed > 0 && len(c.executor.Results()) > 0 // what happened meanwhile would end with this daemon
-	if l.asked || !c.races() && !c.reliesOnTiebreaker() && !c.restartClosesGate() && !untold {
+	if l.asked {
+		return false
+	}
+	hasUnsentResults := l.delayed > 0 && len(c.executor.Results()) > 0 // They would end with this daemon.
+	mustWait := c.races() || c.reliesOnTiebreaker() || c.restartClosesGate() || hasUnsentResults
+	if !mustWait {
 		return false
 	}
 	if l.delayed == 0 {
@@ -95,15 +113,15 @@ func (c *Core) delaysRestart() bool {
 	return c.now.Mono-l.delayed < restartDelay
 }
 
-// keepLeaving ends a restart: services go on, and another voter leads by then. A
-// node that leaves for good is told by the leader when it may go; if none is
-// heard for a while it stops what it runs by itself.
+// keepLeaving advances a restart or a shutdown. A restarting leader hands over first. A node that shuts
+// down learns from the log when it may exit, and stops its services itself if it finds no leader.
 func (c *Core) keepLeaving() {
 	l := &c.leave
 	if l.delayed > 0 {
 		c.stopping(event.Stopping{Restart: true})
 	}
-	l.unled = l.asked && (c.leftWithStateless() || l.unled && !c.takesPart())
+	staysUnled := l.unled && !c.takesPart()
+	l.unled = l.asked && (c.leftWithStateless() || staysUnled)
 	switch {
 	case !l.asked, c.state.HasStopped(): // keepStopped ends it
 	case c.hasLeft() && c.detached():
@@ -116,7 +134,7 @@ func (c *Core) keepLeaving() {
 			return
 		}
 		c.exit(event.Exit{Reason: "restarting; services keep running"})
-	case (c.lead.active || c.leaderHeard() && !c.raft.Leads()) && !c.frozen() && !c.disksBlockCommits() && !l.unled: // then no leader has anything stopped
+	case c.hasLeaderThatPlans() && !l.unled:
 		l.led = c.now.Mono
 		if l.alone {
 			l.alone = false
@@ -137,6 +155,14 @@ func (c *Core) keepLeaving() {
 	}
 }
 
+// hasLeaderThatPlans reports whether a leader, which may be this node, could stop this node's services.
+func (c *Core) hasLeaderThatPlans() bool {
+	if !c.lead.active && !c.followsLeader() {
+		return false
+	}
+	return !c.frozen() && !c.disksBlockCommits()
+}
+
 // sayWhatStays tells this node's own log, too, why its daemon does not end where nodes cannot
 // detach.
 func (c *Core) sayWhatStays() {
@@ -154,7 +180,7 @@ func (c *Core) sayWhatStays() {
 	}
 }
 
-// followLife looks at what the applied state says of this node itself.
+// followLife exits or resets the host if the applied state demands that of this node.
 func (c *Core) followLife() {
 	m := c.state.Member(c.self.Node)
 	if m == nil {
@@ -166,7 +192,7 @@ func (c *Core) followLife() {
 		return
 	}
 	if m.State == cluster.NodeFenced && m.Incarnation.Boot == c.self.Boot {
-		// What this node ran may run elsewhere: only another boot takes part again.
+		// This node's resources may be running elsewhere, so only another boot can take part again.
 		c.exit(event.Exit{Code: 1, Reset: true, FalseReport: c.state.SurvivedFencing(m),
 			Reason: fmt.Sprintf("the cluster considers this boot of %s to be off (%s)", c.self.Node, m.Reason)})
 		return
@@ -193,29 +219,32 @@ func (c *Core) end(reason string) {
 	c.exit(event.Exit{Reason: reason})
 }
 
-// detached tells whether this boot has left the cluster with services running, and has had
-// no contact since. Nobody counts on its watchdog then, nor on its stopping them (SAFETY.md 5).
+// detached reports whether this boot has left the cluster with services running, and has had no lease
+// since. No other node expects it to stop them, or its watchdog to reset it (SAFETY.md#leaving).
 func (c *Core) detached() bool {
-	m := c.state.Member(c.self.Node)
-	return m != nil && m.Detached && m.Incarnation.Boot == c.self.Boot && (m.Incarnation == c.self || !c.lease.everHeld)
+	m := c.memberOfThisBoot()
+	if m == nil || !m.Detached {
+		return false
+	}
+	return m.Incarnation == c.self || !c.lease.everHeld
 }
 
-// hasLeft tells whether it is committed that this node has stopped everything, or detached:
-// nobody counts on its watchdog any more, whatever is still being probed here.
+// hasLeft reports whether it is committed that this node has stopped everything, or has detached. No
+// other node relies on its watchdog then, even if a probe is still running here.
 func (c *Core) hasLeft() bool { return c.isRecordedAs(cluster.NodeOffline) }
 
-// isRecordedAs tells whether the applied state has this life of this node in a state.
+// isRecordedAs reports whether the applied state has this incarnation in the given state.
 func (c *Core) isRecordedAs(state cluster.NodeState) bool {
-	m := c.state.Member(c.self.Node)
-	return m != nil && m.Incarnation == c.self && m.State == state
+	m := c.memberOfThisDaemon()
+	return m != nil && m.State == state
 }
 
-// keepStopped ends this daemon when the whole cluster has stopped: once its disk says so,
-// and everyone who is heard shows the same, or does not for long.
+// keepStopped ends this daemon when the whole cluster has stopped. It waits until its own disk has that
+// entry, and for a limited time until the disks of all reachable nodes have it.
 func (c *Core) keepStopped() {
 	commit, _ := c.raft.Synced()
-	m := c.state.Member(c.self.Node)
-	if c.over || !c.state.HasStopped() || commit < c.state.Stop.Done || m == nil || m.Incarnation != c.self {
+	stopIsOnDisk := c.state.HasStopped() && commit >= c.state.Stop.Done
+	if c.over || !stopIsOnDisk || c.memberOfThisDaemon() == nil {
 		c.leave.stopped = 0
 		return
 	}
@@ -227,7 +256,8 @@ func (c *Core) keepStopped() {
 		return v.Reachable && v.Packet.Commit < c.state.Stop.Done
 	}
 	dead, waited := c.detector.Times().Dead, c.now.Mono-c.leave.stopped
-	if waited > max(10*dead, leaveAlone) || waited > max(dead, stopShown) && !slices.ContainsFunc(c.appendPeers(nil), behind) {
+	allHaveIt := waited > max(dead, stopShown) && !slices.ContainsFunc(c.appendPeers(nil), behind)
+	if allHaveIt || waited > max(10*dead, leaveAlone) {
 		c.exit(event.Exit{Reason: "the whole cluster has stopped"})
 	}
 }

@@ -74,7 +74,10 @@ func (c *Core) viewLocal() {
 		l.Own = append([]cluster.ResourceHistory{}, c.executor.Observed()...) // not nil
 	}
 	for i := range c.state.Members {
-		if m := &c.state.Members[i]; c.inFirstGrace(m) && !l.Unwatched(c.state, m) || g.quorate && c.silentToLeader(m) {
+		m := &c.state.Members[i]
+		isStarting := c.inFirstGrace(m) && !l.Unwatched(c.state, m)
+		leaderWaits := g.quorate && c.silentToLeader(m)
+		if isStarting || leaderWaits {
 			l.Expected = append(l.Expected, m.Name)
 		}
 	}
@@ -99,7 +102,7 @@ func (c *Core) viewLocal() {
 		if lost := c.state.OpenFencing(v.Node); lost != nil {
 			p.Rebooted = hasRebooted(lost.Target, judged)
 		}
-		p.Ahead = v.Heard && v.Packet.Lineage != c.identity.Lineage.ID && v.Packet.Commit > 0 && c.knowsLineage() && !c.follows(&v.Packet)
+		p.Ahead = v.Heard && c.isAheadInOtherLineage(&v.Packet)
 		for _, x := range c.detector.Links(now.Mono, v.Node) {
 			p.Links = append(p.Links, event.LinkView{Link: x.Link, Up: x.Up, Age: x.Age, Loss: x.Loss})
 		}
@@ -134,5 +137,8 @@ func (c *Core) leaderName() string {
 
 // quorate tells whether this node takes part in a cluster with quorum.
 func (c *Core) quorate() bool {
-	return c.lead.active || c.leaderHeard() && c.lease.everHeld && c.holdsLease()
+	if c.lead.active {
+		return true
+	}
+	return c.leaderHeard() && c.holdsConfirmedLease()
 }

@@ -11,20 +11,19 @@ import (
 // requestTime is how long a request may wait for its answer.
 const requestTime = 10 * time.Second
 
-// requests are the wishes of this node's administrators that have no answer yet.
+// requests are this node's requests that have no answer yet.
 type requests struct {
 	list []*request
-	// asked are peers' requests that this leader is to carry out.
+	// asked are the requests of all nodes that this leader has yet to carry out.
 	asked []proposal
-	// carried are the newest that anybody's entries carried out, as applied here: who
-	// asks each new leader must not have it done twice.
+	// carried are the newest requests that applied entries have carried out. A node repeats its request
+	// to each new leader, which must not carry it out again (SAFETY.md#durability).
 	carried []carriedOut
 	// standbyAt is when the end of this node's standby may be submitted again.
 	standbyAt time.Duration
 }
 
-// maxCarried is how many of them are remembered at least: far more than there are in
-// the time that a request waits.
+// maxCarried is how many of those are remembered at least: far more than arrive while one request waits.
 const maxCarried = 1024
 
 type carriedOut struct {
@@ -51,11 +50,11 @@ func (r *requests) outcome(from cluster.Incarnation, number uint64) *event.Reply
 }
 
 type request struct {
-	id       uint64 // the daemon's; 0: the core asks for itself
-	number   uint64 // ours: names it in the log and to the leader
+	id       uint64 // the daemon's; 0: the core has made the request itself
+	number   uint64 // the core's, which identifies it in the log and to the leader
 	wish     event.Request
 	deadline time.Duration
-	leader   uint64 // that was last asked, and its term: a new one is asked anew
+	leader   uint64 // the leader that was asked last, and its term; each new leader is asked again
 	term     uint64
 	done     *event.Reply // the leader's answer, until this node's state is as new
 }
@@ -65,10 +64,10 @@ type proposal struct {
 	number uint64
 	wish   event.Request
 	since  time.Duration // Mono: when it was first looked at
-	sought time.Duration // Mono: since when the others are asked whether they hear whom it calls off
+	sought time.Duration // Mono: since when the other nodes listen for the member that it confirms off
 }
 
-// requested takes a wish of an administrator.
+// requested takes a request of an administrator, or of the core itself.
 func (c *Core) requested(e event.Requested) {
 	if e.Request.ForceQuorum {
 		c.forceQuorum(e.ID, &e.Request)
@@ -91,7 +90,8 @@ func (c *Core) keepRequests() {
 	r := &c.requests
 	leader, term := c.raft.Leader(), c.raft.Term()
 	for _, q := range r.list {
-		if leader == 0 || q.leader == leader && q.term == term || !c.leaderHeard() {
+		wasAsked := q.leader == leader && q.term == term
+		if leader == 0 || wasAsked || !c.leaderHeard() {
 			continue
 		}
 		if leader == c.identity.RaftID {

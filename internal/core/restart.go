@@ -42,8 +42,8 @@ func (c *Core) outlastsGate(m *cluster.Member, v heartbeat.View) bool {
 	return g != nil && !c.raft.Pair() && c.now.Mono-v.HeardAt >= g.Expiry() && c.state.NeedsFencing(g.Resource, m.Name) == ""
 }
 
-// heardAnew takes the first heartbeat of an incarnation.
-func (c *Core) heardAnew(p *heartbeat.Packet) {
+// heardNewIncarnation takes the first heartbeat of an incarnation.
+func (c *Core) heardNewIncarnation(p *heartbeat.Packet) {
 	switch g := c.graces[p.Node]; {
 	case g.of.Boot != p.Boot:
 		delete(c.graces, p.Node)
@@ -52,10 +52,11 @@ func (c *Core) heardAnew(p *heartbeat.Packet) {
 	}
 }
 
-// reviewGraces ends the grace of a daemon whose host has lost power meanwhile. Whoever would fence
-// it asks the device, once it has been silent for the dead time.
+// reviewGraces ends the grace of a daemon whose host has lost power meanwhile. The node that would
+// fence it asks the device, once the daemon has been unreachable for the dead time.
 func (c *Core) reviewGraces() {
-	if len(c.graces) == 0 || !c.lead.active && !c.raft.Pair() {
+	wouldFence := c.lead.active || c.raft.Pair()
+	if len(c.graces) == 0 || !wouldFence {
 		return
 	}
 	for i := range c.state.Members {

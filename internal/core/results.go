@@ -32,15 +32,19 @@ func (c *Core) takeExecutor() {
 	c.executor.Refuse(c.raft.Term())
 	results := c.executor.Results()
 	leader := c.raft.Leader()
-	if len(results) == 0 || leader == 0 || leader == c.identity.RaftID && !c.settled() {
+	if len(results) == 0 || leader == 0 {
+		return
+	}
+	if leader == c.identity.RaftID && !c.settled() {
 		return
 	}
 	s := &c.sent
-	if s.version == c.executor.ResultsVersion() && s.leader == leader && s.term == c.raft.Term() && c.now.Mono-s.at < repeatResults {
+	leaderHasEarlierOnes := s.leader == leader && s.term == c.raft.Term() && c.now.Mono-s.at < repeatResults
+	if leaderHasEarlierOnes && s.version == c.executor.ResultsVersion() {
 		return
 	}
 	after := 0
-	if s.leader == leader && s.term == c.raft.Term() && c.now.Mono-s.at < repeatResults {
+	if leaderHasEarlierOnes {
 		for len(results) > 0 && results[0].Entry.CallID <= s.newest {
 			results = results[1:]
 		}

@@ -12,7 +12,7 @@ import (
 )
 
 // A slow or stalled state disk delays decisions and costs the lead. Heartbeats and leases go on,
-// since they write nothing (SAFETY.md 9).
+// since they write nothing (SAFETY.md#stalled-disks).
 
 const (
 	diskStall = event.DiskStall
@@ -45,8 +45,11 @@ func (c *Core) diskOf(name string) event.Disk {
 // diskIsDown tells whether a disk has failed, or has stalled for too long. Time in which this
 // node's own disk stalled as well does not count: both may be on the same storage.
 func (c *Core) diskIsDown(d event.Disk) bool {
+	if d.Failed {
+		return true
+	}
 	limit := max(diskLimit, c.detector.Times().Stall)
-	return d.Failed || d.Writing > limit && c.now.Mono-c.disk.recovered > limit
+	return d.Writing > limit && c.now.Mono-c.disk.recovered > limit
 }
 
 // disksWork tells whether a majority of the voters could write an entry now.
@@ -59,13 +62,16 @@ func (c *Core) disksBlockCommits() bool {
 	return !c.majorityWrites(func(d event.Disk) bool { return !d.Failed }) && c.hearsMajority()
 }
 
-// majorityWrites tells whether the reachable voters whose disks are ok are a majority.
-func (c *Core) majorityWrites(ok func(event.Disk) bool) bool {
+// majorityWrites reports whether the reachable voters whose disks pass a test are a majority.
+func (c *Core) majorityWrites(canWrite func(event.Disk) bool) bool {
 	return c.raft.HasQuorum(func(id uint64) bool {
 		name := c.nodeOf(id)
-		return (name == c.self.Node || c.peer(name).Reachable) && ok(c.diskOf(name))
+		return c.reaches(name) && canWrite(c.diskOf(name))
 	})
 }
+
+// reaches reports whether a node is this one, or is reachable.
+func (c *Core) reaches(name string) bool { return name == c.self.Node || c.peer(name).Reachable }
 
 // lostToItsDisk tells whether the other one of two voters counts as lost although it is heard.
 // Nothing can be committed without its disk, so its services cannot be moved gracefully.
@@ -73,8 +79,8 @@ func (c *Core) lostToItsDisk(name string, d event.Disk) bool {
 	if !c.diskIsDown(d) || c.diskOf(c.self.Node).Stalled() {
 		return false
 	}
-	if d.Failed && c.disk.wasFull > 0 && c.now.Mono-c.disk.wasFull < diskLimit {
-		return false // this node could not continue alone either, or space is being freed on both
+	if d.Failed && c.isWithin(diskLimit, c.disk.wasFull) {
+		return false // This node could not continue alone either, or space is being freed on both.
 	}
 	m := c.other()
 	return m != nil && m.Name == name && fencing.TakesOverFromStalled(c.state, c.self.Node, name)
@@ -103,7 +109,8 @@ func (c *Core) hearsOfNewerCommits() bool {
 // the others can move the services away. A node that no other one could relieve ends at once,
 // unless the driver retries.
 func (c *Core) diskFailed(err error, retries bool) {
-	if c.disk.first() || c.soleVoter() && !retries || c.disk.forced != nil {
+	isBeyondHelp := c.soleVoter() && !retries
+	if c.disk.first() || c.disk.forced != nil || isBeyondHelp {
 		c.exit(diskExit(err))
 		return
 	}
@@ -115,8 +122,13 @@ func (c *Core) diskFailed(err error, retries bool) {
 // daemon can open the state again. While the driver retries, a restart would only interrupt VRRP.
 func (c *Core) retryDisk() {
 	d := &c.disk
-	if d.failed == nil || d.retries && !c.leave.asked || c.over || c.now.Mono-d.failedAt < diskRetry ||
-		slices.ContainsFunc(c.executor.Active(), func(r cluster.Running) bool { return r.InFlight != "" }) {
+	if d.failed == nil || c.over || c.now.Mono-d.failedAt < diskRetry {
+		return
+	}
+	if d.retries && !c.leave.asked {
+		return
+	}
+	if slices.ContainsFunc(c.executor.Active(), func(r cluster.Running) bool { return r.InFlight != "" }) {
 		return
 	}
 	for _, name := range c.appendPeers(nil) {

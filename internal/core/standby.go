@@ -11,13 +11,16 @@ import (
 // endStandby takes 'ha node online' for this node while nothing can be committed.
 func (c *Core) endStandby(e event.Requested) {
 	reply := event.Reply{ID: e.ID, Index: c.state.Index}
-	if c.quorate() && !c.disksBlockCommits() || !c.state.Standby(c.self.Node) {
+	if c.canCommit() || !c.state.Standby(c.self.Node) {
 		reply.Err = event.Refuse(cluster.RefusedConflict, "%s has quorum, or is not in standby: check 'ha status', and try again", c.self.Node)
 	} else {
 		c.noteStandbyEnd(standby.End{Revision: c.state.Revision, By: e.Request.By})
 	}
 	c.out.Replies = append(c.out.Replies, reply)
 }
+
+// canCommit reports whether this node has quorum, and a majority of the voters can write.
+func (c *Core) canCommit() bool { return c.quorate() && !c.disksBlockCommits() }
 
 func (c *Core) noteStandbyEnd(end standby.End) {
 	if c.identity.StandbyEnd != end {

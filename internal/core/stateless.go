@@ -8,7 +8,7 @@ import (
 	"linuxha/internal/core/event"
 )
 
-// This file connects the stateless resources (SAFETY.md 14) to the core.
+// This file connects the stateless resources to the core (SAFETY.md#stateless-resources).
 
 // keepStateless lets this node manage them for as long as no leader can. It waits for the end of
 // the lease, because an election takes less.
@@ -16,9 +16,7 @@ func (c *Core) keepStateless() {
 	if c.state.Agreed().HasStateless() && c.hasAppliedRemoval() && !c.over {
 		c.followLife()
 	}
-	alone := c.state.Agreed().HasStateless() && (!c.quorate() && !c.holdsLease() || c.disksBlockCommits()) &&
-		!c.leave.asked && !c.knowsRemoval() && c.executor.Knows()
-	if !alone {
+	if !c.managesStatelessAlone() {
 		if c.keeper != nil {
 			c.keeper = nil
 			c.executor.EndOwn(c.now)
@@ -40,6 +38,18 @@ func (c *Core) keepStateless() {
 	for _, op := range c.keeper.Next(c.now.Mono, c.executor.Instance) {
 		c.executor.RunOwn(c.now, op)
 	}
+}
+
+// managesStatelessAlone reports whether there are stateless resources that this node has to run without a leader.
+func (c *Core) managesStatelessAlone() bool {
+	if !c.state.Agreed().HasStateless() || !c.executor.Knows() {
+		return false
+	}
+	if c.leave.asked || c.knowsRemoval() {
+		return false
+	}
+	hasLostQuorum := !c.quorate() && !c.holdsLease()
+	return hasLostQuorum || c.disksBlockCommits()
 }
 
 // knowsRemoval reports whether this node knows that it was removed. No reclassification waits for
@@ -100,13 +110,21 @@ func (c *Core) reviewReclassified() {
 	}
 	for i := range c.state.Members {
 		m := &c.state.Members[i]
-		unreported := c.peer(m.Name).Packet.Unreported
-		if m.Name == c.self.Node {
-			unreported = c.hasUnreported()
-		}
-		if !c.state.IsWitness(m) && (m.State != cluster.NodeOnline || c.knownTo(m.Incarnation) < r.Index || unreported) {
+		if !c.state.IsWitness(m) && !c.hasCompletedReclassification(m) {
 			return
 		}
 	}
 	c.want("reclassified", cluster.Command{Applied: &cluster.AppliedByAll{Index: r.Index}})
+}
+
+// hasCompletedReclassification reports whether a member has the new configuration on its disk, and has
+// reported all that it did under the old one.
+func (c *Core) hasCompletedReclassification(m *cluster.Member) bool {
+	if m.State != cluster.NodeOnline || c.knownTo(m.Incarnation) < c.state.Reclassified.Index {
+		return false
+	}
+	if m.Name == c.self.Node {
+		return !c.hasUnreported()
+	}
+	return !c.peer(m.Name).Packet.Unreported
 }

@@ -87,7 +87,8 @@ func (c *Core) mayAsk(r fencing.Route) bool {
 			}
 		}
 		busy := step.Limit >= 0 && open+c.fences.Calls(device) >= max(step.Limit, 1)
-		if busy || all >= maxQueries || !step.Status || c.state.Config.Bans(device, c.self.Node) && !c.raft.Pair() {
+		isBanned := c.state.Config.Bans(device, c.self.Node) && !c.raft.Pair() // One of two voters has no other caller.
+		if busy || all >= maxQueries || !step.Status || isBanned {
 			return false
 		}
 	}

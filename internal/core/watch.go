@@ -11,19 +11,19 @@ import (
 	"linuxha/internal/core/heartbeat"
 )
 
-// fullMesh is the number of members up to which everybody watches everybody.
+// fullMesh is the number of members up to which every node watches all others.
 const fullMesh = 16
 
-// watching is with whom this node exchanges heartbeats. It sends them to whom it watches, and
-// answers those who watch it. So two nodes hear each other as soon as one of them wants to,
-// even if they disagree about who votes.
+// watching is the set of nodes with which this one exchanges heartbeats. It sends them to the nodes that
+// it watches, and answers those that watch it. So two nodes hear each other as soon as one of them
+// wants to, even if they disagree about the voters.
 //
-// In a large cluster the voters watch everybody, and a satellite watches only the voters.
+// In a large cluster the voters watch all members, and a satellite watches only the voters.
 type watching struct {
-	narrow  bool          // it watches only those in named
-	widened time.Duration // when that ended last; 0: it never was so
-	named   []string      // the voters and whoever is sought, sorted; nil in a small cluster
-	seeks   []string      // whom this node asks the others to listen for
+	narrow  bool          // this node watches only those in named
+	widened time.Duration // when that last ended; 0: it never was so
+	named   []string      // the voters and the sought members, sorted; nil in a small cluster
+	seeks   []string      // the members for which this node asks the others to listen
 
 	voters []string // by the state and the configuration below
 	state  *cluster.State
@@ -51,10 +51,15 @@ func (c *Core) large() bool {
 	return len(c.members()) > cmp.Or(c.options.FullMesh, fullMesh)
 }
 
-// keepWatching follows the voters and the searches. Whoever may decide something watches everybody.
+// mayDecide reports whether this node votes or leads, or is about to do so alone.
+func (c *Core) mayDecide() bool {
+	return c.raft.IsVoter(c.identity.RaftID) || c.raft.Leads() || c.forcing != nil || c.fork != nil
+}
+
+// keepWatching follows the voters and the searches. A node that may decide watches all members.
 func (c *Core) keepWatching() {
 	w := &c.watch
-	narrow := c.large() && !c.raft.IsVoter(c.identity.RaftID) && !c.raft.Leads() && c.forcing == nil && c.fork == nil
+	narrow := c.large() && !c.mayDecide()
 	if w.narrow && !narrow {
 		w.widened = c.now.Mono
 	}
@@ -108,7 +113,7 @@ func (c *Core) appendPeers(names []string) []string {
 	return names
 }
 
-// watchedFor is for how long this node has watched everybody.
+// watchedFor returns for how long this node has watched all members.
 func (c *Core) watchedFor() time.Duration { return c.now.Mono - max(c.started, c.watch.widened) }
 
 // tooSoon tells whether a member's silence may only mean that this node, a satellite until a
@@ -117,5 +122,9 @@ func (c *Core) tooSoon(v *heartbeat.View) bool {
 	if c.watch.widened == 0 {
 		return false
 	}
-	return c.watchedFor() < c.detector.Times().Dead || v.HeardAt < c.watch.widened && c.watchedFor() < c.firstGrace()
+	hasNotAnswered := v.HeardAt < c.watch.widened
+	if hasNotAnswered && c.watchedFor() < c.firstGrace() {
+		return true
+	}
+	return c.watchedFor() < c.detector.Times().Dead
 }

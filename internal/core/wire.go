@@ -12,7 +12,7 @@ import (
 	"linuxha/internal/core/heartbeat"
 )
 
-// send addresses a message: every member of the envelope is ours to fill.
+// send fills in the envelope of a message, and queues it.
 func (c *Core) send(to string, m event.Message) {
 	if to == "" || to == c.self.Node {
 		return
@@ -143,14 +143,15 @@ func (c *Core) isFromPresentLeader(m *event.Message) bool {
 	return m.For == c.self && m.Term >= c.raft.Term()
 }
 
-// stale tells a node that starts from state older than what is remembered of it,
-// by the log or from its heartbeats: it was copied, or set back.
+// stale reports whether the sender of a heartbeat has started from a copied or rolled-back disk, and
+// tells it so. The log, its earlier heartbeats and this node's disk each remember what it once had
+// (SAFETY.md#lost-state).
 func (c *Core) stale(p *heartbeat.Packet) bool {
 	if p.Lineage != c.identity.Lineage.ID || p.RaftID == 0 {
 		return false
 	}
 	if m := c.state.Member(p.Node); m != nil && m.RaftID != p.RaftID && c.removed(p.RaftID) {
-		// It was admitted once more, and uses the Raft id that has left.
+		// It was admitted again under a new Raft ID, and uses the removed one.
 		c.tellStale(p, "has a Raft id that has left the cluster", event.Stale{Counter: m.Incarnation.Counter})
 		return true
 	}
@@ -195,7 +196,7 @@ func (c *Core) tellStale(p *heartbeat.Packet, what string, remembered event.Stal
 	c.send(p.Node, event.Message{For: cluster.Incarnation{Node: p.Node, Counter: p.Counter, Boot: p.Boot}, Stale: &remembered})
 }
 
-// outlived tells whether a newer incarnation of the node is known.
+// outlived reports whether a newer incarnation of the same node is known.
 func (c *Core) outlived(from cluster.Incarnation) bool {
 	if v, ok := c.detector.Peer(c.now.Mono, from.Node); ok && v.Packet.Counter > from.Counter {
 		return true
@@ -226,13 +227,13 @@ func (c *Core) receivedRaft(m *event.Message) (news bool) {
 	if r.GetFrom() != m.RaftID || r.GetTo() != c.identity.RaftID {
 		return false
 	}
-	vote := r.GetType() == raftpb.MsgVote || r.GetType() == raftpb.MsgPreVote
-	if vote && (!bytes.Equal(r.GetContext(), transferContext) && c.leaderHeard() || !c.heardBy(r.GetFrom())) {
+	if c.mustHoldVote(r) {
 		c.election.hold(c.now.Mono, r)
 		return true
 	}
-	if last, _ := c.raft.Last(); r.GetType() == raftpb.MsgHeartbeat && r.GetTerm() >= c.raft.Term() && r.GetCommit() > last {
-		// The leader has had our word for more than this disk holds.
+	isLeadersBeat := r.GetType() == raftpb.MsgHeartbeat && r.GetTerm() >= c.raft.Term()
+	if last, _ := c.raft.Last(); isLeadersBeat && r.GetCommit() > last {
+		// This node has acknowledged more entries to the leader than its disk now has.
 		c.exit(event.Exit{Code: 1, Rejoin: true, Reason: fmt.Sprintf("the stored log ends at %d, but this node has lost later entries (%d is known to %s)", last, r.GetCommit(), m.From.Node)})
 		return true
 	}
@@ -246,8 +247,18 @@ func (c *Core) receivedRaft(m *event.Message) (news bool) {
 	return news || term != c.raft.Term() || leader != c.raft.Leader() || leads != c.raft.Leads()
 }
 
-// heardBy tells whether the node with this Raft id hears this very incarnation, and
-// so has compared it with what it remembers: before that it gets no vote (SAFETY.md 9).
+// mustHoldVote reports whether a Raft message is a request for a vote that this node cannot answer yet.
+func (c *Core) mustHoldVote(r *raftpb.Message) bool {
+	if t := r.GetType(); t != raftpb.MsgVote && t != raftpb.MsgPreVote {
+		return false
+	}
+	isHandover := bytes.Equal(r.GetContext(), transferContext)
+	wouldDeposeLeader := !isHandover && c.leaderHeard()
+	return wouldDeposeLeader || !c.heardBy(r.GetFrom())
+}
+
+// heardBy reports whether the node with this Raft ID hears this very incarnation. Only then has it
+// compared this node's disk with what it remembers, and may get its vote (SAFETY.md#lost-state).
 func (c *Core) heardBy(id uint64) bool {
 	v := c.peer(c.nodeOf(id))
 	return v.Reachable && v.Packet.RaftID == id
@@ -262,11 +273,11 @@ func (c *Core) stepRaft(r *raftpb.Message) {
 	}
 }
 
-// heard takes a heartbeat, and tells whether it says anything but that all is as before.
+// heard takes a heartbeat, and reports whether it differs from the sender's last one.
 func (c *Core) heard(e event.HeartbeatReceived) (news bool) {
 	p := &e.Packet
 	if p.Answer && !c.watch.watches(p.Node) && !c.detector.Follows(p.Node) {
-		return false // its sender has yet to notice that it is not watched any more
+		return false // Its sender has yet to notice that it is no longer watched.
 	}
 	if c.stale(p) {
 		return true
@@ -277,10 +288,8 @@ func (c *Core) heard(e event.HeartbeatReceived) (news bool) {
 	if p.Lineage == c.identity.Lineage.ID && p.RaftID != 0 && c.names[p.RaftID] != p.Node && !c.removed(p.RaftID) {
 		c.names[p.RaftID] = p.Node
 	}
-	if v, ok := c.detector.Peer(c.now.Mono, p.Node); ok && v.Packet.Counter > p.Counter && v.Packet.RaftID != p.RaftID && p.Lineage == c.identity.Lineage.ID {
-		if m := c.state.Member(p.Node); c.removed(v.Packet.RaftID) || m != nil && m.RaftID == p.RaftID {
-			c.detector.Forget(p.Node) // it joined afresh, and its counter began anew with its disk
-		}
+	if c.hasRejoined(p) {
+		c.detector.Forget(p.Node)
 	}
 	c.meet(p)
 	if c.over {
@@ -289,7 +298,7 @@ func (c *Core) heard(e event.HeartbeatReceived) (news bool) {
 	newer, changed := c.detector.Received(c.now.Mono, e.Link, p)
 	if newer {
 		c.trace("%s is heard, incarnation %d", p.Node, p.Counter)
-		c.heardAnew(p)
+		c.heardNewIncarnation(p)
 		if c.raft.Leads() {
 			// What was on its way to the former incarnation is lost.
 			c.raft.Unreachable(p.RaftID)
@@ -299,11 +308,25 @@ func (c *Core) heard(e event.HeartbeatReceived) (news bool) {
 	return changed || p.Lineage != c.identity.Lineage.ID
 }
 
-// knownTo tells up to which index a node shows, in this very life, that it has what is
-// committed on its disk.
+// hasRejoined reports whether a heartbeat's counter is lower than the last one only because its sender
+// has rejoined with an empty disk, under a new Raft ID.
+func (c *Core) hasRejoined(p *heartbeat.Packet) bool {
+	v, known := c.detector.Peer(c.now.Mono, p.Node)
+	if !known || p.Lineage != c.identity.Lineage.ID {
+		return false
+	}
+	if v.Packet.Counter <= p.Counter || v.Packet.RaftID == p.RaftID {
+		return false
+	}
+	m := c.state.Member(p.Node)
+	hasRecordedID := m != nil && m.RaftID == p.RaftID
+	return hasRecordedID || c.removed(v.Packet.RaftID)
+}
+
+// knownTo returns the commit index that an incarnation has shown to be on its disk.
 func (c *Core) knownTo(node cluster.Incarnation) uint64 {
 	if node == c.self {
-		commit, _ := c.raft.Synced() // the next daemon would not know what is only applied
+		commit, _ := c.raft.Synced() // The next daemon would not know what is only applied.
 		return commit
 	}
 	p := c.peer(node.Node).Packet
@@ -313,8 +336,8 @@ func (c *Core) knownTo(node cluster.Incarnation) uint64 {
 	return p.Commit
 }
 
-// peer returns what is known of a node by heartbeats; one of another lineage, or
-// with a removed Raft id, does not count as reachable.
+// peer returns what heartbeats show of a node. It does not count as reachable if it has another
+// lineage, or is the other of two voters and its disk is down.
 func (c *Core) peer(name string) heartbeat.View {
 	v, _ := c.detector.Peer(c.now.Mono, name)
 	if v.Reachable && v.Packet.Lineage != c.identity.Lineage.ID {

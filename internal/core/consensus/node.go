@@ -90,9 +90,12 @@ type Output struct {
 	Trace     []string
 }
 
-// Empty tells whether there is nothing in o.
-func (o *Output) Empty() bool {
-	return len(o.Messages) == 0 && o.Restored == nil && len(o.Committed) == 0 && len(o.Confirmed) == 0 && len(o.Trace) == 0
+// Empty reports whether there is nothing in o.
+func (o *Output) Empty() bool { return len(o.Messages) == 0 && !o.HasMoreThanMessages() }
+
+// HasMoreThanMessages reports whether o has anything for this node itself.
+func (o *Output) HasMoreThanMessages() bool {
+	return o.Restored != nil || len(o.Committed) > 0 || len(o.Confirmed) > 0 || len(o.Trace) > 0
 }
 
 // New returns the Node that the disk's content describes. Applied state must be
