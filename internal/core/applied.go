@@ -19,7 +19,7 @@ func (c *Core) changed(old *cluster.State, entry *cluster.Entry, rejections []*c
 	}
 	c.executor.Applied(c.state)
 	c.executor.Follow(c.now, c.state.Agreed())
-	c.wishesOf(entry)
+	c.noteApplied(entry)
 	c.replies(entry, rejections)
 	c.forgetEndedFailover(entry)
 	c.followLife()

@@ -14,56 +14,62 @@ import (
 // leadership is what a node keeps while Raft calls it the leader.
 type leadership struct {
 	term      uint64        // in which it leads; 0: it does not
-	start     uint64        // index of its first entry
-	active    bool          // a majority is heard and, after a pause, has confirmed it
-	paused    bool          // it must be confirmed anew
-	round     uint64        // of the confirmation waited for
-	suspended time.Duration // since when, the last time
+	start     uint64        // the index of its first entry
+	active    bool          // it reaches a majority, which has confirmed it since any pause
+	paused    bool          // it has to be confirmed again
+	round     uint64        // of the confirmation that it waits for
+	suspended time.Duration // when it was last suspended
 	nextTick  time.Duration
 	crowdBeat time.Duration // when the satellites of a large cluster last got a tick
 	since     time.Duration
-	elected   time.Duration // how long the election took; 0: nothing was lost before
+	elected   time.Duration // how long the election took; 0: no leader was lost before it
 
-	batch        []cluster.Command // to be proposed at the end of this turn
-	keys         []string          // what batch is for
-	walked       int               // how many of batch are of the transition's
-	due          time.Duration     // when batch is proposed at the latest; 0: it has not waited yet
-	busy         time.Duration     // in a large cluster: until when the entries so far count as keeping it busy
-	last         wish              // the newest entry proposed, until it is applied or that takes too long
-	wishes       map[string]wish   // by key: what was proposed lately
-	alarmed      map[string]bool   // alarms given in this term
-	told         bool              // the log says who leads
-	confAt       time.Duration     // when voters were last proposed to change
-	confIndex    uint64            // and the configuration that was in force then
+	batch        []cluster.Command  // to be proposed at the end of this turn
+	keys         []string           // the keys in pending of those commands
+	walked       int                // how many of batch are the transition's
+	due          time.Duration      // when batch is proposed at the latest; 0: it has not waited yet
+	busy         time.Duration      // in a large cluster: until when the entries so far count as keeping it busy
+	last         pending            // the newest proposed entry, until it is applied or that takes too long
+	pending      map[string]pending // by key, what was proposed lately
+	alarmed      map[string]bool    // the alarms of this term
+	told         bool               // the log says that this node leads
+	confAt       time.Duration      // when a change of voters was last proposed
+	confIndex    uint64             // the configuration that was in force then
 	seats        seats
-	tiebreakerAt time.Duration     // before which no change of the tie-breaker is proposed again
+	tiebreakerAt time.Duration     // before then, no change of the tie-breaker is proposed again
 	rounds       map[uint64]func() // what waits for a majority's confirmation
 
 	departures map[string]*departure                 // by leaving member
 	lostSince  map[cluster.Incarnation]time.Duration // Boot: since when this leader knows of a committed loss
-	off        map[cluster.Incarnation]time.Duration // of those held for off: what their heartbeats can have said of their own clock until then
-	asks       map[cluster.Incarnation]time.Duration // Mono: when a member without a state last asked to be let in
-	alone      time.Duration                         // before which no stop of the whole cluster begins by itself: something is left alone
-	answers    map[string]uint64                     // by fenced member: the newest incarnation that has answered over TCP
+	off        map[cluster.Incarnation]time.Duration // by the clock of a fenced node, the latest time at which it may have sent a heartbeat
+	asks       map[cluster.Incarnation]time.Duration // Mono: when a member without state last asked to rejoin
+	alone      time.Duration                         // before then, an unmanaged resource keeps a stop of the cluster from beginning
+	answers    map[string]uint64                     // by fenced member, the newest incarnation that has answered over TCP
 	avoidAt    time.Duration                         // when to review next which nodes are avoided
-	disputed   map[string]time.Duration              // members that are silent: since when the others are asked
-	handover   time.Duration                         // last attempt
-	without    *quorumLoss                           // for how long nobody had quorum before; nil: it was never lost
-	inherited  []uint64                              // fencings that were open when it began to lead
-	fences     uint64                                // the first fencing that began since then
-	orders     []*deviceCall                         // calls of fence devices that other nodes make
-	unable     map[string]bool                       // fence devices whose last call by this node failed
+	disputed   map[string]time.Duration              // by unreachable member, since when another voter still hears it
+	handover   time.Duration                         // the last attempt to hand over
+	without    *quorumLoss                           // the time without quorum before this term; nil: there was none
+	inherited  []uint64                              // the fencings that were open when it began to lead
+	fences     uint64                                // the first fencing that has begun since
+	orders     []*deviceCall                         // the calls of fence devices that other nodes make
+	unable     map[string]bool                       // the fence devices whose last call by this node failed
 	limited    time.Duration                         // since when no more nodes may be fenced; 0: they may
 	studies    []*study                              // of the fence devices
-	studied    uint64                                // the revision of the configuration that studies are of
+	studied    uint64                                // the revision of the configuration that studies belong to
 
 	revocations revocation.Timer
 }
 
-// wish is a command that was proposed.
-type wish struct {
-	entry uint64        // that carries it; 0: it is committed
-	until time.Duration // before which it is not proposed again
+// pending is a proposal that the leader does not repeat yet.
+type pending struct {
+	entry uint64        // the ID of the entry that carries it; 0: that is applied, or has failed
+	until time.Duration // the end of the pause after that
+}
+
+// isPending reports whether the proposal with a key is on its way into the log, or was a moment ago.
+func (c *Core) isPending(key string) bool {
+	p := c.lead.pending[key]
+	return p.entry != 0 || c.now.Mono < p.until
 }
 
 // tickInterval is how often a leader ticks Raft. While every replica that is heard
@@ -90,7 +96,10 @@ func (c *Core) replicated() bool {
 	}
 	return c.raft.EachReplica(func(id, match uint64, flows bool) bool {
 		p := c.peer(c.nodeOf(id))
-		return id == c.identity.RaftID || !p.Reachable || flows && match >= last && p.Packet.Commit >= commit
+		if id == c.identity.RaftID || !p.Reachable {
+			return true
+		}
+		return flows && match >= last && p.Packet.Commit >= commit
 	})
 }
 
@@ -135,20 +144,23 @@ func (c *Core) watchLeadership() {
 	}
 }
 
-// mayLead tells whether the node that Raft calls the leader still counts as one,
-// though a delay of its own may keep it from acting for a moment.
+// mayLead reports whether the node that Raft calls the leader still reaches a majority. A delay of its
+// own may nevertheless keep it from acting for a moment.
 func (c *Core) mayLead() bool {
 	return c.hearsMajority()
 }
 
-// assume begins to lead in a new term. The election was a majority's word.
+// assume begins to lead in a new term. The election counts as a majority's confirmation.
 func (c *Core) assume() {
 	last, _ := c.raft.Last()
 	e := &c.election
 	c.lead = leadership{
 		term: c.raft.Term(), start: last, since: c.now.Mono,
-		wishes: map[string]wish{}, alarmed: map[string]bool{}, rounds: map[uint64]func(){}, disputed: map[string]time.Duration{}, departures: map[string]*departure{}, lostSince: map[cluster.Incarnation]time.Duration{}, off: map[cluster.Incarnation]time.Duration{}, asks: map[cluster.Incarnation]time.Duration{},
-		answers: map[string]uint64{}, unable: map[string]bool{}, without: c.withoutQuorum(),
+		pending: map[string]pending{}, alarmed: map[string]bool{}, rounds: map[uint64]func(){},
+		disputed: map[string]time.Duration{}, departures: map[string]*departure{},
+		lostSince: map[cluster.Incarnation]time.Duration{}, off: map[cluster.Incarnation]time.Duration{},
+		asks: map[cluster.Incarnation]time.Duration{}, answers: map[string]uint64{}, unable: map[string]bool{},
+		without: c.withoutQuorum(),
 	}
 	if e.lost.node != "" {
 		c.lead.elected = max(c.now.Mono-e.lost.at, 1)
@@ -173,7 +185,7 @@ func (c *Core) assume() {
 	}
 }
 
-// ranLate notes that this node stood still for a while.
+// ranLate notes that this daemon was paused or starved of CPU.
 func (c *Core) ranLate(now event.Time, late time.Duration) {
 	if late >= max(c.detector.Times().Dead, time.Second) {
 		c.suspects.Disturb(now.Mono) // the others may have been paused as well
@@ -191,7 +203,7 @@ func (c *Core) suspend() {
 	c.engine.Hold(true)
 }
 
-// confirmed takes a majority's word that this node led when it asked.
+// confirmed takes a majority's confirmation that this node led when it asked.
 func (c *Core) confirmed(round uint64) {
 	l := &c.lead
 	if l.term == 0 || l.term != c.raft.Term() {
@@ -202,7 +214,7 @@ func (c *Core) confirmed(round uint64) {
 		c.trace("leads again")
 		c.engine.Hold(false)
 		if c.now.Mono-l.suspended >= c.detector.Times().Dead {
-			// Nodes may have stopped for want of quorum what the next steps rest on.
+			// For lack of quorum, nodes may have stopped the resources on which the next steps depend.
 			c.engine.Abort(c.now, "leading was suspended")
 			c.takeEngine()
 			c.schedule.dirty, c.schedule.urgent = true, true
@@ -221,14 +233,14 @@ func (c *Core) confirmed(round uint64) {
 	}
 }
 
-// confirmThen does something once a majority has said, from now on, that this
-// node leads. It is never done if leadership ends before.
+// confirmThen calls a function once a majority has confirmed, after this moment, that this node leads.
+// It is never called if the leadership ends first.
 func (c *Core) confirmThen(then func()) {
 	c.lead.rounds[c.raft.Confirm()] = then
 }
 
-// settled tells whether everything committed before this term is applied, and
-// something of this term too.
+// settled reports whether this node leads, and has applied an entry of its own term. Its state then has
+// all that earlier leaders have committed.
 func (c *Core) settled() bool { return c.lead.active && c.raft.Applied() >= c.lead.start }
 
 // doLead is one turn of the leader's duties.
@@ -307,7 +319,7 @@ func (c *Core) shouldHandOver() bool {
 		return c.state.Stop == nil && !c.allLeave()
 	case m == nil:
 		return false
-	case c.state.LossIsFinal(m): // somebody else has to fence this node
+	case c.state.LossIsFinal(m): // Another node has to fence this one.
 		return true
 	case m.Off() && c.state.OpenFencing(m.Name) != nil: // it cannot join before another leader ends that
 		return c.nodeCanLead(nil)
@@ -319,27 +331,28 @@ func (c *Core) shouldHandOver() bool {
 	return false
 }
 
-// nodeCanLead tells whether some node that may vote, is no witness, and that not does not
-// exclude, could take over.
-func (c *Core) nodeCanLead(not func(name string) bool) bool {
+// nodeCanLead reports whether a regular online node could take over. excluded, if not nil, rules nodes out.
+func (c *Core) nodeCanLead(excluded func(name string) bool) bool {
 	for _, id := range c.raft.Conf().GetVoters() {
 		m := c.state.Member(c.nodeOf(id))
-		if m == nil || c.peer(m.Name).Packet.Leaving { // it would hand back before its state is committed
+		if m == nil || m.State != cluster.NodeOnline {
 			continue
 		}
-		if !c.state.IsWitness(m) && c.state.Config.MayVote(m.Name) && (not == nil || !not(m.Name)) && m.State == cluster.NodeOnline && c.canLead(id) {
+		wouldHandBack := c.peer(m.Name).Packet.Leaving || c.state.IsWitness(m) || !c.state.Config.MayVote(m.Name)
+		isExcluded := excluded != nil && excluded(m.Name)
+		if !wouldHandBack && !isExcluded && c.canLead(id) {
 			return true
 		}
 	}
 	return false
 }
 
-// want proposes commands, unless what key names was proposed a moment ago.
+// want adds commands to the next entry and reports true, unless a proposal with the same key is pending.
 func (c *Core) want(key string, commands ...cluster.Command) bool {
-	if w, ok := c.lead.wishes[key]; ok && (w.entry != 0 || c.now.Mono < w.until) {
+	if c.isPending(key) {
 		return false
 	}
-	c.lead.wishes[key] = wish{entry: ^uint64(0)}
+	c.lead.pending[key] = pending{entry: ^uint64(0)}
 	c.lead.keys = append(c.lead.keys, key)
 	c.lead.batch = append(c.lead.batch, commands...)
 	return true
@@ -382,12 +395,12 @@ func (c *Core) flush() {
 	}
 	c.noteEntry()
 	id, err := c.propose(l.batch, false)
-	l.last = wish{entry: id, until: c.now.Mono + holdBack}
+	l.last = pending{entry: id, until: c.now.Mono + holdBack}
 	for _, key := range l.keys {
 		if err != nil {
-			l.wishes[key] = wish{until: c.now.Mono + c.detector.Times().Interval}
+			l.pending[key] = pending{until: c.now.Mono + c.detector.Times().Interval}
 		} else {
-			l.wishes[key] = wish{entry: id}
+			l.pending[key] = pending{entry: id}
 		}
 	}
 	if err != nil {
@@ -410,17 +423,17 @@ func (c *Core) propose(commands []cluster.Command, atomic bool) (id uint64, err 
 	return c.number, nil
 }
 
-// wishesOf notes that an entry of ours was applied.
-func (c *Core) wishesOf(entry *cluster.Entry) {
+// noteApplied starts the pause of the proposals that an applied entry has carried.
+func (c *Core) noteApplied(entry *cluster.Entry) {
 	if entry == nil || entry.Proposer != c.self || c.lead.term == 0 {
 		return
 	}
 	if c.lead.last.entry == entry.ID {
-		c.lead.last = wish{}
+		c.lead.last = pending{}
 	}
-	for key, w := range c.lead.wishes {
+	for key, w := range c.lead.pending {
 		if w.entry == entry.ID {
-			c.lead.wishes[key] = wish{until: c.now.Mono + c.detector.Times().Interval}
+			c.lead.pending[key] = pending{until: c.now.Mono + c.detector.Times().Interval}
 		}
 	}
 }

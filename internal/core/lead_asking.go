@@ -9,14 +9,13 @@ import (
 	"linuxha/internal/core/heartbeat"
 )
 
-// askHolds is for how long at least a member's wish to be let in again says that its host
-// is up: it asks about every second.
+// askHolds is for how long at least a member's request to rejoin shows that its host is up. It asks
+// about every second.
 const askHolds = 3 * time.Second
 
-// asksAgain notes that a member's daemon has lost its state and wants to be let in by its
-// certificate, in the boot that the cluster knows: its host is up, and what that runs goes
-// on. It is lost, since nobody can order anything there, but not shot. It is let in as soon
-// as that is committed.
+// asksAgain notes that a member has lost its state, and asks to rejoin from the boot that the cluster
+// knows. Its services still run. It counts as lost, because it cannot be sent operations, but is not
+// fenced (SAFETY.md#lost-state). It is admitted as soon as the loss is committed.
 func (c *Core) asksAgain(a *cluster.Admit) *event.Refusal {
 	m := c.state.Member(a.Member.Name)
 	if m == nil || a.TokenHash != "" {
@@ -31,27 +30,29 @@ func (c *Core) asksAgain(a *cluster.Admit) *event.Refusal {
 	return event.Refuse(cluster.RefusedConflict, "%s is still considered online: if it has lost its state, it rejoins shortly; if another host has its name or a copy of its disk, stop that host", m.Name)
 }
 
-// asks tells whether a member has asked to be let in a moment ago, this leader or, before it
-// led, this node.
+// asks reports whether a member has asked to rejoin a moment ago, or is about to. The request may have
+// reached this node before it led.
 func (c *Core) asks(m *cluster.Member) bool {
 	at, asked := c.lead.asks[m.Incarnation]
 	if s := c.boot.signs[m.Name]; s != nil && s.Sign == event.SignAsks && s.Boot != "" && s.Boot == m.Incarnation.Boot {
 		at, asked = max(at, s.at), true
 	}
 	limit := max(askHolds, 3*c.detector.Times().Dead)
-	return asked && c.now.Mono-at < limit || c.comesOver(m) && c.now.Mono-c.lead.since < limit
+	hasAskedLately := asked && c.now.Mono-at < limit
+	isAboutToAsk := c.now.Mono-c.lead.since < limit && c.comesOver(m)
+	return hasAskedLately || isAboutToAsk
 }
 
-// comesOver tells whether a member is up, in the boot that the cluster knows, with the
-// history that ours came from: when one of two voters has gone on alone, the others have to
-// learn of that, drop their state, and ask to be let in. They are not at fault.
+// comesOver reports whether a member is up in the boot that the cluster knows, with an ancestor of this
+// lineage. After one of two voters has continued alone, the other members need time to learn of that,
+// drop their state and ask to rejoin. They are not at fault.
 func (c *Core) comesOver(m *cluster.Member) bool {
 	v, _ := c.detector.Peer(c.now.Mono, m.Name)
 	return v.Reachable && v.Packet.Boot == m.Incarnation.Boot && v.Packet.Lineage != c.identity.Lineage.ID && c.follows(&v.Packet)
 }
 
-// reviewOff calls for people when a member that was confirmed off is heard again in the
-// same boot: whoever said that it was off is not to be trusted.
+// reviewOff raises an alarm when a member that was confirmed off is heard again in the same boot. The
+// device or the administrator that confirmed it was wrong.
 func (c *Core) reviewOff(m *cluster.Member, v heartbeat.View) {
 	if m.State != cluster.NodeFenced || m.Cut || v.Packet.Counter != m.Incarnation.Counter || v.Packet.Boot != m.Incarnation.Boot {
 		return

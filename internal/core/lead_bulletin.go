@@ -31,11 +31,14 @@ func (c *Core) failedCalls() []event.FailedCall {
 	return calls
 }
 
-// isMissing tells whether a member that the log holds for up is silent, and not just for a usual restart.
+// isMissing reports whether a member that the log records as up is not heard, for longer than a usual restart.
 func (c *Core) isMissing(m *cluster.Member) bool {
 	if m.Name == c.self.Node || m.Off() || m.State == cluster.NodeLost || c.detector.InDoubt(c.now.Mono) {
 		return false
 	}
 	v := c.peer(m.Name)
-	return !v.Heard && !c.tooSoon(&v) && (!c.restarts(m.Name) || c.now.Mono-v.HeardAt > event.UsualRestart)
+	if v.Heard || c.tooSoon(&v) {
+		return false
+	}
+	return !c.restarts(m.Name) || c.now.Mono-v.HeardAt > event.UsualRestart
 }

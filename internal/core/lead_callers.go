@@ -39,9 +39,9 @@ type help struct {
 // keepAnswers is how long the answer to a leader is kept.
 const keepAnswers = 10 * time.Minute
 
-// callers returns who may make a step's call, the best one first: "" is this
-// node. That is first, unless its own last call of the device failed; others that
-// may reach the device follow, who watches it before the rest.
+// callers returns the nodes that may make a step's call, the best one first. "" is this node, which
+// comes first unless its last call of the device has failed. Of the others, those that monitor the
+// device come first.
 func (c *Core) callers(target string, s fencing.Step) []string {
 	if s.OnTarget {
 		if target == c.self.Node {
@@ -77,7 +77,10 @@ func (c *Core) callers(target string, s fencing.Step) []string {
 
 // mayHelp tells whether another node may call a device.
 func (c *Core) mayHelp(m *cluster.Member, device string) bool {
-	return m.Name != c.self.Node && m.State == cluster.NodeOnline && !c.state.IsWitness(m) && c.peer(m.Name).Reachable && !c.state.Config.Bans(device, m.Name)
+	if m.Name == c.self.Node || m.State != cluster.NodeOnline || c.state.IsWitness(m) {
+		return false
+	}
+	return c.peer(m.Name).Reachable && !c.state.Config.Bans(device, m.Name)
 }
 
 // orderCall asks another node to call a device.
@@ -95,7 +98,7 @@ func (c *Core) orderCall(call event.FenceCall) {
 	c.sendOrder(o)
 }
 
-// sendOrder sends the newest word of an order: be ready, or go.
+// sendOrder asks the caller to get ready, or gives it the permission to call.
 func (c *Core) sendOrder(o *deviceCall) {
 	o.again = c.now.Mono + c.detector.Times().Dead
 	c.send(o.call.Caller, event.Message{For: o.to, Fence: &event.FenceOrder{Call: o.call, Go: o.begun && !o.call.Asks()}})
@@ -148,8 +151,9 @@ func (c *Core) orderAnswered(from cluster.Incarnation, r *event.FenceResult) {
 		return
 	}
 	c.confirmThen(func() {
+		stillWaits := slices.Contains(c.lead.orders, o) && !o.begun
 		f := c.fencingByID(o.call.ID)
-		if !slices.Contains(c.lead.orders, o) || o.begun || f == nil || !f.Open() || c.spares(f) {
+		if !stillWaits || !isOpen(f) || c.spares(f) {
 			return
 		}
 		o.begun, o.until = true, c.now.Mono+o.call.Delay+o.call.Timeout+2*c.detector.Times().Dead+callSlack

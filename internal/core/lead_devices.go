@@ -32,8 +32,8 @@ type study struct {
 	node    string        // ... for status
 	callers []string      // who may ask, the next one first
 	pending []string      // nodes whose status is still to be asked
-	reached bool          // somebody got an answer of the device itself
-	via     string        // who: asks first, and if it fails nobody else can
+	reached bool          // a node has got an answer from the device itself
+	via     string        // that node; it makes the remaining calls
 	draft   cluster.DeviceState
 	failed  int // status questions, of which
 	last    string
@@ -66,7 +66,8 @@ func (c *Core) learnDevices() {
 		c.reviewStudies()
 	}
 	for _, s := range l.studies {
-		if s.order != 0 || c.now.Mono < s.due || s.doubted && c.fences.Calls(s.device) > 0 {
+		isCalled := s.doubted && c.fences.Calls(s.device) > 0 // A test must not compete with a fencing.
+		if s.order != 0 || c.now.Mono < s.due || isCalled {
 			continue
 		}
 		s.draft = cluster.DeviceState{ID: s.device, Digest: s.digest}
@@ -125,8 +126,8 @@ func (c *Core) askNext(s *study) bool {
 	return true
 }
 
-// devicesAsked tells whether every device that anybody can ask has said what it can, or
-// failed to: only then is it known by which of them a node has to be unfenced.
+// devicesAsked reports whether every device that some node can call has described itself, or has failed
+// to. Only then is it known which of them have to unfence a node.
 func (c *Core) devicesAsked() bool {
 	for _, d := range c.state.Config.FenceDevices() {
 		digest := cluster.FenceDigest(c.state.Config.ParamsOf(d))

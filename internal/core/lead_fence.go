@@ -14,8 +14,8 @@ import (
 	"linuxha/internal/core/revocation"
 )
 
-// beginFencing returns the fencing of a member that is (about to be) lost; nil if
-// none may or can begin.
+// beginFencing returns the command that begins the fencing of a member that is lost, or about to be. It
+// returns nil if none may or can begin.
 func (c *Core) beginFencing(m *cluster.Member, reason string) *cluster.FenceBegin {
 	action := c.fenceAction()
 	if c.frozen() || !c.state.Agreed().Fencing || c.state.OpenFencing(m.Name) != nil || !c.fences.MayBegin(c.now.Mono, m.Name, action) {
@@ -30,13 +30,12 @@ func (c *Core) beginFencing(m *cluster.Member, reason string) *cluster.FenceBegi
 // routes returns the ways of carrying a fencing out.
 func (c *Core) routes(f *cluster.Fencing) []fencing.Route { return fencing.RoutesOf(c.state, f) }
 
-// tooMany tells whether the fencing of one more node would go beyond the limit: no
-// more than a minority, or one, before the membership is smaller, unless
-// fencing_max_nodes says otherwise. A fault of our own must not shoot a whole
-// cluster: beyond the limit it stands still and says so.
+// tooMany reports whether the fencing of one more node would exceed fencing_max_nodes. By default that is
+// a minority, but at least one, until the membership has shrunk. A bug or a common cause must not
+// fence the whole cluster, so beyond the limit the leader waits and raises an alarm.
 func (c *Core) tooMany(node string) bool {
 	if m := c.state.Member(node); m != nil && c.state.CountsAsFenced(m) {
-		return false // it is one of those already
+		return false // It is counted already.
 	}
 	limit := c.state.FenceLimit()
 	if c.fencingsUnderWay() < limit {
@@ -60,7 +59,7 @@ func (c *Core) fencingsUnderWay() int {
 	count := 0
 	for i := range c.state.Members {
 		m := &c.state.Members[i]
-		lost, fence := c.lead.wishes[lifeKey(m.Incarnation, cluster.NodeLost)], c.lead.wishes["fence/"+m.Name]
+		lost, fence := c.lead.pending[lifeKey(m.Incarnation, cluster.NodeLost)], c.lead.pending["fence/"+m.Name]
 		if c.state.CountsAsFenced(m) || lost.entry != 0 || fence.entry != 0 {
 			count++
 		}
@@ -73,80 +72,103 @@ func (c *Core) fenceAction() cluster.FencingAction {
 	return fencing.Action(c.state)
 }
 
-// leadFencing begins what fencings there have to be, and carries out the open ones.
+// leadFencing begins the fencings that are due, carries out the open ones, and commits their results.
 func (c *Core) leadFencing() {
-	now := c.now.Mono
 	for i := range c.state.Members {
-		m := &c.state.Members[i]
-		unfenced := m.State == cluster.NodeLost || fencing.Escalates(c.state, m)
-		if unfenced && m.Name != c.self.Node && c.state.OpenFencing(m.Name) == nil {
-			if !c.mustFence(m) {
-				continue
-			}
-			if begin := c.beginFencing(m, m.Reason); begin != nil {
-				c.want("fence/"+m.Name, cluster.Command{Fence: begin})
-			}
-			if c.servicesWaitFor(m) && !fencing.CanConfirmOff(c.state, m) {
-				c.alarm("unfenceable/"+m.Incarnation.Cause(), m.Name, fmt.Sprintf(
-					"%s is lost and no device can fence it, so its services are not recovered; verify that it is off, then run: ha fence confirm %s", m.Name, m.Name))
-			}
-		}
+		c.reviewFencingOf(&c.state.Members[i])
 	}
-	for _, t := range c.fences.Review(now, c.state, c.routes, c.headStart) {
+	for _, t := range c.fences.Review(c.now.Mono, c.state, c.routes, c.headStart) {
 		c.trace("%s", t)
 	}
 	c.endPointless()
-	for _, id := range c.fences.Due(now, c.callers) {
-		if f := c.fencingByID(id); f != nil && c.spares(f) {
-			c.fences.Hold(id, now+c.detector.Times().Interval)
-			continue
-		}
-		c.confirmThen(func() {
-			// What the majority took back meanwhile is not shot, nor what this leader has
-			// decided to end: the next life may be admitted as soon as that is committed.
-			f := c.fencingByID(id)
-			if f == nil || !f.Open() || c.ending(id) {
-				return
-			}
-			if c.spares(f) || c.reportBackfire(f) {
-				c.fences.Hold(id, c.now.Mono+c.detector.Times().Interval)
-				return
-			}
-			if call := c.fences.Call(id); call != nil {
-				c.callDevice(*call)
-			}
-		})
+	for _, id := range c.fences.Due(c.now.Mono, c.callers) {
+		c.callWhenConfirmed(id)
 	}
 	c.keepOrders()
 	for _, end := range c.fences.Ended() {
-		f := c.fencingByID(end.ID)
-		if f == nil || revocation.Precedes(c.state, end) && !c.frozen() {
-			continue
-		}
-		if f.Action == cluster.FenceOn && c.mayBeCalled(f) {
-			end.Attempts = max(end.Attempts, c.steps(f)) + 1 // the former leader's call, which tells the next leader to wait too
-		}
-		if f.Action != cluster.FenceOn && end.Result == cluster.FencingOK && f.Caller != c.self.Node {
-			end.Caller = cmp.Or(end.Caller, c.self.Node) // the history names the former leader so far
-		}
-		end.Failed = c.storable(end.Failed)
-		commands := []cluster.Command{{FenceDone: &end}}
-		if back := c.powerBack(f, &end); back != nil {
-			commands = append(commands, cluster.Command{Fence: back})
-		}
-		if c.want(fencedKey(end.ID), commands...) {
-			c.trace("fencing %d of %s: %s %s", end.ID, end.Target.Node, end.Result, end.Error)
-			if end.Result == cluster.FencingOK {
-				c.fences.Succeeded(end.Target.Node, f.Action)
-				if f.Action != cluster.FenceOn && !end.Cut && !c.frozen() {
-					c.engine.Fenced(c.now, end.Target)
-				}
-			} else {
-				c.fences.Failed(now, end.Target.Node, f.Action)
-			}
-		}
+		c.commitFenceEnd(end)
 	}
 	c.learnDevices()
+}
+
+// reviewFencingOf begins a member's fencing if that is due, or raises an alarm if nothing can fence it.
+func (c *Core) reviewFencingOf(m *cluster.Member) {
+	mayStillRun := m.State == cluster.NodeLost || fencing.Escalates(c.state, m)
+	if !mayStillRun || m.Name == c.self.Node {
+		return
+	}
+	if c.state.OpenFencing(m.Name) != nil || !c.mustFence(m) {
+		return
+	}
+	if begin := c.beginFencing(m, m.Reason); begin != nil {
+		c.want("fence/"+m.Name, cluster.Command{Fence: begin})
+	}
+	if !fencing.CanConfirmOff(c.state, m) && c.servicesWaitFor(m) {
+		c.alarm("unfenceable/"+m.Incarnation.Cause(), m.Name, fmt.Sprintf(
+			"%s is lost and no device can fence it, so its services are not recovered; verify that it is off, then run: ha fence confirm %s", m.Name, m.Name))
+	}
+}
+
+// callWhenConfirmed makes the next call of a fencing once a majority has confirmed that this node still
+// leads (SAFETY.md#proof-of-off).
+func (c *Core) callWhenConfirmed(id uint64) {
+	hold := func() { c.fences.Hold(id, c.now.Mono+c.detector.Times().Interval) }
+	if f := c.fencingByID(id); f != nil && c.spares(f) {
+		hold()
+		return
+	}
+	c.confirmThen(func() {
+		// The fencing may have ended meanwhile, or this leader may have proposed its end. The node's
+		// next boot can be admitted as soon as that is committed, and a call must not hit it.
+		f := c.fencingByID(id)
+		if !isOpen(f) || c.ending(id) {
+			return
+		}
+		if c.spares(f) || c.reportBackfire(f) {
+			hold()
+			return
+		}
+		if call := c.fences.Call(id); call != nil {
+			c.callDevice(*call)
+		}
+	})
+}
+
+func isOpen(f *cluster.Fencing) bool { return f != nil && f.Open() }
+
+// commitFenceEnd proposes the result of a fencing, and lets the transition continue after a success.
+func (c *Core) commitFenceEnd(end cluster.FenceEnd) {
+	f := c.fencingByID(end.ID)
+	if f == nil {
+		return
+	}
+	if revocation.Precedes(c.state, end) && !c.frozen() {
+		return
+	}
+	if f.Action == cluster.FenceOn && c.mayBeCalled(f) {
+		// The extra attempt stands for the former leader's call, and tells the next leader to wait too.
+		end.Attempts = max(end.Attempts, c.steps(f)) + 1
+	}
+	if f.Action != cluster.FenceOn && end.Result == cluster.FencingOK && f.Caller != c.self.Node {
+		end.Caller = cmp.Or(end.Caller, c.self.Node) // So far the history names the former leader.
+	}
+	end.Failed = c.storable(end.Failed)
+	commands := []cluster.Command{{FenceDone: &end}}
+	if back := c.powerBack(f, &end); back != nil {
+		commands = append(commands, cluster.Command{Fence: back})
+	}
+	if !c.want(fencedKey(end.ID), commands...) {
+		return
+	}
+	c.trace("fencing %d of %s: %s %s", end.ID, end.Target.Node, end.Result, end.Error)
+	if end.Result != cluster.FencingOK {
+		c.fences.Failed(c.now.Mono, end.Target.Node, f.Action)
+		return
+	}
+	c.fences.Succeeded(end.Target.Node, f.Action)
+	if endsBoot(f, &end) && !c.frozen() {
+		c.engine.Fenced(c.now, end.Target)
+	}
 }
 
 // servicesWaitFor reports whether a lost member holds a service that moves only once it is known to be off.
@@ -181,18 +203,17 @@ func (c *Core) storable(failed []cluster.FailedDevice) []cluster.FailedDevice {
 	return failed
 }
 
-// fencedKey names the wish that ends a fencing.
+// fencedKey is the key of the proposal that ends a fencing.
 func fencedKey(id uint64) string { return "fenced/" + strconv.FormatUint(id, 10) }
 
 // ending tells whether the end of a fencing is on its way into the log.
 func (c *Core) ending(id uint64) bool {
-	w := c.lead.wishes[fencedKey(id)]
-	return w.entry != 0 || c.now.Mono < w.until
+	return c.isPending(fencedKey(id))
 }
 
 // suppressCalls keeps devices from being called for a fencing whose end is being proposed.
 func (c *Core) suppressCalls(f *cluster.Fencing) {
-	c.lead.wishes[fencedKey(f.ID)] = wish{until: c.now.Mono + c.detector.Times().Dead}
+	c.lead.pending[fencedKey(f.ID)] = pending{until: c.now.Mono + c.detector.Times().Dead}
 }
 
 // callDevice has a device called, by this node or by another.
@@ -221,8 +242,8 @@ func (c *Core) powerBack(f *cluster.Fencing, end *cluster.FenceEnd) *cluster.Fen
 	return nil
 }
 
-// mustFence tells whether a lost member has to be fenced now: not while it is a suspect, is
-// back and can be adopted, has rebooted, or asks to be let in.
+// mustFence reports whether a lost member has to be fenced now. That is not the case while it is a
+// suspect, has returned, has rebooted, or asks to rejoin.
 func (c *Core) mustFence(m *cluster.Member) bool {
 	v := c.peer(m.Name)
 	if c.state.LossIsFinal(m) {
@@ -240,10 +261,9 @@ func (c *Core) fencingByID(id uint64) *cluster.Fencing {
 	return nil
 }
 
-// headStart is how long the first call for a fencing waits: as the device says
-// and, where an unfencing or a switching on that a former leader began may still
-// be under way, as long as that can last. It could undo a cut, or put one of
-// several power supplies on again between the others.
+// headStart returns the delay before the first call of a fencing. That is the device's own delay, or
+// the time for which a former leader's call to switch the node on may last. Such a call could undo a
+// storage fencing, or restore one power supply before the next is off (SAFETY.md#storage-fencing).
 func (c *Core) headStart(f *cluster.Fencing) time.Duration {
 	if f.Action == cluster.FenceOn {
 		return 0
@@ -255,14 +275,22 @@ func (c *Core) headStart(f *cluster.Fencing) time.Duration {
 		return wait
 	}
 	for i := range c.state.Fencings {
-		// One that this leader has repeated and ended counts too: the earlier call may still be out.
 		on := &c.state.Fencings[i]
-		inherited := c.fencingOlder(on)
-		if on.Action == cluster.FenceOn && on.Target.Node == f.Target.Node && ((on.Open() || inherited) && c.mayBeCalled(on) || c.wasRepeated(on)) {
+		if on.Action == cluster.FenceOn && on.Target.Node == f.Target.Node && c.maySwitchOnLate(on) {
 			wait = max(wait, c.lead.since+c.longestCall(on)-c.now.Mono)
 		}
 	}
 	return wait
+}
+
+// maySwitchOnLate reports whether a former leader's call for the action "on" may still be in progress.
+// That holds even if this leader has repeated the call, and has ended the fencing.
+func (c *Core) maySwitchOnLate(on *cluster.Fencing) bool {
+	if c.wasRepeated(on) {
+		return true
+	}
+	inherited := c.fencingOlder(on)
+	return (on.Open() || inherited) && c.mayBeCalled(on)
 }
 
 // repeatedCounts is for how long the wall clock keeps a repeated call relevant: far longer than a
@@ -322,20 +350,31 @@ func (c *Core) callLasts(f *cluster.Fencing) bool {
 	return c.now.Mono-c.lead.since < c.longestCall(f) && c.othersMayCall(f)
 }
 
-// formerMayCall tells whether a fencing of m that a confirmation or the watchdog has ended was
-// begun under a former leader, whose call may still be under way: it could hit the next life.
+// formerMayCall reports whether a former leader's call to fence m may still be in progress, although
+// the fencing has ended. It could hit the node's next boot (SAFETY.md#late-calls).
 func (c *Core) formerMayCall(m *cluster.Member) bool {
 	for i := range c.state.Fencings {
 		f := &c.state.Fencings[i]
-		returned := strings.HasPrefix(f.Error, reachableAgain) // endNeedless has waited for the call
-		uncalled := f.Result == cluster.FencingFailed && f.Attempts == 0 && !returned
-		cutShort := f.Result == cluster.FencingConfirmed || uncalled && !f.Void && m.State == cluster.NodeFenced
-		if f.Target.Node == m.Name && f.Target.Boot == m.Incarnation.Boot && f.Action != cluster.FenceOn && cutShort && f.Caller != "" &&
-			f.ID < c.lead.fences && c.callLasts(f) {
+		fencesThisBoot := f.Target.Node == m.Name && f.Target.Boot == m.Incarnation.Boot && f.Action != cluster.FenceOn
+		isFormerLeaders := f.Caller != "" && f.ID < c.lead.fences
+		if fencesThisBoot && isFormerLeaders && endedWithoutAnswer(f, m) && c.callLasts(f) {
 			return true
 		}
 	}
 	return false
+}
+
+// endedWithoutAnswer reports whether an administrator's confirmation or the watchdog has ended a fencing
+// of m, instead of a device's answer.
+func endedWithoutAnswer(f *cluster.Fencing, m *cluster.Member) bool {
+	if f.Result == cluster.FencingConfirmed {
+		return true
+	}
+	if strings.HasPrefix(f.Error, reachableAgain) {
+		return false // endNeedless has waited for the call.
+	}
+	uncalled := f.Result == cluster.FencingFailed && f.Attempts == 0
+	return uncalled && !f.Void && m.State == cluster.NodeFenced
 }
 
 // fencingOlder tells whether f began before this node led, or may replace an unfencing that did.
@@ -351,19 +390,21 @@ func (c *Core) fencingOlder(f *cluster.Fencing) bool {
 	return false
 }
 
-// othersMayCall tells whether some daemon may still call a device for f: the
-// former leader's, or that of a node that it asked to. None does whose node is off.
+// othersMayCall reports whether another daemon may still call a device for f: the former leader's, or
+// that of a node that it has asked. A node that is off calls nothing, and none fences itself.
 func (c *Core) othersMayCall(f *cluster.Fencing) bool {
 	for i := range c.state.Members {
-		if m := &c.state.Members[i]; m.Name != c.self.Node && (m.Name != f.Target.Node || f.Action == cluster.FenceOn) && !m.Off() {
+		m := &c.state.Members[i]
+		wouldFenceItself := m.Name == f.Target.Node && f.Action != cluster.FenceOn
+		if m.Name != c.self.Node && !m.Off() && !wouldFenceItself {
 			return true
 		}
 	}
 	return false
 }
 
-// longestCall bounds how long a call for f, that a leader has ordered, can last from
-// then on: another node obeys the word to go for two dead times.
+// longestCall bounds how long a call for f can last after a leader has requested it. Another node
+// accepts the permission to call for two dead times.
 func (c *Core) longestCall(f *cluster.Fencing) time.Duration {
 	var longest time.Duration
 	for _, r := range c.routes(f) {

@@ -82,7 +82,7 @@ func (c *Core) sayWhatIsHeld(m *cluster.Member, held []string) {
 	c.alarm("leaves/"+m.Incarnation.Cause()+"/"+why, m.Name, why)
 }
 
-// voteIsSettled reports whether a leaving member has given up its vote, or takes it along (SAFETY.md 5).
+// voteIsSettled reports whether a leaving member has given up its vote, or takes it along (SAFETY.md#leaving).
 // It gives the vote up where it can, while it still helps to decide that.
 func (c *Core) voteIsSettled(m *cluster.Member) bool {
 	if !c.raft.IsVoter(m.RaftID) {
@@ -105,8 +105,8 @@ func (c *Core) voteIsSettled(m *cluster.Member) bool {
 	return c.mayEndQuorum(m)
 }
 
-// detaches tells whether a leaving member goes with services running: people have told the
-// cluster to leave some alone, and all has stopped that can stop beside them.
+// detaches reports whether a leaving member goes with services running. That is the case if some are
+// unmanaged or in maintenance, and everything else there has stopped.
 func (c *Core) detaches(m *cluster.Member) bool {
 	planIsDue := c.schedule.dirty || c.schedule.waits || c.schedule.deferred
 	resultsPending := c.engine.Unseen() || c.engine.Releasing()
@@ -121,12 +121,15 @@ func (c *Core) detaches(m *cluster.Member) bool {
 	return len(c.state.LeftAlone(m.Name, c.now.Wall).Instances) > 0
 }
 
-// mayLeave tells whether a leaving member has stopped all that it is to stop: until then it votes. One
-// without which no majority is left waits a moment more: perhaps all are asked to stop.
+// mayLeave reports whether a leaving member has stopped all that it is to stop. Until then it votes. If
+// no majority would remain without it, it waits a moment longer, in case all nodes are asked to stop.
 func (c *Core) mayLeave(m *cluster.Member) bool {
 	d := c.departureOf(m)
-	stopped := d.planned && (len(c.state.HeldBy(m)) == 0 || c.detaches(m))
-	return stopped && c.votersHeardSince(d.since) && (c.now.Mono-d.since >= allAsked || c.majorityStays())
+	hasStopped := d.planned && (len(c.state.HeldBy(m)) == 0 || c.detaches(m))
+	if !hasStopped || !c.votersHeardSince(d.since) {
+		return false
+	}
+	return c.now.Mono-d.since >= allAsked || c.majorityStays()
 }
 
 // votersHeardSince reports whether every voter that counts as reachable has been heard since a moment.
@@ -139,8 +142,8 @@ func (c *Core) votersHeardSince(since time.Duration) bool {
 	})
 }
 
-// majorityStays tells whether those who are up, and were not asked to stop, are a majority
-// of all who have ever voted; or whether there is nobody else who could be asked.
+// majorityStays reports whether the online members are a majority of all that have ever voted, or no
+// other node is up that could be asked to stop.
 func (c *Core) majorityStays() bool {
 	voted, stay, up := 0, 0, 0
 	for i := range c.state.Members {

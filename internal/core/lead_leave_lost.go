@@ -9,13 +9,13 @@ import (
 	"linuxha/internal/core/fencing"
 )
 
-// A shutdown never hangs because of a lost node (SAFETY.md 5). A lost node can hold up a leaving one
+// A shutdown never hangs because of a lost node (SAFETY.md#leaving). A lost node can hold up a leaving one
 // in three ways: a plan may order its stops after those of the lost node, a migration may need a grant
 // that the lost node shares, and the majority may need its vote.
 
-// awaitedFencing returns the lost member whose fencing or watchdog a leaving member waits for, or "".
+// awaitedFencing returns the lost member whose fencing or watchdog a leaving member waits for, or nil.
 // The wait lasts for at most fencing_timeout, from the later of the loss and the request to leave.
-func (c *Core) awaitedFencing(leaving *cluster.Member) string {
+func (c *Core) awaitedFencing(leaving *cluster.Member) *cluster.Member {
 	isRecent := func(t time.Time) bool { return c.now.Wall.Sub(t).Abs() < c.state.Agreed().FenceTimeout }
 	for i := range c.state.Members {
 		m := &c.state.Members[i]
@@ -23,15 +23,15 @@ func (c *Core) awaitedFencing(leaving *cluster.Member) string {
 			continue
 		}
 		if isRecent(leaving.Since) || isRecent(m.Since) {
-			return m.Name
+			return m
 		}
 	}
-	return ""
+	return nil
 }
 
 // ignoresLostNodes reports whether some node is not known to be off, and a leaving member no longer waits for it.
 func (c *Core) ignoresLostNodes(leaving *cluster.Member) bool {
-	return slices.ContainsFunc(c.state.Members, isUnconfirmed) && c.awaitedFencing(leaving) == ""
+	return slices.ContainsFunc(c.state.Members, isUnconfirmed) && c.awaitedFencing(leaving) == nil
 }
 
 func isUnconfirmed(m cluster.Member) bool { return m.State == cluster.NodeLost || m.Cut }
@@ -77,9 +77,9 @@ func (c *Core) mayEndQuorum(m *cluster.Member) bool {
 		return true
 	}
 	lost := c.awaitedFencing(m)
-	if lost != "" && c.now.Mono-c.departureOf(m).since >= leavePatience {
+	if lost != nil && c.now.Mono-c.departureOf(m).since >= leavePatience {
 		c.alarm(key+"/vote", m.Name, fmt.Sprintf(
-			"%s waits up to %v for the fencing of %s before it leaves, because the majority needs its vote", m.Name, c.state.Agreed().FenceTimeout, lost))
+			"%s waits up to %v for the fencing of %s before it leaves, because the majority needs its vote", m.Name, c.state.Agreed().FenceTimeout, lost.Name))
 	}
 	return false
 }

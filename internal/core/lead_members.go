@@ -26,7 +26,7 @@ func (c *Core) inFirstGrace(m *cluster.Member) bool {
 
 func (c *Core) inStartGrace() bool { return c.now.Mono-c.started < c.firstGrace() }
 
-// reviewMembers turns what heartbeats say into committed states (SAFETY.md 1).
+// reviewMembers turns what heartbeats show into committed states (SAFETY.md#one-log).
 func (c *Core) reviewMembers() {
 	for i := range c.state.Members {
 		m := &c.state.Members[i]
@@ -44,15 +44,8 @@ const rebooted = "the node has rebooted"
 func (c *Core) reviewSelf(m *cluster.Member) {
 	switch {
 	case m.Incarnation != c.self:
-		switch open, sameBoot := c.state.OpenFencing(m.Name), m.Incarnation.Boot == c.self.Boot; {
-		case open != nil && !sameBoot: // there may be no other voter to hand this over to
-			c.endNeedless(open, rebooted)
-		case open == nil && !sameBoot && m.Incarnation.Boot != "":
-			c.join(c.self, cluster.Booted)
-		case open == nil && !(sameBoot && c.state.LossIsFinal(m)):
-			c.join(c.self, "started")
-		}
-	case c.leave.asked && !c.leave.restart && m.State == cluster.NodeOnline:
+		c.joinSelf(m)
+	case c.shutsDown() && m.State == cluster.NodeOnline:
 		c.want(lifeKey(c.self, cluster.NodeLeaving), cluster.Command{Node: &cluster.NodeChange{
 			Incarnation: c.self, State: cluster.NodeLeaving, Reason: "its daemon was asked to stop",
 		}})
@@ -62,6 +55,25 @@ func (c *Core) reviewSelf(m *cluster.Member) {
 		c.askFor(m)
 	case m.State == cluster.NodeLeaving:
 		c.offline(m)
+	}
+}
+
+// joinSelf admits the leader's own incarnation in place of the one that the log records.
+func (c *Core) joinSelf(m *cluster.Member) {
+	sameBoot := m.Incarnation.Boot == c.self.Boot
+	if open := c.state.OpenFencing(m.Name); open != nil {
+		if !sameBoot { // There may be no other voter to which this node could leave that.
+			c.endNeedless(open, rebooted)
+		}
+		return
+	}
+	switch {
+	case sameBoot && c.state.LossIsFinal(m):
+		// Only another boot, or a readmission, brings this node back.
+	case !sameBoot && m.Incarnation.Boot != "":
+		c.join(c.self, cluster.Booted)
+	default:
+		c.join(c.self, "started")
 	}
 }
 
@@ -82,7 +94,7 @@ func (c *Core) join(i cluster.Incarnation, reason string) {
 		}
 		commands = slices.Concat(ended, commands, c.stagesOfBoot(m))
 	} else if m != nil {
-		for _, move := range c.state.Moves { // which the new life of a daemon would end, though what runs goes on
+		for _, move := range c.state.Moves { // A new incarnation would end them, although the services keep running.
 			if move.Stays() && move.Node == i.Node {
 				commands = append(commands, cluster.Command{Move: &move})
 			}
@@ -106,41 +118,64 @@ func (c *Core) reviewMember(m *cluster.Member, v heartbeat.View) {
 	case v.Reachable && heard == m.Incarnation:
 		delete(c.lead.disputed, m.Name)
 		c.reviewSameLife(m, v)
-	case m.State == cluster.NodeOnline || m.State == cluster.NodeJoining || m.State == cluster.NodeLeaving:
+	case isUp(m):
 		c.reviewSilent(m, v)
 	case m.State == cluster.NodeLost:
 		c.countdown(m)
 		return
 	}
-	// Whatever is heard of it, this boot cannot come back: only a device's answer is missing.
-	if f := c.state.OpenFencing(m.Name); c.state.FencingTried(m) && (f == nil || !c.ending(f.ID)) {
-		if rebooted := hasRebooted(m.Incarnation, v); rebooted && f != nil || !rebooted && !c.state.MayBeReadmitted(m) {
-			c.countdown(m)
-		}
+	if c.isLeftToWatchdog(m, v) {
+		c.countdown(m)
 	}
 }
 
-// reviewNewLife admits a newer incarnation, as soon as the old one is surely over
-// or in the same boot, and no call of a fence device can hit the new one.
+// isLeftToWatchdog reports whether the countdown runs for a member whose fencing has begun, although
+// the node is reachable. Its recorded boot cannot return, so only the proof that it is off is missing.
+func (c *Core) isLeftToWatchdog(m *cluster.Member, v heartbeat.View) bool {
+	if !c.state.FencingTried(m) {
+		return false
+	}
+	open := c.state.OpenFencing(m.Name)
+	if open != nil && c.ending(open.ID) {
+		return false
+	}
+	if hasRebooted(m.Incarnation, v) {
+		return open != nil // Otherwise its new boot is admitted, which is a proof too.
+	}
+	return !c.state.MayBeReadmitted(m)
+}
+
+// reviewNewLife admits a newer incarnation of a member (SAFETY.md#late-calls).
 func (c *Core) reviewNewLife(m *cluster.Member, heard cluster.Incarnation, v heartbeat.View) {
-	otherBoot := heard.Boot != m.Incarnation.Boot
+	sameBoot := heard.Boot == m.Incarnation.Boot
 	if open := c.state.OpenFencing(m.Name); open != nil {
-		if otherBoot {
+		if !sameBoot {
 			c.endNeedless(open, rebooted)
 		}
 		return
 	}
-	if !otherBoot && c.state.LossIsFinal(m) || otherBoot && (c.fences.Late(m.Name) || c.formerMayCall(m) || !c.bootIsSound(m, v)) {
+	if sameBoot {
+		if !c.state.LossIsFinal(m) {
+			c.join(heard, c.reasonOfRestart(m))
+		}
 		return
 	}
-	reason := "its daemon was started again"
-	if otherBoot {
-		reason = cluster.Booted
-		c.fences.Forgive(m.Name)
-	} else if !m.Voter && c.state.Config.MayVote(m.Name) && c.soleVoter() && m.Reason != cluster.HasLeft && !m.Detached { // adopting this lineage also begins an incarnation
-		reason = "reachable again, after " + c.self.Node + " continued alone"
+	callMayHitIt := c.fences.Late(m.Name) || c.formerMayCall(m)
+	if callMayHitIt || !c.bootIsSound(m, v) {
+		return
 	}
-	c.join(heard, reason)
+	c.fences.Forgive(m.Name)
+	c.join(heard, cluster.Booted)
+}
+
+// reasonOfRestart says why a member has a new incarnation in the same boot. Adopting a new lineage begins one too.
+func (c *Core) reasonOfRestart(m *cluster.Member) string {
+	hasLostItsVote := !m.Voter && c.state.Config.MayVote(m.Name) && c.soleVoter()
+	hadLeft := m.Reason == cluster.HasLeft || m.Detached
+	if hasLostItsVote && !hadLeft {
+		return "reachable again, after " + c.self.Node + " continued alone"
+	}
+	return "its daemon was started again"
 }
 
 // bootIsSound tells whether a new boot would not be lost, and fenced, right after its admission.
@@ -148,8 +183,9 @@ func (c *Core) reviewNewLife(m *cluster.Member, heard cluster.Incarnation, v hea
 // block TCP.
 func (c *Core) bootIsSound(m *cluster.Member, v heartbeat.View) bool {
 	called := c.fences.Answered(m.Name)
-	return (called == 0 || v.HeardAt > called+c.detector.Times().Interval) &&
-		(m.State != cluster.NodeFenced || c.lead.answers[m.Name] == v.Packet.Counter)
+	outlivedCall := called == 0 || v.HeardAt > called+c.detector.Times().Interval
+	tcpWorks := m.State != cluster.NodeFenced || c.lead.answers[m.Name] == v.Packet.Counter
+	return outlivedCall && tcpWorks
 }
 
 // firstAnswer notes a Raft message, and tells whether it is the first from a fenced member's new boot.
@@ -177,7 +213,7 @@ func (c *Core) reviewSameLife(m *cluster.Member, v heartbeat.View) {
 	case cluster.NodeLeaving:
 		c.offline(m)
 	}
-	// Who has not reported does that first: nothing can be stopped on it before.
+	// A joining node reports first, because nothing can be stopped on it before.
 	if v.Packet.Leaving && !c.restarts(m.Name) && m.State == cluster.NodeOnline {
 		c.want(lifeKey(m.Incarnation, cluster.NodeLeaving), cluster.Command{Node: &cluster.NodeChange{
 			Incarnation: m.Incarnation, State: cluster.NodeLeaving, Reason: "its daemon was asked to stop",
@@ -185,13 +221,20 @@ func (c *Core) reviewSameLife(m *cluster.Member, v heartbeat.View) {
 	}
 }
 
-// reviewSilent looks at a member that should be heard and is not.
-func (c *Core) reviewSilent(m *cluster.Member, v heartbeat.View) {
-	now := c.now.Mono
-	if c.detector.InDoubt(now) || c.restarts(m.Name) && !c.outlastsGate(m, v) || v.New || c.tooSoon(&v) {
-		return
+// silenceIsExcused reports whether it is too early to conclude anything from a member's missing heartbeats.
+func (c *Core) silenceIsExcused(m *cluster.Member, v heartbeat.View) bool {
+	if c.detector.InDoubt(c.now.Mono) {
+		return true // This daemon itself has run late.
 	}
-	if c.inFirstGrace(m) {
+	if c.restarts(m.Name) && !c.outlastsGate(m, v) {
+		return true
+	}
+	return v.New || c.tooSoon(&v) || c.inFirstGrace(m)
+}
+
+// reviewSilent commits the loss of a member that the log records as up, and that is not reachable.
+func (c *Core) reviewSilent(m *cluster.Member, v heartbeat.View) {
+	if c.silenceIsExcused(m, v) {
 		return
 	}
 	if c.handOver(m, v) {
@@ -213,10 +256,10 @@ func (c *Core) reviewSilent(m *cluster.Member, v heartbeat.View) {
 	}
 }
 
-// handOver keeps the leader from declaring lost what another voter still hears:
-// it gives that voter a moment to notice the same, and then, if the voter hears
-// strictly more than itself, hands leadership over. The satellites of a large cluster are only
-// counted in heartbeats, so whoever hears more is taken to hear this one.
+// handOver keeps the leader from declaring a member lost that another voter still hears. It gives that
+// voter a moment to notice the same. If the voter then hears strictly more nodes, it becomes the
+// leader. Heartbeats only count the satellites of a large cluster, so a voter that hears more nodes is
+// assumed to hear this satellite.
 func (c *Core) handOver(m *cluster.Member, v heartbeat.View) (wait bool) {
 	now, t := c.now.Mono, c.detector.Times()
 	better, heardBy := uint64(0), ""
@@ -249,7 +292,7 @@ func (c *Core) handOver(m *cluster.Member, v heartbeat.View) (wait bool) {
 	if now-since < 3*t.Interval {
 		return true
 	}
-	if better == 0 || now-c.lead.handover < 4*t.Dead && c.lead.handover > 0 {
+	if better == 0 || c.isWithin(4*t.Dead, c.lead.handover) {
 		return false
 	}
 	c.lead.handover = now
@@ -297,9 +340,13 @@ func (c *Core) askFor(m *cluster.Member) {
 
 // reported takes a report: with its commit the member is online.
 func (c *Core) reported(from cluster.Incarnation, r *event.NodeReport) {
-	a, ok := c.reports.asked[from.Node]
-	m := c.state.Member(from.Node)
-	if !c.settled() || !ok || m == nil || m.Incarnation != from || a.of != from || a.before != r.Before || r.Report.Incarnation != from {
+	m := c.memberOf(from)
+	if !c.settled() || m == nil || r.Report.Incarnation != from {
+		return
+	}
+	a, wasAsked := c.reports.asked[from.Node]
+	answersLastQuestion := wasAsked && a.of == from && a.before == r.Before
+	if !answersLastQuestion {
 		return
 	}
 	c.takeRecount(&r.Report)
@@ -308,7 +355,7 @@ func (c *Core) reported(from cluster.Incarnation, r *event.NodeReport) {
 		c.reports.asked[from.Node] = a
 		c.engine.Reported(c.now, from, r)
 		c.takeEngine()
-		c.schedule.dirty, c.schedule.urgent = true, true // what it holds, and does not run, is free from now on
+		c.schedule.dirty, c.schedule.urgent = true, true // The grants that it does not use can be released now.
 	}
 	if m.State != cluster.NodeJoining {
 		return

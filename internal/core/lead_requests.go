@@ -8,15 +8,15 @@ import (
 	"linuxha/internal/core/fencing"
 )
 
-// proposed takes the request of a peer that was sent to this leader in its own term.
-// One that comes late from an earlier term has been sent again, to the leader that
-// was next, and may have been carried out and answered long ago. What the peer has
-// given up by now is not wanted: the administrator looks at the state and asks again.
+// proposed takes a peer's request, if that was sent in this leader's term and the peer still waits for
+// it. A request of an earlier term was repeated to the next leader, and may have been carried out long
+// ago (SAFETY.md#durability).
 func (c *Core) proposed(m *event.Message) {
 	v, _ := c.detector.Peer(c.now.Mono, m.From.Node)
-	late := m.Term != c.lead.term || v.Packet.Counter == m.From.Counter && v.Packet.SentAt > m.Propose.Until
+	hasExpired := v.Packet.Counter == m.From.Counter && v.Packet.SentAt > m.Propose.Until
+	late := m.Term != c.lead.term || hasExpired
 	if c.lead.term != 0 && !late && len(c.requests.asked) < 1000 {
-		c.requests.asked = append(c.requests.asked, proposal{from: m.From, number: m.Propose.ID, wish: m.Propose.Request})
+		c.requests.asked = append(c.requests.asked, proposal{from: m.From, number: m.Propose.ID, body: m.Propose.Request})
 	}
 }
 
@@ -47,7 +47,7 @@ func (c *Core) leadRequests() {
 
 // awaitsSearch reports whether a proposal confirms a node off for which other nodes are still listening.
 func (c *Core) awaitsSearch(p *proposal) bool {
-	name := p.wish.Confirm
+	name := p.body.Confirm
 	if name == "" {
 		return false
 	}
@@ -68,7 +68,7 @@ func (c *Core) answer(p proposal, r event.Reply) {
 // carryOut does what a request asks; nil if it is under way: the entry that
 // carries it answers it.
 func (c *Core) carryOut(p proposal) *event.Refusal {
-	q := &p.wish
+	q := &p.body
 	switch {
 	case len(q.Commands) > 0:
 		return c.carryOutCommands(p)
@@ -88,7 +88,7 @@ func (c *Core) carryOut(p proposal) *event.Refusal {
 	return event.Refuse(cluster.RefusedInvalid, "the request is empty")
 }
 
-// proposeFor proposes commands in the name of who asked.
+// proposeFor proposes commands in the name of the requesting node.
 func (c *Core) proposeFor(p proposal, asked ...cluster.Command) *event.Refusal {
 	var commands []cluster.Command
 	for _, x := range asked {
@@ -116,17 +116,17 @@ func (c *Core) proposeFor(p proposal, asked ...cluster.Command) *event.Refusal {
 
 // carryOutCommands proposes the commands of a request, unless one of them is refused.
 func (c *Core) carryOutCommands(p proposal) *event.Refusal {
-	for i := range p.wish.Commands {
+	for i := range p.body.Commands {
 		if refusal := c.checkCommand(p, i); refusal != nil {
 			return refusal
 		}
 	}
-	return c.proposeFor(p, p.wish.Commands...)
+	return c.proposeFor(p, p.body.Commands...)
 }
 
 // checkCommand returns why the leader does not propose command i of a request, or nil.
 func (c *Core) checkCommand(p proposal, i int) *event.Refusal {
-	x := &p.wish.Commands[i]
+	x := &p.body.Commands[i]
 	if r := c.state.TooNew(x); r != nil {
 		return event.Refuse(r.Kind, "%s", r.Text)
 	}
@@ -162,7 +162,7 @@ func (c *Core) checkAdmit(admit *cluster.Admit) *event.Refusal {
 	if former == nil {
 		return c.mayGrow(member.Name)
 	}
-	// A token may be used on any host, so the new boot does not prove that the former one has ended (SAFETY.md 4).
+	// A token may be used on any host, so the new boot does not prove that the former one has ended (SAFETY.md#readmission).
 	isAwaited := former.State == cluster.NodeLost && !c.state.Bypassed(former)
 	mayRunServices := isAwaited || former.Cut || former.Detached
 	if admit.TokenHash != "" && mayRunServices {
@@ -192,7 +192,7 @@ func (c *Core) mayGrow(name string) *event.Refusal {
 }
 
 func (c *Core) carryOutFence(p proposal) *event.Refusal {
-	f := p.wish.Fence
+	f := p.body.Fence
 	m := c.state.Member(f.Node)
 	action := f.Action
 	if action == "" {
@@ -209,7 +209,7 @@ func (c *Core) carryOutFence(p proposal) *event.Refusal {
 	case !byDevice && !c.state.WatchdogFences(m, action):
 		return event.Refuse(cluster.RefusedNotFound, "%s", fencing.NoRoute(c.state, f.Node, action))
 	case f.Node == c.self.Node:
-		// The next leader is asked anew.
+		// The requesting node repeats the request to the next leader.
 		if !c.transferToAny() {
 			return event.Refuse(cluster.RefusedConflict, "%s is the leader, and no other node can take over: it cannot fence itself", f.Node)
 		}
@@ -217,7 +217,7 @@ func (c *Core) carryOutFence(p proposal) *event.Refusal {
 	}
 	reason := f.Reason
 	if reason == "" {
-		reason = "asked for by " + p.wish.By
+		reason = "asked for by " + p.body.By
 	}
 	return c.proposeFor(p, cluster.Command{Fence: &cluster.FenceBegin{
 		Target: m.Incarnation, Action: action, Reason: reason, Requested: requester(p), Caller: c.self.Node, Watchdog: !byDevice,
@@ -225,8 +225,8 @@ func (c *Core) carryOutFence(p proposal) *event.Refusal {
 }
 
 func requester(p proposal) string {
-	if p.wish.By != "" {
-		return p.wish.By
+	if p.body.By != "" {
+		return p.body.By
 	}
 	return p.from.Node
 }
@@ -234,7 +234,7 @@ func requester(p proposal) string {
 // carryOutConfirm takes an administrator's confirmation that a node is off, unless any node hears it
 // (SAFETY.md#proof-of-off).
 func (c *Core) carryOutConfirm(p proposal) *event.Refusal {
-	name := p.wish.Confirm
+	name := p.body.Confirm
 	m := c.state.Member(name)
 	switch {
 	case m == nil:
@@ -267,7 +267,7 @@ func stillHeard(who, name string) *event.Refusal {
 }
 
 func (c *Core) carryOutTransfer(p proposal) *event.Refusal {
-	name := *p.wish.Transfer
+	name := *p.body.Transfer
 	if name == "" {
 		if !c.transferToAny() {
 			return event.Refuse(cluster.RefusedConflict, "no other voter is ready to lead")
@@ -301,13 +301,13 @@ func (c *Core) canLead(id uint64) bool {
 
 // transferToAny hands leadership to the best other voter.
 func (c *Core) transferToAny() bool {
-	if c.lead.handover > 0 && c.now.Mono-c.lead.handover < 2*c.detector.Times().Dead {
-		return true // under way
+	if c.isWithin(2*c.detector.Times().Dead, c.lead.handover) {
+		return true // A handover is in progress.
 	}
 	best, bestMatch, bestRank := uint64(0), uint64(0), 0
 	for _, id := range c.raft.Conf().GetVoters() {
 		m := c.state.Member(c.nodeOf(id))
-		if m == nil || !c.canLead(id) || m.State != cluster.NodeOnline && m.State != cluster.NodeJoining {
+		if m == nil || !isStaying(m) || !c.canLead(id) {
 			continue
 		}
 		match, _ := c.raft.Match(id)

@@ -11,7 +11,7 @@ import (
 
 // While a leader is suspended, members may stop for lack of quorum what other resources are
 // ordered after. Their heartbeats return before their results do, so the leader asks them how many
-// results there are, and plans when it has them all (SAFETY.md 10).
+// results there are, and plans when it has them all (SAFETY.md#operations-in-progress).
 
 // recount is that question to one member.
 type recount struct {

@@ -75,24 +75,30 @@ func (c *Core) leadTransition() {
 	if c.frozen() {
 		c.engine.Abort(c.now, "another history of this cluster is heard")
 		c.takeEngine()
-		s.dirty, s.urgent = true, true // it is planned anew afterwards
+		s.dirty, s.urgent = true, true // A new plan follows when that has ended.
 		return
 	}
-	reported := c.allReported()                                          // and who was not heard when the last plan was made is asked
-	if !s.dirty || s.waits || c.keeper != nil && c.disksBlockCommits() { // a request would displace the keeper's
+	allReported := c.allReported() // This also asks the members that were unreachable at the last plan.
+	wouldDisplaceKeeper := c.keeper != nil && c.disksBlockCommits()
+	if !s.dirty || s.waits || wouldDisplaceKeeper {
 		return
 	}
-	if c.engine.Active() && (s.urgent || now-s.since >= patience) {
+	mustAbort := s.urgent || now-s.since >= patience
+	if c.engine.Active() && mustAbort {
 		c.engine.Abort(c.now, "the state has changed")
 		c.takeEngine()
 	}
-	if !c.engine.Active() && reported && now >= s.pause && !c.engine.Unseen() && !c.prerequisiteInDoubt() {
+	if c.engine.Active() || now < s.pause {
+		return
+	}
+	stateIsComplete := allReported && !c.engine.Unseen() && !c.prerequisiteInDoubt()
+	if stateIsComplete {
 		c.planAfterRules()
 	}
 }
 
 // planAfterRules asks for a plan once the log has what rules now say of maintenance. That entry makes
-// the plan look for services that were started by hand (SAFETY.md 2).
+// the plan look for services that were started by hand (SAFETY.md#unsure-resources).
 func (c *Core) planAfterRules() {
 	change := cluster.RuledMaintenanceChange(c.state, c.now.Wall)
 	if change != nil {
@@ -117,17 +123,17 @@ func (c *Core) askSchedule() {
 	})
 }
 
-// allReported tells whether every online member that is heard has told this
-// leader what runs there: nothing is planned before (SAFETY.md 4).
+// allReported reports whether every reachable online member has told this leader what runs there, and
+// asks those that have not. Nothing is planned before (SAFETY.md#addressed-requests).
 func (c *Core) allReported() bool {
 	all := true
 	for i := range c.state.Members {
 		m := &c.state.Members[i]
-		if m.State == cluster.NodeJoining && c.lead.wishes[lifeKey(m.Incarnation, cluster.NodeOnline)].entry != 0 {
+		if m.State == cluster.NodeJoining && c.lead.pending[lifeKey(m.Incarnation, cluster.NodeOnline)].entry != 0 {
 			all = false // its report is on its way into the log
 		}
 		switch {
-		case m.State != cluster.NodeOnline && m.State != cluster.NodeLeaving, m.Name != c.self.Node && !c.peer(m.Name).Reachable:
+		case !hasJoined(m) || !c.reaches(m.Name):
 		case c.reports.asked[m.Name].answered != m.Incarnation:
 			all = false
 			c.askFor(m)
@@ -154,11 +160,14 @@ func (c *Core) reportTime(m *cluster.Member) time.Duration {
 func (c *Core) prerequisiteInDoubt() bool {
 	for i := range c.state.Members {
 		m := &c.state.Members[i]
-		active := m.State == cluster.NodeOnline || m.State == cluster.NodeLeaving
-		unreachable := active && m.Name != c.self.Node && !c.peer(m.Name).Reachable && !c.restarts(m.Name)
+		unreachable := hasJoined(m) && !c.reaches(m.Name) && !c.restarts(m.Name)
 		joins := m.State == cluster.NodeJoining && c.now.Wall.Sub(m.Since).Abs() < c.reportTime(m)
-		ends := m.Name == c.self.Node && c.executor.GivesUp() // the others are asked, see recounted
-		if (unreachable || joins || ends) && transition.HoldsPrerequisite(c.state, m) || joins && transition.HoldsPrimary(c.state, m) {
+		givesUp := m.Name == c.self.Node && c.executor.GivesUp() // The other members are asked, in recounted.
+		isUncertain := unreachable || joins || givesUp
+		if isUncertain && transition.HoldsPrerequisite(c.state, m) {
+			return true
+		}
+		if joins && transition.HoldsPrimary(c.state, m) {
 			return true
 		}
 	}
@@ -183,7 +192,7 @@ func (c *Core) scheduled(e event.Scheduled) {
 	}
 	if s.dirty || c.engine.Active() || c.engine.Unseen() {
 		s.dirty = true
-		return // asked anew at once, or when these results are committed
+		return // The next plan is requested at once, or when these results are committed.
 	}
 	if !e.Plan.Recheck.IsZero() {
 		s.recheck = c.now.Mono + max(e.Plan.Recheck.Sub(c.now.Wall), time.Millisecond)
@@ -229,7 +238,7 @@ func (c *Core) takeEngine() {
 		c.send(d.To.Node, event.Message{For: d.To, Dispatch: &d.Dispatch})
 	}
 	for _, f := range out.Fence {
-		c.fenceWish(f)
+		c.fenceForPlan(f)
 	}
 	for _, name := range out.Shutdown {
 		if m := c.state.Member(name); m != nil && m.State == cluster.NodeLeaving {
@@ -241,10 +250,16 @@ func (c *Core) takeEngine() {
 	}
 }
 
-// fenceWish begins a fencing that a plan asks for, unless one is open already.
-func (c *Core) fenceWish(f transition.Fence) {
+// fenceForPlan begins a fencing that a plan asks for, unless one is open already.
+func (c *Core) fenceForPlan(f transition.Fence) {
 	m := c.state.Member(f.Node)
-	if m == nil || m.Off() || m.State == cluster.NodeLost && !c.mustFence(m) || c.state.OpenFencing(f.Node) != nil || !c.fences.MayBegin(c.now.Mono, f.Node, f.Action) {
+	if m == nil || m.Off() {
+		return
+	}
+	if isSuspect := m.State == cluster.NodeLost && !c.mustFence(m); isSuspect {
+		return
+	}
+	if c.state.OpenFencing(f.Node) != nil || !c.fences.MayBegin(c.now.Mono, f.Node, f.Action) {
 		return
 	}
 	if m.State == cluster.NodeJoining && f.Action != cluster.FenceOn {
@@ -270,7 +285,7 @@ func (c *Core) fenceWish(f transition.Fence) {
 		f.Action = cluster.FenceReboot
 	}
 	if f.Node == c.self.Node {
-		// Nobody cuts himself off: whoever leads next is asked again.
+		// A node does not fence itself. The next leader's plan has the same fencing.
 		if !c.transferToAny() {
 			c.trace("a plan wants this node fenced, but nobody can take over to do it")
 		}
@@ -288,11 +303,14 @@ func (c *Core) fenceWish(f transition.Fence) {
 }
 
 // blockCulprits gives up the resources for whose failure a node would be fenced, if nothing can do
-// that. Otherwise the node would stay unclean, and nothing on it would be managed (SAFETY.md 11).
+// that. Otherwise the node would stay unclean, and nothing on it would be managed (SAFETY.md#mistakes).
 func (c *Core) blockCulprits() {
+	if c.state.FormatInUse() < cluster.FormatBlock {
+		return
+	}
 	for _, n := range c.schedule.blamed {
 		m := c.state.Member(n.Name)
-		if len(n.For) == 0 || m == nil || m.Off() || m.State == cluster.NodeLost || c.state.FormatInUse() < cluster.FormatBlock {
+		if len(n.For) == 0 || m == nil || isLostOrOff(m) {
 			continue
 		}
 		if len(fencing.Routes(c.state, n.Name, c.fenceAction())) == 0 && !c.mayOrderReset(m) {
@@ -305,7 +323,7 @@ func (c *Core) blockCulprits() {
 func (c *Core) blamedOn(node string) []string {
 	i := slices.IndexFunc(c.schedule.blamed, func(n cluster.NodeOutcome) bool { return n.Name == node })
 	if i < 0 || c.state.FormatInUse() < cluster.FormatCulprits {
-		return nil // an older version would fence for them again and again
+		return nil
 	}
 	return c.schedule.blamed[i].For
 }

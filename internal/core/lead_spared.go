@@ -7,18 +7,23 @@ import (
 	"linuxha/internal/core/heartbeat"
 )
 
-// The open fencings for which no device is called, and how they end.
+// This file has the open fencings for which no device is called, and how they end.
 
-// spares tells whether no device is called for f. While another history of this cluster is
-// heard, people decide first, and may fence for that. And the power supply of a node that is up
-// again is not switched on: somebody may be switching its supplies off, one after the other.
+// spares reports whether no device may be called for f just now.
 func (c *Core) spares(f *cluster.Fencing) bool {
-	return c.frozen() && f.Requested == "" || c.superseded(f) || f.Device != "" && c.pointless(f) || c.costsQuorum(f)
+	if c.frozen() && f.Requested == "" {
+		return true // Beside a diverged lineage, only an administrator fences.
+	}
+	restoresPower := f.Device != ""
+	if restoresPower && c.pointless(f) {
+		return true // The node is up again, and a later fencing may be switching its supplies off in turn.
+	}
+	return c.superseded(f) || c.costsQuorum(f)
 }
 
-// costsQuorum tells whether a call for f would take away this leader, or a voter that is back and
+// costsQuorum reports whether a call for f would take away this leader, or a voter that is back and
 // that its majority needs. The leader hands over when it can. The voter's fencing ends without a
-// call, as soon as none of a former leader can be under way.
+// call, as soon as no call of a former leader can be in progress.
 func (c *Core) costsQuorum(f *cluster.Fencing) bool {
 	m := c.state.Member(f.Target.Node)
 	if f.Action == cluster.FenceOn || m == nil {
@@ -27,14 +32,28 @@ func (c *Core) costsQuorum(f *cluster.Fencing) bool {
 	if m.Name == c.self.Node {
 		return true
 	}
-	// A node learns of an inherited fencing from this leader's log, and needs time to yield.
-	v := c.peer(m.Name)
-	yields := c.returns(m, v) || v.Reachable && c.state.MayBeReadmitted(m) && c.mayBeCalled(f)
-	back := hasRebooted(m.Incarnation, v) || yields && !c.fences.Halfway(f.ID)
-	return back && c.raft.IsVoter(m.RaftID) && !c.raft.HasQuorum(func(id uint64) bool {
+	staysUnfenced := func(id uint64) bool {
+		if id == c.identity.RaftID {
+			return true
+		}
 		node := c.nodeOf(id)
-		return id == c.identity.RaftID || c.peer(node).Reachable && c.state.OpenFencing(node) == nil
-	})
+		return c.peer(node).Reachable && c.state.OpenFencing(node) == nil
+	}
+	return c.isBack(m, f) && c.raft.IsVoter(m.RaftID) && !c.raft.HasQuorum(staysUnfenced)
+}
+
+// isBack reports whether the target of an open fencing has rebooted, or is about to be readmitted.
+func (c *Core) isBack(m *cluster.Member, f *cluster.Fencing) bool {
+	v := c.peer(m.Name)
+	if hasRebooted(m.Incarnation, v) {
+		return true
+	}
+	if c.fences.Halfway(f.ID) {
+		return false // Only a fencing that succeeds switches its power supplies on again.
+	}
+	// A node learns of an inherited fencing from this leader's log, and needs time to yield.
+	willYield := v.Reachable && c.state.MayBeReadmitted(m) && c.mayBeCalled(f)
+	return willYield || c.returns(m, v)
 }
 
 // hasRebooted tells whether a node is reachable in a later boot than that of an incarnation.
@@ -42,8 +61,7 @@ func hasRebooted(i cluster.Incarnation, v heartbeat.View) bool {
 	return v.Reachable && v.Packet.Counter > i.Counter && v.Packet.Boot != i.Boot
 }
 
-// pointless tells whether f would switch on or unfence a node that is not to be: one that is
-// in another state by now, or is to be fenced.
+// pointless reports whether f would switch on or unfence a node that has changed its state since, or is to be fenced.
 func (c *Core) pointless(f *cluster.Fencing) bool {
 	if f.Action != cluster.FenceOn {
 		return false
@@ -59,15 +77,18 @@ func (c *Core) pointless(f *cluster.Fencing) bool {
 // superseded tells whether f would unfence an earlier incarnation of a node that is up. The new one
 // needs a call of its own, so this one would only delay it.
 func (c *Core) superseded(f *cluster.Fencing) bool {
+	isUnfencing := f.Action == cluster.FenceOn && f.Device == ""
 	m := c.state.Member(f.Target.Node)
-	if f.Action != cluster.FenceOn || f.Device != "" || m == nil || m.State != cluster.NodeOnline && m.State != cluster.NodeJoining {
+	if !isUnfencing || m == nil || !isStaying(m) {
 		return false
 	}
-	return c.pointless(f) || c.newestOf(m).Counter > f.Target.Counter || m.Name == c.self.Node && c.self != f.Target
+	isOfEarlierDaemon := m.Name == c.self.Node && c.self != f.Target
+	return isOfEarlierDaemon || c.newestOf(m).Counter > f.Target.Counter || c.pointless(f)
 }
 
-// endPointless ends those. A call under way is waited for. While that of a former leader may be,
-// a superseded unfencing is replaced in one entry, so that one stays open for a cut to wait for.
+// endPointless ends the pointless fencings, after any call in progress. While a former leader's call may
+// be in progress, a superseded unfencing is replaced in one entry, so that a storage fencing still finds
+// an open one to wait for.
 func (c *Core) endPointless() {
 	for i := range c.state.Fencings {
 		f := &c.state.Fencings[i]
@@ -96,7 +117,7 @@ func (c *Core) endPointless() {
 
 // endNeedless ends a fencing whose target has rebooted, or has returned. A call that may still
 // be under way is waited for first, so that it cannot hit the node once that is admitted
-// (SAFETY.md 3). A fencing that has its result ends with that.
+// (SAFETY.md#late-calls). A fencing that has its result ends with that.
 func (c *Core) endNeedless(f *cluster.Fencing, why string) {
 	busy, ever := c.fences.Busy(f.ID)
 	if busy || c.fences.HasEnded(f.ID) || !c.settled() {

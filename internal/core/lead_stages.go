@@ -90,8 +90,11 @@ func (c *Core) stageResult(r *event.OrderResult) {
 	if !f.held[cluster.ConfiguredID(op.Name)] {
 		return
 	}
-	serves := (op.Action == "start" || op.Action == "promote") && !op.Agent.IsFence() && r.Result.Code == cluster.CodeOK
-	if m := c.state.Member(f.node); m != nil && (m.State != cluster.NodeLost || m.Revoked(op.Name)) && f.planned > 0 && serves {
+	bringsUp := op.Action == "start" || op.Action == "promote"
+	serves := bringsUp && !op.Agent.IsFence() && r.Result.Code == cluster.CodeOK
+	m := c.state.Member(f.node)
+	isReleased := m != nil && (m.State != cluster.NodeLost || m.Revoked(op.Name))
+	if serves && isReleased && f.planned > 0 {
 		f.started = c.now.Mono
 	}
 	if r.Result.Announced > 0 {
@@ -102,9 +105,11 @@ func (c *Core) stageResult(r *event.OrderResult) {
 // stageSettled notes the end of a transition that was planned without the lost node.
 func (c *Core) stageSettled(d *transition.Outcome) {
 	f := &c.failover
-	m := c.state.Member(f.node)
-	if f.cause == "" || max(f.planned, f.fenced) == 0 || d.Result != "complete" || m != nil && m.Incarnation.Cause() == f.cause && !m.Off() {
-		return // its loss may not even be committed, or what it runs is not known
+	if f.cause == "" || max(f.planned, f.fenced) == 0 || d.Result != "complete" {
+		return
+	}
+	if m := c.state.Member(f.node); m != nil && m.Incarnation.Cause() == f.cause && !m.Off() {
+		return // Its loss may not even be committed, or it is not known what it runs.
 	}
 	f.settled = true
 	c.stageRecovered()
@@ -154,17 +159,25 @@ func (c *Core) noteStages(old *cluster.State) {
 	if c.failover.cause == "" {
 		return
 	}
-	was, is := old.Member(c.failover.node), c.state.Member(c.failover.node)
-	if was != nil && is != nil && was.State == cluster.NodeLost && is.Off() {
-		c.failover.fenced = c.now.Mono
-	}
-	if was != nil && is != nil && len(is.BarredGates()) > len(was.BarredGates()) && c.state.HoldsOnlyRevocable(is) {
-		c.failover.fenced, c.failover.settled = c.now.Mono, true // the node may stay lost, and no transition complete
-	}
-	if was != nil && is != nil && was.State == cluster.NodeJoining && is.State == cluster.NodeOnline && is.Incarnation.Cause() == c.failover.cause && len(is.BarredGates()) == 0 {
-		c.failover = failover{} // it is back, with what it runs
+	if was, is := old.Member(c.failover.node), c.state.Member(c.failover.node); was != nil && is != nil {
+		c.noteStagesOf(was, is)
 	}
 	c.stageRecovered()
+}
+
+// noteStagesOf follows a change of the lost member.
+func (c *Core) noteStagesOf(was, is *cluster.Member) {
+	if was.State == cluster.NodeLost && is.Off() {
+		c.failover.fenced = c.now.Mono
+	}
+	if len(is.BarredGates()) > len(was.BarredGates()) && c.state.HoldsOnlyRevocable(is) {
+		c.failover.fenced, c.failover.settled = c.now.Mono, true // The node may stay lost, so that no transition completes.
+	}
+	hasRejoined := was.State == cluster.NodeJoining && is.State == cluster.NodeOnline
+	keepsItsServices := is.Incarnation.Cause() == c.failover.cause && len(is.BarredGates()) == 0
+	if hasRejoined && keepsItsServices {
+		c.failover = failover{}
+	}
 }
 
 // forgetEndedFailover drops the failover whose end another leader has recorded in an entry, or may
@@ -178,7 +191,7 @@ func (c *Core) forgetEndedFailover(entry *cluster.Entry) {
 	}
 }
 
-// startsFirst is how long the starts after a fencing have disks and processors to themselves.
+// startsFirst is for how long the starts after a fencing have the disks and CPUs to themselves.
 const startsFirst = 30 * time.Millisecond
 
 // recovering tells whether a node was fenced a moment ago, and what it ran is being started.

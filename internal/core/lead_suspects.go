@@ -41,10 +41,10 @@ func (c *Core) ticketIsLost() bool {
 }
 
 // returns tells whether a member whose fencing has begun is reachable in the same boot, and has
-// stopped its exclusive resources (SAFETY.md 4).
+// stopped its exclusive resources (SAFETY.md#readmission).
 func (c *Core) returns(m *cluster.Member, v heartbeat.View) bool {
-	return v.Reachable && v.Packet.Yielded && v.Packet.Boot == m.Incarnation.Boot && v.Packet.Counter >= m.Incarnation.Counter &&
-		c.state.MayBeReadmitted(m)
+	isSameBoot := v.Packet.Boot == m.Incarnation.Boot && v.Packet.Counter >= m.Incarnation.Counter
+	return v.Reachable && isSameBoot && v.Packet.Yielded && c.state.MayBeReadmitted(m)
 }
 
 // reachableAgain begins the error of a fencing that has ended because its target has returned.
@@ -87,7 +87,7 @@ func (c *Core) reviewAvoided() {
 	for i := range c.state.Members {
 		m, why := &c.state.Members[i], ""
 		switch {
-		case m.State != cluster.NodeOnline && m.State != cluster.NodeJoining:
+		case !isStaying(m):
 			continue
 		case c.diskIsDown(c.diskOf(m.Name)):
 			why = cannotWrite

@@ -12,8 +12,8 @@ import (
 // nearlyAll is how many entries a node may lack and still count as caught up.
 const nearlyAll = 64
 
-// reviewVoters brings Raft's configuration to what the members call for: everyone
-// who was heard learns, some of them vote.
+// reviewVoters brings Raft's configuration in line with the members (SAFETY.md#voters). Every member that
+// was heard gets the log, and some of them vote.
 func (c *Core) reviewVoters() {
 	conf := c.raft.Conf()
 	if len(conf.GetVotersOutgoing()) > 0 {
@@ -26,27 +26,22 @@ func (c *Core) reviewVoters() {
 		c.want("voters", cluster.Command{Voters: &cluster.Voters{IDs: slices.Clone(conf.GetVoters())}})
 		return
 	}
-	if c.lead.confAt > 0 && c.lead.confIndex == c.raft.ConfIndex() && c.now.Mono-c.lead.confAt < 5*c.detector.Times().Interval {
-		return
+	if c.lead.confIndex == c.raft.ConfIndex() && c.isWithin(5*c.detector.Times().Interval, c.lead.confAt) {
+		return // The last proposal may still be committed.
 	}
-	if s := &c.lead.seats; s.state == c.state && s.conf == c.raft.ConfIndex() || c.now.Mono < c.lead.confAt+4*c.entryTime() {
+	if c.lead.seats == (seats{c.state, c.raft.ConfIndex()}) || c.now.Mono < c.lead.confAt+4*c.entryTime() {
 		return
 	}
 	changes := c.confChanges(conf)
 	if c.state.Stop != nil || c.allLeave() {
-		// Any majority of the voters is to start the cluster again. But who has joined learns:
-		// it has to say what runs there.
+		// Any majority of the voters is to start the cluster again, so they stay. A node that has joined
+		// still gets the log, because it has to report what runs there.
 		changes = slices.DeleteFunc(changes, func(x *raftpb.ConfChangeSingle) bool {
 			return x.GetType() != raftpb.ConfChangeAddLearnerNode || slices.Contains(conf.GetVoters(), x.GetNodeId())
 		})
 	}
 	if len(changes) == 0 {
-		offline := func(m cluster.Member) bool { return m.State != cluster.NodeOnline }
-		resigns := func(m cluster.Member) bool { return m.Voter && !c.state.Config.MayVote(m.Name) }
-		spare := func(m cluster.Member) bool { return !m.Voter && c.state.Config.MayVote(m.Name) }
-		voters := len(conf.GetVoters())
-		full := (!slices.ContainsFunc(c.state.Members, spare) || c.large() && voters == membership.MaxVoters) && voters+len(conf.GetLearners()) == len(c.state.Members)
-		if full && !slices.ContainsFunc(c.state.Members, offline) && !slices.ContainsFunc(c.state.Members, resigns) {
+		if c.votersAreFinal(conf) {
 			c.lead.seats = seats{c.state, c.raft.ConfIndex()}
 		}
 		return
@@ -55,6 +50,21 @@ func (c *Core) reviewVoters() {
 	if err := c.raft.ProposeConf(&raftpb.ConfChangeV2{Changes: changes}); err != nil {
 		c.trace("%v", err)
 	}
+}
+
+// votersAreFinal reports whether only a change of the state can call for other voters.
+func (c *Core) votersAreFinal(conf *raftpb.ConfState) bool {
+	voters := len(conf.GetVoters())
+	if voters+len(conf.GetLearners()) != len(c.state.Members) {
+		return false
+	}
+	hasFreeSeat := !c.large() || voters != membership.MaxVoters
+	return !slices.ContainsFunc(c.state.Members, func(m cluster.Member) bool {
+		mayVote := c.state.Config.MayVote(m.Name)
+		resigns := m.Voter && !mayVote
+		mayGetSeat := !m.Voter && mayVote && hasFreeSeat
+		return m.State != cluster.NodeOnline || resigns || mayGetSeat
+	})
 }
 
 // seats is the newest state and configuration in which every member is online, and no seat is

@@ -105,7 +105,7 @@ func (q *request) changesCluster() bool {
 		isRecord := x.Event != nil || x.Outbox != nil || x.Called != nil
 		return !isRecord && !isFlush
 	}
-	return q.wish.Fence != nil || q.wish.Refresh != nil || slices.ContainsFunc(q.wish.Commands, isChange)
+	return q.body.Fence != nil || q.body.Refresh != nil || slices.ContainsFunc(q.body.Commands, isChange)
 }
 
 // servicesWait reports whether a leader would now recover a service that is down.

@@ -52,7 +52,7 @@ func (r *requests) outcome(from cluster.Incarnation, number uint64) *event.Reply
 type request struct {
 	id       uint64 // the daemon's; 0: the core has made the request itself
 	number   uint64 // the core's, which identifies it in the log and to the leader
-	wish     event.Request
+	body     event.Request
 	deadline time.Duration
 	leader   uint64 // the leader that was asked last, and its term; each new leader is asked again
 	term     uint64
@@ -62,7 +62,7 @@ type request struct {
 type proposal struct {
 	from   cluster.Incarnation
 	number uint64
-	wish   event.Request
+	body   event.Request
 	since  time.Duration // Mono: when it was first looked at
 	sought time.Duration // Mono: since when the other nodes listen for the member that it confirms off
 }
@@ -82,7 +82,7 @@ func (c *Core) requested(e event.Requested) {
 		return
 	}
 	c.number++
-	c.requests.list = append(c.requests.list, &request{id: e.ID, number: c.number, wish: e.Request, deadline: c.now.Mono + requestTime})
+	c.requests.list = append(c.requests.list, &request{id: e.ID, number: c.number, body: e.Request, deadline: c.now.Mono + requestTime})
 }
 
 // keepRequests hands requests to the leader.
@@ -98,10 +98,10 @@ func (c *Core) keepRequests() {
 			if !c.settled() {
 				continue
 			}
-			r.asked = append(r.asked, proposal{from: c.self, number: q.number, wish: q.wish})
+			r.asked = append(r.asked, proposal{from: c.self, number: q.number, body: q.body})
 		} else {
 			c.send(c.nodeOf(leader), event.Message{Propose: &event.Proposal{
-				ID: q.number, Until: c.now.Boot + q.deadline - c.now.Mono, Request: q.wish,
+				ID: q.number, Until: c.now.Boot + q.deadline - c.now.Mono, Request: q.body,
 			}})
 		}
 		q.leader, q.term = leader, term
@@ -114,17 +114,17 @@ func (c *Core) keepRequests() {
 func (c *Core) refuseHeard() {
 	r := &c.requests
 	r.list = slices.DeleteFunc(r.list, func(q *request) bool {
-		if q.wish.Confirm == "" {
+		if q.body.Confirm == "" {
 			return false
 		}
 		if leaderDecides := q.leader != 0 && c.leaderHeard(); leaderDecides {
 			return false
 		}
-		who, isHeard := c.hearer(q.wish.Confirm)
+		who, isHeard := c.hearer(q.body.Confirm)
 		if !isHeard {
 			return false
 		}
-		refusal := stillHeard(who, q.wish.Confirm)
+		refusal := stillHeard(who, q.body.Confirm)
 		if q.leader != 0 {
 			refusal = unanswered()
 		}
@@ -148,7 +148,7 @@ func (c *Core) expireRequests() {
 		refusal := unanswered()
 		if q.leader == 0 {
 			refusal = &event.Refusal{Kind: cluster.RefusedNoLeader, Text: "there is no leader: is a majority of the voters up and connected? See: ha status"}
-			if q.wish.Confirm != "" {
+			if q.body.Confirm != "" {
 				refusal.Text += "; to continue without a majority, as the last node of two: ha quorum force"
 			}
 		}
@@ -219,8 +219,8 @@ func (c *Core) repliesDone(snapshot bool) {
 			c.answered(q.done)
 			continue
 		}
-		for i := range q.wish.Commands {
-			a := q.wish.Commands[i].Admit
+		for i := range q.body.Commands {
+			a := q.body.Commands[i].Admit
 			if a == nil || !snapshot {
 				continue
 			}

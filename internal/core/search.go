@@ -25,11 +25,11 @@ func (c *Core) seeks() (names []string) {
 		}
 	}
 	for i := range c.requests.asked {
-		add(c.requests.asked[i].wish.Confirm)
+		add(c.requests.asked[i].body.Confirm)
 	}
 	for _, q := range c.requests.list {
 		if !c.leaderHeard() {
-			add(q.wish.Confirm)
+			add(q.body.Confirm)
 		}
 	}
 	return names
