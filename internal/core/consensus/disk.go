@@ -104,10 +104,11 @@ func (n *Node) Pending() (now, lazy bool) {
 	return len(n.queue) > 0 || n.must, n.lazy
 }
 
-// NextBatch returns what the disk is to do next, nil if nothing or while it is
-// busy. Its end is told by Durable.
+// NextBatch returns the next write, or nil if there is none or the disk is busy. The caller reports its
+// end by Durable.
 func (n *Node) NextBatch() *Batch {
-	if len(n.flight) > 0 || len(n.queue) == 0 && !n.lazy && !n.must {
+	hasWork := len(n.queue) > 0 || n.lazy || n.must
+	if len(n.flight) > 0 || !hasWork {
 		return nil
 	}
 	n.flight, n.queue = n.queue, nil

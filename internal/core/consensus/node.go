@@ -152,11 +152,11 @@ func (n *Node) begin() (err error) {
 	return nil
 }
 
-// Learn takes another node's word that the log is committed up to the entry of that
-// index and term, and tells whether that was news that could be used. Logs that share
-// an entry are the same up to there, and what is committed is so for ever: hence it
-// is true, whoever leads or votes. Raft itself takes it from a leader only, so it
-// begins anew on the same log. Nothing may be waiting for the disk.
+// Learn takes another node's statement that the log is committed up to the entry with an index and
+// term, and reports whether that has advanced this node's commit index. Logs that share an entry are
+// the same up to there, and a commit is final, so the statement holds no matter which node leads. The
+// library accepts it only from a leader, so Learn restarts the library on the same log. No write may
+// be pending.
 func (n *Node) Learn(index, term uint64) (bool, error) {
 	if n.Leads() || index <= n.Commit() || !n.Idle() {
 		return false, nil

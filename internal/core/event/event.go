@@ -15,7 +15,7 @@ import (
 type Time struct {
 	Mono time.Duration // CLOCK_MONOTONIC: stands still in suspend
 	Boot time.Duration // CLOCK_BOOTTIME: leases are counted on it
-	Wall time.Time     // for people and rules with dates only
+	Wall time.Time     // only for displays, and for rules with dates
 }
 
 // Event is something that happened. Each comes to Core.Step with its Time.
@@ -103,8 +103,8 @@ type Scheduled struct {
 	Err  error
 }
 
-// Requested is a wish of an administrator or of an agent's helper command; it
-// is answered by a Reply with the same ID.
+// Requested is a request of an administrator or of an agent's helper command. A Reply with the same
+// ID answers it.
 type Requested struct {
 	ID      uint64
 	Request Request

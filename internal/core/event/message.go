@@ -62,8 +62,8 @@ type Abstained struct {
 	LastIndex uint64 `json:"last_index"`
 }
 
-// Known says, while no leader is heard, that the log is committed up to an entry:
-// whoever has an entry of that index and term has the same log up to there.
+// Known states, while there is no leader, that the log is committed up to an entry. A node that has an
+// entry with that index and term has the same log up to there.
 type Known struct {
 	Index uint64 `json:"index"`
 	Term  uint64 `json:"term"`
@@ -126,10 +126,9 @@ type NodeReport struct {
 	Untold []OrderResult `json:"untold,omitempty"`
 }
 
-// LeaseMessage is a lease request (Answer false) or the leader's answer. The lease
-// counts from SentAt, the requester's boot-time clock, which the answer repeats.
-// A request says what others may count on: the time-out of the requester's
-// watchdog, 0 for none, and its lease.
+// LeaseMessage is a lease request, or the leader's answer. The lease counts from SentAt, on the
+// requester's boot-time clock, which the answer repeats. A request announces what other nodes may
+// rely on: the timeout of the requester's watchdog, or 0 for none, and the duration of its lease.
 type LeaseMessage struct {
 	// Barred, in an answer, are the replicated resources whose gates this lease does not open.
 	Barred []string `json:"barred,omitempty"`
@@ -138,7 +137,7 @@ type LeaseMessage struct {
 	Answer   bool          `json:"answer,omitempty"`
 	Watchdog time.Duration `json:"watchdog,omitempty"`
 	Lease    time.Duration `json:"lease,omitempty"`
-	Wall     time.Time     `json:"wall,omitzero"` // of an answer: the leader's clock, so that people learn when theirs are apart
+	Wall     time.Time     `json:"wall,omitzero"` // of an answer: the leader's clock, so that the status can warn of an offset
 	// Bulletin has, in a request, only the requester's endings and replicas.
 	Bulletin Bulletin `json:"bulletin,omitzero"`
 }

@@ -45,7 +45,7 @@ type Ready struct {
 // overwrite what the log has from their first index on), HardState, CompactTo.
 type Persist struct {
 	Seq       uint64
-	Reset     bool // drop log, snapshot and hard state (a new lineage, or joining afresh)
+	Reset     bool // drop log, snapshot and hard state, for a new lineage or to rejoin
 	Identity  *Identity
 	Snapshot  *raftpb.Snapshot // Data is an encoded cluster.State
 	Entries   []*raftpb.Entry
@@ -160,13 +160,13 @@ type Operation struct {
 	Meta     []cluster.NVPair `json:"meta,omitempty"` // CRM_meta_* without the prefix
 	Interval time.Duration    `json:"interval,omitempty"`
 	Timeout  time.Duration    `json:"timeout"`
-	// SkipDuplicateCheck: the former owner has just withdrawn the address, is confirmed off
-	// or revoked. Whether somebody else has it is asked after the start.
+	// SkipDuplicateCheck is set if the former owner has just withdrawn the address, is confirmed off
+	// or is revoked. The agent then looks for another holder only after the start.
 	SkipDuplicateCheck bool `json:"skip_duplicate_check,omitempty"`
 	// Abrupt: a stop or demotion saves nothing, because the resource was or may have been revoked.
 	Abrupt bool `json:"abrupt,omitempty"`
 
-	Order uint64 `json:"order,omitempty"` // number of the order that it carries out; 0: the executor's own wish
+	Order uint64 `json:"order,omitempty"` // the number of the leader's request; 0: the executor has decided on it
 
 	// Promotion goes with the action promote of a replicated resource.
 	Promotion *replication.Order `json:"promotion,omitempty"`
@@ -211,7 +211,7 @@ type Result struct {
 	ID       string
 	Code     int    // OCF result code (0 ok, 7 not running, 8 promoted, ...)
 	Status   int    // execution status: 0 done, 1 cancelled, 2 timeout, 4 error (SCHEDULER.md 8)
-	Reason   string // for people: the agent's exit reason
+	Reason   string // the agent's exit reason, for display
 	Output   string // bounded to 4 KiB
 	Started  time.Time
 	Duration time.Duration
@@ -290,7 +290,7 @@ type Local struct {
 	Lineage     string
 	Quorate     bool
 	Apart       time.Duration // by how much the leader's clock is ahead, as far as it is known
-	Contact     time.Duration // age of the last contact lease, on the boot clock; negative: this daemon never had one
+	Contact     time.Duration // the age of the last lease, on the boot clock; negative: this daemon never had one
 	Age         time.Duration // of this daemon
 	Restarted   bool          // another daemon has run in this boot
 	Unmet       bool          // it has not reached Suspect since it restarted, and so lets that go first
@@ -348,7 +348,7 @@ type Awaited struct {
 	Sign    Sign
 	Cluster string // SignForeign: the name of that cluster
 	Power   string // what a fence device says: on, off, or "" if none does
-	Why     string // for people
+	Why     string // for display
 	// OtherHistory: it is heard, and each of the two has committed what the other lacks.
 	OtherHistory bool
 }
@@ -388,7 +388,7 @@ type LinkView struct {
 type Exit struct {
 	Code   int
 	Reason string
-	Rejoin bool // state is to be dropped, and the node joins afresh
+	Rejoin bool // the daemon drops the state, and the node rejoins
 	// History is the lineage that it joins; "": whichever a member has.
 	History string
 	Reset   bool // the host is to be reset at once, without a clean stop (no_quorum = fence, or held for off)

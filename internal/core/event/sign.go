@@ -7,9 +7,8 @@ import (
 	"linuxha/internal/cluster"
 )
 
-// Sign is what shows that somebody is there where a member that is not heard should be.
-// Nobody has signed most of it: it may keep a node from acting, and never counts as
-// heard or as off.
+// Sign is what answers at the addresses of an unreachable member. Most signs are not authenticated, so
+// a sign may keep a node from acting, but never shows that the member is reachable or off.
 type Sign string
 
 const (

@@ -7,11 +7,11 @@ import (
 	"linuxha/internal/core/event"
 )
 
-// checks stand in for the monitors that only a leader can order. A node without quorum would
-// otherwise show a resource as running for ever if contact ended during its start, or if the
-// daemon has restarted since. What they find is for the status alone: the monitor that the next
-// leader orders finds it again, and its failure policy applies. Only a resource that has ended, and
-// that this policy would simply restart, is reported, so that no plan starts anything on top of it.
+// checks stand in for the monitors that only a leader can order. A node without quorum would otherwise
+// show a resource as running indefinitely if its lease ended during the start, or if the daemon has
+// restarted since. Their results are for the status alone: the next leader's monitor finds the same,
+// and its failure policy applies. Only a resource that has ended, and that this policy would simply
+// restart, is reported, so that no plan starts anything on top of it.
 type checks struct {
 	monitors map[string]cluster.Monitor      // by configured resource
 	due      map[string]time.Duration        // by name
@@ -65,7 +65,8 @@ func (x *Executor) noteCheck(now event.Time, run *running, result event.Result) 
 	after := *r
 	switch after.seen(x, run, result); {
 	case after.role == stopped && x.checks.monitors[r.last.Resource].Restarts:
-		// As a failure: a clean probe would release the grant without a stop, though somebody may start it by hand meanwhile.
+		// It is reported as a failure. A clean probe would release the grant without a stop, although an
+		// administrator may start the resource by hand meanwhile.
 		if result.Code, result.Reason = cluster.CodeError, "not running"; r.role == promoted {
 			result.Code = cluster.CodeFailedPromoted // so that it is demoted first, as after a failed monitor
 		}

@@ -275,7 +275,9 @@ func (x *Executor) Done(now event.Time, result event.Result) {
 	if run.op.Action == "start" {
 		r.ownStart = run.kind == autonomous
 	}
-	if run.op.Action == "stop" && r.role != stopped || changesRole(&run.op) && r.history.Newest() != nil && r.history.Newest().Failed() {
+	hasFailedToStop := run.op.Action == "stop" && r.role != stopped
+	hasFailedToChangeRole := changesRole(&run.op) && r.history.Newest() != nil && r.history.Newest().Failed()
+	if hasFailedToStop || hasFailedToChangeRole {
 		x.withdrawMonitors(now, r)
 	}
 	x.next(now, r)

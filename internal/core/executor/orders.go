@@ -7,8 +7,8 @@ import (
 	"linuxha/internal/core/event"
 )
 
-// Orders are those that a leader gave and that are in flight: the next one awaits them,
-// too. Recurring monitors are none of them, since it orders those anew.
+// Orders returns a leader's requests that are in progress, so that the next leader can await them.
+// Recurring monitors are left out, because that leader orders them again.
 func (x *Executor) Orders() []event.Order {
 	var orders []event.Order
 	for _, r := range x.resources {

@@ -190,8 +190,8 @@ func (x *Executor) History() []cluster.ResourceHistory {
 // Knows tells whether it is known what an earlier daemon of this boot left behind.
 func (x *Executor) Knows() bool { return x.begun && x.opening == 0 }
 
-// Endings returns what no longer runs here as the log has it: the stops and demotions that are
-// under way or not committed yet, and what was found stopped or failed without an order to look.
+// Endings returns what no longer runs here although the log says so: the stops and demotions that are in
+// progress or not committed yet, and the resources that a recurring monitor has found stopped or failed.
 func (x *Executor) Endings() (endings []event.Ending) {
 	add := func(op *event.Operation, after int) {
 		endings = append(endings, event.Ending{
@@ -201,13 +201,14 @@ func (x *Executor) Endings() (endings []event.Ending) {
 	}
 	for i := range x.results {
 		r := &x.results[i]
-		passes := func(later event.OrderResult) bool {
+		refutes := func(later event.OrderResult) bool {
 			op := &later.Operation
-			return op.Name == r.Operation.Name && op.Action == "monitor" && op.Interval == r.Operation.Interval &&
-				later.Result.Status == cluster.StatusDone && !later.Entry.FoundDown()
+			isSameMonitor := op.Name == r.Operation.Name && op.Action == "monitor" && op.Interval == r.Operation.Interval
+			return isSameMonitor && later.Result.Status == cluster.StatusDone && !later.Entry.FoundDown()
 		}
-		died := r.Number == 0 && r.Entry.FoundDown() && !slices.ContainsFunc(x.results[i+1:], passes)
-		if died || ends(&r.Operation) && r.Result.Status != cluster.StatusCancelled {
+		hasDied := r.Number == 0 && r.Entry.FoundDown() && !slices.ContainsFunc(x.results[i+1:], refutes)
+		wasEnded := ends(&r.Operation) && r.Result.Status != cluster.StatusCancelled
+		if hasDied || wasEnded {
 			add(&r.Operation, r.Entry.CallID-1)
 		}
 	}
@@ -224,9 +225,12 @@ func (x *Executor) Endings() (endings []event.Ending) {
 // hasStopped tells whether a resource is stopped, with nothing but monitors under way or queued.
 func (x *Executor) hasStopped(name string) bool {
 	r := x.resource(name, false)
-	return r != nil && r.answered && r.role == stopped &&
-		!slices.ContainsFunc(r.queue, func(j *job) bool { return j.op.Action != "monitor" }) &&
-		!slices.ContainsFunc(r.running, func(run *running) bool { return run.op.Action != "monitor" })
+	if r == nil || !r.answered || r.role != stopped {
+		return false
+	}
+	hasQueuedChange := slices.ContainsFunc(r.queue, func(j *job) bool { return j.op.Action != "monitor" })
+	hasRunningChange := slices.ContainsFunc(r.running, func(run *running) bool { return run.op.Action != "monitor" })
+	return !hasQueuedChange && !hasRunningChange
 }
 
 func ends(op *event.Operation) bool { return op.Action == "stop" || op.Action == "demote" }
@@ -255,7 +259,7 @@ func (x *Executor) Active() []cluster.Running {
 	return active
 }
 
-// InFlight lists the operations that run now, for people.
+// InFlight lists the operations in progress, for display.
 func (x *Executor) InFlight() []string {
 	var texts []string
 	for _, r := range x.resources {

@@ -97,7 +97,11 @@ func (x *Executor) noteOwn(r *resource) {
 	for i, old := range x.results {
 		repeats := func(later event.OrderResult) bool {
 			a, b := &old.Operation, &later.Operation
-			return a.Name == b.Name && a.Action == b.Action && a.Interval == b.Interval && (a.Interval == 0 || old.Entry.Failed() == later.Entry.Failed())
+			if a.Name != b.Name || a.Action != b.Action || a.Interval != b.Interval {
+				return false
+			}
+			// The success of a recurring monitor does not replace its failure, which the log has to count.
+			return a.Interval == 0 || old.Entry.Failed() == later.Entry.Failed()
 		}
 		if old.Operation.Name != r.name || old.Number != 0 || !slices.ContainsFunc(x.results[i+1:], repeats) {
 			kept = append(kept, old)

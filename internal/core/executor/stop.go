@@ -121,8 +121,8 @@ func (x *Executor) GivesUp() bool {
 	return false
 }
 
-// stopNext gives up the resource that was started last, once the one before is done.
-// One that cannot be stopped does not keep the others from it.
+// stopNext gives up the resource that was started last, once the previous one is done. A resource that
+// fails to stop does not hold up the others.
 func (x *Executor) stopNext(now event.Time) {
 	s := x.stopping
 	if s == nil {
@@ -130,12 +130,16 @@ func (x *Executor) stopNext(now event.Time) {
 	}
 	var next *resource
 	for _, r := range x.resources {
-		if r.last.Agent.Type == "" && r.last.Resource == "" || s.failed[r.name] || x.exempt(r) {
+		hasNoDefinition := r.last.Agent.Type == "" && r.last.Resource == ""
+		if hasNoDefinition || s.failed[r.name] || x.exempt(r) {
 			continue
 		}
-		last := s.last(r)
-		wanted := last == "stop" && r.role != stopped || last == "demote" && r.role == promoted
-		if wanted && (next == nil || x.stopsBefore(r, next)) {
+		needsStop := s.last(r) == "stop" && r.role != stopped
+		needsDemotion := s.last(r) == "demote" && r.role == promoted
+		if !needsStop && !needsDemotion {
+			continue
+		}
+		if next == nil || x.stopsBefore(r, next) {
 			next = r
 		}
 	}
@@ -143,7 +147,7 @@ func (x *Executor) stopNext(now event.Time) {
 		return
 	}
 	if len(next.running) > 0 {
-		return // its end comes back here
+		return // Done calls this function again.
 	}
 	action := s.last(next)
 	if next.role == promoted {

@@ -6,13 +6,18 @@ import (
 	"linuxha/internal/core/event"
 )
 
-// couldNot tells whether a start or probe has ended without having done anything,
-// where nothing was active before: an agent that is not installed, or does not
-// understand its parameters, has started nothing. It needs no stop then, and could
-// not carry one out either: that would cost the host for a slip of the pen.
+// couldNot reports whether a start or probe of an inactive resource has ended without doing anything. An
+// agent that is not installed, or rejects its parameters, has started nothing. The resource needs no
+// stop, which would fail too and get the host fenced for a typo (SAFETY.md#mistakes).
 func (r *resource) couldNot(run *running, result event.Result) bool {
-	probe := run.op.Action == "monitor" && run.op.Interval == 0
-	return (run.kind == ordered || run.kind == noticed || run.kind == autonomous) && run.idle && (probe || run.op.Action == "start") && result.Unable()
+	if run.kind != ordered && run.kind != noticed && run.kind != autonomous {
+		return false
+	}
+	isProbe := run.op.Action == "monitor" && run.op.Interval == 0
+	if !isProbe && run.op.Action != "start" {
+		return false
+	}
+	return run.idle && result.Unable()
 }
 
 // awaits tells whether a notice about r is news of what its start could not do

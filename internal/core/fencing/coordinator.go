@@ -105,7 +105,10 @@ func (f *Coordinator) Review(now time.Duration, s *cluster.State, routes func(*c
 	})
 	for i := range s.Fencings {
 		x := &s.Fencings[i]
-		if !x.Open() || f.job(x.ID) != nil || x.Watchdog && len(routes(x)) == 0 {
+		if !x.Open() || f.job(x.ID) != nil {
+			continue
+		}
+		if isLeftToWatchdog := x.Watchdog && len(routes(x)) == 0; isLeftToWatchdog {
 			continue
 		}
 		j := &job{id: x.ID, target: x.Target, action: x.Action, routes: routes(x)}
@@ -145,15 +148,16 @@ func (f *Coordinator) Due(now time.Duration, callers func(target string, s Step)
 	return ids
 }
 
-// free tells whether j's next call may be made beside those under way: not with
-// more of the same device than it bears, and, unless a single device ends the
-// target's boot at one stroke, none while the same node is unfenced or switched on.
+// free reports whether j's next call may be made beside the calls in progress. A device takes only so
+// many at once. And a call that switches the node on or unfences it could undo j's call, unless a
+// single device ends the target's boot.
 func (f *Coordinator) free(j *job) bool {
 	s := j.current()
-	for _, o := range f.jobs {
-		if o != j && o.phase != ended && o.action == cluster.FenceOn && j.action != cluster.FenceOn && o.target.Node == j.target.Node && !j.routes[j.route].Alone() {
-			return false
-		}
+	switchesTargetOn := func(o *job) bool {
+		return o.phase != ended && o.action == cluster.FenceOn && o.target.Node == j.target.Node
+	}
+	if j.action != cluster.FenceOn && slices.ContainsFunc(f.jobs, switchesTargetOn) && !j.routes[j.route].Alone() {
+		return false
 	}
 	return s.Limit < 0 || f.Calls(s.Call.Device) < max(s.Limit, 1)
 }
@@ -416,7 +420,13 @@ func (f *Coordinator) Overdue(now time.Duration, id uint64, s *cluster.State) *e
 func (f *Coordinator) Deadline() time.Duration {
 	var next time.Duration
 	for _, j := range f.jobs {
-		if j.phase == delaying && (next == 0 || j.until < next) && !(j.chosen && len(j.callers) > 0 && !f.free(j)) {
+		if j.phase != delaying {
+			continue
+		}
+		if awaitsAnotherCall := j.chosen && len(j.callers) > 0 && !f.free(j); awaitsAnotherCall {
+			continue
+		}
+		if next == 0 || j.until < next {
 			next = max(j.until, 1)
 		}
 	}

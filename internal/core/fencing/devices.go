@@ -135,7 +135,10 @@ func Delay(s *cluster.State, routes []Route, target string) (base, extra time.Du
 func Took(s *cluster.State, node string, r Route) (took time.Duration, proven bool) {
 	var like *cluster.NodeFacts
 	for _, n := range s.Facts.Nodes {
-		if n.Fenced != nil && r.Uses(n.Fenced.Device) && (like == nil || n.Name == node) {
+		if n.Fenced == nil || !r.Uses(n.Fenced.Device) {
+			continue
+		}
+		if like == nil || n.Name == node {
 			like = n
 		}
 	}
@@ -254,7 +257,9 @@ func (d device) priority() int {
 
 // unfences tells whether a joining node needs the device's "on".
 func (d device) unfences() bool {
-	return d.state.Agreed().Unfences(d.resource.ID) || d.param("provides") == "unfencing" || d.learnt != nil && d.learnt.Unfences
+	isConfigured := d.state.Agreed().Unfences(d.resource.ID) || d.param("provides") == "unfencing"
+	isAdvertised := d.learnt != nil && d.learnt.Unfences
+	return isConfigured || isAdvertised
 }
 
 // step returns the call that carries out action on target.

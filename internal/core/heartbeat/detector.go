@@ -126,9 +126,9 @@ func (d *Detector) Changes() uint64 { return d.changes }
 // Times returns the detection times in force.
 func (d *Detector) Times() Times { return d.times }
 
-// Received notes an authentic packet that came over link. It tells whether the
-// packet shows a newer incarnation of the peer than all before, and whether it
-// changed anything but times and counts: what it says, or what is known by it.
+// Received notes an authentic packet that arrived on a link. newer reports that it is the first from a
+// new incarnation. changed reports that more than times and counts have changed, in the packet or in
+// the peer's reachability.
 func (d *Detector) Received(now time.Duration, number int, p *Packet) (newer, changed bool) {
 	if number < 0 || number >= MaxLinks || p.Node == d.self || p.Node == "" {
 		return false, false
@@ -177,7 +177,8 @@ func (d *Detector) Received(now time.Duration, number int, p *Packet) (newer, ch
 	}
 	l.heard, l.heardAt = true, now
 	d.judge(now, x)
-	return newer, changed || newer || silent || was != x.linksUp() || reason != x.reason
+	reachabilityChanged := silent || was != x.linksUp() || reason != x.reason
+	return newer, changed || newer || reachabilityChanged
 }
 
 // linksUp returns the links that count, as bits.

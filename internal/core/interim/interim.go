@@ -18,8 +18,12 @@ import (
 // include every completed reclassification, which waits for no witness, and which a node that still
 // replays the log from before its own admission may lack.
 func MayLend(s *cluster.State, lender *event.Local, asks event.Looked) bool {
-	self, m := s.Member(lender.Node), s.Member(asks.Node)
-	return self != nil && self.RaftID == lender.RaftID && !s.IsWitness(self) && lender.Removed == "" && m != nil && !asks.Clone
+	self := s.Member(lender.Node)
+	hasAppliedOwnAdmission := self != nil && self.RaftID == lender.RaftID
+	if !hasAppliedOwnAdmission || s.IsWitness(self) || lender.Removed != "" {
+		return false
+	}
+	return s.Member(asks.Node) != nil && !asks.Clone
 }
 
 // idle is the longest time between two turns. Rules and deadlines follow the wall clock.

@@ -32,9 +32,9 @@ func withThird(chosen, candidates []Candidate, needThird PairRule) []Candidate {
 	}
 	var others []Candidate
 	for _, x := range candidates {
-		// A reachable satellite is about to get its vote by catching up.
-		eligible := x.HasLog && !x.NoVote && (x.Voter || !x.Heard)
-		if eligible && !slices.Contains(chosen, x) {
+		// A reachable satellite gets its vote the usual way, by catching up.
+		isCatchingUp := !x.Voter && x.Heard
+		if x.HasLog && !x.NoVote && !isCatchingUp && !slices.Contains(chosen, x) {
 			others = append(others, x)
 		}
 	}

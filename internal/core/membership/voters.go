@@ -30,7 +30,12 @@ type Candidate struct {
 }
 
 // resigns tells whether a voter gives up its vote as soon as the others can do without it.
-func (x Candidate) resigns() bool { return x.Leaving || x.NoVote && x.Online && x.Heard }
+func (x Candidate) resigns() bool {
+	if x.Leaving {
+		return true
+	}
+	return x.NoVote && x.Online && x.Heard
+}
 
 // Target returns how many of n nodes vote: 1, 3, 5 or 7 where possible.
 func Target(n int) int {
@@ -105,8 +110,8 @@ func Voters(candidates []Candidate, needThird PairRule) []uint64 {
 	chosen = seat(slices.DeleteFunc(chosen, func(x Candidate) bool { return x.Witness })) // those who stay count, too
 	chosen = withThird(chosen, candidates, needThird)
 	if !cluster.IsMajority(heardOf(chosen), len(chosen)) && len(chosen) > 0 {
-		// They could not decide by themselves: that would come into force when the world
-		// is another one, and perhaps with voters that are gone for good.
+		// These voters could not commit their own configuration. It would come into force much later,
+		// perhaps with voters that are permanently gone.
 		chosen = slices.DeleteFunc(slices.Clone(candidates), func(x Candidate) bool { return !x.Voter })
 	}
 	ids := make([]uint64, 0, len(chosen))
@@ -128,12 +133,14 @@ func Next(candidates []Candidate, needThird PairRule) []uint64 {
 	var outgoing []Candidate
 	adds, witness := false, false
 	for _, x := range candidates {
+		isAboutToLeave := x.Heard && x.Stopping
 		switch {
 		case x.Leader && isWanted(x):
 			return wanted
 		case !x.Voter && !isWanted(x):
 			continue
-		case !x.Leader && (!isWanted(x) || x.Heard && x.Stopping):
+		case x.Leader: // It keeps its vote until it has handed over.
+		case !isWanted(x) || isAboutToLeave:
 			outgoing = append(outgoing, x)
 		}
 		next, adds, witness = append(next, x.ID), adds || !x.Voter, witness || x.Witness

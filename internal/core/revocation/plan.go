@@ -34,7 +34,9 @@ func Urgent(s *cluster.State, plan *cluster.Plan) (ids []string) {
 	for _, id := range s.Agreed().Revocable() {
 		holdsUp := func(m cluster.Member) bool {
 			g := m.Gate(id)
-			return g != nil && g.State == cluster.GateClosing || m.State == cluster.NodeLost && s.PrerequisiteOn(&m, id) != ""
+			gateIsClosing := g != nil && g.State == cluster.GateClosing
+			holdsPrerequisite := m.State == cluster.NodeLost && s.PrerequisiteOn(&m, id) != ""
+			return gateIsClosing || holdsPrerequisite
 		}
 		if !s.BypassesAllLost(id) || slices.ContainsFunc(s.Members, holdsUp) {
 			continue
@@ -42,7 +44,9 @@ func Urgent(s *cluster.State, plan *cluster.Plan) (ids []string) {
 		ids = append(ids, s.Agreed().Block(id)...)
 		dependents := s.Config.Dependents()
 		for _, a := range plan.Actions {
-			if slices.Contains(s.Agreed().Block(id), a.Resource) && (a.Kind == cluster.ActionPromote || a.Kind == cluster.ActionStart && a.Resource != id) {
+			startsAddress := a.Kind == cluster.ActionStart && a.Resource != id
+			restartsDependents := a.Kind == cluster.ActionPromote || startsAddress
+			if restartsDependents && slices.Contains(s.Agreed().Block(id), a.Resource) {
 				ids = append(ids, dependents(a.Resource)...)
 			}
 		}

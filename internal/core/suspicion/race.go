@@ -77,8 +77,12 @@ const lateness = 250 * time.Millisecond
 // yields tells whether a serving node lets its turn pass. It hurries only to get ahead of an idle
 // peer, and an absent one does not race. A configured wait or delay is the administrator's choice.
 func (p Policy) yields(r Race) bool {
-	equals := !r.Self.Standby && !r.Peer.Standby && r.Self.Delay == r.Peer.Delay && p.Fixed == settings.AutomaticWait
-	return r.Absent && !r.Isolated && equals && r.Self.Stake.Exclusive && !r.Peer.Stake.Awaited
+	if !r.Absent || r.Isolated {
+		return false
+	}
+	isRankedByAdministrator := r.Self.Standby || r.Peer.Standby || r.Self.Delay != r.Peer.Delay || p.Fixed != settings.AutomaticWait
+	servesBesideIdlePeer := r.Self.Stake.Exclusive && !r.Peer.Stake.Awaited
+	return servesBesideIdlePeer && !isRankedByAdministrator
 }
 
 // turns are the moments at which the two may begin: alternately, and each only when a call of the

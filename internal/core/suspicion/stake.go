@@ -97,5 +97,6 @@ func Awaited(p *cluster.Plan) (nodes []string) {
 
 // isWork reports whether an action is an operation of a service.
 func isWork(a *cluster.Action) bool {
-	return a.Kind != cluster.ActionFence && a.Kind != cluster.ActionPoint && !a.Implied && !a.Internal && !a.Agent.IsFence()
+	isOperation := a.Kind != cluster.ActionFence && a.Kind != cluster.ActionPoint && !a.Implied && !a.Internal
+	return isOperation && !a.Agent.IsFence()
 }

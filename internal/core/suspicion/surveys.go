@@ -33,7 +33,9 @@ func (s *Surveys) Next(now time.Duration, silent string, dead time.Duration) *ev
 	} else if pause = max(dead/2, 250*time.Millisecond); s.silence == 0 {
 		s.silence = now
 	}
-	if s.out != nil || s.began > 0 && s.began >= s.silence && now < s.began+pause {
+	hasSurveyedSilence := s.began > 0 && s.began >= s.silence // The beginning of a silence ends the pause.
+	pauses := hasSurveyedSilence && now < s.began+pause
+	if s.out != nil || pauses {
 		return nil
 	}
 	s.began, s.out = now, &event.Survey{Peer: silent, Limit: max(dead/4, 50*time.Millisecond)}
@@ -57,7 +59,10 @@ func (s *Surveys) Take(e event.Surveyed) (reconnected bool) {
 	if !current {
 		return false
 	}
-	s.seen, s.missed = s.seen || e.Present, s.missed || !s.seen && e.Answered && e.Absent
+	if !s.seen && e.Answered && e.Absent {
+		s.missed = true
+	}
+	s.seen = s.seen || e.Present
 	if e.Stalled {
 		s.stalled++
 	} else {
@@ -77,7 +82,12 @@ func (s *Surveys) Awaited() bool { return s.last == nil }
 // Isolated tells whether this node does not reach the clients' network. A gateway that has never
 // answered counts against no node.
 func (s *Surveys) Isolated() bool {
-	return s.last != nil && (s.last.NoCarrier || s.last.Gateway != "" && s.last.Gateway == s.gateway && !s.answered)
+	if s.last == nil {
+		return false
+	}
+	usedToAnswer := s.last.Gateway != "" && s.last.Gateway == s.gateway
+	hasLostGateway := usedToAnswer && !s.answered
+	return s.last.NoCarrier || hasLostGateway
 }
 
 // Stalled tells whether the peer's host is up and its daemon does not run. Most surveys must

@@ -91,13 +91,14 @@ func rank(kind cluster.ActionKind) int {
 	return 0
 }
 
-// sameStep returns the step that an operation carries out, among those with its resource in
-// its place, or nil. What the plan does only after something else there is to be done anew.
+// sameStep returns the step that an operation in progress carries out, or nil. steps are those of its
+// resource on its node. If the plan does something else there first, the operation has to be repeated.
 func (e *Engine) sameStep(to cluster.Incarnation, op *event.Operation, steps []*step) *step {
 	var same *step
 	for _, s := range steps {
+		isSameOperation := operation(s.Action) == op.Action && s.Interval == op.Interval && s.OpDigest == op.OpDigest
 		m := e.state.Member(s.Node)
-		if m != nil && m.Incarnation == to && s.state == waiting && operation(s.Action) == op.Action && s.Interval == op.Interval && s.OpDigest == op.OpDigest {
+		if isSameOperation && s.state == waiting && m != nil && m.Incarnation == to {
 			same = s
 			break
 		}

@@ -19,21 +19,26 @@ type deed struct {
 	resumed bool // since the last plan that was made for another reason
 }
 
-// noteDeed keeps in mind what others have to be told of, when the order o is done. What
-// comes later with the same resource there is what counts.
+// noteDeed remembers a completed operation of which other instances have to be notified. o is its
+// request, or nil. A later operation on the same resource and node supersedes it.
 func (e *Engine) noteDeed(from cluster.Incarnation, r *event.OrderResult, o *order) {
-	op, well := &r.Operation, r.Entry.Status == cluster.StatusDone && !r.Entry.Failed()
-	if op.Action == "notify" || op.Action == "cancel" || op.Action == "monitor" && !r.Entry.FoundDown() {
+	op := &r.Operation
+	findsItRunning := op.Action == "monitor" && !r.Entry.FoundDown()
+	if op.Action == "notify" || op.Action == "cancel" || findsItRunning {
 		return
 	}
 	superseded := func(d deed) bool {
 		return d.to.Node == from.Node && d.op.Name == op.Name && d.call != r.Entry.CallID
 	}
 	e.deeds, e.shelved = slices.DeleteFunc(e.deeds, superseded), slices.DeleteFunc(e.shelved, superseded)
-	if well && op.Notifies() && o != nil {
+	hasSucceeded := r.Entry.Status == cluster.StatusDone && !r.Entry.Failed()
+	if !hasSucceeded || o == nil {
+		return
+	}
+	if op.Notifies() {
 		e.deeds = append(e.deeds, deed{to: from, op: *op, call: r.Entry.CallID, action: o.action})
 	}
-	if well && op.NotifiesOfEnd() && o != nil {
+	if op.NotifiesOfEnd() {
 		e.noteEnd(cluster.End{Action: op.Action, Instance: op.Instance, Node: from.Node}, o.action > 0)
 	}
 }
@@ -102,9 +107,9 @@ func (e *Engine) resumeDeeds() (resumes bool) {
 	return resumes
 }
 
-// rewind shows a deed as under way. The result is taken out of the history, and what was
-// known before it put there, also if people had the history erased meanwhile. So is what
-// was found since: that it runs.
+// rewind shows a completed operation to the scheduler as still in progress. It replaces the result by
+// what was known before, even if an administrator has erased the history meanwhile. It also removes
+// the later findings that the resource runs.
 func (e *Engine) rewind(st *cluster.Status, d *deed) {
 	h := historyFor(st, d.to.Node, &d.op)
 	if h == nil {

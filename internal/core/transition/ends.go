@@ -40,8 +40,9 @@ func (e *Engine) Observe(old, new *cluster.State, entry *cluster.Entry, leads bo
 	}
 	for i := range min(len(old.Members), len(new.Members)) {
 		was, is := &old.Members[i], &new.Members[i]
-		off := is.State == cluster.NodeFenced || was.State == cluster.NodeLost && is.Off() || is.Incarnation.Boot != was.Incarnation.Boot
-		if off && is.Name == was.Name {
+		isConfirmedOff := is.State == cluster.NodeFenced || was.State == cluster.NodeLost && is.Off()
+		bootHasEnded := isConfirmedOff || is.Incarnation.Boot != was.Incarnation.Boot
+		if bootHasEnded && is.Name == was.Name {
 			e.noteLoss(old, was)
 		}
 	}
@@ -52,7 +53,10 @@ func (e *Engine) noteLoss(s *cluster.State, m *cluster.Member) {
 	for i := range m.History {
 		h := &m.History[i]
 		g := s.GrantFor(h.ID, m.Name)
-		if g == nil || !h.Active() || g.Instance == g.Resource && s.Exclusive(g.Instance) {
+		if g == nil || !h.Active() {
+			continue
+		}
+		if isNoClone := g.Instance == g.Resource && s.Exclusive(g.Instance); isNoClone {
 			continue
 		}
 		if m.MayBePromoted(g.Instance) {

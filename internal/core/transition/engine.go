@@ -62,7 +62,7 @@ type Dispatch struct {
 	Dispatch event.Dispatch
 }
 
-// Fence is a wish for a fencing. It is done when the State shows it.
+// Fence asks the core for a fencing. Its step is complete when the state shows the result.
 type Fence struct {
 	Node   string
 	Action cluster.FencingAction
@@ -76,10 +76,10 @@ type Outcome struct {
 	// changes), deferred (the same for a part of a plan), aborted (the world changed) or failed (an action did).
 	Result string
 	Reason string
-	// Backoff is how long to wait before scheduling anew, if nothing changes: it
-	// grows while transitions fail one after the other.
+	// Backoff is how long to wait before the next plan, if nothing changes. It grows while one
+	// transition after another fails.
 	Backoff time.Duration
-	// Refused: a node did not obey, having lost contact; it soon has it again, or is lost.
+	// Refused is true if a node without a lease has refused an operation. It soon has a lease again, or is lost.
 	Refused bool
 	// Forgot: failures were erased; the plan was made while they still counted.
 	Forgot bool
@@ -214,11 +214,34 @@ func (e *Engine) gone(i cluster.Incarnation) bool {
 	return m == nil || m.Incarnation != i || m.State == cluster.NodeLost || m.Off()
 }
 
-// Tick sends again what was not answered.
+// isWalking reports whether a plan is being executed, and was not aborted.
+func (e *Engine) isWalking() bool { return e.walk != nil && e.walk.aborted == "" }
+
+// reportedMember returns the member whose incarnation is i, if the log has that incarnation's report
+// and it is neither lost nor off. Otherwise the member's history proves nothing, and it returns nil.
+func (e *Engine) reportedMember(i cluster.Incarnation) *cluster.Member {
+	m := e.state.Member(i.Node)
+	if m == nil || m.Incarnation != i || !m.Reported {
+		return nil
+	}
+	if m.State == cluster.NodeLost || m.Off() {
+		return nil
+	}
+	return m
+}
+
+// takesOperations reports whether a member has joined, and has reported what runs there.
+func takesOperations(m *cluster.Member) bool {
+	hasJoined := m.State == cluster.NodeOnline || m.State == cluster.NodeLeaving
+	return hasJoined && m.Reported
+}
+
+// Tick repeats the operation requests that have no answer, and gives up those that are overdue.
 func (e *Engine) Tick(now event.Time) {
 	e.now = now
 	for _, o := range e.under(func(o *order) bool { return now.Mono >= min(o.limit, o.again) }) {
-		if o.unsent && (o.action == 0 || e.walk == nil || e.walk.aborted != "") {
+		isPlanned := o.action != 0 && e.isWalking()
+		if o.unsent && !isPlanned {
 			e.drop(o, "its plan was given up")
 			continue
 		}

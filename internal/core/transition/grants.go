@@ -102,8 +102,8 @@ func (e *Engine) usable(s *step, m *cluster.Member) *cluster.Grant {
 	return g
 }
 
-// awaited tells whether the State says, and goes on saying, that a migration under g
-// may bring its resource to the target. One that was given up is granted anew.
+// awaited reports whether the state says, and will go on saying, that a migration under g may bring its
+// resource to the target. After an abandoned migration, the next one needs a new grant.
 func (e *Engine) awaited(g *cluster.Grant) bool {
 	if _, settling := e.settling[g.ID]; settling || len(g.Holders) < 2 {
 		return false
@@ -223,9 +223,9 @@ func (e *Engine) begin() {
 	}
 }
 
-// obtainable tells whether a grant would be given: all it names are well, nobody
-// else holds the instance (or gives it up in this very entry), and no probe of the
-// resource is still to say where it is.
+// obtainable reports whether a step's grant would be given (SAFETY.md#grants). All of its holders must
+// take operations, no other node may hold the instance beyond this entry, and no probe of the
+// resource may be outstanding.
 func (e *Engine) obtainable(s *step, busy *inFlight) bool {
 	if e.walk.probes[s.Resource] > 0 || e.state.Withheld(s.Instance) {
 		return false
@@ -235,8 +235,7 @@ func (e *Engine) obtainable(s *step, busy *inFlight) bool {
 		return false
 	}
 	for _, end := range ends {
-		m := e.state.Member(end.Node)
-		if m.State != cluster.NodeOnline && m.State != cluster.NodeLeaving || !m.Reported || e.state.OpenFencing(end.Node) != nil {
+		if !takesOperations(e.state.Member(end.Node)) || e.state.OpenFencing(end.Node) != nil {
 			return false
 		}
 	}
@@ -336,7 +335,11 @@ func (e *Engine) promotedElsewhere(s *step, busy *inFlight) bool {
 // demoting tells whether this very entry carries a demotion, or stop, of a resource on h.
 func (e *Engine) demoting(h cluster.Incarnation, resource string) bool {
 	return slices.ContainsFunc(e.out.Commands, func(c cluster.Command) bool {
-		return c.History != nil && c.History.Incarnation == h && cluster.ConfiguredID(c.History.Resource) == resource &&
-			(c.History.Entry.Operation == "demote" || c.History.Entry.Operation == "stop") && !c.History.Entry.Failed()
+		x := c.History
+		if x == nil || x.Incarnation != h || cluster.ConfiguredID(x.Resource) != resource {
+			return false
+		}
+		endsRole := x.Entry.Operation == "demote" || x.Entry.Operation == "stop"
+		return endsRole && !x.Entry.Failed()
 	})
 }

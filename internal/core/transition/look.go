@@ -23,7 +23,8 @@ func newLooks(s *cluster.State) looks {
 	l := looks{wished: map[int]time.Duration{}, nextFence: max(s.NextFence, 1), unfencing: map[string]uint64{}}
 	for i := range s.Fencings {
 		f := &s.Fencings[i]
-		if m := s.Member(f.Target.Node); f.Open() && f.Action == cluster.FenceOn && f.Device == "" && m != nil && m.Incarnation.Same(f.Target) {
+		isOpenUnfencing := f.Open() && f.Action == cluster.FenceOn && f.Device == ""
+		if m := s.Member(f.Target.Node); isOpenUnfencing && m != nil && m.Incarnation.Same(f.Target) {
 			l.unfencing[m.Name] = f.ID
 		}
 	}
@@ -94,7 +95,9 @@ func (e *Engine) fenced(s *step) bool {
 	}
 	l := &e.walk.looked
 	return slices.ContainsFunc(e.state.Fencings, func(f cluster.Fencing) bool {
-		return f.Target.Node == s.Node && f.Action == cluster.FenceOn && (f.ID >= l.nextFence || f.ID == l.unfencing[s.Node]) && f.Result == cluster.FencingOK
+		hasUnfenced := f.Target.Node == s.Node && f.Action == cluster.FenceOn && f.Result == cluster.FencingOK
+		endedAfterPlan := f.ID >= l.nextFence || f.ID == l.unfencing[s.Node]
+		return hasUnfenced && endedAfterPlan
 	})
 }
 

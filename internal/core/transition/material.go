@@ -6,13 +6,17 @@ import (
 	"linuxha/internal/cluster"
 )
 
-// Material tells whether what changed from old to new asks for a new schedule: all
-// but what the transition under way did itself, as expected.
+// Material reports whether the change from old to new calls for a new plan. The expected effects of
+// the present transition do not.
 func (e *Engine) Material(old, new *cluster.State) bool {
 	if old == new {
 		return false
 	}
-	if old.Revision != new.Revision || old.Stop != new.Stop || old.Lineage != new.Lineage || len(old.Members) != len(new.Members) || len(old.Tickets) != len(new.Tickets) {
+	if old.Revision != new.Revision || old.Stop != new.Stop || old.Lineage != new.Lineage {
+		return true
+	}
+	// The comparisons below go by index.
+	if len(old.Members) != len(new.Members) || len(old.Tickets) != len(new.Tickets) {
 		return true
 	}
 	if !slices.Equal(unfencingDevices(old), unfencingDevices(new)) || !slices.Equal(old.Culprits, new.Culprits) {
@@ -41,7 +45,9 @@ func (e *Engine) Material(old, new *cluster.State) bool {
 }
 
 func (e *Engine) materialMember(o, n *cluster.Member, c *cluster.Config) bool {
-	if o.Name != n.Name || o.Witness != n.Witness || o.Cut && !n.Cut || materialGates(o, n) {
+	isAnotherNode := o.Name != n.Name || o.Witness != n.Witness
+	cutHasEnded := o.Cut && !n.Cut
+	if isAnotherNode || cutHasEnded || materialGates(o, n) {
 		return true
 	}
 	if o.State != n.State {
@@ -124,7 +130,7 @@ func materialGates(o, n *cluster.Member) bool {
 
 // migratesTo tells whether the plan under way migrates a resource to a node.
 func (e *Engine) migratesTo(name, node string) bool {
-	return e.walk != nil && e.walk.aborted == "" && e.walk.kinds[cluster.ActionMigrateTo] > 0 && slices.ContainsFunc(e.walk.steps, func(s step) bool {
+	return e.isWalking() && e.walk.kinds[cluster.ActionMigrateTo] > 0 && slices.ContainsFunc(e.walk.steps, func(s step) bool {
 		return s.Kind == cluster.ActionMigrateTo && s.Name == name && e.walk.journeys[s.Instance][1] == node
 	})
 }

@@ -6,10 +6,10 @@ import (
 	"linuxha/internal/cluster"
 )
 
-// endMoves ends people's wishes that this transition has fulfilled, or could not: all of them
-// at its end, and before that those for which it has nothing more to do. Those that came true
-// stay in the State in another form; people may have another wish by then, and it counts, so
-// both steps are one change.
+// endMoves ends the moves that this transition has fulfilled, or could not fulfil. At its end those are
+// all moves, and before that the ones for which it has nothing more to do. A fulfilled move stays in
+// the state in another form. An administrator may have requested another move by then, which must
+// win, so both steps are one atomic change.
 func (e *Engine) endMoves(all bool) {
 	e.walk.moves = slices.DeleteFunc(e.walk.moves, func(m cluster.Move) bool {
 		if r := e.state.Config.FindResource(m.Resource); !all && r != nil && e.walk.changes(r) {
@@ -18,8 +18,9 @@ func (e *Engine) endMoves(all bool) {
 		next := m.Next(e.state)
 		// A VRRP address has no backup until its move ends, so that move never waits for another plan.
 		mayWait := !m.Stays() && !cluster.MovesSpeakers(e.state, m)
+		planWasRestricted := e.walk.pinned || e.walk.half
 		switch {
-		case next == nil && mayWait && (e.walk.pinned || e.walk.half): // the next plan is free to fulfil it
+		case next == nil && mayWait && planWasRestricted: // The next plan is free to fulfil it.
 		case next == nil:
 			e.propose(cluster.Command{MoveDone: &m})
 		case !next.Same(m):
@@ -36,7 +37,7 @@ func (w *walk) changes(r *cluster.Resource) bool {
 		slices.ContainsFunc(r.Children, func(member cluster.Resource) bool { return w.changes(&member) })
 }
 
-// materialMoves tells whether people wish for another place, or free a resource.
+// materialMoves reports whether an administrator has requested or cleared a move.
 func materialMoves(old, new *cluster.State) bool {
 	if old.OpenDrill() != nil && new.OpenDrill() == nil { // it has taken its move back
 		return true

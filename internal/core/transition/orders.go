@@ -27,8 +27,8 @@ type order struct {
 const (
 	resendFirst = 500 * time.Millisecond // for an answer, before an order is sent again
 	resendLimit = 5 * time.Second
-	// answerSlack is what an answer may take beyond the operation's own time-out,
-	// and what may wait before it on the node.
+	// answerSlack is how long an answer may take beyond the timeouts of the operation, and of
+	// those that may be queued before it on the node.
 	answerSlack = time.Minute
 )
 
@@ -58,9 +58,8 @@ func (e *Engine) under(match func(*order) bool) []*order {
 	return orders
 }
 
-// Reported takes what a node says that it has in flight. Orders that it never
-// began, of those that came before it was asked, are gone for good; what an earlier
-// leader ordered is followed from now on.
+// Reported takes a node's list of operations in progress. A request that was sent before the question,
+// and is not on the list, will never run. The requests of an earlier leader are awaited from now on.
 func (e *Engine) Reported(now event.Time, from cluster.Incarnation, report *event.NodeReport) {
 	e.now = now
 	e.told[from] = report.Report.LastCall

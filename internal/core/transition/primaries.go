@@ -17,7 +17,7 @@ type lastPrimary struct {
 	grant  uint64
 	node   string
 	ended  time.Time // when that grant lost the promoted role; zero: it has not
-	failed bool      // it neither works nor was demoted in good order
+	failed bool      // it does not work, and was not demoted gracefully
 
 	seasoned map[place]string // the boots of instances that ran while it worked, and still do
 	failing  map[place]bool   // instances whose newest start has failed
@@ -92,7 +92,11 @@ func (p *lastPrimary) followInstances(m *cluster.Member, id string, primaryWorks
 // newestOutcome returns the newest entry that is no success of a recurring operation, or nil.
 func newestOutcome(h *cluster.ResourceHistory) (newest *cluster.HistoryEntry) {
 	for i := range h.Operations {
-		if op := &h.Operations[i]; (op.IntervalMS == 0 || op.Failed()) && (newest == nil || op.CallID >= newest.CallID) {
+		op := &h.Operations[i]
+		if isRoutine := op.IntervalMS != 0 && !op.Failed(); isRoutine {
+			continue
+		}
+		if newest == nil || op.CallID >= newest.CallID {
 			newest = op
 		}
 	}

@@ -35,7 +35,7 @@ func (w *walk) ready(i int) {
 	w.queue.push(s.Node, i)
 }
 
-// again queues anew what could not begin.
+// again returns the steps that could not begin to the queue.
 func (q *queue) again(w *walk) {
 	later := q.later
 	q.later = nil
@@ -81,9 +81,9 @@ func (l *lane) pop() int {
 	}
 }
 
-// takeTurns begins the steps that may begin now, in the order of the plan, as far as
-// nodes have room for them. Of an aborted walk only those go on that tell of what it has
-// done: the next plan would not know that anybody waits for that.
+// takeTurns begins the steps that may begin now, in the order of the plan, as far as their nodes have
+// room. An aborted walk still sends its post-notifications, because the next plan would not know that
+// they are due.
 func (e *Engine) takeTurns(now event.Time) {
 	w := e.walk
 	load := e.load()
@@ -98,7 +98,9 @@ func (e *Engine) takeTurns(now event.Time) {
 			return
 		}
 		s := &w.steps[l.pop()]
-		if s.state != waiting || w.aborted != "" && !(s.Kind == cluster.ActionNotify && strings.HasPrefix(s.Detail, "post")) {
+		isPostNotification := s.Kind == cluster.ActionNotify && strings.HasPrefix(s.Detail, "post")
+		isWanted := w.aborted == "" || isPostNotification
+		if s.state != waiting || !isWanted {
 			continue
 		}
 		if now.Mono < s.rests {
@@ -182,7 +184,11 @@ func (q *queue) next(most *limits, l *load) *lane {
 	}
 	var first *lane
 	for _, each := range q.lanes {
-		if len(each.steps) > 0 && (most.node <= 0 || l.nodes[each.node] < most.node) && (first == nil || each.steps[0] < first.steps[0]) {
+		nodeIsFull := most.node > 0 && l.nodes[each.node] >= most.node
+		if len(each.steps) == 0 || nodeIsFull {
+			continue
+		}
+		if first == nil || each.steps[0] < first.steps[0] {
 			first = each
 		}
 	}

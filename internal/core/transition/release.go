@@ -85,8 +85,8 @@ func (e *Engine) settle(g *cluster.Grant, busy *inFlight) {
 	if len(g.Holders) < 2 || busy.under(e, g.Holders[0].Node, g) || e.wanted(g, g.Holders[1]) {
 		return
 	}
-	source, target := e.state.Member(g.Holders[0].Node), e.state.Member(g.Holders[1].Node)
-	if source == nil || target == nil || source.Incarnation != g.Holders[0] || !source.Reported || source.State == cluster.NodeLost || source.Off() || !target.Awaits(g.Instance) {
+	source, target := e.reportedMember(g.Holders[0]), e.state.Member(g.Holders[1].Node)
+	if source == nil || target == nil || !target.Awaits(g.Instance) {
 		return
 	}
 	if !e.hasAllOf(source) {
@@ -120,8 +120,8 @@ func (e *Engine) Doubtful() bool {
 	})
 }
 
-// lower proposes to give back the promoted role of what runs, but not promoted:
-// somebody else may need it. From now on nothing is promoted under g.
+// lower proposes to release the promoted role of an instance that runs unpromoted, because another
+// instance may need it. From now on nothing is promoted under g.
 func (e *Engine) lower(g *cluster.Grant) {
 	if at, lowered := e.lowering[g.ID]; lowered && e.now.Mono < at+proposeWait {
 		return
@@ -145,10 +145,13 @@ func (e *Engine) forgetGiven() {
 			delete(e.lowering, id)
 			continue
 		}
-		// Done, or refused: its history was erased meanwhile, say. But the release may come with a
-		// result that is not committed yet, while an earlier demotion has already taken the role.
+		// The release is done, or was refused because the history was erased meanwhile, for example. But
+		// it may also come with a result that is not committed yet, after an earlier demotion has taken the role.
 		h := g.Holders[0]
-		if m := e.state.Member(h.Node); (g.Role != cluster.GrantPromoted || m.MayBePromoted(g.Instance)) && (e.gone(h) || e.proposed[h].call <= m.LastCall) {
+		m := e.state.Member(h.Node)
+		isDoneOrRefused := g.Role != cluster.GrantPromoted || m.MayBePromoted(g.Instance)
+		resultsAreCommitted := e.gone(h) || e.proposed[h].call <= m.LastCall
+		if isDoneOrRefused && resultsAreCommitted {
 			delete(e.lowering, id)
 		}
 	}
@@ -163,7 +166,12 @@ func (e *Engine) forgetGiven() {
 			delete(e.giving, key)
 			continue
 		}
-		if m := e.state.Member(key.holder.Node); m == nil || m.Incarnation != key.holder || m.MayRun(g.Instance) && e.proposed[key.holder].call <= m.LastCall {
+		m := e.state.Member(key.holder.Node)
+		if m == nil || m.Incarnation != key.holder {
+			delete(e.giving, key)
+			continue
+		}
+		if isActiveAfterAll := m.MayRun(g.Instance) && e.proposed[key.holder].call <= m.LastCall; isActiveAfterAll {
 			delete(e.giving, key)
 		}
 	}
@@ -184,11 +192,15 @@ func (e *Engine) releaseUnusedSince(first uint64) {
 		e.settle(g, busy)
 		for _, h := range g.Holders {
 			m := e.state.Member(h.Node)
-			if m == nil || m.Incarnation != h || !m.Reported || m.State != cluster.NodeOnline && m.State != cluster.NodeLeaving {
+			if m == nil || m.Incarnation != h || !takesOperations(m) {
 				continue
 			}
 			runs := m.MayRun(g.Instance) || e.state.MayRelaunch(m, g.Resource)
-			if runs && g.Role != cluster.GrantPromoted || !e.hasAllOf(m) || busy.under(e, h.Node, g) || e.wanted(g, h) {
+			if runs && g.Role != cluster.GrantPromoted {
+				continue
+			}
+			mayBecomeActive := !e.hasAllOf(m) || busy.under(e, h.Node, g) || e.wanted(g, h)
+			if mayBecomeActive {
 				continue
 			}
 			switch {
@@ -203,15 +215,19 @@ func (e *Engine) releaseUnusedSince(first uint64) {
 
 // wanted tells whether the walk will use h's part in g.
 func (e *Engine) wanted(g *cluster.Grant, h cluster.Incarnation) bool {
-	if e.walk == nil || e.walk.aborted != "" {
+	if !e.isWalking() {
 		return false
 	}
 	for _, i := range e.walk.uses[g.Resource] {
 		s := &e.walk.steps[i]
-		if s.state != finished && s.state != failed && (s.Instance == g.Instance || !e.state.Exclusive(g.Instance)) {
-			if ends, ok := e.ends(s); ok && slices.Contains(ends, h) {
-				return true
-			}
+		if s.state == finished || s.state == failed {
+			continue
+		}
+		if needsAnotherGrant := s.Instance != g.Instance && e.state.Exclusive(g.Instance); needsAnotherGrant {
+			continue
+		}
+		if ends, known := e.ends(s); known && slices.Contains(ends, h) {
+			return true
 		}
 	}
 	return false

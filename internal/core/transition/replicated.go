@@ -54,12 +54,20 @@ func (e *Engine) materialCandidates(old, new *cluster.State) bool {
 	return slices.ContainsFunc(new.Agreed().Replicated(), func(id string) bool {
 		candidates := new.Candidates(id, e.now.Wall)
 		closes := old.Replicated(id).IsOpen() && !new.Replicated(id).IsOpen()
-		if w := e.walk; w != nil && w.aborted == "" && slices.ContainsFunc(w.uses[id], func(i int) bool {
-			s := &w.steps[i]
-			stays := s.state == waiting && slices.Contains(candidates, s.Node) && (!closes || new.OwnCopyFault(new.Member(s.Node), id) == "")
-			stays = stays && !cluster.PromotionKeepsFailing(new.Database(id), s.Node)
-			return s.Kind == cluster.ActionPromote && (stays || new.IsPrimary(id, s.Node))
-		}) {
+		promotesSuitableCopy := func(i int) bool {
+			s := &e.walk.steps[i]
+			switch {
+			case s.Kind != cluster.ActionPromote:
+				return false
+			case new.IsPrimary(id, s.Node):
+				return true
+			case s.state != waiting || !slices.Contains(candidates, s.Node):
+				return false
+			}
+			mayHaveAlternative := closes && new.OwnCopyFault(new.Member(s.Node), id) != ""
+			return !mayHaveAlternative && !cluster.PromotionKeepsFailing(new.Database(id), s.Node)
+		}
+		if e.isWalking() && slices.ContainsFunc(e.walk.uses[id], promotesSuitableCopy) {
 			return false
 		}
 		return old.Replicated(id).IsOpen() != new.Replicated(id).IsOpen() || !slices.Equal(old.Candidates(id, e.now.Wall), candidates)
@@ -71,7 +79,8 @@ func (e *Engine) awaitsPrimary() bool {
 	return slices.ContainsFunc(e.state.Agreed().Replicated(), func(id string) bool {
 		r := e.state.Replicated(id)
 		m := e.state.Member(r.Primary.Node)
-		return (!r.IsOpen() || m == nil || m.State == cluster.NodeLost) && len(e.state.Candidates(id, e.now.Wall)) > 0
+		lacksPrimary := !r.IsOpen() || m == nil || m.State == cluster.NodeLost
+		return lacksPrimary && len(e.state.Candidates(id, e.now.Wall)) > 0
 	})
 }
 
@@ -93,8 +102,9 @@ func (e *Engine) holdsFormerPrimary(s *step) bool {
 		return demoted && succeeded // the demotion is about to be committed
 	}
 	left := cluster.HandoverTimeLeft(e.state, d, e.now.Wall)
-	if succeeded && left > 0 {
-		w.again(e.now.Mono + left)
+	if !succeeded || left <= 0 {
+		return false
 	}
-	return succeeded && left > 0 && (demoted || e.state.Member(s.Node).ShownUnpromoted(s.Instance))
+	w.again(e.now.Mono + left)
+	return demoted || e.state.Member(s.Node).ShownUnpromoted(s.Instance)
 }

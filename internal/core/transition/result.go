@@ -35,11 +35,11 @@ func (e *Engine) Unseen() bool {
 	return len(e.proposed) > 0
 }
 
-// result takes one result, again if it was proposed and not committed: it becomes history,
-// and may release a grant.
+// result proposes one result for the history, and may release a grant. again is true if the result was
+// proposed before, and not committed.
 func (e *Engine) result(now event.Time, from cluster.Incarnation, r *event.OrderResult, again bool) {
-	m := e.state.Member(from.Node)
-	if m == nil || m.Incarnation != from || !m.Reported || m.State == cluster.NodeLost || m.Off() || r.Entry.CallID <= m.LastCall {
+	m := e.reportedMember(from)
+	if m == nil || r.Entry.CallID <= m.LastCall {
 		return
 	}
 	op, p := &r.Operation, e.proposed[from]
@@ -59,7 +59,8 @@ func (e *Engine) result(now event.Time, from cluster.Incarnation, r *event.Order
 		c.FailCount = true
 		ordered := op.TransitionKey != "" // a node repeats its own start, which may have succeeded since
 		final := e.state.Agreed().StartFailureFatal && !e.state.Agreed().RetriesStart(op.Name)
-		c.Fatal = op.Action == "stop" || op.Action == "start" && ordered && final && r.Entry.RC != cluster.CodeUnhealthy
+		isFatalStart := op.Action == "start" && ordered && final && r.Entry.RC != cluster.CodeUnhealthy
+		c.Fatal = op.Action == "stop" || isFatalStart
 	}
 	e.begin()
 	e.propose(cluster.Command{History: c})
@@ -115,7 +116,9 @@ func wasNotReady(h *cluster.ResourceHistory) bool {
 // releaseStopped gives back the grant of what was reported stopped, unless the
 // walk is about to start it again in the same place.
 func (e *Engine) releaseStopped(m *cluster.Member, op *event.Operation, entry *cluster.HistoryEntry, probe bool) {
-	isStopped := op.Action == "stop" && entry.Status == cluster.StatusDone && entry.RC == cluster.CodeOK || probe && entry.Status == cluster.StatusDone && entry.RC == cluster.CodeNotRunning
+	wasStopped := op.Action == "stop" && entry.RC == cluster.CodeOK
+	wasFoundStopped := probe && entry.RC == cluster.CodeNotRunning
+	isStopped := entry.Status == cluster.StatusDone && (wasStopped || wasFoundStopped)
 	g := e.state.GrantFor(op.Instance, m.Name)
 	if call, told := e.told[m.Incarnation]; !told || call > entry.CallID {
 		return // an earlier leader may have ordered more there, whose result is still to come
@@ -139,8 +142,9 @@ func (e *Engine) answered(s *step, r *event.OrderResult) {
 	case 191:
 		code = 8
 	}
+	showsCleanState := code == cluster.CodeOK || code == cluster.CodeNotRunning || code == cluster.CodePromoted
 	switch {
-	case s.Kind == cluster.ActionNotify && r.Result.Status == cluster.StatusCancelled: // its node obeys nothing just now, and has to be told all the same
+	case s.Kind == cluster.ActionNotify && r.Result.Status == cluster.StatusCancelled: // Its node has no lease just now, and still has to be notified.
 		w.set(s, waiting)
 		w.queue.later = append(w.queue.later, s.ID-1)
 		s.rests = e.now.Mono + notifyWait
@@ -155,7 +159,7 @@ func (e *Engine) answered(s *step, r *event.OrderResult) {
 		w.set(s, failed)
 		w.refused = w.refused || s.Interval == 0 // a monitor may have been cancelled
 		e.abort(fmt.Sprintf("%s of %s on %s was cancelled", s.Kind, s.Name, s.Node))
-	case s.Kind == cluster.ActionProbe && r.Result.Status == cluster.StatusDone && (code == cluster.CodeOK || code == cluster.CodeNotRunning || code == cluster.CodePromoted):
+	case s.Kind == cluster.ActionProbe && r.Result.Status == cluster.StatusDone && showsCleanState:
 		w.complete(s)
 		w.partial = w.partial || w.half // the plan may have left that instance out
 		e.abort(fmt.Sprintf("%s was found otherwise on %s than expected (%d)", s.Name, s.Node, r.Result.Code))

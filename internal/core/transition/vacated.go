@@ -13,7 +13,7 @@ import (
 // to hear that nobody answers for it.
 type vacancy struct{ name, digest string }
 
-// vacantFor is how long that knowledge counts. Later, somebody may have taken the address.
+// vacantFor is how long that knowledge counts. Later, another host may have taken the address.
 const vacantFor = 10 * time.Second
 
 // noteFenced notes what ran on the members that were confirmed off since the state old.

@@ -65,7 +65,7 @@ type walk struct {
 
 	abortedAt time.Duration
 	keys      map[string]bool // transition keys of the orders that it sent: numbers may repeat under another leader
-	retry     time.Duration   // when to propose or wish again
+	retry     time.Duration   // when to repeat a proposal or a request to fence
 	unsure    bool            // something may still come: what is under way from before, what a node has to show
 	limits    limits
 }
@@ -308,20 +308,22 @@ func (e *Engine) end(result, reason string) {
 	done := (result == "complete" || result == "blocked") && !w.partial
 	e.leaveDeeds(done)
 	e.releaseUnused()
-	out.Pinned = (w.pinned || (w.half || w.attracts) && w.begun) && len(e.deeds) == 0
+	leavesWork := w.begun && (w.half || w.attracts)
+	out.Pinned = (w.pinned || leavesWork) && len(e.deeds) == 0
 	if done && e.resumeDeeds() {
 		out.Pinned = true
 	}
 	e.out.Done = out
 }
 
-// alarm tells people, once, of starts that must wait because another holds the
-// resource, and returns the first.
+// alarm raises an alarm, once, for each start that must wait because another node holds the resource.
+// It returns the text of the first.
 func (e *Engine) alarm() string {
 	first := ""
 	for i := range e.walk.steps {
 		s := &e.walk.steps[i]
-		if s.state != waiting && s.state != failed || s.before > 0 || !s.needsGrant() {
+		isOutstanding := s.state == waiting || s.state == failed
+		if !isOutstanding || s.before > 0 || !s.needsGrant() {
 			continue
 		}
 		text := fmt.Sprintf("%s waits on %s", s.Instance, s.Node)
