@@ -7,10 +7,10 @@ import (
 	"time"
 )
 
-// Culprit is a resource whose failure has cost a node: most often it could not be
-// stopped. The same mistake would cost the next node as well, and the one after that,
-// so no other is fenced for it. When it cannot be stopped again, it is blocked:
-// nothing is done with it anywhere until people clean it up or change its definition.
+// Culprit is a resource whose failure got a node fenced, most often because it failed to stop. The same
+// mistake would get one node after another fenced, so no further node is fenced for it. If it fails to
+// stop again, it is blocked on all nodes until an administrator cleans it up or changes its definition
+// (SAFETY.md#mistakes).
 type Culprit struct {
 	Resource string    `json:"resource"`
 	Fenced   string    `json:"fenced"` // the node; "": no device could, so it was blocked at once
@@ -128,7 +128,7 @@ func (c *Culprit) Text() string {
 	return fmt.Sprintf("%s is blocked: it could not be stopped on %s, after %s had been fenced for it", c.Resource, c.Blocked, c.Fenced)
 }
 
-// cleanedUp acquits what people have cleaned up, once no failure to stop is left.
+// cleanedUp acquits the resources that an administrator has cleaned up, once no failed stop is left.
 func (a *applier) cleanedUp(c *HistoryForget) {
 	a.cleanUpDevice(c.Resource)
 	a.cleanUpStorage(c)

@@ -9,8 +9,8 @@ func (s *State) MayDetach(m *Member) bool {
 	return s.FormatInUse() >= FormatDetach && m.State == NodeLeaving && len(m.Arriving) == 0 && !slices.ContainsFunc(s.Grants, migrates)
 }
 
-// detach makes a member offline without an end of what it holds. That ends as it does for a
-// lost one: by its next report, another boot, a fencing, or people's word.
+// detach makes a member offline, but leaves it its grants. They end like those of a lost node: by its
+// next report, another boot, a fencing, or an administrator's confirmation.
 func (a *applier) detach(m *Member) {
 	history, unsure := m.History, m.Unsure
 	a.enter(m, NodeOffline, "left, and what is in maintenance or unmanaged runs on")

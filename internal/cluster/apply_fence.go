@@ -7,8 +7,7 @@ import (
 	"strconv"
 )
 
-// fenceBegin commits a fencing. A target that was not lost yet is from now on:
-// what has been ordered off gets nothing more to do.
+// fenceBegin commits the start of a fencing. Its target is lost from now on, and so gets no more operations.
 func (a *applier) fenceBegin(c *FenceBegin) *Rejection {
 	m := a.member(c.Target.Node)
 	switch {
@@ -40,7 +39,8 @@ func (a *applier) fenceBegin(c *FenceBegin) *Rejection {
 	}
 	a.s.NextFence++
 	a.s.Fencings = append(a.fencings(), f)
-	if f.ends() && (m.State != NodeLost || c.Requested != "" || len(c.For) > 0 || c.Watchdog) {
+	isForSilenceAlone := m.State == NodeLost && c.Requested == "" && len(c.For) == 0 && !c.Watchdog
+	if f.ends() && !isForSilenceAlone { // Such a node is never readmitted in the same boot.
 		m.Silent = false
 	}
 	if f.ends() && !m.Off() && m.State != NodeLost {
@@ -58,7 +58,7 @@ func (a *applier) fenceBegin(c *FenceBegin) *Rejection {
 	return nil
 }
 
-// What names f for people: "fencing of beta (reboot)".
+// What describes f for messages, such as "fencing of beta (reboot)".
 func (f *Fencing) What() string {
 	switch {
 	case f.Action != FenceOn:
@@ -74,11 +74,13 @@ func (f *Fencing) ends() bool {
 	return f.Action == FenceOff || f.Action == FenceReboot
 }
 
-// fenceEnd ends a fencing; its result counts only for the incarnation it names.
+// fenceEnd ends a fencing. Its result counts only for the incarnation that it names (SAFETY.md#proof-of-off).
 func (a *applier) fenceEnd(c *FenceEnd) *Rejection {
 	fencings := a.fencings()
 	i := slices.IndexFunc(fencings, func(f Fencing) bool {
-		return f.Open() && (f.ID == c.ID || c.ID == 0 && f.ends()) && f.Target == c.Target
+		// A command without an ID means the target's open fencing, and not its unfencing.
+		isMeant := f.ID == c.ID || c.ID == 0 && f.ends()
+		return isMeant && f.Open() && f.Target == c.Target
 	})
 	if i < 0 {
 		return reject(RefusedNotFound, "no fencing %d of %s (incarnation %d) is open", c.ID, c.Target.Node, c.Target.Counter)

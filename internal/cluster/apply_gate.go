@@ -113,14 +113,22 @@ func (a *applier) followGates() {
 
 func (s *State) gatesOf(m *Member) (gates []Gate) {
 	for _, g := range m.Gates {
-		if g.Barred() && (!m.Off() || m.Cut || m.Detached) { // whatever has become of the configuration
+		mayStillRun := !m.Off() || m.Cut || m.Detached
+		if g.Barred() && mayStillRun { // A revocation outlasts any change of the configuration.
 			gates = append(gates, g)
 		}
 	}
+	if m.Off() {
+		return gates
+	}
 	for _, id := range s.Agreed().revocable {
 		b, old := s.Agreed().blocks[id], m.Gate(id)
-		hasCopy := !s.IsWitness(m) && (len(b.nodes) == 0 || slices.Contains(b.nodes, m.Name)) || s.GrantFor(id, m.Name) != nil
-		if m.Off() || !hasCopy || !s.steersBlock(m.Name, id) || old != nil && old.Barred() {
+		if old != nil && old.Barred() {
+			continue
+		}
+		isConfigured := !s.IsWitness(m) && (len(b.nodes) == 0 || slices.Contains(b.nodes, m.Name))
+		hasCopy := isConfigured || s.GrantFor(id, m.Name) != nil
+		if !hasCopy || !s.steersBlock(m.Name, id) {
 			continue
 		}
 		g := b.gate

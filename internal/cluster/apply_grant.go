@@ -13,13 +13,16 @@ func (g *Grant) HeldBy(node string) bool {
 	return slices.ContainsFunc(g.Holders, func(i Incarnation) bool { return i.Node == node })
 }
 
-// GrantsOf goes through the grants of a configured resource's instances, with their
-// indices. Grants are sorted by instance: "web", then perhaps others', then "web:0".
+// GrantsOf iterates over the grants of a configured resource's instances, with their indices. Grants are
+// sorted by instance, so those of other resources may lie between "web" and "web:0".
 func (s *State) GrantsOf(resource string) iter.Seq2[int, *Grant] {
 	return func(yield func(int, *Grant) bool) {
 		for _, first := range []string{resource, resource + ":"} {
 			i, _ := slices.BinarySearchFunc(s.Grants, first, func(g Grant, first string) int { return compareText(g.Instance, first) })
-			for ; i < len(s.Grants) && (s.Grants[i].Instance == resource || first != resource && strings.HasPrefix(s.Grants[i].Instance, first)); i++ {
+			isInRange := func(instance string) bool {
+				return instance == resource || first != resource && strings.HasPrefix(instance, first)
+			}
+			for ; i < len(s.Grants) && isInRange(s.Grants[i].Instance); i++ {
 				if s.Grants[i].Resource == resource && !yield(i, &s.Grants[i]) {
 					return
 				}
@@ -95,7 +98,9 @@ func compareGrants(x, y Grant) int {
 }
 
 func (a *applier) grantOne(g Grant) *Rejection {
-	if g.Instance == "" || len(g.Holders) < 1 || len(g.Holders) > 2 || g.Role != GrantStarted && g.Role != GrantPromoted {
+	hasRole := g.Role == GrantStarted || g.Role == GrantPromoted
+	hasHolders := len(g.Holders) == 1 || len(g.Holders) == 2
+	if g.Instance == "" || !hasRole || !hasHolders {
 		return reject(RefusedInvalid, "grant of %s: needs an instance, a role (Started or Promoted) and one holder or both ends of a migration", g.Instance)
 	}
 	if len(g.Holders) == 2 && g.Holders[0].Node == g.Holders[1].Node {
@@ -143,7 +148,7 @@ func (a *applier) grantOne(g Grant) *Rejection {
 	if existing >= 0 {
 		o := &a.grants()[existing]
 		if len(g.Holders) > 1 || !slices.Equal(o.Holders, g.Holders) {
-			// Another right, or another migration: what was meant for the former one misses it.
+			// A request that was made under the former grant or migration must not match this one.
 			o.ID = a.s.NextGrant
 			a.s.NextGrant++
 		}
@@ -210,8 +215,17 @@ func holderNames(holders []Incarnation) string {
 	return strings.Join(names, " and ")
 }
 
-// release ends grants whose owner, alive and known, reported nothing of them
-// active. What a lost node holds ends by safety rule 3 only.
+// isKnownFrom reports whether m's history shows what an incarnation runs: that is m's present one, has
+// reported, and is neither lost nor off.
+func (m *Member) isKnownFrom(i Incarnation) bool {
+	if m.Incarnation != i || !m.Reported {
+		return false
+	}
+	return m.State != NodeLost && !m.Off()
+}
+
+// release ends grants whose holders have reported the resource inactive (SAFETY.md#grants). The grants of
+// a lost node end only with the proof that it is off.
 func (a *applier) release(c *Release) *Rejection {
 	for _, id := range c.IDs {
 		i := slices.IndexFunc(a.s.Grants, func(g Grant) bool { return g.ID == id })
@@ -227,7 +241,7 @@ func (a *applier) release(c *Release) *Rejection {
 				continue
 			}
 			m := a.s.Member(h.Node)
-			if m == nil || m.Incarnation != h || !m.Reported || m.State == NodeLost || m.Off() {
+			if m == nil || !m.isKnownFrom(h) {
 				return reject(RefusedUnsafe, "release of %s: what %s runs is not known", a.s.Grants[i].Instance, h.Node)
 			}
 			if c.Promoted {
@@ -298,7 +312,9 @@ func (a *applier) adoptFound(ended *Grant) {
 	for i := range a.s.Members {
 		m := &a.s.Members[i]
 		h := m.HistoryOf(ended.Instance)
-		if h == nil || !h.Active() || h.Newest().Failed() || m.Revoked(ended.Instance) || overlap(ended.Holders, []Incarnation{m.Incarnation}) {
+		wasFoundRunning := h != nil && h.Active() && !h.Newest().Failed()
+		wasHolder := overlap(ended.Holders, []Incarnation{m.Incarnation})
+		if !wasFoundRunning || wasHolder || m.Revoked(ended.Instance) {
 			continue
 		}
 		role := GrantStarted
@@ -310,9 +326,8 @@ func (a *applier) adoptFound(ended *Grant) {
 	}
 }
 
-// adopt grants an instance that is active without a grant to the node that has it.
-// If somebody else has the right to it, it is active twice: people are told, and
-// the history makes the scheduler stop it.
+// adopt grants an instance that is active without a grant to the node that runs it. If another node has
+// the grant, the instance is active twice. That raises an alarm, and the history makes the scheduler stop it.
 func (a *applier) adopt(m *Member, instance string, role GrantRole) {
 	if m.Revoked(instance) { // the node is about to stop it
 		return
@@ -320,8 +335,15 @@ func (a *applier) adopt(m *Member, instance string, role GrantRole) {
 	if role != GrantPromoted {
 		role = GrantStarted
 	}
-	if g := a.s.GrantFor(instance, m.Name); g != nil && g.Role == role || role == GrantStarted && (g != nil || a.s.heldAsStateless(instance, m.Name)) {
+	held := a.s.GrantFor(instance, m.Name)
+	if held != nil && held.Role == role {
 		return
+	}
+	if role == GrantStarted {
+		// The grant for the promoted role includes this one, and so does that of a formerly stateless instance.
+		if held != nil || a.s.heldAsStateless(instance, m.Name) {
+			return
+		}
 	}
 	if r := a.conflicting(instance, m.Name); r != nil {
 		a.event(Event{Kind: "alarm", Severity: "error", Node: m.Name, Resource: instance, Text: fmt.Sprintf("%s is active on %s, but %s holds it", instance, m.Name, holderNames(r))})

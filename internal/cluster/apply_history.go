@@ -38,7 +38,7 @@ func (a *applier) histories(m *Member) []ResourceHistory {
 	return m.History
 }
 
-// report takes what a joining incarnation found: history, and with it grants.
+// report replaces a joining member's history by what its daemon has found, and adapts its grants to that.
 func (a *applier) report(c *Report) *Rejection {
 	m := a.member(c.Incarnation.Node)
 	if m == nil || m.Incarnation != c.Incarnation {
@@ -47,28 +47,7 @@ func (a *applier) report(c *Report) *Rejection {
 	if m.State != NodeJoining {
 		return reject(RefusedConflict, "report of %s: it is %s, not joining", m.Name, m.State)
 	}
-	// What may run by the former history, and of which this daemon knows nothing (a
-	// probe had found it): it has to look first. If its records are gone, so it has for
-	// whatever it was allowed to start.
-	lost := c.Lost && a.s.FormatInUse() >= FormatLostRecords // older versions must apply the same
-	var unsure []string
-	for i := range a.s.Grants {
-		g := &a.s.Grants[i]
-		name := a.s.historyName(g.Instance)
-		known := slices.ContainsFunc(c.History, func(h ResourceHistory) bool { return h.ID == name || h.ID == g.Instance })
-		mine := slices.ContainsFunc(g.Holders, func(h Incarnation) bool { return h.Node == m.Name && h.Boot == m.Incarnation.Boot })
-		if mine && !known && (lost || m.MayRun(g.Instance)) && !slices.Contains(unsure, name) {
-			unsure = append(unsure, name)
-		}
-	}
-	for _, g := range m.Gates { // a revoked address has no grant
-		for _, name := range g.Parts {
-			known := slices.ContainsFunc(c.History, func(h ResourceHistory) bool { return h.ID == name })
-			if m.Revoked(name) && !known && (lost || m.MayRun(name)) && !slices.Contains(unsure, name) && a.s.Config.FindResource(name) != nil {
-				unsure = append(unsure, name)
-			}
-		}
-	}
+	unsure := a.unreported(m, c)
 	before := *m
 	m.History = slices.Clone(c.History)
 	for i := range m.History { // a daemon does not know how to stop what was removed
@@ -122,6 +101,38 @@ func (a *applier) report(c *Report) *Rejection {
 	return nil
 }
 
+// unreported returns the resources that may run on m although its report has no history of them. They
+// stay granted until a probe. Those are the ones that may run by the former history, and, if the
+// daemon has lost the records of its boot, all that it was allowed to start (SAFETY.md#operation-records).
+func (a *applier) unreported(m *Member, c *Report) (unsure []string) {
+	hasLostRecords := c.Lost && a.s.FormatInUse() >= FormatLostRecords
+	mayRun := func(instance string) bool { return hasLostRecords || m.MayRun(instance) }
+	isReported := func(name string) bool {
+		return slices.ContainsFunc(c.History, func(h ResourceHistory) bool { return h.ID == name })
+	}
+	add := func(name string) {
+		if !slices.Contains(unsure, name) {
+			unsure = append(unsure, name)
+		}
+	}
+	for i := range a.s.Grants {
+		g := &a.s.Grants[i]
+		name := a.s.historyName(g.Instance)
+		isOfThisBoot := slices.ContainsFunc(g.Holders, func(h Incarnation) bool { return h.Node == m.Name && h.Boot == m.Incarnation.Boot })
+		if isOfThisBoot && !isReported(name) && !isReported(g.Instance) && mayRun(g.Instance) {
+			add(name)
+		}
+	}
+	for _, g := range m.Gates { // A revoked address has no grant.
+		for _, name := range g.Parts {
+			if m.Revoked(name) && !isReported(name) && mayRun(name) && a.s.Config.FindResource(name) != nil {
+				add(name)
+			}
+		}
+	}
+	return unsure
+}
+
 // reportedFailures adds an event for each failure that is first known from a report, such as
 // that of an operation which spanned a restart of the daemon.
 func (a *applier) reportedFailures(before, m *Member) {
@@ -164,13 +175,18 @@ func (a *applier) reportedRoles(before, m *Member) {
 	}
 }
 
-// shouldRun tells whether nothing explains the end of a resource: no order, no maintenance and no migration.
+// shouldRun reports whether nothing explains the end of a resource: no stop, revocation, migration or maintenance.
 func (a *applier) shouldRun(m *Member, h *ResourceHistory) bool {
 	id := ConfiguredID(h.ID)
 	v := a.s.Agreed().ServiceOf(id)
-	migrates := slices.ContainsFunc(a.s.Grants, func(g Grant) bool { return g.Instance == h.ID && len(g.Holders) > 1 })
-	return v != nil && !v.Stopped && !migrates && !m.Revoked(id) && h.Active() && h.Newest().Operation != "migrate_to" &&
-		!slices.ContainsFunc(a.s.LeftAlone(m.Name, a.time).Instances, func(instance string) bool { return ConfiguredID(instance) == id })
+	if v == nil || v.Stopped || m.Revoked(id) || !h.Active() {
+		return false
+	}
+	hasTwoHolders := slices.ContainsFunc(a.s.Grants, func(g Grant) bool { return g.Instance == h.ID && len(g.Holders) > 1 })
+	if hasTwoHolders || h.Newest().Operation == "migrate_to" {
+		return false
+	}
+	return !slices.ContainsFunc(a.s.LeftAlone(m.Name, a.time).Instances, func(instance string) bool { return ConfiguredID(instance) == id })
 }
 
 // tellOfDeath warns of a resource that has ended while no monitor ran.
@@ -198,7 +214,7 @@ func (a *applier) history(c *HistoryChange) *Rejection {
 	switch {
 	case m == nil || m.Incarnation != c.Incarnation:
 		return reject(RefusedConflict, "result from %s: incarnation %d is not its newest", c.Incarnation.Node, c.Incarnation.Counter)
-	case !m.Reported || m.State != NodeOnline && m.State != NodeLeaving && m.State != NodeJoining:
+	case !m.Reported || !m.isUp():
 		return reject(RefusedConflict, "result from %s: it is %s", m.Name, m.State)
 	case c.Resource == "" || c.Entry.Operation == "":
 		return reject(RefusedInvalid, "result from %s: names no resource or operation", m.Name)
@@ -238,7 +254,8 @@ func (a *applier) history(c *HistoryChange) *Rejection {
 	a.noteFailedRecovery(m, h, c)
 	a.noteStart(m, c)
 	known, repeated := h.ConfirmedBy(&c.Entry), a.repeatsFailedStart(m, h, c)
-	repeated = repeated || m.Revoked(c.Resource) && c.Entry.Failed() && m.CannotStop(c.Resource) // that stop is retried forever
+	retriesRevokedStop := m.Revoked(c.Resource) && c.Entry.Failed() && m.CannotStop(c.Resource) // That goes on indefinitely.
+	repeated = repeated || retriesRevokedStop
 	if h.Record(a.withProbeTime(c.Entry)); known {
 		return nil
 	}
@@ -284,7 +301,8 @@ func (a *applier) repeatsFailedStart(m *Member, h *ResourceHistory, c *HistoryCh
 		return false
 	}
 	failedStart := func(e *HistoryEntry) bool { return e != nil && e.Operation == "start" && e.Failed() }
-	return failedStart(&c.Entry) || c.Entry.Operation == "stop" && !c.Entry.Failed() && failedStart(h.Newest())
+	cleansUpAfterOne := c.Entry.Operation == "stop" && !c.Entry.Failed() && failedStart(h.Newest())
+	return failedStart(&c.Entry) || cleansUpAfterOne
 }
 
 // countFailure sets the attributes that count failures.
@@ -299,13 +317,13 @@ func (a *applier) countFailure(m *Member, c *HistoryChange) {
 	m.setAttribute("last-failure-"+key, strconv.FormatInt(a.time.Unix(), 10))
 }
 
-// historyGrants keeps grants in step with what was seen: a demotion gives the
-// promoted role back, and what a probe finds active is granted to who has it.
+// historyGrants adapts the grants to a result. A demotion ends the grant of the promoted role, and a
+// resource that a probe finds active is granted to that node.
 func (a *applier) historyGrants(m *Member, c *HistoryChange) {
 	e := &c.Entry
 	switch {
 	case c.Instance == "":
-	case e.Operation == "start" && e.Unordered() && a.s.FormatInUse() >= FormatStateless: // by safety rule 14; even a failed one needs a stop
+	case e.Operation == "start" && e.Unordered() && a.s.FormatInUse() >= FormatStateless: // A node starts stateless resources itself. Even a failed start needs a stop.
 		a.adopt(m, c.Instance, GrantStarted)
 	case e.Status != StatusDone:
 	case e.Operation == "demote" && e.RC == CodeOK:
@@ -313,9 +331,9 @@ func (a *applier) historyGrants(m *Member, c *HistoryChange) {
 			grants := a.grants()
 			grants[slices.IndexFunc(grants, func(o Grant) bool { return o.ID == g.ID })].Role = GrantStarted
 		}
-	case e.Operation == "monitor" && e.IntervalMS == 0 && (e.RC == CodeOK || e.RC == CodeDegraded):
+	case e.isProbe() && e.monitorReturned(CodeOK, CodeDegraded):
 		a.adopt(m, c.Instance, GrantStarted)
-	case e.Operation == "monitor" && e.IntervalMS == 0 && (e.RC == CodePromoted || e.RC == CodeDegradedPromoted):
+	case e.isProbe() && e.monitorReturned(CodePromoted, CodeDegradedPromoted):
 		a.adopt(m, c.Instance, GrantPromoted)
 	}
 }
@@ -328,7 +346,7 @@ func (c *HistoryChange) failureText() string {
 	return fmt.Sprintf("%s of %s %s on %s: %s", c.Entry.Operation, cmp.Or(c.Instance, c.Resource), verb, c.Incarnation.Node, c.Entry.Outcome())
 }
 
-// historyEvent tells people of what changed a resource, and of failures.
+// historyEvent logs the operations that change a resource, and all failures.
 func (a *applier) historyEvent(m *Member, c *HistoryChange) {
 	e := &c.Entry
 	name := c.Instance

@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// node moves an incarnation through its life (safety rules 3, 4 and 8).
+// node changes the state or the incarnation of a member (SAFETY.md#one-log).
 func (a *applier) node(c *NodeChange) *Rejection {
 	name := c.Incarnation.Node
 	m := a.member(name)
@@ -32,7 +32,8 @@ func (a *applier) node(c *NodeChange) *Rejection {
 			return r
 		}
 	}
-	reloaded := (m.State == NodeOnline || m.State == NodeJoining) && m.Incarnation != c.Incarnation && m.Incarnation.Boot == c.Incarnation.Boot
+	wasStaying := m.State == NodeOnline || m.State == NodeJoining
+	reloaded := wasStaying && m.Incarnation != c.Incarnation && m.Incarnation.Boot == c.Incarnation.Boot
 	if m.Incarnation != c.Incarnation {
 		if c.Incarnation.Counter <= m.Incarnation.Counter {
 			return reject(RefusedConflict, "%s: incarnation %d is not newer than %d", name, c.Incarnation.Counter, m.Incarnation.Counter)

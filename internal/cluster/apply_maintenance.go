@@ -63,8 +63,11 @@ func (a *applier) dropAnsweredProbes() {
 	for i := range a.s.Members {
 		m := &a.s.Members[i]
 		answered := func(id string) bool {
+			if a.s.Config.FindResource(id) == nil {
+				return true
+			}
 			h := m.HistoryOf(id)
-			return a.s.Config.FindResource(id) == nil || h != nil && !h.Stale && h.Newest() != nil
+			return h != nil && !h.Stale && h.Newest() != nil
 		}
 		if slices.ContainsFunc(m.MustProbe, answered) {
 			open := slices.DeleteFunc(slices.Clone(m.MustProbe), answered)
@@ -89,7 +92,8 @@ func (a *applier) managedAgain(before *State) (resources, nodes map[string]bool)
 	for i := range before.Members {
 		was := &before.Members[i]
 		m := a.s.memberAt(i, was.Name)
-		if m != nil && !configured && sameSlice(m.History, was.History) && sameSlice(m.Attributes, was.Attributes) || !before.InMode(was.Name, HoldMaintenance) {
+		isUnchanged := m != nil && !configured && sameSlice(m.History, was.History) && sameSlice(m.Attributes, was.Attributes)
+		if isUnchanged || !before.InMode(was.Name, HoldMaintenance) {
 			continue
 		}
 		ended := m == nil || !a.s.InMode(m.Name, HoldMaintenance)
@@ -111,11 +115,16 @@ func sameSlice[T any](x, y []T) bool { return len(x) == len(y) && (len(x) == 0 |
 // ConfirmedBy tells whether a probe only confirms a stale history. It must not replace a stop: to the
 // scheduler, that completes a migration and keeps the consequences of a failure.
 func (h *ResourceHistory) ConfirmedBy(e *HistoryEntry) bool {
-	if !h.Stale || e.Operation != "monitor" || e.IntervalMS > 0 || h.Newest() == nil || h.Active() {
+	if !h.Stale || e.Operation != "monitor" || e.IntervalMS > 0 {
 		return false
 	}
 	last := h.Newest()
-	return e.FoundDown() && !e.Failed() || last.Operation == e.Operation && last.Status == e.Status && last.RC == e.RC
+	if last == nil || h.Active() {
+		return false
+	}
+	findsItStopped := e.FoundDown() && !e.Failed()
+	repeatsLastResult := last.Operation == e.Operation && last.Status == e.Status && last.RC == e.RC
+	return findsItStopped || repeatsLastResult
 }
 
 // refresh ends the doubt about a stale history with a result, and tells whether that is to be recorded.

@@ -50,7 +50,7 @@ func (a *applier) sourceDone(name string, after uint64) {
 // in the log yet, knew nothing of it.
 func (a *applier) sourceGone(name string) { a.sourceDone(name, a.s.Transition+1) }
 
-// arrived takes a result of the target, which may end the doubt.
+// arrived takes a result of a migration's target, which may end the uncertainty there (SAFETY.md#migration).
 func (a *applier) arrived(m *Member, c *HistoryChange) {
 	e := &c.Entry
 	if e.Status == StatusCancelled || e.Operation == "notify" {
@@ -59,7 +59,15 @@ func (a *applier) arrived(m *Member, c *HistoryChange) {
 	// The transition that fences a source also starts the resource, so no later result may follow.
 	started := e.Operation == "start" && !e.Failed() && a.s.FormatInUse() >= FormatGuests
 	m.Arriving = slices.DeleteFunc(slices.Clone(m.Arriving), func(x Arrival) bool {
-		return x.Resource == c.Resource && (e.Operation == "migrate_from" || x.After != underWay && (started || e.transition() > x.After))
+		switch {
+		case x.Resource != c.Resource:
+			return false
+		case e.Operation == "migrate_from":
+			return true
+		case x.After == underWay:
+			return false // The source may still deliver the resource.
+		}
+		return started || e.transition() > x.After
 	})
 }
 
@@ -85,8 +93,8 @@ func (m *Member) Awaits(instance string) bool {
 	})
 }
 
-// KnownHistory is m's history without what it says of resources that may have
-// arrived since: they have to be looked for anew.
+// KnownHistory returns m's history without the resources that a migration may have brought since. Those
+// have to be probed again.
 func (m *Member) KnownHistory() []ResourceHistory {
 	doubt := func(h ResourceHistory) bool {
 		return !h.Active() && slices.ContainsFunc(m.Arriving, func(x Arrival) bool { return x.After != underWay && x.Resource == h.ID })

@@ -21,7 +21,15 @@ func (m *Member) Off() bool { return m.State == NodeOffline || m.State == NodeFe
 // Unseen reports whether the log does not follow what a member runs. That lasts until its report,
 // except in a restart of its daemon, which keeps the history.
 func (m *Member) Unseen() bool {
-	return m.Cut || m.State == NodeLost || m.Off() || m.State == NodeJoining && len(m.History) == 0
+	if m.State == NodeJoining && len(m.History) == 0 {
+		return true
+	}
+	return m.Cut || m.State == NodeLost || m.Off()
+}
+
+// isUp reports whether the log has a member as joining, online or leaving.
+func (m *Member) isUp() bool {
+	return m.State == NodeJoining || m.State == NodeOnline || m.State == NodeLeaving
 }
 
 // HasLeft is the reason of a node that is offline since its daemon was told to end.
@@ -255,7 +263,7 @@ func (a *applier) format(c *FormatChange) *Rejection {
 	if a.s.Format = c.Format; c.Facts != nil {
 		a.s.Facts, a.s.FalseReports = *c.Facts, nil
 	}
-	a.s.setConfig(a.s.Config) // is read anew
+	a.s.setConfig(a.s.Config) // The agreed facts depend on the format.
 	a.event(Event{Kind: "config", Text: fmt.Sprintf("every node knows format %d: it is used from now on, older versions of ha cannot take part any more", c.Format)})
 	return nil
 }

@@ -131,7 +131,8 @@ func (a *applier) notifyOfNode(m *Member, was NodeState, e Event) {
 // and only the first failure is news.
 func (a *applier) notifyOfFencing(f *Fencing, e Event) {
 	again := f.Result == FencingFailed && !f.Void && slices.ContainsFunc(a.s.Fencings, func(o Fencing) bool {
-		return o.ID != f.ID && o.Target == f.Target && o.Action == f.Action && o.Result == f.Result && !o.Void
+		isOtherAttempt := o.ID != f.ID && o.Target == f.Target && o.Action == f.Action
+		return isOtherAttempt && o.Result == f.Result && !o.Void
 	})
 	if again || f.Result == FencingAbandoned {
 		return
@@ -157,7 +158,10 @@ const operationFailed = "operation-failed"
 // notifyOfResult tells of the result of an operation, unless a probe has found what was expected.
 func (a *applier) notifyOfResult(c *HistoryChange) {
 	e := &c.Entry
-	if !a.s.Alerting() || e.Status == StatusCancelled || e.Operation == "monitor" && e.IntervalMS == 0 && e.RC == e.Expected() && !e.Failed() {
+	if !a.s.Alerting() || e.Status == StatusCancelled {
+		return
+	}
+	if e.isProbe() && e.RC == e.Expected() && !e.Failed() {
 		return
 	}
 	n := Notice{Kind: NoticeResource, Code: "operation", Object: c.Resource, Node: c.Incarnation.Node, Severity: "info"}

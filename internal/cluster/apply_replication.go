@@ -204,7 +204,10 @@ func (a *applier) followDatabases(c *Command) {
 // it, so that its return costs no failover.
 func (s *State) keepsPromotedRole(id, node string) bool {
 	m, g := s.Member(node), s.GrantFor(id, node)
-	return m != nil && g != nil && g.Role == GrantPromoted && s.OpenFencing(node) == nil && !s.LossIsFinal(m)
+	if m == nil || g == nil || g.Role != GrantPromoted {
+		return false
+	}
+	return s.OpenFencing(node) == nil && !s.LossIsFinal(m)
 }
 
 // endsPrimary reports whether c shows that the server on a node has failed, or is no longer the one
@@ -213,7 +216,12 @@ func (s *State) keepsPromotedRole(id, node string) bool {
 func (s *State) endsPrimary(c *Command, id, node string) bool {
 	if h := c.History; h != nil && h.Incarnation.Node == node && ConfiguredID(h.Resource) == id {
 		e := &h.Entry
-		return e.Status != StatusCancelled && ((e.Failed() || e.FoundDown()) && s.Steers(node, id) || slices.Contains([]string{"start", "stop", "demote"}, e.Operation))
+		if e.Status == StatusCancelled {
+			return false
+		}
+		replacesServer := e.Operation == "start" || e.Operation == "stop" || e.Operation == "demote"
+		isRecovered := (e.Failed() || e.FoundDown()) && s.Steers(node, id)
+		return replacesServer || isRecovered
 	}
 	if r := c.Report; r != nil && r.Incarnation.Node == node {
 		return !slices.ContainsFunc(r.Running, func(x Running) bool { return x.Resource == id && x.Role == GrantPromoted })

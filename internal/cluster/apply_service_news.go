@@ -11,7 +11,9 @@ import (
 func (a *applier) serviceNews(news *ServiceNews) {
 	o, n := &a.s.Outbox, news.Notice
 	last := LastServiceNotice(o, n.Object)
-	follows := last == nil && n.Replaces == nil || last != nil && n.Replaces != nil && n.Replaces.Time.Equal(last.Time)
+	isFirst := last == nil && n.Replaces == nil
+	replacesLast := last != nil && n.Replaces != nil && n.Replaces.Time.Equal(last.Time)
+	follows := isFirst || replacesLast
 	if !follows || !SelectsServices(a.s) {
 		return
 	}

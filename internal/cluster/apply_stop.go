@@ -8,8 +8,8 @@ import (
 // StopByDaemons is who has asked for a stop that no command began. It is stored, so it must not change.
 const StopByDaemons = "all nodes, whose daemons were told to end"
 
-// ClusterStop is the stop of the whole cluster in good order: all resources stop, who votes
-// stays as it is, and then every daemon ends. It lasts until a majority has begun anew.
+// ClusterStop is a graceful stop of the whole cluster: all resources stop, the voters stay unchanged, and
+// then every daemon exits. It lasts until a majority has restarted (SAFETY.md#cluster-stop).
 type ClusterStop struct {
 	Asked uint64 `json:"asked"`          // index at which it was asked for
 	Done  uint64 `json:"done,omitempty"` // index at which everything had stopped; 0: not yet
@@ -34,13 +34,13 @@ type StopStep struct {
 const (
 	StopAsked = "asked" // all resources are to stop
 	StopDone  = "done"  // everything has stopped: the daemons end
-	StopOver  = "over"  // the cluster starts again, or people have thought better of it
+	StopOver  = "over"  // the cluster starts again, or an administrator has cancelled the stop
 )
 
 // StoppedWithAll is the reason of a node that is offline since such a stop.
 const StoppedWithAll = "the whole cluster has stopped"
 
-// HasStopped tells whether the whole cluster has stopped, and has not begun anew.
+// HasStopped reports whether the whole cluster has stopped, and has not started again.
 func (s *State) HasStopped() bool { return s.Stop != nil && s.Stop.Done > 0 }
 
 func (a *applier) stop(c *StopStep) *Rejection {

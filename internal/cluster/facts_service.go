@@ -67,9 +67,11 @@ const (
 // EffectOf classifies a result that s does not have yet.
 func (s *State) EffectOf(h *HistoryChange) Effect {
 	e, m := &h.Entry, s.Member(h.Incarnation.Node)
-	probe := e.Operation == "monitor" && e.IntervalMS == 0
+	probe := e.isProbe()
+	findsNothingRunning := probe && (e.Failed() || e.RC == CodeNotRunning)
+	wasInactive := func() bool { return m == nil || !m.MayRun(h.Resource) }
 	switch {
-	case e.Operation == "notify", probe && (e.Failed() || e.RC == CodeNotRunning) && (m == nil || !m.MayRun(h.Resource)):
+	case e.Operation == "notify", findsNothingRunning && wasInactive():
 		return EffectNone
 	case e.Failed():
 		return EffectFailed
@@ -169,8 +171,9 @@ func (t *tracker) edit(v *Service) *ServiceFacts {
 }
 
 func (t *tracker) memberChanged(was, m *Member) {
-	lost := !was.Off() && was.State != NodeLost && (m.State == NodeLost || m.State == NodeFenced || m.Incarnation.Boot != was.Incarnation.Boot)
-	if lost {
+	wasUp := !was.Off() && was.State != NodeLost
+	isGone := m.State == NodeLost || m.State == NodeFenced || m.Incarnation.Boot != was.Incarnation.Boot
+	if wasUp && isGone {
 		t.drillLoses(m.Name)
 	} else if !was.Detached || m.Detached {
 		return

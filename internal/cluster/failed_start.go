@@ -31,7 +31,8 @@ func (a *applier) noteStart(m *Member, c *HistoryChange) {
 	if a.s.FormatInUse() < FormatFailedStarts || !runsOnOneNode(v) || e.Status == StatusCancelled {
 		return
 	}
-	showsRunning := e.Operation == "start" || e.Operation == "migrate_from" || e.IntervalMS > 0 && !e.FoundDown()
+	monitorFindsIt := e.IntervalMS > 0 && !e.FoundDown()
+	showsRunning := e.Operation == "start" || e.Operation == "migrate_from" || monitorFindsIt
 	switch {
 	case showsRunning && !e.Failed():
 		m.forgetFailedStart(c.Resource)

@@ -17,7 +17,8 @@ const survivor = "survivor"
 // It is nil unless a device has claimed to have ended that boot.
 func (s *State) SurvivedFencing(m *Member) *Event {
 	for _, f := range slices.Backward(s.Fencings) {
-		if device := s.Config.FindResource(f.Device); device != nil && f.Target == m.Incarnation && f.Result == FencingOK && f.ends() && !f.Cut {
+		claimsEndOfBoot := f.Result == FencingOK && f.ends() && !f.Cut
+		if f.Target == m.Incarnation && claimsEndOfBoot && s.Config.FindResource(f.Device) != nil {
 			alarm := s.deviceAlarm(f.Device, m.Name, fmt.Sprintf("fence device %s said that %s was off, but it kept running", f.Device, m.Name))
 			alarm.Details[survivor] = f.Target.Cause()
 			return alarm
@@ -32,7 +33,10 @@ const Booted = "booted"
 // Backfired returns that alarm if the caller of an untested device has booted twice during one
 // fencing, and otherwise nil. One boot may be a coincidence.
 func (s *State) Backfired(f *Fencing, device, caller string) *Event {
-	if proof, _ := s.ProvenFencing(f.Target.Node); device == "" || !f.ends() || proof != nil && proof.Device == device {
+	if device == "" || !f.ends() {
+		return nil
+	}
+	if proof, _ := s.ProvenFencing(f.Target.Node); proof != nil && proof.Device == device {
 		return nil
 	}
 	if s.Facts.Node(f.Target.Node).Boots[caller] < 2 {

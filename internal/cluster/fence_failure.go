@@ -19,7 +19,12 @@ func (s *State) LastFencing(node string, uncommitted ...Fencing) *Fencing {
 	var answered []*Fencing
 	for _, records := range [][]Fencing{s.Fencings, uncommitted} {
 		for i := range records {
-			if f := &records[i]; f.Target.Node == node && (f.ends() && f.Result == FencingOK && !f.Watchdog || f.failedByDevices()) {
+			f := &records[i]
+			if f.Target.Node != node {
+				continue
+			}
+			succeededByDevice := f.ends() && f.Result == FencingOK && !f.Watchdog
+			if succeededByDevice || f.failedByDevices() {
 				answered = append(answered, f)
 			}
 		}
@@ -52,7 +57,8 @@ func (f Fencing) after(earlier *Fencing) *Fencing {
 }
 
 func (f *Fencing) failedByDevices() bool {
-	return f.ends() && f.Result == FencingFailed && (f.Attempts > 0 || len(f.Failed) > 0)
+	calledDevice := f.Attempts > 0 || len(f.Failed) > 0
+	return f.ends() && f.Result == FencingFailed && calledDevice
 }
 
 // lostRace tells whether the caller of f was itself fenced at that time. It was probably cut off

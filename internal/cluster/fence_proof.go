@@ -41,7 +41,11 @@ func (s *State) UntestedRepair(m *Member) bool { return !s.Facts.Node(m.Name).Su
 // testsDevice reports whether the return of its target would show that a device works. One that is
 // slower than the watchdog never gets to succeed.
 func (f *Fencing) testsDevice() bool {
-	return f.ends() && !f.Watchdog && (f.Result == FencingOK || f.Error == WatchdogFirst && len(f.Failed) == 0)
+	if !f.ends() || f.Watchdog {
+		return false
+	}
+	wasOvertaken := f.Error == WatchdogFirst && len(f.Failed) == 0
+	return f.Result == FencingOK || wasOvertaken
 }
 
 // noteFencing records what the end of a fencing proves. m is its target, which is not off yet.

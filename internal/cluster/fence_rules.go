@@ -22,7 +22,8 @@ func (s *State) FenceLimit() int {
 // CountsAsFenced tells whether a member counts towards FenceLimit: it is being fenced, that has
 // failed so far, or it was fenced and still votes.
 func (s *State) CountsAsFenced(m *Member) bool {
-	return s.OpenFencing(m.Name) != nil || m.State == NodeFenced && m.Voter || s.FencingTried(m)
+	isFencedVoter := m.State == NodeFenced && m.Voter
+	return s.OpenFencing(m.Name) != nil || isFencedVoter || s.FencingTried(m)
 }
 
 // Bans tells whether a location keeps a fence device from a node.

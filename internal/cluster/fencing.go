@@ -183,7 +183,7 @@ func (d *FenceDevice) Timeout(action string, otherwise time.Duration) time.Durat
 	return otherwise
 }
 
-// Tries is how often action is attempted within its time-out, at least once
+// Tries is how often action is attempted within its timeout, at least once
 // (pcmk_ACTION_retries; default 2).
 func (d *FenceDevice) Tries(action string) int {
 	if a := d.lookup(action); a.retries >= 0 {

@@ -135,18 +135,26 @@ func (a *agreement) findBlocks() {
 		param := func(name string) string { return a.config.Param(a.config.FindResource(id), name) }
 		after, clone := PromoteAfter(param(PromoteAfterParam)), a.ServiceOf(id)
 		port, err := strconv.ParseUint(cmp.Or(param("port"), PostgresPort), 10, 16)
-		if a.format < FormatRevocation || after != AfterSealing && after != AfterLease || err != nil || clone == nil {
+		revokes := after == AfterSealing || after == AfterLease
+		if a.format < FormatRevocation || !revokes || err != nil || clone == nil {
 			continue
 		}
 		gate := Gate{Resource: id, Parts: []string{id}, Port: uint16(port)}
 		for _, ip := range a.config.VirtualIPs() {
 			text, _, _ := strings.Cut(ip.Address, "/")
 			address, err := netip.ParseAddr(text)
-			belongs := a.ServiceOf(ip.Serves) == clone || ip.Serves == "" && ip.ID == clone.ID+ReadAddressSuffix
-			if own := a.ServiceOf(ip.ID); belongs && (err == nil || ip.Claimed) && own != nil && own.Kind == Primitive && !ip.VRRP {
-				if gate.Parts = append(gate.Parts, ip.ID); err == nil { // one without an address claims only under a lease
-					gate.Addresses = append(gate.Addresses, address.String())
-				}
+			isReadAddress := ip.Serves == "" && ip.ID == clone.ID+ReadAddressSuffix
+			if a.ServiceOf(ip.Serves) != clone && !isReadAddress {
+				continue
+			}
+			own := a.ServiceOf(ip.ID)
+			movesByItself := own != nil && own.Kind == Primitive && !ip.VRRP
+			switch {
+			case !movesByItself:
+			case err == nil:
+				gate.Parts, gate.Addresses = append(gate.Parts, ip.ID), append(gate.Addresses, address.String())
+			case ip.Claimed: // It has no address to filter, and claims only under a lease.
+				gate.Parts = append(gate.Parts, ip.ID)
 			}
 		}
 		a.revocable, a.blocks = append(a.revocable, id), withEntry(a.blocks, id, block{after, gate, strings.Fields(param(NodesParam))})

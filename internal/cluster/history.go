@@ -17,9 +17,17 @@ func (m *Member) HistoryOf(resource string) *ResourceHistory {
 	return &m.History[i]
 }
 
-// FoundDead tells whether a node has probed a resource by itself, and found it stopped.
+// isProbe reports whether e is the result of a monitor that does not recur.
+func (e *HistoryEntry) isProbe() bool { return e.Operation == "monitor" && e.IntervalMS == 0 }
+
+// monitorReturned reports whether e is a completed monitor or probe with one of the codes.
+func (e *HistoryEntry) monitorReturned(codes ...int) bool {
+	return e.Operation == "monitor" && e.Status == StatusDone && slices.Contains(codes, e.RC)
+}
+
+// FoundDead reports whether a node has probed a resource by itself, and found it stopped.
 func (e *HistoryEntry) FoundDead() bool {
-	return e.Operation == "monitor" && e.IntervalMS == 0 && e.Unordered() && e.Status == StatusDone && e.RC == CodeNotRunning
+	return e.isProbe() && e.Unordered() && e.monitorReturned(CodeNotRunning)
 }
 
 // Failed tells whether e is a result that was not expected. A probe may find
@@ -29,24 +37,30 @@ func (e *HistoryEntry) Failed() bool {
 		return e.Status > StatusCancelled
 	}
 	expected := e.Expected()
-	if e.Operation == "monitor" && e.IntervalMS == 0 {
+	if e.isProbe() {
 		switch e.RC {
 		case CodeOK, CodeNotRunning, CodePromoted, CodeDegraded, CodeDegradedPromoted:
 			return false
 		}
 	}
-	if e.RC == CodeDegraded && expected == CodeOK || e.RC == CodeDegradedPromoted && expected == CodePromoted {
+	switch e.RC {
+	case expected:
 		return false
+	case CodeDegraded:
+		return expected != CodeOK
+	case CodeDegradedPromoted:
+		return expected != CodePromoted
 	}
-	return e.RC != expected
+	return true
 }
 
-// FoundDown tells whether a monitor or a probe has failed, or found its resource stopped.
+// FoundDown reports whether a monitor or a probe has failed, or found its resource stopped.
 func (e *HistoryEntry) FoundDown() bool {
-	return e.Operation == "monitor" && (e.Failed() || e.Status == StatusDone && e.RC == CodeNotRunning)
+	hasFailed := e.Operation == "monitor" && e.Failed()
+	return hasFailed || e.monitorReturned(CodeNotRunning)
 }
 
-// Degraded tells whether a success is one that people have to know of.
+// Degraded reports whether e is a success that an administrator has to know of.
 func (e *HistoryEntry) Degraded() bool {
 	return e.Status == StatusDone && (e.RC == CodeDegraded || e.RC == CodeDegradedPromoted)
 }
@@ -183,9 +197,9 @@ func (h *ResourceHistory) promoted() bool {
 	return promoted
 }
 
-// promotion tells whether the resource is, or may be, promoted by its newest operation.
-// What did not stop, or was not demoted, is what it was before: anything, where a
-// daemon that was started again knows no more. known is false if no operation tells.
+// promotion reports whether the resource is, or may be, promoted by its newest operation. A failed stop
+// or demotion leaves the role as it was, which may be any if a restarted daemon knows no more. known is
+// false if no operation shows the role.
 func (h *ResourceHistory) promotion() (promoted, known bool) {
 	operations := slices.Clone(h.Operations)
 	slices.SortStableFunc(operations, func(x, y HistoryEntry) int { return x.CallID - y.CallID })
@@ -193,16 +207,16 @@ func (h *ResourceHistory) promotion() (promoted, known bool) {
 		e := &operations[i]
 		switch {
 		case e.Status == StatusCancelled || e.Operation == "notify":
-			continue // cancelled, or only told: says nothing
+			continue // It says nothing of the role.
 		case e.Operation == "promote":
 			promoted = true
 		case e.Operation == "start", e.Operation == "migrate_from":
 			promoted = false
 		case e.Operation == "stop", e.Operation == "demote":
 			promoted = (promoted || !known) && e.Failed()
-		case e.Operation == "monitor" && e.Status == StatusDone && (e.RC == CodePromoted || e.RC == CodeFailedPromoted || e.RC == CodeDegradedPromoted):
+		case e.monitorReturned(CodePromoted, CodeFailedPromoted, CodeDegradedPromoted):
 			promoted = true
-		case e.Operation == "monitor" && e.Status == StatusDone && (e.RC == CodeOK || e.RC == CodeNotRunning || e.RC == CodeDegraded):
+		case e.monitorReturned(CodeOK, CodeNotRunning, CodeDegraded):
 			promoted = false
 		default:
 			continue
@@ -222,12 +236,13 @@ func (h *ResourceHistory) Active() bool {
 			continue
 		}
 		newest = e.CallID
+		cannotRunHere := e.RC == CodeNotInstalled || e.RC == CodeArgs || e.Status == StatusNotInstalled
 		switch {
 		case e.Operation == "stop":
 			active = e.Failed()
-		case e.Operation == "monitor" && e.Status == StatusDone && e.RC == CodeNotRunning:
+		case e.monitorReturned(CodeNotRunning):
 			active = false
-		case e.Operation == "monitor" && e.IntervalMS == 0 && (e.RC == CodeNotInstalled || e.RC == CodeArgs || e.Status == StatusNotInstalled):
+		case e.isProbe() && cannotRunHere:
 			active = false
 		case e.Status == StatusCancelled:
 			// cancelled: says nothing

@@ -14,7 +14,13 @@ func (s *State) mayTakeOver(node, id string) bool {
 // inSync reports whether a node's instance has the resource's current data, as any has that is not
 // replicated.
 func (s *State) inSync(node, id string) bool {
-	return !s.Agreed().IsReplicated(id) || s.HasData(node, id) && (s.Replicated(id).Phase == replication.Serving || !s.mayTakeOver(node, id))
+	if !s.Agreed().IsReplicated(id) {
+		return true
+	}
+	if !s.HasData(node, id) {
+		return false
+	}
+	return s.Replicated(id).Phase == replication.Serving || !s.mayTakeOver(node, id)
 }
 
 // HasData reports whether the log shows a copy as the newest primary, or as confirming its commits.

@@ -11,7 +11,8 @@ import (
 
 // binds tells whether f may have ended, or may still end, the present boot of m.
 func (f *Fencing) binds(m *Member) bool {
-	return f.Target.Node == m.Name && f.Target.Boot == m.Incarnation.Boot && f.ends() && f.Result != FencingAbandoned && !f.Void
+	fencesThisBoot := f.Target.Node == m.Name && f.Target.Boot == m.Incarnation.Boot && f.ends()
+	return fencesThisBoot && f.Result != FencingAbandoned && !f.Void
 }
 
 // LossIsFinal tells whether m was fenced, or is lost and its fencing has begun. A report alone

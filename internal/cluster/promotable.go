@@ -81,7 +81,8 @@ func (s *State) Candidates(id string, now time.Time) (nodes []string) {
 	crashed := AwaitedPrimary(s, id, now)
 	for i := range s.Members {
 		name := s.Members[i].Name
-		awaitedAsFit := awaitsFit && fit(name) && (d.Record.MayGetReady(name, ctx) || s.startsCopy(&s.Members[i], id))
+		mayGetReady := func() bool { return d.Record.MayGetReady(name, ctx) || s.startsCopy(&s.Members[i], id) }
+		awaitedAsFit := awaitsFit && fit(name) && mayGetReady()
 		if d.Record.Fitness(name, ctx) >= least || name == crashed || awaitedAsFit {
 			nodes = append(nodes, name)
 		}

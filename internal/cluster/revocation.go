@@ -97,17 +97,27 @@ func (s *State) commitsWithout(m *Member) bool {
 	return IsMajority(up, all) || up > 0 && s.Tiebreaker != nil
 }
 
-// leaseExpires reports whether m cannot take itself for one of two voters, who need no lease (SAFETY.md 8).
+// leaseExpires reports whether m cannot take itself for one of two voters, who need no lease (SAFETY.md#lease).
 func (s *State) leaseExpires(m *Member) bool {
 	voters, _ := s.votersBeside(m)
-	return voters > 2 || voters == 1 && len(s.Members) == 2 || !m.Voted
+	isBesideSoleVoter := voters == 1 && len(s.Members) == 2
+	return voters > 2 || isBesideSoleVoter || !m.Voted
 }
 
-// mayRevoke is the condition of S1. The time is the leader's to judge.
+// mayRevoke is the condition of S1. The leader judges whether enough time has passed.
 func (s *State) mayRevoke(m *Member, g *Gate) bool {
+	if g.State == GateClosing {
+		return true
+	}
 	id := g.Resource
-	return g.State == GateClosing || m.State == NodeLost && s.holdsRoleOrAddress(m, id) &&
-		(s.Agreed().PromoteAfter(id) == AfterSealing || s.leaseExpires(m)) && s.obstacle(m, id) == ""
+	if m.State != NodeLost || !s.holdsRoleOrAddress(m, id) {
+		return false
+	}
+	waitsForLease := s.Agreed().PromoteAfter(id) != AfterSealing
+	if waitsForLease && !s.leaseExpires(m) {
+		return false
+	}
+	return s.obstacle(m, id) == ""
 }
 
 // Revocations returns the commands that the leader proposes for a node once it has waited.

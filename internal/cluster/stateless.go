@@ -69,8 +69,9 @@ func (a *Agreed) OnlyStateless() bool { return a.stateless > 0 && a.stateless ==
 // may have stored the option on any resource, so it counts only where validation allows it.
 func (a *agreement) classify(v *Service, top *Resource, says *settings.Resource) {
 	v.VRRP = a.config.UsesVRRP(top)
-	v.Stateless = v.VRRP || a.format >= FormatStateless && top.Kind == Clone && says.Stateless &&
-		!says.Unique && !says.Promotable && !top.LegacyPromotable
+	isDeclared := a.format >= FormatStateless && top.Kind == Clone && says.Stateless
+	hasRolesOrIdentity := says.Unique || says.Promotable || top.LegacyPromotable
+	v.Stateless = v.VRRP || isDeclared && !hasRolesOrIdentity
 }
 
 // speakersSuffix cannot be part of a configured name.

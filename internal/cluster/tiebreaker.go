@@ -62,7 +62,7 @@ func (s *State) TiebreakerID() string {
 	return s.Tiebreaker.ID
 }
 
-// Lease is how long a node may go without contact to a leader that has quorum (SAFETY.md 8).
+// Lease is how long a node may go without an answer from a leader that has quorum (SAFETY.md#lease).
 func (c *Config) Lease() time.Duration {
 	if c.Tiebreaker == nil {
 		return c.Detection.StallTime()

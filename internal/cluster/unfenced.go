@@ -53,7 +53,10 @@ func (s *State) Bypassed(m *Member) bool {
 		if id := s.Agreed().BlockOf(v); id != "" {
 			return !s.Bypasses(m, id)
 		}
-		return !v.Stateless && (!known || slices.Contains(involved, v.ID) || s.startAwaitsProbe(m, v))
+		if v.Stateless {
+			return false
+		}
+		return !known || slices.Contains(involved, v.ID) || s.startAwaitsProbe(m, v)
 	})
 }
 
