@@ -9,8 +9,8 @@ import (
 	"unicode"
 )
 
-// AccessRole is what somebody may do with a cluster. Each role includes those before it
-// in AccessRoles; the empty one allows nothing.
+// AccessRole is what a user may do with a cluster. Each role includes those before it in AccessRoles.
+// The empty role allows nothing.
 type AccessRole string
 
 const (
@@ -35,10 +35,10 @@ const (
 	GroupRight       RightKind = "group" // a member of a group there
 	TokenRight       RightKind = "token"
 	CertificateRight RightKind = "certificate"
-	SessionRight     RightKind = "session" // a browser that somebody has signed in (format 5)
+	SessionRight     RightKind = "session" // a browser that a user has signed in (format 5)
 )
 
-// Right gives a role to somebody. Kind and Name together identify it.
+// Right is a permission: it gives a role to a user, group or credential. Kind and Name together identify it.
 type Right struct {
 	Kind    RightKind  `json:"kind"`
 	Name    string     `json:"name"`
@@ -141,14 +141,21 @@ func (a *applier) access(c *AccessChange) *Rejection {
 	return nil
 }
 
-// check says why r cannot be granted beside others.
+func isRightName(name string) bool {
+	if name == "" || len(name) > maxRightName || name[0] == '.' {
+		return false
+	}
+	return !strings.ContainsAny(name, ":/") && !strings.ContainsFunc(name, unicode.IsControl)
+}
+
+// check returns why r cannot be granted beside others, or nil.
 func (r *Right) check(others []Right, now time.Time) *Rejection {
 	hashed := r.Kind == TokenRight || r.Kind == CertificateRight || r.Kind == SessionRight
 	twin := slices.IndexFunc(others, func(o Right) bool { return hashed && o.Hash == r.Hash })
 	switch {
 	case !hashed && r.Kind != UserRight && r.Kind != GroupRight:
 		return reject(RefusedInvalid, "a permission is for a user, group, token or certificate, not for %.40q", r.Kind)
-	case r.Name == "" || len(r.Name) > maxRightName || strings.ContainsAny(r.Name, ":/") || strings.ContainsFunc(r.Name, unicode.IsControl) || r.Name[0] == '.':
+	case !isRightName(r.Name):
 		return reject(RefusedInvalid, "%.40q cannot be a name here: use 1 to %d bytes without ':', '/', control characters or a leading '.'", r.Name, maxRightName)
 	case !slices.Contains(AccessRoles, r.Role):
 		return reject(RefusedInvalid, "there is no role %.40q: use viewer, operator or admin", r.Role)

@@ -97,10 +97,11 @@ func (a *Alert) Shown(recipient string) string {
 		return recipient
 	}
 	u, err := url.Parse(recipient)
-	switch {
-	case err != nil:
+	if err != nil {
 		return HiddenValue
-	case u.User == nil && u.RawQuery == "" && (len(u.Path) <= 1 || a.Path == Alertmanager):
+	}
+	pathMayBeKey := len(u.Path) > 1 && a.Path != Alertmanager
+	if u.User == nil && u.RawQuery == "" && !pathMayBeKey {
 		return recipient
 	}
 	return u.Scheme + "://" + u.Host + "/" + HiddenValue

@@ -65,8 +65,8 @@ func (s *State) Balancers() (out []Balancer) {
 		prefix, badAddress := ParseAddress(ip.Address)
 		ports, badPorts := ParsePorts(ip.Balance)
 		drain, badDrain := ParseDrain(ip.Drain)
-		own := s.Agreed().ServiceOf(ip.ID)
-		if badAddress == nil && badPorts == nil && badDrain == nil && own != nil && !own.Stopped && slices.Contains(own.Parts, ip.ID) {
+		isValid := badAddress == nil && badPorts == nil && badDrain == nil
+		if isValid && s.Agreed().ServiceOf(ip.ID).wantsRunning(ip.ID) {
 			out = append(out, Balancer{ip.ID, ip.Link, ip.Serves, prefix.Addr(), ports, drain})
 		}
 	}
@@ -179,6 +179,12 @@ func (s *State) BalancersSkip(m *Member, clone string) bool {
 
 // StopIsPlanned reports whether an administrator has asked for the stop of a primitive on a node.
 func (s *State) StopIsPlanned(node, id string) bool {
+	if s.Vacates(node, id) {
+		return true
+	}
 	x := s.RestartOf(s.Agreed().ServiceOf(id))
-	return s.Vacates(node, id) || x != nil && x.Step == RestartStopping && (x.Rolling == nil || x.Node == node)
+	if x == nil || x.Step != RestartStopping {
+		return false
+	}
+	return x.Rolling == nil || x.Node == node
 }

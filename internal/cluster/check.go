@@ -68,11 +68,17 @@ func (e *Evaluation) Monitored(r *Resource) bool { return e.monitor(r).Interval 
 // not wait for its checks, which would hold up the stop.
 func (s *State) Vacates(node, id string) bool {
 	m, v := s.Member(node), s.Agreed().ServiceOf(id)
-	if m == nil || v == nil || v.Stopped || !slices.Contains(v.Parts, id) || m.State == NodeLeaving || s.Stop != nil || s.Standby(node) {
+	if m == nil || !v.wantsRunning(id) {
+		return true
+	}
+	if m.State == NodeLeaving || s.Stop != nil || s.Standby(node) {
 		return true
 	}
 	leaves := func(x Move) bool {
-		return v.Kind != Clone && s.IsMoving(x, v) && x.Node != node && (x.Node != "" || x.Away == node)
+		if v.Kind == Clone || !s.IsMoving(x, v) || x.Node == node {
+			return false
+		}
+		return x.Node != "" || x.Away == node
 	}
 	return slices.ContainsFunc(s.Moves, leaves) ||
 		slices.ContainsFunc(PathTo(s.Config.Resources, id), func(r *Resource) bool { return s.Config.Bans(r.ID, node) })

@@ -79,7 +79,7 @@ const (
 // The states of a service's spans.
 const (
 	SpanServing   = "serving"
-	SpanPlanned   = "planned"   // away, as people or their rules wanted
+	SpanPlanned   = "planned"   // down, as an administrator or a rule intended
 	SpanUnplanned = "unplanned" // away by a failure
 	SpanRemoved   = "removed"
 )
@@ -89,7 +89,8 @@ func (s Span) Away() bool { return s.State == SpanPlanned || s.State == SpanUnpl
 
 // SameOutage reports whether two adjacent spans of an address are parts of one outage.
 func SameOutage(first, next Span) bool {
-	return next.Away() && next.State == first.State && (next.Cause == first.Cause || first.Cause == "")
+	hasSameCause := next.Cause == first.Cause || first.Cause == ""
+	return next.Away() && next.State == first.State && hasSameCause
 }
 
 // OutageSum sums up the outages between two moments.

@@ -110,8 +110,9 @@ func (a *applier) cleanUpClaims(resource string) {
 		return
 	}
 	v := a.s.Agreed().ServiceOf(resource)
+	isOfService := func(id string) bool { return v != nil && a.s.Agreed().ServiceOf(id) == v }
 	for _, ip := range a.s.Config.VirtualIPs() {
-		if resource != "" && (v == nil || a.s.Agreed().ServiceOf(ip.ID) != v && a.s.Agreed().ServiceOf(ip.Serves) != v) {
+		if resource != "" && !isOfService(ip.ID) && !isOfService(ip.Serves) {
 			continue
 		}
 		for _, m := range a.s.Members {

@@ -44,7 +44,7 @@ type Command struct {
 	Init       *Init             `json:"init,omitempty"`       // first entry of a lineage that begins from nothing
 	Fork       *Lineage          `json:"fork,omitempty"`       // first entry of a forced lineage
 	Admit      *Admit            `json:"admit,omitempty"`      // a node joins the cluster
-	Remove     *Remove           `json:"remove,omitempty"`     // a node confirmed off leaves it for good
+	Remove     *Remove           `json:"remove,omitempty"`     // a node that is confirmed off leaves it permanently
 	Node       *NodeChange       `json:"node,omitempty"`       // a node's state changes
 	Report     *Report           `json:"report,omitempty"`     // what a new incarnation runs
 	Voters     *Voters           `json:"voters,omitempty"`     // the configuration that Raft has applied
@@ -222,7 +222,7 @@ type HistoryForget struct {
 	Node      string `json:"node,omitempty"`
 	Resource  string `json:"resource,omitempty"`
 	Failcount bool   `json:"failcount,omitempty"` // only fail counts, and failed entries
-	Requested string `json:"requested,omitempty"` // who asked, if people did (format 2)
+	Requested string `json:"requested,omitempty"` // the administrator who asked, if any (format 2)
 	Repaired  bool   `json:"repaired,omitempty"`  // also the false report of this fence device (format 17)
 }
 

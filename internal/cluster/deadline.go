@@ -6,10 +6,9 @@ import (
 	"time"
 )
 
-// Deadlines are part of the State, so that they do not depend on the terminal, the host or
-// the leader that they began with. They count from the time of their entry. Whoever leads
-// when one has passed changes the configuration; since that change names the revision that
-// it was made from, it loses against one that has moved the deadline meanwhile.
+// Deadlines are part of the State, so that they do not depend on the terminal, the host or the leader
+// with which they began. They count from the time of their entry. When one has passed, the leader changes
+// the configuration. That change names its base revision, so it is rejected if the deadline has moved meanwhile.
 
 // MaxDeadline is how far away a deadline may be.
 const MaxDeadline = 366 * 24 * time.Hour
@@ -26,7 +25,7 @@ type DeadlineChange struct {
 	For time.Duration `json:"for,omitempty"`
 }
 
-// Trial is a configuration that is taken back unless somebody confirms it in time.
+// Trial is an unconfirmed change of the configuration, which is rolled back unless an administrator confirms it in time.
 type Trial struct {
 	Until time.Time `json:"until"`
 	By    string    `json:"by,omitempty"`
@@ -62,6 +61,7 @@ func (s *State) Until(h Hold) time.Time {
 func (s *State) CheckDeadlines(c *ConfigChange) *Rejection {
 	d, t := c.Deadline, c.Trial
 	outside := func(span time.Duration) bool { return span < 0 || span > MaxDeadline }
+	needsTrial := t != nil && (t.End || t.Within == 0)
 	switch {
 	case d == nil && t == nil:
 	case s.FormatInUse() < FormatDeadlines:
@@ -70,7 +70,7 @@ func (s *State) CheckDeadlines(c *ConfigChange) *Rejection {
 		return reject(RefusedInvalid, "a deadline must be in the future, by at most %d days", MaxDeadline/(24*time.Hour))
 	case d != nil && d.For > 0 && !c.Config.Has(d.Hold):
 		return reject(RefusedInvalid, "%s is not in force in this configuration, so it cannot have a deadline", d.Hold)
-	case t != nil && (t.End || t.Within == 0) && s.Trial == nil:
+	case needsTrial && s.Trial == nil:
 		return reject(RefusedNotFound, "no configuration waits to be confirmed; 'ha config history' shows whether one was rolled back")
 	}
 	return nil
@@ -94,7 +94,9 @@ func (a *applier) deadlines(c *ConfigChange, old *Config) (said string) {
 	}
 	a.s.Deadlines = slices.DeleteFunc(slices.Clone(a.s.Deadlines), func(d Deadline) bool {
 		mayReturn := a.s.Trial != nil && d.Resource != "" && a.s.Config.FindResource(d.Resource) == nil // with its resource
-		return !a.s.Config.Has(d.Hold) && !mayReturn || c.Deadline != nil && c.Deadline.Hold == d.Hold
+		hasEnded := !a.s.Config.Has(d.Hold) && !mayReturn
+		isReplaced := c.Deadline != nil && c.Deadline.Hold == d.Hold
+		return hasEnded || isReplaced
 	})
 	if d := c.Deadline; d != nil && d.For > 0 {
 		a.s.Deadlines = append(a.s.Deadlines, Deadline{d.Hold, a.time.Add(d.For)})

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// Drill is a fail-over that people have asked for to see that it works (format 5).
+// Drill is a failover that an administrator has requested, to see that it works (format 5).
 type Drill struct {
 	ID       uint64        `json:"id"` // index of the entry that began it
 	Service  string        `json:"service"`
@@ -20,7 +20,7 @@ type Drill struct {
 	Begun    time.Time     `json:"begun"`
 	// With are the other services that it interrupts, while it is under way.
 	With []string `json:"with,omitempty"`
-	// Kept: people had moved the service to From, so it is moved back there (SAFETY.md 12).
+	// Kept is true if an administrator had moved the service to From, so that it is moved back (SAFETY.md#overrides).
 	Kept bool `json:"kept,omitempty"`
 	// Watch is how long the services must run after the takeover for the drill to pass, and
 	// Recovered is when that time began (format 16).
@@ -60,7 +60,10 @@ func (d *Drill) Unobserved() bool { return d.Observer != "" && !d.Observed }
 // StopsSpeaker reports whether the speaker on From has to be stopped. It returns as a backup as soon
 // as the takeover is certain.
 func (d *Drill) StopsSpeaker() bool {
-	return d.VRRP && d.Result == "" && (d.Recovered.IsZero() || d.Unobserved())
+	if !d.VRRP || d.Result != "" {
+		return false
+	}
+	return d.Recovered.IsZero() || d.Unobserved()
 }
 
 // Deadline is when the leader ends the drill: it has passed if it has recovered, and otherwise failed.
@@ -205,7 +208,10 @@ func (s *State) Disproves(alarm *Event, d *Drill) bool {
 		return false
 	}
 	fenced := s.Facts.Node(d.From).Fenced
-	return fenced != nil && !fenced.Time.Before(d.Begun) && (d.Result == "" || !fenced.Time.After(d.Ended))
+	if fenced == nil || fenced.Time.Before(d.Begun) {
+		return false
+	}
+	return d.Result == "" || !fenced.Time.After(d.Ended)
 }
 
 // overridden names what an administrator has just asked of a service of the open drill, or is "".

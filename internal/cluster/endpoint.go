@@ -57,9 +57,11 @@ func (a *agreement) findEndpoints() {
 	}
 	for _, ip := range a.config.VirtualIPs() {
 		prefix, err := ParseAddress(ip.Address)
+		if isUnreachable := err != nil || prefix.Addr().IsLoopback() || ip.Link == "lo"; isUnreachable {
+			continue
+		}
 		own := a.ServiceOf(ip.ID)
-		if err != nil || prefix.Addr().IsLoopback() || ip.Link == "lo" || own == nil || own.Kind == Clone || own.Stopped ||
-			!slices.Contains(own.Parts, ip.ID) || !a.resources[ip.ID].probed {
+		if !own.wantsRunning(ip.ID) || own.Kind == Clone || !a.resources[ip.ID].probed {
 			continue
 		}
 		e := &Endpoint{ID: ip.ID, Link: ip.Link, Address: prefix.Addr(), Own: own, Served: a.ServiceOf(ip.Serves), Balanced: ip.Balance != ""}

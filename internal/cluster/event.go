@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// Event is something that happened, for people. Failovers record their stages
+// Event is an entry of the event log, which no decision reads. Failovers record their stages
 // (detect, elect, lost, fence, decide, start, announce) under one Cause. The kind "clients" has statements.
 type Event struct {
 	Number   uint64            `json:"number"`
@@ -36,7 +36,7 @@ const (
 	DeadBy = "dead_by"
 )
 
-// Ordered returns the details of an event that tells of somebody's order.
+// Ordered returns the details of an event that reports a user's request.
 func Ordered(by string) map[string]string { return map[string]string{OrderedBy: by} }
 
 // eventTail lets one state after the other append to the same array of events:

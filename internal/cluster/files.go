@@ -27,7 +27,11 @@ type FileScope struct {
 
 // PathWithin reports whether name is dir or below it. Both are clean.
 func PathWithin(name, dir string) bool {
-	return strings.HasPrefix(name, dir) && (len(name) == len(dir) || name[len(dir)] == '/' || dir == "/")
+	rest, hasPrefix := strings.CutPrefix(name, dir)
+	if !hasPrefix {
+		return false
+	}
+	return rest == "" || rest[0] == '/' || dir == "/"
 }
 
 // PathsOverlap reports whether one path is within the other.
@@ -200,7 +204,8 @@ func (s *State) MissedPush(set FileSet) (nodes []string) {
 		m := &s.Members[i]
 		// The nodes of a push report it one after the other, which must not move any traffic.
 		wasLeftOut := h.Version.Compare(newest) < 0 && !slices.Contains(newest.Nodes, m.Name)
-		if (h.Missed || wasLeftOut || isNewcomer(m, h, held)) && s.KeepsFiles(m, set) {
+		lacksNewest := h.Missed || wasLeftOut || isNewcomer(m, h, held)
+		if lacksNewest && s.KeepsFiles(m, set) {
 			nodes = append(nodes, m.Name)
 		}
 	}

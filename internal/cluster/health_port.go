@@ -24,8 +24,11 @@ func (c *Config) HealthPorts() map[uint16]string {
 func (a *agreement) findHealthEndpoints() {
 	a.config.EachPath(func(path []*Resource) {
 		r := path[len(path)-1]
+		if r.HealthPort == 0 || a.format < FormatHealthPort {
+			return
+		}
 		v := a.ServiceOf(r.ID)
-		if r.HealthPort == 0 || a.format < FormatHealthPort || v == nil || len(v.Parts) == 0 || !a.resources[r.ID].probed {
+		if v == nil || len(v.Parts) == 0 || !a.resources[r.ID].probed {
 			return
 		}
 		if len(a.endpointsOf[v.ID]) == 0 {
@@ -62,7 +65,10 @@ func (c *Config) ServedPorts(r *Resource, virtual netip.Addr) (ports []uint16) {
 		add(cmp.Or(c.Param(r, "port"), DefaultPorts[agent]))
 	}
 	for _, check := range c.ChecksOf(r) {
-		if host, err := netip.ParseAddr(check.Target()); host.IsLoopback() || err == nil && host == virtual || check.Target() == "localhost" {
+		host, err := netip.ParseAddr(check.Target())
+		isLoopback := host.IsLoopback() || check.Target() == "localhost"
+		isVirtual := err == nil && host == virtual
+		if isLoopback || isVirtual {
 			add(checkedPort(check))
 		}
 	}

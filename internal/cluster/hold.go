@@ -6,7 +6,7 @@ import (
 	"linuxha/internal/cluster/settings"
 )
 
-// HoldKind is a way in which people keep the cluster from doing what it would.
+// HoldKind is a kind of override, by which an administrator keeps the cluster from acting.
 type HoldKind string
 
 const (
@@ -15,7 +15,7 @@ const (
 	HoldBan         HoldKind = "ban"         // of a resource from a node
 )
 
-// Hold names a part of the configuration that a command sets, for good or for a while.
+// Hold names an override: a part of the configuration that a command sets, permanently or until a deadline.
 type Hold struct {
 	Kind     HoldKind `json:"kind"`
 	Resource string   `json:"resource,omitempty"`
@@ -57,7 +57,7 @@ func (l *Location) Ban() (Hold, bool) {
 	return h, l.ID == h.Constraint()
 }
 
-// Holds lists the holds that are in force without a condition, whoever has set them.
+// Holds lists the unconditional overrides that are in force, whether a command or a file has set them.
 func (c *Config) Holds() (out []Hold) {
 	if settings.IsTrue(Value(c.Options, settings.MaintenanceMode.Name)) {
 		out = append(out, Hold{Kind: HoldMaintenance})

@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// LeftAlone is what a node holds that the cluster does not stop, because people have told
-// it to leave that alone. The node detaches when it leaves; before format 4 it cannot leave.
+// LeftAlone is what a node holds that the cluster does not stop, because it is unmanaged or in
+// maintenance. The node detaches when it leaves. Before format 4 it cannot leave.
 type LeftAlone struct {
 	Node      string
 	Instances []string
@@ -69,7 +69,7 @@ func (l *LeftAlone) Why() string {
 	return fmt.Sprintf("%s cannot leave, and its daemon keeps running: resources there are unmanaged or in maintenance (%s)", l.Node, strings.Join(l.Instances, ", "))
 }
 
-// Remedy says what people can do.
+// Remedy says what an administrator can do.
 func (l *LeftAlone) Remedy() string {
 	return fmt.Sprintf("to stop or move them: %s; to keep them running: send the daemon SIGHUP (see 'ha daemon --help'). Do not kill the daemon: %s would be fenced",
 		strings.Join(l.Undo, ", "), l.Node)

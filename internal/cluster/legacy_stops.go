@@ -33,7 +33,10 @@ func (a *applier) legacyRollout(x *Rollout) (over bool) {
 // stopsTheLast reports whether the instance whose turn it is serves the clients alone.
 func (s *State) stopsTheLast(x Restart) bool {
 	healthy := func(m *Member) bool {
-		return m != nil && m.State == NodeOnline && s.ServesAll(m, x.Parts) && !s.Vacates(m.Name, x.Parts[0]) && s.mayTakeOver(m.Name, x.Parts[0])
+		if m == nil || m.State != NodeOnline {
+			return false
+		}
+		return s.ServesAll(m, x.Parts) && !s.Vacates(m.Name, x.Parts[0]) && s.mayTakeOver(m.Name, x.Parts[0])
 	}
 	return healthy(s.Member(x.Node)) && !slices.ContainsFunc(s.Members, func(m Member) bool {
 		return m.Name != x.Node && healthy(&m) && !s.BalancersSkip(&m, s.Agreed().ServiceOf(x.Parts[0]).ID)

@@ -132,7 +132,10 @@ const MaxInterfaceName = 15
 
 // IsInterfaceName tells whether the kernel takes a name for an interface.
 func IsInterfaceName(name string) bool {
-	return name != "" && len(name) <= MaxInterfaceName && name != "." && name != ".." && !strings.ContainsAny(name, "/: \t\n\v\f\r")
+	if name == "" || name == "." || name == ".." {
+		return false
+	}
+	return len(name) <= MaxInterfaceName && !strings.ContainsAny(name, "/: \t\n\v\f\r")
 }
 
 // ParseAddress reads the address of a service, with or without the length of its

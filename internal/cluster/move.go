@@ -5,9 +5,9 @@ import (
 	"time"
 )
 
-// Move is people's wish for a resource to be on Node ("": anywhere but Away). One that
-// came true stays, with Node in Away as well, so that the resource does not go back by
-// itself (SAFETY.md 12). It ends when the resource has to leave, or people free it.
+// Move is an administrator's preference that a resource run on Node, or with "" anywhere but on Away.
+// A fulfilled move stays, with Node in Away as well, so that the resource does not go back by itself
+// (SAFETY.md#overrides). It ends when the resource has to leave, or an administrator clears it.
 type Move struct {
 	Resource string    `json:"resource"`
 	Node     string    `json:"node,omitempty"`
@@ -20,7 +20,10 @@ func (m Move) Stays() bool { return m.Node != "" && m.Node == m.Away }
 
 // ClearedBy reports whether clearing a resource's overrides for a node ("": all nodes) ends the move.
 func (m Move) ClearedBy(resource, node string) bool {
-	return m.Resource == resource && (node == "" || node == m.Node || node == m.Away)
+	if m.Resource != resource {
+		return false
+	}
+	return node == "" || node == m.Node || node == m.Away
 }
 
 // IsMoving reports whether m is a move of a part of v that is not complete.
@@ -34,7 +37,7 @@ func MovesSpeakers(s *State, m Move) bool {
 	return v != nil && v.VRRP
 }
 
-// Same tells whether two are one wish.
+// Same reports whether two moves are the same request.
 func (m Move) Same(o Move) bool {
 	return m.Resource == o.Resource && m.Node == o.Node && m.Away == o.Away && m.Begun.Equal(o.Begun)
 }

@@ -88,7 +88,8 @@ func (a *agreement) findColocations() {
 	a.runsWith = map[*Service][]*Service{}
 	for _, c := range a.config.Colocations {
 		v, with := a.ServiceOf(c.Resource), a.ServiceOf(c.With)
-		if c.Score == Infinity && c.NodeAttribute == "" && v != nil && with != nil && len(with.Parts) > 0 {
+		requiresSameNode := c.Score == Infinity && c.NodeAttribute == ""
+		if requiresSameNode && v != nil && with != nil && len(with.Parts) > 0 {
 			a.runsWith[v] = append(a.runsWith[v], with)
 		}
 	}

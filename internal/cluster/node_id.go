@@ -9,7 +9,9 @@ import (
 // that follows from its name, since many programs expect one that never changes.
 func (s *State) NodeID(name string) string {
 	for i := range s.Config.Nodes {
-		if n := &s.Config.Nodes[i]; n.Name == name && n.ID != "" && (n.ID != name || n.Kind != NodeCluster) {
+		n := &s.Config.Nodes[i]
+		repeatsName := n.ID == name && n.Kind == NodeCluster
+		if n.Name == name && n.ID != "" && !repeatsName {
 			return n.ID
 		}
 	}

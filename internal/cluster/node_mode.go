@@ -6,8 +6,11 @@ import "linuxha/internal/cluster/settings"
 // attribute overrides the configuration.
 func (s *State) InMode(node string, mode HoldKind) bool {
 	configured, m := s.Config.setsMode(node, mode), s.Member(node)
-	if m == nil || m.Attribute(string(mode)) == "" || configured && s.FormatInUse() < FormatNodeModes {
+	if m == nil || m.Attribute(string(mode)) == "" {
 		return configured
+	}
+	if configured && s.FormatInUse() < FormatNodeModes {
+		return true
 	}
 	return settings.IsTrue(m.Attribute(string(mode)))
 }

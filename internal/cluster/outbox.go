@@ -10,7 +10,7 @@ import (
 // that a new leader goes on exactly where the last one has stopped (format 4).
 type Outbox struct {
 	Last       uint64     `json:"last,omitempty"`    // number of the newest notice
-	Notices    []*Notice  `json:"notices,omitempty"` // that somebody waits for, oldest first
+	Notices    []*Notice  `json:"notices,omitempty"` // that a recipient still waits for, oldest first
 	Open       []*Notice  `json:"open,omitempty"`    // troubles that are not resolved
 	Deliveries []Delivery `json:"deliveries,omitempty"`
 	Services   []*Notice  `json:"services,omitempty"` // the last one of each service (format 19)

@@ -74,10 +74,13 @@ func (a *applier) turn(c *Turn) *Rejection {
 func (a *applier) rolloutStep(c *RolloutStep) *Rejection {
 	v := a.s.Agreed().ServiceOf(c.Service)
 	isOwn := func(x Rollout) bool { return a.s.Agreed().ServiceOf(x.Resource) == v }
+	rollsService := func(x *Restart) bool {
+		return x.Resource == v.ID && len(x.Parts) > 0 && slices.Contains(x.Rolling, x.Node)
+	}
 	switch x := c.Restart; {
 	case !slices.ContainsFunc(DueRollouts(a.s), isOwn):
 		return reject(RefusedConflict, "no update of %s is due", c.Service)
-	case x != nil && (x.Resource != v.ID || len(x.Parts) == 0 || !slices.Contains(x.Rolling, x.Node)):
+	case x != nil && !rollsService(x):
 		return reject(RefusedInvalid, "that is no rolling restart of %s", v.ID)
 	case x != nil:
 		a.beginUpdate(*x)

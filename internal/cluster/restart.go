@@ -81,12 +81,14 @@ func (s *State) RestartOf(v *Service) *Restart {
 	return nil
 }
 
-// restart begins a restart. With an ID it ends one that has timed out, or that somebody cancels.
+// restart begins a restart. With an ID it ends one that has timed out, or that an administrator cancels.
 func (a *applier) restart(c *Restart) *Rejection {
 	if c.ID != 0 {
+		// One entry can begin several restarts. The commands of older formats name no resource, and mean the first.
+		meansAnyResource := c.Resource == "" || a.s.FormatInUse() < FormatRestartResource
 		i := slices.IndexFunc(a.s.Restarts, func(x Restart) bool {
-			// One entry can begin several. Older versions name no resource, and take the first.
-			return x.ID == c.ID && x.Step == c.Step && (x.Resource == c.Resource || c.Resource == "" || a.s.FormatInUse() < FormatRestartResource)
+			isOfResource := meansAnyResource || x.Resource == c.Resource
+			return x.ID == c.ID && x.Step == c.Step && isOfResource
 		})
 		if i < 0 {
 			return reject(RefusedNotFound, "restart %d is not %s any more", c.ID, c.Step)
@@ -196,7 +198,8 @@ func (a *applier) putRestart(x Restart) {
 func (a *applier) followStart(x Restart) {
 	wanted := slices.DeleteFunc(slices.Clone(x.Parts), func(id string) bool {
 		v := a.s.Agreed().ServiceOf(id)
-		return a.s.Config.FindResource(id) == nil || v != nil && (v.Stopped || !slices.Contains(v.Parts, id))
+		isToldToStop := v != nil && !v.wantsRunning(id)
+		return a.s.Config.FindResource(id) == nil || isToldToStop
 	})
 	if len(wanted) == 0 {
 		a.endRestart(x, "it was told to stop meanwhile")

@@ -212,7 +212,10 @@ func newFinding(before, after *State, c *AttributeChange, id string) Finding {
 		}
 	}
 	known := before.FormatInUse() >= FormatRestartFindings && was != nil && before.Finding(was, id).State == CheckFailed
-	if c.Name != findingReport.Name(id) || known || m != nil && ServesInPart(after, m, id) {
+	if c.Name != findingReport.Name(id) || known {
+		return Finding{}
+	}
+	if m != nil && ServesInPart(after, m, id) {
 		return Finding{}
 	}
 	return parseFinding(c.Value)

@@ -124,7 +124,11 @@ func (s *State) release(x *Rollout, node string) {
 	hasImage := func(m *Member) bool { return r.Agent != ContainerAgent || m.Image(r.ID, r.Image()).Present }
 	x.Held = slices.DeleteFunc(slices.Clone(x.Held), func(held HeldVersion) bool {
 		m := s.Member(held.Node)
-		return m == nil || (node == "" || m.Name == node) && hasImage(m)
+		if m == nil {
+			return true
+		}
+		isMeant := node == "" || m.Name == node
+		return isMeant && hasImage(m)
 	})
 }
 

@@ -37,12 +37,15 @@ func MayBeSecret(p NVPair) bool {
 	if p.Name == AvoidAttribute || p.Name == ImageParam && imagePattern.MatchString(p.Value) {
 		return false
 	}
-	if (p.Name == ClaimParam || p.Name == "verify") && p.Value != "true" && p.Value != "false" { // commands that call a provider
+	mayNameCommand := p.Name == ClaimParam || p.Name == "verify" // Such a command calls a provider.
+	if mayNameCommand && p.Value != "true" && p.Value != "false" {
 		return true
 	}
 	named := func(part string) bool { return strings.Contains(strings.ToLower(p.Name), part) }
-	return SecretName(p.Name) || slices.ContainsFunc([]string{"pass", "pw", "psk", "auth", "community", "cookie", "digest"}, named) ||
-		strings.ContainsAny(p.Value, " \t\n=@?\"") || strings.Contains(p.Value, "://") || strings.HasPrefix(p.Value, "-p")
+	if SecretName(p.Name) || slices.ContainsFunc([]string{"pass", "pw", "psk", "auth", "community", "cookie", "digest"}, named) {
+		return true
+	}
+	return strings.ContainsAny(p.Value, " \t\n=@?\"") || strings.Contains(p.Value, "://") || strings.HasPrefix(p.Value, "-p")
 }
 
 // HideSecrets returns parameters without their secrets; where before has another value,

@@ -1,6 +1,8 @@
 package cluster
 
 import (
+	"slices"
+
 	"linuxha/internal/cluster/settings"
 )
 
@@ -9,8 +11,8 @@ import (
 type Service struct {
 	ID   string
 	Kind ResourceKind
-	// Parts are the primitives that it needs. Members at the end of a group that people have
-	// stopped are left out: the rest serves without them.
+	// Parts are the primitives that it needs. Members at the end of a group that an administrator has
+	// stopped are left out, because the rest serves without them.
 	Parts      []string
 	Promotable bool // only a promoted instance serves
 	Stopped    bool // by its target role
@@ -36,12 +38,18 @@ func (a *Agreed) Services() []*Service { return a.services }
 // ServiceOf returns the service that a resource or an instance belongs to, or nil.
 func (a *Agreed) ServiceOf(id string) *Service { return a.resources[ConfiguredID(id)].service }
 
+// wantsRunning reports whether v, which may be nil, is meant to run a primitive.
+func (v *Service) wantsRunning(id string) bool {
+	return v != nil && !v.Stopped && slices.Contains(v.Parts, id)
+}
+
 // serve adds the last resource of a path to its service, and returns that.
 func (a *agreement) serve(path []*Resource, says *settings.Resource) *Service {
 	top, r := path[0], path[len(path)-1]
 	if r == top {
 		a.service, a.restStopped = &Service{ID: r.ID, Kind: r.Kind}, false
-		a.service.Promotable = r.Kind == Clone && (says.Promotable || r.LegacyPromotable) && says.PromotedMax > 0 && says.Target != settings.RoleUnpromoted
+		hasRoles := r.Kind == Clone && (says.Promotable || r.LegacyPromotable)
+		a.service.Promotable = hasRoles && says.PromotedMax > 0 && says.Target != settings.RoleUnpromoted
 		a.classify(a.service, r, says)
 	}
 	v := a.service

@@ -23,7 +23,8 @@ const MaxSessions = 16
 // Holds tells whether r counts now, beside all rights. A session ends with the right that it has borrowed.
 func (r *Right) Holds(all []Right, now time.Time) bool {
 	lends := func(o Right) bool {
-		return o.Kind == r.Session.Kind && o.Name == r.Session.Name && o.Hash == r.Session.Hash && o.Role.Includes(r.Role) && !o.Expired(now)
+		isLender := o.Kind == r.Session.Kind && o.Name == r.Session.Name && o.Hash == r.Session.Hash
+		return isLender && o.Role.Includes(r.Role) && !o.Expired(now)
 	}
 	return !r.Expired(now) && (r.Session.Kind == "" || slices.ContainsFunc(all, lends))
 }

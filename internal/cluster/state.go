@@ -30,7 +30,7 @@ type State struct {
 	Tickets  []Ticket      `json:"tickets,omitempty"`  // by id
 	Tokens   []Token       `json:"tokens,omitempty"`   // join tokens not yet used
 	Removed  []Removed     `json:"removed,omitempty"`  // Raft ids that must never be heard again
-	Moves    []Move        `json:"moves,omitempty"`    // where people want resources to be
+	Moves    []Move        `json:"moves,omitempty"`    // where administrators want resources to run
 	Restarts []Restart     `json:"restarts,omitempty"` // under way, oldest first (format 16)
 	Rollouts []Rollout     `json:"rollouts,omitempty"` // format 16
 	Reboot   *Reboot       `json:"reboot,omitempty"`   // format 17
@@ -135,8 +135,8 @@ type Member struct {
 	// Cut: fenced by a device that cuts storage or network only: what does not
 	// require unfencing may still run there.
 	Cut bool `json:"cut,omitempty"`
-	// Detached: offline, but services that people had told the cluster to leave alone go on
-	// there. It keeps its grants and its history (format 4).
+	// Detached is true for an offline node on which unmanaged services, or those in maintenance, keep
+	// running. It keeps its grants and its history (format 4).
 	Detached bool `json:"detached,omitempty"`
 	// Silent: it was lost only because it became unreachable, and has not been online since (format 16).
 	Silent bool `json:"silent,omitempty"`

@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// Suppose returns the state as it would be after commands that people ask for. Unlike Apply it may
-// be called on a published state while the log goes on: it shares no room for events with that.
+// Suppose returns the state as it would be after commands that an administrator asks for. Unlike Apply,
+// it may be called on a published state while the log advances, because it shares no room for events.
 func (s *State) Suppose(now time.Time, asked ...Command) (*State, *Rejection) {
 	entry := &Entry{Time: now, Atomic: true}
 	for _, c := range asked {
@@ -22,8 +22,8 @@ func (s *State) Suppose(now time.Time, asked ...Command) (*State, *Rejection) {
 	return next, cmp.Or(rejections...)
 }
 
-// OfParts erases what is known of a resource, which may be nil. Groups and clones have no
-// history of their own: people mean that of their members.
+// OfParts returns the commands that erase the history of a resource, which may be nil. Groups and
+// clones have no history of their own, so the commands name their members.
 func (f HistoryForget) OfParts(r *Resource) (commands []Command) {
 	if r == nil || len(r.Children) == 0 {
 		return []Command{{Forget: &f}}

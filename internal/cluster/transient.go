@@ -44,16 +44,22 @@ func (c *Config) Watches(attribute string) bool {
 	looks := func(rules ...Rule) bool {
 		return slices.ContainsFunc(rules, func(r Rule) bool { return looksAt(&r, attribute) })
 	}
-	return slices.ContainsFunc(c.Locations, func(l Location) bool { return looks(l.Rules...) }) ||
-		slices.ContainsFunc(c.Colocations, func(k Colocation) bool { return k.NodeAttribute == attribute || k.Rule != nil && looks(*k.Rule) }) ||
-		slices.ContainsFunc(c.FencingLevels, func(l FencingLevel) bool { return l.Attribute == attribute }) ||
-		setsLookAt(attribute, c.Options, c.ResourceDefaults, c.OperationDefaults) ||
+	locationLooks := func(l Location) bool { return looks(l.Rules...) }
+	colocationLooks := func(k Colocation) bool { return k.NodeAttribute == attribute || k.Rule != nil && looks(*k.Rule) }
+	levelLooks := func(l FencingLevel) bool { return l.Attribute == attribute }
+	if slices.ContainsFunc(c.Locations, locationLooks) || slices.ContainsFunc(c.Colocations, colocationLooks) || slices.ContainsFunc(c.FencingLevels, levelLooks) {
+		return true
+	}
+	return setsLookAt(attribute, c.Options, c.ResourceDefaults, c.OperationDefaults) ||
 		resourcesLookAt(attribute, c.Resources) || resourcesLookAt(attribute, c.Templates)
 }
 
 func looksAt(r *Rule, attribute string) bool {
 	return r.ScoreAttribute == attribute || slices.ContainsFunc(r.Conditions, func(x Condition) bool {
-		return x.Attribute != nil && x.Attribute.Attribute == attribute || x.Rule != nil && looksAt(x.Rule, attribute)
+		if x.Attribute != nil && x.Attribute.Attribute == attribute {
+			return true
+		}
+		return x.Rule != nil && looksAt(x.Rule, attribute)
 	})
 }
 
@@ -70,8 +76,8 @@ func resourcesLookAt(attribute string, resources []Resource) bool {
 	})
 }
 
-// PromotionScore returns the score that the agent of a resource has set on a member, until
-// the next boot or for good; "" if there is none.
+// PromotionScore returns the score that the agent of a resource has set on a member, until the next
+// boot or permanently. It returns "" if there is none.
 func (s *State) PromotionScore(id, node string) string {
 	for _, p := range s.Member(node).Attributes {
 		if ConfiguredID(p.Name) == "master-"+id {

@@ -16,5 +16,6 @@ var UnitTimeout = NVPair{Name: "timeout_from", Value: "unit"}
 // DefaultsToUnitTimeout reports whether an action without a configured timeout gets the unit's.
 // A configuration that was read from a CIB keeps Pacemaker's default.
 func (c *Config) DefaultsToUnitTimeout(agent Agent, action string) bool {
-	return c.Origin == OriginNative && agent.MayBeUnit() && (action == "start" || action == "stop")
+	isUnitJob := action == "start" || action == "stop"
+	return c.Origin == OriginNative && agent.MayBeUnit() && isUnitJob
 }

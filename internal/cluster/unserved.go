@@ -11,7 +11,8 @@ func (a *Agreed) PlacedAddresses() []VirtualIP { return a.placedAddresses }
 func (a *Agreed) findPlacedAddresses(c *Config) []VirtualIP {
 	return slices.DeleteFunc(c.VirtualIPs(), func(ip VirtualIP) bool {
 		own, served := a.ServiceOf(ip.ID), a.ServiceOf(ip.Serves)
-		return ip.VRRP || own == nil || own.Stopped || !slices.Contains(own.Parts, ip.ID) || served == nil || served == own
+		servesAnother := served != nil && served != own
+		return ip.VRRP || !own.wantsRunning(ip.ID) || !servesAnother
 	})
 }
 

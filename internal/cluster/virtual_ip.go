@@ -86,8 +86,9 @@ func (c *Config) VirtualIPs() (out []VirtualIP) {
 func VirtualIPsOf(cfg *Config, service *Resource) []VirtualIP {
 	return slices.DeleteFunc(cfg.VirtualIPs(), func(ip VirtualIP) bool {
 		colocated := slices.ContainsFunc(cfg.Colocations, func(c Colocation) bool {
-			joins := c.Resource == ip.ID && service.Contains(c.With) || c.With == ip.ID && service.Contains(c.Resource)
-			return joins && c.Score == Infinity
+			followsService := c.Resource == ip.ID && service.Contains(c.With)
+			leadsService := c.With == ip.ID && service.Contains(c.Resource)
+			return c.Score == Infinity && (followsService || leadsService)
 		})
 		return !service.Contains(ip.ID) && !service.Contains(ip.Serves) && !colocated
 	})
@@ -96,5 +97,8 @@ func VirtualIPsOf(cfg *Config, service *Resource) []VirtualIP {
 // IsFrontEnd reports whether clients use whichever instance of a service works.
 func IsFrontEnd(s *State, v *Service) bool {
 	serves := func(ip VirtualIP) bool { return s.Agreed().ServiceOf(ip.Serves) == v }
-	return v != nil && v.Stateless || v.IsPlainClone() && slices.ContainsFunc(s.Config.VirtualIPs(), serves)
+	if v != nil && v.Stateless {
+		return true
+	}
+	return v.IsPlainClone() && slices.ContainsFunc(s.Config.VirtualIPs(), serves)
 }
