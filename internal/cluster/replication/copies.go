@@ -53,12 +53,18 @@ func WithNewHost(r Record, node string) Record {
 }
 
 // review returns the change that a sealed copy needs before it may answer or follow, if any. It gets
-// a new ID if it is not the one that the record knows (rules 8 and 9).
+// a new ID if it is not the one that the record knows (R8 and R9).
 func (r Record) review(node string, rep Report) (c Change, needed bool) {
-	switch known := r.Copies[node]; {
-	case !known.Guarded && !known.Rebuild && (rep.Copy == 0 || known.ID == 0 || !r.Doubted && rep.Position.Timeline > r.LastTimeline):
+	known := r.Copies[node]
+	isUnlabelled := rep.Copy == 0 || known.ID == 0
+	hasForeignTimeline := !r.Doubted && rep.Position.Timeline > r.LastTimeline
+	mayBeOverwritten := !known.Guarded && !known.Rebuild
+	needsGuard := isUnlabelled || hasForeignTimeline
+	if mayBeOverwritten && needsGuard {
 		return r.change(ChangeGuard, node), true
-	case known.ID == 0 || known.established() && (rep.Copy != known.ID || !known.intact(rep.History, rep.Position)):
+	}
+	wasReplaced := known.established() && (rep.Copy != known.ID || !known.intact(rep.History, rep.Position))
+	if known.ID == 0 || wasReplaced {
 		c = r.change(ChangeRenew, node)
 		c.Data = Present
 		return c, true

@@ -19,7 +19,8 @@ func (d *Driver) answer(r Record, ctx Context, rep Report, now time.Duration) St
 	if own := r.Answers[d.Node]; v.Safe() && own.Copy != 0 && !own.holds(v.Target) {
 		supplier = r.supplier(d.Node, v.Target)
 	}
-	if supplier != "" && rep.Role == Replica && rep.Epoch == r.Epoch && rep.Source == supplier && !rep.History.holds(rep.Position, v.Target) {
+	isFetching := supplier != "" && rep.streamsFrom(supplier, r.Epoch)
+	if isFetching && !rep.History.holds(rep.Position, v.Target) {
 		return Step{Again: busyInterval}
 	}
 	// Only a seal that was ordered in this closed epoch counts: an earlier report of a sealed copy
@@ -50,6 +51,11 @@ func (d *Driver) answer(r Record, ctx Context, rep Report, now time.Duration) St
 		return Step{Again: d.began + fetchDelay - now}
 	}
 	return order(r, Order{Kind: Fetch, Epoch: r.Epoch, Source: supplier, Position: v.Target})
+}
+
+// streamsFrom reports whether the copy is a replica that was given this source in this epoch.
+func (rep Report) streamsFrom(source string, epoch uint64) bool {
+	return rep.Role == Replica && rep.Epoch == epoch && rep.Source == source
 }
 
 // answerWithoutCopy tells a closed epoch not to wait for this node.

@@ -65,7 +65,8 @@ func (d *Driver) wantedSet(r Record, ctx Context, now time.Duration) Set {
 	var working, sound, kept []Member
 	for _, m := range r.candidates(ctx) {
 		seen, member := d.replicas.seen[m], slices.Contains(r.Set().Members, m)
-		works := ctx.up(m.Node) && (seen.caughtUp || member && now-seen.advanced < patience)
+		keepsUp := seen.caughtUp || member && now-seen.advanced < patience
+		works := ctx.up(m.Node) && keepsUp
 		if works {
 			working = append(working, m)
 		}

@@ -13,10 +13,12 @@ func (d *Driver) follow(r Record, ctx Context, rep Report, now time.Duration) St
 		// A new copy could fill the root file system, and the late mount would hide it.
 		return Step{Again: idleInterval, Problem: "the data directory has vanished; mount its file system, or run 'ha postgres rebuild' if the disk is new"}
 	}
-	if rep.Data != Present || known.Rebuild && (!labelled || known.established()) {
+	isBeingRebuilt := labelled && !known.established()
+	awaitsRebuild := known.Rebuild && !isBeingRebuilt
+	if rep.Data != Present || awaitsRebuild {
 		return d.overwrite(r, Rebuild)
 	}
-	if labelled && rep.Role == Replica && rep.Epoch == r.Epoch && rep.Source == r.Primary.Node {
+	if labelled && rep.streamsFrom(r.Primary.Node, r.Epoch) {
 		if rep.Stranded {
 			return d.condemn(r)
 		}

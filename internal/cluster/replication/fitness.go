@@ -50,7 +50,8 @@ func (r Record) MayGetReady(node string, ctx Context) bool {
 		return r.Fitness(node, ctx) == Behind
 	}
 	known := r.Copies[node]
-	return !r.IsOpen() && ctx.up(node) && r.eligible(node, ctx) && known.established() && !known.Guarded
+	isTrusted := known.established() && !known.Guarded
+	return !r.IsOpen() && isTrusted && ctx.up(node) && r.eligible(node, ctx)
 }
 
 // survivesPrimary reports whether the answers of the replicas that are up would satisfy rule 4.

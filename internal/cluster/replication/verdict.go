@@ -142,7 +142,8 @@ func (r Record) target(ctx Context) Position {
 		}
 		p := a.Position
 		counts := p.Timeline == r.History.Timeline() || r.Doubted && p.Timeline > r.History.Timeline()
-		if counts && (p.Timeline > target.Timeline || p.Timeline == target.Timeline && p.Offset > target.Offset) {
+		isFurther := p.Timeline > target.Timeline || p.Timeline == target.Timeline && p.Offset > target.Offset
+		if counts && isFurther {
 			target = p
 		}
 	}
@@ -203,7 +204,10 @@ func (r Record) doubtful(ctx Context) []string {
 	nodes := slices.Compact(slices.Sorted(slices.Values(append(sortedNodes(r.Copies), ctx.Nodes...))))
 	return slices.DeleteFunc(nodes, func(node string) bool {
 		a, answered := r.Answers[node]
-		return answered && (a.Copy != 0 || a.Data == Partial || !r.Copies[node].established())
+		if !answered {
+			return false
+		}
+		return a.Copy != 0 || a.Data == Partial || !r.Copies[node].established()
 	})
 }
 

@@ -109,5 +109,9 @@ func (d *Driver) Starved(r Record, p Policy, now time.Duration) bool {
 // Needs reports whether commits would wait without a node's copy. If that is the primary's, its
 // successor is missing as a replica.
 func (r Record) Needs(node string, p Policy) bool {
-	return r.IsOpen() && (node == r.Primary.Node || r.Confirms(node)) && p.SynchronousMin > 0 && len(r.Set().Members) == p.SynchronousMin
+	if !r.IsOpen() || p.SynchronousMin <= 0 {
+		return false
+	}
+	takesPart := node == r.Primary.Node || r.Confirms(node)
+	return takesPart && len(r.Set().Members) == p.SynchronousMin
 }

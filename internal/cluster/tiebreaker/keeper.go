@@ -211,7 +211,8 @@ func (k *Keeper) excluded(v *View) bool { return v.Active != "" && !k.seen.admit
 // abandoned tells whether neither this leader nor its follower can use the record (T6). The follower
 // may be the only one to know that it is an older copy. Its report may predate a recent write.
 func (k *Keeper) abandoned(v *View) bool {
-	return v.Create && v.PeerExcluded && k.seen.invalid == "" && !k.seen.admits(v) && v.Now-max(k.watching, k.changed) >= refreshInterval
+	excludesBoth := v.PeerExcluded && k.seen.invalid == "" && !k.seen.admits(v)
+	return v.Create && excludesBoth && v.Now-max(k.watching, k.changed) >= refreshInterval
 }
 
 // read takes the record, and opens the write that follows from it.
@@ -219,8 +220,10 @@ func (k *Keeper) read(v *View, c *call, a *Answer) {
 	before := k.seen.record
 	k.seen = judge(v, a.Data, k.memory)
 	k.reach.Excluded = k.reach.Good && k.excluded(v) // The write that follows may lose a conflict.
-	if r := k.seen.record; r != nil && before != nil && !k.seen.foreign && r.version() != before.version() && r.version() != k.sent {
-		k.changed = v.Now
+	if r := k.seen.record; r != nil && before != nil && !k.seen.foreign {
+		if isPeersWrite := r.version() != before.version() && r.version() != k.sent; isPeersWrite {
+			k.changed = v.Now
+		}
 	}
 	if k.watching == 0 {
 		k.watching = v.Now
@@ -234,12 +237,15 @@ func (k *Keeper) read(v *View, c *call, a *Answer) {
 		k.invalidAt = v.Now
 	}
 	p := choose(v, k.seen, k.holds, k.created != "")
-	// A routine write could collide with the other node's take, and cost that node its head start.
-	due := k.reach.Failing || k.holds || !v.Waiting && (k.refreshed == 0 || v.Now-k.refreshed >= refreshInterval-retryInterval)
+	// A routine write could collide with the other node's take, and cost that node its advantage.
+	isOld := k.refreshed == 0 || v.Now-k.refreshed >= refreshInterval-retryInterval
+	routineIsDue := isOld && !v.Waiting
+	due := k.reach.Failing || k.holds || routineIsDue
+	needsTest := p == create || v.Active == "" && k.reach.Failing
 	switch {
 	case k.seen.foreign:
 		k.fail(k.seen.invalid)
-	case !k.checked && !v.Force && (p == create || v.Active == "" && k.reach.Failing):
+	case needsTest && !k.checked && !v.Force:
 		k.send(v, &call{Request: Request{Action: Check}})
 	case p == none && k.invalidAt > 0 && v.Now-k.invalidAt > 2*refreshInterval:
 		k.fail(k.seen.invalid) // A leader that read the same would have replaced it by now.
@@ -283,7 +289,9 @@ func (k *Keeper) Reach() Reach { return k.reach }
 // while a working store has not been watched for that long.
 func (k *Keeper) InUse(now time.Duration) (inUse, known bool) {
 	inUse = k.changed > 0 && now-k.changed < LifeWindow
-	return inUse, inUse || k.store == nil || k.reach.Failing || k.watching > 0 && now-k.watching >= LifeWindow
+	cannotWatch := k.store == nil || k.reach.Failing
+	hasWatched := k.watching > 0 && now-k.watching >= LifeWindow
+	return inUse, inUse || cannotWatch || hasWatched
 }
 
 // Report returns the view for status. name resolves a Raft ID.

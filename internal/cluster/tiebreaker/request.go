@@ -45,6 +45,6 @@ type Answer struct {
 	Data     []byte // Read: nil if there is no record
 	Version  string // Read: "" if there is no record
 	Conflict bool   // Swap: the record had another version, so this swap did not win
-	Error    string // for people
+	Error    string // for display
 	Degraded string // what fails although the store works: one disk of three, or the lookup of its name
 }

@@ -53,7 +53,9 @@ type Monitor struct {
 // store must serve both nodes. Otherwise one is better than none, if that one can take the record.
 func (m *Monitor) Observe(now time.Duration, self, peer Reach, devices func() bool) {
 	unable := func(r Reach) bool { return r.Failing || r.Excluded }
-	if failed := (self.Failing || peer.Failing) && (unable(self) && unable(peer) || devices()); !failed {
+	failsOne := self.Failing || peer.Failing
+	servesNeither := unable(self) && unable(peer)
+	if failed := failsOne && (servesNeither || devices()); !failed {
 		m.since = 0
 		return
 	}
