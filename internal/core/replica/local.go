@@ -79,7 +79,8 @@ func (l *local) follow(v View) {
 	managed := cluster.ManagesCopy(v.State, l.self.Node, l.id)
 	// A server that died in maintenance has lost its grant, and a seal would start it again.
 	granted := v.State.GrantFor(l.id, l.self.Node) != nil
-	steered := v.Member && granted && (managed || v.State.IsPrimary(l.id, l.self.Node))
+	needsSteering := managed || v.State.IsPrimary(l.id, l.self.Node)
+	steered := v.Member && granted && needsSteering
 	if !steered && !l.record.IsOpen() { // time without quorum does not count as waiting for answers
 		l.driver = replication.Driver{Node: l.self.Node}
 	}
@@ -116,7 +117,8 @@ func (l *local) advance(now time.Duration, v View) {
 	if l.active && l.stopsNext {
 		l.stopsNext, l.restsTill, l.due = false, now+stopWait, now+stopWait
 	}
-	if !l.active || now < l.restsTill || order == nil && !l.news && now < l.due {
+	isDue := order != nil || l.news || now >= l.due
+	if !l.active || now < l.restsTill || !isDue {
 		return
 	}
 	l.calls++

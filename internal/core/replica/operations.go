@@ -30,12 +30,19 @@ func (k *Keeper) Pass(now time.Duration, op event.Operation) {
 		return
 	}
 	l.held, l.news, l.restsTill = &held{op: op, until: now + epochWait}, true, 0
-	l.stopsNext = op.Action == "demote" && l.state != nil &&
-		(l.context.Presence[k.self.Node] != replication.Up || l.state.Vacates(k.self.Node, l.id))
+	l.stopsNext = op.Action == "demote" && l.isVacated()
 	if l.call != nil {
 		l.call.outdated = true
 	}
 	l.release(now)
+}
+
+// isVacated reports whether the instance is to stop on this node, so that a stop will follow its demotion.
+func (l *local) isVacated() bool {
+	if l.state == nil {
+		return false
+	}
+	return l.context.Presence[l.self.Node] != replication.Up || l.state.Vacates(l.self.Node, l.id)
 }
 
 // release hands out the operation that is held, if nothing is left to wait for.
