@@ -1,7 +1,6 @@
 package cluster
 
 import (
-	"fmt"
 	"slices"
 )
 
@@ -54,8 +53,8 @@ func (a *applier) stop(c *StopStep) *Rejection {
 	case stop == nil:
 		return reject(RefusedConflict, "the cluster does not stop")
 	case c.Step == StopDone:
-		if why := a.s.Unstopped(c.Detached...); why != "" {
-			return reject(RefusedUnsafe, "the cluster has not stopped: %s", why)
+		if r := a.s.CheckStopped(c.Detached...); r != nil {
+			return reject(RefusedUnsafe, "the cluster has not stopped: %s", r.Text)
 		}
 		for i := range a.s.Members {
 			if m := a.member(a.s.Members[i].Name); a.s.MayDetach(m) && slices.Contains(c.Detached, m.Name) {
@@ -83,9 +82,9 @@ func askedBy(who string) string {
 	return ", asked for by " + who
 }
 
-// Unstopped says what keeps the cluster from having stopped, "" if nothing does: a member
-// that is not off has to have reported, and must hold nothing, unless it detaches.
-func (s *State) Unstopped(detaching ...string) string {
+// CheckStopped returns what keeps the cluster from having stopped, or nil. A member that is not off has
+// to have reported, and must hold nothing unless it detaches.
+func (s *State) CheckStopped(detaching ...string) *Rejection {
 	keeps := map[string]bool{}
 	for i := range s.Members {
 		m := &s.Members[i]
@@ -93,13 +92,13 @@ func (s *State) Unstopped(detaching ...string) string {
 	}
 	for i := range s.Members {
 		if m := &s.Members[i]; m.Cut || m.State == NodeLost {
-			return fmt.Sprintf("%s is lost, and not known to be off", m.Name)
+			return reject(RefusedUnsafe, "%s is lost, and not known to be off", m.Name)
 		}
 	}
 	for i := range s.Grants {
 		g := &s.Grants[i]
 		if r := s.Config.FindResource(g.Resource); (r == nil || !r.Agent.IsFence()) && !keeps[g.Holders[0].Node] {
-			return fmt.Sprintf("%s has not stopped on %s", g.Instance, g.Holders[0].Node)
+			return reject(RefusedUnsafe, "%s has not stopped on %s", g.Instance, g.Holders[0].Node)
 		}
 	}
 	for i := range s.Members {
@@ -107,12 +106,12 @@ func (s *State) Unstopped(detaching ...string) string {
 		switch {
 		case m.Off(), keeps[m.Name]:
 		case m.State == NodeJoining, !m.Reported:
-			return fmt.Sprintf("%s has not reported its resources yet", m.Name)
+			return reject(RefusedUnsafe, "%s has not reported its resources yet", m.Name)
 		case len(m.revokedParts()) > 0:
-			return fmt.Sprintf("the revoked %s has not stopped on %s", m.revokedParts()[0], m.Name)
+			return reject(RefusedUnsafe, "the revoked %s has not stopped on %s", m.revokedParts()[0], m.Name)
 		case len(m.Arriving) > 0, len(m.Unsure) > 0:
-			return fmt.Sprintf("it is not known yet what runs on %s", m.Name)
+			return reject(RefusedUnsafe, "it is not known yet what runs on %s", m.Name)
 		}
 	}
-	return ""
+	return nil
 }

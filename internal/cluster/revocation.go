@@ -12,41 +12,41 @@ import (
 // wariness is how long sealing waits like lease after a revoked primary has turned out to be alive.
 const wariness = 10 * time.Minute
 
-// NeedsFencing returns why a replicated resource would wait for the fencing of a node, if that node
-// is or were lost. It is "" if it would not.
-func (s *State) NeedsFencing(id, node string) string {
+// CheckRevocable returns why a replicated resource would wait for the fencing of a node, if that node
+// is or were lost. It returns nil if the resource would continue without that.
+func (s *State) CheckRevocable(id, node string) *Rejection {
 	m := s.Member(node)
 	switch {
 	case s.Agreed().PromoteAfter(id) == AfterFencing:
-		return `promote_after is "fencing"`
+		return reject(RefusedUnsafe, `promote_after is "fencing"`)
 	case m == nil:
-		return ""
+		return nil
 	case !s.commitsWithout(m):
-		return "the other nodes have no quorum without " + node
+		return reject(RefusedUnsafe, "the other nodes have no quorum without %s", node)
 	case !s.holdsRoleOrAddress(m, id) && s.managesBlock(id) && s.PrerequisiteOn(m, id) == "":
-		return ""
+		return nil // There is nothing to revoke.
 	case s.Agreed().PromoteAfter(id) == AfterLease && !s.leaseExpires(m) && s.Tiebreaker == nil:
-		return "with fewer than three voters, the lease of " + node + " is not certain to end"
+		return reject(RefusedUnsafe, "with fewer than three voters, the lease of %s is not certain to end", node)
 	}
 	return s.obstacle(m, id)
 }
 
-// obstacle returns what on a member prevents a revocation, or would make it useless.
-func (s *State) obstacle(m *Member, id string) string {
+// obstacle returns what on a member prevents a revocation or would make it useless, or nil.
+func (s *State) obstacle(m *Member, id string) *Rejection {
 	switch g := m.Gate(id); {
 	case !s.steersBlock(m.Name, id):
-		return "the database or one of its addresses is unmanaged or in maintenance"
+		return reject(RefusedUnsafe, "the database or one of its addresses is unmanaged or in maintenance")
 	case g != nil && g.Problem != "":
-		return m.Name + " cannot load the gate: " + g.Problem
+		return reject(RefusedUnsafe, "%s cannot load the gate: %s", m.Name, g.Problem)
 	case g == nil || g.State == GateWanted:
-		return m.Name + " has not loaded the gate"
+		return reject(RefusedUnsafe, "%s has not loaded the gate", m.Name)
 	case s.IsPrimary(id, m.Name) && !s.hasSuccessor(id):
-		return "no replica is certain to have all commits of " + m.Name
+		return reject(RefusedUnsafe, "no replica is certain to have all commits of %s", m.Name)
 	}
 	if first := s.PrerequisiteOn(m, id); first != "" {
-		return "the database depends on " + first + ", which runs on " + m.Name
+		return reject(RefusedUnsafe, "the database depends on %s, which runs on %s", first, m.Name)
 	}
-	return ""
+	return nil
 }
 
 // PrerequisiteOn returns one of the Prerequisites that only fencing can take from m, or "".
@@ -117,7 +117,7 @@ func (s *State) mayRevoke(m *Member, g *Gate) bool {
 	if waitsForLease && !s.leaseExpires(m) {
 		return false
 	}
-	return s.obstacle(m, id) == ""
+	return s.obstacle(m, id) == nil
 }
 
 // Revocations returns the commands that the leader proposes for a node once it has waited.
@@ -186,7 +186,7 @@ func (s *State) BypassesAllLost(id string) (bypasses bool) {
 // Spares reports whether a primitive is no reason to fence a node, because its block continues anyway.
 func (s *State) Spares(node, part string) bool {
 	id := s.Agreed().blockOf(part)
-	return id != "" && s.NeedsFencing(id, node) == ""
+	return id != "" && s.CheckRevocable(id, node) == nil
 }
 
 // HoldsOnlyRevocable reports whether the cluster has a revocable database, and no service on m needs its fencing.

@@ -37,7 +37,7 @@ func (c *Core) leadStop() {
 				detached = append(detached, m.Name)
 			}
 		}
-		if c.state.Unstopped(detached...) == "" {
+		if c.state.CheckStopped(detached...) == nil {
 			c.want("stopped", cluster.Command{Stop: &cluster.StopStep{Step: cluster.StopDone, Detached: detached}})
 		}
 	}

@@ -39,7 +39,7 @@ func (c *Core) leaves(from cluster.Incarnation, l *event.Leave) {
 // outlastsGate reports whether a restarting primary serves no client any more, and can be replaced.
 func (c *Core) outlastsGate(m *cluster.Member, v heartbeat.View) bool {
 	g := revocation.PrimaryGate(c.state, m.Name)
-	return g != nil && !c.raft.Pair() && c.now.Mono-v.HeardAt >= g.Expiry() && c.state.NeedsFencing(g.Resource, m.Name) == ""
+	return g != nil && !c.raft.Pair() && c.now.Mono-v.HeardAt >= g.Expiry() && c.state.CheckRevocable(g.Resource, m.Name) == nil
 }
 
 // heardNewIncarnation takes the first heartbeat of an incarnation.

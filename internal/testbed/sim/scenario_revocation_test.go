@@ -142,8 +142,8 @@ func TestNoRevocationWithoutAGate(t *testing.T) {
 		s.host(old).gateError = errors.New("no BPF")
 		s.host(old).daemonStep(event.Stopping{Restart: true})
 		s.pass(5)
-		if why := s.agreedState().NeedsFencing(databaseName, s.host(old).name); !strings.Contains(why, "no BPF") {
-			t.Errorf("%v: the reason is %q", s, why)
+		if r := s.agreedState().CheckRevocable(databaseName, s.host(old).name); r == nil || !strings.Contains(r.Text, "no BPF") {
+			t.Errorf("%v: the reason is %v", s, r)
 		}
 		s.isolate(old)
 		s.never(15, "it is revoked", s.isRevoked(old))

@@ -222,7 +222,11 @@ func TestStopWaitsForTheLost(t *testing.T) {
 		s.never(20, "the others end", s.ended(others...))
 		s.await(5, "they say for whom they wait", func() bool {
 			l := s.leader()
-			return l > 0 && strings.HasPrefix(s.host(l).daemon.state.Unstopped(), s.host(n).name+" is lost")
+			if l == 0 {
+				return false
+			}
+			r := s.host(l).daemon.state.CheckStopped()
+			return r != nil && strings.HasPrefix(r.Text, s.host(n).name+" is lost")
 		})
 		if r := s.wish(others[0], event.Request{Confirm: s.host(n).name}); r.Err != nil {
 			t.Errorf("%v: %v", s, r.Err)

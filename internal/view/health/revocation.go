@@ -44,8 +44,8 @@ func (c *causes) awaitsNode(h *headline, service string, m *cluster.Member) {
 		return
 	}
 	c.awaitsFencing(h, m)
-	if why := c.State.NeedsFencing(id, m.Name); id != "" && why != "" {
-		h.detail += "; promote_after does not apply, because " + why
+	if r := c.State.CheckRevocable(id, m.Name); id != "" && r != nil {
+		h.detail += "; promote_after does not apply, because " + r.Text
 	}
 }
 

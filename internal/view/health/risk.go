@@ -214,7 +214,7 @@ func (f *facts) hasFenceDevice(node string) bool {
 func (f *facts) fencingRisk(s *service) *diagnosis {
 	block := f.State.Agreed().BlockOf(s.Main)
 	for _, node := range s.servingNodes() {
-		needsFencing := block == "" || f.State.NeedsFencing(block, node) != ""
+		needsFencing := block == "" || f.State.CheckRevocable(block, node) != nil
 		canBeFenced := f.hasFenceDevice(node) || readiness.CountsOnWatchdog(f.State, f.State.Member(node))
 		if needsFencing && !canBeFenced {
 			return &diagnosis{reason: node + " cannot be fenced", fix: command("ha ready")}

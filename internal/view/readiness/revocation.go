@@ -35,7 +35,10 @@ func (m *Model) needsFencing(id, node string) string {
 	if g := m.State.Member(node).Gate(id); g != nil && g.Problem != "" && m.up[Place{id, node}] == cluster.Primary {
 		return node + " cannot load the gate: " + g.Problem
 	}
-	return m.State.NeedsFencing(id, node)
+	if r := m.State.CheckRevocable(id, node); r != nil {
+		return r.Text
+	}
+	return ""
 }
 
 // revocations returns the databases that continue without the fencing of the lost nodes, each with

@@ -97,7 +97,9 @@ func derive(s *cluster.State, l *event.Local, survey *survey, now time.Time) *Vi
 	}
 	if s.Stop != nil {
 		if v.Stop = (&client.Stop{Done: s.HasStopped()}); !v.Stop.Done {
-			v.Stop.Waits = s.Unstopped()
+			if r := s.CheckStopped(); r != nil {
+				v.Stop.Waits = r.Text
+			}
 		}
 	}
 	return v
