@@ -189,13 +189,21 @@ func (s *State) Spares(node, part string) bool {
 	return id != "" && s.CheckRevocable(id, node) == nil
 }
 
-// HoldsOnlyRevocable reports whether the cluster has a revocable database, and no service on m needs its fencing.
-// Unlike Bypassed it looks ahead: m need not be lost yet, and nothing need be revoked yet.
+// GrantNeedsFencing reports whether a node holds g, and g's service could move only after that node's
+// fencing. It looks ahead: the node need not be lost yet, and nothing need be revoked yet. Bypassed
+// describes the present instead, and also counts the services that depend on the node without a grant.
+func GrantNeedsFencing(s *State, g *Grant, node string) bool {
+	if !g.HeldBy(node) {
+		return false
+	}
+	v := s.Agreed().ServiceOf(g.Resource)
+	return v != nil && !v.Stateless && !s.Spares(node, g.Resource)
+}
+
+// HoldsOnlyRevocable reports whether the cluster has a revocable database, and no grant of m needs its fencing.
 func (s *State) HoldsOnlyRevocable(m *Member) bool {
-	return len(s.Agreed().revocable) > 0 && !slices.ContainsFunc(s.Grants, func(g Grant) bool {
-		v := s.Agreed().ServiceOf(g.Resource)
-		return g.HeldBy(m.Name) && v != nil && !v.Stateless && !s.Spares(m.Name, g.Resource)
-	})
+	needsFencing := func(g Grant) bool { return GrantNeedsFencing(s, &g, m.Name) }
+	return len(s.Agreed().revocable) > 0 && !slices.ContainsFunc(s.Grants, needsFencing)
 }
 
 // RevokedFrom returns the nodes that may still run a part of a block after its revocation.

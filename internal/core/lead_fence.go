@@ -174,10 +174,7 @@ func (c *Core) commitFenceEnd(end cluster.FenceEnd) {
 // servicesWaitFor reports whether a lost member holds a service that moves only once it is known to be off.
 func (c *Core) servicesWaitFor(m *cluster.Member) bool {
 	return slices.ContainsFunc(c.state.Grants, func(g cluster.Grant) bool {
-		if !g.HeldBy(m.Name) || c.state.Agreed().ServiceOf(g.Resource) == nil {
-			return false
-		}
-		return !c.state.Bypasses(m, g.Resource) && !c.state.Spares(m.Name, g.Resource)
+		return cluster.GrantNeedsFencing(c.state, &g, m.Name) && !c.state.Bypasses(m, g.Resource)
 	})
 }
 

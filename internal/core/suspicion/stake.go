@@ -17,24 +17,24 @@ type Stake struct {
 // StakeOf returns what depends on a node by the committed state. A node that leaves waits for it
 // too, since it may need that vote replaced first.
 func StakeOf(s *cluster.State, node string) Stake {
-	return stakeOf(s, node, func(string) bool { return false })
+	return stakeOf(s, node, func(g *cluster.Grant) bool { return g.HeldBy(node) && !s.Agreed().Stateless(g.Resource) })
 }
 
 // FencingStake is StakeOf without the databases that continue whether or not the node is fenced.
 func FencingStake(s *cluster.State, node string) Stake {
-	return stakeOf(s, node, func(id string) bool { return s.Spares(node, id) })
+	return stakeOf(s, node, func(g *cluster.Grant) bool { return cluster.GrantNeedsFencing(s, g, node) })
 }
 
-func stakeOf(s *cluster.State, node string, spared func(id string) bool) (stake Stake) {
+func stakeOf(s *cluster.State, node string, counts func(*cluster.Grant) bool) (stake Stake) {
 	stake.Awaited = s.Stop != nil || slices.ContainsFunc(s.Members, func(m cluster.Member) bool { return m.State == cluster.NodeLeaving })
 	seen := map[*cluster.Service]bool{}
 	for i := range s.Grants {
 		g := &s.Grants[i]
-		if !slices.ContainsFunc(g.Holders, func(h cluster.Incarnation) bool { return h.Node == node }) {
+		if !counts(g) {
 			continue
 		}
 		v := s.Agreed().ServiceOf(g.Resource)
-		if v == nil || v.Stateless || seen[v] || spared(g.Resource) { // nil is a fence device, or was removed: the plan tells if that is waited for
+		if v == nil || seen[v] { // nil is a fence device or a removed resource. Only a plan shows whether anything waits for that.
 			continue
 		}
 		if len(g.Holders) == 2 && s.Member(node).Awaits(g.Instance) { // the source of the migration still serves
