@@ -9,7 +9,7 @@ import (
 	"linuxha/internal/host/spawn"
 )
 
-// adopt takes over what the previous daemon of this boot had in flight (SAFETY.md 4:
+// adopt takes over what the previous daemon of this boot had in flight (SAFETY.md#operation-records:
 // a restarted daemon ends or awaits it before it reports).
 func (r *Runner) adopt() error {
 	for _, id := range r.records.Names() {

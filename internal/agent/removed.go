@@ -11,7 +11,7 @@ import (
 
 // A package removal can take away the agent of a running resource. That is no evidence about the
 // service, and a recovery could only fail. So monitors repeat the agent's last answer, and a stop
-// fails in a way that blocks the resource (SAFETY.md 11).
+// fails in a way that blocks the resource (SAFETY.md#mistakes).
 
 // withoutAgent returns the result of an operation whose agent cannot be executed.
 func (r *Runner) withoutAgent(op event.Operation, rec *record, cause error) event.Result {

@@ -116,7 +116,7 @@ off until 'ha status' here shows that only this node may continue alone.`,
 	return cmd
 }
 
-// warnOfOldRecord warns if forced quorum cannot replace the tie-breaker's record (SAFETY.md 16).
+// warnOfOldRecord warns if forced quorum cannot replace the tie-breaker's record (SAFETY.md#tie-breaker).
 func warnOfOldRecord(cmd *cobra.Command, s *client.Status) {
 	if t := s.Tiebreaker; t != nil && t.Active && t.Error != "" && len(s.Nodes) == 2 {
 		fmt.Fprintf(cmd.ErrOrStderr(), "warning: %s cannot write to the tie-breaker: %s\n"+

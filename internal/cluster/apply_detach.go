@@ -2,7 +2,7 @@ package cluster
 
 import "slices"
 
-// MayDetach tells whether a member can go offline while its services run on (SAFETY.md 5).
+// MayDetach tells whether a member can go offline while its services run on (SAFETY.md#detaching).
 // An end of a migration cannot: the other end waits for its word.
 func (s *State) MayDetach(m *Member) bool {
 	migrates := func(g Grant) bool { return len(g.Holders) > 1 && g.HeldBy(m.Name) }

@@ -144,7 +144,7 @@ const UnfencedAttribute = "#node-unfenced"
 
 // fenced makes m off. Where only storage or network was cut, that holds for the
 // resources that are declared to need it; the node may go on running the others
-// (SAFETY.md 3).
+// (SAFETY.md#storage-fencing).
 func (a *applier) fenced(m *Member, cut bool) {
 	if m.State == NodeFenced && !m.Cut {
 		return

@@ -97,7 +97,7 @@ func TestUnfencingIsCommitted(t *testing.T) {
 	}
 }
 
-// TestCut: storage is not power (SAFETY.md 3).
+// TestCut: storage is not power (SAFETY.md#storage-fencing).
 func TestCut(t *testing.T) {
 	cut := func(id uint64, i Incarnation) Command {
 		return Command{FenceDone: &FenceEnd{ID: id, Target: i, Result: FencingOK, Device: "disk", Cut: true}}

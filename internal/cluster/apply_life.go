@@ -69,7 +69,7 @@ func (a *applier) node(c *NodeChange) *Rejection {
 	return nil
 }
 
-// newLife admits an incarnation that is newer than the member's: safety rule 3 says when
+// newLife admits an incarnation that is newer than the member's: SAFETY.md#proof-of-off says when
 // the old one counts as over.
 func (a *applier) newLife(m *Member, c *NodeChange) *Rejection {
 	if c.State != NodeJoining {
@@ -122,7 +122,7 @@ func (a *applier) sameLife(m *Member, c *NodeChange) *Rejection {
 			allowed = true
 		}
 		if m.State == NodeLost {
-			// By safety rule 8's time it has stopped everything, or was reset. Where a fencing
+			// After the watchdog's waiting time it has stopped everything, or was reset. Where a fencing
 			// has begun it is fenced instead, so that only another boot brings it back.
 			if r := a.timed(m); r != nil {
 				return r

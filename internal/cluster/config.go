@@ -3,8 +3,8 @@
 // (Status), what the cluster has agreed on (State), and the replicated commands
 // that change the State. It imports nothing of ours and does no I/O.
 //
-// Comments here and elsewhere cite the safety rules as "SAFETY.md 3" and the
-// scheduler's semantics as "SCHEDULER.md 11". Those are numbered sections of
+// Comments here and elsewhere cite the safety rules as "SAFETY.md#lease" and the
+// scheduler's semantics as "SCHEDULER.md 11". Those are sections of
 // docs/internals/SAFETY.md and internal/scheduler/SCHEDULER.md.
 package cluster
 

@@ -12,7 +12,7 @@ const (
 )
 
 // Decline is a live migration that failed and left its resource running on the source
-// (SAFETY.md 2). The source's member keeps it until the resource stops there, is moved again or is
+// (SAFETY.md#migration). The source's member keeps it until the resource stops there, is moved again or is
 // cleaned up, or until that node's daemon restarts.
 type Decline struct {
 	Resource string    `json:"resource"` // by its name in histories

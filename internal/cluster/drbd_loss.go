@@ -6,7 +6,7 @@ import (
 )
 
 // Without a fencing policy, a DRBD primary confirms writes before anybody knows that its peer lacks them.
-// Its loss therefore places the constraint that DRBD's handler would have placed (SAFETY.md 18).
+// Its loss therefore places the constraint that DRBD's handler would have placed (SAFETY.md#volumes).
 
 // WaitsForDRBDPrimary reports whether a mirror does not fail over by itself, for lack of a fencing policy.
 func WaitsForDRBDPrimary(s *State, mirror DRBDMirror) bool {

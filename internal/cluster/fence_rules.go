@@ -79,7 +79,7 @@ func (s *State) priorityOf(node string) int {
 	return sum
 }
 
-// WatchdogWait is how long after the commit of its loss a member's watchdog must have reset it (SAFETY.md 8).
+// WatchdogWait is how long after the commit of its loss a member's watchdog must have reset it (SAFETY.md#watchdog).
 func (m *Member) WatchdogWait() time.Duration {
 	span := m.Lease + m.WatchdogTimeout
 	return span + span/50 + time.Second // drift of both clocks, and the device's granularity
@@ -96,7 +96,7 @@ func (s *State) FencingFailed(m *Member) bool {
 const quorumGrace = 30 * time.Second
 
 // QuorumGrace is how long a node keeps its services after its lease has ended, before the policy
-// "stop" applies (SAFETY.md 8). With a watchdog, a tie-breaker or a ticket, others count on the lease alone.
+// "stop" applies (SAFETY.md#lease). With a watchdog, a tie-breaker or a ticket, others count on the lease alone.
 func (c *Config) QuorumGrace() time.Duration {
 	if c.Watchdog != nil || c.Tiebreaker != nil || len(c.TicketRules) > 0 {
 		return 0

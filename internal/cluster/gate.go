@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// PromoteAfter is what a database waits for before it replaces a lost primary (SAFETY.md 17).
+// PromoteAfter is what a database waits for before it replaces a lost primary (SAFETY.md#revocation).
 type PromoteAfter string
 
 const (

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// A lost node is a suspect until its fencing begins (SAFETY.md 4). This file says when a loss is
+// A lost node is a suspect until its fencing begins (SAFETY.md#suspects). This file says when a loss is
 // final, and how a node comes back in the same boot.
 
 // binds tells whether f may have ended, or may still end, the present boot of m.
@@ -37,7 +37,7 @@ func (s *State) WatchdogFences(m *Member, action FencingAction) bool {
 	return action == FenceReboot && m.WatchdogTimeout > 0 && s.FormatInUse() >= FormatWatchdogFencing
 }
 
-// MustReset tells whether m has to end its boot itself (SAFETY.md 8): it cannot be readmitted, and
+// MustReset tells whether m has to end its boot itself (SAFETY.md#watchdog): it cannot be readmitted, and
 // there is no fence device, or all have failed.
 func (s *State) MustReset(m *Member) bool {
 	return m.State == NodeLost && !m.Silent && s.WatchdogFences(m, FenceReboot) &&
@@ -84,7 +84,7 @@ func (a *applier) stateEvent(m *Member, was NodeState, since time.Time) Event {
 	return e
 }
 
-// called adds to the history a fencing that a node carried out without a commit (SAFETY.md 6).
+// called adds to the history a fencing that a node carried out without a commit (SAFETY.md#fencing-race).
 // It is a record only, and changes no member.
 func (a *applier) called(c *Fencing) *Rejection {
 	f := *c // the entry must not change

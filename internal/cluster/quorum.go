@@ -1,6 +1,6 @@
 package cluster
 
-// This is the only definition of a majority (SAFETY.md 1), so that the core, the status and the
+// This is the only definition of a majority (SAFETY.md#one-log), so that the core, the status and the
 // forecasts cannot disagree.
 
 // Majority returns the smallest number of votes that is more than half of the voters.

@@ -6,7 +6,7 @@ import (
 )
 
 // Reclassified lists what was stateless and no longer is. A member that has not applied that
-// change may still start it without a grant, so it is granted to no node until all have (SAFETY.md 14).
+// change may still start it without a grant, so it is granted to no node until all have (SAFETY.md#stateless-resources).
 type Reclassified struct {
 	Index     uint64   `json:"index"` // of the newest such change
 	Resources []string `json:"resources,omitempty"`
@@ -18,7 +18,7 @@ type AppliedByAll struct {
 	Index uint64 `json:"index"`
 }
 
-// reclassify notes what a change of the configuration has taken out of safety rule 14.
+// reclassify notes what a change of the configuration has made no longer stateless.
 func (a *applier) reclassify(old *Config, was *Agreed) {
 	if !was.HasStateless() || a.s.FormatInUse() < FormatStateless {
 		return

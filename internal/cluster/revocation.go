@@ -7,7 +7,7 @@ import (
 	"linuxha/internal/cluster/settings"
 )
 
-// This file says when a database continues without the fencing of a node (SAFETY.md 17).
+// This file says when a database continues without the fencing of a node (SAFETY.md#revocation).
 
 // wariness is how long sealing waits like lease after a revoked primary has turned out to be alive.
 const wariness = 10 * time.Minute
@@ -147,7 +147,7 @@ func (s *State) HasYielded(m *Member, g *Gate) bool {
 }
 
 // Bypasses reports whether plans take a primitive for stopped on m, although it may be running. That is
-// true of a lost node's stateless instances and replicas (SAFETY.md 14 and 15), and of a database that
+// true of a lost node's stateless instances and replicas (SAFETY.md#stateless-resources and #databases), and of a database that
 // continues without m (S5).
 func (s *State) Bypasses(m *Member, part string) bool {
 	if m.Revoked(part) {

@@ -9,7 +9,7 @@ import (
 
 // RuledMaintenance lists what is unmanaged or in maintenance, if a rule can change that. Rules depend
 // on a clock and a time zone, so Apply cannot evaluate them. The leader commits their outcome before
-// it plans (SAFETY.md 2).
+// it plans (SAFETY.md#unsure-resources).
 type RuledMaintenance struct {
 	Resources []string `json:"resources,omitempty"` // primitives, sorted
 	Nodes     []string `json:"nodes,omitempty"`

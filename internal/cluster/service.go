@@ -16,7 +16,7 @@ type Service struct {
 	Parts      []string
 	Promotable bool // only a promoted instance serves
 	Stopped    bool // by its target role
-	Stateless  bool // safety rule 14 applies to it
+	Stateless  bool // see SAFETY.md#stateless-resources
 	VRRP       bool // a virtual IP with a speaker on every node; it is stateless too
 }
 

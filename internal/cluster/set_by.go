@@ -1,7 +1,7 @@
 package cluster
 
 // Ids of values that no file has set. They stay until they are ended in the same way,
-// whatever files say of the rest (SAFETY.md 12).
+// whatever files say of the rest (SAFETY.md#overrides).
 const (
 	ByHand  = "by-hand"  // an administrator, by a command
 	ByAgent = "by-agent" // resource agents, which keep there what only they understand

@@ -126,7 +126,7 @@ type Member struct {
 	Reason      string      `json:"reason,omitempty"` // why State was entered
 	Witness     bool        `json:"witness,omitempty"`
 	Voter       bool        `json:"voter,omitempty"`
-	Voted       bool        `json:"voted,omitempty"`    // has ever been a voter: a sole voter that boots asks for it first (SAFETY.md 7)
+	Voted       bool        `json:"voted,omitempty"`    // has ever been a voter: a sole voter that boots asks for it first (SAFETY.md#boot)
 	Reported    bool        `json:"reported,omitempty"` // this incarnation has reported what runs
 	Version     string      `json:"version,omitempty"`  // of the daemon
 	Format      int         `json:"format,omitempty"`   // newest that it knows; 0: the first
@@ -141,7 +141,7 @@ type Member struct {
 	// Silent: it was lost only because it became unreachable, and has not been online since (format 16).
 	Silent bool `json:"silent,omitempty"`
 
-	// What this incarnation reported of its watchdog: safety rule 8's arithmetic uses it.
+	// What this incarnation reported of its watchdog: WatchdogWait counts with it.
 	WatchdogTimeout time.Duration `json:"watchdog_timeout,omitempty"` // 0: none armed
 	Lease           time.Duration `json:"lease,omitempty"`
 
@@ -222,7 +222,7 @@ type Fencing struct {
 	Result    FencingResult `json:"result,omitempty"`
 	Error     string        `json:"error,omitempty"`
 	// Cut: only storage or network was cut, the node may go on running: what does
-	// not require unfencing is still held by it (SAFETY.md 3).
+	// not require unfencing is still held by it (SAFETY.md#storage-fencing).
 	Cut bool `json:"cut,omitempty"`
 	// Void: it says nothing about the target's present state. The target was readmitted after it
 	// had failed, or it was recorded afterwards (format 16).

@@ -8,7 +8,7 @@ import (
 	"linuxha/internal/cluster/settings"
 )
 
-// This file decides which resources are stateless (SAFETY.md 14).
+// This file decides which resources are stateless (SAFETY.md#stateless-resources).
 
 // The parameters of ha:ip that decide how the cluster runs it.
 const (

@@ -9,7 +9,7 @@ import (
 // configured and has no exact rename. Parameters do not show whether two resources are one service.
 type Succession struct {
 	Agent Agent `json:"agent"` // of the removed resource
-	// Candidates were added with the removal or since, and have yet to start (SAFETY.md 2).
+	// Candidates were added with the removal or since, and have yet to start (SAFETY.md#removed-resources).
 	Candidates []string `json:"candidates,omitempty"`
 }
 

@@ -8,7 +8,7 @@ import (
 )
 
 // Tiebreaker is the active tie-breaker: the record that decides which of two nodes may continue
-// alone (SAFETY.md 16). One that is configured is not active until the leader has written its record.
+// alone (SAFETY.md#tie-breaker). One that is configured is not active until the leader has written its record.
 type Tiebreaker struct {
 	ID    string           `json:"id"` // of the record
 	Store tiebreaker.Store `json:"store"`

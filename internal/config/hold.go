@@ -84,7 +84,7 @@ func locatesOn(l *cluster.Location, node string) bool {
 
 // TakeBack returns the configuration before a trial, with what commands and agents have set
 // or ended since. Nobody reads a plan of this change, so their word stands even against what
-// the former file says (SAFETY.md 12).
+// the former file says (SAFETY.md#overrides).
 func TakeBack(running, before *cluster.Config) *cluster.Config {
 	out := Editable(before)
 	merge := func(then, now []cluster.AttrSet) []cluster.AttrSet {

@@ -10,7 +10,7 @@ import (
 	"linuxha/internal/cluster/settings"
 )
 
-// stateless checks what safety rule 14 relies on: stateless resources need nothing that requires
+// stateless checks what SAFETY.md#stateless-resources relies on: such resources need nothing that requires
 // quorum, and nothing relies on where a VRRP address is.
 func (v *validator) stateless() {
 	agreed, options := cluster.Agree(v.cfg), v.cfg.At(time.Time{})

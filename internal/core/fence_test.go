@@ -228,7 +228,7 @@ func TestUnfencing(t *testing.T) {
 }
 
 // TestCuttingStorageIsNotPower: a node of which only storage was cut still holds
-// what was not declared to need it (SAFETY.md 3), until its power is off.
+// what was not declared to need it (SAFETY.md#storage-fencing), until its power is off.
 func TestCuttingStorageIsNotPower(t *testing.T) {
 	for _, declared := range []bool{false, true} {
 		t.Run(fmt.Sprintf("declared %t", declared), func(t *testing.T) {

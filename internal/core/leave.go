@@ -220,7 +220,7 @@ func (c *Core) end(reason string) {
 }
 
 // detached reports whether this boot has left the cluster with services running, and has had no lease
-// since. No other node expects it to stop them, or its watchdog to reset it (SAFETY.md#leaving).
+// since. No other node expects it to stop them, or its watchdog to reset it (SAFETY.md#detaching).
 func (c *Core) detached() bool {
 	m := c.memberOfThisBoot()
 	if m == nil || !m.Detached {

@@ -60,7 +60,7 @@ func (c *Core) doubts(cause string) (commands []cluster.Command) {
 }
 
 // reviewDoubts keeps a node that leads only because its peer has no power from promoting a copy
-// by its own log: the peer may have served since (SAFETY.md 7).
+// by its own log: the peer may have served since (SAFETY.md#boot).
 func (c *Core) reviewDoubts() {
 	if c.identity.Unheard == "" {
 		return

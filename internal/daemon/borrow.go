@@ -15,7 +15,7 @@ import (
 )
 
 // A host that cannot be readmitted for lack of a leader borrows a member's state, and runs its
-// stateless services by that (SAFETY.md 14).
+// stateless services by that (SAFETY.md#stateless-resources).
 
 const (
 	// borrowAfter lets a readmission that needs only an election come first.

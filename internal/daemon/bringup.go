@@ -243,7 +243,7 @@ func formatLinks(links []netip.AddrPort) []string {
 	return out
 }
 
-// newRaftID draws an id that no node has had (SAFETY.md 5).
+// newRaftID draws an id that no node has had (SAFETY.md#voters).
 func newRaftID() uint64 {
 	for {
 		var b [8]byte

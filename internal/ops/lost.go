@@ -75,7 +75,7 @@ func quorumNeeds(s *cluster.State, node string) string {
 		strings.Join(lost, " and "), node, someOf(services), confirmAdvice(lost[0]))
 }
 
-// stoppedWithoutQuorum returns the services that serve now, and that would not without quorum (SAFETY.md 8 and 17).
+// stoppedWithoutQuorum returns the services that serve now, and that would not without quorum (SAFETY.md#lease and #revocation).
 func stoppedWithoutQuorum(s *cluster.State) (services []string) {
 	policy := s.Agreed().NoQuorum
 	stopsAll := policy == settings.QuorumStop || policy == settings.QuorumFence

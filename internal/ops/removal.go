@@ -14,7 +14,7 @@ const fewServices = 2
 
 // Removals says, in plain words, what cfg takes away that may be meant by nobody: a
 // file that was cut off, or one of another cluster, looks the same as one that is
-// meant (SAFETY.md 12).
+// meant (SAFETY.md#overrides).
 func Removals(state *cluster.State, cfg *cluster.Config) []string {
 	var out []string
 	if devices := state.Config.FenceDevices(); len(devices) > 0 && len(cfg.FenceDevices()) == 0 {

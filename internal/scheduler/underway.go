@@ -8,7 +8,7 @@ import (
 
 // A start or promotion under way is planned as still to be done, so that what follows it waits.
 // Such a plan sees no reason not to stop what the operation rests on. There the operation has to
-// count as done instead: it is then undone first, and that waits for its end (SAFETY.md 10).
+// count as done instead: it is then undone first, and that waits for its end (SAFETY.md#operations-in-progress).
 
 // undoing is the stop or demotion of a resource on a node.
 type undoing struct {

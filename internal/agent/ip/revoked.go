@@ -3,7 +3,7 @@ package ip
 import "time"
 
 // A node from which an address was revoked may answer for it until its lease ends. The next holder
-// takes the address all the same, and keeps drawing the neighbours to itself (SAFETY.md 17, S3).
+// takes the address all the same, and keeps drawing the neighbours to itself (SAFETY.md#revocation, S3).
 
 // revokedPause is the longest pause between announcements during that lease.
 const revokedPause = 500 * time.Millisecond

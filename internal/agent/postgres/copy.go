@@ -39,7 +39,7 @@ func (db database) stage(ctx context.Context, next datadir.Outside) error {
 	return db.Dir.PrepareStaging(db.Version, next)
 }
 
-// wipe marks the data directory and removes the old copy (rule 8), apart from WAL that is not archived.
+// wipe marks the data directory and removes the old copy (R8), apart from WAL that is not archived.
 func (db database) wipe(ctx context.Context, next datadir.Outside) error {
 	if err := db.checkNoServer(); err != nil {
 		return err

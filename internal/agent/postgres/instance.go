@@ -171,7 +171,7 @@ func owner(name string) (datadir.Dir, spawn.Account, error) {
 	return dir, account, nil
 }
 
-// addresses returns a node's own addresses. A virtual IP could lead to another server (rule 1).
+// addresses returns a node's own addresses. A virtual IP could lead to another server (R1).
 func (in *instance) addresses(node string) ([]netip.Addr, error) {
 	if daemon := in.agent.host.Daemon; daemon != nil {
 		for _, m := range plugin.Members(daemon) {

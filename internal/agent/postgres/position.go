@@ -46,7 +46,7 @@ func (db database) end(ctx context.Context) (end replication.Position, history r
 	return end, history, err
 }
 
-// replayed returns a replica's position, and the history of its timeline (rule 3).
+// replayed returns a replica's position, and the history of its timeline (R3).
 func (db database) replayed(ctx context.Context, s *session.Session) (replication.Position, replication.History, error) {
 	db.mu.Lock()
 	timeline := db.seen.timeline

@@ -137,7 +137,7 @@ func (w *replayWatch) sealed() {
 }
 
 // endStuckReplica does without a clean shutdown, which would wait for the startup process. All that
-// the replica has confirmed is on its disk, and the next server replays it (rule 3).
+// the replica has confirmed is on its disk, and the next server replays it (R3).
 func (db database) endStuckReplica(ctx context.Context) error {
 	db.log.Warn("restarting the replica, because its replay is stuck")
 	if err := db.update(disown); err != nil {

@@ -12,7 +12,7 @@ import (
 	"linuxha/internal/host/cadence"
 )
 
-// require puts a set in force on the primary (rule 5). WAL senders release the commits that wait, each
+// require puts a set in force on the primary (R5). WAL senders release the commits that wait, each
 // by its own view of the settings. Whether commits wait at all is published by the checkpointer.
 func (db database) require(ctx context.Context, s *session.Session, order replication.Order, until time.Time) error {
 	if replica, err := s.Holds(ctx, "select pg_is_in_recovery()"); err != nil || replica {

@@ -37,7 +37,7 @@ func (db database) rewind(ctx context.Context, order replication.Order) error {
 		return err
 	}
 	// The slot keeps the WAL that makes the copy consistent. Without a checkpoint on the new timeline,
-	// pg_rewind 15 finds nothing to do (rule 7).
+	// pg_rewind 15 finds nothing to do (R7).
 	row, err := primary.Row(ctx, fmt.Sprintf(`select timeline_id = %d, convert_from(pg_read_binary_file('pg_wal/%s'), 'SQL_ASCII'),
 		pg_create_physical_replication_slot('ha_rewind_' || pg_backend_pid(), true, true) from pg_control_checkpoint()`,
 		order.Timeline, datadir.HistoryFile(order.Timeline)))

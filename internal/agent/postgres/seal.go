@@ -12,7 +12,7 @@ import (
 	"linuxha/internal/host/cadence"
 )
 
-// seal makes the server a sealed replica (rule 2). It returns errLater if that takes beyond until.
+// seal makes the server a sealed replica (R2). It returns errLater if that takes beyond until.
 func (db database) seal(ctx context.Context, epoch uint64, until time.Time) error {
 	st := db.state()
 	mute := !st.Mute.IsZero() && !db.Dir.Postmaster().Ready && db.alive(ctx)

@@ -29,7 +29,7 @@ func (db database) start(ctx context.Context) error {
 	return db.accept(ctx)
 }
 
-// launch starts a server as a replica (rule 1), and does not wait for its recovery.
+// launch starts a server as a replica (R1), and does not wait for its recovery.
 func (db database) launch(ctx context.Context, replica conf.Replication) error {
 	db.launching.Lock()
 	defer db.launching.Unlock()
@@ -88,7 +88,7 @@ func (db database) spawn(ctx context.Context, replica conf.Replication) error {
 
 // process returns an operation of the agent that supervises the server. That agent signals every
 // remaining process. To a backend SIGINT would be a cancellation, which acknowledges a commit that no
-// replica has confirmed (rule 10).
+// replica has confirmed (R10).
 func (in *instance) process(action, command string) event.Operation {
 	return event.Operation{Name: in.name, Action: action, Params: []cluster.NVPair{
 		{Name: "command", Value: command},

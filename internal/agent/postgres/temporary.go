@@ -53,7 +53,7 @@ func (t *temporaryFiles) noteEnded(holders []int) (releasing bool) {
 }
 
 // endHolders ends the sessions of some processes. It cancels no query, because a session with a held
-// cursor keeps its files while its commit waits, and would report that commit as successful (rule 10).
+// cursor keeps its files while its commit waits, and would report that commit as successful (R10).
 func (db database) endHolders(ctx context.Context, s *session.Session, holders []int) error {
 	for _, pid := range holders {
 		db.log.Warn("ending a session whose temporary files fill the disk, so that no replication slot is given up", "pid", pid)

@@ -9,7 +9,7 @@ import (
 // serialGap is more than the number of copies and sets that a log is expected to lack.
 const serialGap = 1 << 16
 
-// Adopt returns the change that makes a node's data the database, in place of all copies so far (rule 11).
+// Adopt returns the change that makes a node's data the database, in place of all copies so far (R11).
 func (r Record) Adopt(node string) Change { return r.change(ChangeAdopt, node) }
 
 // adopt begins the record again. Only its counters continue, so that nothing of the former database

@@ -9,7 +9,7 @@ import (
 func (r Record) RequestRebuild(node string) Change { return r.change(ChangeRebuild, node) }
 
 // renew gives a node's copy a new ID. The old one stays in the sets, where it never answers again,
-// until the primary has replaced them (rule 8).
+// until the primary has replaced them (R8).
 func (r *Record) renew(node string, next Copy) error {
 	if r.System == "" {
 		return errors.New("the database has not been created yet")
@@ -24,7 +24,7 @@ func (r *Record) renew(node string, next Copy) error {
 	return nil
 }
 
-// rebuild condemns a copy, but only while a primary is there to replace it (rule 8).
+// rebuild condemns a copy, but only while a primary is there to replace it (R8).
 func (r *Record) rebuild(c Change) error {
 	if r.Phase != Serving {
 		return fmt.Errorf("the database has no primary from which %s could be rebuilt", c.Node)
@@ -72,7 +72,7 @@ func (r Record) review(node string, rep Report) (c Change, needed bool) {
 	return c, false
 }
 
-// flush records a position that the copy must still hold whenever it is sealed (rule 9).
+// flush records a position that the copy must still hold whenever it is sealed (R9).
 func (r *Record) flush(c Change) error {
 	known := r.Copies[c.Node]
 	if r.System == "" || known.ID == 0 || c.Position.Timeline == 0 || c.Position.Offset < known.Flushed.Offset {
@@ -86,7 +86,7 @@ func (r *Record) flush(c Change) error {
 	return nil
 }
 
-// intact reports whether a sealed copy still holds what it once reported as durable (rule 9).
+// intact reports whether a sealed copy still holds what it once reported as durable (R9).
 func (c Copy) intact(h History, end Position) bool { return h.holds(end, c.Flushed) }
 
 // retained returns the offset from which each other node may still need WAL.

@@ -1,6 +1,6 @@
 package replication
 
-// These questions choose between a failover and a restart of a crashed primary. Rule 4 makes both safe.
+// These questions choose between a failover and a restart of a crashed primary. R4 makes both safe.
 
 // ReplicasSuffice reports whether the members of the set could take commits without the newest
 // primary: one as its successor, and SynchronousMin others to confirm. Copies outside the set do not

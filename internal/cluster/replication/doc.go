@@ -22,5 +22,5 @@
 //   - call [Record.Observe] whenever a node's presence or the policy may have changed;
 //   - call [Record.Doubt] when the log may have lost entries.
 //
-// Comments cite the rules by their numbers in section 15 of docs/internals/SAFETY.md.
+// Comments cite the parts of docs/internals/SAFETY.md#databases as R1 to R12.
 package replication

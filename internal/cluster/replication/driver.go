@@ -13,7 +13,7 @@ const (
 )
 
 // flushInterval is how often a copy's position is committed, and so bounds how far a disk can be set
-// back without notice (rule 9).
+// back without notice (R9).
 const flushInterval = 10 * time.Second
 
 // Driver derives the steps of one node for one database. It remembers only timers and its replicas'

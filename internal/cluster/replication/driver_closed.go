@@ -7,7 +7,7 @@ import "time"
 const fetchDelay = 200 * time.Millisecond
 
 // answer returns a node's step in a closed epoch: seal, answer, and fetch what the copy lacks.
-// Nothing is overwritten, since no primary could replace it (rule 8).
+// Nothing is overwritten, since no primary could replace it (R8).
 func (d *Driver) answer(r Record, ctx Context, rep Report, now time.Duration) Step {
 	known := r.Copies[d.Node]
 	if rep.Data != Present {
@@ -24,7 +24,7 @@ func (d *Driver) answer(r Record, ctx Context, rep Report, now time.Duration) St
 		return Step{Again: busyInterval}
 	}
 	// Only a seal that was ordered in this closed epoch counts: an earlier report of a sealed copy
-	// may have been overtaken by an order to follow (rule 2).
+	// may have been overtaken by an order to follow (R2).
 	if !rep.sealed() || rep.Epoch != r.Epoch {
 		step := seal(r, rep, r.Epoch)
 		step.Change = r.releaseWAL(d.Node, rep)

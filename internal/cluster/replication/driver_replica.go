@@ -24,7 +24,7 @@ func (d *Driver) follow(r Record, ctx Context, rep Report, now time.Duration) St
 		}
 		return d.maintain(r, ctx, rep, now)
 	}
-	// Only a sealed copy knows where its WAL ends (rule 3).
+	// Only a sealed copy knows where its WAL ends (R3).
 	if !rep.sealed() {
 		return seal(r, rep, 0)
 	}
@@ -39,7 +39,7 @@ func (d *Driver) follow(r Record, ctx Context, rep Report, now time.Duration) St
 		return Step{Again: idleInterval, Problem: fmt.Sprintf("the data ends at %s, has changes that the primary lacks, and was not "+
 			"written by this cluster's primaries; it is left untouched: save what it contains, then rebuild it", rep.Position)}
 	case diverged && labelled && !known.established():
-		return d.condemn(r) // the rewind did not help (rule 7)
+		return d.condemn(r) // the rewind did not help (R7)
 	case diverged:
 		return d.overwrite(r, Rewind)
 	case !labelled:
@@ -53,7 +53,7 @@ func (d *Driver) follow(r Record, ctx Context, rep Report, now time.Duration) St
 	return step
 }
 
-// overwrite rewinds or rebuilds the copy, once a primary serves and the copy has a new ID (rule 8).
+// overwrite rewinds or rebuilds the copy, once a primary serves and the copy has a new ID (R8).
 func (d *Driver) overwrite(r Record, kind OrderKind) Step {
 	known := r.Copies[d.Node]
 	switch {

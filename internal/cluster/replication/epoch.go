@@ -14,7 +14,7 @@ const catchUpLimit = 64 << 20
 const timelineGap = 32
 
 // Open returns the record in which a node is the primary of a new epoch, or the reason why promoting
-// it could lose a commit (rule 4). For the primary of an open epoch it changes nothing.
+// it could lose a commit (R4). For the primary of an open epoch it changes nothing.
 func (r Record) Open(node string, ctx Context) (Record, error) {
 	if r.IsOpen() {
 		if node != r.Primary.Node {
@@ -58,7 +58,7 @@ func (r Record) Open(node string, ctx Context) (Record, error) {
 }
 
 // skippedTimelines returns how many numbers a node's promotion leaves out, because a copy that was not
-// heard may have used them (rule 7).
+// heard may have used them (R7).
 func (r Record) skippedTimelines(node string, ctx Context) uint32 {
 	switch {
 	case r.Doubted && r.Accepted != "": // that copy may skip some too
@@ -98,14 +98,14 @@ func (r *Record) serve(c Change) error {
 	return r.flush(c)
 }
 
-// Close returns the record with its epoch closed. From then on the sets cannot change (rule 5).
+// Close returns the record with its epoch closed. From then on the sets cannot change (R5).
 func (r Record) Close() Record {
 	r.Phase = Closed
 	return r
 }
 
 // Doubt returns the record for a log that may have lost entries. Any copy may have been a primary
-// since, so all must answer before the next promotion (rule 9).
+// since, so all must answer before the next promotion (R9).
 func (r Record) Doubt() Record {
 	if r.System == "" && r.Adopting == "" {
 		return r
@@ -143,7 +143,7 @@ func (r Record) Observe(ctx Context) Record {
 	return r
 }
 
-// answer records where a sealed copy ends, or that the node has none (rules 2 and 3).
+// answer records where a sealed copy ends, or that the node has none (R2 and R3).
 func (r *Record) answer(c Change, ctx Context) error {
 	if r.IsOpen() || !ctx.up(c.Node) {
 		return ErrOutdated

@@ -54,7 +54,7 @@ func (r Record) MayGetReady(node string, ctx Context) bool {
 	return !r.IsOpen() && isTrusted && ctx.up(node) && r.eligible(node, ctx)
 }
 
-// survivesPrimary reports whether the answers of the replicas that are up would satisfy rule 4.
+// survivesPrimary reports whether the answers of the replicas that are up would satisfy R4.
 func (r Record) survivesPrimary(ctx Context) bool {
 	return r.covered(func(m Member) bool { return r.current(m) && ctx.up(m.Node) })
 }

@@ -69,7 +69,7 @@ func (r Record) mayAccept(node string, ctx Context) error {
 	return nil
 }
 
-// primaryMayServe reports whether nothing but rule 4 keeps the last primary from committing (safety rule 17, S6).
+// primaryMayServe reports whether nothing but R4 keeps the last primary from committing (SAFETY.md#revocation, S6).
 func (r Record) primaryMayServe(ctx Context) bool {
 	return slices.Contains(ctx.Revoked, r.Primary.Node)
 }

@@ -12,11 +12,11 @@ const (
 	// Label syncs Copy as the label of Present data, and changes nothing else.
 	Label OrderKind = "label"
 	// Restore is the job that the Label of an adoption becomes if the data is a backup that has yet to
-	// be recovered. It ends on a timeline above Timeline (rule 7). No driver orders it.
+	// be recovered. It ends on a timeline above Timeline (R7). No driver orders it.
 	Restore OrderKind = "restore"
 	// Seal makes the server a replica without a source, until Report.Sealed holds, and remembers
 	// Epoch, which may be 0. It starts a server that is down, restarts a primary as a replica without
-	// acknowledging its waiting commits (rule 10), resumes replay, ends queries that block it, and
+	// acknowledging its waiting commits (R10), resumes replay, ends queries that block it, and
 	// restarts a replica whose replay is stuck.
 	Seal OrderKind = "seal"
 	// Fetch makes a sealed replica receive WAL from the sealed replica on Source, under a name that
@@ -26,12 +26,12 @@ const (
 	// under Name. The source may not be promoted yet; the replica keeps trying.
 	Follow OrderKind = "follow"
 	// Promote seals the replica, fails unless its label is Copy and it has reached Position, puts Set
-	// in force, and only then promotes it onto exactly Timeline (rule 7). It succeeds at once on a
+	// in force, and only then promotes it onto exactly Timeline (R7). It succeeds at once on a
 	// primary that is on Timeline, and fails on a replica that has WAL of Timeline. It comes from
 	// Record.Promotion, never from the driver.
 	Promote OrderKind = "promote"
 	// Require puts Set in force on the primary; see Report.Enforced. Commits that are waiting stay
-	// waiting until the new set confirms them, and are never cancelled (rule 10). Members that stay in
+	// waiting until the new set confirms them, and are never cancelled (R10). Members that stay in
 	// the set should keep their connections unless K rises.
 	Require OrderKind = "require"
 	// Rewind cuts off the WAL that has diverged from the primary on Source, and keeps it aside. It is

@@ -45,7 +45,7 @@ func (h History) Includes(p Position) bool {
 	return i >= 0 && (i == len(h)-1 || p.Offset <= h[i+1].Start)
 }
 
-// continues reports whether a copy with the history own, which ends at p, can follow h (rule 6).
+// continues reports whether a copy with the history own, which ends at p, can follow h (R6).
 // Comparing the branch point too catches a timeline number that was used twice before an adoption.
 func (h History) continues(own History, p Position) bool {
 	return len(own) > 0 && h.Includes(p) && slices.Contains(h, own[len(own)-1])

@@ -28,12 +28,12 @@ type Record struct {
 	Answers map[string]Answer `json:"answers,omitempty"`
 
 	// Interrupted is true if the primary's host was lost or off since the epoch opened, so that its
-	// disk may have been set back (rule 9).
+	// disk may have been set back (R9).
 	Interrupted bool `json:"interrupted,omitempty"`
-	// Doubted is true if later epochs may be missing from this record (rule 9).
+	// Doubted is true if later epochs may be missing from this record (R9).
 	Doubted bool `json:"doubted,omitempty"`
 	// Unattended is true from the start of the primary's maintenance until the cluster has found its
-	// own server still running (rule 12).
+	// own server still running (R12).
 	Unattended bool `json:"unattended,omitempty"`
 	// Foreign are the nodes that have since reported a writable server which the cluster did not start.
 	Foreign []string `json:"foreign,omitempty"`
@@ -44,12 +44,12 @@ type Record struct {
 
 	// Adopting is the node whose data an administrator has chosen as the database, until it has become that.
 	Adopting string `json:"adopting,omitempty"`
-	// Superseded is above the ID of every copy from before that choice (rule 11).
+	// Superseded is above the ID of every copy from before that choice (R11).
 	Superseded CopyID `json:"superseded,omitempty"`
 
 	// Serial is the last number that was given to a copy or a set.
 	Serial uint64 `json:"serial,omitempty"`
-	// LastTimeline is the highest timeline that was handed out or seen (rule 7).
+	// LastTimeline is the highest timeline that was handed out or seen (R7).
 	LastTimeline uint32 `json:"last_timeline,omitempty"`
 }
 
@@ -68,7 +68,7 @@ const (
 // Copy is what the record knows about a node's data.
 type Copy struct {
 	ID CopyID `json:"id"`
-	// Flushed is a position that the copy has reported as durable (rule 9). While it is zero the copy
+	// Flushed is a position that the copy has reported as durable (R9). While it is zero the copy
 	// is new: it has not answered and is in no set, and only then may it be labelled or overwritten.
 	Flushed Position `json:"flushed,omitzero"`
 	// Rebuild is true if the copy must be made from scratch once a primary serves.
@@ -80,12 +80,12 @@ type Copy struct {
 	// NewHost is true if a host has joined under the node's name, and has not followed a primary since.
 	// Missing data is then no sign of a missing mount.
 	NewHost bool `json:"new_host,omitempty"`
-	// Skipped is true if it is guarded because a promotion did not wait for its answer (rules 9 and 12).
+	// Skipped is true if it is guarded because a promotion did not wait for its answer (R9 and R12).
 	Skipped bool `json:"skipped,omitempty"`
 	// ByHand is Report.ByHand of its last answer, until it serves or follows.
 	ByHand bool `json:"by_hand,omitempty"`
 	// Disputed is the timeline from which a guarded copy may have other WAL than the primary at the same
-	// positions, or 0 (rule 12).
+	// positions, or 0 (R12).
 	Disputed uint32 `json:"disputed,omitempty"`
 }
 

@@ -11,7 +11,7 @@ const (
 	// Present means that it holds a database, whoever created it.
 	Present Data = "present"
 	// Partial means that it carries the agent's mark of an unfinished Create, Rewind or Rebuild, and
-	// that no job is running. Its content is worthless and may be overwritten (rule 8).
+	// that no job is running. Its content is worthless and may be overwritten (R8).
 	Partial Data = "partial"
 	// Unusable means that it holds anything else, or cannot be read. It is never touched.
 	Unusable Data = "unusable"
@@ -35,7 +35,7 @@ const (
 // Report is what an agent finds when it inspects its node's copy.
 //
 // Every server starts as a replica without a source, also after a crash and also a former primary
-// (rule 1). Only Follow, Fetch and Promote change that, and none of them outlasts the server process.
+// (R1). Only Follow, Fetch and Promote change that, and none of them outlasts the server process.
 type Report struct {
 	Data Data `json:"data"`
 	// Vanished is true if the data is Empty, and the agent's own files beside it are missing too, as
@@ -63,14 +63,14 @@ type Report struct {
 	// Source is Order.Source of the Fetch or Follow in force, connected or not. It is empty after Seal.
 	Source string `json:"source,omitempty"`
 	// Sealed is true if the replica has no source in force, no process is left that could receive or
-	// confirm WAL, and replay has reached the end of the local WAL (rule 2).
+	// confirm WAL, and replay has reached the end of the local WAL (R2).
 	Sealed bool `json:"sealed,omitempty"`
 	// Stranded is true if the replica can never continue from its source, for example because the
 	// source has removed the WAL that it needs. A source that is merely unreachable is not that.
 	Stranded bool `json:"stranded,omitempty"`
 
 	// Position is the end of a complete record that is durable here, so that replay reaches it after
-	// a power cut. For a replica it is the position of replay, never that of receipt (rule 3), on the
+	// a power cut. For a replica it is the position of replay, never that of receipt (R3), on the
 	// timeline of the last replayed record; if Sealed, it was read after the seal was established. For
 	// a primary it is the flushed position, or an earlier one if that lies within a record, on the
 	// timeline being written. It is zero unless Role is Replica or Primary.
@@ -82,7 +82,7 @@ type Report struct {
 	Redo Position `json:"redo,omitzero"`
 
 	// Enforced is Set.Serial of the last Promote or Require that is known to be in force on this
-	// primary: no commit can be acknowledged any more under an earlier set (rule 5). An agent that
+	// primary: no commit can be acknowledged any more under an earlier set (R5). An agent that
 	// forgets it reports 0, which costs one more Require.
 	Enforced uint64 `json:"enforced,omitempty"`
 	// EnforcedAt is the end of a complete, flushed record at or after all that was flushed when that

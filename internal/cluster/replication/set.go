@@ -6,7 +6,7 @@ import (
 )
 
 // CopyID identifies one life of a node's data. Data that is emptied, rewound, rebuilt or set back gets
-// a new one, so that it cannot answer for commits that its predecessor confirmed (rule 8).
+// a new one, so that it cannot answer for commits that its predecessor confirmed (R8).
 type CopyID uint64
 
 // Member is a particular copy on a node.
@@ -16,7 +16,7 @@ type Member struct {
 }
 
 // Name returns the name under which the member confirms commits in an epoch. A copy gets it only
-// after the check of rule 6. It consists of lower-case letters, digits and underscores.
+// after the check of R6. It consists of lower-case letters, digits and underscores.
 func (m Member) Name(epoch uint64) string { return fmt.Sprintf("ha_e%d_c%d", epoch, m.Copy) }
 
 // Set says that a commit is acknowledged once K of the members have flushed it. With K = 0 the primary
@@ -51,7 +51,7 @@ func (s Set) has(m Member) bool { return slices.Contains(s.Members, m) }
 // same reports whether two sets demand the same.
 func (s Set) same(other Set) bool { return s.K == other.K && slices.Equal(s.Members, other.Members) }
 
-// coveredBy reports whether every group of K members includes one that is heard (rule 4). That is
+// coveredBy reports whether every group of K members includes one that is heard (R4). That is
 // never so for K = 0.
 func (s Set) coveredBy(heard func(Member) bool) bool {
 	silent := 0

@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// A set changes in three steps (rule 5): the log learns of the new set, the primary puts it in force,
+// A set changes in three steps (R5): the log learns of the new set, the primary puts it in force,
 // and the log forgets the earlier sets. In between, a failover must satisfy all of them.
 
 // propose adds a set. It may supersede one that has not settled, since a new member can fail too.

@@ -3,7 +3,7 @@ package replication
 import "slices"
 
 // In maintenance an administrator can start a server that waits for no replica, so the sets no longer
-// show where the commits are (rule 12).
+// show where the commits are (R12).
 
 // resume records that the primary is still the server that the cluster has promoted.
 func (r *Record) resume(c Change, ctx Context) error {
@@ -14,7 +14,7 @@ func (r *Record) resume(c Change, ctx Context) error {
 	return nil
 }
 
-// missingAfterMaintenance returns what rule 12 adds to rule 4, or "".
+// missingAfterMaintenance returns what R12 adds to R4, or "".
 func (r Record) missingAfterMaintenance(ctx Context) (Reason, []string) {
 	if !r.Unattended {
 		return "", nil
@@ -91,7 +91,7 @@ func (r Record) promotedByHand() (nodes []string) {
 }
 
 // disputed reports whether copies may have different WAL at a position. Each promotion by hand takes
-// the next timeline number, so two of them can have the same history (rule 7).
+// the next timeline number, so two of them can have the same history (R7).
 func (r Record) disputed(p Position) bool {
 	return p.Timeline > r.History.Timeline() && len(r.promotedByHand()) > 1
 }
@@ -119,7 +119,7 @@ func (r Record) uninspected(node string) bool {
 }
 
 // ambiguous reports whether a server that was started by hand may have extended a sealed replica on a timeline
-// number of the cluster's. Its position then does not identify its content (rule 7).
+// number of the cluster's. Its position then does not identify its content (R7).
 func (r Record) ambiguous(node string, rep Report) bool {
 	known := r.Copies[node]
 	if known.disputes(rep.Position) {

@@ -84,7 +84,7 @@ func (v Verdict) String() string {
 	return string(v.Reason)
 }
 
-// Verdict applies rule 4 to the answers.
+// Verdict applies R4 to the answers.
 func (r Record) Verdict(ctx Context) Verdict {
 	switch {
 	case r.System == "":
@@ -177,7 +177,7 @@ func (r Record) missing(target Position, ctx Context) (Reason, []string) {
 	if reason, nodes := r.missingAfterMaintenance(ctx); reason != "" {
 		return reason, nodes
 	}
-	// A doubt adds to rule 4, unless the answers show that the recorded sets belong to a past epoch.
+	// A doubt adds to R4, unless the answers show that the recorded sets belong to a past epoch.
 	if superseded := r.Doubted && target.Timeline > r.History.Timeline(); !superseded && !r.covered(r.heard) && !r.primaryVouches(ctx) {
 		return r.await(Unheard, func(m Member) bool { return m == r.Primary || r.inSets(m) })
 	}
@@ -211,11 +211,11 @@ func (r Record) doubtful(ctx Context) []string {
 	})
 }
 
-// heard reports whether this very copy has answered (rule 8).
+// heard reports whether this very copy has answered (R8).
 func (r Record) heard(m Member) bool { return m.Copy != 0 && r.Answers[m.Node].Copy == m.Copy }
 
 // primaryVouches reports whether the last primary's answer stands in for those of the members. After
-// a boot its disk may have been set back, so then it does only for members that cannot answer (rule 9).
+// a boot its disk may have been set back, so then it does only for members that cannot answer (R9).
 func (r Record) primaryVouches(ctx Context) bool {
 	if !r.heard(r.Primary) {
 		return false

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// AnswerWait is how long a closed epoch waits, with quorum, for the answers that rules 9 and 12 want
+// AnswerWait is how long a closed epoch waits, with quorum, for the answers that R9 and R12 want
 // only as a precaution.
 const AnswerWait = 30 * time.Second
 

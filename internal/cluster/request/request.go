@@ -11,12 +11,12 @@ type Request struct {
 	Commands []cluster.Command
 	By       string
 	// AllowRemoval: it is meant that a configuration takes away protection, or many
-	// services at once (SAFETY.md 12). The API asks for it.
+	// services at once (SAFETY.md#overrides). The API asks for it.
 	AllowRemoval bool `json:",omitempty"`
 
 	// Fence asks for a node to be fenced (Action off or reboot).
 	Fence *FenceRequest
-	// Confirm asserts that a node is off: an administrator's word (SAFETY.md 3).
+	// Confirm asserts that a node is off: an administrator's word (SAFETY.md#proof-of-off).
 	Confirm string
 	// Barrier waits until the state is as new as a majority's.
 	Barrier bool

@@ -1,5 +1,5 @@
 // Package tiebreaker decides which of two nodes may continue alone, by one record in an external
-// store with compare-and-swap (SAFETY.md 16). It has no clock and no I/O of its own.
+// store with compare-and-swap (SAFETY.md#tie-breaker). It has no clock and no I/O of its own.
 package tiebreaker
 
 import (

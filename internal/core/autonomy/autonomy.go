@@ -1,5 +1,5 @@
 // Package autonomy decides what a node without quorum does with its stateless resources
-// (SAFETY.md 14). The scheduler says what the node would run if it were alone. This package
+// (SAFETY.md#stateless-resources). The scheduler says what the node would run if it were alone. This package
 // starts, monitors, restarts and stops accordingly, one resource at a time. It is pure.
 package autonomy
 

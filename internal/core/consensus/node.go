@@ -339,7 +339,7 @@ func (n *Node) SnapshotFailed(id uint64) { n.raw.ReportSnapshot(id, raft.Snapsho
 //
 // One of two voters votes for nobody but the other: a former voter that has yet to
 // learn that it is none could be elected by its vote, and commit what the other has
-// not (SAFETY.md 6). A newer configuration is in the log of both, and nodes tell each
+// not (SAFETY.md#deciding-vote). A newer configuration is in the log of both, and nodes tell each
 // other what is committed.
 func (n *Node) Step(m *raftpb.Message) error {
 	asks := m.GetType() == raftpb.MsgVote || m.GetType() == raftpb.MsgPreVote

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// Gate is a packet filter for a database's port and virtual IPs (SAFETY.md 17). It outlasts the daemon.
+// Gate is a packet filter for a database's port and virtual IPs (SAFETY.md#revocation). It outlasts the daemon.
 type Gate struct {
 	Resource  string
 	Port      uint16

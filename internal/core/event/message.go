@@ -16,7 +16,7 @@ const MessageVersion = 1
 const MaxMessage = 64 << 20
 
 // Message is the envelope of everything that nodes say to each other over
-// streams. Commands are addressed (SAFETY.md 4): a receiver refuses foreign lineages,
+// streams. Commands are addressed (SAFETY.md#addressed-requests): a receiver refuses foreign lineages,
 // older terms and other incarnations than its own.
 type Message struct {
 	Version int                 `json:"v"`
@@ -49,7 +49,7 @@ type Message struct {
 }
 
 // Abstention is a former voter's promise to form no majority with the node of the Raft ID Peer by
-// the voters that held before the entry Voters (SAFETY.md 6).
+// the voters that held before the entry Voters (SAFETY.md#deciding-vote).
 type Abstention struct {
 	Peer   uint64 `json:"peer"`
 	Voters uint64 `json:"voters"`
@@ -177,7 +177,7 @@ type Leave struct {
 }
 
 // Stale tells a node that its state is older than what this one remembers of it
-// (SAFETY.md 9): it must not be used.
+// (SAFETY.md#lost-state): it must not be used.
 type Stale struct {
 	Counter uint64 `json:"counter"` // newest incarnation seen
 	Commit  uint64 `json:"commit"`  // what that one had committed and synced

@@ -62,29 +62,29 @@ type Identity struct {
 	Boot    string          `json:"boot"`              // in which Counter was drawn
 	Machine string          `json:"machine,omitempty"` // what the state is bound to: a copied disk is not used
 	// Sure is the boot in which this node has reached whom it needs for the right to
-	// decide (SAFETY.md 7), or has heard a leader that had.
+	// decide (SAFETY.md#boot), or has heard a leader that had.
 	Sure string `json:"sure,omitempty"`
 	// Unheard is the only other member that has voted, if this node took that right because the
 	// member had no power, and has not heard it since. It may have a newer state.
 	Unheard string `json:"unheard,omitempty"`
-	// Pair is what the other of two voters has confirmed, for the next daemon of this boot (SAFETY.md 6).
+	// Pair is what the other of two voters has confirmed, for the next daemon of this boot (SAFETY.md#deciding-vote).
 	Pair PairConfirmed `json:"pair,omitzero"`
 	// Third is the former third voter whose abstention may stand in for that confirmation.
 	Third FormerThird `json:"third,omitzero"`
 	// Abstention is the newest one that this node has promised (format 18).
 	Abstention Abstention `json:"abstention,omitzero"`
-	// Tiebreaker is this node's newest write to the active record (SAFETY.md 16).
+	// Tiebreaker is this node's newest write to the active record (SAFETY.md#tie-breaker).
 	Tiebreaker tiebreaker.Memory `json:"tiebreaker,omitzero"`
 	// Calls are the fencings that this node began without a commit, until the log has them.
 	Calls []cluster.Fencing `json:"calls,omitempty"`
 	// StandbyEnd is the end of this node's standby without quorum, until the log has it.
 	StandbyEnd standby.End `json:"standby_end,omitzero"`
-	// RemovedBy is the member that has reported this node's removal, which its own log lacks (SAFETY.md 14).
+	// RemovedBy is the member that has reported this node's removal, which its own log lacks (SAFETY.md#stateless-resources).
 	RemovedBy string `json:"removed_by,omitempty"`
 	// Forced is why Lineage began with this node as sole voter, until its log says so.
 	Forced *Forced `json:"forced,omitempty"`
 	// Peers is the newest incarnation and log position seen of each peer, as of not
-	// long ago: what peers remember, so that rolled-back state is noticed (SAFETY.md 9).
+	// long ago: what peers remember, so that rolled-back state is noticed (SAFETY.md#lost-state).
 	Peers []PeerMemory `json:"peers,omitempty"`
 }
 

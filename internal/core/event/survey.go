@@ -3,7 +3,7 @@ package event
 import "time"
 
 // Survey asks the driver how this node stands with the network. One of two voters uses the
-// answer to decide whether it should fence first (SAFETY.md 6). Every Survey is answered by
+// answer to decide whether it should fence first (SAFETY.md#fencing-race). Every Survey is answered by
 // one Surveyed, shortly after Limit at the latest.
 type Survey struct {
 	Peer  string        // the other voter if it is silent, else ""

@@ -12,7 +12,7 @@ import (
 const revokeRetry = 2 * time.Second
 
 // Revoke stops the named resources, again and again until that succeeds, and starts none of them
-// (SAFETY.md 17). Each call replaces the list. Other resources are not affected.
+// (SAFETY.md#revocation). Each call replaces the list. Other resources are not affected.
 func (x *Executor) Revoke(now event.Time, names []string) {
 	x.revoked = names
 	for _, name := range names {

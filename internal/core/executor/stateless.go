@@ -8,7 +8,7 @@ import (
 	"linuxha/internal/core/event"
 )
 
-// This file has the executor's part of safety rule 14: stateless resources are exempt from the
+// This file has the executor's part of SAFETY.md#stateless-resources. Those are exempt from the
 // no-quorum policy, and the node runs operations of its own on them.
 
 // Follow tells the executor which resources are stateless.

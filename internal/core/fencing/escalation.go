@@ -7,7 +7,7 @@ import (
 )
 
 // A storage fencing leaves its target running, so it frees only the resources that need the storage.
-// If anything else waits for that node, a device that cuts the power follows (SAFETY.md 3).
+// If anything else waits for that node, a device that cuts the power follows (SAFETY.md#storage-fencing).
 
 // Escalates reports whether a node that was cut off from its storage is to be powered off as well.
 func Escalates(s *cluster.State, m *cluster.Member) bool {

@@ -1,5 +1,5 @@
 // Package interim runs the stateless resources of a host that has no usable state, by a state that
-// it has borrowed from a member (SAFETY.md 14). It is driven like a core, but stores nothing and
+// it has borrowed from a member (SAFETY.md#stateless-resources). It is driven like a core, but stores nothing and
 // sends nothing, so it can neither vote nor get a grant. It is pure.
 package interim
 

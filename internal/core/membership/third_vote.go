@@ -10,7 +10,7 @@ import (
 )
 
 // Two voters that cannot fence each other need both for a quorum. With a third voter, even an absent
-// one, any two of the three are enough (SAFETY.md 5).
+// one, any two of the three are enough (SAFETY.md#third-vote).
 
 // PairRule reports whether two nodes should not be the only voters.
 type PairRule func(a, b string) bool

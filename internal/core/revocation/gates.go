@@ -1,4 +1,4 @@
-// Package revocation takes a database from a node without fencing it (SAFETY.md 17). Gates is each
+// Package revocation takes a database from a node without fencing it (SAFETY.md#revocation). Gates is each
 // node's side, and Timer the leader's. Package cluster has the conditions that the log enforces.
 package revocation
 

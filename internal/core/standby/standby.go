@@ -1,4 +1,4 @@
-// Package standby ends the standby of a node that has no quorum (SAFETY.md 14). The end applies to
+// Package standby ends the standby of a node that has no quorum (SAFETY.md#stateless-resources). The end applies to
 // that node's stateless resources at once, and is committed when there is a leader. It is pure.
 package standby
 

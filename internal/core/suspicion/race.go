@@ -56,7 +56,7 @@ func prefer(a, b bool) int {
 
 // Race is the view of one of two voters that has lost the other. The other may be alive and
 // about to fence too, so each works out when the other would, and the worse one goes later
-// (SAFETY.md 6).
+// (SAFETY.md#fencing-race).
 type Race struct {
 	Self, Peer Contender
 	Evidence        // about the peer; its Stake may be awaited for reasons that only Self knows

@@ -1,6 +1,6 @@
 // Package suspicion decides when the fencing of a lost node begins. Until then the node is a
 // suspect: it keeps its grants, and its services if it returns. Nothing here decides what counts
-// as off, so wrong evidence costs time or a reboot, and never safety (SAFETY.md 4).
+// as off, so wrong evidence costs time or a reboot, and never safety (SAFETY.md#suspects).
 package suspicion
 
 import (

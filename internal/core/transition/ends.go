@@ -10,7 +10,7 @@ import (
 
 // end is a stop or demotion of which the others of its clone have yet to be told. A plan
 // that is made after it does not see it in the history, so it is handed to the scheduler
-// (SAFETY.md 10).
+// (SAFETY.md#operations-in-progress).
 type end struct {
 	cluster.End
 	planned bool // the newest plan knows of it

@@ -117,7 +117,7 @@ const arrivalLook = 20 * time.Millisecond
 
 // targetKnows tells whether the target of a migration under g knows that something may
 // arrive. Else it could, cut off, take itself for empty and feed its watchdog beyond
-// the time that others count (SAFETY.md 8).
+// the time that others count (SAFETY.md#watchdog).
 func (e *Engine) targetKnows(g *cluster.Grant) bool {
 	if len(g.Holders) < 2 {
 		return true

@@ -56,7 +56,7 @@ func (e *Engine) releasing(instance string, h cluster.Incarnation) bool {
 
 // Fenced says that the next entry confirms an incarnation off. What that held is asked for
 // in the same entry, which saves the recovery a commit. The State checks those grants like
-// all others, and refuses them if it has refused the confirmation (SAFETY.md 2).
+// all others, and refuses them if it has refused the confirmation (SAFETY.md#grants).
 func (e *Engine) Fenced(now event.Time, target cluster.Incarnation) {
 	if e.walk == nil {
 		return

@@ -50,7 +50,7 @@ func TestAnOldProbeGivesNothingBack(t *testing.T) {
 }
 
 // Who was not heard when the plan was made gets no order, and keeps what it has, until
-// it has told this leader what runs there (SAFETY.md 4); then the walk goes on.
+// it has told this leader what runs there (SAFETY.md#addressed-requests); then the walk goes on.
 func TestNoOrderBeforeTheReport(t *testing.T) {
 	l := newLeader(t, "a", "b")
 	l.e.Lead(8)

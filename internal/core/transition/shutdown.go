@@ -7,7 +7,7 @@ import (
 )
 
 // PassLostNodes returns a plan in which no shutdown of the leaving nodes waits for the fencing of a lost
-// node (SAFETY.md 5). The stops that lead to those shutdowns keep their order among each other, and
+// node (SAFETY.md#leaving). The stops that lead to those shutdowns keep their order among each other, and
 // after every operation that needs no such fencing. All other actions wait as before.
 func PassLostNodes(plan *cluster.Plan, s *cluster.State, leaving []string) *cluster.Plan {
 	if len(leaving) == 0 {

@@ -213,7 +213,7 @@ func (e *Engine) step(now event.Time, s *step) {
 	}
 	call, told := e.told[m.Incarnation]
 	if !told || call > m.LastCall || e.engaged(s) {
-		w.unsure = true // it was not heard when the plan was made: its report comes first (SAFETY.md 4)
+		w.unsure = true // it was not heard when the plan was made: its report comes first (SAFETY.md#addressed-requests)
 		w.queue.later = append(w.queue.later, s.ID-1)
 		return
 	}

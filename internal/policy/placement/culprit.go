@@ -36,7 +36,7 @@ func blockInsteadOfFencing(s *cluster.State, c *cluster.Culprit, r *cluster.Reso
 }
 
 // withoutAgents returns the resources of which an operation has failed because its agent was removed.
-// That is no evidence against the host, so it costs none (SAFETY.md 11).
+// That is no evidence against the host, so it costs none (SAFETY.md#mistakes).
 func withoutAgents(s *cluster.State) map[string]bool {
 	ids := map[string]bool{}
 	for i := range s.Members {

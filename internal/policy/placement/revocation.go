@@ -7,7 +7,7 @@ import (
 	"linuxha/internal/cluster/settings"
 )
 
-// withoutBypassed shows as stopped what no plan has to wait for on m (SAFETY.md 14, 15 and 17). What the log is
+// withoutBypassed shows as stopped what no plan has to wait for on m (SAFETY.md#stateless-resources, #databases and #revocation). What the log is
 // unsure of is left out instead, so that it is probed: a revoked node can only stop what it knows.
 func withoutBypassed(s *cluster.State, m *cluster.Member, histories []cluster.ResourceHistory) (shown []cluster.ResourceHistory) {
 	if len(m.Gates) == 0 && m.State != cluster.NodeLost {

@@ -58,7 +58,7 @@ func placeVirtualIPs(s *cluster.State, c *cluster.Config) {
 			c.Orders = append(slices.Clip(c.Orders), followPrimary(ip)...)
 			continue
 		}
-		// No stop of a stateless instance waits for the fencing of the address's holder (SAFETY.md 14).
+		// No stop of a stateless instance waits for the fencing of the address's holder (SAFETY.md#stateless-resources).
 		if served.Stateless && onLostNode(s, ip.ID) {
 			if after.FirstAction == "stop" {
 				continue

@@ -54,7 +54,7 @@ func volumeBans(s *cluster.State) []cluster.StartBan {
 }
 
 // volumeFenceReason returns why a volume needs the fencing of m, or "". No resource is blamed for that,
-// because a hung disk is a failure of its host (SAFETY.md 11).
+// because a hung disk is a failure of its host (SAFETY.md#mistakes).
 func volumeFenceReason(s *cluster.State, m *cluster.Member) string {
 	if id := cluster.HungVolumeOn(s, m); id != "" {
 		return "its disk of volume " + id + " does not respond"

@@ -70,7 +70,7 @@ func (rn *Run) neverExpires(r *Resource, n *Node) bool {
 }
 
 // IsHalfStarted reports whether e is a stop that could not undo a failed start. One mistake often fails
-// both, and would do so on the next node too, so it fences no node (SAFETY.md 11).
+// both, and would do so on the next node too, so it fences no node (SAFETY.md#mistakes).
 func IsHalfStarted(e *cluster.HistoryEntry) bool {
 	return e.Operation == TaskStop && e.RC == cluster.CodeHalfStarted
 }

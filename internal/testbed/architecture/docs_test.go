@@ -2,6 +2,7 @@ package architecture
 
 import (
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -30,10 +31,9 @@ func TestDocsNameWhatExists(t *testing.T) {
 			t.Errorf("%s names %s, which does not exist", page, missing)
 		}
 	}
-	cited := map[string]string{"SAFETY": "docs/internals/SAFETY.md", "SCHEDULER": "internal/scheduler/SCHEDULER.md"}
 	for file, text := range source {
-		for _, m := range regexp.MustCompile(`(SAFETY|SCHEDULER)\.md (\d+)`).FindAllStringSubmatch(text, -1) {
-			if !strings.Contains(pages[cited[m[1]]], "\n## "+m[2]+" ") {
+		for _, m := range regexp.MustCompile(`SCHEDULER\.md (\d+)`).FindAllStringSubmatch(text, -1) {
+			if !strings.Contains(pages["internal/scheduler/SCHEDULER.md"], "\n## "+m[1]+" ") {
 				t.Errorf("%s cites %s, which does not exist", file, m[0])
 			}
 		}
@@ -41,6 +41,63 @@ func TestDocsNameWhatExists(t *testing.T) {
 	for _, name := range layers {
 		if !strings.Contains(pages["docs/internals/DESIGN.md"], "`"+name+"`") {
 			t.Errorf("docs/internals/DESIGN.md does not say what internal/%s is for", name)
+		}
+	}
+}
+
+const safetyPage = "docs/internals/SAFETY.md"
+
+// A citation has one or more anchors. One with a number matches too, so that it is reported.
+var safetyCitation = regexp.MustCompile(`SAFETY\.md( \d+|#[\w-]+(?:(?:, | and )#[\w-]+)*)`)
+
+// Code and pages cite a safety rule by the anchor of its heading, and a file of mutations has that name.
+func TestCitedSafetyRulesExist(t *testing.T) {
+	root := moduleRoot(t)
+	texts := read(t, root, ".md")
+	anchors := map[string]bool{}
+	for _, m := range regexp.MustCompile(`(?m)^##+ (.*)`).FindAllStringSubmatch(texts[safetyPage], -1) {
+		anchors["#"+strings.ReplaceAll(strings.ToLower(m[1]), " ", "-")] = true
+	}
+	check := func(file, anchor string) {
+		if !anchors[anchor] {
+			t.Errorf("%s cites the safety rule %q, but %s has no such heading", file, anchor, safetyPage)
+		}
+	}
+	for _, m := range regexp.MustCompile(`\]\((#[^)]*)\)`).FindAllStringSubmatch(texts[safetyPage], -1) {
+		check(safetyPage, m[1])
+	}
+	maps.Copy(texts, read(t, root, ".go"))
+	maps.Copy(texts, read(t, root, ".txt"))
+	for file, text := range texts {
+		if name, isMutation := strings.CutPrefix(file, "internal/testbed/mutation/rules/"); isMutation {
+			check(file, "#"+strings.TrimSuffix(name, ".txt"))
+		}
+		for _, m := range safetyCitation.FindAllStringSubmatch(text, -1) {
+			for _, anchor := range regexp.MustCompile(`#[\w-]+|\d+`).FindAllString(m[1], -1) {
+				check(file, anchor)
+			}
+		}
+	}
+}
+
+// The tables of invariants name the methods that enforce them.
+func TestEnforcingFunctionsExist(t *testing.T) {
+	root := moduleRoot(t)
+	methods := map[string]bool{}
+	declaration := regexp.MustCompile(`(?m)^func \(\w+ \*?(\w+)\) (\w+)\(`)
+	for _, text := range read(t, root, ".go") {
+		for _, m := range declaration.FindAllStringSubmatch(text, -1) {
+			methods[m[1]+"."+m[2]] = true
+		}
+	}
+	invariants, _, _ := strings.Cut(read(t, root, ".md")[safetyPage], "\n## The assumptions")
+	named := regexp.MustCompile("\\| `(\\w+\\.\\w+)` \\|").FindAllStringSubmatch(invariants, -1)
+	if len(named) == 0 {
+		t.Fatalf("%s names no function", safetyPage)
+	}
+	for _, m := range named {
+		if !methods[m[1]] {
+			t.Errorf("%s names %s, which does not exist", safetyPage, m[1])
 		}
 	}
 }

@@ -43,7 +43,7 @@ func hostStatus(t *testing.T, l *lab.Lab, host string) lab.HostStatus {
 }
 
 // freed is when a host's watchdog counts for others at the earliest, without the
-// margin: the lease of the preset "normal", and the time-out (SAFETY.md 8).
+// margin: the lease of the preset "normal", and the time-out (SAFETY.md#watchdog).
 const freed = 4*time.Second + lab.WatchdogTimeout
 
 // awaitFreed waits until the service runs elsewhere than on the victim, which was cut

@@ -10,7 +10,7 @@ import (
 	"linuxha/internal/testbed/tier"
 )
 
-// Safety rule 14, with real speakers and heartbeats.
+// These tests check SAFETY.md#stateless-resources with real speakers and heartbeats.
 func TestSiteWithoutQuorum(t *testing.T) {
 	tier.CI(t)
 	f := upFront(t, lab.Spec{Nodes: 2, Links: 1}, 2, 1, front4)

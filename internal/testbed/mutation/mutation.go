@@ -11,7 +11,6 @@ import (
 	"io/fs"
 	"path"
 	"slices"
-	"strconv"
 	"strings"
 )
 
@@ -25,7 +24,7 @@ var (
 // Mutation disables one part of a safety rule.
 type Mutation struct {
 	Name      string
-	Rule      int      // in SAFETY.md
+	Rule      string   // the name of its file: an anchor in SAFETY.md
 	Scenarios []string // the simulator's tests that must fail with it
 	Random    Random
 	edits     []edit
@@ -51,7 +50,7 @@ type edit struct {
 //go:embed rules/*.txt reports/*.txt
 var rules embed.FS
 
-// All returns the mutations for the simulator, in the order of the safety rules.
+// All returns the mutations for the simulator, sorted by their files.
 func All() ([]Mutation, error) { return load(rules, "rules") }
 
 // OfReports returns the mutations of what ha says, which the judge must detect in a lab.
@@ -87,13 +86,9 @@ func load(files fs.FS, dir string) ([]Mutation, error) {
 	return all, nil
 }
 
-// parse reads a rule file, whose name begins with the number of the rule.
+// parse reads a rule file, which is named after its rule.
 func parse(name, text string) (all []Mutation, err error) {
-	number, _, _ := strings.Cut(path.Base(name), "-")
-	rule, err := strconv.Atoi(number)
-	if err != nil {
-		return nil, fmt.Errorf("%s: the name must begin with the number of a safety rule and a hyphen", name)
-	}
+	rule := strings.TrimSuffix(path.Base(name), ".txt")
 	for i, line := range strings.Split(text, "\n") {
 		position := fmt.Sprintf("%s:%d", name, i+1)
 		title, begins := strings.CutPrefix(line, "mutation: ")

@@ -116,8 +116,8 @@ func (w *World) replicates() string {
 }
 
 // needsRebuild reports whether h has diverged data that only an administrator may overwrite. That is
-// a copy that has returned ahead of a promotion (rule 9), or one whose node was removed, so that the
-// record has forgotten its label (rule 8).
+// a copy that has returned ahead of a promotion (R9), or one whose node was removed, so that the
+// record has forgotten its label (R8).
 func (h *Host) needsRebuild() bool {
 	r, rep := h.w.db.record, h.server().Inspect()
 	forgotten := h.rejoined && r.Copies[h.name].Guarded

@@ -274,7 +274,7 @@ func (w *World) cutMigration(f Fault) {
 
 // setBack makes an image of a host's disk and puts it back later, over a loss of
 // power. It makes none while one of two runs alone: nothing could detect that one while the
-// other has no power (SAFETY.md 9). The same holds for an image as new as the tie-breaker's record.
+// other has no power (SAFETY.md#lost-state). The same holds for an image as new as the tie-breaker's record.
 func (w *World) setBack(h *Host, f Fault) {
 	otherVoter := func(m cluster.Member) bool { return m.Voter && m.Name != h.name }
 	if d := h.daemon; len(w.hosts) == 2 && d != nil && d.state != nil && !slices.ContainsFunc(d.state.Members, otherVoter) {

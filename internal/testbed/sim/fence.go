@@ -87,7 +87,7 @@ type help struct {
 }
 
 // lostAnAnswer tells whether the leader may still await the answer to a call of h's former daemon.
-// It cannot know that the call has ended, so it waits for the timeout (SAFETY.md 4).
+// It cannot know that the call has ended, so it waits for the timeout (SAFETY.md#readmission).
 func (h *Host) lostAnAnswer() bool {
 	l := h.w.leader()
 	if l == nil || l.daemon.state == nil || h.helped.life == h.life || h.w.now > h.helped.began+fencingTimeout+fenceSlack {

@@ -141,7 +141,7 @@ func (w *World) hitPrimary(f Fault) {
 	switch {
 	case h == nil || !h.power:
 	case f.Text == stoppedClocks:
-		if !w.shape.Watchdog { // that is outside rule 8
+		if !w.shape.Watchdog { // that is outside SAFETY.md#watchdog
 			h.stopClocks(f.For)
 		}
 	case f.Text == hungDataDisk:

@@ -109,7 +109,7 @@ func (w *World) workBesideLostHost(faults []Fault) {
 		w.count("fault " + f.Kind)
 		if f.Kind == hostDies || f.Kind == hostIsIsolated {
 			lost = w.hosts[f.Host]
-			// A shutdown that precedes the loss leaves no third vote beside a fence device or a witness (SAFETY.md 5).
+			// A shutdown that precedes the loss leaves no third vote beside a fence device or a witness (SAFETY.md#third-vote).
 			keepsQuorum = f.For >= f.At || !w.shape.Fencing && !w.shape.Witness
 			w.after(f.At, func() {
 				w.lostInItsTurn = lost.triesNewProcess()

@@ -52,10 +52,10 @@ func TestMutants(t *testing.T) {
 	}
 	for i, m := range mutants {
 		if results[i] == nil {
-			t.Errorf("rule %d, %s: not found by seed %d", m.Rule, m.Name, next[i]-1)
-			fmt.Printf("| %d | %s | not by %d | |\n", m.Rule, m.Name, next[i]-1)
+			t.Errorf("rule %s, %s: not found by seed %d", m.Rule, m.Name, next[i]-1)
+			fmt.Printf("| %s | %s | not by %d | |\n", m.Rule, m.Name, next[i]-1)
 		} else {
-			fmt.Printf("| %d | %s | %d | %s |\n", m.Rule, m.Name, results[i].Shape.Seed, results[i].Breaches[0].Rule)
+			fmt.Printf("| %s | %s | %d | %s |\n", m.Rule, m.Name, results[i].Shape.Seed, results[i].Breaches[0].Rule)
 		}
 	}
 }

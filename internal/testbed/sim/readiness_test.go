@@ -209,7 +209,7 @@ func TestADrillSurvivesAReload(t *testing.T) {
 	}
 }
 
-// SAFETY.md 12: where people have put a service, it is again after a drill.
+// SAFETY.md#overrides: where people have put a service, it is again after a drill.
 func TestADrillKeepsPeoplesMove(t *testing.T) {
 	play(t, shape(3), func(s *stage) {
 		s.wish(1, moveTo("n2"))

@@ -114,7 +114,7 @@ func (w *World) listed() (names []string) {
 	return names
 }
 
-// mayRestore tells whether putting a backup back stays within the limits of SAFETY.md 16: every
+// mayRestore tells whether putting a backup back stays within the limits of SAFETY.md#tie-breaker: every
 // host that it lists has synced a later write, and no write is under way.
 func (w *World) mayRestore(backup []byte) bool {
 	r, old := &w.store, recordOf(backup)

@@ -123,7 +123,7 @@ func TestRegressionStopSeeds(t *testing.T) {
 }
 
 // TestRegressionLateLeader: a device tells a booted host that its peer has no power. Its daemon is
-// stopped, and the next one leads long after that peer has booted. SAFETY.md 7 allows this.
+// stopped, and the next one leads long after that peer has booted. SAFETY.md#boot allows this.
 func TestRegressionLateLeader(t *testing.T) {
 	replayIn(t, shapeOf, []failed{{12274004152, "the checker forgot the device's answer"}}, planFaults)
 }

@@ -435,7 +435,7 @@ func (w *World) quiet(since time.Duration) bool {
 // awaitsFormerCall tells whether people or a watchdog have ended a lost life while a fence
 // device was being called for it, and its successor waits: a leader that was not the
 // one then admits it only when a call of the former one can last no longer. It
-// waits as long before it readmits a node whose fencing a former leader began (SAFETY.md 4).
+// waits as long before it readmits a node whose fencing a former leader began (SAFETY.md#readmission).
 // No such call outlasts the end of the faults by more than its timeout.
 func (w *World) awaitsFormerCall(healed time.Duration) bool {
 	if w.now-healed > fencingTimeout+2*fenceSlack {
@@ -465,7 +465,7 @@ func (w *World) returned(target cluster.Incarnation) bool {
 }
 
 // spares tells whether a sole voter that has booted gives a former voter time to boot
-// before it has that one fenced (SAFETY.md 7): who has dropped its state, and waits for somebody
+// before it has that one fenced (SAFETY.md#boot): who has dropped its state, and waits for somebody
 // to admit it, cannot be heard.
 func (w *World) spares() bool {
 	grace := max(10*time.Second, 10*w.net.dead)

@@ -9,7 +9,7 @@ import (
 )
 
 // A daemon is told to stop while people have told the cluster to leave alone what runs there
-// (SAFETY.md 5).
+// (SAFETY.md#detaching).
 
 // leftAlone are the ways of saying so, for a host that runs r1.
 var leftAlone = map[string]func(c *cluster.Config, node string){

@@ -11,7 +11,7 @@ import (
 // TestAMigrationWaitsForItsTarget: the leader's stream to the target of a migration
 // stands still, so the target does not learn what is to arrive. Cut off then, it would
 // take itself for empty, and feed its watchdog, while the guest runs there beyond the
-// time that others count (SAFETY.md 8). Nothing is sent before the target shows that it
+// time that others count (SAFETY.md#migration). Nothing is sent before the target shows that it
 // knows.
 func TestAMigrationWaitsForItsTarget(t *testing.T) {
 	world := watchdogs(shape(3))

@@ -8,7 +8,7 @@ import (
 	"linuxha/internal/view/status"
 )
 
-// A boot ends every right to decide alone (SAFETY.md 7): scenarios in which people have made
+// A boot ends every right to decide alone (SAFETY.md#boot): scenarios in which people have made
 // others go on meanwhile.
 
 // TestTwoReturnBesideAForcedOne: n2 and n3 lose power, people force quorum on n1, which

@@ -7,7 +7,7 @@ import (
 	"linuxha/internal/cluster"
 )
 
-// The cluster takes over again after a maintenance (SAFETY.md 2).
+// The cluster takes over again after a maintenance (SAFETY.md#unsure-resources).
 
 // maintain leaves r1 alone in one of the ways, and returns its host.
 func (s *stage) maintain(way string, config cluster.Config) int {

@@ -14,7 +14,7 @@ import (
 // watchdog's time counts. Then another one is gone for good: two vote, and none of two has
 // to stop for time alone. A third comes back; the lost one has synced that it votes, and is
 // cut off before it hears more. Only now it has to stop, so only from now on may its
-// time count (SAFETY.md 8).
+// time count (SAFETY.md#watchdog).
 func TestTimeCountsAnewAfterAPair(t *testing.T) {
 	both := hasty(watchdogs(shape(3)))
 	both.Fencing = true
@@ -52,7 +52,7 @@ func TestTimeCountsAnewAfterAPair(t *testing.T) {
 // TestLostAtEveryStep: a lost node, whose fencing fails and whose stops hang, is heard
 // again. Its answer makes two voters of three, and later three of two: from when it knows
 // the first change to be committed until it has the second one in its log it need not stop
-// for time alone (SAFETY.md 8). At each step of both somebody has bad luck.
+// for time alone (SAFETY.md#watchdog). At each step of both somebody has bad luck.
 func TestLostAtEveryStep(t *testing.T) {
 	changes := map[string]bool{"three to two": false, "two to three": true}
 	fates := map[string]func(s *stage, lost, leader int){

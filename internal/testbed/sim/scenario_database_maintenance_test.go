@@ -9,7 +9,7 @@ import (
 	"linuxha/internal/testbed/tier"
 )
 
-// The scenarios of replication rule 12.
+// The scenarios of R12 in SAFETY.md#databases.
 
 // maintainDatabase puts the database in maintenance, and returns the function that ends that.
 func (s *stage) maintainDatabase() (end func()) {

@@ -8,7 +8,7 @@ import (
 	"linuxha/internal/core/event"
 )
 
-// A daemon ends while services that are left alone run on (SAFETY.md 5).
+// A daemon ends while services that are left alone run on (SAFETY.md#detaching).
 
 // detachOwner leaves r1 alone in one of the ways, and stops the daemon of its host. It returns
 // that host, another one, and the question whether r1 is not where it was.

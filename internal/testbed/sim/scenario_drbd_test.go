@@ -10,7 +10,7 @@ import (
 	"linuxha/internal/core/event"
 )
 
-// A DRBD resource of the user's that has no fencing policy waits for its primary (SAFETY.md 18).
+// A DRBD resource of the user's that has no fencing policy waits for its primary (SAFETY.md#volumes).
 
 // withoutDRBDPolicy turns the promotable clone into such a resource, and returns its primary.
 func (s *stage) withoutDRBDPolicy(acceptsLoss string) int {

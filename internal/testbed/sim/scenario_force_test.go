@@ -9,7 +9,7 @@ import (
 	"linuxha/internal/core/event"
 )
 
-// People force quorum (SAFETY.md 7): where most is known, and leaving out only hosts that
+// People force quorum (SAFETY.md#forced-quorum): where most is known, and leaving out only hosts that
 // give no sign of life.
 
 // TestLastNeverReturns: all daemons are stopped in order, and the host that left last

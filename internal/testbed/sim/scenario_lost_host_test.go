@@ -8,7 +8,7 @@ import (
 	"linuxha/internal/core/event"
 )
 
-// A shutdown never hangs because of a lost host (SAFETY.md 5).
+// A shutdown never hangs because of a lost host (SAFETY.md#leaving).
 
 // loseIdleHost crashes n3 once it runs nothing, and waits until the others have noticed.
 func (s *stage) loseIdleHost() {
@@ -187,7 +187,7 @@ func TestAShutdownPassesABlockedClusterStop(t *testing.T) {
 	})
 }
 
-// Whichever host is lost, its instance must not take the place of a stopped one (SAFETY.md 14).
+// Whichever host is lost, its instance must not take the place of a stopped one (SAFETY.md#stateless-resources).
 func TestASiteRestartsBesideALostNode(t *testing.T) {
 	for lost := 1; lost <= 3; lost++ {
 		play(t, site(3), func(s *stage) {
@@ -216,7 +216,7 @@ func TestASiteRestartsWhileItsAddressAwaitsAFencing(t *testing.T) {
 	})
 }
 
-// The former host still runs its services (SAFETY.md 4).
+// The former host still runs its services (SAFETY.md#readmission).
 func TestANewHostDoesNotFenceTheFormerOne(t *testing.T) {
 	refusesAnotherHost := func(s *stage, n int) {
 		token := cluster.Token{Hash: "new", Expires: epoch.Add(24 * time.Hour)}

@@ -10,7 +10,7 @@ import (
 	"linuxha/internal/core/event"
 )
 
-// People err, and no host is at fault (SAFETY.md 11).
+// People err, and no host is at fault (SAFETY.md#mistakes).
 
 // reboots counts how often hosts have booted again.
 func (s *stage) reboots() (n int) {

@@ -10,7 +10,7 @@ import (
 	"linuxha/internal/core/event"
 )
 
-// Notifications survive the end of the transition that should have sent them (safety rule 10).
+// Notifications survive the end of the transition that should have sent them (SAFETY.md#operations-in-progress).
 
 // withDatabase is a world of three nodes with a promotable clone and no other service.
 func withDatabase() Shape {

@@ -234,7 +234,7 @@ func TestConfirmWhileHeard(t *testing.T) {
 // TestPausedMachine: a virtual machine that is paused is lost, and what it ran goes
 // on when it is resumed. A fence device ends it. A watchdog does as long as its own
 // clock runs on; one that is paused with its machine proves nothing: that is why
-// safety rule 8 wants an administrator's word for virtual machines.
+// SAFETY.md#watchdog wants an administrator's word for virtual machines.
 func TestPausedMachine(t *testing.T) {
 	for _, x := range []struct {
 		name   string

@@ -9,7 +9,7 @@ import (
 	"linuxha/internal/core/event"
 )
 
-// People's word stands until they end it (SAFETY.md 12).
+// People's word stands until they end it (SAFETY.md#overrides).
 
 // TestAMovedServiceStays: a service is moved away from the node that it prefers. It stays
 // there while others come and go and the daemon there restarts, until that host is lost.

@@ -11,7 +11,7 @@ import (
 	"linuxha/internal/testbed/tier"
 )
 
-// A pair without fencing repairs itself (SAFETY.md 9 and 14).
+// A pair without fencing repairs itself (SAFETY.md#lost-state and #stateless-resources).
 
 func (s *stage) isWell() bool { return s.well() == "" }
 

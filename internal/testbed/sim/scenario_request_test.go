@@ -11,7 +11,7 @@ import (
 // TestARequestIsCarriedOutOnce: what a follower asks of a leader through a stream
 // that stands still it asks anew of the next one, who carries it out. Then it, or the
 // next leader, writes something else. The first word arrives when the former leader
-// leads again: on no host may it undo what was acknowledged since (SAFETY.md 9).
+// leads again: on no host may it undo what was acknowledged since (SAFETY.md#durability).
 func TestARequestIsCarriedOutOnce(t *testing.T) {
 	for _, by := range []string{"follower", "leader"} {
 		play(t, shape(3), func(s *stage) {

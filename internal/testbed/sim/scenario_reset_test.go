@@ -9,7 +9,7 @@ import (
 	"linuxha/internal/core/event"
 )
 
-// The watchdog is the last fencing level (SAFETY.md 8).
+// The watchdog is the last fencing level (SAFETY.md#watchdog).
 
 // fence has an administrator ask the leader to fence a host.
 func (s *stage) fence(n int, action cluster.FencingAction) event.Reply {

@@ -39,7 +39,7 @@ func (s *stage) restartProgress() (progress string) {
 	return progress
 }
 
-// SAFETY.md 12: whoever dies at whichever step, a restart that was committed replaces every
+// SAFETY.md#overrides: whoever dies at whichever step, a restart that was committed replaces every
 // process, and ends with the service running. No deadline helps: the simulator has none.
 func TestARestartCompletesWhoeverDies(t *testing.T) {
 	group := shape(3)

@@ -70,7 +70,7 @@ func TestSatellitesWatchVoters(t *testing.T) {
 	})
 }
 
-// TestOnlyASatelliteHearsIt: people call a host off that has lost its way to all voters (SAFETY.md 3).
+// TestOnlyASatelliteHearsIt: people call a host off that has lost its way to all voters (SAFETY.md#proof-of-off).
 func TestOnlyASatelliteHearsIt(t *testing.T) {
 	play(t, noFencing(large(2)), func(s *stage) {
 		voters, satellites := s.seats()
@@ -88,7 +88,7 @@ func TestOnlyASatelliteHearsIt(t *testing.T) {
 }
 
 // TestForceOnASatellite: all voters are gone for good. The satellites have never heard each
-// other, and none of them is left out (SAFETY.md 7).
+// other, and none of them is left out (SAFETY.md#forced-quorum).
 func TestForceOnASatellite(t *testing.T) {
 	play(t, large(3), func(s *stage) {
 		voters, satellites := s.seats()
@@ -108,7 +108,7 @@ func TestForceOnASatellite(t *testing.T) {
 }
 
 // TestASatelliteLeadsAtOnce: it gets a vote and the lead before the other satellites have
-// answered its first heartbeat (SAFETY.md 1).
+// answered its first heartbeat (SAFETY.md#one-log).
 func TestASatelliteLeadsAtOnce(t *testing.T) {
 	play(t, hasty(large(3)), func(s *stage) {
 		voters, satellites := s.seats()
@@ -129,7 +129,7 @@ func TestASatelliteLeadsAtOnce(t *testing.T) {
 	})
 }
 
-// TestALeaderMissesASatellite: the other voters hear it, so one of them leads (SAFETY.md 1).
+// TestALeaderMissesASatellite: the other voters hear it, so one of them leads (SAFETY.md#one-log).
 func TestALeaderMissesASatellite(t *testing.T) {
 	play(t, large(2), func(s *stage) {
 		voters, satellites := s.seats()
@@ -153,7 +153,7 @@ func TestASatelliteMissesAllChanges(t *testing.T) {
 }
 
 // TestABootedSatelliteShootsNobody: it hears most voters and no leader. Another satellite,
-// which is off by its old log, has long been back (SAFETY.md 7).
+// which is off by its old log, has long been back (SAFETY.md#boot).
 func TestABootedSatelliteShootsNobody(t *testing.T) {
 	play(t, large(2), func(s *stage) {
 		voters, satellites := s.seats()

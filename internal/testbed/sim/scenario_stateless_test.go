@@ -16,7 +16,7 @@ import (
 	"linuxha/internal/view/readiness"
 )
 
-// Stateless resources need no quorum (SAFETY.md 14).
+// Stateless resources need no quorum (SAFETY.md#stateless-resources).
 
 // site is a world with only a stateless site, and no fence device.
 func site(nodes int) Shape {

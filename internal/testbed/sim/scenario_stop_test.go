@@ -9,7 +9,7 @@ import (
 	"linuxha/internal/core/event"
 )
 
-// The whole cluster stops in good order, and any majority starts it again (SAFETY.md 7).
+// The whole cluster stops in good order, and any majority starts it again (SAFETY.md#cluster-stop).
 
 // TestAnyMajorityStartsAgain: nobody is needed in particular, and nobody is shot.
 func TestAnyMajorityStartsAgain(t *testing.T) {

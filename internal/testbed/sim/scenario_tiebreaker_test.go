@@ -11,7 +11,7 @@ import (
 	"linuxha/internal/core/event"
 )
 
-// These scenarios test the rules T1 to T7 of SAFETY.md 16. In all of them n1 serves at first.
+// These scenarios test the rules T1 to T7 of SAFETY.md#tie-breaker. In all of them n1 serves at first.
 
 // tied is two nodes with watchdogs, a tie-breaker and one service.
 func tied() Shape {

@@ -8,7 +8,7 @@ import (
 	"linuxha/internal/cluster/settings"
 )
 
-// A service may run where no grant of its name says so (SAFETY.md 2).
+// A service may run where no grant of its name says so (SAFETY.md#grants).
 
 // changedStack is a stack of one resource, whose parameters differ from those under any other name.
 func (s *stage) changedStack(name string) cluster.Config {

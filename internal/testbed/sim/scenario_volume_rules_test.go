@@ -12,7 +12,7 @@ import (
 	"linuxha/internal/testbed/tier"
 )
 
-// volumeRules has one scenario for each condition of SAFETY.md 18. Each begins with a whole mirror whose
+// volumeRules has one scenario for each condition of SAFETY.md#volumes. Each begins with a whole mirror whose
 // primary is a, and loses a write if its condition is removed.
 var volumeRules = []struct {
 	name string

@@ -12,7 +12,7 @@ import (
 	"linuxha/internal/testbed/tier"
 )
 
-// A mirrored volume with real cores (SAFETY.md 18).
+// A mirrored volume with real cores (SAFETY.md#volumes).
 
 func volumePair() Shape { return withVolume(shape(2)) }
 

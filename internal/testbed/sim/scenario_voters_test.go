@@ -100,7 +100,7 @@ func TestDeathAtEveryStep(t *testing.T) {
 
 // TestLeftBehindByTheVotersOfBefore: one of three leaves. The leader's disk is slow, so it
 // commits further writes with the leaver's vote while the third node, which lacks them,
-// already goes by two voters. That one must not go on alone (SAFETY.md 6).
+// already goes by two voters. That one must not go on alone (SAFETY.md#deciding-vote).
 func TestLeftBehindByTheVotersOfBefore(t *testing.T) {
 	perhaps(t, shape(3), 4, func(s *stage) {
 		l := s.leader()

@@ -136,7 +136,7 @@ func (w *World) provablyComplete(copies []string) bool {
 	return !slices.ContainsFunc(r.Sets, alone) && slices.ContainsFunc(copies, hasFloor)
 }
 
-// needsVoteOf returns why safety rule 7 keeps h from continuing without a voter, or "".
+// needsVoteOf returns why SAFETY.md#boot keeps h from continuing without a voter, or "".
 func (h *Host) needsVoteOf(gone *Host) string {
 	if !h.answers() || h.daemon.local.Quorate {
 		return ""

@@ -360,7 +360,7 @@ func (w *World) followLost(s *cluster.State) {
 
 // sole shows the truth who leads for the first time in a boot without having heard, in
 // that boot, a majority of all who have ever voted, or who leads, and without having taken
-// the tie-breaker (SAFETY.md 7 and 16).
+// the tie-breaker (SAFETY.md#boot and #tie-breaker).
 func (w *World) sole(h *Host, s *cluster.State) {
 	if !h.leads() || h.boots == 1 || h.led {
 		return

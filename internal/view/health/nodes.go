@@ -237,7 +237,7 @@ func findStalledDisks(f *facts) (out []problem) {
 	return out
 }
 
-// ifStallLasts describes what the cluster does about a state disk that stays stalled (SAFETY.md 9).
+// ifStallLasts describes what the cluster does about a state disk that stays stalled (SAFETY.md#stalled-disks).
 func (f *facts) ifStallLasts(node string) string {
 	all, _ := f.Voters()
 	voters := len(all)

@@ -14,7 +14,7 @@ type reservation struct {
 	node   string
 }
 
-// reserveMirrors adds the constraints that the loss of a DRBD primary would place (SAFETY.md 18).
+// reserveMirrors adds the constraints that the loss of a DRBD primary would place (SAFETY.md#volumes).
 func (r *recovery) reserveMirrors() {
 	s := r.m.State
 	for _, l := range r.lost {

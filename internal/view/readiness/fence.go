@@ -118,7 +118,7 @@ type path struct {
 }
 
 // fencePath finds how survivors would make sure that a node is off. The last of a pair has to
-// call a device that cuts power, and by itself (SAFETY.md 6).
+// call a device that cuts power, and by itself (SAFETY.md#deciding-vote).
 func (m *Model) fencePath(node string, survivors, failed []string, pair bool) path {
 	p := path{FencePath: report.FencePath{Node: node}}
 	proof, replaced := m.State.ProvenFencing(node)

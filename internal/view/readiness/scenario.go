@@ -82,7 +82,7 @@ func (m *Model) votersAmong(nodes []string) []string {
 }
 
 // majority returns the nodes that a leader with quorum would hear, nil if there would be none.
-// A leader hands over to a voter that hears more (SAFETY.md 1).
+// A leader hands over to a voter that hears more (SAFETY.md#one-log).
 func (m *Model) majority(alive []string, f *failure) (best []string) {
 	for _, leader := range m.votersAmong(alive) {
 		heard := m.reach(leader, alive, f)
@@ -179,7 +179,7 @@ func (m *Model) isolated(node string, f *failure) bool {
 }
 
 // pairParts is what two voters do that do not hear each other: fencing is the vote, and the
-// fitter one goes first (SAFETY.md 6).
+// fitter one goes first (SAFETY.md#fencing-race).
 func (m *Model) pairParts(s *report.Scenario, f *failure, alive []string) {
 	winner, why := "", ""
 	for _, node := range m.votersAmong(alive) {
@@ -201,7 +201,7 @@ func (m *Model) pairParts(s *report.Scenario, f *failure, alive []string) {
 }
 
 // standStill is what becomes of services when nobody decides any more: nothing starts, and the
-// policy says what goes on where it is (SAFETY.md 8).
+// policy says what goes on where it is (SAFETY.md#lease).
 func (m *Model) standStill(s *report.Scenario, f *failure, alive []string, policy settings.QuorumPolicy, outcome report.Outcome, why string) {
 	s.Lost, s.Then = without(m.present, alive...), "Then nothing starts until there is quorum again."
 	if m.agreed.HasStateless() {

@@ -12,7 +12,7 @@ import (
 var mendTiebreaker = &report.Mend{Command: "ha tiebreaker test"}
 
 // CountsOnWatchdog reports whether the others recover from the loss of a member by waiting for its
-// watchdog (SAFETY.md 8). One of two voters gives up its lease only to an active tie-breaker.
+// watchdog (SAFETY.md#lease). One of two voters gives up its lease only to an active tie-breaker.
 func CountsOnWatchdog(s *cluster.State, m *cluster.Member) bool {
 	voters := 0
 	for i := range s.Members {
@@ -24,7 +24,7 @@ func CountsOnWatchdog(s *cluster.State, m *cluster.Member) bool {
 }
 
 // byTiebreaker is what two voters with an active tie-breaker do when they do not hear each other:
-// the first to take the record has quorum, and the other loses its lease (SAFETY.md 16).
+// the first to take the record has quorum, and the other loses its lease (SAFETY.md#tie-breaker).
 func (m *Model) byTiebreaker(s *report.Scenario, f *failure, alive []string) {
 	winner, why := "", ""
 	for _, node := range m.votersAmong(alive) {
