@@ -54,11 +54,11 @@ func (r *Right) Expired(now time.Time) bool { return !r.Expires.IsZero() && !now
 
 func (r *Right) same(other Right) bool { return r.Kind == other.Kind && r.Name == other.Name }
 
-// Access is who may use the API beside root. It is kept apart from the configuration, so
-// that going back to a former one does not bring back a right that was revoked.
+// Access lists the permissions for the API, beside root's. It is kept apart from the configuration, so
+// that a rollback does not bring back a permission that was revoked.
 type Access struct {
 	Rights []Right  `json:"rights,omitempty"`
-	Open   []string `json:"open,omitempty"` // parts of the API that answer everybody
+	Open   []string `json:"open,omitempty"` // the parts of the API that need no authentication
 }
 
 // AccessChange does one of four things.
@@ -96,8 +96,8 @@ func (s *State) Rights() []Right {
 	return rights
 }
 
-// IsAccessRole tells whether a user block means one of AccessRoles by a name. A role block
-// of that name takes its place: a narrow "admin" from Pacemaker must not make anybody root.
+// IsAccessRole reports whether a user block means one of AccessRoles by a name. A role block of that
+// name takes its place, so that a narrow "admin" from Pacemaker makes no user root.
 func (c *Config) IsAccessRole(name string) bool {
 	return slices.Contains(AccessRoles, AccessRole(name)) && !slices.ContainsFunc(c.ACLRoles, func(r ACLRole) bool { return r.ID == name })
 }

@@ -9,10 +9,9 @@ import (
 	"linuxha/internal/cluster/settings"
 )
 
-// Agreed is what the configuration says where all nodes have to agree at any moment:
-// when services stop, whom to fence and how, and who may hold which resource. It is
-// evaluated when the configuration is committed, by the same code that the scheduler
-// evaluates by, and no condition changes it.
+// Agreed is the part of the configuration on which all nodes have to agree at any moment: when services
+// stop, which nodes are fenced and how, and how many nodes may hold a resource. The scheduler's code
+// evaluates it when the configuration is committed, and no condition changes it (SAFETY.md#agreed-facts).
 type Agreed struct {
 	settings.Agreed
 	resources map[string]agreedResource // by id, all that are configured
@@ -109,10 +108,9 @@ func (a *Agreed) Priority(id string) int { return a.resources[id].priority }
 // Unfences tells whether a fence device says of itself that nodes need its "on".
 func (a *Agreed) Unfences(id string) bool { return a.resources[id].unfences }
 
-// CutBy tells whether a fencing that cuts storage or network, and not power, ends
-// what a node may have of a resource: its administrator said that it requires
-// unfencing. Fence devices hold nothing on the node that watches them, and nobody
-// waits for the end of a stateless instance.
+// CutBy reports whether a fencing that cuts storage or network, but not power, ends a node's grant of a
+// resource. That is the case if the resource requires unfencing. Fence devices hold nothing on the
+// node that monitors them, and nothing waits for the end of a stateless instance.
 func (s *State) CutBy(id string) bool {
 	if r := s.Config.FindResource(id); r == nil || r.Agent.IsFence() {
 		return r != nil

@@ -11,7 +11,7 @@ import (
 	"linuxha/internal/cluster/settings"
 )
 
-// Alert says who is told of what, and by which agent.
+// Alert says which recipients are notified of what, and by which agent.
 type Alert struct {
 	ID         string      `json:"id"`
 	Path       string      `json:"path"`             // of a script, or the name of a built-in agent

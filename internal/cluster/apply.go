@@ -126,7 +126,7 @@ func (a *applier) member(name string) *Member {
 	return &a.s.Members[i]
 }
 
-// memberAt is Member for one who knows where it most likely stands.
+// memberAt is Member with a hint of the likely index.
 func (s *State) memberAt(i int, name string) *Member {
 	if i < len(s.Members) && s.Members[i].Name == name {
 		return &s.Members[i]

@@ -3,7 +3,7 @@ package cluster
 import "slices"
 
 // MayDetach tells whether a member can go offline while its services run on (SAFETY.md#detaching).
-// An end of a migration cannot: the other end waits for its word.
+// The source or target of a migration cannot, because the other node waits for its result.
 func (s *State) MayDetach(m *Member) bool {
 	migrates := func(g Grant) bool { return len(g.Holders) > 1 && g.HeldBy(m.Name) }
 	return s.FormatInUse() >= FormatDetach && m.State == NodeLeaving && len(m.Arriving) == 0 && !slices.ContainsFunc(s.Grants, migrates)

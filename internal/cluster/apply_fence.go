@@ -69,7 +69,7 @@ func (f *Fencing) What() string {
 	return "unfencing of " + f.Target.Node
 }
 
-// ends tells whether a success of f ends its target's life.
+// ends reports whether f is meant to end its target's incarnation, as opposed to switching it on.
 func (f *Fencing) ends() bool {
 	return f.Action == FenceOff || f.Action == FenceReboot
 }
@@ -194,7 +194,7 @@ func (s *State) OpenOn(node string) *Fencing {
 	return nil
 }
 
-// OpenFencing returns the open fencing of a node that ends its life, or nil.
+// OpenFencing returns a node's open fencing, or nil. An unfencing does not count.
 func (s *State) OpenFencing(node string) *Fencing {
 	for i := range s.Fencings {
 		if f := &s.Fencings[i]; f.Open() && f.ends() && f.Target.Node == node {

@@ -43,8 +43,8 @@ func (s *State) GrantFor(instance, node string) *Grant {
 	return nil
 }
 
-// GrantHolders returns who holds the exclusive right to an instance; nil if
-// nobody does, or if it is not exclusive.
+// GrantHolders returns the holders of an exclusive instance's grant. It returns nil if there is no
+// grant, or the instance is not exclusive.
 func (s *State) GrantHolders(instance string) []Incarnation {
 	if !s.Exclusive(instance) {
 		return nil
@@ -360,7 +360,7 @@ func (a *applier) adopt(m *Member, instance string, role GrantRole) {
 	a.insertGrant(g)
 }
 
-// conflicting returns who else holds an exclusive instance.
+// conflicting returns the holders of an exclusive instance, if another node is among them.
 func (a *applier) conflicting(instance, node string) []Incarnation {
 	for _, h := range a.s.GrantHolders(instance) {
 		if h.Node != node {

@@ -38,13 +38,13 @@ func (a *applier) node(c *NodeChange) *Rejection {
 		if c.Incarnation.Counter <= m.Incarnation.Counter {
 			return reject(RefusedConflict, "%s: incarnation %d is not newer than %d", name, c.Incarnation.Counter, m.Incarnation.Counter)
 		}
-		if r := a.newLife(m, c); r != nil {
+		if r := a.newIncarnation(m, c); r != nil {
 			return r
 		}
 	} else if c.State == NodeOnline && m.State == NodeOnline && c.Lease > 0 {
 		m.WatchdogTimeout, m.Lease = c.WatchdogTimeout, c.Lease
 		return nil
-	} else if r := a.sameLife(m, c); r != nil {
+	} else if r := a.sameIncarnation(m, c); r != nil {
 		return r
 	}
 	if c.Version != "" {
@@ -69,9 +69,9 @@ func (a *applier) node(c *NodeChange) *Rejection {
 	return nil
 }
 
-// newLife admits an incarnation that is newer than the member's: SAFETY.md#proof-of-off says when
+// newIncarnation admits an incarnation that is newer than the member's: SAFETY.md#proof-of-off says when
 // the old one counts as over.
-func (a *applier) newLife(m *Member, c *NodeChange) *Rejection {
+func (a *applier) newIncarnation(m *Member, c *NodeChange) *Rejection {
 	if c.State != NodeJoining {
 		return reject(RefusedConflict, "%s: a new incarnation must join before it can be %s", m.Name, c.State)
 	}
@@ -93,8 +93,8 @@ func (a *applier) newLife(m *Member, c *NodeChange) *Rejection {
 	return nil
 }
 
-// sameLife checks a change of state of the incarnation that the member has.
-func (a *applier) sameLife(m *Member, c *NodeChange) *Rejection {
+// sameIncarnation checks a change of state of the incarnation that the member has.
+func (a *applier) sameIncarnation(m *Member, c *NodeChange) *Rejection {
 	allowed := false
 	switch c.State {
 	case NodeJoining:
@@ -110,7 +110,7 @@ func (a *applier) sameLife(m *Member, c *NodeChange) *Rejection {
 	case NodeOnline:
 		allowed = (m.State == NodeJoining || m.State == NodeLeaving) && m.Reported
 	case NodeLeaving:
-		// Nothing is planned for, and no report is taken from, who leaves unreported.
+		// A node that left before its report would get no plan, and its report would be rejected.
 		allowed = m.State == NodeOnline || m.State == NodeJoining && m.Reported
 	case NodeLost:
 		allowed = m.State == NodeOnline || m.State == NodeJoining || m.State == NodeLeaving

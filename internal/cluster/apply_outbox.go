@@ -64,8 +64,8 @@ func (a *applier) delivery(id string) *Delivery {
 	return nil
 }
 
-// trimOutbox gives each configured destination a delivery, at the same index and for
-// changing, and drops the oldest notices as far as nobody waits for them or they are too many.
+// trimOutbox gives each configured destination a delivery at the same index, which the caller may
+// change. It drops the oldest notices as far as no destination waits for them, or they are too many.
 func (a *applier) trimOutbox() []Destination {
 	o := &a.s.Outbox
 	if !a.s.Alerting() {

@@ -62,7 +62,7 @@ type Span struct {
 	On     []string `json:"on,omitempty"`     // nodes where a service serves
 	Copies []string `json:"copies,omitempty"` // nodes of instances that are not promoted
 	Why    string   `json:"why,omitempty"`    // a service is away
-	Cause  string   `json:"cause,omitempty"`  // of the fail-over, as in its events
+	Cause  string   `json:"cause,omitempty"`  // of the failover, as in its events
 	Code   string   `json:"code,omitempty"`   // identifies some kinds of Why
 	// OutageBegan is set if the span continues an outage that began in another record, and counts there.
 	OutageBegan time.Time `json:"outage_began,omitzero"`

@@ -250,9 +250,9 @@ type FenceBegin struct {
 	Watchdog bool `json:"watchdog,omitempty"`
 }
 
-// FenceEnd ends a fencing (ID 0: the open one that ends the life of Target). Only FencingOK
-// and FencingConfirmed make the target off, and only if Target is still the member's
-// incarnation; FencingAbandoned says that no call can have ended it.
+// FenceEnd ends a fencing. The ID 0 means Target's open fencing. Only FencingOK and FencingConfirmed
+// make the target off, and only if Target is still the member's incarnation. FencingAbandoned says
+// that no call can have hit it.
 type FenceEnd struct {
 	ID       uint64        `json:"id"`
 	Target   Incarnation   `json:"target"`

@@ -11,8 +11,8 @@ import (
 	"linuxha/internal/cluster/settings"
 )
 
-// DeviceState is what the cluster has learnt of a fence device by asking it:
-// what its agent can do, and whom it can fence where its parameters do not say.
+// DeviceState is what the cluster has learnt of a fence device by asking it: what its agent can do,
+// and which nodes it can fence if its parameters do not say that.
 type DeviceState struct {
 	ID     string `json:"id"`
 	Digest string `json:"digest"` // of the definition that this was learnt of

@@ -122,8 +122,8 @@ func (a *applier) distrustRenamed(old *Config) {
 	}
 }
 
-// trustAgain takes an administrator's word that a device was repaired, except while a node is lost:
-// the first call of the device would then decide a failover instead of a test.
+// trustAgain takes an administrator's confirmation that a device was repaired. It refuses while a node
+// is lost, because the device's first call would then decide a failover instead of a test.
 func (a *applier) trustAgain(device string) *Rejection {
 	r := a.s.FalseReport(device)
 	if r == nil {

@@ -88,7 +88,7 @@ func (s *State) Unrepaired(f *Fencing) (devices []string) {
 }
 
 // presumedFailed completes the record of an older format. A fencing fails only if every way to fence
-// its target does, so all devices are in doubt. Those who show it leave out the devices of other nodes.
+// its target does, so all devices are in doubt. Displays leave out the devices of other nodes.
 func (s *State) presumedFailed(f *Fencing) (failed []FailedDevice) {
 	if !f.failedByDevices() {
 		return nil
@@ -110,8 +110,8 @@ func (a *applier) nameFailedDevices() {
 	}
 }
 
-// cleanUpDevice takes an administrator's word that a device was repaired. For a node that still
-// waits to be fenced, the next attempt shows that.
+// cleanUpDevice takes an administrator's statement that a device was repaired. For a node that still
+// waits to be fenced, the next attempt shows whether it was.
 func (a *applier) cleanUpDevice(device string) {
 	for i, f := range a.s.Fencings {
 		k := slices.IndexFunc(f.Failed, func(d FailedDevice) bool { return d.Device == device })

@@ -59,7 +59,7 @@ func (m Move) Next(s *State) *Move {
 	}
 	switch {
 	case m.Stays():
-		if len(on) == 0 || slices.Contains(on, m.Node) { // who is stopped comes back to the same place
+		if len(on) == 0 || slices.Contains(on, m.Node) { // A stopped resource comes back to the same node.
 			return &m
 		}
 		return nil

@@ -132,8 +132,8 @@ type ServiceNews struct {
 	Removed bool   `json:"removed,omitempty"` // it is only sent
 }
 
-// DeliveryBegin makes Sender the one who sends what follows Through. It is refused unless
-// the delivery still is as the sender has seen it: two never send the same.
+// DeliveryBegin lets Sender send the notices after Through. It is refused unless the delivery is still
+// as the sender has seen it, so two nodes never send the same notice.
 type DeliveryBegin struct {
 	ID       string      `json:"id"`
 	Through  uint64      `json:"through,omitempty"`

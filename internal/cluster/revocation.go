@@ -138,8 +138,8 @@ func (s *State) WaitsForLease(id, node string, now time.Time) bool {
 	return s.Agreed().PromoteAfter(id) != AfterSealing || now.Sub(d.Returned).Abs() < wariness || d.Record.Needs(node, s.replicationPolicy(id))
 }
 
-// HasYielded reports whether the log shows that m has stopped all that a gate covers. No probe looks
-// for a part that is no longer configured for m, so there the node's word has to do.
+// HasYielded reports whether the log shows that m has stopped all that a gate covers. No probe looks for
+// a part that is no longer configured for m, so there the node's own statement has to do.
 func (s *State) HasYielded(m *Member, g *Gate) bool {
 	hasCopy := slices.Contains(s.replicationPolicy(g.Resource).Nodes, m.Name)
 	runs := func(id string) bool { return m.MayRun(id) && hasCopy && s.Config.FindResource(id) != nil }

@@ -13,10 +13,9 @@ func (r *Resource) IsGuest() bool {
 	})
 }
 
-// ActedOn returns the configuration without what this cluster keeps and does not act
-// on: remote nodes and their connections, guests as nodes (the guests themselves
-// stay), and bundles, whose containers are nodes. Else the scheduler would place
-// resources where nobody can start them, and order operations that can only fail.
+// ActedOn returns the configuration without the parts that this cluster keeps but does not support:
+// remote nodes and their connections, guests as nodes (the guests themselves stay), and bundles, whose
+// containers are nodes. Otherwise the scheduler would place resources where no daemon can start them.
 func (c *Config) ActedOn() *Config {
 	out := *c
 	remote := func(n Node) bool { return n.Kind != NodeCluster }

@@ -22,7 +22,7 @@ func (c *Core) changed(old *cluster.State, entry *cluster.Entry, rejections []*c
 	c.noteApplied(entry)
 	c.replies(entry, rejections)
 	c.forgetEndedFailover(entry)
-	c.followLife()
+	c.followOwnMember()
 	c.followLease(old)
 	if c.identity.Forced != nil && c.state.Lineage.ID == c.identity.Lineage.ID {
 		c.identity.Forced = nil

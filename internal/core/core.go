@@ -39,7 +39,7 @@ type Options struct {
 	Seed    uint64 // fresh and random at every start
 	Now     event.Time
 	Stored  event.Stored
-	Peers   []cluster.Member // whom a joining node may talk to before it has a State
+	Peers   []cluster.Member // the members that a joining node may talk to before it has a State
 	// FullMesh lets small simulated clusters behave like large ones; 0: fullMesh.
 	FullMesh int
 	// History lets the simulator replace the availability history; nil: history.Follow.

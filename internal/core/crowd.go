@@ -19,7 +19,7 @@ func (c *Core) fromCrowd(id uint64) bool {
 }
 
 const (
-	// entryCost is the time between two entries for each member, who is sent them and answers.
+	// entryCost is the pause between two entries for each member, which receives and acknowledges them.
 	entryCost = 100 * time.Microsecond
 	// entryBurst is how many entries do not wait after a rest: more than a failover has.
 	entryBurst = 16
@@ -39,9 +39,9 @@ func (c *Core) entryTime() time.Duration {
 	return time.Duration(len(c.state.Members)) * entryCost
 }
 
-// sparesCrowd tells whether a beat of Raft is kept from a satellite. The leader sends one to all
-// at every tick while anyone is behind, and for every confirmation. A satellite needs it only
-// to have lost entries sent again.
+// sparesCrowd reports whether a Raft heartbeat is withheld from a satellite. The leader sends one to all
+// members at every tick while any is behind, and for every confirmation. A satellite needs it only to
+// have lost entries sent again.
 func (c *Core) sparesCrowd(m *raftpb.Message) bool {
 	if m.GetType() != raftpb.MsgHeartbeat || !c.fromCrowd(m.GetTo()) {
 		return false

@@ -259,8 +259,8 @@ func (c *Core) rank() int {
 	return max(0, slices.IndexFunc(list, func(x candidate) bool { return x.self }))
 }
 
-// votersHeard counts voters among those heard, without the leader that was lost:
-// not everyone has noticed that at the same moment.
+// votersHeard counts the voters in a list of heard nodes. It leaves out the lost leader, because the
+// nodes notice its loss at different moments.
 func (c *Core) votersHeard(list []heartbeat.Heard) int {
 	count := 0
 	for _, h := range list {

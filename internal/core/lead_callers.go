@@ -19,9 +19,9 @@ const maxHelpers = 2
 type deviceCall struct {
 	call  event.FenceCall
 	to    cluster.Incarnation
-	begun bool          // the word was given: the device may be working
+	begun bool          // the caller has its permission, so the device may be working
 	until time.Duration // Mono
-	again time.Duration // Mono: when the last word is repeated, since it or its answer may be lost
+	again time.Duration // Mono: when the last message is repeated, since it or its answer may be lost
 }
 
 // help is what this node was asked to do for the leader.

@@ -30,7 +30,7 @@ type study struct {
 	order   uint64        // of the question that is open, 0: none
 	action  string        // asked
 	node    string        // ... for status
-	callers []string      // who may ask, the next one first
+	callers []string      // the nodes that may ask, the next one first
 	pending []string      // nodes whose status is still to be asked
 	reached bool          // a node has got an answer from the device itself
 	via     string        // that node; it makes the remaining calls

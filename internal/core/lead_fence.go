@@ -59,7 +59,7 @@ func (c *Core) fencingsUnderWay() int {
 	count := 0
 	for i := range c.state.Members {
 		m := &c.state.Members[i]
-		lost, fence := c.lead.pending[lifeKey(m.Incarnation, cluster.NodeLost)], c.lead.pending["fence/"+m.Name]
+		lost, fence := c.lead.pending[stateKey(m.Incarnation, cluster.NodeLost)], c.lead.pending["fence/"+m.Name]
 		if c.state.CountsAsFenced(m) || lost.entry != 0 || fence.entry != 0 {
 			count++
 		}

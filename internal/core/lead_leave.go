@@ -56,7 +56,7 @@ func (c *Core) offline(m *cluster.Member) {
 		c.sayWhatIsHeld(m, held)
 	case !c.mayLeave(m), !c.voteIsSettled(m):
 	default:
-		c.want(lifeKey(m.Incarnation, cluster.NodeOffline), cluster.Command{Node: &cluster.NodeChange{
+		c.want(stateKey(m.Incarnation, cluster.NodeOffline), cluster.Command{Node: &cluster.NodeChange{
 			Incarnation: m.Incarnation, State: cluster.NodeOffline, Reason: cluster.HasLeft, Detached: detaches,
 		}})
 	}

@@ -46,7 +46,7 @@ func (c *Core) reviewSelf(m *cluster.Member) {
 	case m.Incarnation != c.self:
 		c.joinSelf(m)
 	case c.shutsDown() && m.State == cluster.NodeOnline:
-		c.want(lifeKey(c.self, cluster.NodeLeaving), cluster.Command{Node: &cluster.NodeChange{
+		c.want(stateKey(c.self, cluster.NodeLeaving), cluster.Command{Node: &cluster.NodeChange{
 			Incarnation: c.self, State: cluster.NodeLeaving, Reason: "its daemon was asked to stop",
 		}})
 	case c.state.Suspect(m), m.State == cluster.NodeOffline && !c.leave.asked:
@@ -77,7 +77,7 @@ func (c *Core) joinSelf(m *cluster.Member) {
 	}
 }
 
-func lifeKey(i cluster.Incarnation, s cluster.NodeState) string {
+func stateKey(i cluster.Incarnation, s cluster.NodeState) string {
 	return i.Node + "/" + strconv.FormatUint(i.Counter, 10) + "/" + string(s)
 }
 
@@ -100,7 +100,7 @@ func (c *Core) join(i cluster.Incarnation, reason string) {
 			}
 		}
 	}
-	c.want(lifeKey(i, cluster.NodeJoining), commands...)
+	c.want(stateKey(i, cluster.NodeJoining), commands...)
 }
 
 // reviewMember looks at another member.
@@ -114,10 +114,10 @@ func (c *Core) reviewMember(m *cluster.Member, v heartbeat.View) {
 	case c.returns(m, v):
 		c.readmit(m, heard)
 	case v.Reachable && heard.Counter > m.Incarnation.Counter:
-		c.reviewNewLife(m, heard, v)
+		c.reviewNewIncarnation(m, heard, v)
 	case v.Reachable && heard == m.Incarnation:
 		delete(c.lead.disputed, m.Name)
-		c.reviewSameLife(m, v)
+		c.reviewSameIncarnation(m, v)
 	case isUp(m):
 		c.reviewSilent(m, v)
 	case m.State == cluster.NodeLost:
@@ -145,8 +145,8 @@ func (c *Core) isLeftToWatchdog(m *cluster.Member, v heartbeat.View) bool {
 	return !c.state.MayBeReadmitted(m)
 }
 
-// reviewNewLife admits a newer incarnation of a member (SAFETY.md#late-calls).
-func (c *Core) reviewNewLife(m *cluster.Member, heard cluster.Incarnation, v heartbeat.View) {
+// reviewNewIncarnation admits a newer incarnation of a member (SAFETY.md#late-calls).
+func (c *Core) reviewNewIncarnation(m *cluster.Member, heard cluster.Incarnation, v heartbeat.View) {
 	sameBoot := heard.Boot == m.Incarnation.Boot
 	if open := c.state.OpenFencing(m.Name); open != nil {
 		if !sameBoot {
@@ -197,8 +197,8 @@ func (c *Core) firstAnswer(from cluster.Incarnation) bool {
 	return true
 }
 
-// reviewSameLife looks at a member whose newest incarnation is heard.
-func (c *Core) reviewSameLife(m *cluster.Member, v heartbeat.View) {
+// reviewSameIncarnation looks at a member whose newest incarnation is heard.
+func (c *Core) reviewSameIncarnation(m *cluster.Member, v heartbeat.View) {
 	switch m.State {
 	case cluster.NodeLost:
 		if c.state.OpenFencing(m.Name) == nil && !c.state.LossIsFinal(m) {
@@ -215,7 +215,7 @@ func (c *Core) reviewSameLife(m *cluster.Member, v heartbeat.View) {
 	}
 	// A joining node reports first, because nothing can be stopped on it before.
 	if v.Packet.Leaving && !c.restarts(m.Name) && m.State == cluster.NodeOnline {
-		c.want(lifeKey(m.Incarnation, cluster.NodeLeaving), cluster.Command{Node: &cluster.NodeChange{
+		c.want(stateKey(m.Incarnation, cluster.NodeLeaving), cluster.Command{Node: &cluster.NodeChange{
 			Incarnation: m.Incarnation, State: cluster.NodeLeaving, Reason: "its daemon was asked to stop",
 		}})
 	}
@@ -251,7 +251,7 @@ func (c *Core) reviewSilent(m *cluster.Member, v heartbeat.View) {
 			commands = append(commands, cluster.Command{Fence: begin})
 		}
 	}
-	if c.want(lifeKey(m.Incarnation, cluster.NodeLost), commands...) {
+	if c.want(stateKey(m.Incarnation, cluster.NodeLost), commands...) {
 		c.trace("%s is lost: %s", m.Name, reason)
 	}
 }
@@ -360,7 +360,7 @@ func (c *Core) reported(from cluster.Incarnation, r *event.NodeReport) {
 	if m.State != cluster.NodeJoining {
 		return
 	}
-	if c.want(lifeKey(from, cluster.NodeOnline),
+	if c.want(stateKey(from, cluster.NodeOnline),
 		cluster.Command{Report: &r.Report},
 		cluster.Command{Node: &cluster.NodeChange{
 			Incarnation: from, State: cluster.NodeOnline, Version: r.Version, Format: r.Format, Links: r.Links,

@@ -20,7 +20,7 @@ type recount struct {
 	lastCall int
 }
 
-// beginRecounts notes whom to ask.
+// beginRecounts notes the members that have to be asked.
 func (c *Core) beginRecounts() {
 	c.reports.recounts = map[cluster.Incarnation]*recount{}
 	for i := range c.state.Members {

@@ -129,7 +129,7 @@ func (c *Core) allReported() bool {
 	all := true
 	for i := range c.state.Members {
 		m := &c.state.Members[i]
-		if m.State == cluster.NodeJoining && c.lead.pending[lifeKey(m.Incarnation, cluster.NodeOnline)].entry != 0 {
+		if m.State == cluster.NodeJoining && c.lead.pending[stateKey(m.Incarnation, cluster.NodeOnline)].entry != 0 {
 			all = false // its report is on its way into the log
 		}
 		switch {

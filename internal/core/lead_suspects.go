@@ -66,7 +66,7 @@ func (c *Core) readmit(m *cluster.Member, heard cluster.Incarnation) {
 	if !c.settled() || slices.ContainsFunc(c.state.Fencings, inherited) {
 		return
 	}
-	c.want(lifeKey(heard, cluster.NodeJoining), cluster.Command{Node: &cluster.NodeChange{
+	c.want(stateKey(heard, cluster.NodeJoining), cluster.Command{Node: &cluster.NodeChange{
 		Incarnation: heard, State: cluster.NodeJoining, Readmit: true, Reason: "it could not be fenced, and has stopped its services itself",
 	}})
 	c.fences.Forgive(m.Name)

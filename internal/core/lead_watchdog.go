@@ -88,7 +88,7 @@ func (c *Core) countdown(m *cluster.Member) {
 		c.suppressCalls(f)
 		commands = append([]cluster.Command{{FenceDone: &end}}, commands...)
 	}
-	c.want(lifeKey(m.Incarnation, state), commands...)
+	c.want(stateKey(m.Incarnation, state), commands...)
 }
 
 // mayOrderReset reports whether a plan may have m fenced by its watchdog.

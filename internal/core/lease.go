@@ -113,7 +113,7 @@ func (c *Core) requestLease() {
 func (c *Core) followLease(old *cluster.State) {
 	// The leader does not answer a node that is lost or off, so a change of that is a reason to ask at once.
 	was, is := old.Member(c.self.Node), c.state.Member(c.self.Node)
-	if is != nil && !sameLifeAndState(was, is) {
+	if is != nil && !sameIncarnationAndState(was, is) {
 		c.lease.askedTo = 0
 	}
 	// Other detection times may need a longer lease, which this node has to announce.
@@ -125,8 +125,8 @@ func (c *Core) followLease(old *cluster.State) {
 	}
 }
 
-// sameLifeAndState reports whether a member has kept its incarnation and its state. was is nil for a new member.
-func sameLifeAndState(was, is *cluster.Member) bool {
+// sameIncarnationAndState reports whether a member has kept its incarnation and its state. was is nil for a new member.
+func sameIncarnationAndState(was, is *cluster.Member) bool {
 	return was != nil && was.State == is.State && was.Incarnation == is.Incarnation
 }
 

@@ -180,8 +180,8 @@ func (c *Core) sayWhatStays() {
 	}
 }
 
-// followLife exits or resets the host if the applied state demands that of this node.
-func (c *Core) followLife() {
+// followOwnMember exits or resets the host if the applied state demands that of this node.
+func (c *Core) followOwnMember() {
 	m := c.state.Member(c.self.Node)
 	if m == nil {
 		// The next daemon has to find the removal on the disk, or it would start the stateless resources.

@@ -183,9 +183,8 @@ func (c *Core) answered(r *event.Reply) {
 	})
 }
 
-// replies answers a request when its entry has been applied here: then it is
-// committed, on a majority's disks. The leader tells who asked as well: a node
-// that takes over the state from a snapshot does not see the entry.
+// replies answers a request when its entry has been applied here, and so is on a majority's disks. The
+// leader also answers the requesting node, which does not see the entry if it catches up by a snapshot.
 func (c *Core) replies(entry *cluster.Entry, rejections []*cluster.Rejection) {
 	if c.repliesDone(entry == nil); entry == nil || entry.ID == 0 {
 		return

@@ -14,7 +14,7 @@ import (
 // the lease, because an election takes less.
 func (c *Core) keepStateless() {
 	if c.state.Agreed().HasStateless() && c.hasAppliedRemoval() && !c.over {
-		c.followLife()
+		c.followOwnMember()
 	}
 	if !c.managesStatelessAlone() {
 		if c.keeper != nil {

@@ -77,7 +77,7 @@ func (c *Core) keepWatching() {
 	}
 }
 
-// voterNames returns who votes, in either half of a joint configuration.
+// voterNames returns the voters of both halves of a joint configuration.
 func (c *Core) voterNames() []string {
 	w := &c.watch
 	if conf := c.raft.Conf(); w.state != c.state || w.conf != conf {

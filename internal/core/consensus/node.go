@@ -337,10 +337,10 @@ func (n *Node) SnapshotFailed(id uint64) { n.raw.ReportSnapshot(id, raft.Snapsho
 // Step takes a message of another node. Messages that the group's present state
 // makes meaningless are dropped.
 //
-// One of two voters votes for nobody but the other: a former voter that has yet to
-// learn that it is none could be elected by its vote, and commit what the other has
-// not (SAFETY.md#deciding-vote). A newer configuration is in the log of both, and nodes tell each
-// other what is committed.
+// One of two voters votes only for the other. A former voter that has yet to learn of the change could
+// otherwise be elected with that vote, and commit entries that the other voter lacks
+// (SAFETY.md#deciding-vote). A newer configuration is in the log of both, and nodes tell each other
+// what is committed.
 func (n *Node) Step(m *raftpb.Message) error {
 	asks := m.GetType() == raftpb.MsgVote || m.GetType() == raftpb.MsgPreVote
 	if asks && n.Pair() && !n.IsVoter(m.GetFrom()) {

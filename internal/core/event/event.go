@@ -149,7 +149,7 @@ type Reply struct {
 	ID    uint64
 	Index uint64 // of the entry that carried it out
 	Err   *Refusal
-	Off   []string // of ForceQuorum: who gives no sign of life, and is left out
+	Off   []string // of ForceQuorum: the members that show no sign of life, and are excluded
 	Text  string   // of ForceQuorum: what may be lost
 	// Admitted is the member as committed, if the request admitted one.
 	Admitted *cluster.Member

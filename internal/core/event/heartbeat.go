@@ -10,7 +10,7 @@ import (
 // Heartbeat is what the heartbeat thread sends until the next one.
 type Heartbeat struct {
 	Packet heartbeat.Packet
-	Peers  []string // whom to send to
+	Peers  []string // the receivers
 	Notes  []Note   // in a large cluster: one for each of Peers
 }
 
@@ -32,7 +32,7 @@ func (h *Heartbeat) Address(p *heartbeat.Packet, i int) {
 	}
 }
 
-// HearsAs tells whether two heartbeats say the same of whom their sender hears and wants to hear.
+// HearsAs reports whether two heartbeats name the same nodes as heard and as sought.
 func (h *Heartbeat) HearsAs(o *Heartbeat) bool {
 	return slices.Equal(h.Packet.Heard, o.Packet.Heard) && slices.Equal(h.Notes, o.Notes) && slices.Equal(h.Packet.Sought, o.Packet.Sought)
 }

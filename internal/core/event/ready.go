@@ -53,7 +53,7 @@ type Persist struct {
 	CompactTo uint64 // entries up to this index may go
 }
 
-// Identity is who this node is; it survives restarts.
+// Identity is what a node stores of itself beside the log. It survives restarts.
 type Identity struct {
 	Node    string          `json:"node"`
 	RaftID  uint64          `json:"raft_id"`
@@ -61,8 +61,8 @@ type Identity struct {
 	Counter uint64          `json:"counter"`           // of the newest incarnation
 	Boot    string          `json:"boot"`              // in which Counter was drawn
 	Machine string          `json:"machine,omitempty"` // what the state is bound to: a copied disk is not used
-	// Sure is the boot in which this node has reached whom it needs for the right to
-	// decide (SAFETY.md#boot), or has heard a leader that had.
+	// Sure is the boot in which this node has regained the right to decide (SAFETY.md#boot), or has
+	// reached a leader.
 	Sure string `json:"sure,omitempty"`
 	// Unheard is the only other member that has voted, if this node took that right because the
 	// member had no power, and has not heard it since. It may have a newer state.
@@ -115,7 +115,7 @@ type Forced struct {
 	Result cluster.FencingResult `json:"result"`           // ok or confirmed
 	Device string                `json:"device,omitempty"` // that fenced
 	By     string                `json:"by,omitempty"`     // the administrator
-	// Tiebreaker: this node holds the record, and nobody is known to be off.
+	// Tiebreaker is true if this node holds the record. No node is known to be off then.
 	Tiebreaker bool `json:"tiebreaker,omitempty"`
 	// Readmits is the other of two voters, which has given up its state. It is not off.
 	Readmits string `json:"readmits,omitempty"`
@@ -220,8 +220,8 @@ type Result struct {
 	// Announced is how long after Started the neighbours were first told of an
 	// address that was started; 0: there was none.
 	Announced time.Duration
-	// Withdrawn: a stop has taken away the address that its parameters name, and nobody
-	// else was known to have it.
+	// Withdrawn is true if a stop has removed the address that its parameters name, and no other
+	// host was known to have it.
 	Withdrawn bool `json:",omitempty"`
 	// NotRun: nothing of the operation was carried out.
 	NotRun bool
@@ -303,7 +303,7 @@ type Local struct {
 	InFlight    []string                  // operations running now
 	Own         []cluster.ResourceHistory // unless CanCommit, or if Behind: what this node knows of its resources, which its state lacks; else nil
 	Forked      string                    // why nothing is granted: a node is heard whose history and ours have parted; "" if not
-	Awaited     []Awaited                 // for whom this node waits since it booted, before it may lead
+	Awaited     []Awaited                 // the members that this node has awaited since its boot, before it may lead
 	Removed     string                    // the member that says that this node was removed; "" if none does
 	Expected    []string                  // members that only the log holds for up: this daemon is too new to tell, or the leader does not hear them either
 	Unheard     string                    // see Identity
@@ -398,8 +398,8 @@ type Exit struct {
 	FalseReport *cluster.Event
 }
 
-// Unwatched tells whether this node and m are two satellites of a large cluster. They exchange
-// no heartbeats, so the voters' word on m is all that there is.
+// Unwatched reports whether this node and m are two satellites of a large cluster. They exchange no
+// heartbeats, so this node knows of m only through the voters.
 func (l *Local) Unwatched(s *cluster.State, m *cluster.Member) bool {
 	return m.Name != l.Node && l.OnlyVoters(m) && l.OnlyVoters(s.Member(l.Node))
 }

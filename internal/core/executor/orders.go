@@ -61,6 +61,6 @@ func isNews(r *event.OrderResult) bool {
 	return r.Operation.Notifies() && !r.Entry.Failed() && r.Entry.Status == cluster.StatusDone
 }
 
-// tells tells whether a waiting order is a notification of something that is done: it
-// changes nothing, and nobody else would tell.
+// tells reports whether a queued request is a post-notification. It changes nothing, and no later plan
+// would send it again.
 func (j *job) tells() bool { return j.op.TellsOf() != "" }

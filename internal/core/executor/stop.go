@@ -81,7 +81,7 @@ func (x *Executor) restrain(now event.Time, s *stopping) {
 		for _, run := range r.running {
 			if run.kind == repeating || run.kind == checking {
 				run.givenUp = true
-				x.out.Cancels = append(x.out.Cancels, run.op.ID) // nobody waits for it any more
+				x.out.Cancels = append(x.out.Cancels, run.op.ID) // Its result is no longer needed.
 			}
 		}
 	}

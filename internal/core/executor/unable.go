@@ -20,8 +20,8 @@ func (r *resource) couldNot(run *running, result event.Result) bool {
 	return run.idle && result.Unable()
 }
 
-// awaits tells whether a notice about r is news of what its start could not do
-// without. The leader learns it by a probe that nobody has ordered.
+// awaits reports whether a notice about r may mean that something which its start lacked is there now.
+// The leader learns that from a probe which it has not requested.
 func (r *resource) awaits() bool {
 	return r.unable || slices.ContainsFunc(r.running, func(run *running) bool { return run.op.Action == "start" })
 }

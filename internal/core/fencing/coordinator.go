@@ -13,7 +13,7 @@ import (
 // Coordinator is the leader's work on the open fencings of the State.
 type Coordinator struct {
 	jobs  []*job // by id
-	late  []*job // of which the device works still, though an administrator's word has ended them
+	late  []*job // the ended fencings whose call is still in progress
 	order uint64 // of the newest call
 	// failures counts fencings that failed one after the other, by what is fenced how.
 	failures map[string]failure
@@ -52,7 +52,7 @@ type job struct {
 	done      int // steps that succeeded
 	called    bool
 	cancelled bool   // the call under way
-	helper    string // who made the last successful call
+	helper    string // the node that made the last successful call
 	phase     phase
 	until     time.Duration // of delaying; afterwards, when the call was due
 	errors    []string
@@ -68,8 +68,8 @@ func New() *Coordinator {
 // Lead forgets everything: a new leader knows nothing of calls under way.
 func (f *Coordinator) Lead() { f.jobs, f.late, f.failures = nil, nil, map[string]failure{} }
 
-// Late tells whether a device works still on a fencing of the node that has ended by
-// other means: it could hit the node's next life.
+// Late reports whether a call is still in progress for a fencing of the node that has ended by other
+// means. That call could hit the node's next boot (SAFETY.md#late-calls).
 func (f *Coordinator) Late(node string) bool {
 	return slices.ContainsFunc(f.late, func(j *job) bool { return j.target.Node == node })
 }

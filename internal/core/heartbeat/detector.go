@@ -22,8 +22,8 @@ type Times struct {
 // others time to elect a leader before their leases, which last Stall, have ended.
 func (t Times) loopStall() time.Duration { return t.Stall/2 + t.Dead }
 
-// Detector decides by heartbeats who is reachable. Times passed in are on the
-// monotonic clock and never go back.
+// Detector decides from heartbeats which peers are reachable. All times are on the monotonic clock, and
+// never go back.
 type Detector struct {
 	// Undamped, if set, reports whether the links to a peer count again at once, however often they fail.
 	Undamped func(peer string) bool
@@ -140,12 +140,12 @@ func (d *Detector) Received(now time.Duration, number int, p *Packet) (newer, ch
 		d.enlist(now, x)
 		newer = true
 	case p.Counter < x.last.Counter:
-		return false, false // a late packet of a former life
+		return false, false // It is a late packet of a former incarnation.
 	case p.Counter > x.last.Counter || p.Boot != x.last.Boot:
 		if p.Boot != x.last.Boot {
 			x.former = FormerBoot{ID: x.last.Boot, HeardAt: x.heardAt}
 		}
-		// Failures of the former life say nothing about the link.
+		// The failures of the former incarnation say nothing about the links.
 		x.links = [MaxLinks]link{}
 		x.was = false
 		x.reachable, x.since, x.reason = false, now, "new incarnation, not yet heard both ways"
@@ -370,7 +370,7 @@ func (d *Detector) lasted(now time.Duration, x *peer) time.Duration {
 			mutual = max(mutual, x.links[i].mutualAt)
 		}
 		if mutual == 0 {
-			return now - x.since // this life has never heard us
+			return now - x.since // This incarnation has never heard this node.
 		}
 		return now - mutual + d.times.Dead
 	case notHeard, noCarrier:
@@ -449,7 +449,7 @@ func (d *Detector) Links(now time.Duration, name string) []LinkView {
 	return views
 }
 
-// Heard returns what our own heartbeats say of whom we hear, by name.
+// Heard returns the peers that this node's heartbeats name as heard, sorted by name.
 func (d *Detector) Heard(now time.Duration) []Heard { return d.AppendHeard(nil, now) }
 
 // AppendHeard appends to list what Heard returns. A peer whose stream to us stands

@@ -1,5 +1,4 @@
-// Package heartbeat keeps what was heard of each peer on each link, and decides
-// who is reachable.
+// Package heartbeat keeps what was heard of each peer on each link, and decides which peers are reachable.
 package heartbeat
 
 import (
@@ -48,7 +47,7 @@ type Packet struct {
 	Tiebreaker tiebreaker.Reach
 
 	Interval time.Duration // the sender's; a receiver knows by it what to expect
-	Heard    []Heard       // whom the sender hears; in a large cluster only voters, the sought, and the receiver
+	Heard    []Heard       // the nodes that the sender hears; in a large cluster only voters, the sought, and the receiver
 
 	// These are set in a large cluster only.
 	Hears  int      // how many the sender hears in all

@@ -41,7 +41,7 @@ func (d *Detector) AppendNames(names []string) []string {
 	return names
 }
 
-// AppendSought appends whom the peers that are heard ask for.
+// AppendSought appends the members that the heard peers are seeking.
 func (d *Detector) AppendSought(names []string, now time.Duration) []string {
 	for _, x := range d.peers {
 		if len(x.last.Sought) > 0 && d.heard(now, x) {

@@ -1,4 +1,4 @@
-// Package membership decides who votes, from what is committed and heard.
+// Package membership chooses the voters, from the committed state and from heartbeats.
 package membership
 
 import (
@@ -58,13 +58,15 @@ func votingNodes(n int, hasWitness bool) int {
 	return Target(n)
 }
 
-// Voters returns the Raft ids that should vote, ascending. Voters that are off
-// go; one that is silent but not confirmed off stays, and as long as there is
-// such a one no other voter has to leave. One that is leaving goes if those who
-// are heard are a majority without it; else it counts for as long as it is up. So does one
-// with NoVote, which is never added. A witness votes only while voting nodes are even in number.
-// Nothing changes as long as no majority of the new voters is heard. The result is empty if nobody
-// could vote. See withThird for the one voter that stays although it is off.
+// Voters returns the Raft IDs that should vote, ascending (SAFETY.md#voters). The result is empty if no
+// member could vote.
+//
+//   - A voter that is off loses its vote, except for the one that withThird keeps.
+//   - A voter that is unreachable but not confirmed off stays, and meanwhile no other voter has to go.
+//   - A voter that is leaving, or has NoVote, goes if the reachable voters are a majority without it.
+//     Otherwise it counts for as long as it is up. A member with NoVote is never added.
+//   - A witness votes only while the number of voting nodes is even.
+//   - Nothing changes while no majority of the new voters is reachable.
 func Voters(candidates []Candidate, needThird PairRule) []uint64 {
 	var keep, spare, witnesses []Candidate
 	uncertain := false
@@ -179,8 +181,7 @@ func heardOf(list []Candidate) (n int) {
 	return n
 }
 
-// keepMajority adds voters that resign to chosen, by name, until those who
-// are heard are a majority.
+// keepMajority adds resigning voters to chosen, by name, until its reachable members are a majority.
 func keepMajority(chosen, candidates []Candidate) []Candidate {
 	heard := heardOf(chosen)
 	leaving := slices.Clone(candidates)

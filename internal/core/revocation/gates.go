@@ -72,7 +72,7 @@ func (k *Gates) Steer(wanted []cluster.Gate, until time.Duration) *[]event.Gate 
 	return &list
 }
 
-// withdrawn reports whether the log knows that the gate does not work, and no word to the contrary is on its way.
+// withdrawn reports whether the log knows that the gate does not work, and no proposal to the contrary is pending.
 func (g *gate) withdrawn(w *cluster.Gate) bool {
 	return g.problem != "" && w.State == cluster.GateWanted && w.Problem == g.problem && g.announced != w.Index
 }

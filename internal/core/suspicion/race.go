@@ -29,7 +29,7 @@ func ContenderOf(s *cluster.State, node string, stake Stake, target string) Cont
 }
 
 // Outranks tells whether c should survive rather than o if both reach the clients' network.
-// A configured delay is the administrator's choice, so it counts before who serves.
+// A configured delay is the administrator's choice, so it counts more than which node serves.
 func (c Contender) Outranks(o Contender) bool {
 	return cmp.Or(
 		prefer(c.OnlyCopy, o.OnlyCopy),

@@ -114,9 +114,9 @@ func (e *Engine) sameStep(to cluster.Incarnation, op *event.Operation, steps []*
 	return same
 }
 
-// announced completes the notifications that come before operations which are all under
-// way: those who run were told of them. Instances that start only after a promotion has
-// begun were not; they start as if there were no primary, and wait to hear of one.
+// announced completes the pre-notifications of operations that are all in progress, because the running
+// instances have had them. An instance that starts only after a promotion has begun has not. It starts
+// as if there were no primary, and waits to be notified of one.
 func (w *walk) announced(begun, fresh map[place]bool) {
 	if len(begun) == 0 {
 		return

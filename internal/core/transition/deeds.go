@@ -61,8 +61,8 @@ func (w *walk) allNotified(s *step) bool {
 	return !slices.ContainsFunc(w.notifies[s.Resource], func(i int) bool { return w.steps[i].Detail == s.Detail && w.steps[i].state != finished })
 }
 
-// leaveDeeds ends a walk's part in them: if all was done that could be, nobody waits to
-// be told.
+// leaveDeeds detaches the deeds from a walk that ends. If the walk has done all that it could, no
+// notification of them is outstanding.
 func (e *Engine) leaveDeeds(done bool) {
 	if done {
 		e.notified = nil

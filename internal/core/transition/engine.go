@@ -14,7 +14,7 @@ import (
 
 // Engine is the leader's transition engine. One that does not lead only observes.
 type Engine struct {
-	knows    func(cluster.Incarnation) uint64 // up to where this very life shows that it has what is committed
+	knows    func(cluster.Incarnation) uint64 // the commit index that an incarnation has shown to be on its disk
 	term     uint64
 	next     uint64            // number of the next order
 	orders   map[uint64]*order // sent, not answered
@@ -31,7 +31,7 @@ type Engine struct {
 	giving   map[part]time.Duration      // parts of grants whose release was proposed, and when
 	lowering map[uint64]time.Duration    // grants whose promoted role is being given back, and since when
 	settling map[uint64]time.Duration    // two-sided grants whose source was proposed to be done, and when
-	told     map[cluster.Incarnation]int // newest result of whom has reported to this leader, as of then
+	told     map[cluster.Incarnation]int // the newest result of each incarnation when it reported to this leader
 	asking   map[string][]asked          // grants that were proposed, by instance
 	arriving map[uint64]uint64           // two-sided grants, and an index by which the State had them
 	vacated  map[vacancy]time.Duration   // and until when that counts
@@ -117,8 +117,8 @@ const (
 	proposeWait = time.Second            // for a commit, before a command is proposed again
 )
 
-// New returns the engine of a node that does not lead. knows tells up to which index a
-// node, in this very life, shows that it has on its disk what is committed.
+// New returns the engine of a node that does not lead. knows returns the commit index that an
+// incarnation has shown to be on its disk.
 func New(knows func(cluster.Incarnation) uint64) *Engine {
 	e := &Engine{knows: knows, primaries: map[string]*lastPrimary{}}
 	e.Lead(0)

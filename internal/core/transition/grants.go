@@ -88,7 +88,7 @@ func (e *Engine) usable(s *step, m *cluster.Member) *cluster.Grant {
 		return nil // that is yet to be committed, and may take the role out of the grant
 	}
 	if s.Kind == cluster.ActionMigrateTo && !e.awaited(g) {
-		return nil // the target's word that nothing is there would hold for what is sent now
+		return nil // The target's result that nothing is there would also count for what is sent now.
 	}
 	ends, ok := e.ends(s)
 	if !ok {
@@ -128,8 +128,8 @@ func (e *Engine) targetKnows(g *cluster.Grant) bool {
 	return e.knows(g.Holders[1]) >= e.arriving[g.ID]
 }
 
-// grant proposes, together, grants that the walk will need and that nobody else holds. It
-// tells whether a step has got one, and is queued.
+// grant proposes in one entry the grants that the walk will need and that no other node holds. It
+// reports whether a step has got its grant, and is queued.
 func (e *Engine) grant(now event.Time) (queued bool) {
 	w := e.walk
 	g := &w.grants
@@ -196,7 +196,7 @@ func (e *Engine) ask(now event.Time, s *step, busy *inFlight) {
 // again makes sure that grants are looked at again at t.
 func (g *wants) again(t time.Duration) { g.retry = sooner(g.retry, t) }
 
-// Refused takes the State's word that it does not give what was proposed.
+// Refused takes grants that State.Apply has rejected.
 func (e *Engine) Refused(c *cluster.GrantChange) {
 	if e.walk == nil || c.Transition != e.walk.number {
 		return

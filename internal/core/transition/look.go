@@ -8,11 +8,11 @@ import (
 	"linuxha/internal/core/event"
 )
 
-// looks are the steps that no node is ordered to do: they are wished for, and done when
-// the State shows it.
+// looks are the steps that are no operation on a node. The engine asks the core for them, and they are
+// complete when the state shows it.
 type looks struct {
-	steps     []int                 // wished for, and not done yet
-	wished    map[int]time.Duration // by action id, when it was last asked for
+	steps     []int                 // requested, and not complete yet
+	requested map[int]time.Duration // by action id, when it was last asked for
 	index     uint64                // of the State that was last looked at
 	again     time.Duration         // when to look though the State is the same
 	nextFence uint64                // a fencing from this one on was begun after the plan
@@ -20,7 +20,7 @@ type looks struct {
 }
 
 func newLooks(s *cluster.State) looks {
-	l := looks{wished: map[int]time.Duration{}, nextFence: max(s.NextFence, 1), unfencing: map[string]uint64{}}
+	l := looks{requested: map[int]time.Duration{}, nextFence: max(s.NextFence, 1), unfencing: map[string]uint64{}}
 	for i := range s.Fencings {
 		f := &s.Fencings[i]
 		isOpenUnfencing := f.Open() && f.Action == cluster.FenceOn && f.Device == ""
@@ -39,7 +39,7 @@ func (s *step) looksAtState() bool {
 	return false
 }
 
-// lookAgain looks at what was wished for, if that can have changed.
+// lookAgain checks the requested steps, if their state can have changed.
 func (e *Engine) lookAgain(now event.Time) {
 	w := e.walk
 	l := &w.looked
@@ -78,10 +78,10 @@ func (w *walk) ask(now event.Time, s *step) bool {
 	if w.aborted != "" {
 		return false
 	}
-	last, asked := w.looked.wished[s.ID]
+	last, asked := w.looked.requested[s.ID]
 	due := !asked || now.Mono >= last+proposeWait
 	if due {
-		w.looked.wished[s.ID] = now.Mono
+		w.looked.requested[s.ID] = now.Mono
 		last = now.Mono
 	}
 	w.again(last + proposeWait)

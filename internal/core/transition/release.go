@@ -177,8 +177,8 @@ func (e *Engine) forgetGiven() {
 	}
 }
 
-// releaseUnused gives back what nobody uses: grants of nodes that are well, know
-// of nothing active, and have nothing of the instance under way.
+// releaseUnused releases each grant whose holder has reported, and has the instance neither active nor
+// in progress.
 func (e *Engine) releaseUnused() { e.releaseUnusedSince(0) }
 
 // releaseUnusedSince passes over the plain grants that are older than an ID. A promotion keeps the ID.

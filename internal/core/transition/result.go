@@ -105,8 +105,8 @@ func (e *Engine) takeOrder(from cluster.Incarnation, r *event.OrderResult) *orde
 	return &order{sent: event.Order{Operation: r.Operation}}
 }
 
-// wasNotReady tells whether a start failed only since its node lacked something then. A
-// probe that nobody ordered says that it is there again, and the failure counts no more.
+// wasNotReady reports whether a start has failed only because its node lacked something. A probe that
+// the node has run by itself shows that this is there now, so the failure no longer counts.
 func wasNotReady(h *cluster.ResourceHistory) bool {
 	return h != nil && slices.ContainsFunc(h.Operations, func(e cluster.HistoryEntry) bool {
 		return e.Operation == "start" && e.RC == cluster.CodeNotReady

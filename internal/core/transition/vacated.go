@@ -8,9 +8,8 @@ import (
 	"linuxha/internal/core/event"
 )
 
-// vacancy is an instance, with the digest of its parameters, that its owner has just
-// given up or has lost with its power. If it is an address, its next start need not wait
-// to hear that nobody answers for it.
+// vacancy is an instance, with the digest of its parameters, that its owner has just stopped, or has
+// lost with its power. If it is an address, its next start need not wait for the check for duplicates.
 type vacancy struct{ name, digest string }
 
 // vacantFor is how long that knowledge counts. Later, another host may have taken the address.

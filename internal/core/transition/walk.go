@@ -15,7 +15,7 @@ type stepState int
 
 const (
 	waiting  stepState = iota // for other actions, for its grant, or for its turn
-	ordered                   // sent, or wished for
+	ordered                   // sent to its node, or requested of the core
 	finished                  //
 	failed                    // will never finish
 )
@@ -130,7 +130,7 @@ func someoneJoins(s *cluster.State) bool {
 	return slices.ContainsFunc(s.Members, func(m cluster.Member) bool { return m.State == cluster.NodeJoining })
 }
 
-// list notes what step i is, for those who look for it.
+// list adds step i to the walk's indexes.
 func (w *walk) list(i int) {
 	s := &w.steps[i]
 	w.kinds[s.Kind]++
