@@ -9,8 +9,8 @@ import (
 	"unicode"
 )
 
-// AccessRole is what somebody may do with a cluster. Each role includes those before it
-// in AccessRoles; the empty one allows nothing.
+// AccessRole is what a user may do with a cluster. Each role includes those before it in AccessRoles.
+// The empty role allows nothing.
 type AccessRole string
 
 const (
@@ -35,10 +35,10 @@ const (
 	GroupRight       RightKind = "group" // a member of a group there
 	TokenRight       RightKind = "token"
 	CertificateRight RightKind = "certificate"
-	SessionRight     RightKind = "session" // a browser that somebody has signed in (format 5)
+	SessionRight     RightKind = "session" // a browser that a user has signed in (format 5)
 )
 
-// Right gives a role to somebody. Kind and Name together identify it.
+// Right is a permission: it gives a role to a user, group or credential. Kind and Name together identify it.
 type Right struct {
 	Kind    RightKind  `json:"kind"`
 	Name    string     `json:"name"`
@@ -54,11 +54,11 @@ func (r *Right) Expired(now time.Time) bool { return !r.Expires.IsZero() && !now
 
 func (r *Right) same(other Right) bool { return r.Kind == other.Kind && r.Name == other.Name }
 
-// Access is who may use the API beside root. It is kept apart from the configuration, so
-// that going back to a former one does not bring back a right that was revoked.
+// Access lists the permissions for the API, beside root's. It is kept apart from the configuration, so
+// that a rollback does not bring back a permission that was revoked.
 type Access struct {
 	Rights []Right  `json:"rights,omitempty"`
-	Open   []string `json:"open,omitempty"` // parts of the API that answer everybody
+	Open   []string `json:"open,omitempty"` // the parts of the API that need no authentication
 }
 
 // AccessChange does one of four things.
@@ -96,8 +96,8 @@ func (s *State) Rights() []Right {
 	return rights
 }
 
-// IsAccessRole tells whether a user block means one of AccessRoles by a name. A role block
-// of that name takes its place: a narrow "admin" from Pacemaker must not make anybody root.
+// IsAccessRole reports whether a user block means one of AccessRoles by a name. A role block of that
+// name takes its place, so that a narrow "admin" from Pacemaker makes no user root.
 func (c *Config) IsAccessRole(name string) bool {
 	return slices.Contains(AccessRoles, AccessRole(name)) && !slices.ContainsFunc(c.ACLRoles, func(r ACLRole) bool { return r.ID == name })
 }
@@ -141,14 +141,21 @@ func (a *applier) access(c *AccessChange) *Rejection {
 	return nil
 }
 
-// check says why r cannot be granted beside others.
+func isRightName(name string) bool {
+	if name == "" || len(name) > maxRightName || name[0] == '.' {
+		return false
+	}
+	return !strings.ContainsAny(name, ":/") && !strings.ContainsFunc(name, unicode.IsControl)
+}
+
+// check returns why r cannot be granted beside others, or nil.
 func (r *Right) check(others []Right, now time.Time) *Rejection {
 	hashed := r.Kind == TokenRight || r.Kind == CertificateRight || r.Kind == SessionRight
 	twin := slices.IndexFunc(others, func(o Right) bool { return hashed && o.Hash == r.Hash })
 	switch {
 	case !hashed && r.Kind != UserRight && r.Kind != GroupRight:
 		return reject(RefusedInvalid, "a permission is for a user, group, token or certificate, not for %.40q", r.Kind)
-	case r.Name == "" || len(r.Name) > maxRightName || strings.ContainsAny(r.Name, ":/") || strings.ContainsFunc(r.Name, unicode.IsControl) || r.Name[0] == '.':
+	case !isRightName(r.Name):
 		return reject(RefusedInvalid, "%.40q cannot be a name here: use 1 to %d bytes without ':', '/', control characters or a leading '.'", r.Name, maxRightName)
 	case !slices.Contains(AccessRoles, r.Role):
 		return reject(RefusedInvalid, "there is no role %.40q: use viewer, operator or admin", r.Role)

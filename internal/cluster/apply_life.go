@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// node moves an incarnation through its life (safety rules 3, 4 and 8).
+// node changes the state or the incarnation of a member (SAFETY.md#one-log).
 func (a *applier) node(c *NodeChange) *Rejection {
 	name := c.Incarnation.Node
 	m := a.member(name)
@@ -32,18 +32,19 @@ func (a *applier) node(c *NodeChange) *Rejection {
 			return r
 		}
 	}
-	reloaded := (m.State == NodeOnline || m.State == NodeJoining) && m.Incarnation != c.Incarnation && m.Incarnation.Boot == c.Incarnation.Boot
+	wasStaying := m.State == NodeOnline || m.State == NodeJoining
+	reloaded := wasStaying && m.Incarnation != c.Incarnation && m.Incarnation.Boot == c.Incarnation.Boot
 	if m.Incarnation != c.Incarnation {
 		if c.Incarnation.Counter <= m.Incarnation.Counter {
 			return reject(RefusedConflict, "%s: incarnation %d is not newer than %d", name, c.Incarnation.Counter, m.Incarnation.Counter)
 		}
-		if r := a.newLife(m, c); r != nil {
+		if r := a.newIncarnation(m, c); r != nil {
 			return r
 		}
 	} else if c.State == NodeOnline && m.State == NodeOnline && c.Lease > 0 {
 		m.WatchdogTimeout, m.Lease = c.WatchdogTimeout, c.Lease
 		return nil
-	} else if r := a.sameLife(m, c); r != nil {
+	} else if r := a.sameIncarnation(m, c); r != nil {
 		return r
 	}
 	if c.Version != "" {
@@ -68,9 +69,9 @@ func (a *applier) node(c *NodeChange) *Rejection {
 	return nil
 }
 
-// newLife admits an incarnation that is newer than the member's: safety rule 3 says when
+// newIncarnation admits an incarnation that is newer than the member's: SAFETY.md#proof-of-off says when
 // the old one counts as over.
-func (a *applier) newLife(m *Member, c *NodeChange) *Rejection {
+func (a *applier) newIncarnation(m *Member, c *NodeChange) *Rejection {
 	if c.State != NodeJoining {
 		return reject(RefusedConflict, "%s: a new incarnation must join before it can be %s", m.Name, c.State)
 	}
@@ -92,8 +93,8 @@ func (a *applier) newLife(m *Member, c *NodeChange) *Rejection {
 	return nil
 }
 
-// sameLife checks a change of state of the incarnation that the member has.
-func (a *applier) sameLife(m *Member, c *NodeChange) *Rejection {
+// sameIncarnation checks a change of state of the incarnation that the member has.
+func (a *applier) sameIncarnation(m *Member, c *NodeChange) *Rejection {
 	allowed := false
 	switch c.State {
 	case NodeJoining:
@@ -109,7 +110,7 @@ func (a *applier) sameLife(m *Member, c *NodeChange) *Rejection {
 	case NodeOnline:
 		allowed = (m.State == NodeJoining || m.State == NodeLeaving) && m.Reported
 	case NodeLeaving:
-		// Nothing is planned for, and no report is taken from, who leaves unreported.
+		// A node that left before its report would get no plan, and its report would be rejected.
 		allowed = m.State == NodeOnline || m.State == NodeJoining && m.Reported
 	case NodeLost:
 		allowed = m.State == NodeOnline || m.State == NodeJoining || m.State == NodeLeaving
@@ -121,7 +122,7 @@ func (a *applier) sameLife(m *Member, c *NodeChange) *Rejection {
 			allowed = true
 		}
 		if m.State == NodeLost {
-			// By safety rule 8's time it has stopped everything, or was reset. Where a fencing
+			// After the watchdog's waiting time it has stopped everything, or was reset. Where a fencing
 			// has begun it is fenced instead, so that only another boot brings it back.
 			if r := a.timed(m); r != nil {
 				return r

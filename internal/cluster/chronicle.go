@@ -62,7 +62,7 @@ type Span struct {
 	On     []string `json:"on,omitempty"`     // nodes where a service serves
 	Copies []string `json:"copies,omitempty"` // nodes of instances that are not promoted
 	Why    string   `json:"why,omitempty"`    // a service is away
-	Cause  string   `json:"cause,omitempty"`  // of the fail-over, as in its events
+	Cause  string   `json:"cause,omitempty"`  // of the failover, as in its events
 	Code   string   `json:"code,omitempty"`   // identifies some kinds of Why
 	// OutageBegan is set if the span continues an outage that began in another record, and counts there.
 	OutageBegan time.Time `json:"outage_began,omitzero"`
@@ -79,7 +79,7 @@ const (
 // The states of a service's spans.
 const (
 	SpanServing   = "serving"
-	SpanPlanned   = "planned"   // away, as people or their rules wanted
+	SpanPlanned   = "planned"   // down, as an administrator or a rule intended
 	SpanUnplanned = "unplanned" // away by a failure
 	SpanRemoved   = "removed"
 )
@@ -89,7 +89,8 @@ func (s Span) Away() bool { return s.State == SpanPlanned || s.State == SpanUnpl
 
 // SameOutage reports whether two adjacent spans of an address are parts of one outage.
 func SameOutage(first, next Span) bool {
-	return next.Away() && next.State == first.State && (next.Cause == first.Cause || first.Cause == "")
+	hasSameCause := next.Cause == first.Cause || first.Cause == ""
+	return next.Away() && next.State == first.State && hasSameCause
 }
 
 // OutageSum sums up the outages between two moments.

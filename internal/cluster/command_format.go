@@ -25,7 +25,7 @@ const (
 	noEncryption       = "some node runs an older version of ha, whose volumes have no encryption: upgrade it first"
 	noPostgres         = "some node runs an older version of ha, which has no built-in PostgreSQL: upgrade it first"
 	noRepairs          = "some node runs an older version of ha: upgrade it first, or confirm the repair by renaming the device"
-	noRestarts         = "some node runs an older version of ha, so the cluster cannot complete a restart by itself: upgrade it, or use 'ha resource restart'"
+	noRestarts         = "some node runs an older version of ha, so the cluster cannot complete a restart by itself: upgrade it first"
 	noServiceNews      = `some node runs an older version of ha, whose alerts cannot select "services": upgrade it first`
 	noTicketAttributes = "some node has an older version of ha, which keeps no attributes of tickets: update it"
 	noTiebreaker       = "some node runs an older version of ha, which has no tie-breaker: upgrade it first"

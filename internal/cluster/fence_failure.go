@@ -19,7 +19,12 @@ func (s *State) LastFencing(node string, uncommitted ...Fencing) *Fencing {
 	var answered []*Fencing
 	for _, records := range [][]Fencing{s.Fencings, uncommitted} {
 		for i := range records {
-			if f := &records[i]; f.Target.Node == node && (f.ends() && f.Result == FencingOK && !f.Watchdog || f.failedByDevices()) {
+			f := &records[i]
+			if f.Target.Node != node {
+				continue
+			}
+			succeededByDevice := f.ends() && f.Result == FencingOK && !f.Watchdog
+			if succeededByDevice || f.failedByDevices() {
 				answered = append(answered, f)
 			}
 		}
@@ -52,7 +57,8 @@ func (f Fencing) after(earlier *Fencing) *Fencing {
 }
 
 func (f *Fencing) failedByDevices() bool {
-	return f.ends() && f.Result == FencingFailed && (f.Attempts > 0 || len(f.Failed) > 0)
+	calledDevice := f.Attempts > 0 || len(f.Failed) > 0
+	return f.ends() && f.Result == FencingFailed && calledDevice
 }
 
 // lostRace tells whether the caller of f was itself fenced at that time. It was probably cut off
@@ -82,7 +88,7 @@ func (s *State) Unrepaired(f *Fencing) (devices []string) {
 }
 
 // presumedFailed completes the record of an older format. A fencing fails only if every way to fence
-// its target does, so all devices are in doubt. Those who show it leave out the devices of other nodes.
+// its target does, so all devices are in doubt. Displays leave out the devices of other nodes.
 func (s *State) presumedFailed(f *Fencing) (failed []FailedDevice) {
 	if !f.failedByDevices() {
 		return nil
@@ -104,8 +110,8 @@ func (a *applier) nameFailedDevices() {
 	}
 }
 
-// cleanUpDevice takes an administrator's word that a device was repaired. For a node that still
-// waits to be fenced, the next attempt shows that.
+// cleanUpDevice takes an administrator's statement that a device was repaired. For a node that still
+// waits to be fenced, the next attempt shows whether it was.
 func (a *applier) cleanUpDevice(device string) {
 	for i, f := range a.s.Fencings {
 		k := slices.IndexFunc(f.Failed, func(d FailedDevice) bool { return d.Device == device })

@@ -3,11 +3,10 @@ package cluster
 // The format that introduced each feature. A feature has no effect until its format is in use.
 // docs/internals/PROTOCOL.md lists the releases, and explains why the old formats stay.
 const (
-	FormatOwnership      = 2 // ownership is derived from the whole configuration
-	FormatLostRecords    = 2 // grants are uncertain after operation records are lost
-	FormatCulprits       = 2 // a fencing names the resources that caused it
-	FormatRequester      = 2 // a cleanup names its user
-	FormatPartialResults = 2 // a node may send only the results that are new
+	FormatOwnership   = 2 // ownership is derived from the whole configuration
+	FormatLostRecords = 2 // grants are uncertain after operation records are lost
+	FormatCulprits    = 2 // a fencing names the resources that caused it
+	FormatRequester   = 2 // a cleanup names its user
 
 	FormatClusterStop      = 3
 	FormatRemovedResources = 3 // their stop settings are kept
@@ -24,14 +23,13 @@ const (
 	FormatSessions     = 5
 	FormatChronicle    = 5 // the availability history, and drills
 
-	FormatSatellites = 6 // they watch only the voters
+	FormatSatellites = 6 // it added no stored data, and nothing waits for it
 
 	// Formats 7 to 15 were never released.
 	FormatSuspects        = 16 // readmission, a suspect keeps its moves, two-node fence calls are recorded
 	FormatRestarts        = 16 // the cluster completes a restart by itself
 	FormatDrillWatch      = 16 // a drill watches its service before it passes
 	FormatLossReports     = 16 // a fencing that nobody asked for is an error
-	FormatPrepare         = 16 // a node can tell whether it could start a service that runs elsewhere
 	FormatFalseReports    = 16 // the alarm about a fence device's false report outlasts the event log
 	FormatInterruptions   = 16 // what a daemon restart, another request or a loss does to a planned action
 	FormatFailedDevices   = 16 // a fencing names the devices that were called in vain
@@ -86,7 +84,6 @@ const (
 	FormatCheckResults = 18 // nodes report each check, and an instance that serves some page is present
 
 	FormatThirdVote     = 18 // an absent member votes beside two that cannot fence each other, and can be removed as a voter
-	FormatAbstention    = 18 // a former third voter stores a promise that stands in for a peer's confirmation
 	FormatUnheardCopies = 18 // a promotion waits for the last primary after a maintenance, and not for a lost replica
 
 	FormatParking = 18 // fencing and alerts can be suspended without a change of their configuration

@@ -10,7 +10,7 @@ import (
 // that a new leader goes on exactly where the last one has stopped (format 4).
 type Outbox struct {
 	Last       uint64     `json:"last,omitempty"`    // number of the newest notice
-	Notices    []*Notice  `json:"notices,omitempty"` // that somebody waits for, oldest first
+	Notices    []*Notice  `json:"notices,omitempty"` // that a recipient still waits for, oldest first
 	Open       []*Notice  `json:"open,omitempty"`    // troubles that are not resolved
 	Deliveries []Delivery `json:"deliveries,omitempty"`
 	Services   []*Notice  `json:"services,omitempty"` // the last one of each service (format 19)
@@ -132,8 +132,8 @@ type ServiceNews struct {
 	Removed bool   `json:"removed,omitempty"` // it is only sent
 }
 
-// DeliveryBegin makes Sender the one who sends what follows Through. It is refused unless
-// the delivery still is as the sender has seen it: two never send the same.
+// DeliveryBegin lets Sender send the notices after Through. It is refused unless the delivery is still
+// as the sender has seen it, so two nodes never send the same notice.
 type DeliveryBegin struct {
 	ID       string      `json:"id"`
 	Through  uint64      `json:"through,omitempty"`

@@ -7,46 +7,46 @@ import (
 	"linuxha/internal/cluster/settings"
 )
 
-// This file says when a database continues without the fencing of a node (SAFETY.md 17).
+// This file says when a database continues without the fencing of a node (SAFETY.md#revocation).
 
 // wariness is how long sealing waits like lease after a revoked primary has turned out to be alive.
 const wariness = 10 * time.Minute
 
-// NeedsFencing returns why a replicated resource would wait for the fencing of a node, if that node
-// is or were lost. It is "" if it would not.
-func (s *State) NeedsFencing(id, node string) string {
+// CheckRevocable returns why a replicated resource would wait for the fencing of a node, if that node
+// is or were lost. It returns nil if the resource would continue without that.
+func (s *State) CheckRevocable(id, node string) *Rejection {
 	m := s.Member(node)
 	switch {
 	case s.Agreed().PromoteAfter(id) == AfterFencing:
-		return `promote_after is "fencing"`
+		return reject(RefusedUnsafe, `promote_after is "fencing"`)
 	case m == nil:
-		return ""
+		return nil
 	case !s.commitsWithout(m):
-		return "the other nodes have no quorum without " + node
+		return reject(RefusedUnsafe, "the other nodes have no quorum without %s", node)
 	case !s.holdsRoleOrAddress(m, id) && s.managesBlock(id) && s.PrerequisiteOn(m, id) == "":
-		return ""
+		return nil // There is nothing to revoke.
 	case s.Agreed().PromoteAfter(id) == AfterLease && !s.leaseExpires(m) && s.Tiebreaker == nil:
-		return "with fewer than three voters, the lease of " + node + " is not certain to end"
+		return reject(RefusedUnsafe, "with fewer than three voters, the lease of %s is not certain to end", node)
 	}
 	return s.obstacle(m, id)
 }
 
-// obstacle returns what on a member prevents a revocation, or would make it useless.
-func (s *State) obstacle(m *Member, id string) string {
+// obstacle returns what on a member prevents a revocation or would make it useless, or nil.
+func (s *State) obstacle(m *Member, id string) *Rejection {
 	switch g := m.Gate(id); {
 	case !s.steersBlock(m.Name, id):
-		return "the database or one of its addresses is unmanaged or in maintenance"
+		return reject(RefusedUnsafe, "the database or one of its addresses is unmanaged or in maintenance")
 	case g != nil && g.Problem != "":
-		return m.Name + " cannot load the gate: " + g.Problem
+		return reject(RefusedUnsafe, "%s cannot load the gate: %s", m.Name, g.Problem)
 	case g == nil || g.State == GateWanted:
-		return m.Name + " has not loaded the gate"
+		return reject(RefusedUnsafe, "%s has not loaded the gate", m.Name)
 	case s.IsPrimary(id, m.Name) && !s.hasSuccessor(id):
-		return "no replica is certain to have all commits of " + m.Name
+		return reject(RefusedUnsafe, "no replica is certain to have all commits of %s", m.Name)
 	}
 	if first := s.PrerequisiteOn(m, id); first != "" {
-		return "the database depends on " + first + ", which runs on " + m.Name
+		return reject(RefusedUnsafe, "the database depends on %s, which runs on %s", first, m.Name)
 	}
-	return ""
+	return nil
 }
 
 // PrerequisiteOn returns one of the Prerequisites that only fencing can take from m, or "".
@@ -97,17 +97,27 @@ func (s *State) commitsWithout(m *Member) bool {
 	return IsMajority(up, all) || up > 0 && s.Tiebreaker != nil
 }
 
-// leaseExpires reports whether m cannot take itself for one of two voters, who need no lease (SAFETY.md 8).
+// leaseExpires reports whether m cannot take itself for one of two voters, who need no lease (SAFETY.md#lease).
 func (s *State) leaseExpires(m *Member) bool {
 	voters, _ := s.votersBeside(m)
-	return voters > 2 || voters == 1 && len(s.Members) == 2 || !m.Voted
+	isBesideSoleVoter := voters == 1 && len(s.Members) == 2
+	return voters > 2 || isBesideSoleVoter || !m.Voted
 }
 
-// mayRevoke is the condition of S1. The time is the leader's to judge.
+// mayRevoke is the condition of S1. The leader judges whether enough time has passed.
 func (s *State) mayRevoke(m *Member, g *Gate) bool {
+	if g.State == GateClosing {
+		return true
+	}
 	id := g.Resource
-	return g.State == GateClosing || m.State == NodeLost && s.holdsRoleOrAddress(m, id) &&
-		(s.Agreed().PromoteAfter(id) == AfterSealing || s.leaseExpires(m)) && s.obstacle(m, id) == ""
+	if m.State != NodeLost || !s.holdsRoleOrAddress(m, id) {
+		return false
+	}
+	waitsForLease := s.Agreed().PromoteAfter(id) != AfterSealing
+	if waitsForLease && !s.leaseExpires(m) {
+		return false
+	}
+	return s.obstacle(m, id) == nil
 }
 
 // Revocations returns the commands that the leader proposes for a node once it has waited.
@@ -128,8 +138,8 @@ func (s *State) WaitsForLease(id, node string, now time.Time) bool {
 	return s.Agreed().PromoteAfter(id) != AfterSealing || now.Sub(d.Returned).Abs() < wariness || d.Record.Needs(node, s.replicationPolicy(id))
 }
 
-// HasYielded reports whether the log shows that m has stopped all that a gate covers. No probe looks
-// for a part that is no longer configured for m, so there the node's word has to do.
+// HasYielded reports whether the log shows that m has stopped all that a gate covers. No probe looks for
+// a part that is no longer configured for m, so there the node's own statement has to do.
 func (s *State) HasYielded(m *Member, g *Gate) bool {
 	hasCopy := slices.Contains(s.replicationPolicy(g.Resource).Nodes, m.Name)
 	runs := func(id string) bool { return m.MayRun(id) && hasCopy && s.Config.FindResource(id) != nil }
@@ -137,7 +147,7 @@ func (s *State) HasYielded(m *Member, g *Gate) bool {
 }
 
 // Bypasses reports whether plans take a primitive for stopped on m, although it may be running. That is
-// true of a lost node's stateless instances and replicas (SAFETY.md 14 and 15), and of a database that
+// true of a lost node's stateless instances and replicas (SAFETY.md#stateless-resources and #databases), and of a database that
 // continues without m (S5).
 func (s *State) Bypasses(m *Member, part string) bool {
 	if m.Revoked(part) {
@@ -176,16 +186,24 @@ func (s *State) BypassesAllLost(id string) (bypasses bool) {
 // Spares reports whether a primitive is no reason to fence a node, because its block continues anyway.
 func (s *State) Spares(node, part string) bool {
 	id := s.Agreed().blockOf(part)
-	return id != "" && s.NeedsFencing(id, node) == ""
+	return id != "" && s.CheckRevocable(id, node) == nil
 }
 
-// HoldsOnlyRevocable reports whether the cluster has a revocable database, and no service on m needs its fencing.
-// Unlike Bypassed it looks ahead: m need not be lost yet, and nothing need be revoked yet.
+// GrantNeedsFencing reports whether a node holds g, and g's service could move only after that node's
+// fencing. It looks ahead: the node need not be lost yet, and nothing need be revoked yet. Bypassed
+// describes the present instead, and also counts the services that depend on the node without a grant.
+func GrantNeedsFencing(s *State, g *Grant, node string) bool {
+	if !g.HeldBy(node) {
+		return false
+	}
+	v := s.Agreed().ServiceOf(g.Resource)
+	return v != nil && !v.Stateless && !s.Spares(node, g.Resource)
+}
+
+// HoldsOnlyRevocable reports whether the cluster has a revocable database, and no grant of m needs its fencing.
 func (s *State) HoldsOnlyRevocable(m *Member) bool {
-	return len(s.Agreed().revocable) > 0 && !slices.ContainsFunc(s.Grants, func(g Grant) bool {
-		v := s.Agreed().ServiceOf(g.Resource)
-		return g.HeldBy(m.Name) && v != nil && !v.Stateless && !s.Spares(m.Name, g.Resource)
-	})
+	needsFencing := func(g Grant) bool { return GrantNeedsFencing(s, &g, m.Name) }
+	return len(s.Agreed().revocable) > 0 && !slices.ContainsFunc(s.Grants, needsFencing)
 }
 
 // RevokedFrom returns the nodes that may still run a part of a block after its revocation.

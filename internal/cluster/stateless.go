@@ -8,7 +8,7 @@ import (
 	"linuxha/internal/cluster/settings"
 )
 
-// This file decides which resources are stateless (SAFETY.md 14).
+// This file decides which resources are stateless (SAFETY.md#stateless-resources).
 
 // The parameters of ha:ip that decide how the cluster runs it.
 const (
@@ -22,7 +22,7 @@ var VirtualIPAgent = Agent{Class: "ha", Type: "ip"}
 
 // Param returns the value that a parameter of a primitive has under no condition, or "".
 func (c *Config) Param(r *Resource, name string) string {
-	_, params := c.FenceParams(r)
+	_, params := c.ParamsOf(r)
 	if i := slices.IndexFunc(params, func(p NVPair) bool { return p.Name == name }); i >= 0 {
 		return params[i].Value
 	}
@@ -34,7 +34,7 @@ func (c *Config) UsesVRRP(r *Resource) bool {
 	if r.Kind != Primitive || r.Agent != VirtualIPAgent && r.Template == "" {
 		return false
 	}
-	agent, _ := c.FenceParams(r)
+	agent, _ := c.ParamsOf(r)
 	return agent == VirtualIPAgent && c.Param(r, TakeoverParam) == TakeoverVRRP
 }
 
@@ -69,8 +69,9 @@ func (a *Agreed) OnlyStateless() bool { return a.stateless > 0 && a.stateless ==
 // may have stored the option on any resource, so it counts only where validation allows it.
 func (a *agreement) classify(v *Service, top *Resource, says *settings.Resource) {
 	v.VRRP = a.config.UsesVRRP(top)
-	v.Stateless = v.VRRP || a.format >= FormatStateless && top.Kind == Clone && says.Stateless &&
-		!says.Unique && !says.Promotable && !top.LegacyPromotable
+	isDeclared := a.format >= FormatStateless && top.Kind == Clone && says.Stateless
+	hasRolesOrIdentity := says.Unique || says.Promotable || top.LegacyPromotable
+	v.Stateless = v.VRRP || isDeclared && !hasRolesOrIdentity
 }
 
 // speakersSuffix cannot be part of a configured name.

@@ -8,7 +8,7 @@ import (
 )
 
 // Tiebreaker is the active tie-breaker: the record that decides which of two nodes may continue
-// alone (SAFETY.md 16). One that is configured is not active until the leader has written its record.
+// alone (SAFETY.md#tie-breaker). One that is configured is not active until the leader has written its record.
 type Tiebreaker struct {
 	ID    string           `json:"id"` // of the record
 	Store tiebreaker.Store `json:"store"`
@@ -62,7 +62,7 @@ func (s *State) TiebreakerID() string {
 	return s.Tiebreaker.ID
 }
 
-// Lease is how long a node may go without contact to a leader that has quorum (SAFETY.md 8).
+// Lease is how long a node may go without an answer from a leader that has quorum (SAFETY.md#lease).
 func (c *Config) Lease() time.Duration {
 	if c.Tiebreaker == nil {
 		return c.Detection.StallTime()

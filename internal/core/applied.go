@@ -19,11 +19,11 @@ func (c *Core) changed(old *cluster.State, entry *cluster.Entry, rejections []*c
 	}
 	c.executor.Applied(c.state)
 	c.executor.Follow(c.now, c.state.Agreed())
-	c.wishesOf(entry)
+	c.noteApplied(entry)
 	c.replies(entry, rejections)
 	c.forgetEndedFailover(entry)
-	c.followLife()
-	c.followContact(old)
+	c.followOwnMember()
+	c.followLease(old)
 	if c.identity.Forced != nil && c.state.Lineage.ID == c.identity.Lineage.ID {
 		c.identity.Forced = nil
 		c.disk.identity = true

@@ -74,16 +74,19 @@ func (c *Core) viewLocal() {
 		l.Own = append([]cluster.ResourceHistory{}, c.executor.Observed()...) // not nil
 	}
 	for i := range c.state.Members {
-		if m := &c.state.Members[i]; c.inFirstGrace(m) && !l.Unwatched(c.state, m) || g.quorate && c.silentToLeader(m) {
+		m := &c.state.Members[i]
+		isStarting := c.inFirstGrace(m) && !l.Unwatched(c.state, m)
+		leaderWaits := g.quorate && c.silentToLeader(m)
+		if isStarting || leaderWaits {
 			l.Expected = append(l.Expected, m.Name)
 		}
 	}
 	if !c.lead.active {
-		l.Apart = c.contact.apart
+		l.Apart = c.lease.clockOffset
 	}
 	l.Age, l.Contact = now.Mono-c.started, -1
-	if c.contact.had {
-		l.Contact = max(0, now.Boot-c.contact.since)
+	if c.lease.everHeld {
+		l.Contact = max(0, now.Boot-c.lease.askedAt)
 	}
 	news := c.board.Current()
 	l.Endings = append(slices.DeleteFunc(slices.Clone(news.Endings), func(e event.Ending) bool { return e.Node == c.self.Node }), c.executor.Endings()...)
@@ -99,7 +102,7 @@ func (c *Core) viewLocal() {
 		if lost := c.state.OpenFencing(v.Node); lost != nil {
 			p.Rebooted = hasRebooted(lost.Target, judged)
 		}
-		p.Ahead = v.Heard && v.Packet.Lineage != c.identity.Lineage.ID && v.Packet.Commit > 0 && c.knowsLineage() && !c.follows(&v.Packet)
+		p.Ahead = v.Heard && c.isAheadInOtherLineage(&v.Packet)
 		for _, x := range c.detector.Links(now.Mono, v.Node) {
 			p.Links = append(p.Links, event.LinkView{Link: x.Link, Up: x.Up, Age: x.Age, Loss: x.Loss})
 		}
@@ -134,5 +137,8 @@ func (c *Core) leaderName() string {
 
 // quorate tells whether this node takes part in a cluster with quorum.
 func (c *Core) quorate() bool {
-	return c.lead.active || c.leaderHeard() && c.contact.had && c.leased()
+	if c.lead.active {
+		return true
+	}
+	return c.leaderHeard() && c.holdsConfirmedLease()
 }

@@ -4,13 +4,12 @@ import (
 	"go.etcd.io/raft/v3"
 	"go.etcd.io/raft/v3/raftpb"
 
-	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 )
 
 // When three voters become two, one of the two may fail before it has confirmed that. It could then
 // form a majority with the former third, so that node's promise not to help it is as good as the
-// confirmation (SAFETY.md 6).
+// confirmation (SAFETY.md#deciding-vote).
 
 // formerThird returns what this boot knows of the change that has led to the applied two voters, if
 // the third voter of before may abstain.
@@ -52,7 +51,7 @@ func (c *Core) neededAbstention() (third string, a event.Abstention) {
 		return "", a
 	}
 	former, known := c.formerThird()
-	if !known || c.state.FormatInUse() < cluster.FormatAbstention {
+	if !known {
 		return "", a
 	}
 	return c.nodeOf(former.RaftID), event.Abstention{Peer: m.RaftID, Voters: former.Voters}
@@ -104,5 +103,8 @@ func (c *Core) abstainsFrom(r *raftpb.Message) bool {
 // helpsOldMajority reports whether a message could let its sender or its receiver count the other by
 // the former voters. The receiver counts only responses, and needs the rest to catch up.
 func helpsOldMajority(t raftpb.MessageType, senderKnows, receiverKnows bool) bool {
-	return !senderKnows || !receiverKnows && raft.IsResponseMsg(t)
+	if !senderKnows {
+		return true
+	}
+	return !receiverKnows && raft.IsResponseMsg(t)
 }

@@ -13,7 +13,7 @@ import (
 // This file connects the replicated resources to the core.
 
 func (c *Core) keepReplicas() {
-	admitted := c.online() || c.isHeldFor(cluster.NodeLeaving)
+	admitted := c.online() || c.isRecordedAs(cluster.NodeLeaving)
 	c.replicas.Tick(c.now.Mono, replica.View{State: c.state, Member: admitted && c.quorate(), AtRest: c.executor.AtRest})
 	c.takeReplicas()
 }
@@ -60,7 +60,7 @@ func (c *Core) doubts(cause string) (commands []cluster.Command) {
 }
 
 // reviewDoubts keeps a node that leads only because its peer has no power from promoting a copy
-// by its own log: the peer may have served since (SAFETY.md 7).
+// by its own log: the peer may have served since (SAFETY.md#boot).
 func (c *Core) reviewDoubts() {
 	if c.identity.Unheard == "" {
 		return

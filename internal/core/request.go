@@ -5,27 +5,25 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/settings"
 	"linuxha/internal/core/event"
 )
 
 // requestTime is how long a request may wait for its answer.
 const requestTime = 10 * time.Second
 
-// requests are the wishes of this node's administrators that have no answer yet.
+// requests are this node's requests that have no answer yet.
 type requests struct {
 	list []*request
-	// asked are peers' requests that this leader is to carry out.
+	// asked are the requests of all nodes that this leader has yet to carry out.
 	asked []proposal
-	// carried are the newest that anybody's entries carried out, as applied here: who
-	// asks each new leader must not have it done twice.
+	// carried are the newest requests that applied entries have carried out. A node repeats its request
+	// to each new leader, which must not carry it out again (SAFETY.md#durability).
 	carried []carriedOut
 	// standbyAt is when the end of this node's standby may be submitted again.
 	standbyAt time.Duration
 }
 
-// maxCarried is how many of them are remembered at least: far more than there are in
-// the time that a request waits.
+// maxCarried is how many of those are remembered at least: far more than arrive while one request waits.
 const maxCarried = 1024
 
 type carriedOut struct {
@@ -52,11 +50,11 @@ func (r *requests) outcome(from cluster.Incarnation, number uint64) *event.Reply
 }
 
 type request struct {
-	id       uint64 // the daemon's; 0: the core asks for itself
-	number   uint64 // ours: names it in the log and to the leader
-	wish     event.Request
+	id       uint64 // the daemon's; 0: the core has made the request itself
+	number   uint64 // the core's, which identifies it in the log and to the leader
+	body     event.Request
 	deadline time.Duration
-	leader   uint64 // that was last asked, and its term: a new one is asked anew
+	leader   uint64 // the leader that was asked last, and its term; each new leader is asked again
 	term     uint64
 	done     *event.Reply // the leader's answer, until this node's state is as new
 }
@@ -64,12 +62,12 @@ type request struct {
 type proposal struct {
 	from   cluster.Incarnation
 	number uint64
-	wish   event.Request
+	body   event.Request
 	since  time.Duration // Mono: when it was first looked at
-	sought time.Duration // Mono: since when the others are asked whether they hear whom it calls off
+	sought time.Duration // Mono: since when the other nodes listen for the member that it confirms off
 }
 
-// requested takes a wish of an administrator.
+// requested takes a request of an administrator, or of the core itself.
 func (c *Core) requested(e event.Requested) {
 	if e.Request.ForceQuorum {
 		c.forceQuorum(e.ID, &e.Request)
@@ -83,21 +81,8 @@ func (c *Core) requested(e event.Requested) {
 		c.out.Replies = append(c.out.Replies, event.Reply{ID: e.ID, Err: event.Refuse(cluster.RefusedUnsafe, "only the cluster reports on the copies of a database")})
 		return
 	}
-	if c.setsNewOption(&e.Request) {
-		c.out.Replies = append(c.out.Replies, event.Reply{ID: e.ID, Err: event.Refuse(cluster.RefusedConflict,
-			"fencing_wait is ignored by nodes that run an older version of ha: upgrade all nodes first")})
-		return
-	}
 	c.number++
-	c.requests.list = append(c.requests.list, &request{id: e.ID, number: c.number, wish: e.Request, deadline: c.now.Mono + requestTime})
-}
-
-// setsNewOption tells whether a request introduces fencing_wait before every node knows it.
-func (c *Core) setsNewOption(r *event.Request) bool {
-	sets := func(x cluster.Command) bool {
-		return x.Config != nil && cluster.Agree(&x.Config.Config).FenceWait != c.state.Agreed().FenceWait
-	}
-	return c.state.FormatKnown() < cluster.FormatSuspects && c.state.Agreed().FenceWait == settings.AutomaticWait && slices.ContainsFunc(r.Commands, sets)
+	c.requests.list = append(c.requests.list, &request{id: e.ID, number: c.number, body: e.Request, deadline: c.now.Mono + requestTime})
 }
 
 // keepRequests hands requests to the leader.
@@ -105,17 +90,18 @@ func (c *Core) keepRequests() {
 	r := &c.requests
 	leader, term := c.raft.Leader(), c.raft.Term()
 	for _, q := range r.list {
-		if leader == 0 || q.leader == leader && q.term == term || !c.leaderHeard() {
+		wasAsked := q.leader == leader && q.term == term
+		if leader == 0 || wasAsked || !c.leaderHeard() {
 			continue
 		}
 		if leader == c.identity.RaftID {
 			if !c.settled() {
 				continue
 			}
-			r.asked = append(r.asked, proposal{from: c.self, number: q.number, wish: q.wish})
+			r.asked = append(r.asked, proposal{from: c.self, number: q.number, body: q.body})
 		} else {
 			c.send(c.nodeOf(leader), event.Message{Propose: &event.Proposal{
-				ID: q.number, Until: c.now.Boot + q.deadline - c.now.Mono, Request: q.wish,
+				ID: q.number, Until: c.now.Boot + q.deadline - c.now.Mono, Request: q.body,
 			}})
 		}
 		q.leader, q.term = leader, term
@@ -123,19 +109,22 @@ func (c *Core) keepRequests() {
 	c.refuseHeard()
 }
 
-// refuseHeard refuses the word that a node is off as soon as anyone hears it, also
-// while there is no leader to tell: when there is one, who heard it may be lost, too.
+// refuseHeard refuses a confirmation that a node is off as soon as any node hears it. It does not wait
+// for a leader, because the node that heard it may be lost too by then.
 func (c *Core) refuseHeard() {
 	r := &c.requests
 	r.list = slices.DeleteFunc(r.list, func(q *request) bool {
-		if q.wish.Confirm == "" || q.leader != 0 && c.leaderHeard() {
+		if q.body.Confirm == "" {
 			return false
 		}
-		who := c.hearer(q.wish.Confirm)
-		if who == "" {
+		if leaderDecides := q.leader != 0 && c.leaderHeard(); leaderDecides {
 			return false
 		}
-		refusal := stillHeard(who, q.wish.Confirm)
+		who, isHeard := c.hearer(q.body.Confirm)
+		if !isHeard {
+			return false
+		}
+		refusal := stillHeard(who, q.body.Confirm)
 		if q.leader != 0 {
 			refusal = unanswered()
 		}
@@ -159,7 +148,7 @@ func (c *Core) expireRequests() {
 		refusal := unanswered()
 		if q.leader == 0 {
 			refusal = &event.Refusal{Kind: cluster.RefusedNoLeader, Text: "there is no leader: is a majority of the voters up and connected? See: ha status"}
-			if q.wish.Confirm != "" {
+			if q.body.Confirm != "" {
 				refusal.Text += "; to continue without a majority, as the last node of two: ha quorum force"
 			}
 		}
@@ -194,9 +183,8 @@ func (c *Core) answered(r *event.Reply) {
 	})
 }
 
-// replies answers a request when its entry has been applied here: then it is
-// committed, on a majority's disks. The leader tells who asked as well: a node
-// that takes over the state from a snapshot does not see the entry.
+// replies answers a request when its entry has been applied here, and so is on a majority's disks. The
+// leader also answers the requesting node, which does not see the entry if it catches up by a snapshot.
 func (c *Core) replies(entry *cluster.Entry, rejections []*cluster.Rejection) {
 	if c.repliesDone(entry == nil); entry == nil || entry.ID == 0 {
 		return
@@ -230,8 +218,8 @@ func (c *Core) repliesDone(snapshot bool) {
 			c.answered(q.done)
 			continue
 		}
-		for i := range q.wish.Commands {
-			a := q.wish.Commands[i].Admit
+		for i := range q.body.Commands {
+			a := q.body.Commands[i].Admit
 			if a == nil || !snapshot {
 				continue
 			}

@@ -12,7 +12,7 @@ import (
 	"linuxha/internal/core/heartbeat"
 )
 
-// send addresses a message: every member of the envelope is ours to fill.
+// send fills in the envelope of a message, and queues it.
 func (c *Core) send(to string, m event.Message) {
 	if to == "" || to == c.self.Node {
 		return
@@ -68,20 +68,11 @@ func (c *Core) nodeOf(id uint64) string {
 	return ""
 }
 
-// received filters a message by safety rules 4 and 5, and hands it on. It tells whether
-// that may have changed more than what goes on all the time: beats of Raft and leases.
+// received filters a message and dispatches it. It reports whether the message may be more than
+// routine, which Raft's heartbeats and the renewals of leases are.
 func (c *Core) received(e event.MessageReceived) (news bool) {
 	m := &e.Message
-	if c.disk.first() || e.Peer != m.From.Node || m.To != c.self.Node || m.From.Node == c.self.Node {
-		return false
-	}
-	if !m.For.IsZero() && m.For != c.self {
-		return false
-	}
-	if c.outlived(m.From) {
-		return false
-	}
-	if m.Lineage != c.identity.Lineage.ID || c.removed(m.RaftID) {
+	if c.disk.first() || !c.accepts(e.Peer, m) {
 		return false
 	}
 	if c.names[m.RaftID] != m.From.Node {
@@ -91,10 +82,12 @@ func (c *Core) received(e event.MessageReceived) (news bool) {
 	case m.Raft != nil:
 		first := c.firstAnswer(m.From)
 		return c.receivedRaft(m) || first
-	case m.Contact != nil:
-		return c.contacted(m)
+	case m.Lease != nil && m.Lease.Answer:
+		return c.takeLeaseAnswer(m)
+	case m.Lease != nil:
+		return c.takeLeaseRequest(m)
 	case m.Dispatch != nil:
-		if m.For == c.self && m.Term >= c.raft.Term() {
+		if c.isFromPresentLeader(m) {
 			c.executor.Dispatch(c.now, m.Term, m.Dispatch)
 		}
 	case m.Results != nil:
@@ -102,7 +95,7 @@ func (c *Core) received(e event.MessageReceived) (news bool) {
 			c.results(m.From, m.Results.Done)
 		}
 	case m.Ask != nil:
-		if m.For == c.self && m.Term >= c.raft.Term() {
+		if c.isFromPresentLeader(m) {
 			c.asked(m)
 		}
 	case m.Report != nil:
@@ -134,14 +127,31 @@ func (c *Core) received(e event.MessageReceived) (news bool) {
 	return true
 }
 
-// stale tells a node that starts from state older than what is remembered of it,
-// by the log or from its heartbeats: it was copied, or set back.
+// accepts reports whether a message that arrived from peer is meant for this incarnation, and comes from
+// a present one of this lineage (SAFETY.md#addressed-requests and #voters).
+func (c *Core) accepts(peer string, m *event.Message) bool {
+	isMisrouted := peer != m.From.Node || m.To != c.self.Node || m.From.Node == c.self.Node
+	isForOtherIncarnation := !m.For.IsZero() && m.For != c.self
+	if isMisrouted || isForOtherIncarnation || c.outlived(m.From) {
+		return false
+	}
+	return m.Lineage == c.identity.Lineage.ID && !c.removed(m.RaftID)
+}
+
+// isFromPresentLeader reports whether a leader's message names this incarnation, and no newer term has begun.
+func (c *Core) isFromPresentLeader(m *event.Message) bool {
+	return m.For == c.self && m.Term >= c.raft.Term()
+}
+
+// stale reports whether the sender of a heartbeat has started from a copied or rolled-back disk, and
+// tells it so. The log, its earlier heartbeats and this node's disk each remember what it once had
+// (SAFETY.md#lost-state).
 func (c *Core) stale(p *heartbeat.Packet) bool {
 	if p.Lineage != c.identity.Lineage.ID || p.RaftID == 0 {
 		return false
 	}
 	if m := c.state.Member(p.Node); m != nil && m.RaftID != p.RaftID && c.removed(p.RaftID) {
-		// It was admitted once more, and uses the Raft id that has left.
+		// It was admitted again under a new Raft ID, and uses the removed one.
 		c.tellStale(p, "has a Raft id that has left the cluster", event.Stale{Counter: m.Incarnation.Counter})
 		return true
 	}
@@ -186,7 +196,7 @@ func (c *Core) tellStale(p *heartbeat.Packet, what string, remembered event.Stal
 	c.send(p.Node, event.Message{For: cluster.Incarnation{Node: p.Node, Counter: p.Counter, Boot: p.Boot}, Stale: &remembered})
 }
 
-// outlived tells whether a newer incarnation of the node is known.
+// outlived reports whether a newer incarnation of the same node is known.
 func (c *Core) outlived(from cluster.Incarnation) bool {
 	if v, ok := c.detector.Peer(c.now.Mono, from.Node); ok && v.Packet.Counter > from.Counter {
 		return true
@@ -217,13 +227,13 @@ func (c *Core) receivedRaft(m *event.Message) (news bool) {
 	if r.GetFrom() != m.RaftID || r.GetTo() != c.identity.RaftID {
 		return false
 	}
-	vote := r.GetType() == raftpb.MsgVote || r.GetType() == raftpb.MsgPreVote
-	if vote && (!bytes.Equal(r.GetContext(), transferContext) && c.leaderHeard() || !c.heardBy(r.GetFrom())) {
+	if c.mustHoldVote(r) {
 		c.election.hold(c.now.Mono, r)
 		return true
 	}
-	if last, _ := c.raft.Last(); r.GetType() == raftpb.MsgHeartbeat && r.GetTerm() >= c.raft.Term() && r.GetCommit() > last {
-		// The leader has had our word for more than this disk holds.
+	isLeadersBeat := r.GetType() == raftpb.MsgHeartbeat && r.GetTerm() >= c.raft.Term()
+	if last, _ := c.raft.Last(); isLeadersBeat && r.GetCommit() > last {
+		// This node has acknowledged more entries to the leader than its disk now has.
 		c.exit(event.Exit{Code: 1, Rejoin: true, Reason: fmt.Sprintf("the stored log ends at %d, but this node has lost later entries (%d is known to %s)", last, r.GetCommit(), m.From.Node)})
 		return true
 	}
@@ -237,8 +247,18 @@ func (c *Core) receivedRaft(m *event.Message) (news bool) {
 	return news || term != c.raft.Term() || leader != c.raft.Leader() || leads != c.raft.Leads()
 }
 
-// heardBy tells whether the node with this Raft id hears this very incarnation, and
-// so has compared it with what it remembers: before that it gets no vote (SAFETY.md 9).
+// mustHoldVote reports whether a Raft message is a request for a vote that this node cannot answer yet.
+func (c *Core) mustHoldVote(r *raftpb.Message) bool {
+	if t := r.GetType(); t != raftpb.MsgVote && t != raftpb.MsgPreVote {
+		return false
+	}
+	isHandover := bytes.Equal(r.GetContext(), transferContext)
+	wouldDeposeLeader := !isHandover && c.leaderHeard()
+	return wouldDeposeLeader || !c.heardBy(r.GetFrom())
+}
+
+// heardBy reports whether the node with this Raft ID hears this very incarnation. Only then has it
+// compared this node's disk with what it remembers, and may get its vote (SAFETY.md#lost-state).
 func (c *Core) heardBy(id uint64) bool {
 	v := c.peer(c.nodeOf(id))
 	return v.Reachable && v.Packet.RaftID == id
@@ -253,11 +273,11 @@ func (c *Core) stepRaft(r *raftpb.Message) {
 	}
 }
 
-// heard takes a heartbeat, and tells whether it says anything but that all is as before.
+// heard takes a heartbeat, and reports whether it differs from the sender's last one.
 func (c *Core) heard(e event.HeartbeatReceived) (news bool) {
 	p := &e.Packet
 	if p.Answer && !c.watch.watches(p.Node) && !c.detector.Follows(p.Node) {
-		return false // its sender has yet to notice that it is not watched any more
+		return false // Its sender has yet to notice that it is no longer watched.
 	}
 	if c.stale(p) {
 		return true
@@ -268,10 +288,8 @@ func (c *Core) heard(e event.HeartbeatReceived) (news bool) {
 	if p.Lineage == c.identity.Lineage.ID && p.RaftID != 0 && c.names[p.RaftID] != p.Node && !c.removed(p.RaftID) {
 		c.names[p.RaftID] = p.Node
 	}
-	if v, ok := c.detector.Peer(c.now.Mono, p.Node); ok && v.Packet.Counter > p.Counter && v.Packet.RaftID != p.RaftID && p.Lineage == c.identity.Lineage.ID {
-		if m := c.state.Member(p.Node); c.removed(v.Packet.RaftID) || m != nil && m.RaftID == p.RaftID {
-			c.detector.Forget(p.Node) // it joined afresh, and its counter began anew with its disk
-		}
+	if c.hasRejoined(p) {
+		c.detector.Forget(p.Node)
 	}
 	c.meet(p)
 	if c.over {
@@ -280,7 +298,7 @@ func (c *Core) heard(e event.HeartbeatReceived) (news bool) {
 	newer, changed := c.detector.Received(c.now.Mono, e.Link, p)
 	if newer {
 		c.trace("%s is heard, incarnation %d", p.Node, p.Counter)
-		c.heardAnew(p)
+		c.heardNewIncarnation(p)
 		if c.raft.Leads() {
 			// What was on its way to the former incarnation is lost.
 			c.raft.Unreachable(p.RaftID)
@@ -290,11 +308,25 @@ func (c *Core) heard(e event.HeartbeatReceived) (news bool) {
 	return changed || p.Lineage != c.identity.Lineage.ID
 }
 
-// knownTo tells up to which index a node shows, in this very life, that it has what is
-// committed on its disk.
+// hasRejoined reports whether a heartbeat's counter is lower than the last one only because its sender
+// has rejoined with an empty disk, under a new Raft ID.
+func (c *Core) hasRejoined(p *heartbeat.Packet) bool {
+	v, known := c.detector.Peer(c.now.Mono, p.Node)
+	if !known || p.Lineage != c.identity.Lineage.ID {
+		return false
+	}
+	if v.Packet.Counter <= p.Counter || v.Packet.RaftID == p.RaftID {
+		return false
+	}
+	m := c.state.Member(p.Node)
+	hasRecordedID := m != nil && m.RaftID == p.RaftID
+	return hasRecordedID || c.removed(v.Packet.RaftID)
+}
+
+// knownTo returns the commit index that an incarnation has shown to be on its disk.
 func (c *Core) knownTo(node cluster.Incarnation) uint64 {
 	if node == c.self {
-		commit, _ := c.raft.Synced() // the next daemon would not know what is only applied
+		commit, _ := c.raft.Synced() // The next daemon would not know what is only applied.
 		return commit
 	}
 	p := c.peer(node.Node).Packet
@@ -304,8 +336,8 @@ func (c *Core) knownTo(node cluster.Incarnation) uint64 {
 	return p.Commit
 }
 
-// peer returns what is known of a node by heartbeats; one of another lineage, or
-// with a removed Raft id, does not count as reachable.
+// peer returns what heartbeats show of a node. It does not count as reachable if it has another
+// lineage, or is the other of two voters and its disk is down.
 func (c *Core) peer(name string) heartbeat.View {
 	v, _ := c.detector.Peer(c.now.Mono, name)
 	if v.Reachable && v.Packet.Lineage != c.identity.Lineage.ID {

@@ -26,8 +26,8 @@ func checkProtocols(all []plugin.Duties) error {
 	return nil
 }
 
-// startTasks starts those of all features. ctx ends with this life.
-func (l *life) startTasks(ctx context.Context) {
+// startTasks starts those of all features. ctx ends with this run of the core.
+func (l *coreRun) startTasks(ctx context.Context) {
 	for _, duties := range l.duties {
 		for _, task := range duties.Tasks {
 			l.working.Go(func() { task(ctx) })
@@ -42,7 +42,7 @@ func (l *life) startTasks(ctx context.Context) {
 func (d *Daemon) serveFeature(protocol string) stream.Handler {
 	return func(conn *tls.Conn, peer string) {
 		defer conn.Close()
-		l := d.life.Load()
+		l := d.coreRun.Load()
 		if l == nil || !d.fromMember(conn, peer) {
 			return
 		}
@@ -59,7 +59,7 @@ func (d *Daemon) serveFeature(protocol string) stream.Handler {
 
 // askFeatures passes a request to this host on to the feature that answers it.
 func (d *Daemon) askFeatures(ctx context.Context, q client.HostQuestion, view *client.HostView) error {
-	l := d.life.Load()
+	l := d.coreRun.Load()
 	if l == nil {
 		return errNotTakingPart
 	}

@@ -25,11 +25,11 @@ const (
 
 // unitOf returns the systemd unit that a resource is on this node, or "".
 func (d *Daemon) unitOf(state *cluster.State, resource string) string {
-	l, r := d.life.Load(), state.Config.FindResource(resource)
+	l, r := d.coreRun.Load(), state.Config.FindResource(resource)
 	if l == nil || r == nil {
 		return ""
 	}
-	agent, _ := state.Config.FenceParams(r)
+	agent, _ := state.Config.ParamsOf(r)
 	return l.runner.Unit(agent)
 }
 

@@ -90,9 +90,12 @@ type Output struct {
 	Trace     []string
 }
 
-// Empty tells whether there is nothing in o.
-func (o *Output) Empty() bool {
-	return len(o.Messages) == 0 && o.Restored == nil && len(o.Committed) == 0 && len(o.Confirmed) == 0 && len(o.Trace) == 0
+// Empty reports whether there is nothing in o.
+func (o *Output) Empty() bool { return len(o.Messages) == 0 && !o.HasMoreThanMessages() }
+
+// HasMoreThanMessages reports whether o has anything for this node itself.
+func (o *Output) HasMoreThanMessages() bool {
+	return o.Restored != nil || len(o.Committed) > 0 || len(o.Confirmed) > 0 || len(o.Trace) > 0
 }
 
 // New returns the Node that the disk's content describes. Applied state must be
@@ -149,11 +152,11 @@ func (n *Node) begin() (err error) {
 	return nil
 }
 
-// Learn takes another node's word that the log is committed up to the entry of that
-// index and term, and tells whether that was news that could be used. Logs that share
-// an entry are the same up to there, and what is committed is so for ever: hence it
-// is true, whoever leads or votes. Raft itself takes it from a leader only, so it
-// begins anew on the same log. Nothing may be waiting for the disk.
+// Learn takes another node's statement that the log is committed up to the entry with an index and
+// term, and reports whether that has advanced this node's commit index. Logs that share an entry are
+// the same up to there, and a commit is final, so the statement holds no matter which node leads. The
+// library accepts it only from a leader, so Learn restarts the library on the same log. No write may
+// be pending.
 func (n *Node) Learn(index, term uint64) (bool, error) {
 	if n.Leads() || index <= n.Commit() || !n.Idle() {
 		return false, nil
@@ -334,10 +337,10 @@ func (n *Node) SnapshotFailed(id uint64) { n.raw.ReportSnapshot(id, raft.Snapsho
 // Step takes a message of another node. Messages that the group's present state
 // makes meaningless are dropped.
 //
-// One of two voters votes for nobody but the other: a former voter that has yet to
-// learn that it is none could be elected by its vote, and commit what the other has
-// not (SAFETY.md 6). A newer configuration is in the log of both, and nodes tell each
-// other what is committed.
+// One of two voters votes only for the other. A former voter that has yet to learn of the change could
+// otherwise be elected with that vote, and commit entries that the other voter lacks
+// (SAFETY.md#deciding-vote). A newer configuration is in the log of both, and nodes tell each other
+// what is committed.
 func (n *Node) Step(m *raftpb.Message) error {
 	asks := m.GetType() == raftpb.MsgVote || m.GetType() == raftpb.MsgPreVote
 	if asks && n.Pair() && !n.IsVoter(m.GetFrom()) {

@@ -16,7 +16,7 @@ const MessageVersion = 1
 const MaxMessage = 64 << 20
 
 // Message is the envelope of everything that nodes say to each other over
-// streams. Commands are addressed (SAFETY.md 4): a receiver refuses foreign lineages,
+// streams. Commands are addressed (SAFETY.md#addressed-requests): a receiver refuses foreign lineages,
 // older terms and other incarnations than its own.
 type Message struct {
 	Version int                 `json:"v"`
@@ -30,26 +30,26 @@ type Message struct {
 	For cluster.Incarnation `json:"for,omitzero"`
 
 	// Exactly one of the following.
-	Raft     []byte       `json:"raft,omitempty"` // a raftpb.Message
-	Dispatch *Dispatch    `json:"dispatch,omitempty"`
-	Results  *Results     `json:"results,omitempty"`
-	Ask      *Ask         `json:"ask,omitempty"`    // leader to a node: report, please
-	Report   *NodeReport  `json:"report,omitempty"` // the answer, or unasked at start
-	Contact  *Contact     `json:"contact,omitempty"`
-	Propose  *Proposal    `json:"propose,omitempty"`
-	Answer   *Reply       `json:"answer,omitempty"` // of a Proposal
-	Fence    *FenceOrder  `json:"fence,omitempty"`  // leader to a node: call this device
-	Fenced   *FenceResult `json:"fenced,omitempty"` // its answer
-	Leave    *Leave       `json:"leave,omitempty"`
-	Stale    *Stale       `json:"stale,omitempty"`
-	Known    *Known       `json:"known,omitempty"`
+	Raft     []byte        `json:"raft,omitempty"` // a raftpb.Message
+	Dispatch *Dispatch     `json:"dispatch,omitempty"`
+	Results  *Results      `json:"results,omitempty"`
+	Ask      *Ask          `json:"ask,omitempty"`    // leader to a node: report, please
+	Report   *NodeReport   `json:"report,omitempty"` // the answer, or unasked at start
+	Lease    *LeaseMessage `json:"contact,omitempty"`
+	Propose  *Proposal     `json:"propose,omitempty"`
+	Answer   *Reply        `json:"answer,omitempty"` // of a Proposal
+	Fence    *FenceOrder   `json:"fence,omitempty"`  // leader to a node: call this device
+	Fenced   *FenceResult  `json:"fenced,omitempty"` // its answer
+	Leave    *Leave        `json:"leave,omitempty"`
+	Stale    *Stale        `json:"stale,omitempty"`
+	Known    *Known        `json:"known,omitempty"`
 
 	Abstain   *Abstention `json:"abstain,omitempty"`   // one of two voters to the former third
 	Abstained *Abstained  `json:"abstained,omitempty"` // its answer
 }
 
 // Abstention is a former voter's promise to form no majority with the node of the Raft ID Peer by
-// the voters that held before the entry Voters (SAFETY.md 6).
+// the voters that held before the entry Voters (SAFETY.md#deciding-vote).
 type Abstention struct {
 	Peer   uint64 `json:"peer"`
 	Voters uint64 `json:"voters"`
@@ -62,8 +62,8 @@ type Abstained struct {
 	LastIndex uint64 `json:"last_index"`
 }
 
-// Known says, while no leader is heard, that the log is committed up to an entry:
-// whoever has an entry of that index and term has the same log up to there.
+// Known states, while there is no leader, that the log is committed up to an entry. A node that has an
+// entry with that index and term has the same log up to there.
 type Known struct {
 	Index uint64 `json:"index"`
 	Term  uint64 `json:"term"`
@@ -126,11 +126,10 @@ type NodeReport struct {
 	Untold []OrderResult `json:"untold,omitempty"`
 }
 
-// Contact is a lease request (Answer false) or the leader's answer. The lease
-// counts from SentAt, the requester's boot-time clock, which the answer repeats.
-// A request says what others may count on: the time-out of the requester's
-// watchdog, 0 for none, and its lease.
-type Contact struct {
+// LeaseMessage is a lease request, or the leader's answer. The lease counts from SentAt, on the
+// requester's boot-time clock, which the answer repeats. A request announces what other nodes may
+// rely on: the timeout of the requester's watchdog, or 0 for none, and the duration of its lease.
+type LeaseMessage struct {
 	// Barred, in an answer, are the replicated resources whose gates this lease does not open.
 	Barred []string `json:"barred,omitempty"`
 
@@ -138,7 +137,7 @@ type Contact struct {
 	Answer   bool          `json:"answer,omitempty"`
 	Watchdog time.Duration `json:"watchdog,omitempty"`
 	Lease    time.Duration `json:"lease,omitempty"`
-	Wall     time.Time     `json:"wall,omitzero"` // of an answer: the leader's clock, so that people learn when theirs are apart
+	Wall     time.Time     `json:"wall,omitzero"` // of an answer: the leader's clock, so that the status can warn of an offset
 	// Bulletin has, in a request, only the requester's endings and replicas.
 	Bulletin Bulletin `json:"bulletin,omitzero"`
 }
@@ -178,7 +177,7 @@ type Leave struct {
 }
 
 // Stale tells a node that its state is older than what this one remembers of it
-// (SAFETY.md 9): it must not be used.
+// (SAFETY.md#lost-state): it must not be used.
 type Stale struct {
 	Counter uint64 `json:"counter"` // newest incarnation seen
 	Commit  uint64 `json:"commit"`  // what that one had committed and synced

@@ -45,7 +45,7 @@ type Ready struct {
 // overwrite what the log has from their first index on), HardState, CompactTo.
 type Persist struct {
 	Seq       uint64
-	Reset     bool // drop log, snapshot and hard state (a new lineage, or joining afresh)
+	Reset     bool // drop log, snapshot and hard state, for a new lineage or to rejoin
 	Identity  *Identity
 	Snapshot  *raftpb.Snapshot // Data is an encoded cluster.State
 	Entries   []*raftpb.Entry
@@ -53,7 +53,7 @@ type Persist struct {
 	CompactTo uint64 // entries up to this index may go
 }
 
-// Identity is who this node is; it survives restarts.
+// Identity is what a node stores of itself beside the log. It survives restarts.
 type Identity struct {
 	Node    string          `json:"node"`
 	RaftID  uint64          `json:"raft_id"`
@@ -61,30 +61,30 @@ type Identity struct {
 	Counter uint64          `json:"counter"`           // of the newest incarnation
 	Boot    string          `json:"boot"`              // in which Counter was drawn
 	Machine string          `json:"machine,omitempty"` // what the state is bound to: a copied disk is not used
-	// Sure is the boot in which this node has reached whom it needs for the right to
-	// decide (SAFETY.md 7), or has heard a leader that had.
+	// Sure is the boot in which this node has regained the right to decide (SAFETY.md#boot), or has
+	// reached a leader.
 	Sure string `json:"sure,omitempty"`
 	// Unheard is the only other member that has voted, if this node took that right because the
 	// member had no power, and has not heard it since. It may have a newer state.
 	Unheard string `json:"unheard,omitempty"`
-	// Pair is what the other of two voters has confirmed, for the next daemon of this boot (SAFETY.md 6).
+	// Pair is what the other of two voters has confirmed, for the next daemon of this boot (SAFETY.md#deciding-vote).
 	Pair PairConfirmed `json:"pair,omitzero"`
 	// Third is the former third voter whose abstention may stand in for that confirmation.
 	Third FormerThird `json:"third,omitzero"`
 	// Abstention is the newest one that this node has promised (format 18).
 	Abstention Abstention `json:"abstention,omitzero"`
-	// Tiebreaker is this node's newest write to the active record (SAFETY.md 16).
+	// Tiebreaker is this node's newest write to the active record (SAFETY.md#tie-breaker).
 	Tiebreaker tiebreaker.Memory `json:"tiebreaker,omitzero"`
 	// Calls are the fencings that this node began without a commit, until the log has them.
 	Calls []cluster.Fencing `json:"calls,omitempty"`
 	// StandbyEnd is the end of this node's standby without quorum, until the log has it.
 	StandbyEnd standby.End `json:"standby_end,omitzero"`
-	// RemovedBy is the member that has reported this node's removal, which its own log lacks (SAFETY.md 14).
+	// RemovedBy is the member that has reported this node's removal, which its own log lacks (SAFETY.md#stateless-resources).
 	RemovedBy string `json:"removed_by,omitempty"`
 	// Forced is why Lineage began with this node as sole voter, until its log says so.
 	Forced *Forced `json:"forced,omitempty"`
 	// Peers is the newest incarnation and log position seen of each peer, as of not
-	// long ago: what peers remember, so that rolled-back state is noticed (SAFETY.md 9).
+	// long ago: what peers remember, so that rolled-back state is noticed (SAFETY.md#lost-state).
 	Peers []PeerMemory `json:"peers,omitempty"`
 }
 
@@ -115,7 +115,7 @@ type Forced struct {
 	Result cluster.FencingResult `json:"result"`           // ok or confirmed
 	Device string                `json:"device,omitempty"` // that fenced
 	By     string                `json:"by,omitempty"`     // the administrator
-	// Tiebreaker: this node holds the record, and nobody is known to be off.
+	// Tiebreaker is true if this node holds the record. No node is known to be off then.
 	Tiebreaker bool `json:"tiebreaker,omitempty"`
 	// Readmits is the other of two voters, which has given up its state. It is not off.
 	Readmits string `json:"readmits,omitempty"`
@@ -160,13 +160,13 @@ type Operation struct {
 	Meta     []cluster.NVPair `json:"meta,omitempty"` // CRM_meta_* without the prefix
 	Interval time.Duration    `json:"interval,omitempty"`
 	Timeout  time.Duration    `json:"timeout"`
-	// SkipDuplicateCheck: the former owner has just withdrawn the address, is confirmed off
-	// or revoked. Whether somebody else has it is asked after the start.
+	// SkipDuplicateCheck is set if the former owner has just withdrawn the address, is confirmed off
+	// or is revoked. The agent then looks for another holder only after the start.
 	SkipDuplicateCheck bool `json:"skip_duplicate_check,omitempty"`
 	// Abrupt: a stop or demotion saves nothing, because the resource was or may have been revoked.
 	Abrupt bool `json:"abrupt,omitempty"`
 
-	Order uint64 `json:"order,omitempty"` // number of the order that it carries out; 0: the executor's own wish
+	Order uint64 `json:"order,omitempty"` // the number of the leader's request; 0: the executor has decided on it
 
 	// Promotion goes with the action promote of a replicated resource.
 	Promotion *replication.Order `json:"promotion,omitempty"`
@@ -211,7 +211,7 @@ type Result struct {
 	ID       string
 	Code     int    // OCF result code (0 ok, 7 not running, 8 promoted, ...)
 	Status   int    // execution status: 0 done, 1 cancelled, 2 timeout, 4 error (SCHEDULER.md 8)
-	Reason   string // for people: the agent's exit reason
+	Reason   string // the agent's exit reason, for display
 	Output   string // bounded to 4 KiB
 	Started  time.Time
 	Duration time.Duration
@@ -220,8 +220,8 @@ type Result struct {
 	// Announced is how long after Started the neighbours were first told of an
 	// address that was started; 0: there was none.
 	Announced time.Duration
-	// Withdrawn: a stop has taken away the address that its parameters name, and nobody
-	// else was known to have it.
+	// Withdrawn is true if a stop has removed the address that its parameters name, and no other
+	// host was known to have it.
 	Withdrawn bool `json:",omitempty"`
 	// NotRun: nothing of the operation was carried out.
 	NotRun bool
@@ -290,7 +290,7 @@ type Local struct {
 	Lineage     string
 	Quorate     bool
 	Apart       time.Duration // by how much the leader's clock is ahead, as far as it is known
-	Contact     time.Duration // age of the last contact lease, on the boot clock; negative: this daemon never had one
+	Contact     time.Duration // the age of the last lease, on the boot clock; negative: this daemon never had one
 	Age         time.Duration // of this daemon
 	Restarted   bool          // another daemon has run in this boot
 	Unmet       bool          // it has not reached Suspect since it restarted, and so lets that go first
@@ -303,7 +303,7 @@ type Local struct {
 	InFlight    []string                  // operations running now
 	Own         []cluster.ResourceHistory // unless CanCommit, or if Behind: what this node knows of its resources, which its state lacks; else nil
 	Forked      string                    // why nothing is granted: a node is heard whose history and ours have parted; "" if not
-	Awaited     []Awaited                 // for whom this node waits since it booted, before it may lead
+	Awaited     []Awaited                 // the members that this node has awaited since its boot, before it may lead
 	Removed     string                    // the member that says that this node was removed; "" if none does
 	Expected    []string                  // members that only the log holds for up: this daemon is too new to tell, or the leader does not hear them either
 	Unheard     string                    // see Identity
@@ -348,7 +348,7 @@ type Awaited struct {
 	Sign    Sign
 	Cluster string // SignForeign: the name of that cluster
 	Power   string // what a fence device says: on, off, or "" if none does
-	Why     string // for people
+	Why     string // for display
 	// OtherHistory: it is heard, and each of the two has committed what the other lacks.
 	OtherHistory bool
 }
@@ -388,7 +388,7 @@ type LinkView struct {
 type Exit struct {
 	Code   int
 	Reason string
-	Rejoin bool // state is to be dropped, and the node joins afresh
+	Rejoin bool // the daemon drops the state, and the node rejoins
 	// History is the lineage that it joins; "": whichever a member has.
 	History string
 	Reset   bool // the host is to be reset at once, without a clean stop (no_quorum = fence, or held for off)
@@ -398,8 +398,8 @@ type Exit struct {
 	FalseReport *cluster.Event
 }
 
-// Unwatched tells whether this node and m are two satellites of a large cluster. They exchange
-// no heartbeats, so the voters' word on m is all that there is.
+// Unwatched reports whether this node and m are two satellites of a large cluster. They exchange no
+// heartbeats, so this node knows of m only through the voters.
 func (l *Local) Unwatched(s *cluster.State, m *cluster.Member) bool {
 	return m.Name != l.Node && l.OnlyVoters(m) && l.OnlyVoters(s.Member(l.Node))
 }

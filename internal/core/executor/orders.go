@@ -7,8 +7,8 @@ import (
 	"linuxha/internal/core/event"
 )
 
-// Orders are those that a leader gave and that are in flight: the next one awaits them,
-// too. Recurring monitors are none of them, since it orders those anew.
+// Orders returns a leader's requests that are in progress, so that the next leader can await them.
+// Recurring monitors are left out, because that leader orders them again.
 func (x *Executor) Orders() []event.Order {
 	var orders []event.Order
 	for _, r := range x.resources {
@@ -61,6 +61,6 @@ func isNews(r *event.OrderResult) bool {
 	return r.Operation.Notifies() && !r.Entry.Failed() && r.Entry.Status == cluster.StatusDone
 }
 
-// tells tells whether a waiting order is a notification of something that is done: it
-// changes nothing, and nobody else would tell.
+// tells reports whether a queued request is a post-notification. It changes nothing, and no later plan
+// would send it again.
 func (j *job) tells() bool { return j.op.TellsOf() != "" }

@@ -13,7 +13,7 @@ import (
 // Coordinator is the leader's work on the open fencings of the State.
 type Coordinator struct {
 	jobs  []*job // by id
-	late  []*job // of which the device works still, though an administrator's word has ended them
+	late  []*job // the ended fencings whose call is still in progress
 	order uint64 // of the newest call
 	// failures counts fencings that failed one after the other, by what is fenced how.
 	failures map[string]failure
@@ -52,7 +52,7 @@ type job struct {
 	done      int // steps that succeeded
 	called    bool
 	cancelled bool   // the call under way
-	helper    string // who made the last successful call
+	helper    string // the node that made the last successful call
 	phase     phase
 	until     time.Duration // of delaying; afterwards, when the call was due
 	errors    []string
@@ -68,8 +68,8 @@ func New() *Coordinator {
 // Lead forgets everything: a new leader knows nothing of calls under way.
 func (f *Coordinator) Lead() { f.jobs, f.late, f.failures = nil, nil, map[string]failure{} }
 
-// Late tells whether a device works still on a fencing of the node that has ended by
-// other means: it could hit the node's next life.
+// Late reports whether a call is still in progress for a fencing of the node that has ended by other
+// means. That call could hit the node's next boot (SAFETY.md#late-calls).
 func (f *Coordinator) Late(node string) bool {
 	return slices.ContainsFunc(f.late, func(j *job) bool { return j.target.Node == node })
 }
@@ -105,7 +105,10 @@ func (f *Coordinator) Review(now time.Duration, s *cluster.State, routes func(*c
 	})
 	for i := range s.Fencings {
 		x := &s.Fencings[i]
-		if !x.Open() || f.job(x.ID) != nil || x.Watchdog && len(routes(x)) == 0 {
+		if !x.Open() || f.job(x.ID) != nil {
+			continue
+		}
+		if isLeftToWatchdog := x.Watchdog && len(routes(x)) == 0; isLeftToWatchdog {
 			continue
 		}
 		j := &job{id: x.ID, target: x.Target, action: x.Action, routes: routes(x)}
@@ -145,15 +148,16 @@ func (f *Coordinator) Due(now time.Duration, callers func(target string, s Step)
 	return ids
 }
 
-// free tells whether j's next call may be made beside those under way: not with
-// more of the same device than it bears, and, unless a single device ends the
-// target's boot at one stroke, none while the same node is unfenced or switched on.
+// free reports whether j's next call may be made beside the calls in progress. A device takes only so
+// many at once. And a call that switches the node on or unfences it could undo j's call, unless a
+// single device ends the target's boot.
 func (f *Coordinator) free(j *job) bool {
 	s := j.current()
-	for _, o := range f.jobs {
-		if o != j && o.phase != ended && o.action == cluster.FenceOn && j.action != cluster.FenceOn && o.target.Node == j.target.Node && !j.routes[j.route].Alone() {
-			return false
-		}
+	switchesTargetOn := func(o *job) bool {
+		return o.phase != ended && o.action == cluster.FenceOn && o.target.Node == j.target.Node
+	}
+	if j.action != cluster.FenceOn && slices.ContainsFunc(f.jobs, switchesTargetOn) && !j.routes[j.route].Alone() {
+		return false
 	}
 	return s.Limit < 0 || f.Calls(s.Call.Device) < max(s.Limit, 1)
 }
@@ -416,7 +420,13 @@ func (f *Coordinator) Overdue(now time.Duration, id uint64, s *cluster.State) *e
 func (f *Coordinator) Deadline() time.Duration {
 	var next time.Duration
 	for _, j := range f.jobs {
-		if j.phase == delaying && (next == 0 || j.until < next) && !(j.chosen && len(j.callers) > 0 && !f.free(j)) {
+		if j.phase != delaying {
+			continue
+		}
+		if awaitsAnotherCall := j.chosen && len(j.callers) > 0 && !f.free(j); awaitsAnotherCall {
+			continue
+		}
+		if next == 0 || j.until < next {
 			next = max(j.until, 1)
 		}
 	}

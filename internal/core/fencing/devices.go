@@ -135,7 +135,10 @@ func Delay(s *cluster.State, routes []Route, target string) (base, extra time.Du
 func Took(s *cluster.State, node string, r Route) (took time.Duration, proven bool) {
 	var like *cluster.NodeFacts
 	for _, n := range s.Facts.Nodes {
-		if n.Fenced != nil && r.Uses(n.Fenced.Device) && (like == nil || n.Name == node) {
+		if n.Fenced == nil || !r.Uses(n.Fenced.Device) {
+			continue
+		}
+		if like == nil || n.Name == node {
 			like = n
 		}
 	}
@@ -224,7 +227,7 @@ type device struct {
 
 func open(s *cluster.State, r *cluster.Resource) device {
 	d := device{state: s, resource: r}
-	d.agent, d.params = s.Config.FenceParams(r)
+	d.agent, d.params = s.Config.ParamsOf(r)
 	// What is wrong with the parameters was said when they were set.
 	d.settings, _ = cluster.ParseFenceDevice(d.params)
 	d.learnt = s.Device(r.ID, cluster.FenceDigest(d.agent, d.params))
@@ -254,7 +257,9 @@ func (d device) priority() int {
 
 // unfences tells whether a joining node needs the device's "on".
 func (d device) unfences() bool {
-	return d.state.Agreed().Unfences(d.resource.ID) || d.param("provides") == "unfencing" || d.learnt != nil && d.learnt.Unfences
+	isConfigured := d.state.Agreed().Unfences(d.resource.ID) || d.param("provides") == "unfencing"
+	isAdvertised := d.learnt != nil && d.learnt.Unfences
+	return isConfigured || isAdvertised
 }
 
 // step returns the call that carries out action on target.

@@ -22,8 +22,8 @@ type Times struct {
 // others time to elect a leader before their leases, which last Stall, have ended.
 func (t Times) loopStall() time.Duration { return t.Stall/2 + t.Dead }
 
-// Detector decides by heartbeats who is reachable. Times passed in are on the
-// monotonic clock and never go back.
+// Detector decides from heartbeats which peers are reachable. All times are on the monotonic clock, and
+// never go back.
 type Detector struct {
 	// Undamped, if set, reports whether the links to a peer count again at once, however often they fail.
 	Undamped func(peer string) bool
@@ -126,9 +126,9 @@ func (d *Detector) Changes() uint64 { return d.changes }
 // Times returns the detection times in force.
 func (d *Detector) Times() Times { return d.times }
 
-// Received notes an authentic packet that came over link. It tells whether the
-// packet shows a newer incarnation of the peer than all before, and whether it
-// changed anything but times and counts: what it says, or what is known by it.
+// Received notes an authentic packet that arrived on a link. newer reports that it is the first from a
+// new incarnation. changed reports that more than times and counts have changed, in the packet or in
+// the peer's reachability.
 func (d *Detector) Received(now time.Duration, number int, p *Packet) (newer, changed bool) {
 	if number < 0 || number >= MaxLinks || p.Node == d.self || p.Node == "" {
 		return false, false
@@ -140,12 +140,12 @@ func (d *Detector) Received(now time.Duration, number int, p *Packet) (newer, ch
 		d.enlist(now, x)
 		newer = true
 	case p.Counter < x.last.Counter:
-		return false, false // a late packet of a former life
+		return false, false // It is a late packet of a former incarnation.
 	case p.Counter > x.last.Counter || p.Boot != x.last.Boot:
 		if p.Boot != x.last.Boot {
 			x.former = FormerBoot{ID: x.last.Boot, HeardAt: x.heardAt}
 		}
-		// Failures of the former life say nothing about the link.
+		// The failures of the former incarnation say nothing about the links.
 		x.links = [MaxLinks]link{}
 		x.was = false
 		x.reachable, x.since, x.reason = false, now, "new incarnation, not yet heard both ways"
@@ -177,7 +177,8 @@ func (d *Detector) Received(now time.Duration, number int, p *Packet) (newer, ch
 	}
 	l.heard, l.heardAt = true, now
 	d.judge(now, x)
-	return newer, changed || newer || silent || was != x.linksUp() || reason != x.reason
+	reachabilityChanged := silent || was != x.linksUp() || reason != x.reason
+	return newer, changed || newer || reachabilityChanged
 }
 
 // linksUp returns the links that count, as bits.
@@ -369,7 +370,7 @@ func (d *Detector) lasted(now time.Duration, x *peer) time.Duration {
 			mutual = max(mutual, x.links[i].mutualAt)
 		}
 		if mutual == 0 {
-			return now - x.since // this life has never heard us
+			return now - x.since // This incarnation has never heard this node.
 		}
 		return now - mutual + d.times.Dead
 	case notHeard, noCarrier:
@@ -448,7 +449,7 @@ func (d *Detector) Links(now time.Duration, name string) []LinkView {
 	return views
 }
 
-// Heard returns what our own heartbeats say of whom we hear, by name.
+// Heard returns the peers that this node's heartbeats name as heard, sorted by name.
 func (d *Detector) Heard(now time.Duration) []Heard { return d.AppendHeard(nil, now) }
 
 // AppendHeard appends to list what Heard returns. A peer whose stream to us stands

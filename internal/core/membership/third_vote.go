@@ -10,7 +10,7 @@ import (
 )
 
 // Two voters that cannot fence each other need both for a quorum. With a third voter, even an absent
-// one, any two of the three are enough (SAFETY.md 5).
+// one, any two of the three are enough (SAFETY.md#third-vote).
 
 // PairRule reports whether two nodes should not be the only voters.
 type PairRule func(a, b string) bool
@@ -32,9 +32,9 @@ func withThird(chosen, candidates []Candidate, needThird PairRule) []Candidate {
 	}
 	var others []Candidate
 	for _, x := range candidates {
-		// A reachable satellite is about to get its vote by catching up.
-		eligible := x.HasLog && !x.NoVote && (x.Voter || !x.Heard)
-		if eligible && !slices.Contains(chosen, x) {
+		// A reachable satellite gets its vote the usual way, by catching up.
+		isCatchingUp := !x.Voter && x.Heard
+		if x.HasLog && !x.NoVote && !isCatchingUp && !slices.Contains(chosen, x) {
 			others = append(others, x)
 		}
 	}

@@ -1,4 +1,4 @@
-// Package membership decides who votes, from what is committed and heard.
+// Package membership chooses the voters, from the committed state and from heartbeats.
 package membership
 
 import (
@@ -30,7 +30,12 @@ type Candidate struct {
 }
 
 // resigns tells whether a voter gives up its vote as soon as the others can do without it.
-func (x Candidate) resigns() bool { return x.Leaving || x.NoVote && x.Online && x.Heard }
+func (x Candidate) resigns() bool {
+	if x.Leaving {
+		return true
+	}
+	return x.NoVote && x.Online && x.Heard
+}
 
 // Target returns how many of n nodes vote: 1, 3, 5 or 7 where possible.
 func Target(n int) int {
@@ -53,13 +58,15 @@ func votingNodes(n int, hasWitness bool) int {
 	return Target(n)
 }
 
-// Voters returns the Raft ids that should vote, ascending. Voters that are off
-// go; one that is silent but not confirmed off stays, and as long as there is
-// such a one no other voter has to leave. One that is leaving goes if those who
-// are heard are a majority without it; else it counts for as long as it is up. So does one
-// with NoVote, which is never added. A witness votes only while voting nodes are even in number.
-// Nothing changes as long as no majority of the new voters is heard. The result is empty if nobody
-// could vote. See withThird for the one voter that stays although it is off.
+// Voters returns the Raft IDs that should vote, ascending (SAFETY.md#voters). The result is empty if no
+// member could vote.
+//
+//   - A voter that is off loses its vote, except for the one that withThird keeps.
+//   - A voter that is unreachable but not confirmed off stays, and meanwhile no other voter has to go.
+//   - A voter that is leaving, or has NoVote, goes if the reachable voters are a majority without it.
+//     Otherwise it counts for as long as it is up. A member with NoVote is never added.
+//   - A witness votes only while the number of voting nodes is even.
+//   - Nothing changes while no majority of the new voters is reachable.
 func Voters(candidates []Candidate, needThird PairRule) []uint64 {
 	var keep, spare, witnesses []Candidate
 	uncertain := false
@@ -105,8 +112,8 @@ func Voters(candidates []Candidate, needThird PairRule) []uint64 {
 	chosen = seat(slices.DeleteFunc(chosen, func(x Candidate) bool { return x.Witness })) // those who stay count, too
 	chosen = withThird(chosen, candidates, needThird)
 	if !cluster.IsMajority(heardOf(chosen), len(chosen)) && len(chosen) > 0 {
-		// They could not decide by themselves: that would come into force when the world
-		// is another one, and perhaps with voters that are gone for good.
+		// These voters could not commit their own configuration. It would come into force much later,
+		// perhaps with voters that are permanently gone.
 		chosen = slices.DeleteFunc(slices.Clone(candidates), func(x Candidate) bool { return !x.Voter })
 	}
 	ids := make([]uint64, 0, len(chosen))
@@ -128,12 +135,14 @@ func Next(candidates []Candidate, needThird PairRule) []uint64 {
 	var outgoing []Candidate
 	adds, witness := false, false
 	for _, x := range candidates {
+		isAboutToLeave := x.Heard && x.Stopping
 		switch {
 		case x.Leader && isWanted(x):
 			return wanted
 		case !x.Voter && !isWanted(x):
 			continue
-		case !x.Leader && (!isWanted(x) || x.Heard && x.Stopping):
+		case x.Leader: // It keeps its vote until it has handed over.
+		case !isWanted(x) || isAboutToLeave:
 			outgoing = append(outgoing, x)
 		}
 		next, adds, witness = append(next, x.ID), adds || !x.Voter, witness || x.Witness
@@ -172,8 +181,7 @@ func heardOf(list []Candidate) (n int) {
 	return n
 }
 
-// keepMajority adds voters that resign to chosen, by name, until those who
-// are heard are a majority.
+// keepMajority adds resigning voters to chosen, by name, until its reachable members are a majority.
 func keepMajority(chosen, candidates []Candidate) []Candidate {
 	heard := heardOf(chosen)
 	leaving := slices.Clone(candidates)

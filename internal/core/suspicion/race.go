@@ -29,7 +29,7 @@ func ContenderOf(s *cluster.State, node string, stake Stake, target string) Cont
 }
 
 // Outranks tells whether c should survive rather than o if both reach the clients' network.
-// A configured delay is the administrator's choice, so it counts before who serves.
+// A configured delay is the administrator's choice, so it counts more than which node serves.
 func (c Contender) Outranks(o Contender) bool {
 	return cmp.Or(
 		prefer(c.OnlyCopy, o.OnlyCopy),
@@ -56,7 +56,7 @@ func prefer(a, b bool) int {
 
 // Race is the view of one of two voters that has lost the other. The other may be alive and
 // about to fence too, so each works out when the other would, and the worse one goes later
-// (SAFETY.md 6).
+// (SAFETY.md#fencing-race).
 type Race struct {
 	Self, Peer Contender
 	Evidence        // about the peer; its Stake may be awaited for reasons that only Self knows
@@ -77,8 +77,12 @@ const lateness = 250 * time.Millisecond
 // yields tells whether a serving node lets its turn pass. It hurries only to get ahead of an idle
 // peer, and an absent one does not race. A configured wait or delay is the administrator's choice.
 func (p Policy) yields(r Race) bool {
-	equals := !r.Self.Standby && !r.Peer.Standby && r.Self.Delay == r.Peer.Delay && p.Fixed == settings.AutomaticWait
-	return r.Absent && !r.Isolated && equals && r.Self.Stake.Exclusive && !r.Peer.Stake.Awaited
+	if !r.Absent || r.Isolated {
+		return false
+	}
+	isRankedByAdministrator := r.Self.Standby || r.Peer.Standby || r.Self.Delay != r.Peer.Delay || p.Fixed != settings.AutomaticWait
+	servesBesideIdlePeer := r.Self.Stake.Exclusive && !r.Peer.Stake.Awaited
+	return servesBesideIdlePeer && !isRankedByAdministrator
 }
 
 // turns are the moments at which the two may begin: alternately, and each only when a call of the

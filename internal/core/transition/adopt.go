@@ -91,13 +91,14 @@ func rank(kind cluster.ActionKind) int {
 	return 0
 }
 
-// sameStep returns the step that an operation carries out, among those with its resource in
-// its place, or nil. What the plan does only after something else there is to be done anew.
+// sameStep returns the step that an operation in progress carries out, or nil. steps are those of its
+// resource on its node. If the plan does something else there first, the operation has to be repeated.
 func (e *Engine) sameStep(to cluster.Incarnation, op *event.Operation, steps []*step) *step {
 	var same *step
 	for _, s := range steps {
+		isSameOperation := operation(s.Action) == op.Action && s.Interval == op.Interval && s.OpDigest == op.OpDigest
 		m := e.state.Member(s.Node)
-		if m != nil && m.Incarnation == to && s.state == waiting && operation(s.Action) == op.Action && s.Interval == op.Interval && s.OpDigest == op.OpDigest {
+		if isSameOperation && s.state == waiting && m != nil && m.Incarnation == to {
 			same = s
 			break
 		}
@@ -113,9 +114,9 @@ func (e *Engine) sameStep(to cluster.Incarnation, op *event.Operation, steps []*
 	return same
 }
 
-// announced completes the notifications that come before operations which are all under
-// way: those who run were told of them. Instances that start only after a promotion has
-// begun were not; they start as if there were no primary, and wait to hear of one.
+// announced completes the pre-notifications of operations that are all in progress, because the running
+// instances have had them. An instance that starts only after a promotion has begun has not. It starts
+// as if there were no primary, and waits to be notified of one.
 func (w *walk) announced(begun, fresh map[place]bool) {
 	if len(begun) == 0 {
 		return
@@ -159,8 +160,8 @@ func (e *Engine) engaged(s *step) bool {
 	return false
 }
 
-// awaitsUnnamed tells whether a node older than 0.4, which does not name its orders, has reported
-// a start or promotion in progress there.
+// awaitsUnnamed tells whether a node has reported a start or promotion in progress there that no
+// leader has ordered, as it starts a stateless instance without quorum.
 func (e *Engine) awaitsUnnamed(at place) bool {
 	return e.busy[at] == "start" || e.busy[at] == "promote"
 }

@@ -88,7 +88,7 @@ func (e *Engine) usable(s *step, m *cluster.Member) *cluster.Grant {
 		return nil // that is yet to be committed, and may take the role out of the grant
 	}
 	if s.Kind == cluster.ActionMigrateTo && !e.awaited(g) {
-		return nil // the target's word that nothing is there would hold for what is sent now
+		return nil // The target's result that nothing is there would also count for what is sent now.
 	}
 	ends, ok := e.ends(s)
 	if !ok {
@@ -102,8 +102,8 @@ func (e *Engine) usable(s *step, m *cluster.Member) *cluster.Grant {
 	return g
 }
 
-// awaited tells whether the State says, and goes on saying, that a migration under g
-// may bring its resource to the target. One that was given up is granted anew.
+// awaited reports whether the state says, and will go on saying, that a migration under g may bring its
+// resource to the target. After an abandoned migration, the next one needs a new grant.
 func (e *Engine) awaited(g *cluster.Grant) bool {
 	if _, settling := e.settling[g.ID]; settling || len(g.Holders) < 2 {
 		return false
@@ -117,7 +117,7 @@ const arrivalLook = 20 * time.Millisecond
 
 // targetKnows tells whether the target of a migration under g knows that something may
 // arrive. Else it could, cut off, take itself for empty and feed its watchdog beyond
-// the time that others count (SAFETY.md 8).
+// the time that others count (SAFETY.md#watchdog).
 func (e *Engine) targetKnows(g *cluster.Grant) bool {
 	if len(g.Holders) < 2 {
 		return true
@@ -128,8 +128,8 @@ func (e *Engine) targetKnows(g *cluster.Grant) bool {
 	return e.knows(g.Holders[1]) >= e.arriving[g.ID]
 }
 
-// grant proposes, together, grants that the walk will need and that nobody else holds. It
-// tells whether a step has got one, and is queued.
+// grant proposes in one entry the grants that the walk will need and that no other node holds. It
+// reports whether a step has got its grant, and is queued.
 func (e *Engine) grant(now event.Time) (queued bool) {
 	w := e.walk
 	g := &w.grants
@@ -196,7 +196,7 @@ func (e *Engine) ask(now event.Time, s *step, busy *inFlight) {
 // again makes sure that grants are looked at again at t.
 func (g *wants) again(t time.Duration) { g.retry = sooner(g.retry, t) }
 
-// Refused takes the State's word that it does not give what was proposed.
+// Refused takes grants that State.Apply has rejected.
 func (e *Engine) Refused(c *cluster.GrantChange) {
 	if e.walk == nil || c.Transition != e.walk.number {
 		return
@@ -223,9 +223,9 @@ func (e *Engine) begin() {
 	}
 }
 
-// obtainable tells whether a grant would be given: all it names are well, nobody
-// else holds the instance (or gives it up in this very entry), and no probe of the
-// resource is still to say where it is.
+// obtainable reports whether a step's grant would be given (SAFETY.md#grants). All of its holders must
+// take operations, no other node may hold the instance beyond this entry, and no probe of the
+// resource may be outstanding.
 func (e *Engine) obtainable(s *step, busy *inFlight) bool {
 	if e.walk.probes[s.Resource] > 0 || e.state.Withheld(s.Instance) {
 		return false
@@ -235,8 +235,7 @@ func (e *Engine) obtainable(s *step, busy *inFlight) bool {
 		return false
 	}
 	for _, end := range ends {
-		m := e.state.Member(end.Node)
-		if m.State != cluster.NodeOnline && m.State != cluster.NodeLeaving || !m.Reported || e.state.OpenFencing(end.Node) != nil {
+		if !takesOperations(e.state.Member(end.Node)) || e.state.OpenFencing(end.Node) != nil {
 			return false
 		}
 	}
@@ -336,7 +335,11 @@ func (e *Engine) promotedElsewhere(s *step, busy *inFlight) bool {
 // demoting tells whether this very entry carries a demotion, or stop, of a resource on h.
 func (e *Engine) demoting(h cluster.Incarnation, resource string) bool {
 	return slices.ContainsFunc(e.out.Commands, func(c cluster.Command) bool {
-		return c.History != nil && c.History.Incarnation == h && cluster.ConfiguredID(c.History.Resource) == resource &&
-			(c.History.Entry.Operation == "demote" || c.History.Entry.Operation == "stop") && !c.History.Entry.Failed()
+		x := c.History
+		if x == nil || x.Incarnation != h || cluster.ConfiguredID(x.Resource) != resource {
+			return false
+		}
+		endsRole := x.Entry.Operation == "demote" || x.Entry.Operation == "stop"
+		return endsRole && !x.Entry.Failed()
 	})
 }

@@ -6,13 +6,17 @@ import (
 	"linuxha/internal/cluster"
 )
 
-// Material tells whether what changed from old to new asks for a new schedule: all
-// but what the transition under way did itself, as expected.
+// Material reports whether the change from old to new calls for a new plan. The expected effects of
+// the present transition do not.
 func (e *Engine) Material(old, new *cluster.State) bool {
 	if old == new {
 		return false
 	}
-	if old.Revision != new.Revision || old.Stop != new.Stop || old.Lineage != new.Lineage || len(old.Members) != len(new.Members) || len(old.Tickets) != len(new.Tickets) {
+	if old.Revision != new.Revision || old.Stop != new.Stop || old.Lineage != new.Lineage {
+		return true
+	}
+	// The comparisons below go by index.
+	if len(old.Members) != len(new.Members) || len(old.Tickets) != len(new.Tickets) {
 		return true
 	}
 	if !slices.Equal(unfencingDevices(old), unfencingDevices(new)) || !slices.Equal(old.Culprits, new.Culprits) {
@@ -41,7 +45,9 @@ func (e *Engine) Material(old, new *cluster.State) bool {
 }
 
 func (e *Engine) materialMember(o, n *cluster.Member, c *cluster.Config) bool {
-	if o.Name != n.Name || o.Witness != n.Witness || o.Cut && !n.Cut || materialGates(o, n) {
+	isAnotherNode := o.Name != n.Name || o.Witness != n.Witness
+	cutHasEnded := o.Cut && !n.Cut
+	if isAnotherNode || cutHasEnded || materialGates(o, n) {
 		return true
 	}
 	if o.State != n.State {
@@ -75,8 +81,7 @@ func (e *Engine) materialMember(o, n *cluster.Member, c *cluster.Config) bool {
 		return false
 	}
 	changes := changedHistories(o.History, n.History)
-	erased := func(c historyChange) bool { return c.erasesFailure(o.LastCall != n.LastCall) }
-	if (len(n.History) < len(o.History) || slices.ContainsFunc(changes, erased)) && !e.forgetting(n.Name) {
+	if (len(n.History) < len(o.History) || slices.ContainsFunc(changes, historyChange.erasesFailure)) && !e.forgetting(n.Name) {
 		return true
 	}
 	unexpected := func(entry cluster.HistoryEntry) bool { return entry.CallID > o.LastCall && !e.expected(&entry) }
@@ -111,10 +116,9 @@ func changedHistories(old, new []cluster.ResourceHistory) (changes []historyChan
 func sameArray[T any](a, b []T) bool { return len(a) > 0 && len(a) == len(b) && &a[0] == &b[0] }
 
 // erasesFailure reports whether a cleanup has removed the resource's failures. A failed probe has no
-// fail count, so no attribute shows that. An older node erases the failure of a monitor with a result,
-// in the middle of the recovery; that is no cleanup.
-func (c historyChange) erasesFailure(withResults bool) bool {
-	failed := func(e cluster.HistoryEntry) bool { return e.Failed() && (e.IntervalMS == 0 || !withResults) }
+// fail count, so no attribute shows that.
+func (c historyChange) erasesFailure() bool {
+	failed := func(e cluster.HistoryEntry) bool { return e.Failed() }
 	return slices.ContainsFunc(c.before, failed) && !slices.ContainsFunc(c.after, failed)
 }
 
@@ -126,7 +130,7 @@ func materialGates(o, n *cluster.Member) bool {
 
 // migratesTo tells whether the plan under way migrates a resource to a node.
 func (e *Engine) migratesTo(name, node string) bool {
-	return e.walk != nil && e.walk.aborted == "" && e.walk.kinds[cluster.ActionMigrateTo] > 0 && slices.ContainsFunc(e.walk.steps, func(s step) bool {
+	return e.isWalking() && e.walk.kinds[cluster.ActionMigrateTo] > 0 && slices.ContainsFunc(e.walk.steps, func(s step) bool {
 		return s.Kind == cluster.ActionMigrateTo && s.Name == name && e.walk.journeys[s.Instance][1] == node
 	})
 }

@@ -15,7 +15,7 @@ type stepState int
 
 const (
 	waiting  stepState = iota // for other actions, for its grant, or for its turn
-	ordered                   // sent, or wished for
+	ordered                   // sent to its node, or requested of the core
 	finished                  //
 	failed                    // will never finish
 )
@@ -65,7 +65,7 @@ type walk struct {
 
 	abortedAt time.Duration
 	keys      map[string]bool // transition keys of the orders that it sent: numbers may repeat under another leader
-	retry     time.Duration   // when to propose or wish again
+	retry     time.Duration   // when to repeat a proposal or a request to fence
 	unsure    bool            // something may still come: what is under way from before, what a node has to show
 	limits    limits
 }
@@ -130,7 +130,7 @@ func someoneJoins(s *cluster.State) bool {
 	return slices.ContainsFunc(s.Members, func(m cluster.Member) bool { return m.State == cluster.NodeJoining })
 }
 
-// list notes what step i is, for those who look for it.
+// list adds step i to the walk's indexes.
 func (w *walk) list(i int) {
 	s := &w.steps[i]
 	w.kinds[s.Kind]++
@@ -213,7 +213,7 @@ func (e *Engine) step(now event.Time, s *step) {
 	}
 	call, told := e.told[m.Incarnation]
 	if !told || call > m.LastCall || e.engaged(s) {
-		w.unsure = true // it was not heard when the plan was made: its report comes first (SAFETY.md 4)
+		w.unsure = true // it was not heard when the plan was made: its report comes first (SAFETY.md#addressed-requests)
 		w.queue.later = append(w.queue.later, s.ID-1)
 		return
 	}
@@ -308,20 +308,22 @@ func (e *Engine) end(result, reason string) {
 	done := (result == "complete" || result == "blocked") && !w.partial
 	e.leaveDeeds(done)
 	e.releaseUnused()
-	out.Pinned = (w.pinned || (w.half || w.attracts) && w.begun) && len(e.deeds) == 0
+	leavesWork := w.begun && (w.half || w.attracts)
+	out.Pinned = (w.pinned || leavesWork) && len(e.deeds) == 0
 	if done && e.resumeDeeds() {
 		out.Pinned = true
 	}
 	e.out.Done = out
 }
 
-// alarm tells people, once, of starts that must wait because another holds the
-// resource, and returns the first.
+// alarm raises an alarm, once, for each start that must wait because another node holds the resource.
+// It returns the text of the first.
 func (e *Engine) alarm() string {
 	first := ""
 	for i := range e.walk.steps {
 		s := &e.walk.steps[i]
-		if s.state != waiting && s.state != failed || s.before > 0 || !s.needsGrant() {
+		isOutstanding := s.state == waiting || s.state == failed
+		if !isOutstanding || s.before > 0 || !s.needsGrant() {
 			continue
 		}
 		text := fmt.Sprintf("%s waits on %s", s.Instance, s.Node)

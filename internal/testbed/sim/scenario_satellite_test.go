@@ -70,7 +70,7 @@ func TestSatellitesWatchVoters(t *testing.T) {
 	})
 }
 
-// TestOnlyASatelliteHearsIt: people call a host off that has lost its way to all voters (SAFETY.md 3).
+// TestOnlyASatelliteHearsIt: people call a host off that has lost its way to all voters (SAFETY.md#proof-of-off).
 func TestOnlyASatelliteHearsIt(t *testing.T) {
 	play(t, noFencing(large(2)), func(s *stage) {
 		voters, satellites := s.seats()
@@ -88,7 +88,7 @@ func TestOnlyASatelliteHearsIt(t *testing.T) {
 }
 
 // TestForceOnASatellite: all voters are gone for good. The satellites have never heard each
-// other, and none of them is left out (SAFETY.md 7).
+// other, and none of them is left out (SAFETY.md#forced-quorum).
 func TestForceOnASatellite(t *testing.T) {
 	play(t, large(3), func(s *stage) {
 		voters, satellites := s.seats()
@@ -108,7 +108,7 @@ func TestForceOnASatellite(t *testing.T) {
 }
 
 // TestASatelliteLeadsAtOnce: it gets a vote and the lead before the other satellites have
-// answered its first heartbeat (SAFETY.md 1).
+// answered its first heartbeat (SAFETY.md#one-log).
 func TestASatelliteLeadsAtOnce(t *testing.T) {
 	play(t, hasty(large(3)), func(s *stage) {
 		voters, satellites := s.seats()
@@ -129,7 +129,7 @@ func TestASatelliteLeadsAtOnce(t *testing.T) {
 	})
 }
 
-// TestALeaderMissesASatellite: the other voters hear it, so one of them leads (SAFETY.md 1).
+// TestALeaderMissesASatellite: the other voters hear it, so one of them leads (SAFETY.md#one-log).
 func TestALeaderMissesASatellite(t *testing.T) {
 	play(t, large(2), func(s *stage) {
 		voters, satellites := s.seats()
@@ -153,7 +153,7 @@ func TestASatelliteMissesAllChanges(t *testing.T) {
 }
 
 // TestABootedSatelliteShootsNobody: it hears most voters and no leader. Another satellite,
-// which is off by its old log, has long been back (SAFETY.md 7).
+// which is off by its old log, has long been back (SAFETY.md#boot).
 func TestABootedSatelliteShootsNobody(t *testing.T) {
 	play(t, large(2), func(s *stage) {
 		voters, satellites := s.seats()
@@ -169,19 +169,6 @@ func TestABootedSatelliteShootsNobody(t *testing.T) {
 		since := s.boots()
 		s.pass(30)
 		s.noShots(since, other)
-	})
-}
-
-// TestLargeBesideAnOlderVersion: that one would take no part in a search, so all watch all.
-func TestLargeBesideAnOlderVersion(t *testing.T) {
-	world := large(2)
-	world.Format, world.Versions = 5, "mixed"
-	play(t, world, func(s *stage) {
-		for _, h := range s.hosts {
-			if b := h.daemon.beat; len(b.Peers) != 8 || len(b.Packet.Heard) != 8 {
-				t.Errorf("%v: %s sends to %v, and names %v", s, h.name, b.Peers, b.Packet.Heard)
-			}
-		}
 	})
 }
 

@@ -35,11 +35,14 @@ func (m *Model) needsFencing(id, node string) string {
 	if g := m.State.Member(node).Gate(id); g != nil && g.Problem != "" && m.up[Place{id, node}] == cluster.Primary {
 		return node + " cannot load the gate: " + g.Problem
 	}
-	return m.State.NeedsFencing(id, node)
+	if r := m.State.CheckRevocable(id, node); r != nil {
+		return r.Text
+	}
+	return ""
 }
 
 // revocations returns the databases that continue without the fencing of the lost nodes, each with
-// the stages before its promotion (SAFETY.md 17). take is the wait for a tie-breaker.
+// the stages before its promotion (SAFETY.md#revocation). take is the wait for a tie-breaker.
 func (m *Model) revocations(lost []string, take time.Duration) map[string][]report.Stage {
 	all, policy := map[string][]report.Stage{}, suspicion.PolicyOf(m.State)
 	for _, id := range m.agreed.Revocable() {
