@@ -40,7 +40,7 @@ func (a *applier) fenceBegin(c *FenceBegin) *Rejection {
 	a.s.NextFence++
 	a.s.Fencings = append(a.fencings(), f)
 	isForSilenceAlone := m.State == NodeLost && c.Requested == "" && len(c.For) == 0 && !c.Watchdog
-	if f.ends() && !isForSilenceAlone { // Such a node is never readmitted in the same boot.
+	if f.ends() && !isForSilenceAlone { // Only a node that is fenced for silence alone can be readmitted.
 		m.Silent = false
 	}
 	if f.ends() && !m.Off() && m.State != NodeLost {

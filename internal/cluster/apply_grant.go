@@ -215,9 +215,9 @@ func holderNames(holders []Incarnation) string {
 	return strings.Join(names, " and ")
 }
 
-// isKnownFrom reports whether m's history shows what an incarnation runs: that is m's present one, has
+// IsKnownFrom reports whether m's history shows what an incarnation runs: that is m's present one, has
 // reported, and is neither lost nor off.
-func (m *Member) isKnownFrom(i Incarnation) bool {
+func (m *Member) IsKnownFrom(i Incarnation) bool {
 	if m.Incarnation != i || !m.Reported {
 		return false
 	}
@@ -241,7 +241,7 @@ func (a *applier) release(c *Release) *Rejection {
 				continue
 			}
 			m := a.s.Member(h.Node)
-			if m == nil || !m.isKnownFrom(h) {
+			if m == nil || !m.IsKnownFrom(h) {
 				return reject(RefusedUnsafe, "release of %s: what %s runs is not known", a.s.Grants[i].Instance, h.Node)
 			}
 			if c.Promoted {

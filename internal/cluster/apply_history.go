@@ -214,7 +214,7 @@ func (a *applier) history(c *HistoryChange) *Rejection {
 	switch {
 	case m == nil || m.Incarnation != c.Incarnation:
 		return reject(RefusedConflict, "result from %s: incarnation %d is not its newest", c.Incarnation.Node, c.Incarnation.Counter)
-	case !m.Reported || !m.isUp():
+	case !m.Reported || !m.IsUp():
 		return reject(RefusedConflict, "result from %s: it is %s", m.Name, m.State)
 	case c.Resource == "" || c.Entry.Operation == "":
 		return reject(RefusedInvalid, "result from %s: names no resource or operation", m.Name)
@@ -279,7 +279,7 @@ const usualCommitDelay = 2 * time.Second
 // withProbeTime dates a failed probe by the leader's clock, if it seems much older. Such a failure has
 // no fail count, so it would otherwise expire at once, and every plan would only repeat the probe.
 func (a *applier) withProbeTime(e HistoryEntry) HistoryEntry {
-	isFailedProbe := e.Operation == "monitor" && e.IntervalMS == 0 && e.Failed()
+	isFailedProbe := e.isProbe() && e.Failed()
 	ended := time.Unix(e.LastRCChange, 0).Add(e.Took())
 	if isFailedProbe && a.time.Sub(ended) > usualCommitDelay && a.s.FormatInUse() >= FormatProbeTimes {
 		e.LastRCChange = a.time.Unix()

@@ -113,7 +113,7 @@ func (a *applier) sameIncarnation(m *Member, c *NodeChange) *Rejection {
 		// A node that left before its report would get no plan, and its report would be rejected.
 		allowed = m.State == NodeOnline || m.State == NodeJoining && m.Reported
 	case NodeLost:
-		allowed = m.State == NodeOnline || m.State == NodeJoining || m.State == NodeLeaving
+		allowed = m.IsUp()
 	case NodeOffline:
 		if m.State == NodeLeaving || m.State == NodeJoining && m.Reported {
 			if len(a.s.HeldBy(m)) > 0 {

@@ -27,10 +27,11 @@ func (m *Member) Unseen() bool {
 	return m.Cut || m.State == NodeLost || m.Off()
 }
 
-// isUp reports whether the log has a member as joining, online or leaving.
-func (m *Member) isUp() bool {
-	return m.State == NodeJoining || m.State == NodeOnline || m.State == NodeLeaving
-}
+// IsUp reports whether the log has a member as joining, online or leaving.
+func (m *Member) IsUp() bool { return m.State == NodeJoining || m.HasJoined() }
+
+// HasJoined reports whether the log has a member as online or leaving.
+func (m *Member) HasJoined() bool { return m.State == NodeOnline || m.State == NodeLeaving }
 
 // HasLeft is the reason of a node that is offline since its daemon was told to end.
 const HasLeft = "left"

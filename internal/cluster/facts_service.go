@@ -68,10 +68,10 @@ const (
 func (s *State) EffectOf(h *HistoryChange) Effect {
 	e, m := &h.Entry, s.Member(h.Incarnation.Node)
 	probe := e.isProbe()
-	findsNothingRunning := probe && (e.Failed() || e.RC == CodeNotRunning)
+	showsNoActivity := probe && (e.Failed() || e.RC == CodeNotRunning)
 	wasInactive := func() bool { return m == nil || !m.MayRun(h.Resource) }
 	switch {
-	case e.Operation == "notify", findsNothingRunning && wasInactive():
+	case e.Operation == "notify", showsNoActivity && wasInactive():
 		return EffectNone
 	case e.Failed():
 		return EffectFailed

@@ -27,8 +27,8 @@ func (d Database) SealTimeLeft(now time.Time) time.Duration {
 // will stay stopped afterwards.
 func HandoverTimeLeft(s *State, d Database, now time.Time) time.Duration {
 	m := s.Member(d.Record.Primary.Node)
-	isUp := m != nil && (m.State == NodeOnline || m.State == NodeLeaving)
-	if d.Record.Unattended && isUp && s.Vacates(m.Name, d.Resource) {
+	canAnswer := m != nil && m.HasJoined()
+	if d.Record.Unattended && canAnswer && s.Vacates(m.Name, d.Resource) {
 		return remainsOf(FetchTime, now.Sub(d.Closed))
 	}
 	return d.SealTimeLeft(now)

@@ -77,7 +77,7 @@ func (m *Member) WithCondition() (ids []string) {
 // Frozen reports whether either end of a migration has a guest paused for a handover that is overdue.
 func (s *State) Frozen(id string) bool {
 	return slices.Contains(s.Agreed().vms, id) && slices.ContainsFunc(s.Members, func(m Member) bool {
-		return (m.State == NodeOnline || m.State == NodeLeaving) && !m.Condition(id).FrozenSince.IsZero()
+		return m.HasJoined() && !m.Condition(id).FrozenSince.IsZero()
 	})
 }
 

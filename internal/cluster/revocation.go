@@ -143,7 +143,7 @@ func (s *State) WaitsForLease(id, node string, now time.Time) bool {
 func (s *State) HasYielded(m *Member, g *Gate) bool {
 	hasCopy := slices.Contains(s.replicationPolicy(g.Resource).Nodes, m.Name)
 	runs := func(id string) bool { return m.MayRun(id) && hasCopy && s.Config.FindResource(id) != nil }
-	return (m.State == NodeOnline || m.State == NodeLeaving) && !slices.ContainsFunc(g.Parts, runs)
+	return m.HasJoined() && !slices.ContainsFunc(g.Parts, runs)
 }
 
 // Bypasses reports whether plans take a primitive for stopped on m, although it may be running. That is

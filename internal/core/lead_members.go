@@ -118,7 +118,7 @@ func (c *Core) reviewMember(m *cluster.Member, v heartbeat.View) {
 	case v.Reachable && heard == m.Incarnation:
 		delete(c.lead.disputed, m.Name)
 		c.reviewSameIncarnation(m, v)
-	case isUp(m):
+	case m.IsUp():
 		c.reviewSilent(m, v)
 	case m.State == cluster.NodeLost:
 		c.countdown(m)

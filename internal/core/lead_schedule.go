@@ -49,7 +49,7 @@ func (c *Core) stateChanged(old *cluster.State) {
 		if o == nil || o.State == m.State && o.Incarnation == m.Incarnation {
 			continue
 		}
-		if o.State == cluster.NodeOnline || o.State == cluster.NodeLeaving || m.State == cluster.NodeLost || m.State == cluster.NodeLeaving {
+		if o.HasJoined() || m.State == cluster.NodeLost || m.State == cluster.NodeLeaving {
 			s.urgent = true
 		}
 		better = true
@@ -133,7 +133,7 @@ func (c *Core) allReported() bool {
 			all = false // its report is on its way into the log
 		}
 		switch {
-		case !hasJoined(m) || !c.reaches(m.Name):
+		case !m.HasJoined() || !c.reaches(m.Name):
 		case c.reports.asked[m.Name].answered != m.Incarnation:
 			all = false
 			c.askFor(m)
@@ -160,7 +160,7 @@ func (c *Core) reportTime(m *cluster.Member) time.Duration {
 func (c *Core) prerequisiteInDoubt() bool {
 	for i := range c.state.Members {
 		m := &c.state.Members[i]
-		unreachable := hasJoined(m) && !c.reaches(m.Name) && !c.restarts(m.Name)
+		unreachable := m.HasJoined() && !c.reaches(m.Name) && !c.restarts(m.Name)
 		joins := m.State == cluster.NodeJoining && c.now.Wall.Sub(m.Since).Abs() < c.reportTime(m)
 		givesUp := m.Name == c.self.Node && c.executor.GivesUp() // The other members are asked, in recounted.
 		isUncertain := unreachable || joins || givesUp
@@ -256,7 +256,7 @@ func (c *Core) fenceForPlan(f transition.Fence) {
 	if m == nil || m.Off() {
 		return
 	}
-	if isSuspect := m.State == cluster.NodeLost && !c.mustFence(m); isSuspect {
+	if isSpared := m.State == cluster.NodeLost && !c.mustFence(m); isSpared {
 		return
 	}
 	if c.state.OpenFencing(f.Node) != nil || !c.fences.MayBegin(c.now.Mono, f.Node, f.Action) {

@@ -72,15 +72,7 @@ func (c *Core) stopping(e event.Stopping) {
 // takesPart tells whether a leader would stop this node's resources and let it go.
 func (c *Core) takesPart() bool {
 	m := c.state.Member(c.self.Node)
-	return m != nil && isUp(m)
-}
-
-// isUp reports whether the log has a member as joining, online or leaving.
-func isUp(m *cluster.Member) bool { return m.State == cluster.NodeJoining || hasJoined(m) }
-
-// hasJoined reports whether a member has reported, and can be sent operations.
-func hasJoined(m *cluster.Member) bool {
-	return m.State == cluster.NodeOnline || m.State == cluster.NodeLeaving
+	return m != nil && m.IsUp()
 }
 
 // isStaying reports whether a member is up, and is not leaving.

@@ -58,9 +58,9 @@ func (r Record) review(node string, rep Report) (c Change, needed bool) {
 	known := r.Copies[node]
 	isUnlabelled := rep.Copy == 0 || known.ID == 0
 	hasForeignTimeline := !r.Doubted && rep.Position.Timeline > r.LastTimeline
-	mayBeOverwritten := !known.Guarded && !known.Rebuild
+	isUndecided := !known.Guarded && !known.Rebuild
 	needsGuard := isUnlabelled || hasForeignTimeline
-	if mayBeOverwritten && needsGuard {
+	if isUndecided && needsGuard {
 		return r.change(ChangeGuard, node), true
 	}
 	wasReplaced := known.established() && (rep.Copy != known.ID || !known.intact(rep.History, rep.Position))

@@ -97,7 +97,7 @@ func quorumtool(c *call) error {
 	for i := range known.Members {
 		m := &known.Members[i]
 		expected += vote(m)
-		if m.State == cluster.NodeOnline || m.State == cluster.NodeJoining || m.State == cluster.NodeLeaving {
+		if m.IsUp() {
 			here, total = append(here, m), total+vote(m)
 		}
 	}

@@ -68,5 +68,5 @@ func crmNode(c *call) error {
 // isMember tells whether a node takes part now; witnesses run nothing, and agents
 // would look for their service there.
 func isMember(s *cluster.State, m *cluster.Member) bool {
-	return !s.IsWitness(m) && (m.State == cluster.NodeOnline || m.State == cluster.NodeLeaving || m.State == cluster.NodeJoining)
+	return !s.IsWitness(m) && m.IsUp()
 }

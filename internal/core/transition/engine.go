@@ -221,20 +221,14 @@ func (e *Engine) isWalking() bool { return e.walk != nil && e.walk.aborted == ""
 // and it is neither lost nor off. Otherwise the member's history proves nothing, and it returns nil.
 func (e *Engine) reportedMember(i cluster.Incarnation) *cluster.Member {
 	m := e.state.Member(i.Node)
-	if m == nil || m.Incarnation != i || !m.Reported {
-		return nil
-	}
-	if m.State == cluster.NodeLost || m.Off() {
+	if m == nil || !m.IsKnownFrom(i) {
 		return nil
 	}
 	return m
 }
 
 // takesOperations reports whether a member has joined, and has reported what runs there.
-func takesOperations(m *cluster.Member) bool {
-	hasJoined := m.State == cluster.NodeOnline || m.State == cluster.NodeLeaving
-	return hasJoined && m.Reported
-}
+func takesOperations(m *cluster.Member) bool { return m.HasJoined() && m.Reported }
 
 // Tick repeats the operation requests that have no answer, and gives up those that are overdue.
 func (e *Engine) Tick(now event.Time) {

@@ -81,7 +81,9 @@ func (e *Engine) materialMember(o, n *cluster.Member, c *cluster.Config) bool {
 		return false
 	}
 	changes := changedHistories(o.History, n.History)
-	if (len(n.History) < len(o.History) || slices.ContainsFunc(changes, historyChange.erasesFailure)) && !e.forgetting(n.Name) {
+	erasesFailure := func(c historyChange) bool { return c.erasesFailure(o.LastCall != n.LastCall) }
+	isCleanup := len(n.History) < len(o.History) || slices.ContainsFunc(changes, erasesFailure)
+	if isCleanup && !e.forgetting(n.Name) {
 		return true
 	}
 	unexpected := func(entry cluster.HistoryEntry) bool { return entry.CallID > o.LastCall && !e.expected(&entry) }
@@ -116,9 +118,13 @@ func changedHistories(old, new []cluster.ResourceHistory) (changes []historyChan
 func sameArray[T any](a, b []T) bool { return len(a) > 0 && len(a) == len(b) && &a[0] == &b[0] }
 
 // erasesFailure reports whether a cleanup has removed the resource's failures. A failed probe has no
-// fail count, so no attribute shows that.
-func (c historyChange) erasesFailure() bool {
-	failed := func(e cluster.HistoryEntry) bool { return e.Failed() }
+// fail count, so no attribute shows that. Before a demotion, the executor withdraws the old failure of a
+// recurring monitor by a result (withdrawRecovered), and that must not abort the demotion's plan.
+func (c historyChange) erasesFailure(byResult bool) bool {
+	failed := func(e cluster.HistoryEntry) bool {
+		mayBeWithdrawn := byResult && e.IntervalMS > 0
+		return e.Failed() && !mayBeWithdrawn
+	}
 	return slices.ContainsFunc(c.before, failed) && !slices.ContainsFunc(c.after, failed)
 }
 

@@ -3,6 +3,7 @@ package transition
 import (
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -233,6 +234,29 @@ func TestAttributesThatMatter(t *testing.T) {
 		if l.e.Material(old, l.s) != x.news {
 			t.Errorf("%+v: a new plan: %t, want %t", x.change, !x.news, x.news)
 		}
+	}
+}
+
+func TestAWithdrawnFailureAbortsNoPlan(t *testing.T) {
+	l := newLeader(t, "a", "b")
+	l.begin(act("start", "web", "a"))
+	l.answer("a:web.start", 0)
+	report := func(isCancelled bool) {
+		monitor := cluster.HistoryEntry{Operation: "monitor", IntervalMS: 1000, RC: cluster.CodeError, CallID: l.s.Member("a").LastCall + 1}
+		l.commit(cluster.Command{History: &cluster.HistoryChange{Incarnation: inc("a"), Resource: "web", Entry: monitor, Cancelled: isCancelled}})
+	}
+	hasFailure := func() bool {
+		return slices.ContainsFunc(l.s.Member("a").HistoryOf("web").Operations, func(e cluster.HistoryEntry) bool { return e.Failed() })
+	}
+	if report(false); !hasFailure() {
+		t.Fatal("the failure is not recorded")
+	}
+	old := l.s
+	if report(true); hasFailure() {
+		t.Fatal("the failure is not withdrawn")
+	}
+	if l.e.Material(old, l.s) {
+		t.Error("the withdrawal passes for a cleanup")
 	}
 }
 

@@ -207,7 +207,7 @@ func (e *Engine) step(now event.Time, s *step) {
 		e.trace("%d: %s of %s: there is no node %s", w.number, s.Kind, s.Instance, s.Node)
 		return
 	}
-	if m.State != cluster.NodeOnline && m.State != cluster.NodeLeaving || !m.Reported {
+	if !takesOperations(m) {
 		e.abort(fmt.Sprintf("%s is %s", m.Name, m.State))
 		return
 	}
