@@ -138,7 +138,7 @@ func (p *logPrinter) follow(ctx context.Context, request client.LogRequest) erro
 		if begun {
 			request.Lines, resumed = 0, true
 		}
-		if no, is := errors.AsType[*client.Refusal](err); is && no.Kind != cluster.RefusedNoLeader || errors.Is(err, client.ErrNoRoute) {
+		if no, is := errors.AsType[*client.Refusal](err); is && no.Kind != cluster.RefusedNoLeader {
 			refused = err
 			end()
 		}

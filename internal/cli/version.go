@@ -30,9 +30,9 @@ func newVersion() *cobra.Command {
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if *asJSON {
 			answer := map[string]any{"version": Version, "format": cluster.Format, "os": runtime.GOOS, "arch": runtime.GOARCH, "go": runtime.Version()}
-			if refusal := refuseSuccession(cmd.Context()); refusal != "" {
-				// Earlier daemons read no refusal. They reject the format, and quote the version in their log.
-				answer["refusal"], answer["format"], answer["version"] = refusal, 0, Version+" (see 'ha upgrade check')"
+			if refusesSuccession(cmd.Context()) {
+				// A daemon rejects that format, and quotes the version in its log.
+				answer["format"], answer["version"] = 0, Version+" (see 'ha upgrade check')"
 			}
 			return printJSON(cmd.OutOrStdout(), answer)
 		}
@@ -45,23 +45,20 @@ func newVersion() *cobra.Command {
 // successionTime is well below the time for which a daemon waits for its successor's version.
 const successionTime = 3 * time.Second
 
-// refuseSuccession returns why this program must not take over from the daemon that has started it, or "".
+// refusesSuccession reports whether a daemon has started this program, which cannot run beside some member.
 // Before a reload, a daemon runs 'ha version --json' of its successor. That is the last moment for a
 // refusal: a successor that exited later would get its host fenced.
-func refuseSuccession(ctx context.Context) string {
+func refusesSuccession(ctx context.Context) bool {
 	if !isChildOfDaemon() {
-		return ""
+		return false
 	}
 	ctx, cancel := context.WithTimeout(ctx, successionTime)
 	defer cancel()
 	state, err := connect().State(ctx)
 	if err != nil {
-		return "" // The reload may be the repair of a daemon that does not respond.
+		return false // The reload may be the repair of a daemon that does not respond.
 	}
-	if old := upgrade.OldMembers(state); old != "" {
-		return "it cannot run beside " + old
-	}
-	return ""
+	return upgrade.OldMembers(state) != ""
 }
 
 // isChildOfDaemon reports whether the parent process is the one that listens on the API's socket.

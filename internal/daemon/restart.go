@@ -72,7 +72,6 @@ func (d *Daemon) CheckSuccessor(ctx context.Context, program string) error {
 	var told struct {
 		Version string `json:"version"`
 		Format  int    `json:"format"`
-		Refusal string `json:"refusal"`
 	}
 	text, err := spawn.Command(ctx, program, "version", "--json").Output()
 	if err == nil {
@@ -80,9 +79,6 @@ func (d *Daemon) CheckSuccessor(ctx context.Context, program string) error {
 	}
 	if err != nil {
 		return fmt.Errorf("%s does not run (%w): install it again", program, err)
-	}
-	if told.Refusal != "" {
-		return fmt.Errorf("%s refuses to take over, because %s: run 'ha upgrade check'", program, told.Refusal)
 	}
 	if state, _ := d.State(); told.Format < state.FormatInUse() {
 		return fmt.Errorf("%s is version %s, which cannot read this cluster's format %d: install %s again", program, told.Version, state.FormatInUse(), d.options.Version)

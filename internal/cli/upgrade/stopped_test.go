@@ -71,7 +71,10 @@ func (s site) upgradeStopped(format int, install string) {
 		s.sh("host1", "ha cluster stop --yes")
 	}
 	for _, node := range s.lab.Nodes() {
-		s.sh(node, "systemctl stop ha")
+		if format < cluster.FormatClusterStop {
+			s.sh(node, "systemctl stop ha")
+		}
+		s.until(node, `[ "$(systemctl is-active ha)" = inactive ]`)
 	}
 	for _, node := range s.lab.Nodes() {
 		s.sh(node, install)

@@ -78,9 +78,6 @@ func Check(version string, state *cluster.State, status *client.Status) *Report 
 	if status.Stop != nil {
 		r.obstacle("stopping", "wait for the shutdown, or run 'ha cluster start'", "the whole cluster is stopping")
 	}
-	if old := OldMembers(state); old != "" {
-		r.obstacle("needs-stop", oldMembersHint, "version %s cannot run beside %s: a rolling upgrade starts from 0.7 or later", version, old)
-	}
 	for _, n := range status.Nodes {
 		if m := state.Member(n.Name); m != nil {
 			r.checkNode(n, m)
@@ -88,6 +85,9 @@ func Check(version string, state *cluster.State, status *client.Status) *Report 
 	}
 	if len(r.Obstacles) == 0 { // else the plan is about those, and not about the version
 		r.checkPlan(state, status)
+	}
+	if old := OldMembers(state); old != "" {
+		r.obstacle("needs-stop", oldMembersHint, "version %s cannot run beside %s: a rolling upgrade starts from 0.7 or later", version, old)
 	}
 	r.checkFenceDevices(state, status)
 	r.noteUntestedStore(state)
@@ -120,7 +120,7 @@ func (r *Report) checkNode(n client.Node, m *cluster.Member) {
 	switch {
 	case m.Off():
 		if !upgraded {
-			r.note("node-off", fmt.Sprintf("upgrade and start it, or run 'ha node remove %s'", n.Name), "%s is off, and the upgrade is not complete without it", n.Name)
+			r.note("node-off", hintForNodeOff(m), "%s is off, and the upgrade is not complete without it", n.Name)
 		}
 	case n.State == "unclean":
 		r.obstacle("node-unclean", "wait until it is fenced or back, or verify that it is off and run: ha fence confirm "+n.Name, "%s is lost", n.Name)
@@ -129,6 +129,14 @@ func (r *Report) checkNode(n client.Node, m *cluster.Member) {
 	case len(n.Starting) > 0:
 		r.obstacle("starting", "wait until it runs", "%s is starting on %s", n.Starting[0], n.Name)
 	}
+}
+
+func hintForNodeOff(m *cluster.Member) string {
+	steps := "upgrade and start it"
+	if m.Format < oldestRollingFormat {
+		steps = "boot it, stop its old daemon at once, and then " + steps
+	}
+	return fmt.Sprintf("%s, or run 'ha node remove %s'", steps, m.Name)
 }
 
 func (r *Report) checkFenceDevices(state *cluster.State, status *client.Status) {

@@ -31,6 +31,10 @@ func TestCheck(t *testing.T) {
 		"/fixed-plug":          configure(device("fence_pve", `plug = "a"`)),
 		"/not-power-fencing":   configure(device("fence_aws_vpc_net", "")),
 		"needs-stop/":          func(s *cluster.State, _ *client.Status) { useFormat(s, oldestRollingFormat-1) },
+		"would-act,needs-stop/": func(s *cluster.State, status *client.Status) {
+			configure(`resource "db" { agent = "systemd:db" }`)(s, status)
+			useFormat(s, oldestRollingFormat-1)
+		},
 		"needs-stop,not-power-fencing/": func(s *cluster.State, status *client.Status) {
 			configure(device("fence_aws_vpc_net", ""))(s, status)
 			useFormat(s, cluster.FormatFacts-1)

@@ -48,7 +48,7 @@ func Open(ctx context.Context, api *client.Client) (*Migration, error) {
 		return nil, err
 	}
 	if m.state.FormatInUse() < cluster.FormatParking {
-		return nil, errors.New("the upgrade of ha is unfinished: complete it, or run this command on a node with the older version")
+		return nil, errors.New("the upgrade of ha is unfinished: complete it first")
 	}
 	return m, nil
 }

@@ -138,7 +138,7 @@ func (u *Units) surveySites(ctx context.Context, q *client.UnitQuestion, s syste
 	if s.Active {
 		facts.Sites = survey.Run(ctx)
 	}
-	// An older client takes a single check, and does not know the option verify.
+	// The field Check is for callers that take a single check, and do not know the option verify.
 	if i := slices.IndexFunc(facts.Sites, func(s client.Site) bool { return s.Check != nil && s.Status < 400 && !s.Check.UsesTLS() }); i >= 0 {
 		facts.Check = facts.Sites[i].Check
 	}

@@ -220,7 +220,7 @@ func (d *resourceReader) describe(out *client.Resource, path []*cluster.Resource
 	maintenance := options.Maintenance || d.maintenance
 	*out = client.Resource{
 		ID: r.ID, Kind: string(r.Kind), Agent: r.Agent.String(), Managed: options.Managed && !maintenance, Maintenance: maintenance,
-		Target: cluster.Value(r.Meta, settings.TargetRole.Name), // as written: an old client's restart writes it again
+		Target: cluster.Value(r.Meta, settings.TargetRole.Name), // as written
 	}
 	if r.Kind == cluster.Primitive {
 		d.describePrimitive(Primitive{Resource: out, Configured: r, Options: options, FailCounts: d.counts[r.ID]}, path)
