@@ -36,7 +36,7 @@ func (s *server) ask(ctx context.Context, state *cluster.State, cfg *cluster.Con
 		case state.IsWitness(m):
 			continue
 		case m.State != cluster.NodeOnline:
-			silent(m.Name, "it is "+status.NodeState(m.State))
+			silent(m.Name, "it is "+status.PacemakerState(m.State))
 			continue
 		}
 		for j := range uses {

@@ -31,7 +31,7 @@ func (s *server) testStore(ctx context.Context, store *tiebreaker.Store) []clien
 		m, test := &state.Members[i], &tests[i]
 		test.Node = m.Name
 		if m.Off() && local.Quorate && m.Name != local.Node {
-			test.Error = "it is " + status.NodeState(m.State)
+			test.Error = "it is " + status.PacemakerState(m.State)
 			continue
 		}
 		asking.Go(func() {

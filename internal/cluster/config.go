@@ -61,7 +61,7 @@ const (
 	OriginCIB Origin = "cib"
 )
 
-// Detection holds the heartbeat times; see ARCHITECTURE section 4.
+// Detection holds the heartbeat times.
 type Detection struct {
 	Preset   string        `json:"preset,omitempty"`    // extreme, fast, normal, patient, or "" if the times are given
 	Interval time.Duration `json:"interval,omitempty"`  // between heartbeats on one link
@@ -88,8 +88,7 @@ func (d Detection) Resolve() Detection {
 	return d
 }
 
-// StallTime is how long a peer's core, disk or stream may stand still before
-// it counts as lost: the larger of 4 dead times and 1 s.
+// StallTime is the shortest lease, and how long a peer's stream may stand still: four dead times, and at least 1 s.
 func (d Detection) StallTime() time.Duration {
 	return max(4*d.Resolve().DeadTime, time.Second)
 }

@@ -148,7 +148,7 @@ func (s *State) HasYielded(m *Member, g *Gate) bool {
 
 // Bypasses reports whether plans take a primitive for stopped on m, although it may be running. That is
 // true of a lost node's stateless instances and replicas (SAFETY.md#stateless-resources and #databases), and of a database that
-// continues without m (S5).
+// continues without m (S5). State.Apply reaches it, so another result needs a format, as in continuesWithout.
 func (s *State) Bypasses(m *Member, part string) bool {
 	if m.Revoked(part) {
 		return true

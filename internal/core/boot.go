@@ -44,9 +44,9 @@ type sign struct {
 	queries []event.FenceCall // the calls of that query that have no answer yet
 }
 
-// sure reports whether this node has regained the right to lead and to fence since its boot. The right
+// mayLeadSinceBoot reports whether this node has regained the right to lead and to fence since its boot. The right
 // is stored with the boot ID, so a daemon that restarts in the same boot keeps it.
-func (c *Core) sure() bool {
+func (c *Core) mayLeadSinceBoot() bool {
 	return c.identity.Sure == c.self.Boot
 }
 
@@ -70,11 +70,11 @@ func (c *Core) makeSure() {
 	if c.leaderHeard() {
 		b.removed = false
 		c.storeRemoval("")
-		if !c.sure() && !c.raft.Leads() {
+		if !c.mayLeadSinceBoot() && !c.raft.Leads() {
 			c.becomeSure("") // The leader has passed this test.
 		}
 	}
-	if c.sure() || c.watch.narrow { // A satellite that watches only the voters waits for a leader.
+	if c.mayLeadSinceBoot() || c.watch.narrow { // A satellite that watches only the voters waits for a leader.
 		b.metMajority, b.awaited = false, nil
 		if !c.leaderHeard() {
 			c.lookAround()
@@ -423,7 +423,7 @@ func (c *Core) lookedAt(e event.Looked) {
 // off, but they may have power, and show no sign of life. The node that is likely to lead goes first,
 // and the others follow by their rank.
 func (c *Core) formerToFence() (targets []cluster.Incarnation) {
-	if c.sure() || !c.boot.metMajority || c.watchedFor() < c.firstGrace()*time.Duration(1+c.rank()) {
+	if c.mayLeadSinceBoot() || !c.boot.metMajority || c.watchedFor() < c.firstGrace()*time.Duration(1+c.rank()) {
 		return nil
 	}
 	for _, a := range c.boot.awaited {

@@ -156,7 +156,7 @@ func (c *Core) mayCampaign() bool {
 	if c.leave.asked && !c.allLeave() {
 		return false // It would hand over at once. Only a stop of the whole cluster needs a leader that leaves.
 	}
-	return c.sure() && !c.boot.removed
+	return c.mayLeadSinceBoot() && !c.boot.removed
 }
 
 // wouldWait reports whether this daemon, as the leader, would have to wait for a voter that a daemon

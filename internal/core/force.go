@@ -86,7 +86,7 @@ func (c *Core) checkForce() *event.Refusal {
 			"If all are gone, erase the cluster state here, run 'ha init', and adopt this node's database or restore a backup; "+
 			"erase the former hosts' cluster state before they are connected again. "+
 			"Follow \"Taking over with a distant copy\" in docs/operate/recovery.md", c.self.Node)
-	case c.frozen():
+	case c.hasDiverged():
 		return event.Refuse(cluster.RefusedUnsafe, "%s; decide which one to keep, and stop the other first", c.partedWhy)
 	}
 	if who, found := c.peerWithNewerLog(); found {
@@ -258,7 +258,7 @@ func (c *Core) findExcluded(o *forceRequest) (done bool, refusal *event.Refusal)
 // electsWithoutForce reports whether members that are all up will find a leader by themselves. A booted
 // sole voter may be waiting in vain, and a member without state cannot vote.
 func (c *Core) electsWithoutForce() bool {
-	if c.soleVoter() && !c.sure() {
+	if c.soleVoter() && !c.mayLeadSinceBoot() {
 		return false
 	}
 	hasNoState := func(m cluster.Member) bool { return c.signOf(m.Name).Sign == event.SignAsks }

@@ -9,7 +9,8 @@ import (
 	"linuxha/internal/core/event"
 )
 
-// forking is a decision to continue as the sole voter of a new lineage, until it is on the disk.
+// forking is a decision to continue as the sole voter of a new lineage, until it is on the disk. Its cause is
+// a deciding vote, the tie-breaker, the readmission of the only peer, or forced quorum.
 type forking struct {
 	reason event.Forced
 	out    bool // the transaction is with the disk

@@ -102,7 +102,7 @@ func (c *Core) inMinority() bool {
 
 // leadRevocations proposes the revocations that are due.
 func (c *Core) leadRevocations() {
-	if c.frozen() { // A leader of the diverged lineage may be giving leases.
+	if c.hasDiverged() { // A leader of the diverged lineage may be giving leases.
 		c.lead.revocations = revocation.Timer{}
 		return
 	}

@@ -274,7 +274,7 @@ func (c *Core) doLead() {
 		c.reviewTiebreaker()
 		c.reviewVoters()
 		c.reviewFormat()
-		if c.frozen() {
+		if c.hasDiverged() {
 			c.alarm("histories/"+c.partedWhy, "", c.partedWhy)
 		}
 		c.reviewAvoided()

@@ -18,7 +18,7 @@ import (
 // returns nil if none may or can begin.
 func (c *Core) beginFencing(m *cluster.Member, reason string) *cluster.FenceBegin {
 	action := c.fenceAction()
-	if c.frozen() || !c.state.Agreed().Fencing || c.state.OpenFencing(m.Name) != nil || !c.fences.MayBegin(c.now.Mono, m.Name, action) {
+	if c.hasDiverged() || !c.state.Agreed().Fencing || c.state.OpenFencing(m.Name) != nil || !c.fences.MayBegin(c.now.Mono, m.Name, action) {
 		return nil
 	}
 	if len(fencing.Routes(c.state, m.Name, action)) == 0 || c.tooMany(m.Name) {
@@ -142,7 +142,7 @@ func (c *Core) commitFenceEnd(end cluster.FenceEnd) {
 	if f == nil {
 		return
 	}
-	if revocation.Precedes(c.state, end) && !c.frozen() {
+	if revocation.Precedes(c.state, end) && !c.hasDiverged() {
 		return
 	}
 	if f.Action == cluster.FenceOn && c.mayBeCalled(f) {
@@ -166,7 +166,7 @@ func (c *Core) commitFenceEnd(end cluster.FenceEnd) {
 		return
 	}
 	c.fences.Succeeded(end.Target.Node, f.Action)
-	if endsBoot(f, &end) && !c.frozen() {
+	if endsBoot(f, &end) && !c.hasDiverged() {
 		c.engine.Fenced(c.now, end.Target)
 	}
 }

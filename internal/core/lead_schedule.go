@@ -72,7 +72,7 @@ func (c *Core) leadTransition() {
 	}
 	c.engine.Tick(c.now)
 	c.takeEngine()
-	if c.frozen() {
+	if c.hasDiverged() {
 		c.engine.Abort(c.now, "another history of this cluster is heard")
 		c.takeEngine()
 		s.dirty, s.urgent = true, true // A new plan follows when that has ended.
@@ -181,7 +181,7 @@ func (c *Core) scheduled(e event.Scheduled) {
 		return
 	}
 	s.waits = false
-	if !c.settled() || c.frozen() {
+	if !c.settled() || c.hasDiverged() {
 		s.dirty = true
 		return
 	}

@@ -11,7 +11,7 @@ import (
 
 // spares reports whether no device may be called for f just now.
 func (c *Core) spares(f *cluster.Fencing) bool {
-	if c.frozen() && f.Requested == "" {
+	if c.hasDiverged() && f.Requested == "" {
 		return true // Beside a diverged lineage, only an administrator fences.
 	}
 	restoresPower := f.Device != ""

@@ -31,7 +31,7 @@ func (c *Core) watchdogKnown() bool {
 // timeCounts reports whether elapsed time can prove that a lost node is off (SAFETY.md#watchdog).
 // The countdown begins again after any period in which it cannot.
 func (c *Core) timeCounts() bool {
-	if c.frozen() {
+	if c.hasDiverged() {
 		return false // A leader of the diverged lineage may be giving that node leases.
 	}
 	// The other member beside a sole voter needs a lease: it has no vote, or has lost the tie-breaker (T2).

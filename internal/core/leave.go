@@ -152,7 +152,7 @@ func (c *Core) hasLeaderThatPlans() bool {
 	if !c.lead.active && !c.followsLeader() {
 		return false
 	}
-	return !c.frozen() && !c.disksBlockCommits()
+	return !c.hasDiverged() && !c.disksBlockCommits()
 }
 
 // sayWhatStays tells this node's own log, too, why its daemon does not end where nodes cannot

@@ -133,7 +133,7 @@ func (c *Core) part(node string, x parting) {
 	c.parted[node] = x
 	c.sayParted()
 	c.trace("ALARM: %s", c.partedWhy)
-	if c.frozen() && c.lead.term != 0 {
+	if c.hasDiverged() && c.lead.term != 0 {
 		c.engine.Abort(c.now, "another history of this cluster is heard")
 	}
 }
@@ -145,8 +145,8 @@ func (c *Core) together(node string) {
 	c.trace("no other history is heard by %s any more; left: %d", node, len(c.parted))
 }
 
-// frozen reports whether this side must not grant or fence, because one of its nodes reaches a diverged lineage.
-func (c *Core) frozen() bool {
+// hasDiverged reports whether this side must not grant or fence, because one of its nodes reaches a diverged lineage.
+func (c *Core) hasDiverged() bool {
 	return len(c.parted) > 0
 }
 

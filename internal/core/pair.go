@@ -174,7 +174,7 @@ func (c *Core) checkFencePeer(m *cluster.Member) *pairRefusal {
 }
 
 // checkContinueAlone returns nil if a deciding vote would let this node continue without the other
-// voter (SAFETY.md#deciding-vote).
+// voter (SAFETY.md#deciding-vote). With a tie-breaker, hasWon decides instead.
 func (c *Core) checkContinueAlone(m *cluster.Member) *pairRefusal {
 	// A stopped cluster decides nothing, and only one kind of vote may count at a time (T3).
 	switch {

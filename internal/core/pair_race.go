@@ -41,7 +41,7 @@ func (c *Core) races() bool {
 		return true
 	}
 	m := c.other()
-	return m != nil && c.sure() && c.mayFenceAlone() && c.checkFencePeer(m) == nil
+	return m != nil && c.mayLeadSinceBoot() && c.mayFenceAlone() && c.checkFencePeer(m) == nil
 }
 
 // hasTurn tells whether this node has waited long enough for the other voter.

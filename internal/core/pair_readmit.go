@@ -40,7 +40,7 @@ func (c *Core) continueToReadmit() {
 	if len(c.state.Agreed().Replicated()) > 0 || len(c.state.Volumes) > 0 {
 		return // The peer may have lost all trace of a forced quorum, and of a promotion after it.
 	}
-	if c.sure() && c.mayFenceAlone() && c.checkContinueAlone(m) == nil {
+	if c.mayLeadSinceBoot() && c.mayFenceAlone() && c.checkContinueAlone(m) == nil {
 		c.fork = &forking{reason: event.Forced{Readmits: m.Name}}
 	}
 }

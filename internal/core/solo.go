@@ -114,7 +114,7 @@ func (c *Core) soloIsDue(node string) bool {
 		return false
 	}
 	peer := c.other()
-	isRace := peer != nil && c.sure()
+	isRace := peer != nil && c.mayLeadSinceBoot()
 	return !isRace || c.hasTurn(peer)
 }
 
@@ -163,7 +163,7 @@ func (c *Core) soloEnded(end cluster.FenceEnd, targets []cluster.Incarnation) {
 	name := end.Target.Node
 	s.open = slices.DeleteFunc(s.open, func(f cluster.Fencing) bool { return f.ID == end.ID })
 	c.trace("vote: fencing of %s: %s %s", name, end.Result, end.Error)
-	isVote := end.Result == cluster.FencingOK && c.sure() && !c.isForcing() && slices.Contains(targets, end.Target)
+	isVote := end.Result == cluster.FencingOK && c.mayLeadSinceBoot() && !c.isForcing() && slices.Contains(targets, end.Target)
 	if isVote {
 		c.forgetRecord(end.ID) // The first entry of the new lineage records it.
 	} else {
@@ -178,7 +178,7 @@ func (c *Core) soloEnded(end cluster.FenceEnd, targets []cluster.Incarnation) {
 		return
 	}
 	s.calls.Succeeded(name, c.fenceAction())
-	if !c.sure() {
+	if !c.mayLeadSinceBoot() {
 		c.formerFenced(name)
 		return
 	}
@@ -191,7 +191,7 @@ func (c *Core) soloEnded(end cluster.FenceEnd, targets []cluster.Incarnation) {
 
 // mayFenceAlone tells whether this node is in a state to fence without a majority.
 func (c *Core) mayFenceAlone() bool {
-	return !c.leave.asked && !c.frozen() && c.identity.RemovedBy == ""
+	return !c.leave.asked && !c.hasDiverged() && c.identity.RemovedBy == ""
 }
 
 // soloTargets returns the incarnations that this node may fence without a majority now.
@@ -202,7 +202,7 @@ func (c *Core) soloTargets() []cluster.Incarnation {
 	if c.isForcing() {
 		return c.forcing.targets
 	}
-	if !c.sure() {
+	if !c.mayLeadSinceBoot() {
 		return c.formerToFence()
 	}
 	return c.voteTarget()

@@ -75,7 +75,7 @@ func (c *Core) reliesOnTiebreaker() bool {
 	if m == nil || c.state.Tiebreaker == nil {
 		return false
 	}
-	return !c.peer(m.Name).Reachable && c.sure() && c.countsAsLeased()
+	return !c.peer(m.Name).Reachable && c.mayLeadSinceBoot() && c.countsAsLeased()
 }
 
 // partner returns the other one of two members, whether or not it votes; nil if there are not two.
@@ -132,7 +132,7 @@ func (c *Core) followLoss() {
 		return
 	}
 	switch v := c.peer(m.Name); {
-	case v.Reachable, v.New, c.restarts(m.Name), c.detector.InDoubt(c.now.Mono), !c.sure() && c.inStartGrace():
+	case v.Reachable, v.New, c.restarts(m.Name), c.detector.InDoubt(c.now.Mono), !c.mayLeadSinceBoot() && c.inStartGrace():
 		t.lostAt = 0
 	case t.lostAt == 0 && !c.awaitsDaemon(m):
 		t.lostAt, t.proof, c.disk.identity = c.now.Mono, c.disk.seq+1, true
@@ -156,7 +156,7 @@ func (c *Core) mayTake() bool {
 // it needs the record after a boot (T7), and to give the other node a vote (T4).
 func (c *Core) needsTiebreaker() bool {
 	if c.soleVoter() {
-		return c.sure() || !c.inStartGrace()
+		return c.mayLeadSinceBoot() || !c.inStartGrace()
 	}
 	return c.tie.due > 0 && c.now.Mono >= c.tie.due
 }
@@ -182,7 +182,7 @@ func (c *Core) takeAt() (due time.Duration) {
 	} else {
 		standing.Outranked = standing.Outranked || peerIsLost || c.diskOf(c.self.Node).Stalled()
 	}
-	if !c.sure() {
+	if !c.mayLeadSinceBoot() {
 		return due
 	}
 	if hasServicesToKeep := c.holdsLease() || !c.nothingRuns(); hasServicesToKeep {

@@ -149,7 +149,7 @@ func (d *Driver) promote(s situation) Step {
 // writeAloneStep leads to a WriteAlone. DRBD must be StandAlone first, or it could connect by itself
 // while the record says that no write reaches the peer.
 func writeAloneStep(s situation) Step {
-	// A connection that is kept can still thaw the writes, which a refused change cannot.
+	// The driver disconnects only if its WriteAlone can be accepted. Until then, only a reconnection can thaw the writes.
 	if !s.CanCommit {
 		return wait(noQuorum)
 	}
@@ -197,7 +197,7 @@ func (d *Driver) grow(s situation) Step {
 
 // maintain is the background loop, which also answers the handler.
 func (d *Driver) maintain(s situation) Step {
-	mayWriteAlone := s.Primary && s.hasUsableDisk() && MayPromote(s.Record, s.Node)
+	isUsablePrimary := s.Primary && s.hasUsableDisk() && MayPromote(s.Record, s.Node)
 	switch {
 	case s.HandlerWaits && (!s.Primary || s.Connection == Established):
 		return act(DismissHandler)
@@ -210,7 +210,7 @@ func (d *Driver) maintain(s situation) Step {
 		return d.completeStart(s)
 	case !s.Started:
 		return wait("")
-	case mayWriteAlone && d.mustWriteAlone(s):
+	case isUsablePrimary && d.mustWriteAlone(s):
 		return writeAloneStep(s)
 	case s.Connection == Established:
 		return confirmStep(s)
@@ -218,7 +218,7 @@ func (d *Driver) maintain(s situation) Step {
 		return d.reconnectStep(s)
 	case s.Misaddressed && !s.Primary: // A primary gives each attempt up by itself.
 		return act(Disconnect)
-	case mayWriteAlone:
+	case isUsablePrimary:
 		return waitFor(d.connectBy.remaining(s.Now, ConnectTime), "DRBD is connecting")
 	}
 	return wait("DRBD is connecting")

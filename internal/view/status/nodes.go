@@ -12,8 +12,8 @@ import (
 	"linuxha/internal/core/fencing"
 )
 
-// NodeState returns Pacemaker's term for the state of a member.
-func NodeState(st cluster.NodeState) string {
+// PacemakerState returns Pacemaker's term for the state of a member.
+func PacemakerState(st cluster.NodeState) string {
 	switch st {
 	case cluster.NodeOnline, cluster.NodeLeaving:
 		return "online"
@@ -99,7 +99,7 @@ func peer(l *event.Local, node string) *event.PeerView {
 func (v *View) node(m *cluster.Member) client.Node {
 	s, l := v.State, v.Local
 	n := client.Node{
-		Name: m.Name, State: NodeState(m.State), Since: m.Since, Reason: m.Reason, Leader: m.Name == l.Leader,
+		Name: m.Name, State: PacemakerState(m.State), Since: m.Since, Reason: m.Reason, Leader: m.Name == l.Leader,
 		Voter: m.Voter, NoVote: !s.Config.MayVote(m.Name), Witness: s.IsWitness(m), Version: m.Version, Addresses: m.Links, Detached: m.Detached, Leaving: m.State == cluster.NodeLeaving,
 		Suspect: s.Suspect(m) && s.Agreed().Fencing && len(fencing.Configured(s, m.Name)) > 0,
 		Standby: v.survey.standby[m.Name], Maintenance: v.survey.maintenance[m.Name],

@@ -12,7 +12,7 @@ import (
 
 // NodeLabel returns the state of a node that matters most, with the others in its note.
 func NodeLabel(s *client.Status, n *client.Node) client.Label {
-	label := nodeState(s, n)
+	label := mainLabel(s, n)
 	var notes []string
 	add := func(holds bool, note string) {
 		if holds && note != label.Word {
@@ -34,7 +34,7 @@ const (
 	wordMaintenance = "maintenance"
 )
 
-func nodeState(s *client.Status, n *client.Node) client.Label {
+func mainLabel(s *client.Status, n *client.Node) client.Label {
 	switch {
 	case IsUnseen(s, n):
 		return label("unknown", client.LabelUnknown)
@@ -71,7 +71,7 @@ func IsUnseen(s *client.Status, n *client.Node) bool {
 
 // NodePhrase returns the label of a node in the form that follows "beta is".
 func NodePhrase(s *client.Status, n *client.Node) string {
-	switch word := nodeState(s, n).Word; {
+	switch word := mainLabel(s, n).Word; {
 	case word == wordStandby || word == wordMaintenance:
 		return "in " + word
 	case n.Restarting:
