@@ -29,15 +29,30 @@ type step struct {
 	Want     string // the digest of To
 }
 
+// recordings are the files in testdata. That of a release has its own tests and simulator.
+// The cases are those of cases_test.go.in, which reach parts of Apply that the others miss.
+var recordings = []struct {
+	name       string
+	hasFacts   bool
+	leastSteps int
+}{
+	{"0.4", false, 3000},
+	{"0.5", false, 3000},
+	{"0.6", true, 3000},
+	{"0.7", true, 3000},
+	{"0.8", true, 3000},
+	{"0.8-cases", true, 300},
+}
+
 func TestReleasedLogsGiveTheSameState(t *testing.T) {
-	for release, hasFacts := range map[string]bool{"0.4": false, "0.5": false, "0.6": true, "0.7": true, "0.8": true} {
-		t.Run(release, func(t *testing.T) {
+	for _, r := range recordings {
+		t.Run(r.name, func(t *testing.T) {
 			digest := digestBeforeFacts
-			if hasFacts {
+			if r.hasFacts {
 				digest = digestWithFacts
 			}
 			states, steps := map[string]*cluster.State{}, 0
-			for recording := json.NewDecoder(open(t, release+".jsonl.xz")); recording.More(); steps++ {
+			for recording := json.NewDecoder(open(t, r.name+".jsonl.xz")); recording.More(); steps++ {
 				var x step
 				if err := recording.Decode(&x); err != nil {
 					t.Fatal(err)
@@ -55,12 +70,12 @@ func TestReleasedLogsGiveTheSameState(t *testing.T) {
 					entry, _ := json.Marshal(x.Entry)
 					t.Fatalf("line %d, format %d: another state follows from %s (history: %v)", steps+1, s.FormatInUse(), entry, next.Chronicle.Skipped)
 				}
-				if hasFacts { // the recorder sees Apply without the history, and decodes each state anew
+				if r.hasFacts { // the recorder sees Apply without the history, and decodes each state anew
 					next.Chronicle = s.Chronicle
 					next.DeriveFacts()
 				}
 			}
-			if steps < 3000 {
+			if steps < r.leastSteps {
 				t.Errorf("the recording has only %d steps", steps)
 			}
 		})
