@@ -32,6 +32,9 @@ func (c *recorder) followHalts() {
 		if was.Away() && !now.Away() {
 			c.editHalts(v.ID).doubt(c.uncertainEnd(d, was))
 		}
+		if now.Away() && !was.Away() {
+			now = sincePromotion(now, c.Service(v).Spans)
+		}
 		if now.Away() != was.Away() || fault && was.State == cluster.SpanPlanned {
 			c.beginHalt(v.ID, now)
 		}
@@ -40,6 +43,22 @@ func (c *recorder) followHalts() {
 
 // inspectionPause is the time between two of a primary's reports.
 const inspectionPause = time.Second
+
+// sincePromotion dates a halt from the end of the database's last outage, if that was a moment ago. A new
+// primary that lacks a replica takes no commit before it reports that.
+func sincePromotion(halt cluster.Span, spans []cluster.Span) cluster.Span {
+	for i := len(spans) - 1; i > 0; i-- {
+		unreported := halt.From.Sub(spans[i].From)
+		if unreported <= 0 || unreported >= 2*inspectionPause {
+			break
+		}
+		if spans[i-1].Away() && !spans[i].Away() {
+			halt.From, halt.Uncertain = spans[i].From, unreported
+			break
+		}
+	}
+	return halt
+}
 
 // uncertainEnd returns by how much a halt that ends now may have been shorter.
 func (c *recorder) uncertainEnd(d cluster.Database, halt cluster.Span) time.Duration {
