@@ -124,7 +124,13 @@ func (c *Core) catchesUp() bool {
 // silentToLeader tells whether neither this node nor its leader hears a member that the log holds
 // for up. The leader may await a restart whose announcement this node has missed.
 func (c *Core) silentToLeader(m *cluster.Member) bool {
-	return slices.Contains(c.board.Current().Silent, m.Incarnation) && m.Name != c.self.Node && !c.peer(m.Name).Heard && !c.restarts(m.Name)
+	if m.Name == c.self.Node || c.peer(m.Name).Heard || c.restarts(m.Name) {
+		return false
+	}
+	if c.lead.active { // Its first bulletin waits for a commit.
+		return m.IsUp()
+	}
+	return slices.Contains(c.board.Current().Silent, m.Incarnation)
 }
 
 // leaderName returns the leader as far as one is heard, "" if none is.

@@ -156,3 +156,45 @@ func TestAReloadDoesNotHideALackOfQuorum(t *testing.T) {
 		s.boot(2, 3)
 	})
 }
+
+// TestANewLeaderVouchesForNoSilentOwner: that one has died without quorum, so the log still has it online.
+func TestANewLeaderVouchesForNoSilentOwner(t *testing.T) {
+	play(t, noFencing(oneService(3)), func(s *stage) {
+		owner := s.owner()
+		s.wish(s.leader(), event.Request{Transfer: &s.host(owner).name})
+		s.await(10, "the owner leads", func() bool { return s.leader() == owner })
+		cutOff := s.next(owner)
+		s.isolate(cutOff)
+		s.pass(5)
+		s.crash(owner)
+		s.pass(15)
+		s.heal(cutOff)
+
+		survivor := s.host(s.next(cutOff))
+		if !s.until(20*time.Second, 100*time.Microsecond, func() bool { return survivor.daemon.local.Quorate }) {
+			t.Fatalf("%v: quorum does not return", s)
+		}
+		if x := health.Of(survivor.view(), nil).Services()[0]; !health.MayBeDown(x.State) {
+			t.Errorf("%v: %s", s, x.Summary)
+		}
+		s.boot(owner)
+	})
+}
+
+// TestANewDaemonAsksForNobodyAtOnce, because on a busy host it can take seconds to hear the others.
+func TestANewDaemonAsksForNobodyAtOnce(t *testing.T) {
+	play(t, noFencing(oneService(3)), func(s *stage) {
+		owner := s.owner()
+		other := s.next(owner)
+		h := s.host(s.next(other))
+		s.crash(owner, other)
+		s.pass(10)
+		life := h.life
+		h.daemonStep(event.Stopping{Restart: true})
+		s.await(10, "the next daemon runs", func() bool { return h.life != life && h.answers() })
+		needsAction := func() bool { return health.Of(h.view(), nil).Services()[0].NeedsAction }
+		s.never(3, "it asks for the administrator", needsAction)
+		s.await(4, "it asks for the administrator", needsAction)
+		s.boot(owner, other)
+	})
+}

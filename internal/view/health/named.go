@@ -390,7 +390,7 @@ func (f *facts) lackOfQuorum() diagnosis {
 		return diagnosis{reason: "the other nodes are fencing " + f.Node}
 	case f.Local.Suspect != "":
 		return diagnosis{reason: reason + ", and fences it", causedBy: f.quorumCause()}
-	case f.briefLackOfQuorum() != "" || f.mayRegainQuorum():
+	case f.briefLackOfQuorum() != "" || f.mayRegainQuorum() || f.mayYetHearOthers():
 		return diagnosis{reason: f.Node + " is regaining quorum"}
 	}
 	return diagnosis{reason: reason, remedy: f.quorumHint(), needsAction: true, causedBy: f.quorumCause()}

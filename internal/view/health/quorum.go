@@ -114,6 +114,11 @@ func (f *facts) mayRegainQuorum() bool {
 	return f.HearsMajority() && f.Local.Forked == "" && len(f.Local.Awaited) == 0
 }
 
+// mayYetHearOthers reports whether this daemon is so new that its lack of quorum proves nothing.
+func (f *facts) mayYetHearOthers() bool {
+	return f.Local.Restarted && f.Local.Contact < 0 && f.Local.Age <= event.UsualRestart
+}
+
 // awaitedRestart returns the node whose restarting daemon explains the lack of quorum: this one, or
 // another voter if no third one is missing.
 func (f *facts) awaitedRestart() (node string) {
