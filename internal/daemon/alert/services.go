@@ -69,11 +69,12 @@ func (w *serviceWatch) look(s *cluster.State, services []client.NamedService, se
 		alert.HasLabels = s.FormatInUse() >= cluster.FormatAlertLabels
 		front := cluster.NamedServiceOf(s, service.Name).Front()
 		alert.Spread, x.hasServed = front.IsPlainClone(), s.Facts.Service(front).State != ""
-		if alert.Key() != x.Key() {
+		hasNewKey := alert.Key() != x.Key()
+		if hasNewKey {
 			x.since = now
 			x.unsettled = cmp.Or(x.unsettled, now)
 		}
-		if alert.Key() != x.Key() || alert.State != x.State {
+		if hasNewKey || alert.State != x.State {
 			x.changed = now
 		}
 		x.ServiceAlert = alert

@@ -33,7 +33,8 @@ func statementsOn(s *cluster.State, v *cluster.Service, site string) (found []cl
 	for _, entry := range n.Resources() {
 		for _, x := range inEffect(&s.Chronicle, entry) {
 			passesOn := v == n.Main && (x.Serves || site != "")
-			concernsIt := entry == v || passesOn || x.ByHand && s.DatabaseBehind(v) == entry
+			speaksForAddress := x.ByHand && s.DatabaseBehind(v) == entry
+			concernsIt := entry == v || passesOn || speaksForAddress
 			if x.Site == site && !x.InDoubt && concernsIt {
 				found = append(found, x)
 			}
