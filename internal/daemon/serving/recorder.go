@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"linuxha/internal/agent/check"
+	"linuxha/internal/agent/plugin"
 	"linuxha/internal/cluster"
 )
 
@@ -33,6 +34,7 @@ type recorder struct {
 	since, until time.Time                    // of the newest tenure; until is zero while it lasts
 	wasDrivenOff bool                         // a failure has ended it
 	failures     map[string]cluster.Statement // as last noted, by ID
+	recoveries   []cluster.Statement          // those in the last sample
 
 	serving   time.Time // since when, or zero
 	byHand    bool      // as in the first sample of that time
@@ -50,6 +52,7 @@ func (r *recorder) take(x sample) {
 		r.until, r.wasDrivenOff = x.at, slices.ContainsFunc(x.lapses, check.Lapse.IsOpen)
 	}
 	r.followFailures(x)
+	r.followRecoveries(x)
 	r.followService(x)
 }
 
@@ -59,20 +62,15 @@ func (r *recorder) followFailures(x sample) {
 	r.failures = nil
 	for _, l := range x.lapses {
 		failure, counts := r.failure(l)
-		if !counts {
+		if _, wasNoted := before[failure.ID]; !counts && !wasNoted {
 			continue
 		}
 		if r.failures == nil {
 			r.failures = map[string]cluster.Statement{}
 		}
 		r.failures[failure.ID] = failure
-		if before[failure.ID] == failure {
-			continue
-		}
-		r.note(failure)
-		hasRecovered := !l.IsOpen() && !l.Interrupted
-		if hasRecovered && x.holds && x.works { // The log takes the recovery only at the check's rise.
-			r.noteService(cluster.Statement{Site: l.Site, Earliest: l.Last, From: l.Recovered, To: x.at})
+		if before[failure.ID] != failure {
+			r.note(failure)
 		}
 	}
 	for id, failure := range before {
@@ -91,7 +89,7 @@ func (r *recorder) failure(l check.Lapse) (cluster.Statement, bool) {
 	// The traffic leaves at the first site that fails, before the probes of the others show that they do too.
 	showsAfter := hasLeft && l.First.After(r.until)
 	mayPrecedeLeaving := r.wasDrivenOff && l.Confirmed && l.Passed.Before(r.until)
-	if r.since.IsZero() || endedBefore || showsAfter && !mayPrecedeLeaving {
+	if r.since.IsZero() || showsAfter && !mayPrecedeLeaving {
 		return cluster.Statement{}, false
 	}
 	x := cluster.Statement{Node: r.node, Resource: r.resource, Site: l.Site, InDoubt: l.InDoubt, Why: l.Reason}
@@ -109,10 +107,30 @@ func (r *recorder) failure(l check.Lapse) (cluster.Statement, bool) {
 	case leftDuringIt:
 		x.To, x.Latest = r.until, r.until
 	case !l.IsOpen():
-		x.To, x.Latest = l.Last, l.Recovered
+		x.To, x.Latest = cluster.Later(l.Last, x.From), cluster.Later(l.Recovered, x.From)
 	}
 	hadEffect := leftDuringIt || l.Interrupted
-	return x, l.Confirmed || l.Repeated && hadEffect
+	return x, !endedBefore && (l.Confirmed || l.Repeated && hadEffect)
+}
+
+// followRecoveries notes when the holder serves again. The log learns that only after the check's rise, and the
+// clients may have arrived in between.
+func (r *recorder) followRecoveries(x sample) {
+	before := r.recoveries
+	r.recoveries = nil
+	for _, l := range x.lapses {
+		hasRecovered := l.Confirmed && !l.IsOpen() && !l.Interrupted
+		wasLogged := r.since.Sub(l.Recovered) > plugin.ReportPause
+		if !x.holds || !hasRecovered || wasLogged {
+			continue
+		}
+		service := cluster.Statement{Site: l.Site, From: cluster.Later(l.Recovered, r.since)}
+		r.recoveries = append(r.recoveries, service)
+		if x.works && !slices.Contains(before, service) {
+			service.Earliest, service.To = cluster.Later(l.Last, r.since), x.at
+			r.noteService(service)
+		}
+	}
 }
 
 // followService notes the times in which this node has served without the log's knowledge.

@@ -61,7 +61,13 @@ func TestWhatAHolderStates(t *testing.T) {
 			"fails 10 11 - -, fails 10 11 13 14, serves 13 14 15 -",
 		},
 		"the address comes to a node that fails": {[]sample{backup(13, failed), holding(20, failed)}, "fails 20 20 - -"},
-		"a fault shows just after a takeover":    {[]sample{backup(0), holding(11), holding(13, failed)}, "fails 10 11 - -"},
+		"the address comes between a recovery and the rise": {
+			[]sample{backup(13, failed), holding(15, failed), holding(16, ended), holding(17, ended)},
+			"fails 15 15 - -, fails 15 15 15 15, serves 15 15 16 -",
+		},
+		"the address comes just after the rise": {[]sample{backup(13, failed), holding(15, ended)}, "serves 15 15 15 -"},
+		"the address comes long after the rise": {[]sample{backup(13, failed), holding(30, ended)}, ""},
+		"a fault shows just after a takeover":   {[]sample{backup(0), holding(11), holding(13, failed)}, "fails 10 11 - -"},
 		"a failed check is removed": {
 			[]sample{holding(0), holding(13, failed), holding(20)}, "fails 10 11 - -, fails 10 11 20 20",
 		},
