@@ -11,8 +11,11 @@ import (
 // WaitsForDRBDPrimary reports whether a mirror does not fail over by itself, for lack of a fencing policy.
 func WaitsForDRBDPrimary(s *State, mirror DRBDMirror) bool {
 	lacksPolicy := func(m Member) bool { return DRBDOn(&m, mirror.Resource).NoPolicy }
-	return mirror.OnePrimary && !mirror.AcceptsLoss && slices.ContainsFunc(s.Members, lacksPolicy)
+	return mirror.NeedsPolicy() && slices.ContainsFunc(s.Members, lacksPolicy)
 }
+
+// NeedsPolicy reports whether the failover of a mirror depends on DRBD's fencing policy.
+func (m DRBDMirror) NeedsPolicy() bool { return m.OnePrimary && !m.AcceptsLoss }
 
 // DRBDFencesOf returns the constraints that keep the outdated copies of a clone from promotion.
 func DRBDFencesOf(c *Config, clone string) []Location {
