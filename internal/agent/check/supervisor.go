@@ -35,6 +35,8 @@ type Options struct {
 	Vacated func(resource string) bool
 	// StalledVolume returns a mirrored volume below a resource whose writes wait for the other node, or "".
 	StalledVolume func(ctx context.Context, resource string) string
+	// YieldResync has the resyncs of the volumes below a resource give way to it, and tells whether there is one.
+	YieldResync func(ctx context.Context, resource string) bool
 	// HasClients tells whether this node receives the clients of a resource.
 	HasClients func(resource string) bool
 	// Decide tells whether stopping an instance can help. It may run validate until ctx ends.
@@ -71,6 +73,7 @@ type instance struct {
 	monitored        time.Time                // its last recurring monitor that has passed
 	hang             Lapse                    // the newest one that a monitor has found
 	ended            time.Time                // its last operation other than a monitor
+	relieved         time.Time                // when a resync has last yielded to it
 	interrupt        func()                   // ends the recurring monitor in progress
 	exit             string                   // how its process has ended since the last operation began
 	backoff          time.Duration            // the least duration of its next start that fails by an exit
@@ -170,6 +173,7 @@ func (i *instance) failure(w *watch) fitness.Failure {
 		Futile:   w.isFutile(time.Now()),
 		Insists:  w.insists,
 		Answers:  i.results().Answers(),
+		Relieved: time.Since(i.relieved) < reliefTime,
 	}
 }
 
@@ -239,7 +243,9 @@ func (s *Supervisor) run(ctx context.Context, i *instance, w *watch) {
 		if !paused {
 			s.o.probe(ctx, w.Check, func(o outcome) {
 				took := time.Since(began) // The excuse can take long.
-				s.take(ctx, i, w, began, took, s.excuse(ctx, i.resource, o))
+				o = s.excuse(ctx, i.resource, o)
+				s.relieve(ctx, i, o)
+				s.take(ctx, i, w, began, took, o)
 			})
 		}
 		if retried != nil {
@@ -260,18 +266,6 @@ func (s *Supervisor) run(ctx context.Context, i *instance, w *watch) {
 			cadence.Sleep(ctx, time.Until(began.Add(retryGap)))
 		}
 	}
-}
-
-// excuse turns a failure into a warning while the resource's volume is stalled. The cluster ends that
-// by excluding the other copy, and a recovery would only add a restart to the pause.
-func (s *Supervisor) excuse(ctx context.Context, resource string, o outcome) outcome {
-	if o.verdict < stalled {
-		return o
-	}
-	if volume := s.o.StalledVolume(ctx, resource); volume != "" {
-		return outcome{verdict: slow, isExcused: true, reason: "writes to " + volume + " wait for its other copy"}
-	}
-	return o
 }
 
 // beginProbe takes the request of the peers that wait for the next probe, if there is one.

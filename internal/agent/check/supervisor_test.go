@@ -25,8 +25,10 @@ type site struct {
 	asked           atomic.Int32
 	checks          atomic.Pointer[[]cluster.Check]
 	decision        atomic.Pointer[fitness.Decision]
+	failure         atomic.Pointer[fitness.Failure] // of the newest decision
 	vacated, paused atomic.Bool
 	frozen          atomic.Bool
+	yields          atomic.Int32
 	shared, proxies atomic.Bool
 	notices         chan event.ResourceNotice
 }
@@ -59,7 +61,9 @@ func newSite(t *testing.T, c cluster.Check, reported cluster.Finding) *site {
 			}
 			return ""
 		},
-		Decide: func(context.Context, fitness.Failure) fitness.Decision {
+		YieldResync: func(context.Context, string) bool { return s.yields.Add(1) > 0 },
+		Decide: func(_ context.Context, f fitness.Failure) fitness.Decision {
+			s.failure.Store(&f)
 			return *cmp.Or(s.decision.Load(), &fitness.Decision{})
 		},
 		Notices: func(n event.ResourceNotice) { s.notices <- n },
@@ -154,6 +158,25 @@ func TestAStalledVolumeFailsNoCheck(t *testing.T) {
 	s.frozen.Store(false)
 	<-s.notices
 	s.want("watch", 0, cluster.CodeError)
+}
+
+func TestAResyncYieldsOnceToACheckThatTimesOut(t *testing.T) {
+	s := newSite(t, cluster.Check{}, cluster.Finding{})
+	s.want("start", 0, 0)
+	s.decision.Store(&fitness.Decision{Leave: "the test watches it"})
+	s.code.Store(500)
+	s.await("the failure is decided on", func() bool { return s.failure.Load() != nil })
+	if s.yields.Load() != 0 || s.failure.Load().Relieved {
+		t.Error("a resync has yielded because of an error page")
+	}
+
+	hangs := cluster.Check{Command: "sleep 60", Interval: 10 * time.Millisecond, Timeout: 10 * time.Millisecond}
+	s.checks.Store(&[]cluster.Check{hangs})
+	s.Refresh()
+	s.await("the timeouts are decided on", func() bool { return s.failure.Load().Check == cluster.CheckKey(hangs) })
+	if yields := s.yields.Load(); yields != 1 || !s.failure.Load().Relieved {
+		t.Errorf("after %d requests to yield, the failure is %+v", yields, s.failure.Load())
+	}
 }
 
 func TestAnExitEndsTheStart(t *testing.T) {

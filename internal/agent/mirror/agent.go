@@ -5,7 +5,6 @@ package mirror
 import (
 	"context"
 	"errors"
-	"fmt"
 	"maps"
 	"net"
 	"os"
@@ -291,13 +290,5 @@ func (a *Agent) reload(ctx context.Context, id string) error {
 	if err != nil {
 		return err
 	}
-	return in.interrupt(ctx, func() error {
-		params, err := in.params()
-		if err != nil {
-			return err
-		}
-		least := fmt.Sprintf("--c-min-rate=%dM", min(minResyncRate, params.ResyncRate))
-		most := fmt.Sprintf("--c-max-rate=%dM", params.ResyncRate)
-		return in.changeMinor(ctx, "disk-options", least, most)
-	})
+	return in.interrupt(ctx, func() error { return in.applyResyncRate(ctx) })
 }

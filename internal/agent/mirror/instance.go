@@ -122,6 +122,7 @@ func (in *instance) loop(ctx context.Context) {
 		limited, cancel := context.WithTimeout(ctx, commandTime)
 		step, view := in.takeStep(limited, volume.Maintain)
 		in.recordDiskSize(limited)
+		in.restoreResyncRate(limited)
 		cancel()
 		in.watch(ctx)
 		in.reportFailure(view.Record)

@@ -17,16 +17,23 @@ const (
 // StalledBelow returns a volume on which a resource depends, and whose writes wait for the other node,
 // or "". It asks the kernel, because a node without quorum cannot commit its reports.
 func (a *Agent) StalledBelow(ctx context.Context, resource string) string {
-	for id, in := range a.running() {
-		if !in.lastSeen().Primary {
-			continue
-		}
-		dependents := a.host.State().Config.Dependents()(id)
-		if slices.Contains(dependents, resource) && in.waitsForPeer(ctx) {
+	for id, in := range a.primariesBelow(resource) {
+		if in.waitsForPeer(ctx) {
 			return id
 		}
 	}
 	return ""
+}
+
+// primariesBelow returns the volumes on which a resource depends, and whose primary is this node, by their IDs.
+func (a *Agent) primariesBelow(resource string) map[string]*instance {
+	below := map[string]*instance{}
+	for id, in := range a.running() {
+		if in.lastSeen().Primary && slices.Contains(a.host.State().Config.Dependents()(id), resource) {
+			below[id] = in
+		}
+	}
+	return below
 }
 
 // waitsForPeer reports whether the writes are frozen. It includes the seconds before that, in which

@@ -59,6 +59,9 @@ func (sv *Serving) newSupervisor() *check.Supervisor {
 		StalledVolume: func(ctx context.Context, id string) string {
 			return sv.runner.Volumes().StalledBelow(ctx, id)
 		},
+		YieldResync: func(ctx context.Context, id string) bool {
+			return sv.runner.Volumes().YieldResync(ctx, id)
+		},
 		HasClients: func(id string) bool { return (*sv.withClients.Load())[id] },
 		Decide:     sv.decideRecovery,
 		Notices:    func(n event.ResourceNotice) { sv.Daemon.Notify(n) },

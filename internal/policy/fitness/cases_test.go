@@ -131,6 +131,7 @@ func (w *world) situation(m *cluster.Member, id string, check cluster.Check, rem
 		Resource: id,
 		Check:    cluster.CheckKey(check),
 		Futile:   slices.Contains(remarks, "after-a-restart"),
+		Relieved: slices.Contains(remarks, "after-a-resync-has-yielded"),
 		Starting: slices.Contains(remarks, "during-its-start"),
 		Insists:  check.OnFail == "restart",
 		Answers:  cluster.ReportedChecks(w.s, m, id).Serves,

@@ -21,6 +21,8 @@ type Failure struct {
 	Insists bool
 	// Answers: the instance still passes another page check.
 	Answers bool
+	// Relieved: a resync of its volume has only just yielded to it, and may have been the cause.
+	Relieved bool
 	// Starting: the start has timed out, and fails unless the instance is left running.
 	Starting bool
 }
@@ -85,6 +87,9 @@ func DecideRecovery(x Situation) Decision {
 	// A start that has timed out must fail, or the dependents of the resource would start.
 	if r.Starting && !r.State.Agreed().RetriesStart(r.Resource) {
 		return Decision{}
+	}
+	if r.Relieved {
+		return Decision{Leave: "a resync may have slowed it"}
 	}
 	if r.Answers && r.keepsOtherPages() {
 		return Decision{Leave: "it still passes other page checks"}

@@ -24,6 +24,9 @@ func (s Symptom) isStatus() bool {
 	return err == nil
 }
 
+// IsTimeout reports whether the probe has run out of time.
+func (s Symptom) IsTimeout() bool { return s == Timeout || s == Hang }
+
 func (s Symptom) isSilent() bool { return s == Hang || s == NoAnswer }
 
 // Check is the recent past of one check on one node.

@@ -143,6 +143,7 @@ var volumeOperations = []volumeCase{
 	{"both disks hang only on writes", outlastHungWrites(volumeLab.hangWrites)},
 	{"both disks hang only on writes, and have no write cache", outlastHungWrites(volumeLab.hangWritesWithoutCache)},
 	{"the primary's disk is saturated", withoutRestart(saturatePrimary)},
+	{"a resync saturates the link", withoutRestart(resyncOverSlowLink)},
 	{"a switchover with much to write", syncBeforeSwitchover},
 	{"an unmount outlasts its timeout", outlastUnmountTimeout},
 	{"the link is cut in maintenance", withoutRestart(func(v volumeLab, primary, spare string) {

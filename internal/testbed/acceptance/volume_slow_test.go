@@ -80,6 +80,19 @@ func saturatePrimary(v volumeLab, primary, _ string) {
 	v.on(primary, "systemctl stop load1 load2 load3 load4; rm /var/lib/redis/load")
 }
 
+// resyncOverSlowLink has a link that carries less than the least rate of a resync.
+func resyncOverSlowLink(v volumeLab, primary, spare string) {
+	v.on(primary, "ha node standby --wait 4m "+spare)
+	v.writeBulk(primary)
+	v.on(primary, "modprobe sch_tbf; tc qdisc add dev link2 root tbf rate 24mbit burst 32k latency 1s")
+	v.on(primary, "ha node online "+spare)
+	v.awaitMirror()
+	v.on(primary, "tc qdisc del dev link2 root; journalctl -u ha | grep 'a resync now yields'")
+	for _, host := range []string{primary, spare} {
+		v.eventually(host, "drbdsetup show ha-data | grep 'c-max-rate.*1048576k'")
+	}
+}
+
 // fillCache leaves a file in the page cache that takes some seconds to replicate. The function that it
 // returns checks that file on the next primary.
 func (v volumeLab) fillCache(primary string, seconds int) (check func(host string)) {
