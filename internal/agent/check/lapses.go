@@ -19,6 +19,7 @@ type Lapse struct {
 	// Passed and Recovered are the passes before and after it. Recovered is zero while it lasts.
 	Passed, Recovered time.Time
 	First, Last       time.Time // the failures
+	Risen             time.Time // when the check has counted as passing again; only checks have one
 	Confirmed         bool      // the check has reached its fall
 	Repeated          bool      // enough probes have failed for the traffic to move
 	Interrupted       bool      // Recovered is no pass, but the moment at which the probes ended
@@ -55,7 +56,7 @@ func (w *watch) followLapse(began, now time.Time, o outcome) {
 		w.firstPass = cmp.Or(w.firstPass, now)
 		w.lastPass = cluster.Later(began, resumed) // A fault may have begun while the answer was on its way.
 		if l.IsOpen() && w.finding.State != cluster.CheckFailed {
-			l.Recovered = w.firstPass
+			l.Recovered, l.Risen = w.firstPass, now
 		}
 	}
 }
@@ -166,7 +167,8 @@ func commonLapse(pages []Lapse) (Lapse, bool) {
 		whole.Confirmed = whole.Confirmed && l.Confirmed
 		whole.Repeated = whole.Repeated || l.Repeated
 		if !l.IsOpen() && (whole.IsOpen() || l.Recovered.Before(whole.Recovered)) {
-			whole.Last, whole.Recovered, whole.Interrupted = l.Last, l.Recovered, l.Interrupted
+			whole.Last, whole.Interrupted = l.Last, l.Interrupted
+			whole.Recovered, whole.Risen = l.Recovered, l.Risen
 		}
 	}
 	overlap := whole.IsOpen() || whole.Recovered.After(whole.First)

@@ -35,8 +35,8 @@ type Options struct {
 	Vacated func(resource string) bool
 	// StalledVolume returns a mirrored volume below a resource whose writes wait for the other node, or "".
 	StalledVolume func(ctx context.Context, resource string) string
-	// YieldResync has the resyncs of the volumes below a resource give way to it, and tells whether there is one.
-	YieldResync func(ctx context.Context, resource string) bool
+	// YieldResyncs slows down the resyncs that may hold a resource up, and returns when it has last slowed one.
+	YieldResyncs func(ctx context.Context, resource string) time.Time
 	// HasClients tells whether this node receives the clients of a resource.
 	HasClients func(resource string) bool
 	// Decide tells whether stopping an instance can help. It may run validate until ctx ends.
@@ -244,7 +244,7 @@ func (s *Supervisor) run(ctx context.Context, i *instance, w *watch) {
 			s.o.probe(ctx, w.Check, func(o outcome) {
 				took := time.Since(began) // The excuse can take long.
 				o = s.excuse(ctx, i.resource, o)
-				s.relieve(ctx, i, o)
+				s.relieve(ctx, i, w, o)
 				s.take(ctx, i, w, began, took, o)
 			})
 		}

@@ -61,7 +61,10 @@ func newSite(t *testing.T, c cluster.Check, reported cluster.Finding) *site {
 			}
 			return ""
 		},
-		YieldResync: func(context.Context, string) bool { return s.yields.Add(1) > 0 },
+		YieldResyncs: func(context.Context, string) time.Time {
+			s.yields.Add(1)
+			return time.Now()
+		},
 		Decide: func(_ context.Context, f fitness.Failure) fitness.Decision {
 			s.failure.Store(&f)
 			return *cmp.Or(s.decision.Load(), &fitness.Decision{})
@@ -160,7 +163,7 @@ func TestAStalledVolumeFailsNoCheck(t *testing.T) {
 	s.want("watch", 0, cluster.CodeError)
 }
 
-func TestAResyncYieldsOnceToACheckThatTimesOut(t *testing.T) {
+func TestAResyncYieldsToACheckThatBeginsToTimeOut(t *testing.T) {
 	s := newSite(t, cluster.Check{}, cluster.Finding{})
 	s.want("start", 0, 0)
 	s.decision.Store(&fitness.Decision{Leave: "the test watches it"})
@@ -170,10 +173,12 @@ func TestAResyncYieldsOnceToACheckThatTimesOut(t *testing.T) {
 		t.Error("a resync has yielded because of an error page")
 	}
 
-	hangs := cluster.Check{Command: "sleep 60", Interval: 10 * time.Millisecond, Timeout: 10 * time.Millisecond}
+	hangs := cluster.Check{Command: "sleep 60", Fall: 1, Interval: 10 * time.Millisecond, Timeout: 10 * time.Millisecond}
 	s.checks.Store(&[]cluster.Check{hangs})
 	s.Refresh()
 	s.await("the timeouts are decided on", func() bool { return s.failure.Load().Check == cluster.CheckKey(hangs) })
+	s.failure.Store(nil)
+	s.await("a further timeout is decided on", func() bool { return s.failure.Load() != nil })
 	if yields := s.yields.Load(); yields != 1 || !s.failure.Load().Relieved {
 		t.Errorf("after %d requests to yield, the failure is %+v", yields, s.failure.Load())
 	}

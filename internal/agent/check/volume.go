@@ -19,26 +19,21 @@ func (s *Supervisor) excuse(ctx context.Context, resource string, o outcome) out
 	return o
 }
 
-const (
-	// reliefTime is how long an instance has to catch up after a resync has yielded to it.
-	reliefTime = 15 * time.Second
-	// reliefPause keeps an instance that hangs for another reason from getting that time again and again.
-	reliefPause = 5 * time.Minute
-)
+// reliefTime is how long an instance has to catch up after a resync has yielded.
+const reliefTime = 15 * time.Second
 
-// relieve has a resync yield to an instance whose probe has timed out.
-func (s *Supervisor) relieve(ctx context.Context, i *instance, o outcome) {
-	if o.verdict != stalled && !o.symptom.IsTimeout() {
-		return
-	}
+// relieve has resyncs yield to an instance whose probe has timed out. A check that was failing already
+// has another cause.
+func (s *Supervisor) relieve(ctx context.Context, i *instance, w *watch, o outcome) {
+	hasTimedOut := o.verdict == stalled || o.symptom.IsTimeout()
 	s.mu.Lock()
-	isDue := time.Since(i.relieved) > reliefPause
+	wasHealthy := w.healthy()
 	s.mu.Unlock()
-	if !isDue || !s.o.YieldResync(ctx, i.resource) {
+	if !hasTimedOut || !wasHealthy {
 		return
 	}
-	s.o.Log.Info("a resync now yields to a service, because a health check has timed out", "resource", i.name)
+	yielded := s.o.YieldResyncs(ctx, i.resource)
 	s.mu.Lock()
-	i.relieved = time.Now()
+	i.relieved = yielded
 	s.mu.Unlock()
 }

@@ -41,6 +41,7 @@ type instance struct {
 	condition    volume.Condition
 	lastError    string
 	recordedSize int64 // of the mirror at the last recordDiskSize of this connection
+	isInStep     bool  // at the last restoreResyncRate
 
 	probe     diskProbe
 	encryptor *encryptor
@@ -48,7 +49,8 @@ type instance struct {
 
 	mu          sync.Mutex
 	seen        kernelStatus
-	resyncTotal int64 // the most that was out of sync during this resync
+	resyncTotal int64     // the most that was out of sync during this resync
+	slowed      time.Time // when slowResync has last lowered the limit
 }
 
 func newInstance(host plugin.Host, id string) *instance {

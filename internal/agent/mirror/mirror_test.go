@@ -58,8 +58,9 @@ func TestParseSetup(t *testing.T) {
             disk			"/dev/vg0/db";
             meta-disk			internal;
             disk {
+                c-max-rate      	1048576k; # bytes/second
 `)
-	if want := (kernelSetup{disk: "/dev/vg0/db", own: "ipv6:[fd00::1]:7800", peer: "ipv6:[fd00::2]:7800"}); got != want {
+	if want := (kernelSetup{resyncLimit: 1 << 20, disk: "/dev/vg0/db", own: "ipv6:[fd00::1]:7800", peer: "ipv6:[fd00::2]:7800"}); got != want {
 		t.Errorf("got %+v", got)
 	}
 	own, peer := netip.MustParseAddrPort("[fd00::1]:7800"), netip.MustParseAddrPort("[fd00::2]:7800")

@@ -1,12 +1,16 @@
 package mirror
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os"
 	"regexp"
 	"strconv"
 	"strings"
+	"time"
+
+	"linuxha/internal/cluster"
 )
 
 // DRBD lets a resync yield to the service only above minResyncRate, which a slow link or disk never reaches.
@@ -16,29 +20,37 @@ const (
 	yieldDivisor = 4
 	// slowestResync is the lowest limit that DRBD accepts, in KiB per second.
 	slowestResync = 250
-	// slowedSuffix marks a volume whose limit is lower than its resync_rate, also for the next daemon.
-	slowedSuffix = ".slowed"
+	// defaultResyncLimit is the one that 'drbdsetup show' leaves out, in KiB per second.
+	defaultResyncLimit = 102400
 )
 
-// YieldResync slows down the resyncs of the volumes below a resource, and reports whether there is one.
-func (a *Agent) YieldResync(ctx context.Context, resource string) (hasYielded bool) {
+// YieldResyncs slows down the resyncs that this node sends, if a resource is on one of its volumes. They may
+// all share a link or a disk. It returns when it has last slowed one down.
+func (a *Agent) YieldResyncs(ctx context.Context, resource string) (last time.Time) {
+	if len(a.primariesBelow(resource)) == 0 {
+		return last
+	}
 	ctx, cancel := context.WithTimeout(ctx, questionTime)
 	defer cancel()
-	for _, in := range a.primariesBelow(resource) {
+	for _, in := range a.running() {
 		if in.lastSeen().replication != "SyncSource" {
 			continue
 		}
-		err := in.interrupt(ctx, func() error { return in.slowResync(ctx) })
-		if err != nil {
+		if err := in.interrupt(ctx, func() error { return in.slowResync(ctx) }); err != nil {
 			a.host.Log.Warn("cannot slow down a resync", "volume", in.id, "error", err)
 		}
-		hasYielded = hasYielded || err == nil
+		in.mu.Lock()
+		last = cluster.Later(last, in.slowed)
+		in.mu.Unlock()
 	}
-	return hasYielded
+	return last
 }
 
-// slowResync lowers the limit of the resync in progress. DRBD passes it on to the peer, which sets the pace.
+// slowResync lowers the limit of the resync in progress, once. DRBD passes it on to the peer, which sets the pace.
 func (in *instance) slowResync(ctx context.Context) error {
+	if isSlowed, err := in.isSlowed(ctx); isSlowed || err != nil {
+		return err
+	}
 	proc, err := os.ReadFile(procDRBD)
 	if err != nil {
 		return err
@@ -47,11 +59,28 @@ func (in *instance) slowResync(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := in.write(slowedSuffix, "yes"); err != nil {
+	limit := speed / yieldDivisor
+	if limit < slowestResync { // It has yet to get going, and is not the cause.
+		return nil
+	}
+	if err := in.changeMinor(ctx, "disk-options", fmt.Sprintf("--c-max-rate=%dk", limit)); err != nil {
 		return err
 	}
-	limit := max(speed/yieldDivisor, slowestResync)
-	return in.changeMinor(ctx, "disk-options", fmt.Sprintf("--c-max-rate=%dk", limit))
+	in.host.Log.Warn("a resync now yields to a service, because a health check has timed out", "volume", in.id, "KiB/s", limit)
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	in.slowed = time.Now()
+	return nil
+}
+
+// isSlowed reports whether DRBD has a lower limit than the configuration. It may have got that from the peer.
+func (d *drbd) isSlowed(ctx context.Context) (bool, error) {
+	params, err := d.params()
+	if err != nil {
+		return false, err
+	}
+	setup, err := d.kernelSetup(ctx)
+	return cmp.Or(setup.resyncLimit, defaultResyncLimit) < params.ResyncRate*1024, err
 }
 
 // resyncSpeed returns the recent speed of a device's resync in KiB per second, from the text of /proc/drbd.
@@ -65,12 +94,18 @@ func resyncSpeed(proc, minor string) (int, error) {
 	return strconv.Atoi(strings.ReplaceAll(match[1], ",", ""))
 }
 
-// restoreResyncRate ends the limit of slowResync when the resync is complete, so that the peer learns of that too.
+// restoreResyncRate ends a lower limit once the copies are in step.
 func (in *instance) restoreResyncRate(ctx context.Context) {
-	if in.lastSeen().replication != "Established" || in.read(slowedSuffix) == "" {
+	wasInStep := in.isInStep
+	in.isInStep = in.lastSeen().replication == "Established"
+	if wasInStep || !in.isInStep {
 		return
 	}
-	if err := in.applyResyncRate(ctx); err != nil {
+	isSlowed, err := in.isSlowed(ctx)
+	if isSlowed && err == nil {
+		err = in.applyResyncRate(ctx)
+	}
+	if err != nil {
 		in.host.Log.Warn("cannot restore the rate of resyncs", "volume", in.id, "error", err)
 	}
 }
@@ -83,8 +118,5 @@ func (d *drbd) applyResyncRate(ctx context.Context) error {
 	}
 	least := fmt.Sprintf("--c-min-rate=%dM", min(minResyncRate, params.ResyncRate))
 	most := fmt.Sprintf("--c-max-rate=%dM", params.ResyncRate)
-	if err := d.changeMinor(ctx, "disk-options", least, most); err != nil {
-		return err
-	}
-	return removeIfExists(d.file(slowedSuffix))
+	return d.changeMinor(ctx, "disk-options", least, most)
 }

@@ -79,6 +79,8 @@ type kernelSetup struct {
 	// own and peer are the ends of the connection, in the form that drbdsetup takes. They are empty if the
 	// resource is StandAlone.
 	own, peer string
+	// resyncLimit is in KiB per second, or 0 for DRBD's default.
+	resyncLimit int
 }
 
 func parseSetup(output string) (s kernelSetup) {
@@ -93,6 +95,8 @@ func parseSetup(output string) (s kernelSetup) {
 			address = &s.peer
 		case words[0] == "address" && len(words) == 3 && address != nil:
 			*address = words[1] + ":" + words[2]
+		case words[0] == "c-max-rate" && len(words) > 1:
+			s.resyncLimit, _ = strconv.Atoi(strings.TrimRight(words[1], "k;"))
 		case words[0] == "disk" && len(words) == 2 && strings.HasPrefix(words[1], `"`):
 			s.disk = strings.Trim(words[1], `"`)
 		}

@@ -59,8 +59,8 @@ func (sv *Serving) newSupervisor() *check.Supervisor {
 		StalledVolume: func(ctx context.Context, id string) string {
 			return sv.runner.Volumes().StalledBelow(ctx, id)
 		},
-		YieldResync: func(ctx context.Context, id string) bool {
-			return sv.runner.Volumes().YieldResync(ctx, id)
+		YieldResyncs: func(ctx context.Context, id string) time.Time {
+			return sv.runner.Volumes().YieldResyncs(ctx, id)
 		},
 		HasClients: func(id string) bool { return (*sv.withClients.Load())[id] },
 		Decide:     sv.decideRecovery,

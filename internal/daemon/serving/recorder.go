@@ -120,7 +120,7 @@ func (r *recorder) followRecoveries(x sample) {
 	r.recoveries = nil
 	for _, l := range x.lapses {
 		hasRecovered := l.Confirmed && !l.IsOpen() && !l.Interrupted
-		wasLogged := r.since.Sub(l.Recovered) > plugin.ReportPause
+		wasLogged := r.since.Sub(cluster.Later(l.Recovered, l.Risen)) > plugin.ReportPause
 		if !x.holds || !hasRecovered || wasLogged {
 			continue
 		}

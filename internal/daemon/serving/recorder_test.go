@@ -38,6 +38,8 @@ func TestWhatAHolderStates(t *testing.T) {
 		return l
 	}
 	ended := recovered(failed)
+	slowRise := ended
+	slowRise.Risen = second(22)
 	late := check.Lapse{Passed: second(8), First: second(12), Confirmed: true}
 	for name, c := range map[string]struct {
 		samples []sample
@@ -64,6 +66,10 @@ func TestWhatAHolderStates(t *testing.T) {
 		"the address comes between a recovery and the rise": {
 			[]sample{backup(13, failed), holding(15, failed), holding(16, ended), holding(17, ended)},
 			"fails 15 15 - -, fails 15 15 15 15, serves 15 15 16 -",
+		},
+		"the address comes during a slow rise": {
+			[]sample{backup(13, failed), holding(17, failed), holding(22, slowRise)},
+			"fails 17 17 - -, fails 17 17 17 17, serves 17 17 22 -",
 		},
 		"the address comes just after the rise": {[]sample{backup(13, failed), holding(15, ended)}, "serves 15 15 15 -"},
 		"the address comes long after the rise": {[]sample{backup(13, failed), holding(30, ended)}, ""},
