@@ -151,6 +151,34 @@ func TestOutputsAgreeOnWrites(t *testing.T) {
 	}
 }
 
+func TestAReplicaOutlivesItsDaemon(t *testing.T) {
+	for name, c := range map[string]struct {
+		lostFor            time.Duration
+		isHeard, isStalled bool
+		isDown             bool
+	}{
+		"it has just been lost":  {},
+		"its daemon is back":     {lostFor: time.Minute, isHeard: true},
+		"it stays silent":        {lostFor: 2 * time.Second, isDown: true},
+		"it confirms no commits": {isHeard: true, isStalled: true, isDown: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t, "alpha", "beta", "gamma")
+			w.database("synchronous_min = 1", "beta")
+			now := time.Now()
+			w.change(func(s *cluster.State) {
+				s.Member("beta").State, s.Member("beta").Since = cluster.NodeLost, now.Add(-c.lostFor)
+			})
+			w.peer("beta").Reachable, w.peer("beta").Heard = false, c.isHeard
+			w.local.Replicas[0].Report.Stalled = c.isStalled
+			x := status.Of(w.state, &w.local, now).Database("orders")
+			if isDown := x.State == client.DatabaseWaiting; isDown != c.isDown {
+				t.Errorf("the database is %s: %s", x.State, x.Why)
+			}
+		})
+	}
+}
+
 func TestADatabaseWithoutItsAddressSaysSo(t *testing.T) {
 	w := newWorld(t, "alpha", "beta")
 	w.database("", "beta")

@@ -2,6 +2,7 @@ package status
 
 import (
 	"slices"
+	"time"
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
@@ -72,7 +73,21 @@ func (d *database) writes() (replication.Writes, string) {
 // stream ends.
 func (d *database) mayConfirm(node string) bool {
 	isStopping := func(i client.Instance) bool { return i.Node == node && Describe(i).Phase == cluster.InstanceStopping }
-	return RunsOn(d.Primitive.Resource, node, "") || slices.ContainsFunc(d.Primitive.On, isStopping)
+	return RunsOn(d.Primitive.Resource, node, "") || slices.ContainsFunc(d.Primitive.On, isStopping) || d.mayOutliveDaemon(node)
+}
+
+// daemonReturn is for how long after its loss a node's daemon may only be on its way back from a crash.
+const daemonReturn = time.Second
+
+// mayOutliveDaemon reports whether a node may have lost only its daemon. Its server then still confirms commits,
+// so the primary's report decides.
+func (d *database) mayOutliveDaemon(node string) bool {
+	m := d.State.Member(node)
+	hasReport := d.reports[d.record.Primary.Node].Report.Role == replication.Primary
+	if m == nil || m.State != cluster.NodeLost || !hasReport {
+		return false
+	}
+	return d.Peer(node).Heard || d.Time.Sub(m.Since).Abs() < daemonReturn
 }
 
 // haltsUnmanaged goes only by the primary's report, because the log does not follow unmanaged replicas.
