@@ -90,7 +90,7 @@ FIRST ?= $$(date +%s)0000
 seeds: build
 	status=0; for kind in '' --tiebreaker --lost-host; do \
 		bin/ha sim --minutes 3 --seeds $(SEEDS) --first $(FIRST) $$kind || status=1; \
-	done; for kind in '' --tiebreaker; do \
+	done; for kind in '' --tiebreaker --revocation '--revocation --tiebreaker'; do \
 		bin/ha sim --minutes 3 --seeds $$((($(SEEDS) + 4) / 5)) --first $(FIRST) --volume $$kind || status=1; \
 	done; exit $$status
 

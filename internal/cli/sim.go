@@ -37,7 +37,7 @@ simulation. The same seed gives the same run.`,
 	rideOut := cmd.Flags().Bool("ride-out", false, "inject only faults that the cluster must ride out; any fencing or stop of a service fails the run")
 	lostHost := cmd.Flags().Bool("lost-host", false, "let one host stay lost and unfenced, and check that shutdowns, restarts and updates on the others end in time")
 	database := cmd.Flags().Bool("database", false, "give each run a replicated database, and check that no acknowledged commit is lost")
-	revocation := cmd.Flags().Bool("revocation", false, "like --database, with promote_after set to sealing or lease")
+	revocation := cmd.Flags().Bool("revocation", false, "like --database, with promote_after set to sealing or lease; with --volume, the volume has sealing")
 	volume := cmd.Flags().Bool("volume", false, "give each run a mirrored volume, and check that no acknowledged write is lost")
 	tiebreaker := cmd.Flags().Bool("tiebreaker", false, "give each run two nodes and a tie-breaker, whose store fails too")
 	asJSON := addJSON(cmd)
@@ -45,8 +45,8 @@ simulation. The same seed gives the same run.`,
 		if *minutes <= 0 || *seeds <= 0 {
 			return usage("--minutes and --seeds must be above 0")
 		}
-		if *volume && (*database || *revocation || *rideOut || *lostHost) {
-			return usage("--volume cannot be combined with --database, --revocation, --ride-out or --lost-host")
+		if *volume && (*database || *rideOut || *lostHost) {
+			return usage("--volume cannot be combined with --database, --ride-out or --lost-host")
 		}
 		choosesWorld := *database || *revocation || *tiebreaker
 		if *rideOut && choosesWorld {

@@ -31,7 +31,8 @@ type Agreed struct {
 	endpointsOf     map[string][]*Endpoint // by service
 
 	revocable []string
-	blocks    map[string]block // of those
+	blocks    map[string]block  // of those
+	unsealed  map[string]string // by volume, why its promote_after has no effect
 }
 
 type agreedResource struct {
@@ -147,6 +148,7 @@ func agree(c *Config, format int) *Agreed {
 	a.findClaims()
 	a.findColocations()
 	a.findNamedServices()
+	a.findVolumeBlocks()
 	return a.Agreed
 }
 

@@ -3,6 +3,8 @@ package cluster
 import (
 	"fmt"
 	"slices"
+
+	"linuxha/internal/cluster/volume"
 )
 
 // GateChange changes the state of a member's gate, unless that has changed since Index (FormatRevocation).
@@ -45,8 +47,8 @@ func (a *applier) setGate(m *Member, id string, state GateState, problem string)
 	g.Deposed = state == GateRevoked && a.s.Replicated(id).Primary.Node == m.Name
 }
 
-// revoke ends a member's promoted role and its grants of the addresses (S1). It keeps the grant of
-// its server, which may still be running.
+// revoke ends a member's promoted role and its grants of the block's other parts (S1). It keeps the grant
+// of its server or its copy, which may still be running.
 func (a *applier) revoke(m *Member, g *Gate) *Rejection {
 	if !a.s.mayRevoke(m, g) {
 		return reject(RefusedUnsafe, "%s cannot be revoked from %s now", g.Resource, m.Name)
@@ -67,6 +69,10 @@ func (a *applier) revoke(m *Member, g *Gate) *Rejection {
 		e.Stage, e.Cause, why = "revoke", m.Incarnation.Cause(), "which is lost"
 	}
 	e.Text = fmt.Sprintf("%s is revoked from %s, %s: the database continues without fencing", g.Resource, m.Name, why)
+	if g.Volume {
+		m.Silent = false // A volume's services cannot stop while their writes are frozen, so the node cannot be readmitted.
+		e.Text = fmt.Sprintf("%s is revoked from %s, %s: its services move now, and that node has to reset itself", g.Resource, m.Name, why)
+	}
 	a.event(e)
 	return nil
 }
@@ -127,6 +133,9 @@ func (s *State) gatesOf(m *Member) (gates []Gate) {
 			continue
 		}
 		isConfigured := !s.IsWitness(m) && (len(b.nodes) == 0 || slices.Contains(b.nodes, m.Name))
+		if b.gate.Volume {
+			isConfigured = volume.MayStart(VolumeRecord(s, id), m.Name)
+		}
 		hasCopy := isConfigured || s.GrantFor(id, m.Name) != nil
 		if !hasCopy || !s.steersBlock(m.Name, id) {
 			continue

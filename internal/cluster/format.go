@@ -125,4 +125,6 @@ const (
 	FormatLastGuard   = 20 // each guarded entry rejects the guards that were decided before it
 	FormatStatements  = 20 // a node that cannot commit says in its heartbeats what its clients get
 	FormatWrongClocks = 20 // the next change of a service pulls back a time of its facts that lies far in the future
+
+	FormatVolumeSealing = 20 // volumes have promote_after
 )

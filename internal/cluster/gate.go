@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// PromoteAfter is what a database waits for before it replaces a lost primary (SAFETY.md#revocation).
+// PromoteAfter is what a database or a volume waits for before it replaces a lost primary (SAFETY.md#revocation).
 type PromoteAfter string
 
 const (
@@ -19,7 +19,7 @@ const (
 )
 
 const (
-	// PromoteAfterParam is the parameter of a replicated resource that has a PromoteAfter.
+	// PromoteAfterParam is the parameter of a replicated resource or a volume that has a PromoteAfter.
 	PromoteAfterParam = "promote_after"
 	// ReadAddressSuffix follows the name of a database's clone in the name of its read address.
 	ReadAddressSuffix = "-read-address"
@@ -27,14 +27,16 @@ const (
 	PostgresPort = "5432"
 )
 
-// Gate is a packet filter that cuts a node's database off from the network when the node's lease
-// ends. Apply decides which gates a member has, and the node follows that.
+// Gate is a packet filter that cuts a node's database, or the virtual IPs of a volume's services, off from
+// the network when the node's lease ends. Apply decides which gates a member has, and the node follows that.
 type Gate struct {
 	Resource string `json:"resource"`
-	// Parts are the primitives of the block: Resource, and its virtual IPs.
+	// Parts are the primitives of the block: Resource, the mounts and services of a volume, and the virtual IPs.
 	Parts     []string `json:"parts"`
 	Port      uint16   `json:"port"`
 	Addresses []string `json:"addresses,omitempty"`
+	// Volume is true if Resource is a volume. It has no port, and its revocation ends the node's boot.
+	Volume bool `json:"volume,omitempty"`
 	// Lease is the longest for which the node may have opened it.
 	Lease time.Duration `json:"lease"`
 
@@ -64,6 +66,19 @@ func (g *Gate) Expiry() time.Duration { return g.Lease + g.Lease/50 }
 
 func (g *Gate) coversSame(o *Gate) bool {
 	return g.Port == o.Port && slices.Equal(g.Parts, o.Parts) && slices.Equal(g.Addresses, o.Addresses)
+}
+
+// addAddress makes a virtual IP a part of the block, if it stops answering when the lease ends.
+func (g *Gate) addAddress(ip VirtualIP) {
+	text, _, _ := strings.Cut(ip.Address, "/")
+	address, err := netip.ParseAddr(text)
+	if err == nil {
+		g.Addresses = append(g.Addresses, address.String())
+	}
+	// A claimed one may have no address to filter, and claims only under a lease.
+	if (err == nil || ip.Claimed) && !slices.Contains(g.Parts, ip.ID) {
+		g.Parts = append(g.Parts, ip.ID)
+	}
 }
 
 // Gate returns the member's gate for a part of a block, or for an instance of one. It may be nil, as may m.
@@ -102,22 +117,22 @@ func (m *Member) BarredGates() (ids []string) {
 	return ids
 }
 
-// block is a replicated resource that can be revoked.
+// block is a replicated resource or a volume that can be revoked.
 type block struct {
 	after PromoteAfter
 	gate  Gate
-	nodes []string // that keep a copy; none: all
+	nodes []string // that keep a copy of a database; none: all
 }
 
-// PromoteAfter returns that option of a replicated resource.
+// PromoteAfter returns that option of a replicated resource or a volume, as far as it is in effect.
 func (a *Agreed) PromoteAfter(id string) PromoteAfter {
 	return cmp.Or(a.blocks[id].after, AfterFencing)
 }
 
-// Revocable returns the replicated resources that do not wait for fencing.
+// Revocable returns the replicated resources and volumes that do not wait for fencing.
 func (a *Agreed) Revocable() []string { return a.revocable }
 
-// Block returns such a resource and its virtual IPs, or nil for any other.
+// Block returns the parts of such a resource's gate, or nil for any other.
 func (a *Agreed) Block(id string) []string { return a.blocks[id].gate.Parts }
 
 // blockOf returns the revocable resource whose block has a primitive or an instance, or "".
@@ -130,6 +145,9 @@ func (a *Agreed) blockOf(part string) string {
 	return ""
 }
 
+// isVolumeBlock reports whether a revocable resource is a volume.
+func (a *Agreed) isVolumeBlock(id string) bool { return a.blocks[id].gate.Volume }
+
 func (a *agreement) findBlocks() {
 	for _, id := range a.replicated {
 		param := func(name string) string { return a.config.Param(a.config.FindResource(id), name) }
@@ -141,20 +159,14 @@ func (a *agreement) findBlocks() {
 		}
 		gate := Gate{Resource: id, Parts: []string{id}, Port: uint16(port)}
 		for _, ip := range a.config.VirtualIPs() {
-			text, _, _ := strings.Cut(ip.Address, "/")
-			address, err := netip.ParseAddr(text)
 			isReadAddress := ip.Serves == "" && ip.ID == clone.ID+ReadAddressSuffix
 			if a.ServiceOf(ip.Serves) != clone && !isReadAddress {
 				continue
 			}
 			own := a.ServiceOf(ip.ID)
 			movesByItself := own != nil && own.Kind == Primitive && !ip.VRRP
-			switch {
-			case !movesByItself:
-			case err == nil:
-				gate.Parts, gate.Addresses = append(gate.Parts, ip.ID), append(gate.Addresses, address.String())
-			case ip.Claimed: // It has no address to filter, and claims only under a lease.
-				gate.Parts = append(gate.Parts, ip.ID)
+			if movesByItself {
+				gate.addAddress(ip)
 			}
 		}
 		a.revocable, a.blocks = append(a.revocable, id), withEntry(a.blocks, id, block{after, gate, strings.Fields(param(NodesParam))})

@@ -15,10 +15,13 @@ func (f *Fencing) binds(m *Member) bool {
 	return fencesThisBoot && f.Result != FencingAbandoned && !f.Void
 }
 
-// LossIsFinal tells whether m was fenced, or is lost and its fencing has begun. A report alone
-// does not bring such a node back.
+// LossIsFinal tells whether m was fenced, or is lost and its fencing has begun. The revocation of a volume
+// counts as that beginning. A report alone does not bring such a node back.
 func (s *State) LossIsFinal(m *Member) bool {
-	return m.State == NodeFenced || m.State == NodeLost && slices.ContainsFunc(s.Fencings, func(f Fencing) bool { return f.binds(m) })
+	if m.State != NodeLost {
+		return m.State == NodeFenced
+	}
+	return MustBoot(m) || slices.ContainsFunc(s.Fencings, func(f Fencing) bool { return f.binds(m) })
 }
 
 // Suspect tells whether m is lost and its fencing has not begun: it keeps its services if it returns.
@@ -37,9 +40,12 @@ func (s *State) WatchdogFences(m *Member, action FencingAction) bool {
 	return action == FenceReboot && m.WatchdogTimeout > 0 && s.FormatInUse() >= FormatWatchdogFencing
 }
 
-// MustReset tells whether m has to end its boot itself (SAFETY.md#watchdog): it cannot be readmitted, and
-// there is no fence device, or all have failed.
+// MustReset tells whether m has to end its boot itself (SAFETY.md#watchdog): a volume was revoked from it,
+// or it cannot be readmitted, and there is no fence device, or all have failed.
 func (s *State) MustReset(m *Member) bool {
+	if MustBoot(m) {
+		return true
+	}
 	return m.State == NodeLost && !m.Silent && s.WatchdogFences(m, FenceReboot) &&
 		slices.ContainsFunc(s.Fencings, func(f Fencing) bool { return f.binds(m) && (f.Watchdog || f.Result == FencingFailed) })
 }

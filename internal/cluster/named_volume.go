@@ -21,17 +21,18 @@ func VolumeOf(s *State, id string) *NamedVolume {
 }
 
 // VolumesBelow returns the volumes that a resource is a part of, or on whose node it must run.
-func VolumesBelow(s *State, v *Service) (volumes []*NamedVolume) {
-	agreed := s.Agreed()
-	if len(agreed.volumes) == 0 {
+func VolumesBelow(s *State, v *Service) []*NamedVolume { return s.Agreed().volumesBelow(v) }
+
+func (a *Agreed) volumesBelow(v *Service) (volumes []*NamedVolume) {
+	if len(a.volumes) == 0 {
 		return nil
 	}
 	needed := []*Service{v}
 	for i := 0; i < len(needed); i++ {
-		if volume := agreed.volumeOf[needed[i]]; volume != nil && !slices.Contains(volumes, volume) {
+		if volume := a.volumeOf[needed[i]]; volume != nil && !slices.Contains(volumes, volume) {
 			volumes = append(volumes, volume)
 		}
-		for _, with := range agreed.runsWith[needed[i]] {
+		for _, with := range a.runsWith[needed[i]] {
 			if !slices.Contains(needed, with) {
 				needed = append(needed, with)
 			}

@@ -7,12 +7,12 @@ import (
 	"linuxha/internal/cluster/settings"
 )
 
-// This file says when a database continues without the fencing of a node (SAFETY.md#revocation).
+// This file says when a database or a volume continues without the fencing of a node (SAFETY.md#revocation).
 
 // wariness is how long sealing waits like lease after a revoked primary has turned out to be alive.
 const wariness = 10 * time.Minute
 
-// CheckRevocable returns why a replicated resource would wait for the fencing of a node, if that node
+// CheckRevocable returns why a replicated resource or a volume would wait for the fencing of a node, if that node
 // is or were lost. It returns nil if the resource would continue without that.
 func (s *State) CheckRevocable(id, node string) *Rejection {
 	m := s.Member(node)
@@ -25,17 +25,30 @@ func (s *State) CheckRevocable(id, node string) *Rejection {
 		return reject(RefusedUnsafe, "the other nodes have no quorum without %s", node)
 	case !s.holdsRoleOrAddress(m, id) && s.managesBlock(id) && s.PrerequisiteOn(m, id) == "":
 		return nil // There is nothing to revoke.
-	case s.Agreed().PromoteAfter(id) == AfterLease && !s.leaseExpires(m) && s.Tiebreaker == nil:
+	case s.reliesOnLease(id) && !s.leaseExpires(m) && s.Tiebreaker == nil:
 		return reject(RefusedUnsafe, "with fewer than three voters, the lease of %s is not certain to end", node)
 	}
 	return s.obstacle(m, id)
 }
 
+// reliesOnLease reports whether a revocation counts on the end of the node's lease. That of a volume does,
+// because the watchdog is fed until then.
+func (s *State) reliesOnLease(id string) bool {
+	return s.Agreed().PromoteAfter(id) != AfterSealing || s.Agreed().isVolumeBlock(id)
+}
+
 // obstacle returns what on a member prevents a revocation or would make it useless, or nil.
 func (s *State) obstacle(m *Member, id string) *Rejection {
+	subject := "the database"
+	if s.Agreed().isVolumeBlock(id) {
+		if r := s.volumeObstacle(m, id); r != nil {
+			return r
+		}
+		subject = "a service on " + id
+	}
 	switch g := m.Gate(id); {
 	case !s.steersBlock(m.Name, id):
-		return reject(RefusedUnsafe, "the database or one of its addresses is unmanaged or in maintenance")
+		return reject(RefusedUnsafe, "%s or one of its addresses is unmanaged or in maintenance", subject)
 	case g != nil && g.Problem != "":
 		return reject(RefusedUnsafe, "%s cannot load the gate: %s", m.Name, g.Problem)
 	case g == nil || g.State == GateWanted:
@@ -44,16 +57,19 @@ func (s *State) obstacle(m *Member, id string) *Rejection {
 		return reject(RefusedUnsafe, "no replica is certain to have all commits of %s", m.Name)
 	}
 	if first := s.PrerequisiteOn(m, id); first != "" {
-		return reject(RefusedUnsafe, "the database depends on %s, which runs on %s", first, m.Name)
+		return reject(RefusedUnsafe, "%s depends on %s, which runs on %s", subject, first, m.Name)
 	}
 	return nil
 }
 
 // PrerequisiteOn returns one of the Prerequisites that only fencing can take from m, or "".
 func (s *State) PrerequisiteOn(m *Member, id string) string {
+	agreed := s.Agreed()
 	for _, first := range s.Prerequisites(id) {
+		other := agreed.blockOf(first)
+		areBothDatabases := other != "" && !agreed.isVolumeBlock(other) && !agreed.isVolumeBlock(id)
 		for _, g := range s.GrantsOf(first) {
-			if g.HeldBy(m.Name) && !s.Agreed().Stateless(first) && s.Agreed().blockOf(first) == "" {
+			if g.HeldBy(m.Name) && !agreed.Stateless(first) && !areBothDatabases {
 				return first
 			}
 		}
@@ -66,6 +82,9 @@ func (s *State) hasSuccessor(id string) bool {
 }
 
 func (s *State) steersBlock(node, id string) bool {
+	if s.Agreed().isVolumeBlock(id) {
+		return s.managesBlock(id) && !s.inModeForLog(node, HoldMaintenance)
+	}
 	return s.Steers(node, id) && s.managesBlock(id)
 }
 
@@ -113,8 +132,7 @@ func (s *State) mayRevoke(m *Member, g *Gate) bool {
 	if m.State != NodeLost || !s.holdsRoleOrAddress(m, id) {
 		return false
 	}
-	waitsForLease := s.Agreed().PromoteAfter(id) != AfterSealing
-	if waitsForLease && !s.leaseExpires(m) {
+	if s.reliesOnLease(id) && !s.leaseExpires(m) {
 		return false
 	}
 	return s.obstacle(m, id) == nil
@@ -134,6 +152,9 @@ func (s *State) Revocations(node string) (commands []Command) {
 // WaitsForLease reports whether a lost node keeps a replicated resource until its gate has closed.
 // Sealing waits too where haste has lately been needless, or where the successor could not commit.
 func (s *State) WaitsForLease(id, node string, now time.Time) bool {
+	if s.Agreed().isVolumeBlock(id) {
+		return false // Its node never returns in the same boot, and its successor needs no other copy.
+	}
 	d := s.Database(id)
 	return s.Agreed().PromoteAfter(id) != AfterSealing || now.Sub(d.Returned).Abs() < wariness || d.Record.Needs(node, s.replicationPolicy(id))
 }
@@ -200,7 +221,7 @@ func GrantNeedsFencing(s *State, g *Grant, node string) bool {
 	return v != nil && !v.Stateless && !s.Spares(node, g.Resource)
 }
 
-// HoldsOnlyRevocable reports whether the cluster has a revocable database, and no grant of m needs its fencing.
+// HoldsOnlyRevocable reports whether the cluster has a revocable resource, and no grant of m needs its fencing.
 func (s *State) HoldsOnlyRevocable(m *Member) bool {
 	needsFencing := func(g Grant) bool { return GrantNeedsFencing(s, &g, m.Name) }
 	return len(s.Agreed().revocable) > 0 && !slices.ContainsFunc(s.Grants, needsFencing)
@@ -219,6 +240,9 @@ func (s *State) RevokedFrom(part string) (nodes []string) {
 // Prerequisites returns the other primitives that a revocable resource starts after, or must run with.
 func (s *State) Prerequisites(id string) []string {
 	agreed, graph, found := s.Agreed(), s.Config.dependencies(), []string{id}
+	if agreed.isVolumeBlock(id) { // Its services are parts of its block, so their prerequisites count too.
+		found = slices.Clone(agreed.Block(id))
+	}
 	add := func(first string) {
 		if !slices.Contains(found, first) {
 			found = append(found, first)

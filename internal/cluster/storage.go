@@ -110,13 +110,15 @@ func DeclaresNoData(s *State, id string) bool { return s.Agreed().resources[id].
 
 // DataDirectories returns those in a primitive's meta attribute data. Only services inherit them from
 // a group, because its other members may be the ones that provide them.
-func DataDirectories(s *State, id string) (directories []string) {
-	value := s.Agreed().resources[id].data
+func DataDirectories(s *State, id string) []string { return s.Agreed().dataDirectories(&s.Config, id) }
+
+func (a *Agreed) dataDirectories(c *Config, id string) (directories []string) {
+	value := a.resources[id].data
 	if value == "" {
 		return nil
 	}
-	r := s.Config.FindResource(id)
-	agent, _ := s.Config.ParamsOf(r)
+	r := c.FindResource(id)
+	agent, _ := c.ParamsOf(r)
 	if IsMountAgent(agent) || !agent.MayBeUnit() && Value(r.Meta, settings.Data.Name) == "" {
 		return nil
 	}

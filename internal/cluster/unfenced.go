@@ -5,7 +5,7 @@ import "slices"
 // This file tells displays and forecasts what still needs fencing beside promote_after. Of
 // the cluster's decisions, only the admission of a new host under a lost node's name depends on it.
 
-// BlockOf returns the revocable resource that a service is, or is an address of; otherwise "".
+// BlockOf returns the revocable resource that a service is, or in whose block it is; otherwise "".
 func (a *Agreed) BlockOf(v *Service) string {
 	if v == nil || len(v.Parts) == 0 {
 		return ""
@@ -13,11 +13,13 @@ func (a *Agreed) BlockOf(v *Service) string {
 	return a.blockOf(v.Parts[0])
 }
 
-// FencedServices returns the services that fail over only after a fencing.
+// FencedServices returns the services that fail over only after a fencing, or only with a watchdog.
 func (s *State) FencedServices() (ids []string) {
 	revokes := s.HasThirdVote()
 	for _, v := range s.Agreed().Services() {
-		if !v.Stateless && (!revokes || s.Agreed().BlockOf(v) == "") {
+		block := s.Agreed().BlockOf(v)
+		isDatabase := block != "" && !s.Agreed().isVolumeBlock(block)
+		if !v.Stateless && !(revokes && isDatabase) {
 			ids = append(ids, v.ID)
 		}
 	}

@@ -89,6 +89,14 @@ func usesVolumes(c *Config) (found bool) {
 	return found
 }
 
+func setsVolumeParam(c *Config, name string) (found bool) {
+	c.EachPath(func(path []*Resource) {
+		r := path[len(path)-1]
+		found = found || isVolume(c, r) && c.Param(r, name) != ""
+	})
+	return found
+}
+
 // volumeGrant returns a node's grant for a volume, or nil. Unlike GrantFor, it also finds that of an
 // instance whose clone has been removed from the configuration.
 func volumeGrant(s *State, id, node string) *Grant {

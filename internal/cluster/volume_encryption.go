@@ -31,13 +31,7 @@ func encryptionOf(s *State, id string) string {
 
 func changesEncryption(c *Command) bool { return volume.ConcernsEncryption(c.Volume.Change) }
 
-func usesEncryptionParam(c *Config) (found bool) {
-	c.EachPath(func(path []*Resource) {
-		r := path[len(path)-1]
-		found = found || isVolume(c, r) && c.Param(r, EncryptionParam) != ""
-	})
-	return found
-}
+func usesEncryptionParam(c *Config) bool { return setsVolumeParam(c, EncryptionParam) }
 
 // scheduleEncryption gives the volumes of older formats the time at which they become encrypted.
 func (a *applier) scheduleEncryption() {

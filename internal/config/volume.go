@@ -29,7 +29,7 @@ const (
 )
 
 // volumeOptions are the attributes that become parameters of ha:volume as they are.
-var volumeOptions = []string{"link", "port", "resync_rate", cluster.EncryptionParam}
+var volumeOptions = []string{"link", "port", "resync_rate", cluster.EncryptionParam, cluster.PromoteAfterParam}
 
 // volumeBlock is the content of a block.
 type volumeBlock struct {
@@ -90,7 +90,7 @@ func disksOf(r *cluster.Resource) (disks []cluster.NVPair) {
 
 func (b *volumeBlock) mounts() cluster.Resource {
 	params := []cluster.NVPair{
-		{Name: "device", Value: builtin.VolumeDevice(b.name)}, {Name: "directory", Value: b.mountPoint()}, {Name: "fstype", Value: "ext4"},
+		{Name: "device", Value: cluster.VolumeDevice(b.name)}, {Name: "directory", Value: b.mountPoint()}, {Name: "fstype", Value: "ext4"},
 	}
 	if b.mountOptions != "" {
 		params = append(params, cluster.NVPair{Name: "options", Value: b.mountOptions})

@@ -38,7 +38,7 @@ func SetSpareDisk(cfg *cluster.Config, id, primary, node, path string) error {
 
 // CheckVolumes refuses volumes that contradict each other, and the changes that would separate a service from its data.
 func CheckVolumes(cfg *cluster.Config, running *cluster.State) (out []Problem) {
-	out = volumeConflicts(cfg, running)
+	out = slices.Concat(volumeConflicts(cfg, running), checkSealing(cfg, running))
 	if len(running.Volumes) == 0 {
 		return out
 	}

@@ -9,23 +9,28 @@ import (
 
 // This file lets commands write and change a volume block, of which a configuration has only the parts.
 
-// NewVolume returns the parts of a block without directories. disks has the path for each node, and
-// encryption may be empty.
-func NewVolume(id string, disks []cluster.NVPair, link int, encryption string) *cluster.Config {
+// NewVolume returns the parts of a block without directories. disks has the path for each node.
+func NewVolume(id string, disks []cluster.NVPair, link int, options []cluster.NVPair) *cluster.Config {
 	b := &volumeBlock{name: id, disks: disks}
 	if link > 1 {
 		b.options = []cluster.NVPair{{Name: "link", Value: strconv.Itoa(link)}}
 	}
-	if encryption != "" {
-		b.options = append(b.options, cluster.NVPair{Name: cluster.EncryptionParam, Value: encryption})
-	}
+	b.options = append(b.options, options...)
 	return b.expand()
 }
 
-// SetVolumeEncryption sets that option of a volume, in a configuration from Editable.
-func SetVolumeEncryption(cfg *cluster.Config, id, encryption string) {
+// SetVolumeOptions sets options of a volume, in a configuration from Editable. They get the order that a
+// block gives them, without which the volume would be printed in its parts.
+func SetVolumeOptions(cfg *cluster.Config, id string, options []cluster.NVPair) {
 	r := cfg.FindResource(id)
-	r.Params, _ = setPair(r.Params, cluster.NVPair{Name: cluster.EncryptionParam, Value: encryption})
+	for _, option := range options {
+		r.Params, _ = setPair(r.Params, option)
+	}
+	for i := range r.Params {
+		slices.SortStableFunc(r.Params[i].Pairs, func(a, b cluster.NVPair) int {
+			return slices.Index(volumeOptions, a.Name) - slices.Index(volumeOptions, b.Name)
+		})
+	}
 }
 
 // VolumeMounts returns the name of the group that mounts a volume and its directories.

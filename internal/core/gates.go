@@ -107,11 +107,13 @@ func (c *Core) leadRevocations() {
 		return
 	}
 	for _, command := range c.lead.revocations.Due(c.now, c.state, c.judgeForRevocation) {
-		if g := command.Gate; c.want("revoke/"+g.Incarnation.Node+"/"+g.Resource, command) {
+		if g := command.Gate; c.want(revokeKey(g.Incarnation.Node, g.Resource), command) {
 			c.trace("revokes %s from %s", g.Resource, g.Incarnation.Node)
 		}
 	}
 }
+
+func revokeKey(node, id string) string { return "revoke/" + node + "/" + id }
 
 func (c *Core) judgeForRevocation(m *cluster.Member) revocation.Evidence {
 	v := c.peer(m.Name)

@@ -60,7 +60,8 @@ func (c *Core) fencingsUnderWay() int {
 	for i := range c.state.Members {
 		m := &c.state.Members[i]
 		lost, fence := c.lead.pending[stateKey(m.Incarnation, cluster.NodeLost)], c.lead.pending["fence/"+m.Name]
-		if c.state.CountsAsFenced(m) || lost.entry != 0 || fence.entry != 0 {
+		losesVolume := slices.ContainsFunc(m.Gates, func(g cluster.Gate) bool { return g.Volume && c.isPending(revokeKey(m.Name, g.Resource)) })
+		if c.state.CountsAsFenced(m) || lost.entry != 0 || fence.entry != 0 || losesVolume {
 			count++
 		}
 	}

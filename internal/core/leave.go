@@ -190,7 +190,11 @@ func (c *Core) followOwnMember() {
 		return
 	}
 	if c.state.MustReset(m) && m.Incarnation.Boot == c.self.Boot {
-		c.exit(event.Exit{Code: 1, Reset: true, Reason: fmt.Sprintf("no fence device resets %s, so it does that itself (%s)", c.self.Node, m.Reason)})
+		reason := fmt.Sprintf("no fence device resets %s, so it does that itself (%s)", c.self.Node, m.Reason)
+		if cluster.MustBoot(m) {
+			reason = fmt.Sprintf("a volume was revoked from %s, so it resets itself (%s)", c.self.Node, m.Reason)
+		}
+		c.exit(event.Exit{Code: 1, Reset: true, Reason: reason})
 		return
 	}
 	switch {

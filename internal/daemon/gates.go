@@ -6,11 +6,11 @@ import (
 	"linuxha/internal/driver/gate"
 )
 
-// newGates returns the driver for the gates of the databases that do not wait for fencing.
+// newGates returns the driver for the gates of the databases and volumes that do not wait for fencing.
 func (l *coreRun) newGates() *gate.Servers {
 	report := func(s gate.Server, err error) {
 		if err != nil && l.d.gateIsNeeded(s.Name) {
-			l.d.log.Error("a database has no working gate: if this node is lost, it must be fenced", "resource", s.Name, "error", err)
+			l.d.log.Error("a resource has no working gate: if this node is lost, it must be fenced", "resource", s.Name, "error", err)
 		}
 		l.post(event.GateState{Resource: s.Name, Port: s.Port, Addresses: s.Addresses, Err: err})
 	}

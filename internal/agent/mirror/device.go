@@ -380,7 +380,7 @@ func devicePath(minor int) string { return "/dev/drbd" + strconv.Itoa(minor) }
 
 // linkDevice gives the device the name that the configuration uses, which cannot know the minor number.
 func (d *drbd) linkDevice(minor int) error {
-	link := builtin.VolumeDevice(d.id)
+	link := cluster.VolumeDevice(d.id)
 	if err := os.MkdirAll(filepath.Dir(link), 0o755); err != nil {
 		return err
 	}
@@ -489,7 +489,7 @@ func (d *drbd) takeDown(ctx context.Context) error {
 		}
 	}
 	return errors.Join(
-		removeIfExists(builtin.VolumeDevice(d.id)),
+		removeIfExists(cluster.VolumeDevice(d.id)),
 		removeIfExists(d.file(attachedSuffix)),
 		removeIfExists(d.file(divergedSuffix)),
 		removeIfExists(d.file(resourceSuffix)),

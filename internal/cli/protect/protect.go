@@ -38,6 +38,7 @@ type Request struct {
 	Disks          []client.VolumeDisk // of a volume for Data
 	Link           int                 // that carries its replication
 	Encryption     string              // of that replication; "" keeps the volume's setting, or the default
+	PromoteAfter   string              // of the volume; likewise
 	Softdog        bool                // the administrator accepts software watchdogs
 	HasThirdVote   bool                // the cluster has three voters, or two and a tie-breaker
 	Now            time.Time

@@ -81,8 +81,11 @@ func (d *draft) mirrorData(signs []string) error {
 	if err != nil {
 		return err
 	}
-	if d.Encryption != "" && d.cfg.FindResource(volume) != nil {
-		config.SetVolumeEncryption(d.cfg, volume, d.Encryption)
+	if options := d.volumeOptions(); options != nil && d.cfg.FindResource(volume) != nil {
+		config.SetVolumeOptions(d.cfg, volume, options)
+	}
+	if err := d.describeSealing(volume); err != nil {
+		return err
 	}
 	var taken []string
 	for _, disk := range d.Disks {
@@ -121,6 +124,33 @@ func (d *draft) mirrorData(signs []string) error {
 	return d.compareAccounts()
 }
 
+// volumeOptions returns the options of the volume that the request specifies.
+func (d *draft) volumeOptions() (options []cluster.NVPair) {
+	if d.Encryption != "" {
+		options = append(options, cluster.NVPair{Name: cluster.EncryptionParam, Value: d.Encryption})
+	}
+	if d.PromoteAfter != "" {
+		options = append(options, cluster.NVPair{Name: cluster.PromoteAfterParam, Value: d.PromoteAfter})
+	}
+	return options
+}
+
+// describeSealing states the consequences of --promote-after sealing, or offers it for a new volume.
+func (d *draft) describeSealing(volume string) error {
+	hasWatchdog := d.cfg.Watchdog != nil || d.Softdog
+	dead := d.cfg.Detection.Resolve().DeadTime
+	switch {
+	case d.PromoteAfter == string(cluster.AfterSealing) && !hasWatchdog:
+		return errors.New("--promote-after sealing needs a watchdog, which resets the former host; add --softdog, or configure one first")
+	case d.PromoteAfter == string(cluster.AfterSealing):
+		d.p.say("A failover begins %s after the serving host is lost, and loses no synced write. A host that is silent for so long is reset.", dead)
+		d.p.say("If that host is only cut off, %s runs there until its watchdog resets it. It cannot sync, but it can answer from memory and reach other systems.", d.Unit)
+	case d.PromoteAfter == "" && hasWatchdog && d.HasThirdVote && d.cfg.FindResource(volume) == nil:
+		d.p.say("With --promote-after sealing, a failover would not wait for the watchdog, but %s could run twice until that resets the lost host.", d.Unit)
+	}
+	return nil
+}
+
 // chooseVolume returns the service's volume if it has these disks, or else a name for a new one.
 func (d *draft) chooseVolume() (string, error) {
 	volumes := volumesOf(d.cfg, d.Service)
@@ -150,7 +180,7 @@ func (d *draft) addVolume(service *cluster.Resource, added *cluster.Config) {
 		for _, disk := range d.Disks {
 			disks = append(disks, cluster.NVPair{Name: disk.Node, Value: disk.Path})
 		}
-		volume := config.NewVolume(move.Volume, disks, d.Link, d.Encryption)
+		volume := config.NewVolume(move.Volume, disks, d.Link, d.volumeOptions())
 		added.Resources = append(added.Resources, volume.Resources...)
 		added.Locations = append(added.Locations, volume.Locations...)
 		added.Colocations = append(added.Colocations, volume.Colocations...)

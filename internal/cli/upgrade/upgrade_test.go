@@ -68,7 +68,7 @@ func useFormat(s *cluster.State, format int) {
 }
 
 func TestTheEncryptionOfAVolumeIsAnnounced(t *testing.T) {
-	cfg := config.NewVolume("data", []cluster.NVPair{{Name: "a", Value: "/dev/sdb"}, {Name: "b", Value: "/dev/sdb"}}, 1, "")
+	cfg := config.NewVolume("data", []cluster.NVPair{{Name: "a", Value: "/dev/sdb"}, {Name: "b", Value: "/dev/sdb"}}, 1, nil)
 	for format, want := range map[int]string{cluster.FormatVolumes: "volume-encryption", cluster.FormatEncryption: ""} {
 		r := &Report{FormatInUse: format}
 		if r.noteEncryption((&cluster.State{Format: format}).WithConfig(*cfg)); codes(r.Notes) != want {

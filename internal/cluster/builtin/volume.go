@@ -24,6 +24,8 @@ var Volume = declare(Description{
 			{Name: "resync_rate", Type: "string", Default: "1GB", Reloadable: true, Short: "Upper limit of a resync per second, in MB or GB"},
 			{Name: cluster.EncryptionParam, Type: "string", Default: volume.EncryptionESP, Reloadable: true, Short: "Encryption of the replication: esp or none",
 				Long: "ESP is IP protocol 50, which must pass between the nodes. Set none only for a link that is private or already encrypted."},
+			{Name: cluster.PromoteAfterParam, Type: "string", Default: string(cluster.AfterFencing), Reloadable: true, Short: "What a failover waits for: fencing or sealing",
+				Long: "With sealing, the services move before the watchdog has reset a lost node. They may still run there for seconds, but can sync no write."},
 		},
 		Actions: []cluster.AdvisedAction{
 			{Name: "start"},

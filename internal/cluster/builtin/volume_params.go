@@ -28,9 +28,6 @@ type VolumeDisk struct{ Node, Path string }
 // maxResyncRate is DRBD's limit, in MiB per second.
 const maxResyncRate = 4096
 
-// VolumeDevice returns the name that the device of a volume has on both nodes.
-func VolumeDevice(id string) string { return "/dev/ha/" + id }
-
 // DiskOn returns the path of a node's disk, or "".
 func (p VolumeParams) DiskOn(node string) string {
 	for _, disk := range p.Disks {
@@ -74,7 +71,18 @@ func ParseVolume(pairs []cluster.NVPair) (p VolumeParams, name string, err error
 		return p, cluster.EncryptionParam, err
 	}
 	p.Encrypted = value(cluster.EncryptionParam) == volume.EncryptionESP
+	if err := CheckVolumePromoteAfter(value(cluster.PromoteAfterParam)); err != nil {
+		return p, cluster.PromoteAfterParam, err
+	}
 	return p, "", nil
+}
+
+// CheckVolumePromoteAfter returns why a text cannot be the parameter promote_after, or nil.
+func CheckVolumePromoteAfter(text string) error {
+	if after := cluster.PromoteAfter(text); after != cluster.AfterFencing && after != cluster.AfterSealing {
+		return fmt.Errorf("%q is neither fencing nor sealing", text)
+	}
+	return nil
 }
 
 // CheckVolumeEncryption returns why a text cannot be the parameter encryption, or nil.

@@ -1,4 +1,4 @@
-// Package revocation takes a database from a node without fencing it (SAFETY.md#revocation). Gates is each
+// Package revocation takes a database or a volume from a node without fencing it (SAFETY.md#revocation). Gates is each
 // node's side, and Timer the leader's. Package cluster has the conditions that the log enforces.
 package revocation
 
@@ -142,10 +142,10 @@ func (k *Gates) Proposals(now time.Duration, m *cluster.Member, yielded func(*cl
 	return commands
 }
 
-// Parts returns the primitives that a member has to stop by itself.
+// Parts returns the primitives that a member has to stop by itself. Those of a volume end with its reset.
 func Parts(m *cluster.Member) (ids []string) {
 	for _, g := range m.Gates {
-		if g.State == cluster.GateRevoked {
+		if g.State == cluster.GateRevoked && !g.Volume {
 			ids = append(ids, g.Parts...)
 		}
 	}

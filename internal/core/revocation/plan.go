@@ -21,7 +21,8 @@ func Precedes(s *cluster.State, end cluster.FenceEnd) bool {
 // PrimaryGate returns a loaded gate behind which a node is the primary, or nil.
 func PrimaryGate(s *cluster.State, node string) *cluster.Gate {
 	for _, id := range s.Agreed().Revocable() {
-		if g := s.Member(node).Gate(id); g != nil && g.State == cluster.GateLoaded && s.IsPrimary(id, node) {
+		isPrimary := s.IsPrimary(id, node) || cluster.VolumeRecord(s, id).Primary == node
+		if g := s.Member(node).Gate(id); g != nil && g.State == cluster.GateLoaded && isPrimary {
 			return g
 		}
 	}

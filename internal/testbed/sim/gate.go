@@ -36,9 +36,9 @@ func (s *Shape) withRevocation() {
 	}
 }
 
-func databaseAddressResource() cluster.Resource {
+func databaseAddressResource(serves string) cluster.Resource {
 	r := primitive(databaseAddress)
-	r.Agent, r.Params = cluster.VirtualIPAgent, attributes("p-address-params", "address", "192.0.2.200/24", cluster.ServesParam, "p")
+	r.Agent, r.Params = cluster.VirtualIPAgent, attributes("p-address-params", "address", "192.0.2.200/24", cluster.ServesParam, serves)
 	return r
 }
 
@@ -64,7 +64,9 @@ func (h *Host) gateIsOpen() bool {
 
 func (h *Host) checkGate() {
 	if h.w.now > h.gate.excused && h.gateIsOpen() {
-		h.w.truth.Exposed(h.w.now, h.name, databaseName)
+		if h.w.volume == nil { // The gate of a volume covers only the address.
+			h.w.truth.Exposed(h.w.now, h.name, databaseName)
+		}
 		h.w.truth.Exposed(h.w.now, h.name, databaseAddress)
 	}
 }
@@ -86,12 +88,15 @@ func (w *World) revoked(s *cluster.State) map[string][]truth.Holder {
 			if w.count("revoked while " + string(m.State)); w.shape.PromoteAfter == cluster.AfterSealing && m.State != cluster.NodeOnline {
 				h.excuseGate(w.now)
 			}
+			if w.volume != nil {
+				w.limitOverlap(m)
+			}
 		}
 	}
 	if holders == nil {
 		return nil
 	}
-	return map[string][]truth.Holder{databaseName: holders, databaseAddress: holders}
+	return map[string][]truth.Holder{databaseName: holders, databaseAddress: holders, volumeMount: holders, volumeService: holders}
 }
 
 // findsDuplicate reports whether a start of the database's address fails because another host answers for it.
@@ -127,17 +132,29 @@ const (
 )
 
 func revocationFaults(s Shape, length time.Duration) []Fault {
-	faults, rng := databaseFaults(s, length), s.rand(71)
+	return withFaultsAtPrimary(s, length, databaseFaults(s, length), revocationKinds)
+}
+
+func withFaultsAtPrimary(s Shape, length time.Duration, faults []Fault, kinds []string) []Fault {
+	rng := s.rand(71)
 	for range 1 + int(length/(15*time.Second)) {
-		f := aimedFault(s, length, rng, revocationKinds)
+		f := aimedFault(s, length, rng, kinds)
 		f.Kind, f.Text, f.For = atPrimary, f.Kind, time.Duration(500+rng.IntN(12000))*time.Millisecond
 		faults = append(faults, f)
 	}
 	return inOrder(faults)
 }
 
+// primary returns the host that the newest record of the database or the volume names, or nil.
+func (w *World) primary() *Host {
+	if w.volume != nil {
+		return w.byName[w.volume.record.Primary]
+	}
+	return w.byName[w.db.record.Primary.Node]
+}
+
 func (w *World) hitPrimary(f Fault) {
-	h := w.byName[w.db.record.Primary.Node]
+	h := w.primary()
 	switch {
 	case h == nil || !h.power:
 	case f.Text == stoppedClocks:

@@ -37,7 +37,7 @@ type Options struct {
 	RideOut    bool          // inject only faults that must cost nothing
 	LostHost   bool          // let one host stay lost while the administrator works on the others
 	Database   bool          // give each world a replicated database, and aim some faults at it
-	Revocation bool          // likewise, and let it fail over without fencing
+	Revocation bool          // likewise, or with Volume a volume, and let it fail over without fencing
 	Volume     bool          // give each world a mirrored volume, and aim some faults at it
 	Tiebreaker bool          // give each world two nodes and a tie-breaker
 	Trace      io.Writer
@@ -58,10 +58,10 @@ func Run(seed uint64, o Options) *Result {
 		return RunFaults(s, lostHostFaults(s, o.Length), o)
 	}
 	s, faults := shapeOf(seed), planFaults
-	if o.Database || o.Revocation {
-		s, faults = databaseShape(seed), databaseFaults
-	} else if o.Volume {
+	if o.Volume {
 		s, faults = volumeShape(seed), volumeFaults
+	} else if o.Database || o.Revocation {
+		s, faults = databaseShape(seed), databaseFaults
 	} else if seed%administeredEvery == 0 && !o.Tiebreaker {
 		s.withAdministrator()
 		faults = administeredFaults
@@ -71,7 +71,10 @@ func Run(seed uint64, o Options) *Result {
 	if o.Tiebreaker {
 		s.withTiebreaker()
 	}
-	if o.Revocation {
+	if o.Revocation && o.Volume {
+		s.withSealing()
+		faults = sealingFaults
+	} else if o.Revocation {
 		s.withRevocation()
 		faults = revocationFaults
 	}

@@ -61,7 +61,7 @@ type Shape struct {
 
 	Volume bool `json:"volume,omitempty"` // the promotable clone is a mirrored volume; needs Admitted
 
-	PromoteAfter cluster.PromoteAfter `json:"promote_after,omitempty"` // if set, the database also has an address
+	PromoteAfter cluster.PromoteAfter `json:"promote_after,omitempty"` // if set, the database also has an address, and a volume a service
 }
 
 // shapeOf draws a world.
@@ -247,6 +247,9 @@ func (s *Shape) services() []truth.Service {
 	if s.PromoteAfter != "" {
 		list = append(list, truth.Service{Name: databaseAddress})
 	}
+	if s.sealsVolume() {
+		list = append(list, truth.Service{Name: volumeMount}, truth.Service{Name: volumeService})
+	}
 	if s.After != "" {
 		list = append(list, truth.Service{Name: "after"})
 	}
@@ -352,7 +355,7 @@ func (s *Shape) config() cluster.Config {
 		if s.Replicated {
 			c.Resources = append(c.Resources, s.replicatedResource(p))
 		} else if s.Volume {
-			c.Resources = append(c.Resources, volumeResource(p))
+			c.Resources = append(c.Resources, s.volumeResource(p))
 		} else {
 			c.Resources = append(c.Resources, cluster.Resource{ID: "p", Kind: cluster.Clone, Children: []cluster.Resource{p},
 				Meta: attributes("p-meta", "promotable", "true", "promoted-max", "1", "notify", "true")})
@@ -362,8 +365,10 @@ func (s *Shape) config() cluster.Config {
 			}}})
 		}
 	}
-	if s.PromoteAfter != "" {
-		c.Resources = append(c.Resources, databaseAddressResource())
+	if s.sealsVolume() {
+		configureSealing(&c)
+	} else if s.PromoteAfter != "" {
+		c.Resources = append(c.Resources, databaseAddressResource("p"))
 	}
 	switch s.After {
 	case afterStart:

@@ -48,8 +48,11 @@ func volumeCommand(change volume.Change) cluster.Command {
 	return cluster.Command{Volume: &cluster.VolumeChange{Resource: volumeName, Change: change, By: "admin"}}
 }
 
-func volumeResource(p cluster.Resource) cluster.Resource {
+func (s *Shape) volumeResource(p cluster.Resource) cluster.Resource {
 	p.Agent = cluster.VolumeAgent
+	if s.PromoteAfter != "" {
+		p.Params = attributes("volume-failover", cluster.PromoteAfterParam, string(s.PromoteAfter))
+	}
 	return cluster.Resource{ID: "p", Kind: cluster.Clone, Children: []cluster.Resource{p}, Meta: attributes("p-meta", "promotable", "true")}
 }
 
@@ -92,6 +95,7 @@ func (w *World) advanceVolume() {
 		m.BreakSession()
 	}
 	for _, h := range []*Host{a, b} {
+		h.checkGate()
 		if h.power && h.awake <= w.now {
 			h.advanceDRBD()
 			h.wakeDriver()

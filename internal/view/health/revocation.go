@@ -18,12 +18,16 @@ func (f *facts) lostWithoutFencing(m *cluster.Member, n *client.Node) (p problem
 	case n.Bypassed:
 		p = problem{severity: warning, text: m.Name + " is lost: no service waits for its fencing"}
 	case f.Quorate && f.State.Revocations(m.Name) != nil && f.State.HoldsOnlyRevocable(m):
-		return problem{text: m.Name + " is lost: unless it returns, its databases fail over without fencing"}, true
+		return problem{text: m.Name + " is lost: unless it returns, " + revocableOn(m) + " fail over without fencing"}, true
 	default:
 		return p, false
 	}
 	if !f.State.IsWitness(m) && !f.servesWithSpare() {
 		p.severity = critical
+	}
+	if cluster.MustBoot(m) {
+		p.hint = "a volume was revoked from it, so it resets itself, and rejoins after its boot"
+		return p, true
 	}
 	switch p.fix = f.confirmation(m); {
 	case p.fix != nil:
@@ -36,11 +40,22 @@ func (f *facts) lostWithoutFencing(m *cluster.Member, n *client.Node) (p problem
 	return p, true
 }
 
+func revocableOn(m *cluster.Member) string {
+	if slices.ContainsFunc(m.Gates, func(g cluster.Gate) bool { return g.Volume }) {
+		return "its services"
+	}
+	return "its databases"
+}
+
 // awaitsNode explains a service that a lost member holds.
 func (c *causes) awaitsNode(h *headline, service string, m *cluster.Member) {
 	id := c.State.Agreed().BlockOf(c.State.Agreed().ServiceOf(service))
 	if slices.ContainsFunc(c.State.Revocations(m.Name), func(x cluster.Command) bool { return x.Gate.Resource == id }) {
-		h.after, h.detail = " failing over.", m.Name+" is lost: unless it returns, a replica is promoted without fencing"
+		successor := "a replica"
+		if cluster.IsVolume(c.State, id) {
+			successor = "the other copy"
+		}
+		h.after, h.detail = " failing over.", m.Name+" is lost: unless it returns, "+successor+" is promoted without fencing"
 		return
 	}
 	c.awaitsFencing(h, m)

@@ -41,7 +41,7 @@ func (m *Model) needsFencing(id, node string) string {
 	return ""
 }
 
-// revocations returns the databases that continue without the fencing of the lost nodes, each with
+// revocations returns the databases and volumes that continue without the fencing of the lost nodes, each with
 // the stages before its promotion (SAFETY.md#revocation). take is the wait for a tie-breaker.
 func (m *Model) revocations(lost []string, take time.Duration) map[string][]report.Stage {
 	all, policy := map[string][]report.Stage{}, suspicion.PolicyOf(m.State)
