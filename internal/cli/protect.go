@@ -81,6 +81,7 @@ func newProtect() *cobra.Command {
 	data := f.StringArray("data", nil, "a `DIRECTORY` with the service's data, on storage that all nodes can use unless --disk is given; can be repeated")
 	disks := f.StringArray("disk", nil, "move the data to a volume that mirrors this blank `DEVICE` of two nodes; NODE=DEVICE names that of one node")
 	f.StringVar(&r.Encryption, "encryption", "", "of the replication of --disk: esp, the default, or none for a link that is private or already encrypted")
+	f.StringVar(&r.PromoteAfter, "promote-after", "", "with --disk: fencing, the default, or sealing to fail over before the watchdog has reset the lost node")
 	f.BoolVar(&r.Softdog, "softdog", false, "if the cluster cannot fence, give it the kernel's software watchdog")
 	left := f.StringArray("leave-behind", nil, "with --data: a `PATH` that each node may keep for itself, although a link in the data leads there; can be repeated")
 	f.BoolVar(&r.NoData, "no-data", false, "a failover may leave the service's files behind")
@@ -102,6 +103,10 @@ func newProtect() *cobra.Command {
 			return usage("--encryption needs --disk")
 		case r.Encryption != "" && builtin.CheckVolumeEncryption(r.Encryption) != nil:
 			return usage("--encryption is esp or none, not %q", r.Encryption)
+		case r.PromoteAfter != "" && len(*disks) == 0:
+			return usage("--promote-after needs --disk")
+		case r.PromoteAfter != "" && builtin.CheckVolumePromoteAfter(r.PromoteAfter) != nil:
+			return usage("--promote-after is fencing or sealing, not %q", r.PromoteAfter)
 		case *o.within > 0:
 			return usage("--confirm-within cannot be used here: a rollback would stop the unit")
 		}
