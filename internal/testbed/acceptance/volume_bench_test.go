@@ -22,12 +22,18 @@ const (
 	onVolume            = "Volume"
 	onClearVolume       = "Volume, not encrypted"
 	onVolumeAndWatchdog = "Volume, watchdogs"
+
+	// These columns have the detection normal.
+	onNormalWatchdog  = "`normal`, watchdogs"
+	onSealing         = "`normal`, sealing"
+	onSealingAndPower = "`normal`, sealing, device of 5 s"
 )
 
 // The rows of the table.
 const (
 	primaryOutage = "Outage after a crash of the primary"
-	ownSteps      = "From its fencing to the last mount"
+	untilMounted  = "From that crash to the last mount"
+	ownSteps      = "From its fencing or revocation to the last mount"
 	promotionStep = "of that, exclusion and promotion"
 	mountStep     = "of that, the mounts with the journal's replay"
 	spareStall    = "Write stall after a crash of the spare"
@@ -47,7 +53,7 @@ func BenchmarkVolumes(b *testing.B) {
 	results := volumeResults{}
 	run := func(name, column string, measure func(*storageBench)) {
 		b.Run(name, func(b *testing.B) {
-			measure(&storageBench{b: b, column: column, results: results})
+			measure(&storageBench{b: b, column: column, results: results, detection: benchDetection})
 			b.ReportMetric(0, "ns/op")
 		})
 	}
@@ -96,17 +102,38 @@ func BenchmarkVolumes(b *testing.B) {
 			s.crashSpare()
 		}
 	})
+	failoversOf := func(config string) func(*storageBench) {
+		return func(s *storageBench) {
+			s.detection = "normal"
+			s.form(lab.Spec{Watchdog: true, WatchdogTimeout: cluster.DefaultWatchdogTimeout})
+			s.createVolume(config)
+			for s.b.Loop() {
+				s.crashPrimary()
+			}
+		}
+	}
+	run("normal-watchdogs", onNormalWatchdog, failoversOf(volumeConfig))
+	run("normal-sealing", onSealing, failoversOf(withSealing(volumeConfig)))
+	run("normal-sealing-device", onSealingAndPower, failoversOf(withSealing(volumeConfig)+slowFenceDevice))
 	fmt.Print(results.table())
 }
+
+// slowFenceDevice takes as long as a BMC.
+const slowFenceDevice = `
+fence_device "power" {
+  agent  = "` + lab.FenceProgram + `"
+  hosts  = ["host1", "host2", "host3"]
+  params = { pcmk_delay_base = "5s" }
+}`
 
 // volumeResults has the result of each round, by row and column.
 type volumeResults map[[2]string][]time.Duration
 
 func (r volumeResults) table() string {
-	columns := []string{onLocalDisk, onRecipe, onClearVolume, onVolume, onVolumeAndWatchdog}
-	text := fmt.Sprintf("\nMedian (worst) of the rounds, with a dead time of %v:\n\n", cluster.Presets[benchDetection].DeadTime)
+	columns := []string{onLocalDisk, onRecipe, onClearVolume, onVolume, onVolumeAndWatchdog, onNormalWatchdog, onSealing, onSealingAndPower}
+	text := fmt.Sprintf("\nMedian (worst) of the rounds, with a dead time of %v unless the column names another detection:\n\n", cluster.Presets[benchDetection].DeadTime)
 	text += "| | " + strings.Join(columns, " | ") + " |\n|---" + strings.Repeat("|---", len(columns)) + "|\n"
-	for _, row := range []string{primaryOutage, ownSteps, promotionStep, mountStep, spareStall, syncMedian, syncTail, bulkWrite, resyncMedian, resyncTail} {
+	for _, row := range []string{primaryOutage, untilMounted, ownSteps, promotionStep, mountStep, spareStall, syncMedian, syncTail, bulkWrite, resyncMedian, resyncTail} {
 		var cells []string
 		for _, column := range columns {
 			cells = append(cells, medianAndWorst(r[[2]string{row, column}]))
@@ -139,6 +166,9 @@ type storageBench struct {
 	lab     *lab.Lab
 	column  string
 	results volumeResults
+
+	detection string
+	crashed   time.Time // when a host last lost its power
 }
 
 func (s *storageBench) record(row string, took time.Duration) {
@@ -174,13 +204,13 @@ const timedWriter = `: >/tmp/acknowledged
 func (s *storageBench) form(spec lab.Spec) {
 	spec.Nodes, spec.Links, spec.Witness = 3, 2, true
 	s.boot(spec)
-	s.must(s.lab.Form(s.b.Context(), benchDetection))
+	s.must(s.lab.Form(s.b.Context(), s.detection))
 	s.on("host1", redisSettings)
 	s.on("host2", redisSettings)
 }
 
 func (s *storageBench) createVolume(config string) {
-	s.must(s.lab.Apply(s.b.Context(), s.lab.BaseConfig(benchDetection)+config))
+	s.must(s.lab.Apply(s.b.Context(), s.lab.BaseConfig(s.detection)+config))
 	s.on("host1", "ha volume create data --yes --wait 4m")
 }
 
@@ -263,7 +293,7 @@ func (s *storageBench) createRecipe() {
 		mount /dev/drbd0 /var/lib/redis
 		chown redis:redis /var/lib/redis`)
 	redis := volumeConfig[strings.Index(volumeConfig, `resource "redis"`):]
-	s.must(s.lab.Apply(s.b.Context(), s.lab.BaseConfig(benchDetection)+recipeResources+redis))
+	s.must(s.lab.Apply(s.b.Context(), s.lab.BaseConfig(s.detection)+recipeResources+redis))
 }
 
 // awaitMirror waits until no service is at risk and both disks are up to date, and returns their nodes.
@@ -309,10 +339,11 @@ func (s *storageBench) awaitWrites() (times []time.Time) {
 func (s *storageBench) crash(host string) (longest time.Duration) {
 	writer := s.on(lab.Client, timedWriter+"\necho $!")
 	s.awaitWrites()
+	s.crashed = time.Now()
 	s.must(s.lab.Crash(host))
 	times := s.awaitWrites()
 	s.on(lab.Client, "kill "+writer)
-	if !s.lab.Spec.HasFenceDevice() { // Otherwise the fencing boots it.
+	if !s.lab.Spec.HasFenceDevice() && s.column != onSealingAndPower { // Otherwise the fencing boots it.
 		s.must(s.lab.Start(host))
 	}
 	for i := 1; i < len(times); i++ {
@@ -340,11 +371,17 @@ func (s *storageBench) crashPrimary() {
 		s.b.Fatalf("no event shows %s", what)
 		return time.Time{}
 	}
-	fenced := last("the fencing", func(e cluster.Event) bool { return strings.HasPrefix(e.Text, primary+" is fenced") })
+	fenced := last("the release of the volume", func(e cluster.Event) bool {
+		if s.column == onSealing || s.column == onSealingAndPower {
+			return e.Stage == "revoke"
+		}
+		return strings.HasPrefix(e.Text, primary+" is fenced") || strings.HasPrefix(e.Text, primary+" is offline (was lost)")
+	})
 	promoted := last("the promotion", func(e cluster.Event) bool { return strings.HasSuffix(e.Text, " promoted on "+spare) })
 	mounted := last("a mount", func(e cluster.Event) bool {
 		return strings.HasPrefix(e.Text, "data-") && strings.HasSuffix(e.Text, " started on "+spare)
 	})
+	s.record(untilMounted, mounted.Sub(s.crashed))
 	s.record(ownSteps, mounted.Sub(fenced))
 	s.record(promotionStep, promoted.Sub(fenced))
 	s.record(mountStep, mounted.Sub(promoted))

@@ -315,12 +315,13 @@ func TestVolumeFaultsOfAPair(t *testing.T) {
 // TestVolumeRandomFaults follows half of its faults by a power cut, before the mirror is whole again.
 func TestVolumeRandomFaults(t *testing.T) {
 	tier.Release(t)
+	newServingVolume(t, lab.Spec{Nodes: 3, Witness: true}).runCases(randomVolumeFaults(t, slices.Concat(volumeFaults, witnessedVolumeFaults)))
+}
+
+func randomVolumeFaults(t *testing.T, choice []volumeCase) (cases []volumeCase) {
 	seed := setting(t, seedVariable, 1+rand.N(1_000_000))
 	t.Logf("%s=%d", seedVariable, seed)
 	random := rand.New(rand.NewPCG(uint64(seed), 0))
-
-	choice := slices.Concat(volumeFaults, witnessedVolumeFaults)
-	var cases []volumeCase
 	for n, count := 1, setting(t, faultsVariable, 50); n <= count; n++ {
 		c := choice[random.IntN(len(choice))]
 		if n < count && random.IntN(2) == 0 {
@@ -329,7 +330,7 @@ func TestVolumeRandomFaults(t *testing.T) {
 		c.name = fmt.Sprint(n, " ", c.name)
 		cases = append(cases, c)
 	}
-	newServingVolume(t, lab.Spec{Nodes: 3, Witness: true}).runCases(cases)
+	return cases
 }
 
 func (c volumeCase) followedByPowerCut(host string) volumeCase {

@@ -58,7 +58,7 @@ const (
 			if [ "$(timeout 3 redis-cli -h 10.77.1.100 sadd numbers $n)" = 1 ]; then echo $n >>/tmp/acknowledged; fi
 			sleep 0.05
 		done) >/dev/null 2>&1 &`
-	lostNumbers = `sort /tmp/acknowledged >/tmp/expected
+	lostNumbers = `sort /tmp/acknowledged* >/tmp/expected
 		redis-cli -h 10.77.1.100 smembers numbers | sort | comm -13 - /tmp/expected`
 )
 
