@@ -212,7 +212,7 @@ func (r *Report) derive(s *service) client.NamedService {
 		x.Reason, x.Remedy = "its server was started by hand, and no replica confirms commits", "stop it before you end the maintenance"
 	case unserved != nil:
 		x.State = client.StateUnknown
-		if slices.ContainsFunc(s.wanted(), f.isKnownToFail) {
+		if slices.ContainsFunc(s.wanted(), f.isKnownToFail) && !f.mayServeFromOtherCopy(s) {
 			x.State = client.StateDown
 		}
 		r.explainOutage(s, unserved).fill(&x)

@@ -40,6 +40,20 @@ func (f *facts) lostWithoutFencing(m *cluster.Member, n *client.Node) (p problem
 	return p, true
 }
 
+// mayServeFromOtherCopy reports whether a service on a volume with sealing may run where this node cannot see it.
+// The majority takes over before a node without quorum has stopped, and a revoked primary completes writes until
+// the promotion of its successor.
+func (f *facts) mayServeFromOtherCopy(s *service) bool {
+	agreed := f.State.Agreed()
+	id := agreed.BlockOf(s.Main)
+	if id == "" || !cluster.IsVolume(f.State, id) {
+		return false
+	}
+	lacksPrimary := func(x client.ServiceStatus) bool { return x.ID == agreed.ServiceOf(id).ID && len(x.On) == 0 }
+	mayBeOn := func(node string) bool { return !f.State.Member(node).Off() }
+	return !f.Current() || slices.ContainsFunc(f.Services, lacksPrimary) && slices.ContainsFunc(f.State.RevokedFrom(id), mayBeOn)
+}
+
 func revocableOn(m *cluster.Member) string {
 	if slices.ContainsFunc(m.Gates, func(g cluster.Gate) bool { return g.Volume }) {
 		return "its services"
