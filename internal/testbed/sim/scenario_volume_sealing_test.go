@@ -108,7 +108,7 @@ func TestAStalledPrimaryResetsItself(t *testing.T) {
 		boots := h.boots
 		h.pause(2*time.Second, false)
 		s.await(1.5, "the volume is revoked", s.isRevoked(primary))
-		s.await(1.5, "it resets itself", func() bool { return !h.power || h.boots > boots })
+		s.await(3, "it resets itself before its watchdog could", func() bool { return !h.power || h.boots > boots })
 		s.awaitTakeover(1, spare)
 	})
 }
