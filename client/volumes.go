@@ -1,5 +1,7 @@
 package client
 
+import "time"
+
 // Volume is a disk that is mirrored between two nodes.
 type Volume struct {
 	ID string `json:"id"`
@@ -60,6 +62,25 @@ type VolumeRequest struct {
 	Data  *VolumeData  `json:"data,omitempty"` // for VolumeCopyIn and VolumeCopyOut
 	// Encryption is for the same dry run as Link. It is "esp" unless it is set.
 	Encryption string `json:"encryption,omitempty"`
+	// Snapshot is for the three actions on a snapshot.
+	Snapshot SnapshotOptions `json:"snapshot,omitzero"`
+}
+
+// SnapshotOptions describe a new snapshot, or name an existing one. Each has a default.
+type SnapshotOptions struct {
+	// Store is the directory for the blocks that are overwritten during its life, and Size is their limit in bytes.
+	Store string        `json:"store,omitempty"`
+	Size  int64         `json:"size,omitempty"`
+	Limit time.Duration `json:"limit,omitempty"` // of its life
+	Name  string        `json:"name,omitempty"`  // for VolumeCheckSnapshot and VolumeReleaseSnapshot
+}
+
+// VolumeSnapshot is an image of the spare's copy. It ends once no process has its device open.
+type VolumeSnapshot struct {
+	Name   string `json:"name"`
+	Device string `json:"device,omitempty"` // on the spare, with an ext4 file system
+	// Invalid is why the snapshot has ended before its release. What was read from it may be incomplete.
+	Invalid string `json:"invalid,omitempty"`
 }
 
 // VolumeAction is what a VolumeRequest asks for.
@@ -76,6 +97,12 @@ const (
 	VolumeGrow VolumeAction = "grow"
 	// VolumeVerify compares the copies. The asked node must be the primary.
 	VolumeVerify VolumeAction = "verify"
+	// VolumeTakeSnapshot takes a snapshot of the asked node's copy. That node must be the spare.
+	VolumeTakeSnapshot VolumeAction = "take-snapshot"
+	// VolumeCheckSnapshot reports whether a snapshot is known to be invalid.
+	VolumeCheckSnapshot VolumeAction = "check-snapshot"
+	// VolumeReleaseSnapshot removes a snapshot, and reports whether it was valid until then.
+	VolumeReleaseSnapshot VolumeAction = "release-snapshot"
 )
 
 // VolumeAnswer is the result of a VolumeRequest.
@@ -90,6 +117,8 @@ type VolumeAnswer struct {
 	Different int64 `json:"different,omitempty"`
 	// Progress answers VolumeCopyIn and VolumeCopyOut.
 	Progress *VolumeProgress `json:"progress,omitempty"`
+	// Snapshot answers the three actions on a snapshot.
+	Snapshot *VolumeSnapshot `json:"snapshot,omitempty"`
 }
 
 // VolumeDisk is the disk below a copy.

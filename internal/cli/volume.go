@@ -17,8 +17,8 @@ import (
 )
 
 func newVolume() *cobra.Command {
-	cmd := &cobra.Command{Use: "volume", Short: "Operate a mirrored volume: create, rebuild, promote, grow, verify and forget (experimental)"}
-	cmd.AddCommand(newCreateVolume(), newRebuildVolume(), newPromoteVolume(), newGrowVolume(), newVerifyVolume(), newForgetVolume())
+	cmd := &cobra.Command{Use: "volume", Short: "Operate a mirrored volume: create, rebuild, promote, grow, verify, snapshot and forget (experimental)"}
+	cmd.AddCommand(newCreateVolume(), newRebuildVolume(), newPromoteVolume(), newGrowVolume(), newVerifyVolume(), newSnapshotVolume(), newForgetVolume())
 	return cmd
 }
 

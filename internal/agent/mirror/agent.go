@@ -87,6 +87,7 @@ func (a *Agent) instance(id string) (*instance, error) {
 	a.loops.Go(func() { in.loop(a.ctx) })
 	a.loops.Go(func() { in.encryptor.loop(a.ctx) })
 	a.loops.Go(func() { in.watchDifferences(a.ctx) })
+	a.loops.Go(func() { in.clearFormerSnapshots(a.ctx) })
 	return in, nil
 }
 

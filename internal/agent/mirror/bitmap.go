@@ -26,7 +26,7 @@ func (d *drbd) markedBlocks(ctx context.Context, minor, count int) ([]int64, err
 	for {
 		dump := &spawn.Head{Limit: maxDump}
 		// The option only permits the read from a disk that DRBD has open.
-		job := spawn.Job{Args: metaCommand(minor, disk, "dump-md", "--force"), Dir: "/", Stdout: dump}
+		job := spawn.Job{Args: metaCommand(minor, d.backingDevice(disk), "dump-md", "--force"), Dir: "/", Stdout: dump}
 		if err := spawn.Run(ctx, job); err != nil {
 			return nil, fmt.Errorf("drbdmeta cannot read the bitmap: %w", err)
 		}

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -48,6 +49,8 @@ type drbd struct {
 	id    string
 	name  string // in the kernel
 	calls handlerCalls
+
+	layerMu sync.Mutex // is held while the layer is created or changed
 }
 
 func newDRBD(host plugin.Host, id string) *drbd { return &drbd{host: host, id: id, name: "ha-" + id} }
@@ -230,7 +233,7 @@ func (d *drbd) recallAttached(ctx context.Context, record volume.Record) (string
 		return "", err
 	}
 	id = strings.TrimSpace(id)
-	return id, d.write(attachedSuffix, id+" "+setup.disk)
+	return id, d.write(attachedSuffix, id+" "+d.diskBelow(setup.disk))
 }
 
 // describe returns the resource file for a record and one of this node's disks.
@@ -278,7 +281,7 @@ func (d *drbd) ends(record volume.Record) (ends linkEnds, err error) {
 // writeResourceFile brings the file up to date for the attached disk.
 func (d *drbd) writeResourceFile(record volume.Record) error {
 	_, disk := d.attached()
-	f, err := d.describe(record, disk)
+	f, err := d.describe(record, d.backingDevice(disk))
 	if err != nil {
 		return err
 	}
@@ -328,10 +331,15 @@ func (d *drbd) attach(ctx context.Context, record volume.Record) error {
 	if err != nil {
 		return err
 	}
+	// An earlier start may have left a layer of another size, or for another disk.
+	if err := d.removeLayer(ctx); err != nil {
+		return err
+	}
 	own, _ := volume.CopiesOf(record, d.host.Node)
 	if err := d.checkCopyID(ctx, record.Minor, disk, own.ID); err != nil {
 		return err
 	}
+	d.addLayer(ctx, disk)
 	if err := d.write(attachedSuffix, own.ID+" "+disk); err != nil {
 		return err
 	}
@@ -488,6 +496,7 @@ func (d *drbd) takeDown(ctx context.Context) error {
 			return err
 		}
 	}
+	d.abandonLayer(ctx)
 	return errors.Join(
 		removeIfExists(cluster.VolumeDevice(d.id)),
 		removeIfExists(d.file(attachedSuffix)),

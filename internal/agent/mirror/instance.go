@@ -46,6 +46,8 @@ type instance struct {
 	probe     diskProbe
 	encryptor *encryptor
 	rechecks  rechecks
+	snapshots snapshots
+	keepers   sync.WaitGroup // of snapshots
 
 	mu          sync.Mutex
 	seen        kernelStatus
@@ -55,6 +57,7 @@ type instance struct {
 
 func newInstance(host plugin.Host, id string) *instance {
 	in := &instance{drbd: newDRBD(host, id), began: time.Now(), tasks: make(chan func()), wake: make(chan struct{}, 1)}
+	in.snapshots.slot = make(chan struct{}, 1)
 	in.encryptor = &encryptor{in: in, wake: make(chan struct{}, 1)}
 	in.encryptor.gate.log = host.Log.With("volume", id)
 	return in
@@ -95,6 +98,9 @@ func (d device) Inspect() (volume.Status, error) {
 
 func (d device) Perform(action volume.Action, record volume.Record) error {
 	d.in.host.Log.Info("change a volume", "volume", d.in.id, "action", action, "serial", record.Serial)
+	if action == volume.TakeDown {
+		d.in.endSnapshot(errors.New("the copy was stopped"))
+	}
 	if action == volume.Connect {
 		return d.in.connectEncrypted(d.ctx, record)
 	}
@@ -118,6 +124,7 @@ func (in *instance) connectEncrypted(ctx context.Context, record volume.Record) 
 
 // loop keeps the mirror whole, and runs the tasks, until ctx ends.
 func (in *instance) loop(ctx context.Context) {
+	defer in.keepers.Wait()
 	defer in.calls.abandon()
 	defer in.unwatch()
 	for ctx.Err() == nil {

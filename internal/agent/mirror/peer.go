@@ -18,6 +18,7 @@ type topic string
 const (
 	aboutRole     topic = "role"     // whether the node is ready for a connection
 	aboutSize     topic = "size"     // how large the volume is that it serves
+	aboutGrowth   topic = "growth"   // has it let DRBD see the present size of its disk
 	aboutBlank    topic = "blank"    // whether its disk may be formatted
 	aboutMetadata topic = "metadata" // has it write the metadata of a new volume
 	aboutPort     topic = "port"     // has it take part in the test of a new volume's port
@@ -87,6 +88,9 @@ func (a *Agent) answer(ctx context.Context, peer string, q question) (r reply, e
 	}
 	if q.About == aboutBlocks || q.About == aboutSaveBlocks || q.About == aboutRepair {
 		return in.answerRecheck(ctx, q)
+	}
+	if q.About == aboutGrowth {
+		return r, in.enlargeLayer(ctx)
 	}
 	ctx, cancel := context.WithTimeout(ctx, questionTime)
 	defer cancel()

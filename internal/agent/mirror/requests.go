@@ -53,6 +53,9 @@ func (a *Agent) carryOutRequest(ctx context.Context, by string, r client.VolumeR
 	if err != nil {
 		return nil, err
 	}
+	if concernsSnapshot(r.Do) {
+		return in.answerSnapshot(ctx, a.ctx, r)
+	}
 	if !in.view().CanCommit {
 		return nil, errors.New("the cluster has no quorum; nothing was changed")
 	}
@@ -144,6 +147,11 @@ func (in *instance) rebuild(ctx context.Context, by string, r client.VolumeReque
 			return err
 		}
 		in.calls.end(exitUnchanged)
+		release, err := in.excludeSnapshots(ctx, errors.New("the copy is being rebuilt"))
+		if err != nil {
+			return err
+		}
+		defer release()
 		if err := errors.Join(in.takeDown(ctx), removeIfExists(in.file(markerSuffix))); err != nil {
 			return err
 		}
@@ -196,6 +204,11 @@ func (in *instance) checkRebuild(ctx context.Context, record volume.Record, disk
 	}
 	if status.Primary {
 		return content, errors.New("DRBD is still primary on this node; wait until the cluster has demoted it")
+	}
+	if !status.hasDisk() {
+		if err := in.removeLayer(ctx); err != nil {
+			return content, err
+		}
 	}
 	if _, attached := in.attached(); !status.hasDisk() || attached != disk {
 		if err := checkUnused(disk); err != nil {
@@ -265,14 +278,22 @@ func (in *instance) grow(ctx context.Context, dryRun bool) (*client.VolumeAnswer
 	if err != nil || dryRun {
 		return &client.VolumeAnswer{FormerSize: former << 10}, err
 	}
-	if err := in.enlarge(ctx, record.Minor); err != nil {
+	if err := in.enlarge(ctx, record); err != nil {
 		return nil, err
 	}
 	size, err := in.servedSize(ctx)
 	return &client.VolumeAnswer{FormerSize: former << 10, Size: size << 10}, err
 }
 
-func (in *instance) enlarge(ctx context.Context, minor int) error {
+func (in *instance) enlarge(ctx context.Context, record volume.Record) error {
+	minor := record.Minor
+	_, peer := volume.CopiesOf(record, in.host.Node)
+	if _, err := ask(ctx, in.host, peer.Node, question{Volume: in.id, About: aboutGrowth}); err != nil {
+		return err
+	}
+	if err := in.enlargeLayer(ctx); err != nil {
+		return err
+	}
 	if err := in.interrupt(ctx, func() error { return in.reach(ctx, volume.Grow) }); err != nil {
 		return err
 	}

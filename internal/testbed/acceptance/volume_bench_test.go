@@ -18,6 +18,7 @@ import (
 // The columns of the table.
 const (
 	onLocalDisk         = "Local disk"
+	onLinearDevice      = "Local disk, `dm-linear`"
 	onRecipe            = "OCF recipe"
 	onVolume            = "Volume"
 	onClearVolume       = "Volume, not encrypted"
@@ -31,17 +32,19 @@ const (
 
 // The rows of the table.
 const (
-	primaryOutage = "Outage after a crash of the primary"
-	untilMounted  = "From that crash to the last mount"
-	ownSteps      = "From its fencing or revocation to the last mount"
-	promotionStep = "of that, exclusion and promotion"
-	mountStep     = "of that, the mounts with the journal's replay"
-	spareStall    = "Write stall after a crash of the spare"
-	syncMedian    = "`fsync`, median"
-	syncTail      = "`fsync`, 99th percentile"
-	bulkWrite     = "Writing and syncing 64 MiB"
-	resyncMedian  = "`fsync` during a resync, median"
-	resyncTail    = "`fsync` during a resync, 99th percentile"
+	primaryOutage  = "Outage after a crash of the primary"
+	untilMounted   = "From that crash to the last mount"
+	ownSteps       = "From its fencing or revocation to the last mount"
+	promotionStep  = "of that, exclusion and promotion"
+	mountStep      = "of that, the mounts with the journal's replay"
+	spareStall     = "Write stall after a crash of the spare"
+	syncMedian     = "`fsync`, median"
+	syncTail       = "`fsync`, 99th percentile"
+	bulkWrite      = "Writing and syncing 64 MiB"
+	snapshotMedian = "`fsync` during a snapshot, median"
+	snapshotTail   = "`fsync` during a snapshot, 99th percentile"
+	resyncMedian   = "`fsync` during a resync, median"
+	resyncTail     = "`fsync` during a resync, 99th percentile"
 )
 
 const benchDetection = "patient"
@@ -57,13 +60,17 @@ func BenchmarkVolumes(b *testing.B) {
 			b.ReportMetric(0, "ns/op")
 		})
 	}
-	run("local", onLocalDisk, func(s *storageBench) {
-		s.boot(lab.Spec{Nodes: 1, Links: 1})
-		s.on("host1", "mkfs.ext4 -q -E nodiscard "+lab.DataDisk+"; mount "+lab.DataDisk+" /var/lib/redis")
-		for s.b.Loop() {
-			s.measureSyncs("host1")
+	syncsOn := func(device, creation string) func(*storageBench) {
+		return func(s *storageBench) {
+			s.boot(lab.Spec{Nodes: 1, Links: 1})
+			s.on("host1", creation+"\nmkfs.ext4 -q -E nodiscard "+device+"; mount "+device+" /var/lib/redis")
+			for s.b.Loop() {
+				s.measureSyncs("host1")
+			}
 		}
-	})
+	}
+	run("local", onLocalDisk, syncsOn(lab.DataDisk, ""))
+	run("linear", onLinearDevice, syncsOn("/dev/mapper/layer", `dmsetup create layer --table "0 $(blockdev --getsz `+lab.DataDisk+`) linear `+lab.DataDisk+` 0"`))
 	run("recipe", onRecipe, func(s *storageBench) {
 		s.form(lab.Spec{})
 		s.createRecipe()
@@ -79,8 +86,9 @@ func BenchmarkVolumes(b *testing.B) {
 			s.form(lab.Spec{})
 			s.createVolume(config)
 			for s.b.Loop() {
-				primary, _ := s.awaitMirror()
+				primary, spare := s.awaitMirror()
 				s.measureSyncs(primary)
+				s.measureSnapshot(primary, spare)
 			}
 		}
 	}
@@ -130,10 +138,10 @@ fence_device "power" {
 type volumeResults map[[2]string][]time.Duration
 
 func (r volumeResults) table() string {
-	columns := []string{onLocalDisk, onRecipe, onClearVolume, onVolume, onVolumeAndWatchdog, onNormalWatchdog, onSealing, onSealingAndPower}
+	columns := []string{onLocalDisk, onLinearDevice, onRecipe, onClearVolume, onVolume, onVolumeAndWatchdog, onNormalWatchdog, onSealing, onSealingAndPower}
 	text := fmt.Sprintf("\nMedian (worst) of the rounds, with a dead time of %v unless the column names another detection:\n\n", cluster.Presets[benchDetection].DeadTime)
 	text += "| | " + strings.Join(columns, " | ") + " |\n|---" + strings.Repeat("|---", len(columns)) + "|\n"
-	for _, row := range []string{primaryOutage, untilMounted, ownSteps, promotionStep, mountStep, spareStall, syncMedian, syncTail, bulkWrite, resyncMedian, resyncTail} {
+	for _, row := range []string{primaryOutage, untilMounted, ownSteps, promotionStep, mountStep, spareStall, syncMedian, syncTail, bulkWrite, snapshotMedian, snapshotTail, resyncMedian, resyncTail} {
 		var cells []string
 		for _, column := range columns {
 			cells = append(cells, medianAndWorst(r[[2]string{row, column}]))
@@ -450,4 +458,12 @@ func (s *storageBench) measureResync() {
 	middle, tail := s.syncTimes(primary, "20 SyncSource")
 	s.record(resyncMedian, middle)
 	s.record(resyncTail, tail)
+}
+
+func (s *storageBench) measureSnapshot(primary, spare string) {
+	s.on(spare, holdSnapshot(""))
+	middle, tail := s.syncTimes(primary, "3")
+	s.record(snapshotMedian, middle)
+	s.record(snapshotTail, tail)
+	s.on(spare, endSnapshot+"; grep -x 0 /tmp/code")
 }

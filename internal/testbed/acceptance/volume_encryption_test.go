@@ -299,7 +299,7 @@ func TestVolumeEncryptionAfterAnUpgrade(t *testing.T) {
 	v.tap("host1")
 	v.create()
 	v.expectClear()
-	const showOptions = "drbdsetup show ha-data"
+	const showOptions = `drbdsetup show ha-data | grep -v 'disk.*"/dev/'` // The path changes with device-mapper.
 	connections, options := v.connections(), v.on("host2", showOptions)
 
 	v.on("host1", "/opt/new/ha upgrade check | grep '10 minutes after the last node is upgraded, the replication of data becomes encrypted'")
@@ -331,6 +331,9 @@ func TestVolumeEncryptionAfterAnUpgrade(t *testing.T) {
 	v.eventually("host1", "! ha status | grep ESP")
 	v.expectConnections(connections)
 
+	// The restart attaches the copy of 0.8 through device-mapper.
+	v.refuses("host2", "ha volume snapshot data -- true", "ha node standby host2 && ha node online host2")
+
 	// The request that the daemon sends to DRBD has the same effect as that of drbdadm.
 	v.on("host1", "ha node standby --wait 4m host2")
 	v.awaitSingleCopy("host2")
@@ -338,4 +341,5 @@ func TestVolumeEncryptionAfterAnUpgrade(t *testing.T) {
 	v.awaitMirror()
 	v.expect("host2", showOptions, options)
 	v.expectSecret("a new connection")
+	v.on("host2", "ha volume snapshot data -- test -d var/lib/redis")
 }
