@@ -47,8 +47,8 @@ func TestTheDaemonStartsProgramsThroughSpawn(t *testing.T) {
 		t.Fatal("the pattern misses a direct start")
 	}
 	for path, source := range read(t, moduleRoot(t), ".go") {
-		// The command line, Pacemaker's tools and the test rigs run in processes of their own.
-		if strings.HasSuffix(path, "_test.go") || inPackages(path, "host/spawn", "cli", "compat/crm", "testbed", "driver/nettest") {
+		// The command line, Pacemaker's tools, the sandbox's stages and the test rigs run in processes of their own.
+		if strings.HasSuffix(path, "_test.go") || inPackages(path, "host/spawn", "host/sandbox", "cli", "compat/crm", "testbed", "driver/nettest") {
 			continue
 		}
 		if found := directStart.FindString(source); found != "" {

@@ -36,9 +36,9 @@ func (a *diskArray) attachDataDisks(spec Spec, dir directory) error {
 // unmounts everything that has its device's name.
 func (m *mounter) disk(device, path string) {
 	var stat unix.Stat_t
-	m.do("examine "+device, unix.Stat(device, &stat))
-	if m.err == nil {
-		m.do("make "+path, unix.Mknod(path, unix.S_IFBLK|0o600, int(stat.Rdev)))
+	m.Do("examine "+device, unix.Stat(device, &stat))
+	if m.Err == nil {
+		m.Do("make "+path, unix.Mknod(path, unix.S_IFBLK|0o600, int(stat.Rdev)))
 	}
 }
 

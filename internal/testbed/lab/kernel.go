@@ -102,14 +102,14 @@ func (l *Lab) awaitKernels(ctx context.Context, hosts ...string) error {
 // chassisFiles shows a chassis its kernel and its disks, and tells the kernel's first
 // process which host it is.
 func (m *mounter) chassisFiles(spec initSpec, dir hostDirectory) {
-	m.makeDirs(chassisKernel, chassisDisks, dir.sub("images"))
+	m.MakeDirs(chassisKernel, chassisDisks, dir.sub("images"))
 	m.bindReadOnly(spec.Kernel, chassisKernel)
-	m.bind(dir.sub("images"), chassisDisks)
-	m.link("/run/"+faceKernelInit, "/usr/sbin/ha")
-	m.link("/run/"+faceKernelReset, "/usr/sbin/ha")
+	m.Bind(dir.sub("images"), chassisDisks)
+	m.Link("/run/"+faceKernelInit, "/usr/sbin/ha")
+	m.Link("/run/"+faceKernelReset, "/usr/sbin/ha")
 	text, err := json.Marshal(spec)
-	m.do("describe the host", err)
-	m.write(chassisSpec, string(text), 0o600)
+	m.Do("describe the host", err)
+	m.Write(chassisSpec, string(text), 0o600)
 }
 
 // startKernel boots the host's kernel. Its exit status is sent to the channel.

@@ -93,39 +93,39 @@ func serveKernelHost(name string, boot func(*initProcess) error) error {
 func mountKernelRoot(spec initSpec) error {
 	const disk, root, log = "/tmp/disk", "/tmp/root", "/var/log/ha.log"
 	m := &mounter{}
-	m.do("set the host name", unix.Sethostname([]byte(spec.Name)))
-	m.do("load the overlay file system", loadOverlay())
-	m.mount("tmpfs", "/tmp", "tmpfs", 0, "")
-	m.makeDirs(disk, root, "/tmp/dev")
-	m.mount("devtmpfs", "/tmp/dev", "devtmpfs", 0, "")
-	m.mount("/tmp/dev/ubda", disk, "ext4", unix.MS_NOATIME, "noinit_itable")
-	m.makeDirs(disk+"/upper", disk+"/work")
-	m.mount("overlay", root, "overlay", unix.MS_NOATIME, "lowerdir=/,upperdir="+disk+"/upper,workdir="+disk+"/work")
+	m.Do("set the host name", unix.Sethostname([]byte(spec.Name)))
+	m.Do("load the overlay file system", loadOverlay())
+	m.Mount("tmpfs", "/tmp", "tmpfs", 0, "")
+	m.MakeDirs(disk, root, "/tmp/dev")
+	m.Mount("devtmpfs", "/tmp/dev", "devtmpfs", 0, "")
+	m.Mount("/tmp/dev/ubda", disk, "ext4", unix.MS_NOATIME, "noinit_itable")
+	m.MakeDirs(disk+"/upper", disk+"/work")
+	m.Mount("overlay", root, "overlay", unix.MS_NOATIME, "lowerdir=/,upperdir="+disk+"/upper,workdir="+disk+"/work")
 	for _, fs := range []struct{ path, kind, options string }{
 		{"/proc", "proc", ""}, {"/sys", "sysfs", ""}, {"/sys/fs/cgroup", "cgroup2", ""},
 		{"/dev", "devtmpfs", ""}, {"/dev/pts", "devpts", "gid=5,mode=620"}, {"/dev/shm", "tmpfs", ""},
 		{"/run", "tmpfs", "mode=755"}, {"/run/lock", "tmpfs", ""}, {"/tmp", "tmpfs", ""},
 	} {
-		m.makeDirs(root + fs.path)
-		m.mount(fs.kind, root+fs.path, fs.kind, 0, fs.options)
+		m.MakeDirs(root + fs.path)
+		m.Mount(fs.kind, root+fs.path, fs.kind, 0, fs.options)
 	}
 	for source, target := range map[string]string{chassisKernel + "/modules": "/lib/modules", "/run": chassisRun, SharedDisk: SharedDisk} {
-		m.makeDirs(root + target)
-		m.bind(source, root+target)
+		m.MakeDirs(root + target)
+		m.Bind(source, root+target)
 	}
 	// The daemon's log stays outside, where it can be read after a crash.
 	if _, err := os.Stat(log); err != nil {
-		m.write(log, "", 0o644)
+		m.Write(log, "", 0o644)
 	}
-	m.bind(log, root+log)
-	m.do("enter the root", os.Chdir(root))
-	m.mount(".", "/", "", unix.MS_MOVE, "")
-	m.do("change the root", unix.Chroot("."))
+	m.Bind(log, root+log)
+	m.Do("enter the root", os.Chdir(root))
+	m.Mount(".", "/", "", unix.MS_MOVE, "")
+	m.Do("change the root", unix.Chroot("."))
 	for name, target := range map[string]string{"fd": "/proc/self/fd", "stdin": "fd/0", "stdout": "fd/1", "stderr": "fd/2"} {
-		m.link("/dev/"+name, target)
+		m.Link("/dev/"+name, target)
 	}
 	m.bootID(spec.BootID)
-	return m.err
+	return m.Err
 }
 
 // loadOverlay loads the one module that is needed before modprobe can find any.
@@ -152,8 +152,8 @@ func loadSoftdog() error {
 		return errors.New("load softdog: it has made no device")
 	}
 	m := &mounter{}
-	m.link(hostWatchdog, found[len(found)-1])
-	return m.err
+	m.Link(hostWatchdog, found[len(found)-1])
+	return m.Err
 }
 
 // configureCards gives the kernel's cards the names and addresses that every host of a

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"linuxha/internal/host/sandbox"
 )
 
 // A host with both its own kernel and systemd is the closest to a real one. Its first process
@@ -29,7 +31,7 @@ const (
 	sectorSize          = 512
 )
 
-// udevUnits are started in addition to bootUnits where the devices are the host's own.
+// udevUnits are started in addition to sandbox.BootUnits where the devices are the host's own.
 var udevUnits = []string{
 	"systemd-udev-trigger.service", "systemd-udevd-control.socket", "systemd-udevd-kernel.socket", "systemd-udevd.service",
 }
@@ -47,7 +49,7 @@ func bootSystemd(name string) error {
 	if _, err := syscall.ForkExec("/proc/self/exe", []string{faceKernelConsole, name}, attributes); err != nil {
 		return fmt.Errorf("start the console: %w", err)
 	}
-	err := syscall.Exec(systemdProgram, []string{systemdProgram, "--unit=multi-user.target"}, os.Environ())
+	err := syscall.Exec(sandbox.SystemdProgram, []string{sandbox.SystemdProgram, "--unit=multi-user.target"}, os.Environ())
 	return fmt.Errorf("start systemd: %w", err)
 }
 
@@ -58,7 +60,7 @@ func kernelConsoleMain(args []string) int {
 		return 2
 	}
 	err := serveKernelHost(args[1], func(*initProcess) error {
-		awaitSystemd()
+		sandbox.AwaitSystemd()
 		return nil
 	})
 	fmt.Fprintln(os.Stderr, err)

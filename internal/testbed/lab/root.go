@@ -9,6 +9,8 @@ import (
 	"strings"
 
 	"golang.org/x/sys/unix"
+
+	"linuxha/internal/host/sandbox"
 )
 
 // A host's root is the machine's own, seen through overlays: what the host
@@ -27,33 +29,32 @@ var clusterTools = []string{
 	"hb_report", "iso8601", "keepalived", "pacemaker*", "pcs", "pcs_*", "pcsd", "sbd", "stonith", "stonith_admin",
 }
 
-// devices of the machine that a host has too. Its watchdogs are not among them:
+// devices of the machine that a host has too, beside the harmless ones. Its watchdogs are not among them:
 // a host has one of its own.
 var devices = []string{
-	"null", "zero", "full", "random", "urandom", "tty", "fuse", "loop-control", "loop0", "loop1", "loop2", "loop3",
-	"loop4", "loop5", "loop6", "loop7",
+	"fuse", "net/tun", "loop-control", "loop0", "loop1", "loop2", "loop3", "loop4", "loop5", "loop6", "loop7",
 }
 
 // mountRoot makes the calling process's mount namespace the host's.
 func mountRoot(spec initSpec) error {
 	dir := hostDirectory(spec.Dir)
 	m := &mounter{}
-	m.mount("", "/", "", unix.MS_REC|unix.MS_PRIVATE, "")
-	m.do("set the host name", unix.Sethostname([]byte(spec.Name)))
-	m.kernelFiles(spec)
+	m.Mount("", "/", "", unix.MS_REC|unix.MS_PRIVATE, "")
+	m.Do("set the host name", unix.Sethostname([]byte(spec.Name)))
+	m.KernelFiles(spec.Cgroup, spec.Unprivileged)
 	m.deviceFiles(spec, dir)
 	for _, path := range overlaid {
 		if merged := dir.layer("root", path); isDir(merged) {
-			m.mount(merged, path, "", unix.MS_BIND|unix.MS_REC, "")
+			m.Mount(merged, path, "", unix.MS_BIND|unix.MS_REC, "")
 		}
 	}
-	m.mount("tmpfs", "/run", "tmpfs", unix.MS_NOSUID|unix.MS_NODEV, "mode=755")
-	m.makeDirs("/run/lock", "/run/lab", "/etc/ha", "/var/lib/ha")
-	m.bind(spec.Power, "/run/lab")
-	m.makeDirs(SharedDisk)
-	m.bind(spec.Shared, SharedDisk)
-	m.bind(dir.sub("ha"), "/var/lib/ha")
-	m.bind(dir.sub("etc-ha"), "/etc/ha")
+	m.Mount("tmpfs", "/run", "tmpfs", unix.MS_NOSUID|unix.MS_NODEV, "mode=755")
+	m.MakeDirs("/run/lock", "/run/lab", "/etc/ha", "/var/lib/ha")
+	m.Bind(spec.Power, "/run/lab")
+	m.MakeDirs(SharedDisk)
+	m.Bind(spec.Shared, SharedDisk)
+	m.Bind(dir.sub("ha"), "/var/lib/ha")
+	m.Bind(dir.sub("etc-ha"), "/etc/ha")
 	m.install(spec, dir)
 	m.bootID(spec.BootID)
 	if spec.Kernel != "" {
@@ -62,127 +63,27 @@ func mountRoot(spec initSpec) error {
 	// The last of what hides the lab's own directory; nothing reaches it from here.
 	tmp := openPath(m, dir.sub("tmp"))
 	empty := openPath(m, dir.sub("empty"))
-	m.bind(tmp.path(), "/tmp")
-	m.bind(empty.path(), "/var/tmp")
+	m.Bind(tmp.path(), "/tmp")
+	m.Bind(empty.path(), "/var/tmp")
 	tmp.close()
 	empty.close()
-	m.readOnly("/")
-	return m.err
+	m.ReadOnly("/")
+	return m.Err
 }
 
-// mounter does a series of steps until one fails, and keeps that error.
-type mounter struct{ err error }
-
-func (m *mounter) do(what string, err error) {
-	if m.err == nil && err != nil {
-		m.err = fmt.Errorf("%s: %w", what, err)
-	}
-}
-
-func (m *mounter) mount(source, target, kind string, flags uintptr, data string) {
-	if m.err == nil {
-		m.do("mount "+kind+" on "+target, unix.Mount(source, target, kind, flags, data))
-	}
-}
-
-func (m *mounter) bind(source, target string) {
-	if m.err == nil {
-		m.do("bind "+source+" to "+target, unix.Mount(source, target, "", unix.MS_BIND, ""))
-	}
-}
-
-func (m *mounter) makeDirs(paths ...string) {
-	for _, path := range paths {
-		if m.err == nil {
-			m.do("make directory", os.MkdirAll(path, 0o755))
-		}
-	}
-}
-
-func (m *mounter) write(path, text string, mode fs.FileMode) {
-	if m.err == nil {
-		m.do("write a file", os.WriteFile(path, []byte(text), mode))
-	}
-}
-
-// readOnly makes one mount read-only, keeping its other options: in a user
-// namespace they are locked.
-func (m *mounter) readOnly(path string) {
-	if m.err != nil {
-		return
-	}
-	var now unix.Statfs_t
-	if err := unix.Statfs(path, &now); err != nil {
-		m.do("examine "+path, err)
-		return
-	}
-	flags := uintptr(unix.MS_REMOUNT | unix.MS_BIND | unix.MS_RDONLY)
-	for _, pair := range []struct{ st, ms uintptr }{
-		{unix.ST_NOSUID, unix.MS_NOSUID}, {unix.ST_NODEV, unix.MS_NODEV}, {unix.ST_NOEXEC, unix.MS_NOEXEC},
-		{unix.ST_NOATIME, unix.MS_NOATIME}, {unix.ST_NODIRATIME, unix.MS_NODIRATIME}, {unix.ST_RELATIME, unix.MS_RELATIME},
-	} {
-		if uintptr(now.Flags)&pair.st != 0 {
-			flags |= pair.ms
-		}
-	}
-	m.do("make "+path+" read-only", unix.Mount("", path, "", flags, ""))
-}
-
-// kernelFiles mounts /proc and /sys of the host. What of them would reach the
-// machine as a whole becomes read-only.
-func (m *mounter) kernelFiles(spec initSpec) {
-	const flags = unix.MS_NOSUID | unix.MS_NODEV | unix.MS_NOEXEC
-	m.mount("proc", "/proc", "proc", flags, "")
-	if m.err == nil {
-		err := unix.Mount("sysfs", "/sys", "sysfs", flags, "")
-		if err != nil && !spec.Unprivileged {
-			m.do("mount /sys", err)
-		}
-		if err == nil && spec.Cgroup {
-			// Without it the host only cannot make groups of its own.
-			_ = unix.Mount("cgroup2", "/sys/fs/cgroup", "cgroup2", flags, "")
-		}
-	}
-	for _, path := range []string{"/proc/sysrq-trigger", "/proc/sys/kernel", "/proc/sys/vm", "/proc/sys/fs"} {
-		if _, err := os.Stat(path); err != nil {
-			continue
-		}
-		m.bind(path, path)
-		m.readOnly(path)
-	}
-}
+// mounter adds the steps that only the lab takes.
+type mounter struct{ sandbox.Mounter }
 
 // deviceFiles makes a /dev of the host's own from device files of the machine.
 func (m *mounter) deviceFiles(spec initSpec, dir hostDirectory) {
 	dev := dir.sub("dev")
-	m.mount("tmpfs", dev, "tmpfs", unix.MS_NOSUID, "mode=755")
-	m.makeDirs(dev+"/pts", dev+"/shm", dev+"/net")
-	for _, name := range append(devices, "net/tun") {
-		if _, err := os.Stat("/dev/" + name); err != nil {
-			continue
-		}
-		m.write(filepath.Join(dev, name), "", 0o666)
-		m.bind("/dev/"+name, filepath.Join(dev, name))
-	}
+	m.DeviceFiles(dev, devices, spec.Unprivileged)
 	for name, device := range spec.Disks {
 		m.disk(device, dev+strings.TrimPrefix(name, "/dev"))
 	}
-	options := "newinstance,ptmxmode=0666,mode=0620"
-	if !spec.Unprivileged {
-		options += ",gid=5" // the tty group, for which a user namespace has no number
-	}
-	m.write(dev+"/"+filepath.Base(hostWatchdog), "", 0o600)
-	m.bind(dir.watchdog(), dev+"/"+filepath.Base(hostWatchdog))
-	m.mount("devpts", dev+"/pts", "devpts", unix.MS_NOSUID|unix.MS_NOEXEC, options)
-	m.mount("tmpfs", dev+"/shm", "tmpfs", unix.MS_NOSUID|unix.MS_NODEV, "mode=1777")
-	for name, target := range map[string]string{
-		"ptmx": "pts/ptmx", "fd": "/proc/self/fd", "stdin": "fd/0", "stdout": "fd/1", "stderr": "fd/2",
-	} {
-		if m.err == nil {
-			m.do("make /dev/"+name, os.Symlink(target, filepath.Join(dev, name)))
-		}
-	}
-	m.mount(dev, "/dev", "", unix.MS_MOVE, "")
+	m.Write(dev+"/"+filepath.Base(hostWatchdog), "", 0o600)
+	m.Bind(dir.watchdog(), dev+"/"+filepath.Base(hostWatchdog))
+	m.Mount(dev, "/dev", "", unix.MS_MOVE, "")
 }
 
 // mountDisk mounts the overlays of a host where the host's init process finds
@@ -195,7 +96,7 @@ func mountDisk(dir hostDirectory, unprivileged bool) error {
 			m.overlay(dir, path, info.Mode().Perm(), unprivileged)
 		}
 	}
-	return m.err
+	return m.Err
 }
 
 // overlay mounts the overlay of one of the machine's directories. An ordinary user
@@ -203,16 +104,16 @@ func mountDisk(dir hostDirectory, unprivileged bool) error {
 // root): then each of its entries gets one of its own.
 func (m *mounter) overlay(dir hostDirectory, path string, mode fs.FileMode, unprivileged bool) {
 	upper, work, merged := dir.layer("disk", path), dir.layer("work", path), dir.layer("root", path)
-	m.makeDirs(upper, work, merged)
+	m.MakeDirs(upper, work, merged)
 	for _, own := range []string{"/usr/bin", "/usr/sbin", agentDirectory} { // an ordinary user may change only directories of its own
 		if below, ok := strings.CutPrefix(own, path+"/"); ok {
-			m.makeDirs(filepath.Join(upper, below))
+			m.MakeDirs(filepath.Join(upper, below))
 		}
 	}
-	if m.err == nil {
-		m.do("copy the mode of "+path, os.Chmod(upper, mode))
+	if m.Err == nil {
+		m.Do("copy the mode of "+path, os.Chmod(upper, mode))
 	}
-	if m.err != nil {
+	if m.Err != nil {
 		return
 	}
 	options := "lowerdir=" + path + ",upperdir=" + upper + ",workdir=" + work
@@ -221,7 +122,7 @@ func (m *mounter) overlay(dir hostDirectory, path string, mode fs.FileMode, unpr
 	}
 	err := unix.Mount("overlay", merged, "overlay", 0, options)
 	if !unprivileged || !errors.Is(err, unix.EINVAL) {
-		m.do("mount an overlay on "+merged, err)
+		m.Do("mount an overlay on "+merged, err)
 		return
 	}
 	entries, err := os.ReadDir(path)
@@ -229,22 +130,22 @@ func (m *mounter) overlay(dir hostDirectory, path string, mode fs.FileMode, unpr
 		m.bindReadOnly(path, merged)
 		return
 	}
-	m.bind(upper, merged)
+	m.Bind(upper, merged)
 	for _, e := range entries {
 		from, to := filepath.Join(path, e.Name()), filepath.Join(merged, e.Name())
 		switch link, err := os.Readlink(from); {
 		case err == nil:
-			m.link(to, link)
+			m.Link(to, link)
 		case e.IsDir():
 			mode := fs.FileMode(0o755)
 			if info, err := e.Info(); err == nil {
 				mode = info.Mode().Perm()
 			}
-			m.makeDirs(to)
+			m.MakeDirs(to)
 			m.overlay(dir, from, mode, unprivileged)
-			m.mount(dir.layer("root", from), to, "", unix.MS_BIND|unix.MS_REC, "")
+			m.Mount(dir.layer("root", from), to, "", unix.MS_BIND|unix.MS_REC, "")
 		default:
-			m.write(to, "", 0o644)
+			m.Write(to, "", 0o644)
 			m.bindReadOnly(from, to)
 		}
 	}
@@ -253,9 +154,9 @@ func (m *mounter) overlay(dir hostDirectory, path string, mode fs.FileMode, unpr
 // bindReadOnly shows a file or tree of the machine as it is, with all that is
 // mounted in it.
 func (m *mounter) bindReadOnly(source, target string) {
-	m.mount(source, target, "", unix.MS_BIND|unix.MS_REC, "")
-	if m.err == nil {
-		m.do("make "+target+" read-only", unix.MountSetattr(unix.AT_FDCWD, target, unix.AT_RECURSIVE, &unix.MountAttr{Attr_set: unix.MOUNT_ATTR_RDONLY}))
+	m.Mount(source, target, "", unix.MS_BIND|unix.MS_REC, "")
+	if m.Err == nil {
+		m.Do("make "+target+" read-only", unix.MountSetattr(unix.AT_FDCWD, target, unix.AT_RECURSIVE, &unix.MountAttr{Attr_set: unix.MOUNT_ATTR_RDONLY}))
 	}
 }
 
@@ -268,15 +169,15 @@ func (d hostDirectory) layer(kind, path string) string {
 // host's identity, and none of the machine's own cluster tools.
 func (m *mounter) install(spec initSpec, dir hostDirectory) {
 	done := dir.sub("installed")
-	if _, err := os.Stat(done); m.err == nil && errors.Is(err, fs.ErrNotExist) {
+	if _, err := os.Stat(done); m.Err == nil && errors.Is(err, fs.ErrNotExist) {
 		m.hideClusterTools()
 		m.replace("/usr/sbin/ha", "")
-		m.link("/usr/sbin/"+FenceProgram, "ha")
-		m.link("/usr/sbin/"+ServerProgram, "ha")
-		m.link("/usr/sbin/"+CloudProgram, "ha")
-		m.link("/usr/sbin/"+LedgerProgram, "ha")
-		m.makeDirs(agentDirectory)
-		m.link(agentDirectory+"/"+faceGuest, "/usr/sbin/ha")
+		m.Link("/usr/sbin/"+FenceProgram, "ha")
+		m.Link("/usr/sbin/"+ServerProgram, "ha")
+		m.Link("/usr/sbin/"+CloudProgram, "ha")
+		m.Link("/usr/sbin/"+LedgerProgram, "ha")
+		m.MakeDirs(agentDirectory)
+		m.Link(agentDirectory+"/"+faceGuest, "/usr/sbin/ha")
 		id := strings.ReplaceAll(spec.BootID, "-", "") // any random number does
 		hosts := "127.0.0.1 localhost\n::1 localhost\n"
 		for _, h := range spec.Everyone {
@@ -289,18 +190,18 @@ func (m *mounter) install(spec initSpec, dir hostDirectory) {
 			m.installSystemd(spec.Kernel != "")
 		}
 		if spec.OwnProgram {
-			m.removeMatching("/usr/sbin/ha")
-			if m.err == nil {
-				m.do("install the program", copyFile(spec.Binary, "/usr/sbin/ha"))
+			m.RemoveMatching("/usr/sbin/ha")
+			if m.Err == nil {
+				m.Do("install the program", copyFile(spec.Binary, "/usr/sbin/ha"))
 			}
 		}
-		m.write(done, "", 0o644)
+		m.Write(done, "", 0o644)
 	}
 	if spec.Systemd {
 		m.detachDisks(dir)
 	}
 	if !spec.OwnProgram {
-		m.bind(spec.Binary, "/usr/sbin/ha")
+		m.Bind(spec.Binary, "/usr/sbin/ha")
 	}
 }
 
@@ -308,24 +209,15 @@ func (m *mounter) install(spec initSpec, dir hostDirectory) {
 // link to elsewhere.
 func (m *mounter) replace(path, text string) {
 	if err := os.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		m.do("replace "+path, err)
+		m.Do("replace "+path, err)
 	}
-	m.write(path, text, 0o644)
-}
-
-func (m *mounter) link(path, target string) {
-	if err := os.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		m.do("replace "+path, err)
-	}
-	if m.err == nil {
-		m.do("link "+path, os.Symlink(target, path))
-	}
+	m.Write(path, text, 0o644)
 }
 
 func (m *mounter) hideClusterTools() {
 	for _, dir := range []string{"/usr/bin", "/usr/sbin"} {
 		for _, pattern := range clusterTools {
-			m.removeMatching(filepath.Join(dir, pattern))
+			m.RemoveMatching(filepath.Join(dir, pattern))
 		}
 	}
 }
@@ -333,10 +225,10 @@ func (m *mounter) hideClusterTools() {
 // bootID shows the host a boot id of its own where the kernel shows its own.
 func (m *mounter) bootID(id string) {
 	const path = "/proc/sys/kernel/random/boot_id"
-	m.write("/run/boot_id", id+"\n", 0o444)
-	m.bind("/run/boot_id", path)
-	if m.err == nil {
-		m.do("hide the file of the boot id", os.Remove("/run/boot_id"))
+	m.Write("/run/boot_id", id+"\n", 0o444)
+	m.Bind("/run/boot_id", path)
+	if m.Err == nil {
+		m.Do("hide the file of the boot id", os.Remove("/run/boot_id"))
 	}
 }
 
@@ -350,7 +242,7 @@ type heldPath struct{ fd int }
 
 func openPath(m *mounter, path string) heldPath {
 	fd, err := unix.Open(path, unix.O_PATH|unix.O_DIRECTORY|unix.O_CLOEXEC, 0)
-	m.do("open "+path, err)
+	m.Do("open "+path, err)
 	return heldPath{fd: fd}
 }
 
