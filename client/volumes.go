@@ -1,6 +1,10 @@
 package client
 
-import "time"
+import (
+	"time"
+
+	"linuxha/internal/cluster"
+)
 
 // Volume is a disk that is mirrored between two nodes.
 type Volume struct {
@@ -26,7 +30,12 @@ type VolumeCopy struct {
 	// Fault is what is wrong with the copy apart from its state, and Problem says that in words.
 	Fault   VolumeFault `json:"fault,omitempty"`
 	Problem string      `json:"problem,omitempty"`
+	// Rehearsal is the last one on this node.
+	Rehearsal *Rehearsal `json:"rehearsal,omitempty"`
 }
+
+// Rehearsal is the result of starting a volume's services in a sandbox on its spare.
+type Rehearsal = cluster.Rehearsal
 
 // VolumeFault is a fault that a node has found in its copy.
 type VolumeFault string
@@ -103,6 +112,8 @@ const (
 	VolumeCheckSnapshot VolumeAction = "check-snapshot"
 	// VolumeReleaseSnapshot removes a snapshot, and reports whether it was valid until then.
 	VolumeReleaseSnapshot VolumeAction = "release-snapshot"
+	// VolumeRehearse starts the volume's services in a sandbox, on a snapshot. The asked node must be the spare.
+	VolumeRehearse VolumeAction = "rehearse"
 )
 
 // VolumeAnswer is the result of a VolumeRequest.
@@ -119,6 +130,9 @@ type VolumeAnswer struct {
 	Progress *VolumeProgress `json:"progress,omitempty"`
 	// Snapshot answers the three actions on a snapshot.
 	Snapshot *VolumeSnapshot `json:"snapshot,omitempty"`
+	// Rehearsal answers VolumeRehearse. After a failure, Journal has the last lines of the sandbox's journal.
+	Rehearsal *Rehearsal `json:"rehearsal,omitempty"`
+	Journal   string     `json:"journal,omitempty"`
 }
 
 // VolumeDisk is the disk below a copy.

@@ -67,6 +67,12 @@ func volumeReportOn(node string, r cluster.VolumeReport) func(*world) {
 	}
 }
 
+func failedRehearsalOn(node string) func(*world) {
+	return func(w *world) {
+		w.applyAll(cluster.SetRehearsal(w.state.Member(node), "data", &cluster.Rehearsal{Error: "shop does not start"}))
+	}
+}
+
 // failedAttachOn stops a node's copy, and lets its start fail.
 func failedAttachOn(node string) func(*world) {
 	return func(w *world) {
@@ -146,6 +152,8 @@ var volumeSituations = []situation{
 		grade: warning, problems: "volume-encryption", alerts: "volume-encryption", site: "ok here", primary: true},
 	{name: "a node has faulty utilities", pair: true, cause: volumeWithUtilities("9.34.0"),
 		grade: warning, problems: "volume-utilities", alerts: "volume-utilities", site: "ok here", primary: true, unready: true},
+	{name: "a rehearsal has failed", pair: true, cause: volumeWith(shopOnVolume, currentCopy, currentCopy, failedRehearsalOn("beta")),
+		grade: warning, problems: "rehearsal-failed", alerts: "rehearsal-failed", site: "ok here", primary: true},
 	{name: "the copies of a volume differ", pair: true, cause: volumeWith(shopOnVolume, currentCopy, currentCopy, volumeReportOn("alpha", cluster.VolumeReport{Different: 4096})),
 		grade: warning, problems: "volume-differs", alerts: "volume-differs", site: "ok here", primary: true, unready: true},
 	{name: "a resync has overwritten blocks that differed", pair: true, cause: volumeWith(shopOnVolume, currentCopy, currentCopy, volumeReportOn("beta", cluster.VolumeReport{Unsettled: true})),

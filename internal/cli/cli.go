@@ -212,6 +212,7 @@ var commands = []command{
 	{"daemon", newDaemon},
 	{"agent-web", newAgentWeb},
 	{"agent-volume", newAgentVolume},
+	{"agent-sandbox", newAgentSandbox},
 	{"agent-compare", newAgentCompare},
 	{"status", newStatus},
 	{"top", newTop},

@@ -39,14 +39,19 @@ service fails. Choose a duration longer than the service's monitor interval.
 A drill of a clone moves its virtual IP. Another node measures the downtime at the virtual IP, and
 the drill fails if that answered before and does not afterwards.
 
+With --rehearse, nothing is interrupted. The spare of a mirrored volume starts the volume's services
+in a sandbox without a network, on a snapshot of its copy, and runs their health checks.
+
 The exit code is 1 if the drill is refused or fails.`,
 		Example: `  ha drill site
   ha drill site --fence --dry-run
+  ha drill mariadb --rehearse
   ha drill`,
 		Args: cobra.MaximumNArgs(1),
 	}
 	asJSON := addJSON(cmd)
 	fence := cmd.Flags().Bool("fence", false, "fence the service's node")
+	rehearses := cmd.Flags().Bool("rehearse", false, "start the service in a sandbox on its spare instead, without downtime")
 	dryRun := cmd.Flags().Bool("dry-run", false, "only show the plan")
 	watch := addPeriod(cmd, "watch", "how long the service must run on its new node (default 30s)")
 	yes := cmd.Flags().BoolP("yes", "y", false, "do not ask for confirmation")
@@ -61,10 +66,14 @@ The exit code is 1 if the drill is refused or fails.`,
 		switch {
 		case err != nil:
 			return err
-		case service == "" && (*fence || *dryRun || *yes || *watch != 0):
+		case service == "" && (*fence || *rehearses || *dryRun || *yes || *watch != 0):
 			return usage("missing argument; usage: 'ha drill SERVICE'")
 		case service == "":
 			return listDrills(cmd, status.Names(s), *asJSON)
+		case *rehearses && (*fence || *watch != 0):
+			return usage("--rehearse cannot be combined with --fence or --watch")
+		case *rehearses:
+			return rehearse(cmd, chosen, *dryRun, *asJSON)
 		}
 		plan, err := connect().Drill(ctx, client.DrillRequest{Service: service, Fence: *fence, Watch: *watch, DryRun: true})
 		if err != nil {

@@ -249,6 +249,16 @@ func (p readyText) reserves(r *client.Readiness) {
 	for _, text := range r.Delays {
 		add("Failover", "%s", text)
 	}
+	for _, note := range r.Volumes {
+		text := note.Text
+		if note.Warning {
+			text = p.warn(text)
+		}
+		if !note.Time.IsZero() {
+			text += " (" + ago(time.Now(), note.Time) + ")"
+		}
+		add("Volumes", "%s: %s", note.Volume, text)
+	}
 	for _, n := range r.Links {
 		switch {
 		case len(n.Down) > 0:

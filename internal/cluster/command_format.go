@@ -35,6 +35,7 @@ const (
 // configRequirements are the formats that a change of the configuration may need. The newest come
 // first, which saves searching the configuration for the features of older formats.
 var configRequirements = []requirement{
+	since(FormatVolumeCare, NoVolumeCare).whenConfig(setsVolumeCare),
 	since(FormatVolumeSealing, "some node runs an older version of ha, whose volumes have no promote_after: upgrade it first").
 		whenConfig(setsVolumePromoteAfter),
 	since(FormatEncryption, noEncryption).whenConfig(usesEncryptionParam),

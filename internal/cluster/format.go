@@ -127,4 +127,5 @@ const (
 	FormatWrongClocks = 20 // the next change of a service pulls back a time of its facts that lies far in the future
 
 	FormatVolumeSealing = 20 // volumes have promote_after
+	FormatVolumeCare    = 20 // volumes are rehearsed and compared regularly, and a boot keeps the reports of that
 )

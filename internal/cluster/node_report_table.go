@@ -41,6 +41,9 @@ var unverifiedReport = declareReport("#private-#unverified-", flagCodec, noPlan)
 // By primitive (FormatTimerRuns). A job must not run again because the node that ran it has rebooted.
 var timerRunsReport = declareReport("#private-#timers-", jsonCodec[TimerRuns](), noPlan|outlastsBoot)
 
+// By volume (FormatVolumeCare). A result stays visible, and the work is not repeated, after a reboot.
+var rehearsalReport = declareReport("#private-#rehearsal-", jsonCodec[*Rehearsal](), noPlan|outlastsBoot)
+
 // By imageKey. There is none until the node's first attempt to get the image has ended.
 var imageReport = declareReport("#image-", imageCodec, causesPlan)
 

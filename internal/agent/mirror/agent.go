@@ -88,6 +88,7 @@ func (a *Agent) instance(id string) (*instance, error) {
 	a.loops.Go(func() { in.encryptor.loop(a.ctx) })
 	a.loops.Go(func() { in.watchDifferences(a.ctx) })
 	a.loops.Go(func() { in.clearFormerSnapshots(a.ctx) })
+	a.loops.Go(func() { in.repeat(a.ctx, regularWork{"rehearsal", rehearsalIsDue, in.rehearseUnattended}) })
 	return in, nil
 }
 
@@ -142,7 +143,7 @@ func (a *Agent) collect(state *cluster.State, self *cluster.Member) []cluster.Co
 			reports[id] = report
 		}
 	}
-	return cluster.SetVolumeReports(self, reports)
+	return slices.Concat(cluster.SetVolumeReports(self, reports), outdatedRehearsals(state, self))
 }
 
 // Repair restores the socket and the resource files, without which DRBD cannot call the daemon.

@@ -99,7 +99,7 @@ func (d device) Inspect() (volume.Status, error) {
 func (d device) Perform(action volume.Action, record volume.Record) error {
 	d.in.host.Log.Info("change a volume", "volume", d.in.id, "action", action, "serial", record.Serial)
 	if action == volume.TakeDown {
-		d.in.endSnapshot(errors.New("the copy was stopped"))
+		d.in.endSnapshot(notNow{errors.New("the copy was stopped")})
 	}
 	if action == volume.Connect {
 		return d.in.connectEncrypted(d.ctx, record)

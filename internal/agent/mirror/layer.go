@@ -104,7 +104,7 @@ func (in *instance) enlargeLayer(ctx context.Context) error {
 	if in.layer().Path() == "" {
 		return nil
 	}
-	release, err := in.excludeSnapshots(ctx, errors.New("the volume is being enlarged"))
+	release, err := in.excludeSnapshots(ctx, notNow{errors.New("the volume is being enlarged")})
 	if err != nil {
 		return err
 	}

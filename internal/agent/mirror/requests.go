@@ -63,6 +63,9 @@ func (a *Agent) carryOutRequest(ctx context.Context, by string, r client.VolumeR
 	defer cancel()
 	stop := context.AfterFunc(a.ctx, cancel)
 	defer stop()
+	if r.Do == client.VolumeRehearse {
+		return in.rehearse(ctx, by, r.DryRun)
+	}
 	if r.Do == client.VolumeVerify {
 		return in.verify(ctx, r)
 	}

@@ -26,6 +26,7 @@ var Volume = declare(Description{
 				Long: "ESP is IP protocol 50, which must pass between the nodes. Set none only for a link that is private or already encrypted."},
 			{Name: cluster.PromoteAfterParam, Type: "string", Default: string(cluster.AfterFencing), Reloadable: true, Short: "What a failover waits for: fencing or sealing",
 				Long: "With sealing, the services move before the watchdog has reset a lost node. They may still run there for seconds, but can sync no write."},
+			{Name: cluster.RehearseParam, Type: "string", Default: "never", Reloadable: true, Short: "How often the spare starts the services in a sandbox: weekly or never"},
 		},
 		Actions: []cluster.AdvisedAction{
 			{Name: "start"},

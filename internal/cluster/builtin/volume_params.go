@@ -20,6 +20,8 @@ type VolumeParams struct {
 	// ResyncRate is in MiB per second.
 	ResyncRate int
 	Encrypted  bool
+
+	RehearsesWeekly bool
 }
 
 // VolumeDisk is one entry of the parameter disks.
@@ -74,6 +76,9 @@ func ParseVolume(pairs []cluster.NVPair) (p VolumeParams, name string, err error
 	if err := CheckVolumePromoteAfter(value(cluster.PromoteAfterParam)); err != nil {
 		return p, cluster.PromoteAfterParam, err
 	}
+	if p.RehearsesWeekly, err = parseSchedule(value(cluster.RehearseParam), "weekly"); err != nil {
+		return p, cluster.RehearseParam, err
+	}
 	return p, "", nil
 }
 
@@ -91,6 +96,14 @@ func CheckVolumeEncryption(text string) error {
 		return fmt.Errorf("%q is neither esp nor none", text)
 	}
 	return nil
+}
+
+// parseSchedule reads an option that is either its one period, or never.
+func parseSchedule(text, period string) (repeats bool, err error) {
+	if text != period && text != "never" {
+		return false, fmt.Errorf("%q is neither %s nor never", text, period)
+	}
+	return text == period, nil
 }
 
 func parseVolumeDisks(text string) (disks []VolumeDisk, err error) {

@@ -31,11 +31,21 @@ type Report struct {
 	FencingOptional bool `json:"fencing_optional,omitempty"`
 	// Delays say why databases with promote_after = "sealing" would now wait as with "lease".
 	Delays []string `json:"delays,omitempty"`
+	// Volumes has what is known of each mirrored volume beyond the forecast, such as its last rehearsal.
+	Volumes []VolumeNote `json:"volumes,omitempty"`
 
 	Quorum  Quorum      `json:"quorum"`
 	Fencing []FencePath `json:"fencing"` // by node
 	Links   []Network   `json:"links"`
 	Spare   Spare       `json:"spare"`
+}
+
+// VolumeNote is one fact about a mirrored volume.
+type VolumeNote struct {
+	Volume  string    `json:"volume"`
+	Text    string    `json:"text"`
+	Time    time.Time `json:"time,omitzero"` // when it was found
+	Warning bool      `json:"warning,omitempty"`
 }
 
 // Service is a resource at the top of the configuration that is no fence device: a primitive, a

@@ -148,6 +148,8 @@ var table = []kind{
 		meaning: "ESP does not pass between the nodes of a volume, or a kernel lacks it. A volume that is not [encrypted](volumes.md#encryption) yet goes on replicating in clear. Or a node cannot attach the filter that blocks clear packets.", action: "Allow IP protocol 50 between the nodes, or set `encryption = \"none\"` for a private link. For the filter, fix the cause that it names."},
 	{code: "volume-utilities", severity: warning, flags: unready, find: findFaultyUtilities,
 		meaning: "A node of a volume has drbd-utils 9.33 to 9.35, which can leave the copies different after a crash of the primary.", action: "Install another release while the node is in standby, and run `ha volume verify`."},
+	{code: "rehearsal-failed", severity: warning, find: findFailedRehearsals,
+		meaning: "The services of a volume have not started in their last [rehearsal](volumes.md#rehearsals) on the spare. The cluster still fails over to it.", action: "Run `ha drill SERVICE --rehearse`, which shows the journal, and repair the spare."},
 	{code: "volume-differs", severity: warning, flags: unready, find: findDifferingVolumes,
 		meaning: "A comparison has found blocks in which the copies of a volume differ, so one of them is damaged.", action: "[Find the right version, and repair the other copy](volumes.md#when-the-copies-differ)."},
 

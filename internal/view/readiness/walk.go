@@ -123,6 +123,10 @@ func (r *recovery) duration(a *cluster.Action) (takes moment, possible bool) {
 		return takes, p.Works
 	case slices.Contains(timed, a.Kind):
 		takes = r.m.operationTime(a)
+		// A rehearsal has measured the crash recovery, which an earlier start may have lacked.
+		if took, isKnown := r.m.rehearsedStart(a.Resource, a.Node); isKnown && a.Kind == cluster.ActionStart && len(r.lost) > 0 {
+			takes = moment{after: max(took, takes.after-takes.guessed)}
+		}
 		takes.after += orderTime
 	}
 	return takes, true

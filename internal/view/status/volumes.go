@@ -58,6 +58,7 @@ func (v *View) volumeCopy(record volume.Record, c volume.Copy) client.VolumeCopy
 	report := cluster.VolumeReportOn(v.State.Member(c.Node), record.Resource)
 	peerReport := cluster.VolumeReportOn(v.State.Member(peer.Node), record.Resource)
 	x := client.VolumeCopy{Node: c.Node, State: client.VolumeCopyStale}
+	x.Rehearsal = cluster.RehearsalOn(v.State.Member(c.Node), record.Resource)
 	switch {
 	case c.SetAside:
 		x.State = client.VolumeCopySetAside

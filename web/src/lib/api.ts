@@ -200,6 +200,13 @@ export interface VolumeCopy {
   state: 'missing' | 'current' | 'stale' | 'synchronising' | 'set-aside';
   label?: Label;
   percent?: number;
+  rehearsal?: Rehearsal;
+}
+
+export interface Rehearsal {
+  time: string;
+  error?: string;
+  starts?: Record<string, number>;
 }
 
 export interface Failure {

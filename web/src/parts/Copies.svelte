@@ -1,12 +1,15 @@
 <!-- The copies of a volume: which is the primary, which have every write, and how far a resync is. -->
 <script lang="ts">
-  import type { Volume, VolumeCopy } from '../lib/api.ts';
+  import type { Rehearsal, Volume, VolumeCopy } from '../lib/api.ts';
+  import { distance, span } from '../lib/format.js';
   import { shown } from '../lib/labels.ts';
   import Mark from './Mark.svelte';
 
   let { volume }: { volume: Volume } = $props();
 
   const isPrimary = (copy: VolumeCopy) => copy.node === volume.primary;
+  const spare = $derived(volume.primary ? volume.copies.find((copy) => !isPrimary(copy)) : undefined);
+  const startOf = (rehearsal: Rehearsal) => Object.values(rehearsal.starts ?? {}).reduce((sum, took) => sum + took, 0);
 </script>
 
 <ul class="rows" aria-label="Copies of {volume.id}">
@@ -25,6 +28,20 @@
 </ul>
 {#if volume.copies.some((copy) => copy.state !== 'missing')}
   <p><small>The replication is {volume.encrypted ? 'encrypted' : 'not encrypted'}.</small></p>
+{/if}
+{#if spare}
+  {@const { node, rehearsal } = spare}
+  <p>
+    <small>
+      {#if !rehearsal}
+        Not rehearsed on {node}.
+      {:else if rehearsal.error}
+        The rehearsal on {node} failed {distance(rehearsal.time)} ago: {rehearsal.error}
+      {:else}
+        The rehearsal on {node} passed {distance(rehearsal.time)} ago, with a start of {span(startOf(rehearsal))}.
+      {/if}
+    </small>
+  </p>
 {/if}
 
 <style>
