@@ -18,6 +18,11 @@ type Volume struct {
 	Encrypted bool `json:"encrypted,omitempty"`
 	// Different is the number of bytes in the blocks in which the copies are known to differ.
 	Different int64 `json:"different,omitempty"`
+	// Comparing is true while the copies are being compared, of which ComparedPercent is done.
+	Comparing       bool `json:"comparing,omitempty"`
+	ComparedPercent int  `json:"compared_percent,omitempty"`
+	// Compared is when the last comparison has ended.
+	Compared time.Time `json:"compared,omitzero"`
 }
 
 // VolumeCopy is the half of a volume on one node.
@@ -126,6 +131,8 @@ type VolumeAnswer struct {
 	FormerSize int64 `json:"former_size,omitempty"`
 	// Different is the number of bytes in the blocks in which VolumeVerify has found the copies to differ.
 	Different int64 `json:"different,omitempty"`
+	// Files are the first ones that have such blocks, by their paths within the volume.
+	Files []string `json:"files,omitempty"`
 	// Progress answers VolumeCopyIn and VolumeCopyOut.
 	Progress *VolumeProgress `json:"progress,omitempty"`
 	// Snapshot answers the three actions on a snapshot.

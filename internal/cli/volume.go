@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -13,6 +14,7 @@ import (
 	"linuxha/internal/agent/mirror"
 	"linuxha/internal/cli/protect"
 	"linuxha/internal/cluster/builtin"
+	"linuxha/internal/host/cadence"
 	"linuxha/internal/view/status"
 )
 
@@ -319,7 +321,9 @@ the differing blocks with those of the node that is then the primary.`,
 				return err
 			}
 		}
+		endProgress := showComparison(cmd, v.ID)
 		answer, err := c.ask(v.Primary, *request)
+		endProgress()
 		out := cmd.OutOrStdout()
 		switch {
 		case err != nil:
@@ -332,6 +336,9 @@ the differing blocks with those of the node that is then the primary.`,
 			return nil
 		}
 		fmt.Fprintf(out, "the copies of %s differ in %d KiB\n", v.ID, answer.Different>>10)
+		for _, file := range answer.Files {
+			fmt.Fprintf(out, "  in %q\n", file)
+		}
 		if *repair {
 			return c.await(v.ID, isMirrored)
 		}
@@ -339,6 +346,24 @@ the differing blocks with those of the node that is then the primary.`,
 		return &ExitError{Code: ExitTrouble}
 	}
 	return c.Command
+}
+
+// showComparison prints the progress of a volume's comparison, until the function that it returns is called.
+func showComparison(cmd *cobra.Command, id string) (end func()) {
+	ctx, cancel := context.WithCancel(cmd.Context())
+	var showing sync.WaitGroup
+	showing.Go(func() {
+		for shown := -1; cadence.Sleep(ctx, time.Second); {
+			if v, err := volumeNamed(ctx, id); err == nil && v.Comparing && v.ComparedPercent != shown {
+				shown = v.ComparedPercent
+				fmt.Fprintf(cmd.ErrOrStderr(), "comparing the copies of %s, %d %%\n", id, shown)
+			}
+		}
+	})
+	return func() {
+		cancel()
+		showing.Wait()
+	}
 }
 
 func newForgetVolume() *cobra.Command {

@@ -42,7 +42,13 @@ var unverifiedReport = declareReport("#private-#unverified-", flagCodec, noPlan)
 var timerRunsReport = declareReport("#private-#timers-", jsonCodec[TimerRuns](), noPlan|outlastsBoot)
 
 // By volume (FormatVolumeCare). A result stays visible, and the work is not repeated, after a reboot.
-var rehearsalReport = declareReport("#private-#rehearsal-", jsonCodec[*Rehearsal](), noPlan|outlastsBoot)
+var (
+	rehearsalReport  = declareReport("#private-#rehearsal-", jsonCodec[*Rehearsal](), noPlan|outlastsBoot)
+	comparisonReport = declareReport("#private-#compared-", jsonCodec[Comparison](), noPlan|outlastsBoot)
+)
+
+// By volume.
+var packagesReport = declareReport("#private-#packages-", jsonCodec[map[string]string](), noPlan)
 
 // By imageKey. There is none until the node's first attempt to get the image has ended.
 var imageReport = declareReport("#image-", imageCodec, causesPlan)

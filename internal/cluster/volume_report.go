@@ -33,6 +33,8 @@ type VolumeReport struct {
 	Utilities string `json:"utilities,omitempty"`
 	// Different is the number of bytes in the blocks in which the primary has found the copies to differ.
 	Different int64 `json:"different,omitempty"`
+	// Comparison is the progress of the primary's comparison.
+	Comparison ComparisonProgress `json:"comparison,omitzero"`
 	// Unsettled is true while the node has saved such blocks, and no administrator has chosen a version.
 	Unsettled bool `json:"unsettled,omitempty"`
 }

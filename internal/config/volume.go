@@ -29,7 +29,7 @@ const (
 )
 
 // volumeOptions are the attributes that become parameters of ha:volume as they are.
-var volumeOptions = []string{"link", "port", "resync_rate", cluster.EncryptionParam, cluster.PromoteAfterParam, cluster.RehearseParam}
+var volumeOptions = []string{"link", "port", "resync_rate", cluster.EncryptionParam, cluster.PromoteAfterParam, cluster.RehearseParam, cluster.CompareParam}
 
 // volumeBlock is the content of a block.
 type volumeBlock struct {

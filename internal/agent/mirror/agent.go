@@ -89,6 +89,8 @@ func (a *Agent) instance(id string) (*instance, error) {
 	a.loops.Go(func() { in.watchDifferences(a.ctx) })
 	a.loops.Go(func() { in.clearFormerSnapshots(a.ctx) })
 	a.loops.Go(func() { in.repeat(a.ctx, regularWork{"rehearsal", rehearsalIsDue, in.rehearseUnattended}) })
+	a.loops.Go(func() { in.repeat(a.ctx, regularWork{"comparison", comparisonIsDue, in.compareMonthly}) })
+	a.loops.Go(func() { in.watchPackages(a.ctx) })
 	return in, nil
 }
 
@@ -133,7 +135,7 @@ func (a *Agent) refresh(state *cluster.State, _ *event.Local, routine bool) {
 }
 
 func (a *Agent) collect(state *cluster.State, self *cluster.Member) []cluster.Command {
-	reports := map[string]cluster.VolumeReport{}
+	reports, packages := map[string]cluster.VolumeReport{}, map[string]map[string]string{}
 	for id, in := range a.running() {
 		report := in.report()
 		if own, _ := volume.CopiesOf(cluster.VolumeRecord(state, id), a.host.Node); own.Node != "" {
@@ -142,8 +144,12 @@ func (a *Agent) collect(state *cluster.State, self *cluster.Member) []cluster.Co
 		if report != (cluster.VolumeReport{}) {
 			reports[id] = report
 		}
+		if versions := in.packages.get(); len(versions) > 0 {
+			packages[id] = versions
+		}
 	}
-	return slices.Concat(cluster.SetVolumeReports(self, reports), outdatedRehearsals(state, self))
+	return slices.Concat(cluster.SetVolumeReports(self, reports), cluster.SetPackages(self, packages),
+		outdatedRehearsals(state, self), cluster.ForgetComparisons(state, self))
 }
 
 // Repair restores the socket and the resource files, without which DRBD cannot call the daemon.

@@ -65,6 +65,7 @@ type rechecks struct {
 	at     time.Time
 	// isHarmless is true if no marked block has differed again.
 	isHarmless bool
+	blocks     []comparedBlock // the first ones that did
 
 	// hasUnsettled is true while this node has saved blocks that no repair has followed. It needs no lock.
 	hasUnsettled atomic.Bool
@@ -84,6 +85,7 @@ func (in *instance) watchDifferences(ctx context.Context) {
 		case !s.Exists:
 		case !s.Primary || s.outOfSync == 0 || s.Connection != volume.Established:
 			in.forgetDifferences()
+		case in.comparisons.lastProgress().IsRunning: // It rechecks at its end.
 		case s.isMirrored() && volume.IsWhole(in.view().Record) && in.rechecks.isDue(s.outOfSync):
 			if _, err := in.recheck(ctx); err != nil && ctx.Err() == nil {
 				in.host.Log.Warn("cannot recheck and save the blocks that differ", "volume", in.id, "error", err)
@@ -98,12 +100,18 @@ func (r *rechecks) isDue(marked int64) bool {
 	return marked != r.marked || !r.isHarmless && time.Since(r.at) >= recheckPause
 }
 
+func (r *rechecks) lastBlocks() []comparedBlock {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.blocks
+}
+
 func (in *instance) forgetDifferences() {
 	if !in.rechecks.mu.TryLock() { // A recheck has seen a newer status.
 		return
 	}
 	defer in.rechecks.mu.Unlock()
-	in.rechecks.marked = 0
+	in.rechecks.marked, in.rechecks.blocks = 0, nil
 	_ = removeIfExists(in.file(differentSuffix)) // The next look tries again.
 }
 
@@ -129,7 +137,7 @@ func (in *instance) recheck(ctx context.Context) (int64, error) {
 	defer endReading()
 	blocks, different, err := in.findDifferences(reading, record, status.outOfSync<<10)
 	in.rechecks.marked, in.rechecks.at = status.outOfSync, time.Now()
-	in.rechecks.isHarmless = different == 0
+	in.rechecks.isHarmless, in.rechecks.blocks = different == 0, blocks
 	if err != nil {
 		err = fmt.Errorf("DRBD has marked %d KiB of %s as different, which cannot all be read again: %w", status.outOfSync, in.id, err)
 	}

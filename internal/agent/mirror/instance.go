@@ -49,6 +49,9 @@ type instance struct {
 	snapshots snapshots
 	keepers   sync.WaitGroup // of snapshots
 
+	comparisons comparisons
+	packages    packageVersions
+
 	mu          sync.Mutex
 	seen        kernelStatus
 	resyncTotal int64     // the most that was out of sync during this resync
@@ -408,6 +411,7 @@ func (in *instance) report() cluster.VolumeReport {
 		DiskWrites:    in.probe.isProven(),
 		Different:     in.different(),
 		GateFault:     in.encryptor.gate.lastFault(),
+		Comparison:    in.comparisons.lastProgress(),
 		Unsettled:     in.rechecks.hasUnsettled.Load(),
 	}
 	r.Stage, r.EncryptionFault = in.encryptor.report()

@@ -18,6 +18,7 @@ type topic string
 const (
 	aboutRole     topic = "role"     // whether the node is ready for a connection
 	aboutSize     topic = "size"     // how large the volume is that it serves
+	aboutRoom     topic = "room"     // how large a volume its disk could hold
 	aboutGrowth   topic = "growth"   // has it let DRBD see the present size of its disk
 	aboutBlank    topic = "blank"    // whether its disk may be formatted
 	aboutMetadata topic = "metadata" // has it write the metadata of a new volume
@@ -97,6 +98,8 @@ func (a *Agent) answer(ctx context.Context, peer string, q question) (r reply, e
 	switch q.About {
 	case aboutRole:
 		r.Role = in.answerPeer(ctx)
+	case aboutRoom:
+		r.Size, err = in.room()
 	case aboutSize:
 		r.Size, err = in.servedSize(ctx)
 	default:

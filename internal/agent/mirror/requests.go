@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"regexp"
 
-	"github.com/moby/sys/mountinfo"
-
 	"linuxha/client"
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/cluster"
@@ -266,58 +264,4 @@ func (in *instance) acceptLoss(ctx context.Context, by string, dryRun bool) erro
 		return err
 	}
 	return in.commit(ctx, change, by)
-}
-
-// grow enlarges the mirror to the smaller of its disks, and then the mounted file system.
-func (in *instance) grow(ctx context.Context, dryRun bool) (*client.VolumeAnswer, error) {
-	record, err := in.servedMirror(ctx)
-	if err != nil {
-		return nil, err
-	}
-	if err := in.checkMounted(record.Minor); err != nil {
-		return nil, err
-	}
-	former, err := in.servedSize(ctx)
-	if err != nil || dryRun {
-		return &client.VolumeAnswer{FormerSize: former << 10}, err
-	}
-	if err := in.enlarge(ctx, record); err != nil {
-		return nil, err
-	}
-	size, err := in.servedSize(ctx)
-	return &client.VolumeAnswer{FormerSize: former << 10, Size: size << 10}, err
-}
-
-func (in *instance) enlarge(ctx context.Context, record volume.Record) error {
-	minor := record.Minor
-	_, peer := volume.CopiesOf(record, in.host.Node)
-	if _, err := ask(ctx, in.host, peer.Node, question{Volume: in.id, About: aboutGrowth}); err != nil {
-		return err
-	}
-	if err := in.enlargeLayer(ctx); err != nil {
-		return err
-	}
-	if err := in.interrupt(ctx, func() error { return in.reach(ctx, volume.Grow) }); err != nil {
-		return err
-	}
-	// The service may have been stopped during the resize.
-	if err := in.checkMounted(minor); err != nil {
-		return err
-	}
-	// resize2fs runs outside the loop and the lock, because the loop must be free to thaw its writes.
-	_, err := run(ctx, nil, "resize2fs", devicePath(minor))
-	return err
-}
-
-// checkMounted keeps resize2fs from an unmounted file system. It would change that without the
-// journal, and a failover or a cancelled request would leave it damaged.
-func (in *instance) checkMounted(minor int) error {
-	const drbdMajor = 147
-	mounts, err := mountinfo.GetMounts(func(m *mountinfo.Info) (skip, stop bool) {
-		return m.Major != drbdMajor || m.Minor != minor, false
-	})
-	if err == nil && len(mounts) == 0 {
-		return fmt.Errorf("%s is not mounted; start it with 'ha resource start %[1]s-mounts', and repeat this command", in.id)
-	}
-	return err
 }

@@ -6,7 +6,6 @@ import (
 	"fmt"
 
 	"linuxha/client"
-	"linuxha/internal/agent/plugin"
 	"linuxha/internal/cluster/volume"
 	"linuxha/internal/host/cadence"
 )
@@ -34,22 +33,11 @@ func (in *instance) verify(ctx context.Context, r client.VolumeRequest) (*client
 	if err != nil || r.DryRun {
 		return &client.VolumeAnswer{}, err
 	}
-	// Without the option, DRBD would skip the blocks that an interrupted comparison has covered.
-	if err := in.interrupt(ctx, func() error { return in.changeMinor(ctx, "verify", "--start=0") }); err != nil {
-		return nil, err
-	}
-	status, err := in.awaitVerification(ctx)
-	if err != nil {
-		return nil, err
-	}
-	if !status.isMirrored() || in.view().Record != record {
-		return nil, fmt.Errorf("the comparison was interrupted by a change of %s; repeat it when both copies are current", in.id)
-	}
 	answer := &client.VolumeAnswer{}
-	// The event of a difference also reports a failure to read or save it, which must not withhold the repair.
-	if answer.Different, err = in.recheck(ctx); err != nil && answer.Different == 0 {
+	if answer.Different, err = in.compareAtOnce(ctx, record); err != nil {
 		return nil, err
 	}
+	answer.Files = filesWith(ctx, record.Minor, in.rechecks.lastBlocks())
 	if !r.Repair {
 		return answer, nil
 	}
@@ -71,16 +59,4 @@ func (in *instance) verify(ctx context.Context, r client.VolumeRequest) (*client
 	}
 	// The caller waits for two current copies, and must not take the old record for that.
 	return answer, cadence.Poll(ctx, func() (bool, error) { return in.view().Record != record, nil })
-}
-
-func (in *instance) awaitVerification(ctx context.Context) (kernelStatus, error) {
-	for {
-		status, err := in.kernelStatus(ctx)
-		if err != nil || status.replication != "VerifyS" {
-			return status, err
-		}
-		if !cadence.Sleep(ctx, plugin.ReportPause) {
-			return status, ctx.Err()
-		}
-	}
 }

@@ -27,6 +27,7 @@ var Volume = declare(Description{
 			{Name: cluster.PromoteAfterParam, Type: "string", Default: string(cluster.AfterFencing), Reloadable: true, Short: "What a failover waits for: fencing or sealing",
 				Long: "With sealing, the services move before the watchdog has reset a lost node. They may still run there for seconds, but can sync no write."},
 			{Name: cluster.RehearseParam, Type: "string", Default: "never", Reloadable: true, Short: "How often the spare starts the services in a sandbox: weekly or never"},
+			{Name: cluster.CompareParam, Type: "string", Default: "monthly", Reloadable: true, Short: "How often the copies are compared: monthly or never"},
 		},
 		Actions: []cluster.AdvisedAction{
 			{Name: "start"},

@@ -21,7 +21,7 @@ type VolumeParams struct {
 	ResyncRate int
 	Encrypted  bool
 
-	RehearsesWeekly bool
+	RehearsesWeekly, ComparesMonthly bool
 }
 
 // VolumeDisk is one entry of the parameter disks.
@@ -78,6 +78,9 @@ func ParseVolume(pairs []cluster.NVPair) (p VolumeParams, name string, err error
 	}
 	if p.RehearsesWeekly, err = parseSchedule(value(cluster.RehearseParam), "weekly"); err != nil {
 		return p, cluster.RehearseParam, err
+	}
+	if p.ComparesMonthly, err = parseSchedule(value(cluster.CompareParam), "monthly"); err != nil {
+		return p, cluster.CompareParam, err
 	}
 	return p, "", nil
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/config"
 	"linuxha/internal/policy/fitness"
 	"linuxha/internal/view/readiness"
 )
@@ -81,9 +82,27 @@ func findDiskOpeners(f *facts) []problem {
 	})
 }
 
+// volumeMountedAt returns the mirrored volume that has a path, or "".
+func volumeMountedAt(s *cluster.State, path string) string {
+	for _, id := range cluster.VolumeIDs(s) {
+		contains := func(directory string) bool { return cluster.PathWithin(path, directory) }
+		if contains(config.VolumeMountPoint(id)) || slices.ContainsFunc(config.VolumeDirectories(&s.Config, id), contains) {
+			return id
+		}
+	}
+	return ""
+}
+
 func findUnwritableData(f *facts) []problem {
 	return f.eachStorage(func(id, node string, r cluster.StorageReport) (out []problem) {
 		for _, path := range r.Full {
+			if volume := volumeMountedAt(f.State, path); volume != "" { // Its mount points share one file system.
+				out = append(out, problem{
+					text: fmt.Sprintf("the volume %s is full", volume),
+					hint: "free space or inodes, or enlarge both disks and run 'ha volume grow " + volume + "'; a move would not help",
+				})
+				continue
+			}
 			out = append(out, problem{
 				text: fmt.Sprintf("the file system %s on %s is full", path, node),
 				hint: "free space or inodes, or enlarge it; a move would not help",

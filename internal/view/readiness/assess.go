@@ -47,7 +47,7 @@ func (m *Model) Assess(services []report.Service, pairs bool) *report.Report {
 			r.Fencing = append(r.Fencing, m.fenceNow(&n))
 		}
 	}
-	r.Stateless, r.Volumes = m.agreed.OnlyStateless(), volumeNotes(m.State)
+	r.Stateless, r.Volumes = m.agreed.OnlyStateless(), volumeNotes(m.State, m.Now)
 	m.judge(r)
 	m.explainAway(r.Services)
 	r.Quorum, r.Spare = m.quorum(r), m.spare(r)

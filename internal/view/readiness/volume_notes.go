@@ -1,7 +1,10 @@
 package readiness
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
+	"slices"
 	"time"
 
 	"linuxha/internal/cluster"
@@ -10,11 +13,38 @@ import (
 )
 
 // volumeNotes returns what has been tried of each volume.
-func volumeNotes(s *cluster.State) (notes []report.VolumeNote) {
+func volumeNotes(s *cluster.State, now time.Time) (notes []report.VolumeNote) {
 	for _, id := range cluster.VolumeIDs(s) {
 		record := cluster.VolumeRecord(s, id)
 		if _, spare := volume.CopiesOf(record, record.Primary); spare.Node != "" {
 			notes = append(notes, rehearsalNote(s, id, spare.Node))
+			notes = append(notes, packageNotes(id, s.Member(record.Primary), s.Member(spare.Node))...)
+		}
+		if last := cluster.LastComparison(s, id, now); !last.Time.IsZero() {
+			notes = append(notes, comparisonNote(id, last))
+		}
+	}
+	return notes
+}
+
+func comparisonNote(id string, last cluster.Comparison) report.VolumeNote {
+	switch {
+	case !last.HasRun:
+		return report.VolumeNote{Volume: id, Text: fmt.Sprintf("not compared yet; 'ha volume verify %s' does that now", id)}
+	case last.Different > 0: // A problem says whether they still differ.
+		return report.VolumeNote{Volume: id, Time: last.Time, Text: fmt.Sprintf("a comparison found %d KiB that differed", last.Different>>10)}
+	}
+	return report.VolumeNote{Volume: id, Time: last.Time, Text: "the copies were equal"}
+}
+
+// packageNotes names the packages of a volume's services that the two nodes have in different versions.
+func packageNotes(id string, primary, spare *cluster.Member) (notes []report.VolumeNote) {
+	const missing = "not installed"
+	served, spared := cluster.PackagesOn(primary, id), cluster.PackagesOn(spare, id)
+	for _, name := range slices.Sorted(maps.Keys(served)) {
+		if version, isKnown := spared[name]; isKnown && version != served[name] {
+			text := fmt.Sprintf("the package %s is %s on %s, and %s on %s", name, cmp.Or(served[name], missing), primary.Name, cmp.Or(version, missing), spare.Name)
+			notes = append(notes, report.VolumeNote{Volume: id, Warning: true, Text: text})
 		}
 	}
 	return notes

@@ -22,6 +22,10 @@ func (v *View) volumes() (out []client.Volume) {
 		x.Encrypted = record.Encrypted
 		report := cluster.VolumeReportOn(v.State.Member(record.Primary), id)
 		x.Frozen, x.Different = report.Frozen || v.freezesWithoutQuorum(record), report.Different
+		x.Comparing, x.ComparedPercent = report.Comparison.IsRunning, report.Comparison.Percent
+		if last := cluster.LastComparison(v.State, id, v.Time); last.HasRun {
+			x.Compared = last.Time
+		}
 		for _, c := range record.Copies {
 			x.Copies = append(x.Copies, v.volumeCopy(record, c))
 		}
@@ -116,6 +120,9 @@ func VolumeText(x client.Volume) string {
 	text := VolumeCopyText(first) + "; " + VolumeCopyText(second)
 	if isHealthy(first) && isHealthy(second) {
 		text = "mirrored on " + first.Node + " and " + second.Node + ", " + encryptionText(x)
+	}
+	if x.Comparing {
+		text += "; comparing the copies, " + strconv.Itoa(x.ComparedPercent) + " %"
 	}
 	if x.Different > 0 {
 		text += "; the copies differ in " + strconv.FormatInt(x.Different>>10, 10) + " KiB"
