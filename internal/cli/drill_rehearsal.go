@@ -27,6 +27,7 @@ func newAgentSandbox() *cobra.Command {
 
 // spareOf returns the volume that a service runs on, and the node of its other copy.
 func spareOf(state *cluster.State, service chosenService) (id, spare string, err error) {
+	state = state.WithConfig(state.Config) // A decoded state would return other services from each call of Agreed.
 	named := state.Agreed().ServiceOf(service.resource)
 	if served, _ := state.Behind(service.resource); served != nil {
 		named = served

@@ -16,7 +16,8 @@ var comparisonCases = []volumeCase{
 
 		v.on(primary, "date --set '+31 days'")
 		v.eventually(spare, "ha status | grep 'comparing the copies, [1-9][0-9]* %'")
-		v.eventually(spare, "ha status | grep 'differ in 4 KiB'; ha ready | grep 'a comparison found 4 KiB'")
+		v.eventually(spare, "ha status | grep 'differ in 4 KiB'")
+		v.eventually(primary, "ha ready | grep 'a comparison found 4 KiB'") // To the spare, that date lies in the future.
 		v.on(primary, "date --set '-31 days'")
 
 		output := v.on(spare, "ha volume verify data --repair --yes --wait 4m 2>&1 | tee /tmp/output; grep -q /var/lib/redis/note /tmp/output; grep -q ' %' /tmp/output")
