@@ -1,5 +1,11 @@
 package client
 
+import (
+	"time"
+
+	"linuxha/internal/cluster"
+)
+
 // Volume is a disk that is mirrored between two nodes.
 type Volume struct {
 	ID string `json:"id"`
@@ -12,6 +18,11 @@ type Volume struct {
 	Encrypted bool `json:"encrypted,omitempty"`
 	// Different is the number of bytes in the blocks in which the copies are known to differ.
 	Different int64 `json:"different,omitempty"`
+	// Comparing is true while the copies are being compared, of which ComparedPercent is done.
+	Comparing       bool `json:"comparing,omitempty"`
+	ComparedPercent int  `json:"compared_percent,omitempty"`
+	// Compared is when the last comparison has ended.
+	Compared time.Time `json:"compared,omitzero"`
 }
 
 // VolumeCopy is the half of a volume on one node.
@@ -24,7 +35,12 @@ type VolumeCopy struct {
 	// Fault is what is wrong with the copy apart from its state, and Problem says that in words.
 	Fault   VolumeFault `json:"fault,omitempty"`
 	Problem string      `json:"problem,omitempty"`
+	// Rehearsal is the last one on this node.
+	Rehearsal *Rehearsal `json:"rehearsal,omitempty"`
 }
+
+// Rehearsal is the result of starting a volume's services in a sandbox on its spare.
+type Rehearsal = cluster.Rehearsal
 
 // VolumeFault is a fault that a node has found in its copy.
 type VolumeFault string
@@ -60,6 +76,25 @@ type VolumeRequest struct {
 	Data  *VolumeData  `json:"data,omitempty"` // for VolumeCopyIn and VolumeCopyOut
 	// Encryption is for the same dry run as Link. It is "esp" unless it is set.
 	Encryption string `json:"encryption,omitempty"`
+	// Snapshot is for the three actions on a snapshot.
+	Snapshot SnapshotOptions `json:"snapshot,omitzero"`
+}
+
+// SnapshotOptions describe a new snapshot, or name an existing one. Each has a default.
+type SnapshotOptions struct {
+	// Store is the directory for the blocks that are overwritten during its life, and Size is their limit in bytes.
+	Store string        `json:"store,omitempty"`
+	Size  int64         `json:"size,omitempty"`
+	Limit time.Duration `json:"limit,omitempty"` // of its life
+	Name  string        `json:"name,omitempty"`  // for VolumeCheckSnapshot and VolumeReleaseSnapshot
+}
+
+// VolumeSnapshot is an image of the spare's copy. It ends once no process has its device open.
+type VolumeSnapshot struct {
+	Name   string `json:"name"`
+	Device string `json:"device,omitempty"` // on the spare, with an ext4 file system
+	// Invalid is why the snapshot has ended before its release. What was read from it may be incomplete.
+	Invalid string `json:"invalid,omitempty"`
 }
 
 // VolumeAction is what a VolumeRequest asks for.
@@ -76,6 +111,14 @@ const (
 	VolumeGrow VolumeAction = "grow"
 	// VolumeVerify compares the copies. The asked node must be the primary.
 	VolumeVerify VolumeAction = "verify"
+	// VolumeTakeSnapshot takes a snapshot of the asked node's copy. That node must be the spare.
+	VolumeTakeSnapshot VolumeAction = "take-snapshot"
+	// VolumeCheckSnapshot reports whether a snapshot is known to be invalid.
+	VolumeCheckSnapshot VolumeAction = "check-snapshot"
+	// VolumeReleaseSnapshot removes a snapshot, and reports whether it was valid until then.
+	VolumeReleaseSnapshot VolumeAction = "release-snapshot"
+	// VolumeRehearse starts the volume's services in a sandbox, on a snapshot. The asked node must be the spare.
+	VolumeRehearse VolumeAction = "rehearse"
 )
 
 // VolumeAnswer is the result of a VolumeRequest.
@@ -88,8 +131,15 @@ type VolumeAnswer struct {
 	FormerSize int64 `json:"former_size,omitempty"`
 	// Different is the number of bytes in the blocks in which VolumeVerify has found the copies to differ.
 	Different int64 `json:"different,omitempty"`
+	// Files are the first ones that have such blocks, by their paths within the volume.
+	Files []string `json:"files,omitempty"`
 	// Progress answers VolumeCopyIn and VolumeCopyOut.
 	Progress *VolumeProgress `json:"progress,omitempty"`
+	// Snapshot answers the three actions on a snapshot.
+	Snapshot *VolumeSnapshot `json:"snapshot,omitempty"`
+	// Rehearsal answers VolumeRehearse. After a failure, Journal has the last lines of the sandbox's journal.
+	Rehearsal *Rehearsal `json:"rehearsal,omitempty"`
+	Journal   string     `json:"journal,omitempty"`
 }
 
 // VolumeDisk is the disk below a copy.

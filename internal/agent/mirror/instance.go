@@ -46,6 +46,11 @@ type instance struct {
 	probe     diskProbe
 	encryptor *encryptor
 	rechecks  rechecks
+	snapshots snapshots
+	keepers   sync.WaitGroup // of snapshots
+
+	comparisons comparisons
+	packages    packageVersions
 
 	mu          sync.Mutex
 	seen        kernelStatus
@@ -55,6 +60,7 @@ type instance struct {
 
 func newInstance(host plugin.Host, id string) *instance {
 	in := &instance{drbd: newDRBD(host, id), began: time.Now(), tasks: make(chan func()), wake: make(chan struct{}, 1)}
+	in.snapshots.slot = make(chan struct{}, 1)
 	in.encryptor = &encryptor{in: in, wake: make(chan struct{}, 1)}
 	in.encryptor.gate.log = host.Log.With("volume", id)
 	return in
@@ -95,6 +101,9 @@ func (d device) Inspect() (volume.Status, error) {
 
 func (d device) Perform(action volume.Action, record volume.Record) error {
 	d.in.host.Log.Info("change a volume", "volume", d.in.id, "action", action, "serial", record.Serial)
+	if action == volume.TakeDown {
+		d.in.endSnapshot(notNow{errors.New("the copy was stopped")})
+	}
 	if action == volume.Connect {
 		return d.in.connectEncrypted(d.ctx, record)
 	}
@@ -118,6 +127,7 @@ func (in *instance) connectEncrypted(ctx context.Context, record volume.Record) 
 
 // loop keeps the mirror whole, and runs the tasks, until ctx ends.
 func (in *instance) loop(ctx context.Context) {
+	defer in.keepers.Wait()
 	defer in.calls.abandon()
 	defer in.unwatch()
 	for ctx.Err() == nil {
@@ -401,6 +411,7 @@ func (in *instance) report() cluster.VolumeReport {
 		DiskWrites:    in.probe.isProven(),
 		Different:     in.different(),
 		GateFault:     in.encryptor.gate.lastFault(),
+		Comparison:    in.comparisons.lastProgress(),
 		Unsettled:     in.rechecks.hasUnsettled.Load(),
 	}
 	r.Stage, r.EncryptionFault = in.encryptor.report()

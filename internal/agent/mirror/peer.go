@@ -18,6 +18,8 @@ type topic string
 const (
 	aboutRole     topic = "role"     // whether the node is ready for a connection
 	aboutSize     topic = "size"     // how large the volume is that it serves
+	aboutRoom     topic = "room"     // how large a volume its disk could hold
+	aboutGrowth   topic = "growth"   // has it let DRBD see the present size of its disk
 	aboutBlank    topic = "blank"    // whether its disk may be formatted
 	aboutMetadata topic = "metadata" // has it write the metadata of a new volume
 	aboutPort     topic = "port"     // has it take part in the test of a new volume's port
@@ -88,11 +90,16 @@ func (a *Agent) answer(ctx context.Context, peer string, q question) (r reply, e
 	if q.About == aboutBlocks || q.About == aboutSaveBlocks || q.About == aboutRepair {
 		return in.answerRecheck(ctx, q)
 	}
+	if q.About == aboutGrowth {
+		return r, in.enlargeLayer(ctx)
+	}
 	ctx, cancel := context.WithTimeout(ctx, questionTime)
 	defer cancel()
 	switch q.About {
 	case aboutRole:
 		r.Role = in.answerPeer(ctx)
+	case aboutRoom:
+		r.Size, err = in.room()
 	case aboutSize:
 		r.Size, err = in.servedSize(ctx)
 	default:

@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"regexp"
 
-	"github.com/moby/sys/mountinfo"
-
 	"linuxha/client"
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/cluster"
@@ -53,6 +51,9 @@ func (a *Agent) carryOutRequest(ctx context.Context, by string, r client.VolumeR
 	if err != nil {
 		return nil, err
 	}
+	if concernsSnapshot(r.Do) {
+		return in.answerSnapshot(ctx, a.ctx, r)
+	}
 	if !in.view().CanCommit {
 		return nil, errors.New("the cluster has no quorum; nothing was changed")
 	}
@@ -60,6 +61,9 @@ func (a *Agent) carryOutRequest(ctx context.Context, by string, r client.VolumeR
 	defer cancel()
 	stop := context.AfterFunc(a.ctx, cancel)
 	defer stop()
+	if r.Do == client.VolumeRehearse {
+		return in.rehearse(ctx, by, r.DryRun)
+	}
 	if r.Do == client.VolumeVerify {
 		return in.verify(ctx, r)
 	}
@@ -144,6 +148,11 @@ func (in *instance) rebuild(ctx context.Context, by string, r client.VolumeReque
 			return err
 		}
 		in.calls.end(exitUnchanged)
+		release, err := in.excludeSnapshots(ctx, errors.New("the copy is being rebuilt"))
+		if err != nil {
+			return err
+		}
+		defer release()
 		if err := errors.Join(in.takeDown(ctx), removeIfExists(in.file(markerSuffix))); err != nil {
 			return err
 		}
@@ -196,6 +205,11 @@ func (in *instance) checkRebuild(ctx context.Context, record volume.Record, disk
 	}
 	if status.Primary {
 		return content, errors.New("DRBD is still primary on this node; wait until the cluster has demoted it")
+	}
+	if !status.hasDisk() {
+		if err := in.removeLayer(ctx); err != nil {
+			return content, err
+		}
 	}
 	if _, attached := in.attached(); !status.hasDisk() || attached != disk {
 		if err := checkUnused(disk); err != nil {
@@ -250,50 +264,4 @@ func (in *instance) acceptLoss(ctx context.Context, by string, dryRun bool) erro
 		return err
 	}
 	return in.commit(ctx, change, by)
-}
-
-// grow enlarges the mirror to the smaller of its disks, and then the mounted file system.
-func (in *instance) grow(ctx context.Context, dryRun bool) (*client.VolumeAnswer, error) {
-	record, err := in.servedMirror(ctx)
-	if err != nil {
-		return nil, err
-	}
-	if err := in.checkMounted(record.Minor); err != nil {
-		return nil, err
-	}
-	former, err := in.servedSize(ctx)
-	if err != nil || dryRun {
-		return &client.VolumeAnswer{FormerSize: former << 10}, err
-	}
-	if err := in.enlarge(ctx, record.Minor); err != nil {
-		return nil, err
-	}
-	size, err := in.servedSize(ctx)
-	return &client.VolumeAnswer{FormerSize: former << 10, Size: size << 10}, err
-}
-
-func (in *instance) enlarge(ctx context.Context, minor int) error {
-	if err := in.interrupt(ctx, func() error { return in.reach(ctx, volume.Grow) }); err != nil {
-		return err
-	}
-	// The service may have been stopped during the resize.
-	if err := in.checkMounted(minor); err != nil {
-		return err
-	}
-	// resize2fs runs outside the loop and the lock, because the loop must be free to thaw its writes.
-	_, err := run(ctx, nil, "resize2fs", devicePath(minor))
-	return err
-}
-
-// checkMounted keeps resize2fs from an unmounted file system. It would change that without the
-// journal, and a failover or a cancelled request would leave it damaged.
-func (in *instance) checkMounted(minor int) error {
-	const drbdMajor = 147
-	mounts, err := mountinfo.GetMounts(func(m *mountinfo.Info) (skip, stop bool) {
-		return m.Major != drbdMajor || m.Minor != minor, false
-	})
-	if err == nil && len(mounts) == 0 {
-		return fmt.Errorf("%s is not mounted; start it with 'ha resource start %[1]s-mounts', and repeat this command", in.id)
-	}
-	return err
 }

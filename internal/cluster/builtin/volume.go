@@ -24,6 +24,10 @@ var Volume = declare(Description{
 			{Name: "resync_rate", Type: "string", Default: "1GB", Reloadable: true, Short: "Upper limit of a resync per second, in MB or GB"},
 			{Name: cluster.EncryptionParam, Type: "string", Default: volume.EncryptionESP, Reloadable: true, Short: "Encryption of the replication: esp or none",
 				Long: "ESP is IP protocol 50, which must pass between the nodes. Set none only for a link that is private or already encrypted."},
+			{Name: cluster.PromoteAfterParam, Type: "string", Default: string(cluster.AfterFencing), Reloadable: true, Short: "What a failover waits for: fencing or sealing",
+				Long: "With sealing, the services move before the watchdog has reset a lost node. They may still run there for seconds, but can sync no write."},
+			{Name: cluster.RehearseParam, Type: "string", Default: "never", Reloadable: true, Short: "How often the spare starts the services in a sandbox: weekly or never"},
+			{Name: cluster.CompareParam, Type: "string", Default: "monthly", Reloadable: true, Short: "How often the copies are compared: monthly or never"},
 		},
 		Actions: []cluster.AdvisedAction{
 			{Name: "start"},

@@ -20,6 +20,8 @@ type VolumeParams struct {
 	// ResyncRate is in MiB per second.
 	ResyncRate int
 	Encrypted  bool
+
+	RehearsesWeekly, ComparesMonthly bool
 }
 
 // VolumeDisk is one entry of the parameter disks.
@@ -27,9 +29,6 @@ type VolumeDisk struct{ Node, Path string }
 
 // maxResyncRate is DRBD's limit, in MiB per second.
 const maxResyncRate = 4096
-
-// VolumeDevice returns the name that the device of a volume has on both nodes.
-func VolumeDevice(id string) string { return "/dev/ha/" + id }
 
 // DiskOn returns the path of a node's disk, or "".
 func (p VolumeParams) DiskOn(node string) string {
@@ -74,7 +73,24 @@ func ParseVolume(pairs []cluster.NVPair) (p VolumeParams, name string, err error
 		return p, cluster.EncryptionParam, err
 	}
 	p.Encrypted = value(cluster.EncryptionParam) == volume.EncryptionESP
+	if err := CheckVolumePromoteAfter(value(cluster.PromoteAfterParam)); err != nil {
+		return p, cluster.PromoteAfterParam, err
+	}
+	if p.RehearsesWeekly, err = parseSchedule(value(cluster.RehearseParam), "weekly"); err != nil {
+		return p, cluster.RehearseParam, err
+	}
+	if p.ComparesMonthly, err = parseSchedule(value(cluster.CompareParam), "monthly"); err != nil {
+		return p, cluster.CompareParam, err
+	}
 	return p, "", nil
+}
+
+// CheckVolumePromoteAfter returns why a text cannot be the parameter promote_after, or nil.
+func CheckVolumePromoteAfter(text string) error {
+	if after := cluster.PromoteAfter(text); after != cluster.AfterFencing && after != cluster.AfterSealing {
+		return fmt.Errorf("%q is neither fencing nor sealing", text)
+	}
+	return nil
 }
 
 // CheckVolumeEncryption returns why a text cannot be the parameter encryption, or nil.
@@ -83,6 +99,14 @@ func CheckVolumeEncryption(text string) error {
 		return fmt.Errorf("%q is neither esp nor none", text)
 	}
 	return nil
+}
+
+// parseSchedule reads an option that is either its one period, or never.
+func parseSchedule(text, period string) (repeats bool, err error) {
+	if text != period && text != "never" {
+		return false, fmt.Errorf("%q is neither %s nor never", text, period)
+	}
+	return text == period, nil
 }
 
 func parseVolumeDisks(text string) (disks []VolumeDisk, err error) {
