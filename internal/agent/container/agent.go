@@ -15,6 +15,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"linuxha/internal/agent/images"
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/agent/process"
 	"linuxha/internal/cluster"
@@ -32,8 +33,12 @@ type Agent struct {
 	run     string // directory of the files that podman is given
 	log     *slog.Logger
 	podman  podman
-	images  *store
+	images  *images.Store
 
+	life context.Context // of the work in the background
+	end  context.CancelFunc
+
+	configs  sync.Map // by image ID, its imageConfig
 	removals sync.Map // by container name, a channel that is closed when 'podman rm' has ended
 	conmons  sync.Map // by instance, an *atomic.Bool that is set if its conmon has died
 	savings  sync.Map // by instance, the *saving of its running container
@@ -43,14 +48,23 @@ type Agent struct {
 
 // Open returns the agent of a daemon.
 func Open(host plugin.Host) (plugin.Agent, error) {
-	a := &Agent{process: host.Agent(builtin.Process.Agent).(*process.Agent), boot: host.Boot, run: filepath.Join(host.Run, "container"), log: host.Log, podman: podman{program: "podman"}}
-	a.daemon = host.Daemon
-	a.images = newStore(a.podman, host.Log)
+	a := newAgent(podman{program: "podman"}, host.Log)
+	a.process = host.Agent(builtin.Process.Agent).(*process.Agent)
+	a.daemon, a.boot, a.run = host.Daemon, host.Boot, filepath.Join(host.Run, "container")
 	return a, nil
 }
 
+func newAgent(p podman, log *slog.Logger) *Agent {
+	a := &Agent{podman: p, log: log, images: images.NewStore(p, log)}
+	a.life, a.end = context.WithCancel(context.Background())
+	return a
+}
+
 // Close ends the pulls. The containers keep running.
-func (a *Agent) Close() { a.images.close() }
+func (a *Agent) Close() {
+	a.end()
+	a.images.Close()
+}
 
 // Repair has nothing to do: ha:process keeps the records.
 func (*Agent) Repair() (int, error) { return 0, nil }
@@ -109,7 +123,7 @@ func (a *Agent) Prepare(ctx context.Context, op event.Operation) (problems []clu
 	if err := platform.Podman.Check(string(version)); err != nil {
 		return []cluster.AgentProblem{{Text: err.Error()}}
 	}
-	if why := a.images.lacks(ctx, op.Resource, spec.Image); why != "" {
+	if why := a.images.Lacks(ctx, op.Resource, spec.Image); why != "" {
 		problems = append(problems, cluster.AgentProblem{Parameter: cluster.ImageParam, Text: "it lacks its image (" + why + ")", Remark: true, Lacks: cluster.FromAdministrator})
 	}
 	problems = append(problems, missingHostPaths(spec)...)
@@ -159,11 +173,11 @@ func (a *Agent) ImageVolumes(ctx context.Context, use cluster.AgentUse) (names [
 
 // ReadImageVolumes is ImageVolumes outside a daemon. It also reports whether this host has the image.
 func ReadImageVolumes(ctx context.Context, use cluster.AgentUse) (names []string, hasImage bool) {
-	a := &Agent{images: newStore(podman{program: "podman"}, slog.New(slog.DiscardHandler))}
+	a := newAgent(podman{program: "podman"}, slog.New(slog.DiscardHandler))
 	defer a.Close()
-	a.images.refresh(ctx, 0)
+	a.images.Refresh(ctx, 0)
 	spec, _ := parse(use.Params) // A start reports the error.
-	if _, err := a.images.config(ctx, a.images.knownID(spec.Image)); err != nil {
+	if _, err := a.imageConfig(ctx, a.images.KnownID(spec.Image)); err != nil {
 		return nil, false
 	}
 	return a.ImageVolumes(ctx, use), true
@@ -171,13 +185,13 @@ func ReadImageVolumes(ctx context.Context, use cluster.AgentUse) (names []string
 
 // uncoveredVolumes returns each VOLUME of the image that no configured mount keeps.
 func (a *Agent) uncoveredVolumes(ctx context.Context, spec builtin.ContainerSpec) (paths []string) {
-	id := a.images.knownID(spec.Image)
+	id := a.images.KnownID(spec.Image)
 	if id == "" {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, freshAge)
+	ctx, cancel := context.WithTimeout(ctx, images.FreshAge)
 	defer cancel()
-	image, _ := a.images.config(ctx, id) // A start reports the error.
+	image, _ := a.imageConfig(ctx, id) // A start reports the error.
 	for _, v := range imageVolumes(spec, image) {
 		if !v.inside.Keeps {
 			paths = append(paths, v.path)

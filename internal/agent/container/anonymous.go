@@ -34,7 +34,7 @@ func (a *Agent) saveVolumes(instance string) <-chan struct{} {
 			defer close(s.done)
 			a.saveTurn.Lock() // a restarted daemon finds all containers at once
 			defer a.saveTurn.Unlock()
-			if volumes, err := a.podman.holdAnonymous(a.images.ctx, instance); err != nil {
+			if volumes, err := a.podman.holdAnonymous(a.life, instance); err != nil {
 				a.log.Warn("cannot check a container for anonymous volumes", "resource", instance, "error", err)
 				a.savings.CompareAndDelete(instance, s) // the next monitor tries again
 			} else if volumes != "" {

@@ -42,7 +42,7 @@ func (a *Agent) watchConmon(instance string, client *spawn.Process, died *atomic
 	if conmon != nil {
 		defer conmon.Forget()
 		select {
-		case <-a.images.ctx.Done():
+		case <-a.life.Done():
 			return
 		case <-conmon.Done():
 		}
@@ -55,7 +55,7 @@ func (a *Agent) watchConmon(instance string, client *spawn.Process, died *atomic
 		patience = 0
 	}
 	select {
-	case <-a.images.ctx.Done():
+	case <-a.life.Done():
 	case <-client.Done():
 	case <-time.After(patience):
 		died.Store(true)

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"linuxha/internal/agent/images"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
 )
@@ -80,35 +81,8 @@ func TestCondense(t *testing.T) {
 	}
 }
 
-func TestRetag(t *testing.T) {
-	wants := func(resource, digest string) want {
-		return want{resource: resource, source: source{image: cluster.Image{Registry: "r", Path: "shop", Digest: digest}}}
-	}
-	held := wants("a", "d0")
-	held.former = true
-	images := []storedImage{
-		{ID: "old", Digest: "d1", Names: []string{currentImages + "a", previousImages + "gone", "r/mine:1"}},
-		{ID: "held", Digest: "d0"},
-		{ID: "new", Digest: "d2", Names: []string{"r/shop@d2"}},
-	}
-	for _, c := range []struct {
-		wanted []want
-		want   string
-	}{
-		{[]want{wants("a", "d1"), wants("gone", "not pulled yet")}, "[]"},
-		{[]want{wants("a", "d2"), wants("b", "sha256:new")},
-			"[[tag old localhost/ha-previous:a] [tag new localhost/ha-current:a localhost/ha-current:b] [untag new r/shop@d2] [untag old localhost/ha-previous:gone]]"},
-		{[]want{wants("a", "d2"), held, wants("gone", "not pulled yet")}, "[[tag held localhost/ha-previous:a] [tag new localhost/ha-current:a] [untag new r/shop@d2]]"},
-		{nil, "[[untag old localhost/ha-current:a localhost/ha-previous:gone]]"},
-	} {
-		if got := fmt.Sprint(retag(images, c.wanted)); got != c.want {
-			t.Errorf("got  %s\nwant %s", got, c.want)
-		}
-	}
-}
-
-// storeWithVersion1 has a podman that lists r.example/shop:1, and any image that it was told to pull.
-func storeWithVersion1(t *testing.T) *store {
+// agentWithVersion1 has a podman that lists r.example/shop:1, and any image that it was told to pull.
+func agentWithVersion1(t *testing.T) *Agent {
 	program := filepath.Join(t.TempDir(), "podman")
 	const script = `#!/bin/sh
 case $1 in
@@ -118,39 +92,29 @@ esac`
 	if err := os.WriteFile(program, []byte(script), 0o700); err != nil {
 		t.Fatal(err)
 	}
-	s := newStore(podman{program: program}, slog.New(slog.DiscardHandler))
-	t.Cleanup(s.close)
-	return s
+	a := newAgent(podman{program: program}, slog.New(slog.DiscardHandler))
+	t.Cleanup(a.Close)
+	return a
 }
 
 func TestUnreadableFileOnlyPreventsThePull(t *testing.T) {
-	s, c := storeWithVersion1(t), Wanted{Unreadable: os.ErrNotExist, InUse: "r.example/shop:1", Pull: true}
+	s, c := agentWithVersion1(t).images, Wanted{Unreadable: os.ErrNotExist, InUse: "r.example/shop:1", Pull: true}
 	c.Params = []cluster.NVPair{{Name: "image", Value: "r.example/shop:2"}}
-	keep := func() []cluster.ImageReport { return s.keep(t.Context(), wantsOf([]Wanted{c})) }
+	keep := func() []cluster.ImageReport { return s.Keep(t.Context(), wantsOf([]Wanted{c})) }
 	if got := keep(); len(got) != 2 || got[0].Problem != os.ErrNotExist.Error() || !got[1].Present {
 		t.Fatalf("got %+v", got)
 	}
 	c.Unreadable = nil
 	keep()
-	if <-s.pullEnded; !keep()[0].Present {
+	if <-s.PullEnded(); !keep()[0].Present {
 		t.Error("the image is missing after its pull")
 	}
 }
 
 func TestStartPullsARemovedImage(t *testing.T) {
-	from := source{image: cluster.Image{Registry: "r.example", Path: "shop", Tag: "2"}}
-	if id, err := storeWithVersion1(t).obtain(t.Context(), from); id != "pulled" {
+	from := images.Source{Image: cluster.Image{Registry: "r.example", Path: "shop", Tag: "2"}}
+	if id, err := agentWithVersion1(t).images.Obtain(t.Context(), from); id != "pulled" {
 		t.Errorf("got %q, %v", id, err)
-	}
-}
-
-func TestTheGoodTagMovesOnlyToAProvenImage(t *testing.T) {
-	images := []storedImage{{ID: "old", Digest: "d1", Names: []string{goodImages + "a"}}, {ID: "new", Digest: "d3", Names: []string{currentImages + "a"}}}
-	for proven, commands := range map[bool]string{false: "[]", true: "[[tag new localhost/ha-good:a]]"} {
-		w := want{resource: "a", proven: proven, source: source{image: cluster.Image{Registry: "r", Path: "shop", Digest: "d3"}}}
-		if got := fmt.Sprint(retag(images, []want{w})); got != commands {
-			t.Errorf("got %s, want %s", got, commands)
-		}
 	}
 }
 

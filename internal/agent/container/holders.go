@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"linuxha/internal/agent/images"
 	"linuxha/internal/cluster"
 )
 
@@ -31,7 +32,7 @@ func (a *Agent) Conditions() map[string]cluster.ResourceCondition {
 
 // followHolders lists them in the background if that is due.
 func (a *Agent) followHolders() {
-	if list := a.holders.Load(); (list == nil || !list.none && time.Since(list.at) > routineAge) && a.saveTurn.TryLock() {
+	if list := a.holders.Load(); (list == nil || !list.none && time.Since(list.at) > images.RoutineAge) && a.saveTurn.TryLock() {
 		go func() {
 			defer a.saveTurn.Unlock()
 			a.listHolders()
@@ -45,7 +46,7 @@ func (a *Agent) listHolders() {
 		Names  []string
 		Labels map[string]string
 	}
-	out, err := a.podman.local(a.images.ctx, "ps", "--all", "--sort=names", "--filter=label="+instanceLabel, "--format=json")
+	out, err := a.podman.local(a.life, "ps", "--all", "--sort=names", "--filter=label="+instanceLabel, "--format=json")
 	if err != nil || json.Unmarshal(out, &found) != nil {
 		a.holders.Store(&holderList{conditions: a.Conditions(), at: time.Now()})
 		return

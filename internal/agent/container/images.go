@@ -49,7 +49,7 @@ func (a *Agent) keepImages(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 		case <-changed:
-		case <-a.images.pullEnded:
+		case <-a.images.PullEnded():
 		case <-recheck:
 		}
 		time.Sleep(imagePause)

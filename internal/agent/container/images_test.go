@@ -11,7 +11,8 @@ import (
 
 func TestAMissingPodmanIsReportedForEachNewContainer(t *testing.T) {
 	daemon := plugintest.New("here")
-	a := &Agent{daemon: daemon, podman: podman{program: "no-such-podman"}, images: storeWithVersion1(t)}
+	a := agentWithVersion1(t)
+	a.daemon, a.podman = daemon, podman{program: "no-such-podman"}
 	plugintest.Run(t, a)
 	daemon.Configure(cluster.Config{Resources: []cluster.Resource{{
 		ID: "shop", Kind: cluster.Primitive, Agent: cluster.ContainerAgent,

@@ -19,6 +19,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"linuxha/internal/agent/images"
 	"linuxha/internal/cluster"
 	"linuxha/internal/host/spawn"
 )
@@ -28,9 +29,6 @@ const localTime = 20 * time.Second
 
 // podman runs podman's short commands.
 type podman struct{ program string }
-
-// login is how podman authenticates to a registry. With the zero value it uses its own auth file.
-type login struct{ file, registry, user, password string }
 
 // usable returns why this host cannot run containers.
 func (p podman) usable() error {
@@ -46,7 +44,7 @@ func (p podman) usable() error {
 }
 
 // output runs a command. Its error is podman's own message.
-func (p podman) output(ctx context.Context, l login, args ...string) ([]byte, error) {
+func (p podman) output(ctx context.Context, l images.Login, args ...string) ([]byte, error) {
 	cmd := spawn.Command(ctx, p.program, args...)
 	// podman would take these for a request to talk to systemd, or to another host.
 	cmd.Env = slices.DeleteFunc(os.Environ(), func(pair string) bool {
@@ -55,16 +53,16 @@ func (p podman) output(ctx context.Context, l login, args ...string) ([]byte, er
 	if os.Getenv("HOME") == "" { // as under systemd; auth files are below it
 		cmd.Env = append(cmd.Env, "HOME=/root")
 	}
-	if l.user != "" {
-		file, err := l.inMemory()
+	if l.User != "" {
+		file, err := inMemory(l)
 		if err != nil {
 			return nil, fmt.Errorf("pass the password to podman: %w", err)
 		}
 		defer file.Close()
-		cmd.ExtraFiles, l.file = []*os.File{file}, "/proc/self/fd/3"
+		cmd.ExtraFiles, l.File = []*os.File{file}, "/proc/self/fd/3"
 	}
-	if l.file != "" {
-		cmd.Args = append(cmd.Args, "--authfile="+l.file)
+	if l.File != "" {
+		cmd.Args = append(cmd.Args, "--authfile="+l.File)
 	}
 	var stderr bytes.Buffer
 	cmd.Stderr, cmd.WaitDelay = &stderr, time.Second
@@ -85,18 +83,18 @@ func (p podman) output(ctx context.Context, l login, args ...string) ([]byte, er
 func (p podman) local(ctx context.Context, args ...string) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, localTime)
 	defer cancel()
-	return p.output(ctx, login{}, args...)
+	return p.output(ctx, images.Login{}, args...)
 }
 
 // inMemory returns an auth file that is on no disk and in no command line.
-func (l login) inMemory() (*os.File, error) {
+func inMemory(l images.Login) (*os.File, error) {
 	fd, err := unix.MemfdCreate("auth.json", unix.MFD_CLOEXEC)
 	if err != nil {
 		return nil, err
 	}
 	file := os.NewFile(uintptr(fd), "auth.json")
-	entry := map[string]string{"auth": base64.StdEncoding.EncodeToString([]byte(l.user + ":" + l.password))}
-	if err := json.NewEncoder(file).Encode(map[string]any{"auths": map[string]any{l.registry: entry}}); err != nil {
+	entry := map[string]string{"auth": base64.StdEncoding.EncodeToString([]byte(l.User + ":" + l.Password))}
+	if err := json.NewEncoder(file).Encode(map[string]any{"auths": map[string]any{l.Registry: entry}}); err != nil {
 		file.Close()
 		return nil, err
 	}
@@ -126,29 +124,29 @@ func (p podman) remove(name string) error {
 	return err
 }
 
-// storedImage is an image in podman's storage.
-type storedImage struct {
-	ID          string
-	Digest      string
-	RepoDigests []string
-	Names       []string
+// Name implements images.Engine, as do the next three methods.
+func (podman) Name() string { return "podman" }
+
+func (p podman) Pull(ctx context.Context, name string, l images.Login) error {
+	_, err := p.output(ctx, l, "pull", "--quiet", name)
+	return err
 }
 
-// is reports whether a reference means this image. A digest alone identifies it, whatever its names.
-func (s storedImage) is(image cluster.Image) bool {
-	if image.Digest == "" {
-		return slices.Contains(s.Names, image.Name()) || slices.Contains(s.Names, image.Name()+":latest")
+func (p podman) Rename(ctx context.Context, n images.Naming) error {
+	command := "tag"
+	if n.Remove {
+		command = "untag"
 	}
-	return image.Digest == "sha256:"+s.ID || image.Digest == s.Digest ||
-		slices.ContainsFunc(s.RepoDigests, func(name string) bool { return strings.HasSuffix(name, "@"+image.Digest) })
+	_, err := p.local(ctx, append([]string{command, n.ID}, n.Names...)...)
+	return err
 }
 
-func (p podman) list(ctx context.Context) (images []storedImage, err error) {
+func (p podman) List(ctx context.Context) (stored []images.Stored, err error) {
 	out, err := p.local(ctx, "images", "--all", "--format=json")
 	if err == nil {
-		err = json.Unmarshal(out, &images)
+		err = json.Unmarshal(out, &stored)
 	}
-	return images, err
+	return stored, err
 }
 
 // details are those of a stored image.
@@ -180,7 +178,7 @@ func (p podman) inspect(ctx context.Context, name string) (details, error) {
 // lookUp returns the digest that a tag has in its registry for this host's architecture. podman
 // has no command for that, but a manifest list records it without a download of the image. Unlike
 // a client of our own, this follows the host's mirrors, certificates and credential helpers.
-func (p podman) lookUp(ctx context.Context, image cluster.Image, l login) (string, error) {
+func (p podman) lookUp(ctx context.Context, image cluster.Image, l images.Login) (string, error) {
 	list := "localhost/ha-lookup:" + rand.Text()
 	defer p.local(context.WithoutCancel(ctx), "manifest", "rm", list)
 	if _, err := p.local(ctx, "manifest", "create", list); err != nil { // it could add the image, but takes no auth file

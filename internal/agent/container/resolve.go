@@ -5,6 +5,7 @@ import (
 	"sync"
 	"time"
 
+	"linuxha/internal/agent/images"
 	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/core/event"
@@ -16,14 +17,9 @@ const (
 	maxLookups   = 8
 )
 
-// source is an image, and the means to get it.
-type source struct {
-	image cluster.Image
-	login login
-}
-
-func sourceOf(spec builtin.ContainerSpec) source {
-	return source{spec.Image, login{file: spec.AuthFile, registry: spec.Image.Registry, user: spec.RegistryUser, password: spec.RegistryPassword}}
+func sourceOf(spec builtin.ContainerSpec) images.Source {
+	login := images.Login{File: spec.AuthFile, Registry: spec.Image.Registry, User: spec.RegistryUser, Password: spec.RegistryPassword}
+	return images.Source{Image: spec.Image, Login: login}
 }
 
 // resolveAll tells what the tags of containers stand for, in their registries or else on this node.
@@ -31,7 +27,7 @@ func sourceOf(spec builtin.ContainerSpec) source {
 func (a *Agent) resolveAll(ctx context.Context, ops []event.Operation) (answers []cluster.ImageAnswer) {
 	registries, cancel := context.WithTimeout(ctx, registryTime)
 	defer cancel()
-	resources := map[source][]string{}
+	resources := map[images.Source][]string{}
 	for _, op := range ops {
 		spec, err := parse(op.Params)
 		if err == nil {
@@ -62,20 +58,20 @@ func (a *Agent) resolveAll(ctx context.Context, ops []event.Operation) (answers 
 	return answers
 }
 
-func (a *Agent) resolve(ctx, registries context.Context, from source) (answer cluster.ImageAnswer) {
+func (a *Agent) resolve(ctx, registries context.Context, from images.Source) (answer cluster.ImageAnswer) {
 	answer.Problem = "no node has it"
-	if !from.image.Local() {
-		digest, err := a.podman.lookUp(registries, from.image, from.login)
+	if !from.Image.Local() {
+		digest, err := a.podman.lookUp(registries, from.Image, from.Login)
 		if err == nil {
 			return cluster.ImageAnswer{Digest: digest}
 		}
 		answer.Problem = err.Error()
 	}
 	// Its manifest's digest would not survive 'podman save' and 'podman load'; its ID does.
-	if local, err := a.podman.inspect(ctx, from.image.Name()); err == nil {
+	if local, err := a.podman.inspect(ctx, from.Image.Name()); err == nil {
 		answer.LocalID, answer.Created = "sha256:"+local.ID, local.Created
-		if a.images.knownID(cluster.Image{Digest: answer.LocalID}) == "" { // it was built just now, and Prepare comes next
-			a.images.refresh(ctx, 0)
+		if a.images.KnownID(cluster.Image{Digest: answer.LocalID}) == "" { // it was built just now, and Prepare comes next
+			a.images.Refresh(ctx, 0)
 		}
 	}
 	return answer

@@ -46,16 +46,16 @@ func (a *Agent) start(ctx context.Context, op event.Operation, spec builtin.Cont
 	if err := a.podman.usable(); err != nil {
 		return event.Result{Code: cluster.CodeNotInstalled, Reason: err.Error()}
 	}
-	if id := a.images.knownID(spec.Image); id != "" {
+	if id := a.images.KnownID(spec.Image); id != "" {
 		result := a.launch(ctx, op, spec, id)
 		if result.Code == cluster.CodeOK || ctx.Err() != nil {
 			return result
 		}
-		if a.images.refresh(ctx, 0); a.images.knownID(spec.Image) != "" {
+		if a.images.Refresh(ctx, 0); a.images.KnownID(spec.Image) != "" {
 			return result
 		}
 	}
-	id, err := a.images.obtain(ctx, sourceOf(spec))
+	id, err := a.images.Obtain(ctx, sourceOf(spec))
 	if err != nil {
 		return event.Result{Code: cluster.CodeNotInstalled, Reason: fmt.Sprintf("this node lacks the image %s: %v", cluster.ShortImage(spec.Image.String()), err)}
 	}
@@ -75,7 +75,7 @@ func (a *Agent) launch(ctx context.Context, op event.Operation, spec builtin.Con
 			return event.Result{Code: cluster.CodeError, Status: cluster.StatusError, Reason: "podman is still removing the former container"}
 		}
 	}
-	image, err := a.images.config(ctx, id)
+	image, err := a.imageConfig(ctx, id)
 	if err != nil { // its volumes are unknown
 		return event.Result{Code: cluster.CodeError, Reason: "podman: " + err.Error()}
 	}
