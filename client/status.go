@@ -131,6 +131,8 @@ type Resource struct {
 
 	Backends []Backend `json:"backends,omitempty"` // of a balanced virtual IP
 
+	Containers []Container `json:"containers,omitempty"` // of a Compose project, on the node that runs it
+
 	// Of a guest.
 	Migration *Migration          `json:"migration,omitempty"`
 	Migrated  *Migrated           `json:"migrated,omitempty"`

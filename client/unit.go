@@ -5,7 +5,8 @@ import (
 	"time"
 )
 
-// UnitQuestion asks a node about a systemd unit that is to be protected.
+// UnitQuestion asks a node about a systemd unit that is to be protected. A name that begins with a slash is
+// the directory of a Docker Compose project.
 type UnitQuestion struct {
 	Name    string   `json:"name"`
 	Address string   `json:"address,omitempty"` // its future virtual IP; without one, only its state is read
@@ -37,6 +38,8 @@ type UnitQuestion struct {
 	// Mounts, with Release, are resources whose removal leaves them mounted under the running unit. It
 	// is then not enabled, because a boot would start it without them.
 	Mounts []string `json:"mounts,omitempty"`
+	// Move is for the volumes of a project, instead.
+	Move *VolumeMove `json:"move,omitempty"`
 }
 
 // UnitFacts answer a UnitQuestion.
@@ -89,6 +92,8 @@ type UnitFacts struct {
 	HasSoftdog bool `json:"has_softdog,omitempty"` // the host's kernel has that module; it is set only with FindData
 	// Hypervisor is systemd's name for it, "none" on a physical machine, or "" if it is unknown. It is set only with FindData.
 	Hypervisor string `json:"hypervisor,omitempty"`
+
+	Project *ProjectFacts `json:"project,omitempty"`
 }
 
 // DataPath is a directory with a unit's data, and the file system that holds it on one node.

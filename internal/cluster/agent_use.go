@@ -71,6 +71,7 @@ const (
 	AlreadyRuns  = "already-runs"  // a new resource is active before the cluster has started it
 	ShortTimeout = "short-timeout" // an operation has less time than systemd would give the unit
 	VRRPCaveat   = "vrrp-caveat"   // a VRRP address may have several holders
+	ProjectLacks = "project-lacks" // a node lacks the files or images of a Compose project
 )
 
 // Prerequisite tells who could supply what a node lacks.

@@ -192,6 +192,7 @@ func (a *applier) config(c *ConfigChange) *Rejection {
 	a.removed(&old)
 	a.keepDRBDFences(&old)
 	a.dropStorageOfRemoved()
+	a.dropProjectsOfRemoved()
 	a.noteSuccessions(&old)
 	a.noteRemovals(&old)
 	a.devicesChanged(&old)

@@ -132,6 +132,7 @@ func (c *Culprit) Text() string {
 func (a *applier) cleanedUp(c *HistoryForget) {
 	a.cleanUpDevice(c.Resource)
 	a.cleanUpStorage(c)
+	a.cleanUpProjects(c)
 	a.cleanUpReports(c)
 	for _, known := range a.s.Culprits {
 		left := slices.ContainsFunc(a.s.Members, func(m Member) bool { return !m.Off() && m.CannotStop(known.Resource) })

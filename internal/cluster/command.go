@@ -90,6 +90,8 @@ type Command struct {
 	Storage          *StorageRecord    `json:"storage,omitempty"`           // format 18
 
 	Volume *VolumeChange `json:"volume,omitempty"` // format 19
+
+	Project *ProjectRecord `json:"project,omitempty"` // format 20
 }
 
 // Init begins a cluster.

@@ -21,6 +21,7 @@ const (
 
 	noAlerts           = "alerts are not sent before every node runs a version of ha that knows them: upgrade the others"
 	noClusterStop      = "some node has an older version of ha, which cannot stop the whole cluster: update it, or stop the daemons one after the other"
+	noCompose          = "some node runs an older version of ha, which has no ha:compose: upgrade it first"
 	noDrillWatch       = "some node runs an older version of ha, whose drills do not watch the service: upgrade it first"
 	noEncryption       = "some node runs an older version of ha, whose volumes have no encryption: upgrade it first"
 	noPostgres         = "some node runs an older version of ha, which has no built-in PostgreSQL: upgrade it first"
@@ -36,6 +37,7 @@ const (
 // first, which saves searching the configuration for the features of older formats.
 var configRequirements = []requirement{
 	since(FormatEncryption, noEncryption).whenConfig(usesEncryptionParam),
+	since(FormatCompose, noCompose).whenConfig(usesProjects),
 	since(FormatVRRPFollows, "some node runs an older version of ha, which does not know vrrp_follows: upgrade it first").
 		whenConfig(usesVRRPFollows),
 	since(FormatCheckProofs, NoCheckProofs).whenConfig(usesCheckProofs),

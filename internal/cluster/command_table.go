@@ -59,6 +59,8 @@ var commandTable = []commandKind{
 	declareCommand(func(c *Command) *VolumeChange { return c.Volume }, (*applier).volumeChange, volumePermission,
 		since(FormatVolumes, noVolumes),
 		since(FormatEncryption, noEncryption).when(changesEncryption)),
+	declareCommand(func(c *Command) *ProjectRecord { return c.Project }, (*applier).recordProject, anyRequest,
+		since(FormatCompose, noCompose)),
 
 	// Fencing.
 	declareCommand(func(c *Command) *FenceBegin { return c.Fence }, (*applier).fenceBegin, leaderOnly,

@@ -27,6 +27,8 @@ var commandFormats = map[string]int{
 	"Volume": 19,
 
 	"RuledMaintenance": 18, "Storage": 18,
+
+	"Project": 20,
 }
 
 // forEachKind runs a subtest for each member of Command, with a command that has only that member.

@@ -9,6 +9,8 @@ import (
 // builtinTimeouts has the actions of the built-in agents that need more than the usual time, by the
 // agent's type. The agents advise these same timeouts.
 var builtinTimeouts = map[string]map[string]time.Duration{
+	// A start waits for migrations and health checks, and a stop for each container's grace period.
+	"compose": {"start": 10 * time.Minute, "stop": 5 * time.Minute, "monitor": 40 * time.Second},
 	// Podman is slow when a whole node fails over.
 	"container": {"start": time.Minute, "stop": time.Minute},
 	// A mount may replay a journal, and an unmount writes out the page cache.

@@ -122,6 +122,8 @@ const (
 
 	FormatContainerData = 20 // all nodes take the writable paths of an exclusive container for its data
 
+	FormatCompose = 20 // ha:compose, and the records of its projects
+
 	FormatLastGuard   = 20 // each guarded entry rejects the guards that were decided before it
 	FormatStatements  = 20 // a node that cannot commit says in its heartbeats what its clients get
 	FormatWrongClocks = 20 // the next change of a service pulls back a time of its facts that lies far in the future

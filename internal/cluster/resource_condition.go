@@ -35,6 +35,8 @@ type ResourceCondition struct {
 	NoProcess bool `json:"no_process,omitempty"`
 	// AgentMissing is why the agent of the running resource cannot be executed any more.
 	AgentMissing string `json:"agent_missing,omitempty"`
+	// Project is set while a Compose project runs here.
+	Project *ProjectCondition `json:"project,omitempty"`
 }
 
 // PauseCause is a fault for which a guest is left paused, because a restart would discard its memory.

@@ -55,6 +55,8 @@ type State struct {
 
 	Volumes []volume.Record `json:"volumes,omitempty"` // of the mirrored volumes (format 19)
 
+	Projects []ProjectRecord `json:"projects,omitempty"` // of Compose (format 20)
+
 	Tiebreaker *Tiebreaker `json:"tiebreaker,omitempty"` // nil: none is active (format 16)
 
 	Stop *ClusterStop `json:"stop,omitempty"` // the whole cluster stops, or has stopped (format 3)

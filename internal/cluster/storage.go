@@ -47,7 +47,7 @@ type StorageReport struct {
 }
 
 // EngineRemedy tells what to do about a unit whose service a container engine runs.
-const EngineRemedy = "run each container as an ha:container resource; if they keep no data: ha protect UNIT --no-data"
+const EngineRemedy = "for a Compose project: ha unprotect UNIT, then ha protect DIRECTORY; for other containers, use ha:container; if they keep no data: ha protect UNIT --no-data"
 
 // AutomaticMountRemedy tells how to end the automatic mount of a report.
 func AutomaticMountRemedy(r StorageReport) string {

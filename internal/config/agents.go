@@ -26,7 +26,7 @@ func CheckAgents(cfg *cluster.Config) []Problem {
 	for i := range cfg.Resources {
 		walk(&cfg.Resources[i])
 	}
-	return append(out, checkContainers(cfg)...)
+	return slices.Concat(out, checkContainers(cfg), checkProjects(cfg))
 }
 
 func checkBuiltin(r *cluster.Resource) []Problem {

@@ -17,11 +17,12 @@ type Requirement struct {
 
 // The manual's installation page lists these.
 var (
-	Linux   = Requirement{"Linux", "5.4", "ha may be unable to start processes"}      // waitid on a pidfd
-	Systemd = Requirement{"systemd", "243", "parts of ha.service are ignored"}        // OOMPolicy
-	Nft     = Requirement{"nft", "0.9.3", "the balancer's rules do not load"}         // rules that delete from a set
-	Podman  = Requirement{"podman", "4.0", "it rejects options that ha needs"}        // rm --time
-	Libvirt = Requirement{"libvirt", "7.0", "it deletes a guest's TPM at every stop"} // persistent_state
+	Linux   = Requirement{"Linux", "5.4", "ha may be unable to start processes"}        // waitid on a pidfd
+	Systemd = Requirement{"systemd", "243", "parts of ha.service are ignored"}          // OOMPolicy
+	Nft     = Requirement{"nft", "0.9.3", "the balancer's rules do not load"}           // rules that delete from a set
+	Podman  = Requirement{"podman", "4.0", "it rejects options that ha needs"}          // rm --time
+	Libvirt = Requirement{"libvirt", "7.0", "it deletes a guest's TPM at every stop"}   // persistent_state
+	Compose = Requirement{"Docker Compose", "2.20", "it rejects options that ha needs"} // up --pull never
 )
 
 // Check reads the first version number in a text, such as the output of --version. A text without one
