@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"linuxha/internal/agent/compose"
 	"linuxha/internal/agent/container"
 	"linuxha/internal/agent/ip"
 	"linuxha/internal/agent/mirror"
@@ -29,6 +30,7 @@ func (r *Runner) registry() []registration {
 		{builtin.Process, process.Open},
 		{builtin.Web, web.Open},
 		{builtin.Container, container.Open},
+		{builtin.Compose, compose.Open},
 		{builtin.Postgres, postgres.Open},
 		{builtin.VM, vm.Open},
 		{builtin.Volume, mirror.Open},
@@ -97,3 +99,6 @@ func (r *Runner) Addresses() *ip.Agent { return r.builtins[builtin.IP.Agent].(*i
 
 // Volumes returns the agent of mirrored volumes.
 func (r *Runner) Volumes() *mirror.Agent { return r.builtins[builtin.Volume.Agent].(*mirror.Agent) }
+
+// Projects returns the agent of Compose projects.
+func (r *Runner) Projects() *compose.Agent { return r.builtins[builtin.Compose.Agent].(*compose.Agent) }

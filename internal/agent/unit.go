@@ -22,7 +22,12 @@ func (r *Runner) runUnit(ctx context.Context, op event.Operation) event.Result {
 func (r *Runner) upgrading(id string) bool { return slices.Contains(r.systemd.Upgrading(), id) }
 
 func (r *Runner) skipReleased(ctx context.Context, op event.Operation) (event.Result, bool) {
-	return r.systemd.SkipReleased(ctx, op, func() bool { return r.o.Daemon != nil && !r.host.Configured(op.Resource) })
+	isRemoved := func() bool { return r.o.Daemon != nil && !r.host.Configured(op.Resource) }
+	enable := func(unit string) { _ = systemd.Enable(ctx, unit) } // The unit may be static, or missing on this node.
+	if result, skipped := r.Projects().SkipReleased(ctx, op, isRemoved, enable); skipped {
+		return result, true
+	}
+	return r.systemd.SkipReleased(ctx, op, isRemoved)
 }
 
 // ConfiguresUnit reports whether a resource runs a unit.

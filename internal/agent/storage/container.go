@@ -18,17 +18,28 @@ import (
 const localIdentity = "the local disk of "
 
 // containerData returns those paths of a subject, except the ones that its meta attribute data names.
-func (s *subject) containerData(imageVolumes []string) (paths []string) {
+func (s *subject) containerData(imageVolumes []string) []string {
 	values := map[string]string{}
 	for _, p := range s.use.Params {
 		values[p.Name] = p.Value
 	}
 	spec, _ := builtin.ParseContainer(values) // The agent reports an invalid parameter.
+	var writable []string
 	for _, p := range slices.Concat(spec.HostPaths(), volumePaths(spec, imageVolumes)) {
-		contains := func(directory string) bool { return cluster.PathWithin(p.Path, directory) }
+		if p.Writable {
+			writable = append(writable, p.Path)
+		}
+	}
+	return s.undeclared(writable)
+}
+
+// undeclared returns those of the writable paths that may be data, and that the meta attribute data does not name.
+func (s *subject) undeclared(writable []string) (paths []string) {
+	for _, path := range writable {
+		contains := func(directory string) bool { return cluster.PathWithin(path, directory) }
 		isCovered := slices.ContainsFunc(slices.Concat(s.Data, s.Left, paths), contains)
-		if p.Writable && !isCovered && !dispensable(p.Path) && !isInstalled(p.Path) {
-			paths = append(paths, p.Path)
+		if !isCovered && !dispensable(path) && !isInstalled(path) {
+			paths = append(paths, path)
 		}
 	}
 	return paths

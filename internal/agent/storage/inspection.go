@@ -105,7 +105,9 @@ func (in *inspection) asHolder() {
 	in.identifyVolumes(identities)
 	if in.Identify && in.usesStorage() && (in.found.Mounted || in.Mount == nil) && in.found.Unshared == nil {
 		in.found.Record = cluster.StorageRecord{Resource: in.Resource, FileSystems: identities}
-		in.found.Record.Accounts = accountsOf(slices.Concat(in.Unit.Users, []string{in.User}), in.Data)
+		if !in.IsProject {
+			in.found.Record.Accounts = accountsOf(slices.Concat(in.Unit.Users, []string{in.User}), in.Data)
+		}
 	}
 	if in.FindData {
 		in.found.LocalData = in.localData()
@@ -195,9 +197,11 @@ func managedIdentity(manager Mount, path string) string {
 }
 
 func (in *inspection) checkData(path string) {
+	// 'ha protect --disk' declares a path of a project when it has copied this node's files.
+	wasCopied := in.IsProject && slices.Contains(in.Data, path) && in.Record.FileSystems[path] == localIdentity+in.Node
 	if identity := in.dataIdentity(resolve(path)); identity == "" {
 		in.object("its data directory %s is not on shared storage; restore its mount or symbolic link", path)
-	} else {
+	} else if !wasCopied {
 		in.compare(path, path, identity)
 	}
 }

@@ -24,6 +24,8 @@ type subject struct {
 	// Provided: an earlier resource may provide its device or its directories, as for DRBD, LVM and ZFS.
 	Provided bool
 	Banned   bool // from this node
+	// IsProject: it is a Compose project, whose files belong to the users of its images and not of the host.
+	IsProject bool
 
 	use config.Use
 }
@@ -57,6 +59,9 @@ func (i *Inspector) taskOf(ctx context.Context, state *cluster.State, id string)
 	}
 	if t.use.Agent == cluster.ContainerAgent {
 		t.Volumes = t.containerData(i.host.ImageVolumes(ctx, t.use.AgentUse))
+	}
+	if t.IsProject {
+		t.Volumes = t.undeclared(cluster.ProjectRecordOf(state, id).Data)
 	}
 	return t, found
 }
@@ -107,7 +112,8 @@ func (i *Inspector) layoutOf(ctx context.Context, state *cluster.State) *layout 
 			continue
 		}
 		s.Data, s.Left = cluster.DataDirectories(state, use.Resource), cluster.LeftBehind(state, use.Resource)
-		mayHaveData := use.Agent.MayBeUnit() || use.Agent == cluster.ContainerAgent
+		s.IsProject = use.Agent == cluster.ComposeAgent
+		mayHaveData := use.Agent.MayBeUnit() || use.Agent == cluster.ContainerAgent || s.IsProject
 		usesStorage := s.Mount != nil || s.hasData() || mayHaveData
 		mayOwnMountedFiles := hasMounts && s.User != ""
 		if usesStorage || mayOwnMountedFiles {

@@ -18,12 +18,13 @@ import (
 var surveyJob = newJob("survey", survey)
 
 // Survey adds to facts where a unit seems to keep data, and what the given directories lie on.
-func (i *Inspector) Survey(ctx context.Context, unit string, directories []string, facts *client.UnitFacts) error {
-	footprint, err := i.host.Footprint(ctx, unit)
-	if err != nil {
-		return err
+func (i *Inspector) Survey(ctx context.Context, unit string, directories []string, facts *client.UnitFacts) (err error) {
+	t := task{subject: subject{Data: directories}, Mounts: i.layoutOf(ctx, i.host.State()).mounts}
+	if !cluster.NamesProject(unit) { // Docker names the data of a project.
+		if t.Unit, err = i.host.Footprint(ctx, unit); err != nil {
+			return err
+		}
 	}
-	t := task{subject: subject{Data: directories}, Unit: footprint, Mounts: i.layoutOf(ctx, i.host.State()).mounts}
 	found, err := surveyJob.run(ctx, &i.workers, unit, t)
 	facts.DataSigns, facts.Data, facts.Accounts = found.DataSigns, found.Data, found.Accounts
 	return err

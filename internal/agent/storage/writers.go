@@ -80,5 +80,7 @@ func isOpenForWriting(link string) bool {
 func belongsTo(pid int, units []string) bool {
 	text, _ := os.ReadFile(procFile(pid, "cgroup"))
 	groups := strings.FieldsFunc(string(text), func(r rune) bool { return r == '/' || r == '\n' })
-	return slices.ContainsFunc(units, func(unit string) bool { return slices.Contains(groups, systemd.Unit(unit)) })
+	return slices.ContainsFunc(units, func(unit string) bool {
+		return slices.Contains(groups, systemd.Unit(unit)) || slices.Contains(groups, unit) // The latter may be the ID of a container.
+	})
 }

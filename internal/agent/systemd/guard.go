@@ -26,6 +26,7 @@ type Use struct {
 	Lifted    bool // it is in maintenance or unmanaged, so the administrator may start it
 	Unmanaged bool // the cluster does not start it
 	Bypassed  bool // it is the mount unit of a directory that an agent mounts without systemd
+	Replaced  bool // it would start a Compose project that the cluster runs without it
 }
 
 // Guard gives the exclusive units their guards, and deletes all others. It also brings the drop-ins
@@ -79,7 +80,8 @@ func (a *Agent) prepareGuards(ctx context.Context, uses []Use) (map[string]strin
 			}
 		}
 		isNew := checkExists(guardPath(use.Unit)) != nil
-		keepsMarker := !use.Bypassed && !s[0].stopped() && (isNew || checkExists(markerPath(use.Unit)) == nil)
+		isResource := !use.Bypassed && !use.Replaced
+		keepsMarker := isResource && !s[0].stopped() && (isNew || checkExists(markerPath(use.Unit)) == nil)
 		if err := a.lift(use.Unit, use.Lifted, keepsMarker); err != nil {
 			return nil, err
 		}

@@ -108,6 +108,9 @@ func (sv *Serving) decideRecovery(ctx context.Context, f fitness.Failure) fitnes
 		if v := state.Agreed().ServiceOf(f.Resource); v != nil && !f.Starting && slices.ContainsFunc(v.Parts, sv.runner.Systemd().DisturbedByUpgrade) {
 			return fitness.Decision{Leave: "a package is being upgraded"}
 		}
+		if !f.Starting && sv.runner.Projects().IsMending(f.Resource) {
+			return fitness.Decision{Leave: "one of its containers is being restarted or updated"}
+		}
 		return fitness.DecideRecovery(fitness.Situation{
 			Failure: f, State: state, Now: time.Now(), Node: local.Node, Quorate: local.Quorate, Unwritable: local.Unwritable, Invalid: invalid(), Episodes: sv.episodes.Load().Next(state, time.Now()),
 			Reprieve: sv.comparing.reprieve(f),

@@ -9,6 +9,7 @@ import (
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/agent/systemd"
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/compat/migrate/host"
 	"linuxha/internal/compat/migrate/steps"
 	"linuxha/internal/config"
@@ -98,6 +99,13 @@ func unitUses(s *cluster.State, self cluster.Incarnation, now time.Time, unitOf 
 		return l.ID == cluster.Hold{Resource: l.Resource, Node: l.Node}.Constraint()
 	})
 	for _, u := range config.Uses(&permanent) {
+		if u.Agent == cluster.ComposeAgent {
+			meta := options.Resource(cluster.PathTo(s.Config.Resources, u.Resource))
+			spec, _, _ := builtin.ParseCompose(u.Params) // The configuration's check has reported an error.
+			for _, unit := range spec.Units {
+				uses = append(uses, systemd.Use{Unit: unit, Exclusive: true, Replaced: true, Lifted: paused || meta.Maintenance || !meta.Managed})
+			}
+		}
 		unit := unitOf(u.Agent)
 		directory := cluster.Value([]cluster.AttrSet{{Pairs: u.Params}}, "directory")
 		bypassed := cluster.MountsDirectly(u.Agent) && filepath.IsAbs(directory) && cluster.InspectsStorage(s, u.Resource)

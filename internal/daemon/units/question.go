@@ -38,13 +38,16 @@ func (u *Units) answerUnit(ctx context.Context, by string, q *client.UnitQuestio
 	if q.Disable || q.Release {
 		return u.handOverUnit(ctx, by, q)
 	}
+	if q.Move != nil {
+		return u.moveVolumes(q)
+	}
 	ctx, cancel := context.WithTimeout(ctx, 2*plugin.QuestionTime)
 	defer cancel()
-	s, err := u.o.Runner.Systemd().Inspect(ctx, q.Name)
+	s, project, err := u.inspect(ctx, q)
 	if err != nil {
 		return nil, err
 	}
-	facts := &client.UnitFacts{Installed: s.Loaded, Active: s.Active, Enabled: s.Enabled, Listens: s.Listens}
+	facts := &client.UnitFacts{Installed: s.Loaded, Active: s.Active, Enabled: s.Enabled, Listens: s.Listens, Project: project}
 	facts.ID, facts.Static, facts.Wrapper, facts.StartTimeout, facts.ListensUDP = s.ID, s.Static, s.Wrapper, s.StartTimeout, s.ListensUDP
 	facts.Parts, facts.TriggeredBy, facts.Triggers, facts.Dependents = s.Parts, s.TriggeredBy, s.Triggers, s.Dependents
 	facts.ConfigDirectory = sites.ConfigDirectory(s.Command)
@@ -54,7 +57,7 @@ func (u *Units) answerUnit(ctx context.Context, by string, q *client.UnitQuestio
 	if err := u.o.Runner.Storage().FindData(ctx, q, facts, u.o.AskHost); err != nil {
 		return nil, err
 	}
-	if q.FindData && s.Active {
+	if q.FindData && s.Active && project == nil {
 		if err := u.findOutside(ctx, q, facts); err != nil {
 			return nil, err
 		}
@@ -81,6 +84,14 @@ func (u *Units) answerUnit(ctx context.Context, by string, q *client.UnitQuestio
 	}
 	facts.FailedCommands = tryCommands(ctx, q.Commands, s.Active)
 	return facts, u.surveySites(ctx, q, s, address.Addr(), facts)
+}
+
+func (u *Units) inspect(ctx context.Context, q *client.UnitQuestion) (systemd.State, *client.ProjectFacts, error) {
+	if cluster.NamesProject(q.Name) {
+		return u.inspectProject(ctx, q)
+	}
+	s, err := u.o.Runner.Systemd().Inspect(ctx, q.Name)
+	return s, nil, err
 }
 
 // findOutside adds to facts what serves a unit's checked ports, and the pages of a question, in place of
@@ -191,6 +202,9 @@ const handOverTimeout = 2 * time.Minute
 func (u *Units) handOverUnit(ctx context.Context, by string, q *client.UnitQuestion) (*client.UnitFacts, error) {
 	ctx, cancel := context.WithTimeout(ctx, handOverTimeout)
 	defer cancel()
+	if cluster.NamesProject(q.Name) {
+		return u.handOverProject(ctx, by, q)
+	}
 	unit := systemd.Unit(q.Name)
 	if !u.o.Runner.ConfiguresUnit(unit) {
 		return nil, event.Refuse(cluster.RefusedNotFound, "no resource runs the unit %.60q", unit)

@@ -115,6 +115,7 @@ func (t *Table) validateAssurances(m *cluster.Member, id string, agent cluster.A
 		return Fitness{passed(Validate, id)}
 	case t.validations[id] != "":
 		return Fitness{doubt(Validate, id, t.drill(id), text, id, cmp.Or(x.Reason, "validate has not run yet"))}
+	case agent == cluster.ComposeAgent: // The inspection of a spare has Compose read the project.
 	case !cluster.InstanceOn(t.s, m, id).Serves() && agent != cluster.VirtualIPAgent && !cluster.IsMountAgent(agent):
 		return Fitness{doubt(Validate, id, "add a validate command with 'ha config edit'", text, id, "it has no validate")}
 	}

@@ -73,7 +73,8 @@ func (d departure) dataStaysBehind(id string) string {
 	}
 	report := cluster.StorageOn(m, id)
 	unshared := report.Unshared
-	isContainer := d.s.Config.FindResource(id).Agent == cluster.ContainerAgent
+	agent := d.s.Config.FindResource(id).Agent
+	isContainer := agent == cluster.ContainerAgent || agent == cluster.ComposeAgent
 	if !d.Purpose.restarts() && (isContainer || cluster.DataDirectories(d.s, id) != nil) {
 		unshared = slices.Concat(unshared, report.LocalData)
 	}
