@@ -12,6 +12,12 @@ func storageOn(node string, r cluster.StorageReport) func(*world) {
 	}
 }
 
+func projectReports(c cluster.ProjectCondition) func(*world) {
+	return func(w *world) {
+		w.applyAll(w.state.Member("alpha").SetConditions(map[string]cluster.ResourceCondition{"a": {Project: &c}}))
+	}
+}
+
 // drbdMirror has DRBD's primary on alpha, and a replica on beta to which the agent gives a score.
 func drbdMirror(params, score string) func(*world) {
 	return func(w *world) {
@@ -63,6 +69,10 @@ var storageSituations = []situation{
 		grade: warning, problems: "mount-point-files", alerts: "mount-point-files", site: "degraded here", primary: true},
 	{name: "Docker runs the service of a unit", cause: storageOn("alpha", cluster.StorageReport{Engine: "Docker"}),
 		grade: warning, problems: "container-engine", alerts: "container-engine", site: "degraded here", primary: true, unready: true},
+	{name: "a container keeps failing", cause: projectReports(cluster.ProjectCondition{Failing: "the container a-app-1 has exited with 3"}),
+		grade: critical, problems: "container-failing", alerts: "container-failing", site: "degraded here", primary: true, unready: true},
+	{name: "a Compose file is invalid", cause: projectReports(cluster.ProjectCondition{Obstacle: "the Compose project is invalid"}),
+		grade: warning, problems: "compose-project", alerts: "compose-project", site: "degraded here", primary: true, unready: true},
 	{name: "a wrapper runs without a part", cause: storageOn("alpha", cluster.StorageReport{MissingPart: "a@main.service"}),
 		grade: critical, problems: "part-missing", alerts: "part-missing", site: "degraded here", primary: true, unready: true},
 	{name: "DRBD has two copies", pair: true, cause: drbdMirror("", "10000"), grade: healthy, site: "ok here", primary: true},

@@ -100,6 +100,7 @@ func serviceRows(t *table, st style, s *client.Status, x client.NamedService, pa
 	if isSimple && x.State == client.StateUp { // a second row would add nothing
 		_, nodes, agent := resourceCells(st, parts[0])
 		t.add(x.Name, state, nodes, agent)
+		containerRows(t, st, parts[0], 1)
 		return
 	}
 	t.add(x.Name, state, someNodes(x.On), strings.Join(x.Addresses, " "))
@@ -110,5 +111,13 @@ func serviceRows(t *table, st style, s *client.Status, x client.NamedService, pa
 			nodes = strings.ReplaceAll(nodes, "(promoted)", "(primary)")
 		}
 		t.add("  "+part.ID, state, nodes, agent)
+		containerRows(t, st, part, 2)
+	}
+}
+
+// containerRows lists those of a Compose project.
+func containerRows(t *table, st style, r *client.Resource, depth int) {
+	for _, c := range r.Containers {
+		t.add(strings.Repeat("  ", depth)+withoutControls(c.Name), st.label(c.Label), "", withoutControls(c.Image))
 	}
 }

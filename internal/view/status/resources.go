@@ -276,6 +276,9 @@ func (d *resourceReader) describePrimitive(p Primitive, path []*cluster.Resource
 	if d.State.Config.IsVM(p.Configured) {
 		d.describeGuest(p.Resource, d.Time)
 	}
+	if p.Configured.Agent == cluster.ComposeAgent {
+		d.addContainers(p.Resource)
+	}
 	if p.State = d.stateOf(&p); p.State == "stopped" && p.Wanted {
 		d.Idle = append(d.Idle, p.ID)
 	}

@@ -87,6 +87,14 @@ export interface Resource {
   held_outside?: boolean;
   backends?: Backend[];
   migration?: { summary: string };
+  containers?: Container[];
+}
+
+export interface Container {
+  name: string;
+  image?: string;
+  state: string;
+  label: Label;
 }
 
 export interface CheckStatus {

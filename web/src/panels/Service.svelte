@@ -10,6 +10,7 @@
   import Remedy from '../parts/Remedy.svelte';
   import Some from '../parts/Some.svelte';
   import Availability from './Availability.svelte';
+  import Containers from './Containers.svelte';
   import Failures from './Failures.svelte';
   import Replication from './Replication.svelte';
   import ResourceOrders from './ResourceOrders.svelte';
@@ -57,6 +58,7 @@
     {/each}
   </ul>
 </section>
+<Containers primitives={main.primitives} />
 {#each service.volumes as volume (volume.id)}
   <section>
     <h2>Volume {volume.id}</h2>
