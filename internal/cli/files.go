@@ -103,7 +103,11 @@ func filesPlan(ctx context.Context, r client.FilesRequest) (plan *client.FilesPl
 
 // compareDirectory is a diff for 'ha protect', before there is a files block.
 func (o *proposal) compareDirectory(dir string) (*client.FilesPlan, error) {
-	return filesPlan(o.cmd.Context(), client.FilesRequest{Action: client.FilesDiff, Paths: []string{dir}})
+	return o.comparePaths([]string{dir})
+}
+
+func (o *proposal) comparePaths(paths []string) (*client.FilesPlan, error) {
+	return filesPlan(o.cmd.Context(), client.FilesRequest{Action: client.FilesDiff, Paths: paths})
 }
 
 func withFilesChange(action client.FilesAction, cmd *cobra.Command) *cobra.Command {

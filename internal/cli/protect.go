@@ -33,8 +33,8 @@ const leastVerifyTime = 3 * time.Second
 
 func newProtect() *cobra.Command {
 	cmd := &cobra.Command{
-		Use:   "protect UNIT... --address IP",
-		Short: "Make a running systemd service highly available on a virtual IP",
+		Use:   "protect UNIT...|DIRECTORY --address IP",
+		Short: "Make a running systemd service or Compose project highly available on a virtual IP",
 		Long: "Take over running systemd units without restarting them, and give them a virtual IP and health checks. The command prints the\n" +
 			"configuration that it adds, asks, applies it, and disables the units at boot. Every node must be online and have the units.\n" +
 			"Several units form one group, and start in the order given; a stateless service has only one server. Their active sockets\n" +
@@ -45,6 +45,8 @@ func newProtect() *cobra.Command {
 			"Or add --disk, with a blank disk, partition or LVM volume on each of two nodes (experimental). The command formats and mirrors\n" +
 			"them, stops the service, copies the directories, and starts it again. It ends when both copies are current. The original\n" +
 			"stays in DIRECTORY.before-ha. An interruption loses nothing; repeat the command to continue.\n\n" +
+			"For a Docker Compose project, name its directory, on the node that runs it (experimental). The command finds its volumes,\n" +
+			"ports, files and images. --disk then needs no --data. Without --disk, the named volumes move into the first --data directory.\n\n" +
 			"For nginx, Apache and HAProxy it checks the front page and the certificate of each port and virtual host, at most 10 in all,\n" +
 			"and refuses nodes that answer differently. --check selects other pages, or adds a command\n" +
 			"or a DNS query for the first unit. Without it and --yes, the command asks for those on a terminal. A\n" +
@@ -61,6 +63,7 @@ func newProtect() *cobra.Command {
 			"command after it has applied the configuration, run it again. 'ha unprotect' undoes it.",
 		Example: "  ha protect nginx --address 10.0.1.100\n  ha protect apache2 --address 10.0.1.100 --check https://www.example.org/healthz\n" +
 			"  ha protect mariadb --address 10.0.1.100 --data /var/lib/mysql --disk /dev/sdb\n" +
+			"  ha protect /srv/shop --address 10.0.1.100 --disk /dev/sdb\n" +
 			"  ha protect myapp worker cleanup.timer --address 10.0.1.101 --data /var/lib/myapp --check 'myapp ping'\n" +
 			"  ha protect unbound --address 10.0.1.53 --stateless --no-data --check dns:www.example.org\n" +
 			"  ha protect myapp --address 10.0.1.101 --stateless --takeover vrrp --yes\n" +
@@ -82,11 +85,16 @@ func newProtect() *cobra.Command {
 	disks := f.StringArray("disk", nil, "move the data to a volume that mirrors this blank `DEVICE` of two nodes; NODE=DEVICE names that of one node")
 	f.StringVar(&r.Encryption, "encryption", "", "of the replication of --disk: esp, the default, or none for a link that is private or already encrypted")
 	f.BoolVar(&r.Softdog, "softdog", false, "if the cluster cannot fence, give it the kernel's software watchdog")
-	left := f.StringArray("leave-behind", nil, "with --data: a `PATH` that each node may keep for itself, although a link in the data leads there; can be repeated")
+	left := f.StringArray("leave-behind", nil, "with --data: a `PATH` that each node may keep for itself, although a link in the data leads there; "+
+		"or a volume or path of a Compose project; can be repeated")
 	f.BoolVar(&r.NoData, "no-data", false, "a failover may leave the service's files behind")
 	f.MarkHidden("allow-removal")
 	f.MarkHidden("confirm-within")
-	cmd.RunE = func(cmd *cobra.Command, units []string) error {
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		units, err := withDirectories(args)
+		if err != nil {
+			return err
+		}
 		r.Unit, r.StatelessGiven, r.Now = protect.ShortName(units[0]), f.Changed("stateless"), time.Now()
 		if len(*addresses) > 0 {
 			r.Address = (*addresses)[0]
@@ -96,8 +104,8 @@ func newProtect() *cobra.Command {
 			return usage("--address can be used once; repeat the command for each further address")
 		case !slices.Contains([]protect.Takeover{"", protect.Fence, protect.VRRP}, r.Takeover):
 			return usage("--takeover is fence or vrrp, not %q", r.Takeover)
-		case len(*disks) > 0 && len(*data) == 0:
-			return usage("--disk needs --data with each directory that is to be mirrored")
+		case len(*disks) > 0 && len(*data) == 0 && (!cluster.NamesProject(units[0]) || r.NoData):
+			return usage("--disk needs --data with each directory that is to be mirrored, or the directory of a Compose project")
 		case r.Encryption != "" && len(*disks) == 0:
 			return usage("--encryption needs --disk")
 		case r.Encryption != "" && builtin.CheckVolumeEncryption(r.Encryption) != nil:
@@ -116,6 +124,12 @@ func newProtect() *cobra.Command {
 func checkUnitNames(units []string) error {
 	if len(units) > protect.MostUnits {
 		return usage("name at most %d units", protect.MostUnits)
+	}
+	if slices.ContainsFunc(units, cluster.NamesProject) {
+		if len(units) > 1 {
+			return usage("name a Compose project alone; a further command can add units to it")
+		}
+		return nil
 	}
 	for _, unit := range units {
 		if _, err := config.ParseAgent("systemd:" + unit); err != nil {
@@ -164,6 +178,10 @@ func isCommand(check string) bool {
 
 // readLeftBehind follows readData.
 func readLeftBehind(r *protect.Request, paths []string) error {
+	if cluster.NamesProject(r.Unit) { // Only its node knows the names of its volumes.
+		r.LeftBehind = paths
+		return nil
+	}
 	if len(paths) > 0 && r.Data == nil {
 		return usage("--leave-behind needs --data; to leave all files behind, use --no-data")
 	}
@@ -242,6 +260,10 @@ func (o *proposal) protect(r protect.Request, names, disks []string) error {
 	if err != nil {
 		return unchanged(err)
 	}
+	isProject := units[0].IsProject()
+	if isProject {
+		r.Unit = units[0].Title(edited)
+	}
 	if r, err = r.Complete(units, edited); err != nil {
 		return unchanged(err)
 	}
@@ -250,6 +272,11 @@ func (o *proposal) protect(r protect.Request, names, disks []string) error {
 	}
 	if len(disks) > 0 {
 		if r.Disks, err = findDisks(ctx, disks, units[0].Hosts); err != nil {
+			return unchanged(err)
+		}
+	}
+	if isProject {
+		if r, err = r.WithMounts(units[0], edited); err != nil {
 			return unchanged(err)
 		}
 	}
@@ -276,8 +303,17 @@ func (o *proposal) protect(r protect.Request, names, disks []string) error {
 			return unchanged(err)
 		}
 	}
-	if !p.Repeats { // a block that is missing later was removed on purpose
+	switch {
+	case p.Repeats: // a block that is missing later was removed on purpose
+	case isProject:
+		if err := p.AddProjectFiles(r, units[0], &running.Config, o.comparePaths); err != nil {
+			return unchanged(err)
+		}
+	default:
 		p.AddFiles(units[0].Hosts, &running.Config, o.compareDirectory)
+	}
+	if p.VolumeMove != nil {
+		o.prepare = func(ctx context.Context) error { return o.moveVolumes(ctx, units[0], *p.VolumeMove) }
 	}
 	if err := o.applyProtection(r, p, edited, running); err != nil || *o.dryRun {
 		return err
@@ -360,7 +396,10 @@ func (o *proposal) finishVolume(r protect.Request, p *protect.Proposal, units []
 // finishProtection disables the units only when the cluster has them. In this order, a node that
 // reboots after an interruption starts them in one way or the other.
 func (o *proposal) finishProtection(r protect.Request, p *protect.Proposal, units []protect.Unit) (err error) {
-	if p.Softdog {
+	if p.Pushes != "" {
+		err = o.pushFiles(p.Pushes)
+	}
+	if p.Softdog && err == nil {
 		err = o.awaitSoftdog()
 	}
 	if p.Volume != "" && err == nil {
@@ -373,6 +412,9 @@ func (o *proposal) finishProtection(r protect.Request, p *protect.Proposal, unit
 		if err = o.attachAddress(p); err != nil {
 			err = fmt.Errorf("%s does not follow %s yet: %w; see 'ha status', and repeat this command", p.Address, r.Unit, err)
 		}
+	}
+	if units[0].IsProject() {
+		o.awaitImages(units[0], p)
 	}
 	outcome := o.awaitProtection(r, p, units)
 	if outcome.Problem != "" {
@@ -418,7 +460,7 @@ func printSideEffects(out io.Writer, plan *filePlan, own []string) {
 // a text that is no file.
 func protectWarnings(ofPlan []*config.Error, p *protect.Proposal) (warnings []*config.Error) {
 	for _, w := range ofPlan {
-		if !slices.Contains([]string{cluster.UnitEnabled, cluster.AlreadyRuns, cluster.ShortTimeout, cluster.VRRPCaveat}, w.Code) {
+		if !slices.Contains([]string{cluster.UnitEnabled, cluster.AlreadyRuns, cluster.ShortTimeout, cluster.VRRPCaveat, cluster.ProjectLacks}, w.Code) {
 			warnings = append(warnings, &config.Error{Summary: w.Summary, Hint: w.Hint, Code: w.Code})
 		}
 	}
@@ -492,7 +534,11 @@ func disableUnits(ctx context.Context, units []protect.Unit) (failures error) {
 func disableUnit(ctx context.Context, unit string, nodes []string) (failures error) {
 	for _, node := range nodes {
 		if _, err := askUnit(ctx, node, client.UnitQuestion{Name: unit, Disable: true}); err != nil {
-			failures = errors.Join(failures, fmt.Errorf("%s may still be enabled on %s (%w); while the cluster runs it, run there: systemctl disable %[1]s", unit, node, err))
+			remedy := "while the cluster runs it, run there: systemctl disable " + unit
+			if cluster.NamesProject(unit) {
+				remedy = "repeat this command"
+			}
+			failures = errors.Join(failures, fmt.Errorf("%s may still be enabled on %s (%w); %s", unit, node, err, remedy))
 		}
 	}
 	return failures

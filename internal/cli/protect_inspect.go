@@ -76,6 +76,10 @@ func protectHosts(cmd *cobra.Command, needsAll bool) (hosts []protect.Host, err 
 // findUnits reads the state of the named units, and of the active units that start them.
 // To take over a unit or its data, all nodes must take part. An update of its checks needs only those online.
 func findUnits(cmd *cobra.Command, r protect.Request, names []string, cfg *cluster.Config) (units []protect.Unit, err error) {
+	if directory := protect.UnitOf(cfg, names[0]); cluster.NamesProject(directory) && len(names) == 1 {
+		u, err := findProject(cmd, directory, cfg)
+		return []protect.Unit{u}, err
+	}
 	isNew := func(name string) bool { return protect.ResourceOf(cfg, protect.UnitOf(cfg, name)) == "" }
 	hosts, err := protectHosts(cmd, r.Data != nil || slices.ContainsFunc(names, isNew))
 	if err != nil {
@@ -143,6 +147,11 @@ func surveyUnits(ctx context.Context, r protect.Request, units []protect.Unit) (
 			q.Commands, q.Data = r.Commands, r.Data
 		}
 		if u.Hosts, err = askHosts(ctx, u.Hosts, q); err != nil {
+			return err
+		}
+	}
+	if units[0].IsProject() { // It may have changed since the first look.
+		if units[0], err = protect.FindProject(units[0], &cluster.Config{}); err != nil {
 			return err
 		}
 	}

@@ -53,7 +53,7 @@ func (o *proposal) checkMove(r protect.Request, p *protect.Proposal, units []pro
 		return err
 	}
 	var blank []client.VolumeDisk
-	data := &client.VolumeData{Directories: p.Move.Directories}
+	data := &client.VolumeData{Directories: p.Present(p.Move.Directories)}
 	if !isCreated(state, p.Volume) {
 		creation := client.VolumeRequest{ID: p.Volume, Do: client.VolumeCreate, Disks: r.Disks, Link: r.Link, Encryption: r.Encryption, DryRun: true}
 		answer, err := askVolume(ctx, p.Move.Node, creation)
@@ -68,7 +68,14 @@ func (o *proposal) checkMove(r protect.Request, p *protect.Proposal, units []pro
 		h := u.Active()[0]
 		data.Units = slices.Concat(data.Units, []string{u.Name}, h.Parts, h.Triggers)
 	}
-	answer, err := askVolume(ctx, p.Move.Node, client.VolumeRequest{ID: p.Volume, Do: client.VolumeCopyIn, Disks: r.Disks, Data: data, DryRun: true})
+	withAccounts := r.Disks
+	if units[0].IsProject() {
+		withAccounts = nil // The users of a container are those of its image.
+		for _, id := range units[0].Active()[0].Project.Containers {
+			data.Units = append(data.Units, id, "docker-"+id+".scope") // These name its cgroup, by either driver.
+		}
+	}
+	answer, err := askVolume(ctx, p.Move.Node, client.VolumeRequest{ID: p.Volume, Do: client.VolumeCopyIn, Disks: withAccounts, Data: data, DryRun: true})
 	if err != nil {
 		return err
 	}

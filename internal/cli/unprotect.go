@@ -21,8 +21,8 @@ import (
 
 func newUnprotect() *cobra.Command {
 	cmd := &cobra.Command{
-		Use:   "unprotect UNIT...",
-		Short: "Hand a unit back to systemd without stopping it",
+		Use:   "unprotect UNIT...|DIRECTORY",
+		Short: "Hand a unit back to systemd, or a Compose project to Docker, without stopping it",
 		Long: "Remove a systemd unit from the cluster, and leave it running. It is enabled at boot on the nodes where it runs. The virtual\n" +
 			"IPs that 'ha protect' has added are removed, so first point their clients to a host's own address. Any other virtual IP\n" +
 			"stays in the cluster, and no longer follows the unit.\n\n" +
@@ -30,6 +30,7 @@ func newUnprotect() *cobra.Command {
 			"lines to add to /etc/fstab first.\n\n" +
 			"The data on a mirrored volume is first copied back to the serving node's own disk, for which the service stops. The volume\n" +
 			"leaves the configuration, and its disks keep their content.\n\n" +
+			"A Compose project gets its restart policy and its units back, unless a boot would start it without its file systems.\n\n" +
 			"Every node must be online. The command refuses a unit that a group, colocation or order ties to any other resource, such as\n" +
 			"DRBD. Name all units of a group together. If you interrupt it, run it again.\n\n" +
 			"The exit code is 3 if the unit was removed, but has stopped or could not be enabled.",
@@ -44,6 +45,10 @@ func newUnprotect() *cobra.Command {
 			return usage("--confirm-within cannot be used here: a rollback would leave the unit enabled")
 		}
 		*o.allowRemoval = true
+		args, err := withDirectories(args)
+		if err != nil {
+			return err
+		}
 		if proceed, err := o.leaveVolumes(args); !proceed {
 			return err
 		}
@@ -182,6 +187,10 @@ func (h *handover) describe(unit string) string {
 	switch {
 	case nodes == "":
 		return unit + " runs on no node, and will not be started or enabled."
+	case cluster.NamesProject(unit) && h.mounts[unit] != nil:
+		return fmt.Sprintf("The project in %s keeps running on %s, with its file systems mounted. A boot will not mount them, so it gets no restart policy.", unit, nodes)
+	case cluster.NamesProject(unit):
+		return fmt.Sprintf("The project in %s keeps running on %s, and gets its restart policy back.", unit, nodes)
 	case h.mounts[unit] != nil:
 		return fmt.Sprintf("%s keeps running on %s, with its file systems mounted. A boot will not mount them, so it is not enabled.", unit, nodes)
 	case slices.Contains(h.static, unit):
@@ -193,12 +202,14 @@ func (h *handover) describe(unit string) string {
 // printBootSteps shows how the units with mounts can start at boot.
 func (h *handover) printBootSteps(out io.Writer, fstab map[string]string) {
 	for _, node := range h.nodes {
-		var units, lines []string
+		var units, projects, lines []string
 		for _, unit := range h.units {
 			if h.mounts[unit] == nil || !slices.Contains(h.active[unit], node) {
 				continue
 			}
-			if !slices.Contains(h.static, unit) {
+			if cluster.NamesProject(unit) {
+				projects = append(projects, unit)
+			} else if !slices.Contains(h.static, unit) {
 				units = append(units, unit)
 			}
 			for _, id := range h.mounts[unit] {
@@ -211,6 +222,9 @@ func (h *handover) printBootSteps(out io.Writer, fstab map[string]string) {
 		if lines != nil {
 			fmt.Fprintf(out, "\nBefore %s reboots, add this to its /etc/fstab, and to that of no other host:\n  %s\n", node, strings.Join(lines, "\n  "))
 			fmt.Fprintln(out, "A disk on iSCSI also needs the option _netdev.")
+		}
+		for _, directory := range projects {
+			fmt.Fprintf(out, "Then run 'docker compose up -d --force-recreate' in %s there, or enable its unit again.\n", directory)
 		}
 		if units != nil {
 			fmt.Fprintln(out, "Then run there: systemctl enable", settings.QuoteIfNeeded(units...))
@@ -254,9 +268,11 @@ func (h *handover) undo(ctx context.Context, failure error) error {
 func (h *handover) verify(ctx context.Context) (failures error) {
 	for _, unit := range h.units {
 		for _, node := range h.active[unit] {
-			facts, err := askUnit(ctx, node, client.UnitQuestion{Name: unit})
+			facts, err := askUnit(ctx, node, client.UnitQuestion{Name: unit, FindData: cluster.NamesProject(unit)})
 			switch hasMounts := h.mounts[unit] != nil; {
 			case err != nil:
+			case facts.Project != nil && !hasMounts && !restartsByItself(facts.Project):
+				err = fmt.Errorf("the project in %s is stopped on %s, or lacks its restart policy; run there: docker compose up -d --force-recreate", unit, node)
 			case hasMounts && !facts.Active:
 				err = fmt.Errorf("%s is stopped on %s; make sure that its file systems are mounted there, and start it", unit, node)
 			case !hasMounts && !(facts.Active && (facts.Enabled || facts.Static)):
@@ -267,3 +283,6 @@ func (h *handover) verify(ctx context.Context) (failures error) {
 	}
 	return failures
 }
+
+// restartsByItself reports whether a project is known to run with the restart policies of its files.
+func restartsByItself(p *client.ProjectFacts) bool { return p.Name != "" && p.Unrestarted == nil }

@@ -101,9 +101,13 @@ func (o *proposal) checkMoveBack(move *protect.Move) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
+	elsewhere := "On the other nodes, a drop-in keeps the units from starting without that data."
+	if move.IsProject {
+		elsewhere = "Do not start the project on any other node, which lacks that data."
+	}
 	return []string{
 		move.Describe(answer.Progress.Total),
-		fmt.Sprintf("%s will then have %s on its own disk. On the other nodes, a drop-in keeps the units from starting without that data.", move.Node, readiness.List(move.Directories)),
+		fmt.Sprintf("%s will then have %s on its own disk. %s", move.Node, readiness.List(move.Directories), elsewhere),
 		removed,
 	}, nil
 }

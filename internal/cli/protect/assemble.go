@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/settings"
 	"linuxha/internal/config"
 )
 
@@ -158,7 +159,11 @@ func (d *draft) addAddress(service *cluster.Resource, added *cluster.Config) {
 	d.describeTakeover()
 	if !d.Stateless {
 		group := d.group(service)
-		group.Children = append(group.Children, address) // last, or its start would restart the units
+		at := len(group.Children) // last, or its start would restart the units
+		if d.bindsVirtualIP(d.units[0]) {
+			at = 0
+		}
+		group.Children = slices.Insert(group.Children, at, address)
 		return
 	}
 	set(cluster.ServesParam, service.ID)
@@ -206,7 +211,7 @@ func (d *draft) undoCommand() string {
 	}
 	command := "ha unprotect"
 	for _, u := range d.units {
-		command += " " + u.Name
+		command += " " + settings.QuoteIfNeeded(u.Name)
 	}
 	return command
 }

@@ -117,10 +117,14 @@ func outside(paths []string, dir string) []string {
 func (d *draft) shareData(signs []string) error {
 	for i, data := range d.holder().Data {
 		if err := d.shareDirectory(i); err != nil {
+			if d.units[0].IsProject() {
+				return fmt.Errorf("the data in %s: %w\nIf each node can have its own, add --leave-behind PATH, or --no-data", data.Path, err)
+			}
 			return fmt.Errorf("--data %s: %w", data.Path, err)
 		}
 		d.warnOfHostNames(data)
 		signs = outside(signs, data.MountPoint)
+		d.p.sharedMounts = append(d.p.sharedMounts, data.MountPoint)
 	}
 	if err := d.leaveBehind(signs); err != nil {
 		return err
@@ -253,7 +257,7 @@ func (d *draft) compareAccounts() error {
 
 // declareData records the request's directories in a unit's resource, in addition to those that it has.
 func (d *draft) declareData(unit *cluster.Resource) {
-	if d.Data == nil && !d.NoData {
+	if d.Data == nil && d.LeftBehind == nil && !d.NoData {
 		return
 	}
 	dirs := cluster.DataWords(declaredData(unit))

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"linuxha/internal/cluster"
+	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/config"
 	"linuxha/internal/view/coverage"
 )
@@ -16,6 +17,9 @@ func ShortName(unit string) string { return strings.TrimSuffix(unit, ".service")
 
 // ResourceOf returns the primitive that runs a unit, or "".
 func ResourceOf(cfg *cluster.Config, unit string) string {
+	if r := builtin.ProjectIn(cfg, unit); r != nil {
+		return r.ID
+	}
 	for _, use := range config.Uses(cfg) {
 		if use.Agent.MayBeUnit() && ShortName(use.Agent.Type) == ShortName(unit) {
 			return use.Resource
@@ -25,8 +29,14 @@ func ResourceOf(cfg *cluster.Config, unit string) string {
 }
 
 // UnitOf returns the unit that a name stands for. Disabling a unit deletes its aliases, so one
-// remains only as the name of the resource.
+// remains only as the name of the resource. That of a Compose project stands for its directory.
 func UnitOf(cfg *cluster.Config, name string) string {
+	if cluster.NamesProject(name) {
+		return name
+	}
+	if r := cfg.FindResource(name); r != nil && r.Agent == cluster.ComposeAgent {
+		return builtin.ComposeSpecOf(cfg, r).Directory
+	}
 	name = ShortName(name)
 	if r := cfg.FindResource(name); r != nil && r.Agent.MayBeUnit() && ResourceOf(cfg, name) == "" {
 		return ShortName(r.Agent.Type)

@@ -21,6 +21,7 @@ type Move struct {
 	Unit                  string // names the service in messages
 	Volume, Service, Node string
 	Directories           []string // that have yet to be copied
+	IsProject             bool     // the service is a Compose project
 
 	units []string // the resources that declare them as data
 }
@@ -64,7 +65,7 @@ func InterruptedMove(cfg *cluster.Config, unit string) *Move {
 			continue
 		}
 		if elsewhere := l.Rules[0].Conditions[0].Attribute; elsewhere != nil {
-			return &Move{Unit: unit, Volume: volume, Service: service.ID, Node: elsewhere.Value}
+			return &Move{Unit: titleOf(cfg, unit), Volume: volume, Service: service.ID, Node: elsewhere.Value}
 		}
 	}
 	return nil
@@ -124,6 +125,9 @@ func (m *Move) Leave(cfg *cluster.Config) {
 		words := cluster.DataWords(declaredData(unit))
 		for _, directory := range m.Directories {
 			words = outside(words, directory)
+			if unit.Agent == cluster.ComposeAgent { // Its mounts count as data without a declaration too.
+				words = append(words, cluster.LeftBehindPrefix+directory)
+			}
 		}
 		setData(unit, words)
 	}
@@ -164,7 +168,8 @@ func MovesBack(cfg *cluster.Config, units []string) (moves []*Move, err error) {
 			continue
 		}
 		for _, volume := range volumesOf(cfg, service.ID) {
-			m := &Move{Unit: unit, Volume: volume, Service: service.ID, Directories: config.VolumeDirectories(cfg, volume)}
+			m := &Move{Unit: titleOf(cfg, unit), Volume: volume, Service: service.ID, Directories: config.VolumeDirectories(cfg, volume)}
+			m.IsProject = cluster.NamesProject(unit)
 			if interrupted := InterruptedMove(cfg, unit); interrupted != nil {
 				m.Node = interrupted.Node
 			}

@@ -21,7 +21,8 @@ func (d *draft) checkEngine(u Unit) error {
 		return fmt.Errorf("%s runs the containers of %s outside that unit, so the cluster cannot protect their data:\n"+
 			"  - after a crash, a restart policy starts them again on that node, without their storage;\n"+
 			"  - their volumes are not visible to the cluster, so a failover could serve empty ones.\n"+
-			"Run each container as an ha:container resource; see the manual's page \"Containers\". If they keep no data, add --no-data",
+			"For a Compose project, name its directory in place of the unit: ha protect DIRECTORY\n"+
+			"Run any other container as an ha:container resource. If they keep no data, add --no-data",
 			engine, u.Name)
 	case !d.declaresNoData(u):
 		d.p.warn("%s runs the containers of %s, so the cluster neither sees their volumes nor controls their restart policy", engine, u.Name)

@@ -122,7 +122,7 @@ func (r Request) comparePorts(p *Proposal, u Unit, h Host) error {
 			switch {
 			case other.Active && u.isWebServer() && !slices.Contains(cluster.OpenPorts(other.Listens, virtual), port):
 				return fmt.Errorf("%s listens on port %d on %s, but not on %s; give it the same configuration on all nodes, and reload it", u.Name, port, h.Name, other.Name)
-			case !bound || other.NonlocalBind:
+			case !bound || other.NonlocalBind || r.bindsVirtualIP(u):
 			case !other.Active:
 				return fmt.Errorf("%s binds %v, so it cannot start on %s without that address; make it listen on all addresses, or set the sysctl %s on all nodes", u.Name, virtual, other.Name, sysctl)
 			default: // it has managed to, perhaps with IP_FREEBIND

@@ -1,5 +1,5 @@
 // Package protect writes the configuration with which 'ha protect' takes over running systemd
-// units, updates it when the command is repeated, and removes it for 'ha unprotect'. It is a pure
+// units or a Compose project, updates it when the command is repeated, and removes it for 'ha unprotect'. It is a pure
 // function of the request and of what the nodes have reported.
 package protect
 
@@ -49,6 +49,10 @@ type Request struct {
 	addressID    string // the virtual IP that has Address already
 
 	unattached []cluster.VirtualIP // that one, if it is a VRRP address without a service, as after an import
+
+	// WithMounts sets these for a Compose project.
+	volumes []linkedVolume
+	shared  string // the first directory of --data
 }
 
 // Unit is a systemd unit, as each node that can run resources has reported it.
@@ -82,6 +86,12 @@ type Proposal struct {
 	Volume           string // that has the data, if the request names disks
 	Move             *Move  // must follow, unless it is nil
 
+	// Of a Compose project.
+	VolumeMove   *client.VolumeMove // must precede it, unless it is nil
+	Pushes       string             // the files block whose push must follow, if any
+	present      map[string]string  // see Present
+	sharedMounts []string           // the mount points of its shared data
+
 	unserved bool     // the pages that --check names fail on all nodes, and there is no other
 	unfenced []string // nodes
 	undo     string   // the command that undoes it, if there is one
@@ -109,6 +119,8 @@ type draft struct {
 
 	providers     []string // resources outside the service that mount its data
 	unsharedSigns []string // signs of data outside the shared directories
+
+	volumeMove *client.VolumeMove // of a project
 }
 
 // Propose returns the change for a request that has been completed, or why the units cannot be taken
@@ -123,7 +135,13 @@ func Propose(r Request, units []Unit, cfg *cluster.Config) (*Proposal, error) {
 	if r.Disks == nil && InterruptedMove(cfg, units[0].Name) != nil {
 		return nil, fmt.Errorf("the copy of the data of %s was interrupted; repeat that 'ha protect --disk' or 'ha unprotect'", r.Unit)
 	}
-	d.describeAdoption()
+	if units[0].IsProject() {
+		d.placeVolumes()
+		d.describeProject(units[0])
+		d.describeMounts(units[0])
+	} else {
+		d.describeAdoption()
+	}
 	if err := errors.Join(d.placeData(), d.checkListeners()); err != nil {
 		return nil, err
 	}

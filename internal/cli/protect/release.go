@@ -50,6 +50,10 @@ func untying(cfg *cluster.Config, units, others []string) string {
 	all := slices.Clone(units)
 	for _, id := range others {
 		agent, _ := cfg.ParamsOf(cfg.FindResource(id))
+		if agent == cluster.ComposeAgent {
+			all = append(all, id)
+			continue
+		}
 		if !agent.MayBeUnit() {
 			return "name the units of all services on a disk together; if it needs anything else, stop the service with 'ha resource stop' and then remove it; otherwise first separate them with 'ha config edit'"
 		}
@@ -62,7 +66,11 @@ func (r *Removal) add(cfg *cluster.Config, unit string) error {
 	id, agreed := ResourceOf(cfg, unit), cluster.Agree(cfg)
 	service := agreed.ServiceOf(id)
 	if service == nil {
-		return fmt.Errorf("no resource runs the systemd unit %s; see 'ha config show'", unit)
+		kind := "systemd unit"
+		if cluster.NamesProject(unit) {
+			kind = "Compose project in"
+		}
+		return fmt.Errorf("no resource runs the %s %s; see 'ha config show'", kind, unit)
 	}
 	seen := slices.ContainsFunc(r.Resources, func(other string) bool { return agreed.ServiceOf(other) == service })
 	r.Resources = append(r.Resources, id)

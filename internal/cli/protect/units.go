@@ -26,6 +26,9 @@ func IsTrigger(unit string) bool { return startRank(unit) != 0 }
 // startRank orders the units of a group. A socket cannot start while its service runs, and the job
 // of a timer may need the service.
 func startRank(unit string) int {
+	if cluster.NamesProject(unit) {
+		return 0
+	}
 	return map[string]int{".socket": -1, ".path": -1, ".timer": 1}[path.Ext(unit)]
 }
 
@@ -65,6 +68,9 @@ func (d *draft) checkUnits() error {
 		h := u.Active()[0]
 		if !d.Stateless && h.Name != d.holder().Name {
 			return fmt.Errorf("%s runs on %s, but %s on %s; start all units on the same node", d.Unit, d.holder().Name, u.Name, h.Name)
+		}
+		if u.IsProject() {
+			return d.checkProject(u)
 		}
 		if err := d.checkEngine(u); err != nil {
 			return err
@@ -230,6 +236,9 @@ func (d *draft) configure(u Unit) error {
 	}
 	d.p.Resources = append(d.p.Resources, resource.ID)
 	d.declareData(resource)
+	if u.IsProject() {
+		d.declareVolumes(resource)
+	}
 	d.blockFailedStop(u, resource)
 	if IsTrigger(u.Name) && u.Name != d.units[0].Name {
 		return nil
@@ -239,6 +248,9 @@ func (d *draft) configure(u Unit) error {
 
 // newResource returns a unit's resource, with settings under which it recovers without a cleanup.
 func (d *draft) newResource(u Unit) cluster.Resource {
+	if u.IsProject() {
+		return d.newProject(u)
+	}
 	unit := cluster.Resource{ID: u.id(), Kind: cluster.Primitive, Agent: cluster.Agent{Class: "systemd", Type: u.Name}}
 	first := u.Hosts[0]
 	switch others := names(u.Hosts, func(h Host) bool { return h.Validate != first.Validate }); {
