@@ -122,9 +122,10 @@ bench-postgres: build # as root, on Debian: the built-in PostgreSQL and Patroni 
 	scripts/lab-peers patroni
 	HA_BINARY=$(CURDIR)/bin/ha HA_ACCEPTANCE_ROUNDS=$(ROUNDS) go test -v -count 1 -timeout 0 -run TestBenchmarkOfPostgres ./internal/testbed/acceptance
 
-bench-guests: build # as root, on Debian: the recovery of a container, and the live migration of a guest
+bench-guests: build # as root, on Debian: the recovery of a container and of a Compose project, and the live migration of a guest
 	scripts/test-deps ci
 	HA_BINARY=$(CURDIR)/bin/ha go test -run XXX -bench 'ContainerRecovery|VM' -benchtime $(ROUNDS)x -timeout 0 ./internal/testbed/lab
+	HA_BINARY=$(CURDIR)/bin/ha go test -run XXX -bench Compose -benchtime $(ROUNDS)x -timeout 0 ./internal/testbed/shop
 
 bench-volumes: build # as root, on Debian: a mirrored volume beside the OCF recipe for DRBD and a local disk
 	scripts/test-deps ci
