@@ -3,6 +3,7 @@ package compose
 import (
 	"cmp"
 	"context"
+	"errors"
 	"net/http"
 	"slices"
 	"strconv"
@@ -177,7 +178,7 @@ func (e engine) remove(ctx context.Context, containers []container) error {
 
 // stop stops containers gracefully, each before those that it depends on.
 func (e engine) stop(ctx context.Context, containers []container) error {
-	for _, wave := range stopOrder(containers) {
+	for _, wave := range stopOrder(containers, isRunning) {
 		if err := each(wave, func(c container) error { return e.tell(ctx, c, "stop", nil) }); err != nil {
 			return err
 		}
@@ -185,10 +186,10 @@ func (e engine) stop(ctx context.Context, containers []container) error {
 	return nil
 }
 
-// stopOrder returns the running containers in groups that can stop at the same time.
-func stopOrder(containers []container) (waves [][]container) {
-	left := slices.DeleteFunc(slices.Clone(containers), func(c container) bool { return !isRunning(c) })
-	for len(left) > 0 {
+// stopOrder returns the chosen containers in groups that can stop at the same time. The others count too,
+// because an application may depend on its database only through a migration that has finished.
+func stopOrder(containers []container, isChosen func(container) bool) (waves [][]container) {
+	for left := containers; len(left) > 0; {
 		var wave, needed []container
 		for _, c := range left {
 			needsIt := func(other container) bool { return slices.Contains(other.dependencies(), c.service()) }
@@ -201,7 +202,10 @@ func stopOrder(containers []container) (waves [][]container) {
 		if wave == nil { // Containers of different definitions can form a cycle.
 			wave, needed = needed, nil
 		}
-		waves, left = append(waves, wave), needed
+		left = needed
+		if wave = slices.DeleteFunc(wave, func(c container) bool { return !isChosen(c) }); len(wave) > 0 {
+			waves = append(waves, wave)
+		}
 	}
 	return waves
 }
@@ -215,12 +219,19 @@ func each(containers []container, do func(container) error) error {
 	return group.Wait()
 }
 
-// resume starts or unpauses containers at once, as Docker's own policy would.
-func (e engine) resume(ctx context.Context, containers []container) error {
-	return each(containers, func(c container) error {
-		if isRunning(c) {
-			return e.tell(ctx, c, "unpause", nil)
-		}
-		return e.tell(ctx, c, "start", nil)
-	})
+// resume starts or unpauses some of a project's containers, each after those that it depends on. A proxy
+// that started first would keep requests waiting for a name that does not resolve yet.
+func (e engine) resume(ctx context.Context, all, chosen []container) (failure error) {
+	isChosen := func(c container) bool {
+		return slices.ContainsFunc(chosen, func(other container) bool { return other.ID == c.ID })
+	}
+	for _, wave := range slices.Backward(stopOrder(all, isChosen)) {
+		failure = errors.Join(failure, each(wave, func(c container) error {
+			if c.State.Status == "paused" {
+				return e.tell(ctx, c, "unpause", nil)
+			}
+			return e.tell(ctx, c, "start", nil)
+		}))
+	}
+	return failure
 }

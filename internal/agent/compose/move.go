@@ -164,9 +164,8 @@ func (a *Agent) copyVolumes(ctx context.Context, containers []container, volumes
 	defer func() {
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), repairTime)
 		defer cancel()
-		for _, wave := range slices.Backward(stopOrder(containers)) {
-			err = errors.Join(err, each(wave, func(c container) error { return a.engine.tell(ctx, c, "start", nil) }))
-		}
+		ran := slices.DeleteFunc(slices.Clone(containers), func(c container) bool { return !isRunning(c) })
+		err = errors.Join(err, a.engine.resume(ctx, containers, ran))
 	}()
 	if err := a.engine.stop(context.WithoutCancel(ctx), containers); err != nil {
 		return err

@@ -63,7 +63,7 @@ func (a *Agent) supervise(ctx context.Context, p *project) ([]container, error) 
 	if a.moves(ctx, p, due.failed) {
 		return containers, nil
 	}
-	if failure = errors.Join(failure, a.repair(ctx, p, due)); failure != nil && ctx.Err() == nil {
+	if failure = errors.Join(failure, a.repair(ctx, p, containers, due)); failure != nil && ctx.Err() == nil {
 		a.host.Log.Warn("cannot repair a project", "resource", p.id, "error", withoutEnvironment(containers, failure.Error()))
 	}
 	return containers, nil
@@ -123,11 +123,11 @@ func (a *Agent) fail(r *run, why string) {
 	}
 }
 
-func (a *Agent) repair(ctx context.Context, p *project, due plan) error {
+func (a *Agent) repair(ctx context.Context, p *project, containers []container, due plan) error {
 	ctx, cancel := context.WithTimeout(ctx, repairTime)
 	defer cancel()
 	failure := each(due.restart, func(c container) error { return a.engine.tell(ctx, c, "restart", nil) })
-	failure = errors.Join(failure, a.engine.resume(ctx, due.start))
+	failure = errors.Join(failure, a.engine.resume(ctx, containers, due.start))
 	if due.up {
 		failure = errors.Join(failure, a.restoreNames(ctx, p.id), a.beginUp(p))
 	}
@@ -137,8 +137,8 @@ func (a *Agent) repair(ctx context.Context, p *project, due plan) error {
 	return failure
 }
 
-// noteSilence keeps a project whose containers all run, because its clients do not need the engine. The
-// caller holds the lock.
+// noteSilence keeps a project whose containers all run, because its clients may not need the engine. If they do,
+// as for the names of services, the health checks move it. The caller holds the lock.
 func (a *Agent) noteSilence(r *run, cause error) {
 	now, alive := time.Now(), r.Seen.alive()
 	isWhole := alive > 0 && alive == len(r.Seen.ran()) && r.Phase == running

@@ -185,13 +185,16 @@ func TestEverythingStartsWhenTheEngineIsBack(t *testing.T) {
 
 func TestStopOrder(t *testing.T) {
 	var containers []container
-	for _, pair := range [][2]string{{"db", ""}, {"app", "db:service_healthy:false,cache:service_started:false"}, {"proxy", "app"}, {"a", "b"}, {"b", "a"}} {
+	for _, pair := range [][2]string{
+		{"db", ""}, {"job", "db:service_healthy:false"}, {"app", "job:service_completed_successfully:false,cache:service_started:false"},
+		{"proxy", "app"}, {"a", "b"}, {"b", "a"},
+	} {
 		c := container{Name: pair[0]}
-		c.State.Running, c.Config.Labels = true, map[string]string{serviceLabel: pair[0], dependsLabel: pair[1]}
+		c.State.Running, c.Config.Labels = c.Name != "job", map[string]string{serviceLabel: pair[0], dependsLabel: pair[1]}
 		containers = append(containers, c)
 	}
 	var got string
-	for _, wave := range stopOrder(containers) {
+	for _, wave := range stopOrder(containers, isRunning) {
 		for _, c := range wave {
 			got += c.Name + " "
 		}
