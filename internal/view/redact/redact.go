@@ -215,6 +215,8 @@ func Drop(part any) {
 		}
 	case *cluster.DeviceState:
 		x.Digest = ""
+	case *cluster.ProjectRecord:
+		x.Containers, x.Running, x.Edited = "", "", ""
 	case *cluster.Removal:
 		x.Definition = ""
 	case *cluster.FailedDevice:

@@ -71,7 +71,8 @@ func TestCopy(t *testing.T) {
 				{ID: "c", Template: "base", Params: []cluster.AttrSet{{Pairs: []cluster.NVPair{{Name: "any", Value: "§3"}}}}},
 			},
 		},
-		Tickets: []cluster.Ticket{{Attributes: map[string]string{"password": "§4", "owner": "site1"}}},
+		Projects: []cluster.ProjectRecord{{Containers: "§6", Running: "§7", Edited: "§8"}},
+		Tickets:  []cluster.Ticket{{Attributes: map[string]string{"password": "§4", "owner": "site1"}}},
 		Outbox: cluster.Outbox{Notices: []*cluster.Notice{{
 			Summary: `attribute community of n is now "§5"`, Details: map[string]string{"attribute_name": "community", "attribute_value": "§5"},
 		}}},
