@@ -304,13 +304,16 @@ func (o *proposal) protect(r protect.Request, names, disks []string) error {
 		}
 	}
 	switch {
+	case p.Repeats && isProject:
+		err = p.ResumeProjectFiles(units[0], state, o.comparePaths)
 	case p.Repeats: // a block that is missing later was removed on purpose
 	case isProject:
-		if err := p.AddProjectFiles(r, units[0], &running.Config, o.comparePaths); err != nil {
-			return unchanged(err)
-		}
+		err = p.AddProjectFiles(r, units[0], &running.Config, o.comparePaths)
 	default:
 		p.AddFiles(units[0].Hosts, &running.Config, o.compareDirectory)
+	}
+	if err != nil {
+		return unchanged(err)
 	}
 	if p.VolumeMove != nil {
 		o.prepare = func(ctx context.Context) error { return o.moveVolumes(ctx, units[0], *p.VolumeMove) }
@@ -372,7 +375,7 @@ func (o *proposal) applyProtection(r protect.Request, p *protect.Proposal, edite
 		printWarnings(o.cmd.ErrOrStderr(), plan.Warnings)
 	}
 	o.review = func(plan *filePlan) { plan.Warnings = protectWarnings(plan.Warnings, p) }
-	o.asksAlways = p.Move != nil
+	o.asksAlways = p.Move != nil || p.Pushes != ""
 	return o.apply(name, doc, running)
 }
 

@@ -229,14 +229,35 @@ func (p *Proposal) AddProjectFiles(r Request, u Unit, running *cluster.Config, c
 	}
 	p.Text += "\n" + string(config.Format(&cluster.Config{Files: []cluster.FileSet{set}}))
 	p.say("After an edit of its files, 'ha files push %s' copies them to the other nodes.", id)
+	p.planPush(set, plan)
+	return nil
+}
+
+// ResumeProjectFiles plans the first push of a project's files, if an interrupted command has left that out.
+func (p *Proposal) ResumeProjectFiles(u Unit, state *cluster.State, compare func(paths []string) (*client.FilesPlan, error)) error {
+	set := state.Config.FileSet(u.id())
+	hasVersion := func(m cluster.Member) bool { return m.Files(set.ID).Version.Number > 0 }
+	if set == nil || slices.ContainsFunc(state.Members, hasVersion) {
+		return nil
+	}
+	plan, err := compare(set.Paths)
+	if err != nil {
+		return fmt.Errorf("cannot compare the files of the project: %w", err)
+	}
+	if plan.From == u.Active()[0].Name {
+		p.planPush(*set, plan)
+	}
+	return nil
+}
+
+func (p *Proposal) planPush(set cluster.FileSet, plan *client.FilesPlan) {
 	for _, n := range plan.Nodes {
 		changed := slices.DeleteFunc(changedPaths(n), func(name string) bool { return !set.Covers(name) })
 		if len(changed) > 0 {
 			p.say("%s gets %s now; any version of its own is saved.", n.Node, someFiles(changed, n.Omitted))
-			p.Pushes = id
+			p.Pushes = set.ID
 		}
 	}
-	return nil
 }
 
 // isOnMount reports whether a file is on the shared storage of the data.

@@ -69,3 +69,18 @@ func TestWhichNodesCanHaveAProject(t *testing.T) {
 		}
 	}
 }
+
+func TestARepeatedCommandPushesFilesThatWereNeverPushed(t *testing.T) {
+	u := Unit{Name: "/srv/shop", Alias: "shop", Hosts: []Host{{Name: "alpha", UnitFacts: client.UnitFacts{Active: true}}}}
+	state := &cluster.State{}
+	state.Config.Files = []cluster.FileSet{{ID: "shop", FileScope: cluster.FileScope{Paths: []string{"/srv/shop/.env"}}}}
+	for from, want := range map[string]string{"alpha": "shop", "beta": ""} {
+		compare := func([]string) (*client.FilesPlan, error) {
+			return &client.FilesPlan{From: from, Nodes: []client.NodeFiles{{Node: "gamma", Changes: []client.FileChange{{Path: "/srv/shop/.env"}}}}}, nil
+		}
+		var p Proposal
+		if err := p.ResumeProjectFiles(u, state, compare); err != nil || p.Pushes != want {
+			t.Errorf("on %s, it pushes %q, want %q: %v", from, p.Pushes, want, err)
+		}
+	}
+}
