@@ -106,7 +106,8 @@ var composeFaults = []composeRow{
 		version := c.version()
 		c.On(c.holder, "cat /proc/sys/kernel/random/boot_id >/run/same-boot; pkill -STOP -x dockerd")
 		c.shows("only the processes of shop are watched")
-		c.On(c.holder, "get; ha node standby "+c.holder+" --wait 0")
+		// The engine resolves the names of services, so the application fails meanwhile, as without a cluster.
+		c.On(c.holder, "ha node standby "+c.holder+" --wait 0")
 		c.serves(c.spare, version)
 		c.On(c.holder, "test -e /run/same-boot; test -z \"$(pidof redis-server)\"; pkill -CONT -x dockerd; ha node online "+c.holder)
 	}},

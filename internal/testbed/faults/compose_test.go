@@ -43,12 +43,21 @@ func TestComposeFaults(t *testing.T) {
 		}
 	}
 	for _, node := range h.Lab.Nodes() {
-		const said = "ha events --last 1000; ha status --json; ha ready; ha config show; ha resource logs shop; journalctl -u ha; grep -ar . /var/lib/ha /run/ha"
-		if output, _ := h.Try(node, "set +e; "+said); strings.Contains(output, shop.Password) {
-			t.Errorf("a value of .env has reached the output or the files of %s", node)
+		if leaks := h.On(node, findPassword); leaks != "" {
+			t.Errorf("a value of .env has reached these files of %s:\n%s", node, leaks)
 		}
 	}
 }
+
+// findPassword searches all that the cluster says and stores. Only the pushed copy of .env itself may have
+// the value, and only root may read that.
+const findPassword = `mkdir /root/said; cd /root/said
+ha report report.tar.gz >/dev/null || test $? = 3; tar -xf report.tar.gz
+for command in 'events --last 1000' 'status --json' ready 'config show' 'resource logs shop'; do
+	ha $command >"$command" 2>&1 || true
+done
+journalctl -u ha >journal
+find . /var/lib/ha /run/ha -type f ! \( -path '/var/lib/ha/files/shop/*' -user root -perm 600 \) -exec grep -l ` + shop.Password + ` {} + 2>/dev/null || true`
 
 // shopWrites are the acknowledged ones of each kind.
 type shopWrites struct {

@@ -69,17 +69,22 @@ func Up(t testing.TB, detection string) Hosts {
 	h.Must(h.Lab.StartRegistry(t.Context(), ""))
 	h.On("host2", StartDocker)
 	h.On("host1", StartDocker+Write(lab.Registry, "/srv/disk/uploads")+`docker compose config --images | xargs -n1 docker push -q
-mkdir /srv/disk; mkfs.ext4 -q `+lab.SharedDevice+`; mount `+lab.SharedDevice+` /srv/disk; mkdir /srv/disk/uploads
-docker compose up -d`)
+`+MountDisk+"mkdir /srv/disk/uploads; docker compose up -d")
 	invitation := h.On("host1", "ha init --name shop --link 10.77.1.1 --detection "+detection)
 	h.On("host2", regexp.MustCompile(`ha join .*`).FindString(invitation))
-	h.On("host1", `ha wait host2 online
+	h.On("host1", AddFenceDevice)
+	return h
+}
+
+// MountDisk is a script that formats the shared disk, and mounts it on /srv/disk.
+const MountDisk = "mkdir /srv/disk; mkfs.ext4 -q " + lab.SharedDevice + "; mount " + lab.SharedDevice + " /srv/disk\n"
+
+// AddFenceDevice is a script that lets a new cluster fence host1 and host2.
+const AddFenceDevice = `ha wait host2 online
 { ha config show; echo 'fence_device "power" {
   agent = "fence_lab"
   hosts = ["host1", "host2"]
-}'; } >/root/cluster.hcl; ha apply --yes /root/cluster.hcl; ha wait`)
-	return h
-}
+}'; } >/root/cluster.hcl; ha apply --yes /root/cluster.hcl; ha wait`
 
 // Protect is the command for the project of Up.
 const Protect = "ha protect " + Directory + " --address " + Address + " --data /srv/disk --check http://127.0.0.1:8080/ --yes"

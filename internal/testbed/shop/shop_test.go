@@ -58,8 +58,7 @@ project() { printf 'services:\n  a:\n    image: local:1\n    command: [sh, /serv
 		{`project 'volumes: ["rows:/x"]\nvolumes: {rows: {name: shop_rows, external: true}}'`, protectOther, "it is shared with the container shop-db-1"},
 		{`export WORD=` + shop.Password + `; project 'environment: {A: "${WORD}"}'`, protectOther, "has another value of A"},
 		{`echo '` + shop.Password + `!=' >.env`, protectOther, "the Compose project is invalid"},
-		{"docker compose --env-file /dev/null down; rm .env; docker swarm init --advertise-addr 10.77.1.1", protectOther, "Swarm mode"},
-		{"docker swarm leave --force; mv /usr/local/lib/docker/cli-plugins/docker-compose /root", protectOther, "Compose 1 (docker-compose) is not supported"},
+		{"docker compose --env-file /dev/null down; rm .env; mv /usr/local/lib/docker/cli-plugins/docker-compose /root", protectOther, "Compose 1 (docker-compose) is not supported"},
 	} {
 		if c.prepare != "" {
 			h.On("host1", other+c.prepare)
@@ -69,7 +68,14 @@ project() { printf 'services:\n  a:\n    image: local:1\n    command: [sh, /serv
 			t.Errorf("after %s: %s\n%s\nwant a refusal with %q", c.prepare, c.command, output, c.want)
 		}
 	}
-	h.On("host1", "mv /root/docker-compose /usr/local/lib/docker/cli-plugins; test -z \"$(ha config show | grep resource)\"; test ! -L /var/lib/docker/volumes/shop_rows/_data")
+	h.On("host1", "mv /root/docker-compose /usr/local/lib/docker/cli-plugins")
+	// An engine that leaves a swarm forgets the names of its running containers, so the spare joins it.
+	h.On("host2", "docker swarm init --advertise-addr 10.77.1.2")
+	if output, err := h.Try("host1", shop.Protect); err == nil || !strings.Contains(output, "on host2: the Docker engine is in Swarm mode") {
+		t.Errorf("%s\nwant a refusal of Swarm mode", output)
+	}
+	h.On("host2", "docker swarm leave --force")
+	h.On("host1", "test -z \"$(ha config show | grep resource)\"; test ! -L /var/lib/docker/volumes/shop_rows/_data")
 
 	t.Log("without data, nothing restarts, and the unit is replaced until the project leaves")
 	before := h.On("host1", "pid db")
