@@ -169,6 +169,9 @@ func (i *Inspector) refresh(ctx context.Context, id string, maxAge time.Duration
 
 // inspectHeld keeps the former findings while the storage hangs. A path check reports that.
 func (i *Inspector) inspectHeld(ctx context.Context, t task, w *watch) {
+	if t.IsProject && t.Volumes == nil { // An update may have removed the last local one.
+		w.LocalData = nil
+	}
 	searchPause := min(max(w.searched.Sub(w.since), diskPause), maxSearchPause)
 	searchDue := t.mayHaveLocalData() && time.Since(w.searched) >= searchPause
 	if searchDue || t.Identify {
