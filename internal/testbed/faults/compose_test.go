@@ -52,7 +52,7 @@ func TestComposeFaults(t *testing.T) {
 // findPassword searches all that the cluster says and stores. Only the pushed copy of .env itself may have
 // the value, and only root may read that.
 const findPassword = `mkdir /root/said; cd /root/said
-ha report report.tar.gz >/dev/null || test $? = 3; tar -xf report.tar.gz
+ha report report.tar.gz >progress 2>&1 || test $? = 3; tar -xf report.tar.gz
 for command in 'events --last 1000' 'status --json' ready 'config show' 'resource logs shop'; do
 	ha $command >"$command" 2>&1 || true
 done
