@@ -25,7 +25,7 @@ func TestComposeFaults(t *testing.T) {
 	written := &shopWrites{serials: map[string][]string{}}
 	judged := faults.Observe(t, h.Lab, faults.Service{
 		Name: "shop", Nodes: 2, Preset: "patient",
-		Requests: map[string]faults.Request{"row": written.request("row"), "upload": written.request("upload")},
+		Requests: map[string]faults.Request{"order": written.order},
 	})
 	for _, row := range composeFaults {
 		h.AwaitGreen()
@@ -65,16 +65,18 @@ type shopWrites struct {
 	serials map[string][]string
 }
 
-func (w *shopWrites) request(kind string) faults.Request {
-	return func(ctx context.Context, dial faults.Dial, serial int) error {
+// order stores an upload and a row. The judge takes a service for up while any kind of request is served, so
+// separate uploads would hide a part of the time without a database.
+func (w *shopWrites) order(ctx context.Context, dial faults.Dial, serial int) error {
+	for _, kind := range []string{"upload", "row"} {
 		if _, err := askNotes(ctx, dial, fmt.Sprintf("cgi-bin/%s?%d", kind, serial)); err != nil {
 			return err
 		}
 		w.mu.Lock()
-		defer w.mu.Unlock()
 		w.serials[kind] = append(w.serials[kind], strconv.Itoa(serial))
-		return nil
+		w.mu.Unlock()
 	}
+	return nil
 }
 
 func (w *shopWrites) audit(h shop.Hosts) {
