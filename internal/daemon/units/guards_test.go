@@ -37,9 +37,9 @@ func TestUnitUses(t *testing.T) {
 		},
 	})
 	for node, want := range map[string]string{
-		"moved":   "[{db true false false false} {job true true true false} {web false false false false}]",
-		"paused":  "[{db true true false false} {job true true true false} {web false true false false}]",
-		"banned":  "[{web false false false false}]",
+		"moved":   "[{db true false false false false} {job true true true false false} {web false false false false false}]",
+		"paused":  "[{db true true false false false} {job true true true false false} {web false true false false false}]",
+		"banned":  "[{web false false false false false}]",
 		"witness": "[]",
 	} {
 		uses := unitUses(s, cluster.Incarnation{Node: node}, time.Now(), func(a cluster.Agent) string { return a.Type })
