@@ -64,7 +64,7 @@ var rehearsalCases = []volumeCase{
 		v.on(spare, "mv /root/target $(dirname "+library+")/$(readlink /root/library); mv /root/library "+library)
 	}},
 	{"a failing migration", func(v volumeLab, primary, spare string) {
-		defer v.withDropIn(spare, "redis-server", "[Service]\nExecStartPre=sh -c 'rm -r /var/lib/redis/appendonlydir; echo no such column; exit 1'")()
+		defer v.withDropIn(spare, "redis-server", "[Service]\nExecPaths=/usr/bin\nExecStartPre=sh -c 'rm -r /var/lib/redis/appendonlydir; echo no such column; exit 1'")()
 		v.refuses(primary, "ha drill cache --rehearse >&2", "no such column")
 	}},
 	{"the spare's daemon is killed", withoutRestart(duringRehearsal(func(v volumeLab, _, spare string) {
@@ -82,7 +82,7 @@ func duringRehearsal(step volumeStep) volumeStep {
 	return func(v volumeLab, primary, spare string) {
 		const results = "ha events | grep -c 'the rehearsal of' || true"
 		before := v.on(spare, results)
-		defer v.withDropIn(spare, "redis-server", "[Service]\nTimeoutStartSec=1h\nExecStartPre=sh -c '! systemd-detect-virt -qc || sleep 3599'")()
+		defer v.withDropIn(spare, "redis-server", "[Service]\nTimeoutStartSec=1h\nExecPaths=/usr/bin\nExecStartPre=sh -c '! systemd-detect-virt -qc || sleep 3599'")()
 		v.on("host3", "ha drill cache --rehearse >/dev/null 2>&1 &")
 		v.eventually(spare, "pgrep -fx 'sleep 3599'")
 		step(v, primary, spare)
