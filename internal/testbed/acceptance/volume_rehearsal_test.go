@@ -80,7 +80,7 @@ var rehearsalCases = []volumeCase{
 // duringRehearsal takes a step while a unit starts in the sandbox. The rehearsal must end without a result.
 func duringRehearsal(step volumeStep) volumeStep {
 	return func(v volumeLab, primary, spare string) {
-		const results = "ha events | grep -c 'the rehearsal of' || true"
+		const results = "ha events --last 1000 | grep -c 'the rehearsal of' || true"
 		before := v.on(spare, results)
 		defer v.withDropIn(spare, "redis-server", "[Service]\nTimeoutStartSec=1h\nExecPaths=/usr/bin\nExecStartPre=sh -c '! systemd-detect-virt -qc || sleep 3599'")()
 		v.on("host3", "ha drill cache --rehearse >/dev/null 2>&1 &")

@@ -35,7 +35,7 @@ func newSealedVolume(t *testing.T) volumeLab {
 // revoking fails a fault after which the volume has waited for the primary's watchdog.
 func revoking(fault func(v volumeLab, primary string)) volumeStep {
 	return func(v volumeLab, primary, spare string) {
-		const count = "ha events | grep -c 'data is revoked from' || true"
+		const count = "ha events --last 1000 | grep -c 'data is revoked from' || true"
 		before, boot := v.on(spare, count), v.on(primary, readBoot)
 		fault(v, primary)
 		v.awaitFailover(spare)
