@@ -146,6 +146,7 @@ var composeFaults = []composeRow{
 
 	// Failures that a restart does not repair.
 	{name: "database-frozen", detection: 30 * time.Second, play: func(c composeTrial) {
+		c.On(c.holder, "ha resource cleanup shop") // A third failure in a row would move the project.
 		c.keeps("proxy", func() { c.restarts("db", "kill -STOP $(pid db)") })
 	}},
 	{name: "broken-update", detection: time.Minute, play: func(c composeTrial) {
