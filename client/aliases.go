@@ -31,8 +31,12 @@ type (
 	Reboot     = cluster.Reboot
 	RebootPlan = cluster.RebootPlan
 	RebootStep = cluster.RebootStep
+	Rehearsal  = cluster.Rehearsal
 	// Schedule is the scheduler's complete result, which a Plan summarises.
 	Schedule = cluster.Plan
+
+	ProjectContainer = cluster.ProjectContainer
+	ProjectImage     = cluster.ProjectImage
 	// TiebreakerStore is the tiebreaker block of a Config.
 	TiebreakerStore = tiebreaker.Store
 )

@@ -1,10 +1,8 @@
 package client
 
-import "linuxha/internal/cluster"
-
 // Container is one container of a Compose project.
 type Container struct {
-	cluster.ProjectContainer
+	ProjectContainer
 	Label Label `json:"label"`
 }
 
@@ -24,13 +22,13 @@ type ProjectFacts struct {
 	Busy bool `json:"busy,omitempty"`
 
 	// These are set only on a node that runs the project.
-	Name       string                 `json:"name,omitempty"`
-	Directory  string                 `json:"directory,omitempty"` // as Compose spells it
-	Options    []string               `json:"options,omitempty"`   // of 'docker compose', with which it was started
-	Images     []cluster.ProjectImage `json:"images,omitempty"`
-	Mounts     []ProjectMount         `json:"mounts,omitempty"` // that may have data
-	Files      []string               `json:"files,omitempty"`  // and directories, which the project only reads
-	Containers []string               `json:"containers,omitempty"`
+	Name       string         `json:"name,omitempty"`
+	Directory  string         `json:"directory,omitempty"` // as Compose spells it
+	Options    []string       `json:"options,omitempty"`   // of 'docker compose', with which it was started
+	Images     []ProjectImage `json:"images,omitempty"`
+	Mounts     []ProjectMount `json:"mounts,omitempty"` // that may have data
+	Files      []string       `json:"files,omitempty"`  // and directories, which the project only reads
+	Containers []string       `json:"containers,omitempty"`
 	// Unrestarted are the containers that lack the restart policy of their service.
 	Unrestarted []string `json:"unrestarted,omitempty"`
 }

@@ -1,10 +1,6 @@
 package client
 
-import (
-	"time"
-
-	"linuxha/internal/cluster"
-)
+import "time"
 
 // Volume is a disk that is mirrored between two nodes.
 type Volume struct {
@@ -38,9 +34,6 @@ type VolumeCopy struct {
 	// Rehearsal is the last one on this node.
 	Rehearsal *Rehearsal `json:"rehearsal,omitempty"`
 }
-
-// Rehearsal is the result of starting a volume's services in a sandbox on its spare.
-type Rehearsal = cluster.Rehearsal
 
 // VolumeFault is a fault that a node has found in its copy.
 type VolumeFault string
