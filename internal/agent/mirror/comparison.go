@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"regexp"
 	"strconv"
 	"sync"
 	"time"
@@ -166,11 +165,8 @@ func (in *instance) awaitSlice(ctx context.Context, note func(fraction float64))
 
 // verifiedFraction reads the progress of a device's comparison from /proc/drbd.
 func verifiedFraction(text, minor string) float64 {
-	found := regexp.MustCompile(`(?m)^ *` + minor + `: cs:.*\n.*\n.*verified: *([\d.]+)%`).FindStringSubmatch(text)
-	if found == nil {
-		return 0
-	}
-	percent, _ := strconv.ParseFloat(found[1], 64) // Anything else counts as 0.
+	verified := procField(text, minor, `verified: *([\d.]+)%`)
+	percent, _ := strconv.ParseFloat(verified, 64) // Without a comparison, it is 0.
 	return min(percent/100, 1)
 }
 

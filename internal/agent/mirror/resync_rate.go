@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -85,13 +84,11 @@ func (d *drbd) isSlowed(ctx context.Context) (bool, error) {
 
 // resyncSpeed returns the recent speed of a device's resync in KiB per second, from the text of /proc/drbd.
 func resyncSpeed(proc, minor string) (int, error) {
-	// The lines that follow a device's first one are indented further than any device's number.
-	line := regexp.MustCompile(`(?m)^ *` + minor + `: cs:.*(?:\n(?:\t| {4}).*)*speed: ([\d,]+)`)
-	match := line.FindStringSubmatch(proc)
-	if match == nil {
+	speed := procField(proc, minor, `speed: ([\d,]+)`)
+	if speed == "" {
 		return 0, fmt.Errorf("%s shows no resync of device %s", procDRBD, minor)
 	}
-	return strconv.Atoi(strings.ReplaceAll(match[1], ",", ""))
+	return strconv.Atoi(strings.ReplaceAll(speed, ",", ""))
 }
 
 // restoreResyncRate ends a lower limit once the copies are in step.
