@@ -161,7 +161,10 @@ func (e engine) setPolicy(ctx context.Context, c container, policy restartPolicy
 
 // resetPolicies keeps Docker from starting the containers by itself, as it would when a crashed host returns.
 func (e engine) resetPolicies(ctx context.Context, containers []container) error {
-	return each(slices.DeleteFunc(slices.Clone(containers), func(c container) bool { return !c.hasPolicy() }), func(c container) error {
+	return each(containers, func(c container) error {
+		if !c.hasPolicy() {
+			return nil
+		}
 		return e.setPolicy(ctx, c, noRestart)
 	})
 }

@@ -139,7 +139,8 @@ func (a *Agent) pullOf(image cluster.ProjectImage) cluster.ImageReport {
 
 // isPulling reports whether the first attempt to get a recorded image has yet to end.
 func (a *Agent) isPulling(record cluster.ProjectRecord) bool {
-	return slices.ContainsFunc(record.Images, func(image cluster.ProjectImage) bool { return a.lacks(image) && a.pullOf(image).Pending() })
+	isAwaited := func(image cluster.ProjectImage) bool { return a.lacks(image) && a.pullOf(image).Pending() }
+	return slices.ContainsFunc(record.Images, isAwaited)
 }
 
 func (a *Agent) lacks(image cluster.ProjectImage) bool {

@@ -62,7 +62,10 @@ func (a *Agent) isReleased(op event.Operation) (isReleased bool) {
 	for _, p := range a.allProjects() {
 		p.withRun(func(r *run) {
 			keepsMount := slices.Contains(r.Mounts, op.Resource) && r.Seen.alive() > 0
-			isReleased = isReleased || r.IsReleased && (p.id == op.Resource || keepsMount)
+			concernsRun := p.id == op.Resource || keepsMount
+			if r.IsReleased && concernsRun {
+				isReleased = true
+			}
 		})
 	}
 	return isReleased
