@@ -4,7 +4,6 @@ import (
 	"context"
 	"io"
 	"os"
-	"regexp"
 	"slices"
 	"sync"
 	"time"
@@ -204,8 +203,8 @@ func hasLocalWrites(s kernelStatus, text string, counters blockstat.Counters) bo
 
 // hasLocalRequests reads the number "lo" of a device from /proc/drbd.
 func hasLocalRequests(text, minor string) bool {
-	found := regexp.MustCompile(`(?m)^ *` + minor + `: cs:.*\n.* lo:(\d+) `).FindStringSubmatch(text)
-	return found != nil && found[1] != "0"
+	requests := procField(text, minor, ` lo:(\d+) `)
+	return requests != "" && requests != "0"
 }
 
 // run probes until ctx ends. While the peer's disk is slow, the probes write too. A primary
