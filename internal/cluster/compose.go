@@ -28,7 +28,7 @@ type ProjectRecord struct {
 
 	// Moved are the services whose failures have moved the project, and that have not worked since.
 	Moved []string `json:"moved,omitempty"`
-	// Accepted is set by a cleanup while the project is down. It may then start with other images and data.
+	// Accepted is set by an administrator while the project is down. It may then start with other images and data.
 	Accepted bool `json:"accepted,omitempty"`
 }
 
@@ -45,6 +45,8 @@ type ProjectCondition struct {
 	Containers []ProjectContainer `json:"containers,omitempty"`
 	// Failing is why a container does not work, once a restart has not repaired it.
 	Failing string `json:"failing,omitempty"`
+	// Mending is why the project may not serve while a container is being restarted or updated.
+	Mending string `json:"mending,omitempty"`
 	// Obstacle is why the project could not start on that node again.
 	Obstacle string `json:"obstacle,omitempty"`
 }
@@ -96,17 +98,15 @@ func (a *applier) dropProjectsOfRemoved() {
 	a.s.Projects = slices.DeleteFunc(slices.Clone(a.s.Projects), isRemoved)
 }
 
-// cleanUpProjects forgets the failures of their services. Only a project that is down accepts other images,
-// or a routine cleanup would leave the next failover unguarded.
+// cleanUpProjects forgets the failures of their services.
 func (a *applier) cleanUpProjects(c *HistoryForget) {
 	if !c.Failcount {
-		return // A probe accepts nothing.
+		return
 	}
 	a.s.Projects = slices.Clone(a.s.Projects)
 	for i := range a.s.Projects {
 		if r := &a.s.Projects[i]; matchesResource(r.Resource, c.Resource) {
 			r.Moved = nil
-			r.Accepted = !a.s.Facts.Service(a.s.Agreed().ServiceOf(r.Resource)).Serving()
 		}
 	}
 }

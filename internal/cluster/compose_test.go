@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestOnlyTheCleanupOfAStoppedProjectAcceptsOtherImages(t *testing.T) {
+func TestACleanupForgetsMovesAndAcceptsNoOtherImages(t *testing.T) {
 	w, host := newWorld(t, "a", "b"), inc("a", 1, "b1")
 	w.inFormat(FormatCompose)
 	recorded := func() string {
@@ -25,5 +25,5 @@ func TestOnlyTheCleanupOfAStoppedProjectAcceptsOtherImages(t *testing.T) {
 	w.ok(Command{Forget: &HistoryForget{Failcount: true}}, Command{Forget: &HistoryForget{Requested: "root"}})
 	w.want("after an expiry and a probe", recorded(), "1 [] false\n")
 	w.ok(cleanup)
-	w.want("after a cleanup while it is down", recorded(), "1 [] true\n")
+	w.want("after a cleanup while it is down", recorded(), "1 [] false\n")
 }

@@ -11,8 +11,6 @@ import (
 	"time"
 
 	"golang.org/x/sync/errgroup"
-
-	"linuxha/internal/view/redact"
 )
 
 // The labels that Compose gives to containers and volumes.
@@ -96,18 +94,6 @@ func (c container) dependencies() (services []string) {
 		services = append(services, service)
 	}
 	return services
-}
-
-// withoutEnvironment hides the values of the containers' variables in a message of Docker or Compose.
-func withoutEnvironment(containers []container, text string) string {
-	var values []string
-	for _, c := range containers {
-		for _, pair := range c.Config.Env {
-			_, value, _ := strings.Cut(pair, "=")
-			values = append(values, value)
-		}
-	}
-	return redact.Values(values, text)
 }
 
 // listed is a container in the engine's list.

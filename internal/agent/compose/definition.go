@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"maps"
 	"os"
 	"os/exec"
@@ -22,7 +23,6 @@ import (
 	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/host/platform"
 	"linuxha/internal/host/spawn"
-	"linuxha/internal/view/redact"
 )
 
 // readTime is how long Compose may take to read a project.
@@ -142,10 +142,10 @@ func (d *definition) readOnlyPaths() (paths []string) {
 
 // docker runs that program. Its environment is the same on all nodes, because Compose reads variables from it.
 // The error has the last lines of its output.
-func (e engine) docker(ctx context.Context, directory string, args ...string) ([]byte, error) {
+func (e engine) docker(ctx context.Context, directory string, input io.Reader, args ...string) ([]byte, error) {
 	environment := []string{"PATH=" + os.Getenv("PATH"), "HOME=/root", "PWD=" + directory, "DOCKER_HOST=unix://" + e.socket}
 	stdout, stderr := &spawn.Head{Limit: mostOutput}, &spawn.Tail{Limit: 4096}
-	job := spawn.Job{Args: append([]string{"docker"}, args...), Env: environment, Dir: directory, Stdout: stdout, Stderr: stderr}
+	job := spawn.Job{Args: append([]string{"docker"}, args...), Env: environment, Dir: directory, Stdin: input, Stdout: stdout, Stderr: stderr}
 	err := spawn.Run(ctx, job)
 	if _, hasExited := errors.AsType[*exec.ExitError](err); hasExited && ctx.Err() == nil {
 		return nil, commandError(stderr.Bytes())
@@ -167,7 +167,7 @@ func (e commandError) Error() string {
 // compose runs a command of Compose for a project.
 func (e engine) compose(ctx context.Context, spec builtin.ComposeSpec, args ...string) ([]byte, error) {
 	common := []string{"compose", "--project-name=" + spec.Project, "--project-directory=" + spec.Directory}
-	return e.docker(ctx, spec.Directory, slices.Concat(common, spec.Options, args)...)
+	return e.docker(ctx, spec.Directory, nil, slices.Concat(common, spec.Options, args)...)
 }
 
 // checkCompose fails unless this host has a version of Compose that the agent can use.
@@ -175,7 +175,7 @@ func (e engine) checkCompose(ctx context.Context) error {
 	if _, err := exec.LookPath("docker"); err != nil {
 		return errors.New("the program docker is not installed")
 	}
-	version, err := e.docker(ctx, "/", "compose", "version", "--short")
+	version, err := e.docker(ctx, "/", nil, "compose", "version", "--short")
 	if _, hasFailed := errors.AsType[commandError](err); hasFailed {
 		return errors.New("'docker compose' is not installed; Compose 1 (docker-compose) is not supported, so install the plugin of Compose 2")
 	}
@@ -246,17 +246,4 @@ func stampOf(spec builtin.ComposeSpec) string {
 		}
 	}
 	return stamp
-}
-
-// withoutEnvironment hides the values of the services' variables in a message of Compose.
-func (d *definition) withoutEnvironment(text string) string {
-	var values []string
-	for _, s := range d.Services {
-		for _, value := range s.Environment {
-			if value != nil {
-				values = append(values, *value)
-			}
-		}
-	}
-	return redact.Values(values, text)
 }

@@ -36,7 +36,7 @@ func (e imageEngine) List(ctx context.Context) ([]images.Stored, error) {
 
 // Pull leaves the credentials to the program, which knows root's login and its helpers.
 func (e imageEngine) Pull(ctx context.Context, name string, _ images.Login) error {
-	_, err := e.docker(ctx, "/", "pull", "--quiet", "--", name)
+	_, err := e.docker(ctx, "/", nil, "pull", "--quiet", "--", name)
 	return err
 }
 

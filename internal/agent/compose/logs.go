@@ -14,10 +14,8 @@ import (
 	"time"
 
 	"linuxha/internal/agent/logtail"
-	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/host/spawn"
-	"linuxha/internal/view/redact"
 )
 
 // savedLines of each container outlast its removal by a stop.
@@ -49,10 +47,12 @@ func (a *Agent) ReadLog(op event.Operation, q logtail.Request) (part logtail.Par
 	if err != nil {
 		return part, err
 	}
-	lines := a.engine.output(ctx, containers, since, q.Lines+1) // One more shows that there are more.
+	p := a.project(op.Resource)
+	_, _ = a.read(ctx, p, spec, anyReading)                 // This learns the secrets, even of an invalid project.
+	lines := a.output(ctx, p, containers, since, q.Lines+1) // One more shows that there are more.
 	if len(containers) == 0 {
 		saved, err := os.ReadFile(a.savedLog(op.Resource))
-		lines, part.Missing = parseLines("", saved, since), err != nil
+		lines, part.Missing = parseLines(saved, since), err != nil
 	}
 	var text bytes.Buffer
 	for _, line := range lines {
@@ -67,40 +67,33 @@ func (a *Agent) ReadLog(op event.Operation, q logtail.Request) (part logtail.Par
 func (a *Agent) savedLog(id string) string { return a.holdings.Path(id, ".log") }
 
 // saveLog keeps the last output of containers that are about to be removed, because it may show why they failed.
-func (a *Agent) saveLog(ctx context.Context, id string, containers []container) {
+func (a *Agent) saveLog(ctx context.Context, p *project, containers []container) {
 	if len(containers) == 0 {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
 	text := spawn.Tail{Limit: logtail.MaxBytes}
-	for _, line := range a.engine.output(ctx, containers, time.Time{}, savedLines) {
+	for _, line := range a.output(ctx, p, containers, time.Time{}, savedLines) {
 		fmt.Fprintln(&text, line.at.Format(time.RFC3339Nano), line.text)
 	}
-	_ = os.WriteFile(a.savedLog(id), text.Bytes(), 0o600) // A stop must not fail for its log.
+	_ = os.WriteFile(a.savedLog(p.id), text.Bytes(), 0o600) // A stop must not fail for its log.
 }
 
 // output returns the last lines that each container has printed after a time, in the order of their times.
-func (e engine) output(ctx context.Context, containers []container, since time.Time, count int) (lines []logLine) {
+func (a *Agent) output(ctx context.Context, p *project, containers []container, since time.Time, count int) (lines []logLine) {
 	for _, c := range containers {
-		text, err := e.rawOutput(ctx, c, since, count)
+		text, err := a.engine.rawOutput(ctx, c, since, count)
 		if err != nil && since.IsZero() && !isNotFound(err) { // as for a logging driver that cannot be read
 			lines = append(lines, logLine{c.Created, c.Name + " | its output cannot be read: " + err.Error()})
 		}
-		lines = append(lines, parseLines(c.Name+" | ", []byte(redact.Values(secretsOf(c), string(text))), since)...)
+		hider := p.outputHider(c)
+		for _, line := range parseLines(text, since) {
+			lines = append(lines, logLine{line.at, c.Name + " | " + hider.Replace(line.text)})
+		}
 	}
 	slices.SortStableFunc(lines, func(a, b logLine) int { return a.at.Compare(b.at) })
 	return lines
-}
-
-// secretsOf returns the values of the variables that are named like a password.
-func secretsOf(c container) (values []string) {
-	for _, pair := range c.Config.Env {
-		if name, value, _ := strings.Cut(pair, "="); cluster.SecretName(name) {
-			values = append(values, value)
-		}
-	}
-	return values
 }
 
 func (e engine) rawOutput(ctx context.Context, c container, since time.Time, count int) ([]byte, error) {
@@ -127,11 +120,11 @@ func (e engine) rawOutput(ctx context.Context, c container, since time.Time, cou
 }
 
 // parseLines reads lines that begin with their time, and returns those after since.
-func parseLines(prefix string, text []byte, since time.Time) (lines []logLine) {
+func parseLines(text []byte, since time.Time) (lines []logLine) {
 	for line := range strings.Lines(string(text)) {
 		stamp, rest, _ := strings.Cut(strings.TrimRight(line, "\r\n"), " ")
 		if at, err := time.Parse(time.RFC3339Nano, stamp); err == nil && at.After(since) {
-			lines = append(lines, logLine{at, prefix + rest})
+			lines = append(lines, logLine{at, rest})
 		}
 	}
 	return lines

@@ -27,8 +27,9 @@ type project struct {
 	run       *run       // nil on a spare
 	interrupt func()     // ends the latest round
 	reading   *reading
-	sweptAt   time.Time // when a spare last removed containers
-	sweepErr  error     // of its last attempt
+	secrets   map[string]bool // the values that its env files have had
+	sweptAt   time.Time       // when a spare last removed containers
+	sweepErr  error           // of its last attempt
 	// isClean is set on a spare whose engine had no container of the project when it last answered.
 	isClean bool
 }
@@ -80,11 +81,18 @@ func newRun(h holding) *run {
 	return &run{holding: h, spec: spec, supervision: newSupervision(h.Memory)}
 }
 
+func newProject(id string) *project {
+	return &project{
+		id: id, secrets: map[string]bool{},
+		turn: make(chan struct{}, 1), wake: make(chan struct{}, 1), readers: make(chan struct{}, 1),
+	}
+}
+
 func (a *Agent) project(id string) *project {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.projects[id] == nil {
-		a.projects[id] = &project{id: id, turn: make(chan struct{}, 1), wake: make(chan struct{}, 1), readers: make(chan struct{}, 1)}
+		a.projects[id] = newProject(id)
 	}
 	return a.projects[id]
 }
@@ -196,8 +204,12 @@ func (a *Agent) read(ctx context.Context, p *project, spec builtin.ComposeSpec, 
 		defer func() { <-p.readers }()
 		p.locked(func() { r = p.reading })
 		stamp := stampOf(spec)
-		if r != nil && r.stamp == stamp && time.Since(r.at) < r.lasts(maxAge) {
+		isUnchanged := r != nil && r.stamp == stamp
+		if isUnchanged && time.Since(r.at) < r.lasts(maxAge) {
 			return r
+		}
+		if !isUnchanged || r.err != nil {
+			p.addSecrets(a.engine.variables(ctx, spec))
 		}
 		r = &reading{stamp: stamp, at: time.Now()}
 		if r.definition, r.err = a.engine.define(ctx, spec); ctx.Err() == nil {

@@ -30,7 +30,7 @@ func (a *Agent) serve(ctx context.Context, p *project) time.Duration {
 		pause = time.Second
 	}
 	p.withRun(func(r *run) {
-		if slices.ContainsFunc(r.members, func(m member) bool { return !m.works() }) {
+		if r.isMending() { // The status shows the end of that.
 			pause = r.supervision.pause(time.Now())
 		}
 		a.publish(r, nil)
@@ -51,6 +51,7 @@ func (a *Agent) supervise(ctx context.Context, p *project) ([]container, error) 
 		p.withRun(func(r *run) { a.noteSilence(r, err) })
 		return nil, err
 	}
+	p.hideInErrors(containers)
 	var due plan
 	recording := a.change(p, func(r *run) {
 		r.Seen, r.lostAt = sight(containers), time.Time{}
@@ -64,7 +65,7 @@ func (a *Agent) supervise(ctx context.Context, p *project) ([]container, error) 
 		return containers, nil
 	}
 	if failure = errors.Join(failure, a.repair(ctx, p, containers, due)); failure != nil && ctx.Err() == nil {
-		a.host.Log.Warn("cannot repair a project", "resource", p.id, "error", withoutEnvironment(containers, failure.Error()))
+		a.host.Log.Warn("cannot repair a project", "resource", p.id, "error", p.hider(environmentOf(anyName, containers...)).Replace(failure.Error()))
 	}
 	return containers, nil
 }
@@ -72,7 +73,7 @@ func (a *Agent) supervise(ctx context.Context, p *project) ([]container, error) 
 // decide returns no repairs while this node may not start the project. The caller holds the lock.
 func (a *Agent) decide(r *run, isUpping bool) plan {
 	now := time.Now()
-	if slices.ContainsFunc(r.members, func(m member) bool { return !m.works() }) {
+	if firstFault(r.members) != "" {
 		r.troubledAt = now
 	}
 	isGranted := r.Phase == starting || a.host.Granted != nil && a.host.Granted(r.Operation)
@@ -156,6 +157,9 @@ func (a *Agent) noteSilence(r *run, cause error) {
 func (a *Agent) publish(r *run, silence error) {
 	s := r.supervision
 	c := cluster.ResourceCondition{Project: &cluster.ProjectCondition{Containers: s.show(r.members), Failing: s.failing(time.Now()), Obstacle: r.obstacle}}
+	if r.isMending() && c.Project.Failing == "" {
+		c.Project.Mending = cmp.Or(firstFault(r.members), "its containers are being restarted")
+	}
 	if silence != nil {
 		c.Unwatched = silence.Error()
 		for i := range c.Project.Containers {
@@ -173,10 +177,12 @@ func (a *Agent) publish(r *run, silence error) {
 func (a *Agent) IsMending(id string) (isMending bool) {
 	for _, p := range a.allProjects() {
 		if p.id == id {
-			p.withRun(func(r *run) {
-				isMending = time.Since(r.troubledAt) < grace || time.Now().Before(r.supervision.quietAt)
-			})
+			p.withRun(func(r *run) { isMending = r.isMending() })
 		}
 	}
 	return isMending
+}
+
+func (r *run) isMending() bool {
+	return time.Since(r.troubledAt) < grace || time.Now().Before(r.supervision.quietAt)
 }

@@ -20,17 +20,24 @@ import (
 
 // This file has the work of a node that does not run a project.
 
-// sweep removes the project's containers, unless a probe has yet to judge them or the administrator has taken
-// over. The caller holds the turn.
+// sweep removes the project's containers and locks its networks, unless a probe has yet to judge them or the
+// administrator has taken over. The caller holds the turn.
 func (a *Agent) sweep(ctx context.Context, p *project, spec builtin.ComposeSpec) {
 	containers, err := a.engine.containers(ctx, spec.Project)
 	if err != nil {
 		return // Prepare reports that.
 	}
 	p.locked(func() { p.isClean = len(containers) == 0 })
-	if a.isKnownSpare(p.id) {
+	switch {
+	case a.isKnownSpare(p.id):
 		err = a.removeStrays(ctx, p, containers)
-	} else {
+		// A network that another container uses cannot be locked, which does not hinder a failover.
+		if failure := a.lock(ctx, p, spec); failure != nil {
+			a.host.Log.Debug("cannot lock the networks of a project", "resource", p.id, "error", failure)
+		}
+	case a.isLeftAlone(a.host.State(), p.id):
+		err = errors.Join(a.engine.resetPolicies(ctx, containers), a.engine.unlock(ctx, spec.Project))
+	default:
 		err = a.engine.resetPolicies(ctx, containers)
 	}
 	if ctx.Err() == nil {
@@ -70,6 +77,7 @@ func (a *Agent) removeStrays(ctx context.Context, p *project, containers []conta
 func (a *Agent) inspectAgain(ctx context.Context, p *project, spec builtin.ComposeSpec, former string) (findings string) {
 	if findings = fmt.Sprint(a.inspect(ctx, p, spec, routineReading)); findings != former {
 		a.host.Daemon.Wake(plugin.Spares)
+		p.poke() // The project may have become valid here, and then needs its locks.
 	}
 	return findings
 }

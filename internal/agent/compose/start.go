@@ -1,6 +1,7 @@
 package compose
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -50,6 +51,9 @@ func (a *Agent) create(ctx context.Context, p *project, op event.Operation, spec
 	if err := errors.Join(a.engine.stop(ctx, former), a.engine.remove(ctx, former)); err != nil {
 		return fmt.Errorf("remove its former containers: %w", err)
 	}
+	if err := a.engine.unlock(ctx, spec.Project); err != nil {
+		return fmt.Errorf("unlock its networks: %w", err)
+	}
 	record := cluster.ProjectRecordOf(a.host.State(), p.id)
 	if err := a.pinImages(ctx, spec, d, record); err != nil {
 		return err
@@ -58,7 +62,7 @@ func (a *Agent) create(ctx context.Context, p *project, op event.Operation, spec
 		return err
 	}
 	if _, err := a.engine.compose(ctx, spec, slices.Concat(upCommand, []string{"--no-start"})...); err != nil {
-		return fmt.Errorf("'docker compose up' has failed: %s", d.withoutEnvironment(err.Error()))
+		return fmt.Errorf("'docker compose up' has failed: %s", p.hider(d.environment()).Replace(err.Error()))
 	}
 	containers, err := a.engine.containers(ctx, spec.Project)
 	if err != nil {
@@ -82,7 +86,7 @@ func (a *Agent) awaitEngine(ctx context.Context, name string) ([]container, erro
 
 // acceptance ends the refusal of a start with other images or data.
 func acceptance(id string) string {
-	return "; to start it all the same, run 'ha resource cleanup " + id + "' while it is down"
+	return "; to start it all the same, run 'ha resource cleanup " + id + " --accept-changes' while it is down"
 }
 
 // checkData fails if this node's files would give the project other volumes than those that it last had.
@@ -113,24 +117,21 @@ func (a *Agent) awaitStart(ctx context.Context, p *project) error {
 	if err := a.beginUp(p); err != nil {
 		return err
 	}
-	waitsFor := errors.New("its containers have not started")
+	waitsFor := "its containers have not started"
 	for {
 		a.supervise(ctx, p)
 		var isDone bool
 		var err error
 		p.withRun(func(r *run) {
-			if isDone, err = a.judgeStart(r); err == nil && !isDone {
-				if i := slices.IndexFunc(r.members, func(m member) bool { return !m.works() }); i >= 0 {
-					waitsFor = errors.New(r.members[i].fault())
-				}
-			}
+			isDone, err = a.judgeStart(r)
+			waitsFor = cmp.Or(firstFault(r.members), waitsFor)
 		})
 		if isDone || err != nil {
 			return err
 		}
 		select {
 		case <-ctx.Done():
-			return waitsFor
+			return errors.New(waitsFor)
 		case <-p.wake:
 		case <-time.After(busyPause):
 		}
@@ -210,7 +211,7 @@ func (a *Agent) up(ctx context.Context, p *project, spec builtin.ComposeSpec) er
 		return err
 	}
 	if _, err := a.engine.compose(ctx, spec, slices.Concat(upCommand, []string{"--detach"})...); err != nil {
-		return errors.New(d.withoutEnvironment(err.Error()))
+		return errors.New(p.hider(d.environment()).Replace(err.Error()))
 	}
 	return nil
 }

@@ -58,7 +58,7 @@ func (a *Agent) takeDown(ctx context.Context, p *project, name string, graceful 
 	// The removal kills what these two have left.
 	_ = a.engine.resetPolicies(limited, containers)
 	_ = a.engine.stop(limited, containers)
-	a.saveLog(ctx, p.id, containers)
+	a.saveLog(ctx, p, containers)
 	for {
 		failure := a.engine.remove(ctx, containers)
 		if containers, err = a.engine.containers(ctx, name); err != nil {

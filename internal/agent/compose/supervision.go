@@ -210,7 +210,7 @@ func (m member) fault() string {
 	state := m.State
 	switch {
 	case state.Error != "" && !state.Running:
-		return fmt.Sprintf("Docker cannot start the container %s: %s", m.Name, withoutEnvironment([]container{m.container}, state.Error))
+		return fmt.Sprintf("Docker cannot start the container %s: %s", m.Name, state.Error)
 	case m.ID == "":
 		return "the service " + m.service + " has no container"
 	case m.condition == unhealthy:
@@ -227,6 +227,14 @@ func (m member) fault() string {
 		return "the container " + m.Name + " has run out of memory"
 	}
 	return fmt.Sprintf("the container %s has exited with %d", m.Name, state.ExitCode)
+}
+
+// firstFault describes the first member that does not work, or returns "".
+func firstFault(members []member) string {
+	if i := slices.IndexFunc(members, func(m member) bool { return !m.works() }); i >= 0 {
+		return members[i].fault()
+	}
+	return ""
 }
 
 // plan is what one round of the supervision has to do.

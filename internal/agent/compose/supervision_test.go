@@ -222,7 +222,7 @@ func TestDefinition(t *testing.T) {
 	if got := d.Services["job"].policy(); got != (restartPolicy{"on-failure", 3}) {
 		t.Errorf("got %v", got)
 	}
-	if got := d.withoutEnvironment("cannot use se$cret"); strings.Contains(got, "cret") {
+	if got := newProject("shop").hider(d.environment()).Replace("cannot use se$cret"); strings.Contains(got, "cret") {
 		t.Errorf("got %q", got)
 	}
 }

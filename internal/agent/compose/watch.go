@@ -50,6 +50,7 @@ func (a *Agent) watch(ctx context.Context) {
 			revision = state.Revision
 			if wanted := a.specsOf(state); watched == nil || fmt.Sprint(wanted) != fmt.Sprint(watched) {
 				endWatching()
+				a.unlockRemoved(ctx, watched, wanted)
 				watched, endWatching = wanted, a.beginWatching(ctx, wanted)
 			}
 			a.pokeAll()

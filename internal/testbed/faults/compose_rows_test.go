@@ -25,6 +25,7 @@ const (
 	updateProject = "docker compose pull -q && docker compose up -d"
 	// Since Docker 23, a prune keeps named volumes without -a, which earlier versions do not know.
 	pruneVolumes = "docker volume prune -af || docker volume prune -f"
+	isLocked     = "docker network ls -q --filter label=linux-ha.locked-project | grep ."
 	hasNoPolicy  = "! docker inspect -f '{{.HostConfig.RestartPolicy.Name}}' $(docker ps -aq) | grep -vx no"
 )
 
@@ -82,10 +83,41 @@ var composeFaults = []composeRow{
 	}},
 	{name: "up-on-the-spare", play: func(c composeTrial) {
 		c.keeps("db", func() {
-			c.Try(c.spare, "docker compose up -d")
+			c.Await(c.spare, isLocked)
+			c.On(c.spare, "systemctl kill --kill-who main -s STOP ha; docker compose down; docker network prune -f\n"+
+				"docker compose up -d >/run/said 2>&1 || true; started=$(docker ps -aq); systemctl kill --kill-who main -s CONT ha\n"+
+				`cat /run/said; test -z "$started"; grep 'the cluster does not run this project here' /run/said`)
+		})
+	}},
+	{name: "container-on-the-spare", play: func(c composeTrial) {
+		c.keeps("db", func() {
+			c.Try(c.spare, "docker run -d --label com.docker.compose.project=shop localhost/ha-current:shop.app sh /serve")
 			c.Await(c.spare, "ha events | grep '"+c.spare+" has removed containers of shop'")
 			c.requireOneCopy()
 		})
+	}},
+	{name: "maintenance-on-the-spare", play: func(c composeTrial) {
+		c.Await(c.spare, isLocked)
+		c.On(c.spare, "ha node maintenance "+c.spare)
+		c.Await(c.spare, "! "+isLocked)
+		c.On(c.spare, "ha node ready "+c.spare)
+		c.Await(c.spare, isLocked)
+	}},
+	{name: "other-volume-at-the-start", play: func(c composeTrial) {
+		c.On(c.holder, "ha resource stop shop")
+		for _, node := range c.Lab.Nodes() {
+			c.On(node, "cp -p .env /root; mkdir -p /srv/other; echo UPLOADS=/srv/other >>.env")
+		}
+		const refusals = "ha events --last 1000 | grep -c 'does not use the data in /srv/disk/uploads' || true"
+		for _, attempt := range []string{"ha resource start shop --wait 0", "ha resource cleanup shop"} {
+			before := c.On(c.holder, refusals)
+			c.On(c.holder, attempt)
+			c.Await(c.holder, "test $("+refusals+") -ge $(("+before+" + 2))")
+		}
+		for _, node := range c.Lab.Nodes() {
+			c.On(node, `test -z "$(ls /srv/other)"; cp -p /root/.env .`)
+		}
+		c.On(c.holder, "ha resource cleanup shop --accept-changes")
 	}},
 	{name: "down-with-volumes", play: func(c composeTrial) { c.restarts("db", "docker compose down -v || true") }},
 	{name: "prune-on-the-holder", play: func(c composeTrial) {
@@ -139,6 +171,13 @@ var composeFaults = []composeRow{
 		c.On(c.holder, `printf 'services: {proxy: {volumes: ["orders:/orders"]}}\nvolumes: {orders: }\n' >compose.override.yaml; docker compose up -d`)
 		c.showsUnfitSpare("shop_orders/_data on " + c.holder + ", which a failover would leave behind")
 		c.On(c.holder, "rm compose.override.yaml; docker compose up -d")
+	}},
+	{name: "secret-in-a-command", play: func(c composeTrial) {
+		c.On(c.holder, `cp -p .env /root; echo WORD=only-in-a-command >>.env
+printf 'services: {job: {image: "${REGISTRY}/shop-app:1", command: [sh, -c, "echo it is ${WORD}"]}}\n' >compose.override.yaml
+docker compose up -d job`)
+		c.Await(c.holder, "ha resource logs shop | grep 'shop-job-1 | it is \\*'")
+		c.On(c.holder, "docker compose rm -sf job; rm compose.override.yaml; cp -p /root/.env .")
 	}},
 	{name: "drill", play: func(c composeTrial) {
 		c.On(c.holder, "ha drill shop --yes; ha resource clear shop")

@@ -75,8 +75,7 @@ func findServicesDown(f *facts) (out []problem) {
 			x.text, x.checkCode = p.ID+" should be running but is "+p.State+onNodes(p.On), instanceFails
 			if failsOnlyChecks(p) {
 				x.text, x.causedBy = p.ID+" fails its health check"+onNodes(p.On), Unhealthy
-				logs := command("ha resource logs " + cluster.ServiceName(f.State, p.ID))
-				x.cause = &diagnosis{reason: x.text + ": " + p.On[0].Unhealthy, fix: logs, needsAction: true}
+				x.cause = f.diagnoseChecks(p, x.text)
 			}
 		case "partial":
 			x.checkCode = instanceFails
@@ -89,6 +88,16 @@ func findServicesDown(f *facts) (out []problem) {
 		out = append(out, x)
 	}
 	return out
+}
+
+// diagnoseChecks explains a primitive whose instances all run and fail a check.
+func (f *facts) diagnoseChecks(p status.Primitive, symptom string) *diagnosis {
+	first := p.On[0]
+	if project := f.State.Member(first.Node).Condition(p.ID).Project; project != nil && project.Mending != "" {
+		return &diagnosis{reason: project.Mending + " on " + first.Node}
+	}
+	logs := command("ha resource logs " + cluster.ServiceName(f.State, p.ID))
+	return &diagnosis{reason: symptom + ": " + first.Unhealthy, fix: logs, needsAction: true}
 }
 
 // failsOnlyChecks reports whether a primitive has instances, and all of them run and fail a check.

@@ -50,9 +50,10 @@ func (f *Filter) Text(text string) string {
 }
 
 // Values returns a text without these secrets.
-func Values(secrets []string, text string) string {
-	return replacerOf(secrets, "").Replace(text)
-}
+func Values(secrets []string, text string) string { return Hider(secrets).Replace(text) }
+
+// Hider is Values for many texts.
+func Hider(secrets []string) *strings.Replacer { return replacerOf(secrets, "") }
 
 // replacerOf hides values in each way that programs quote them. A value that is part of a public
 // name stays: the gap in "********-db has failed" would give it away.
