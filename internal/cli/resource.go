@@ -117,6 +117,8 @@ func newCleanup() *cobra.Command {
 	f := addOrderFlags(cmd)
 	node := cmd.Flags().String("node", "", "only on this node")
 	repaired := cmd.Flags().Bool("repaired", false, "use this fence device again, although it has reported a false success")
+	accepts := cmd.Flags().Bool("accept-changes", false, "let this Compose project start with other images or data than it last had")
+	cmd.MarkFlagsMutuallyExclusive("repaired", "accept-changes")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		order := client.Order{Do: "cleanup", Resource: strings.Join(args, ""), Node: *node}
 		if *repaired {
@@ -124,6 +126,12 @@ func newCleanup() *cobra.Command {
 				return usage("--repaired needs the name of a fence device, and takes no --node")
 			}
 			order.Do = "device-repaired"
+		}
+		if *accepts {
+			if order.Resource == "" || order.Node != "" {
+				return usage("--accept-changes needs the name of a Compose project, and takes no --node")
+			}
+			order.Do = "accept-project"
 		}
 		if *f.dryRun {
 			return f.show(order)
