@@ -32,6 +32,8 @@ func (l Lapse) IsOpen() bool { return !l.First.IsZero() && l.Recovered.IsZero() 
 // longestAnswer is how much longer than usual a server that has recovered may take for a probe that has waited.
 const longestAnswer = 500 * time.Millisecond
 
+const stallDuringRestart = "its answers have waited for a restart"
+
 // followLapse applies the outcome of a probe, which the tracker has already taken.
 func (w *watch) followLapse(began, now time.Time, o outcome) {
 	l := w.lapse
@@ -43,11 +45,15 @@ func (w *watch) followLapse(began, now time.Time, o outcome) {
 		}
 		l.Last, w.firstPass = cluster.Later(began, now.Add(-w.usualTime)), time.Time{}
 		w.failsCheaply = now.Sub(began) < cheapFailure && o.symptom != tooManyRequests
-		l.Confirmed = l.Confirmed || o.isExcused || w.finding.State == cluster.CheckFailed
+		l.Confirmed = l.Confirmed || o.isExcused || o.isExpected || w.finding.State == cluster.CheckFailed
 		l.Repeated = l.Repeated || w.fails > 1
 	default:
 		resumed := now.Add(-w.usualTime - longestAnswer)
+		hasStalled := resumed.Sub(began) >= longestAnswer
 		switch {
+		case !l.IsOpen() && o.isExpected && hasStalled:
+			*l = Lapse{Key: w.recent.Key, Reason: stallDuringRestart, Passed: w.lastPassBefore(began), First: began, Last: resumed, Confirmed: true}
+			w.firstPass = now
 		case !l.IsOpen():
 			w.learnUsualTime(now.Sub(began))
 		case w.firstPass.IsZero() && resumed.After(began):

@@ -156,3 +156,21 @@ func TestAHungMonitorIsALapseWithoutItsWords(t *testing.T) {
 		t.Errorf("got %+v", lapses)
 	}
 }
+
+func TestOneProbeProvesAnOutageDuringARestart(t *testing.T) {
+	at := func(ms int64) time.Time { return time.UnixMilli(100_000 + ms) }
+	for _, isExpected := range []bool{false, true} {
+		for name, second := range map[string]verdict{"a failure": failed, "a stall": passed} {
+			w := &watch{tracker: newTracker(cluster.Check{Command: "true", Interval: time.Second}, cluster.Finding{}), lapse: &Lapse{}}
+			w.followLapse(at(0), at(10), outcome{verdict: passed})
+			w.followLapse(at(1000), at(3000), outcome{verdict: second, isExpected: isExpected})
+			w.followLapse(at(3000), at(3010), outcome{verdict: passed, isExpected: isExpected})
+			if w.lapse.Confirmed != isExpected || w.lapse.IsOpen() {
+				t.Errorf("%s, expected: %t: got %+v", name, isExpected, w.lapse)
+			}
+			if isExpected && (!w.lapse.Passed.Equal(at(0)) || w.lapse.Recovered.Before(at(3000))) {
+				t.Errorf("%s from 1 to 3 s is not within %+v", name, w.lapse)
+			}
+		}
+	}
+}

@@ -37,6 +37,8 @@ type Options struct {
 	StalledVolume func(ctx context.Context, resource string) string
 	// YieldResyncs slows down the resyncs that may hold a resource up, and returns when it has last slowed one.
 	YieldResyncs func(ctx context.Context, resource string) time.Time
+	// IsMending tells whether a part of a resource is being restarted, while the resource itself counts as running.
+	IsMending func(resource string) bool
 	// HasClients tells whether this node receives the clients of a resource.
 	HasClients func(resource string) bool
 	// Decide tells whether stopping an instance can help. It may run validate until ctx ends.
@@ -281,6 +283,7 @@ func (s *Supervisor) beginProbe(i *instance, w *watch) (retried chan struct{}, p
 }
 
 func (s *Supervisor) take(ctx context.Context, i *instance, w *watch, began time.Time, took time.Duration, o outcome) {
+	isMending := s.o.IsMending(i.resource)
 	s.mu.Lock()
 	if ctx.Err() != nil { // the probe was cut short
 		s.mu.Unlock()
@@ -291,6 +294,7 @@ func (s *Supervisor) take(ctx context.Context, i *instance, w *watch, began time
 	if withdrawsDuringStart && s.o.FailsEverywhere(i.resource, w.recent.Key) {
 		w.grace = time.Now() // the start is not why it fails
 	}
+	o.isExpected = isMending && !w.starting
 	w.add(time.Now(), o)
 	w.followLapse(began, began.Add(took), o)
 	w.latest, w.output = o.reason, o.output

@@ -54,6 +54,7 @@ func newSite(t *testing.T, c cluster.Check, reported cluster.Finding) *site {
 		},
 		Reported:   func(string, string) cluster.Finding { return reported },
 		HasClients: func(string) bool { return true },
+		IsMending:  func(string) bool { return false },
 		Vacated:    func(string) bool { return s.vacated.Load() },
 		StalledVolume: func(context.Context, string) string {
 			if s.frozen.Load() {

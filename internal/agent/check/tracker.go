@@ -24,13 +24,14 @@ const (
 // outcome is the result of one probe.
 type outcome struct {
 	verdict
-	reason    string
-	symptom   traffic.Symptom
-	isExcused bool      // It has failed, and counts only as slow because its volume is stalled.
-	answered  bool      // see Diagnosis
-	expires   time.Time // see cluster.Observation
-	body      Body
-	output    string // of a command that has failed; it may hold secrets
+	reason     string
+	symptom    traffic.Symptom
+	isExcused  bool      // It has failed, and counts only as slow because its volume is stalled.
+	isExpected bool      // A part of the instance is being restarted, so one failure or stall proves an outage.
+	answered   bool      // see Diagnosis
+	expires    time.Time // see cluster.Observation
+	body       Body
+	output     string // of a command that has failed; it may hold secrets
 }
 
 // tracker turns the outcomes of one check into a finding, by its rise and fall.

@@ -62,6 +62,7 @@ func (sv *Serving) newSupervisor() *check.Supervisor {
 		YieldResyncs: func(ctx context.Context, id string) time.Time {
 			return sv.runner.Volumes().YieldResyncs(ctx, id)
 		},
+		IsMending:  func(id string) bool { return sv.runner.Projects().IsMending(id) },
 		HasClients: func(id string) bool { return (*sv.withClients.Load())[id] },
 		Decide:     sv.decideRecovery,
 		Notices:    func(n event.ResourceNotice) { sv.Daemon.Notify(n) },
