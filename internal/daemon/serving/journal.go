@@ -176,6 +176,8 @@ func describe(statements []cluster.Statement) string {
 	}
 	subject := "the clients of " + cmp.Or(x.Site, x.Resource)
 	switch {
+	case x.Serves && x.InDoubt:
+		return fmt.Sprintf("%s may have been served for longer: %s", subject, x.Why)
 	case x.Serves && x.To.Sub(x.From) < time.Second:
 		return fmt.Sprintf("%s has begun to serve %s", x.Node, subject)
 	case x.Serves:

@@ -33,11 +33,12 @@ type probing struct {
 	scanner syn.Scanner
 	sources map[*cluster.Endpoint]syn.Source
 	located time.Time
-	failing bool // the sockets could not be opened
+	holders map[string]*holder // by virtual IP
+	failing bool               // the sockets could not be opened
 }
 
 func (sv *Serving) probePeers(ctx context.Context) {
-	p := &probing{sv: sv, prober: portprobe.Prober{Node: sv.Node}}
+	p := &probing{sv: sv, prober: portprobe.Prober{Node: sv.Node}, holders: map[string]*holder{}}
 	defer p.scanner.Close()
 	for {
 		select {
@@ -64,6 +65,7 @@ func (p *probing) round(ctx context.Context) {
 	if before == nil {
 		return
 	}
+	p.followHolders()
 	p.sv.beforeProbes(ctx, before)
 	sent := time.Now()
 	rounds := p.scan(before)
@@ -105,8 +107,13 @@ func (p *probing) scan(state *cluster.State) (rounds []portprobe.Round) {
 			continue
 		}
 		for _, x := range portprobe.Probes(state, e, p.prober.Node) {
-			targets = append(targets, syn.Target{From: p.sources[e], To: x.To, Via: x.Via, OneHop: e.Balanced})
-			record = append(record, func(a portprobe.Answer) { r.Answers[x] = a })
+			target := syn.Target{From: p.sources[e], To: x.To, Via: x.Via, OneHop: e.Balanced}
+			targets = append(targets, target)
+			record = append(record, func(a portprobe.Answer) {
+				if r.Answers[x] = a; a == portprobe.Accepted {
+					p.noteHolder(e, x.Node, target)
+				}
+			})
 		}
 	}
 	if len(targets) == 0 {

@@ -137,7 +137,7 @@ func EndedOutages(s *cluster.State, n *cluster.NamedService) (ended []EndedOutag
 		ended = append(ended, EndedOutage{Outage: o})
 		ended[len(ended)-1].includeGaps(gaps)
 	}
-	ended = append(ended, endedDoubts(r)...)
+	ended = withDoubts(ended, r)
 	slices.SortStableFunc(ended, func(a, b EndedOutage) int { return a.Ended().Compare(b.Ended()) })
 	return ended
 }

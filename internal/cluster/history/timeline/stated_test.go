@@ -93,6 +93,14 @@ func TestStatementsGiveTheDowntime(t *testing.T) {
 			s.lose(32)
 			s.holds(33, "b", "ip")
 		}, "20: 12-13 [b]"},
+		"a holder outlives its daemon": {func(s *story) {
+			s.loseSince(20, 30)
+			s.holds(40, "b", "ip")
+			s.stateAt(41, "b", cluster.Statement{Serves: true, InDoubt: true, From: second(22), To: second(30), Latest: second(32)})
+		}, "30: 8-10 [b], unobserved 10s"},
+		"a silent holder is not lost": {func(s *story) {
+			s.stateAt(41, "b", cluster.Statement{Serves: true, InDoubt: true, From: second(22), To: second(30), Latest: second(32)})
+		}, ""},
 		"a holder dies just after it has recovered": {func(s *story) {
 			s.stateAt(31, "a", failure("", 20, 21, 30, 31))
 			recovery := service("", 31, 31)

@@ -36,6 +36,11 @@ func observed(s *cluster.State, r *cluster.Record, asOf time.Time, b bound) *clu
 	}
 	statements := statementsOn(s, v, "")
 	out.Spans = withService(out.Spans, statements, b)
+	for _, x := range doubtsAbout(s, v) {
+		if x.Serves {
+			out.Spans = withOutliving(out.Spans, x, b)
+		}
+	}
 	out = *withFailures(&out, statements, b)
 	if b == most && isBehindBalancer(s, v) {
 		out.Spans = withBalancerDelay(out.Spans)
@@ -47,7 +52,10 @@ func observed(s *cluster.State, r *cluster.Record, asOf time.Time, b bound) *clu
 		}
 	}
 	for _, x := range doubtsAbout(s, v) {
-		out.Spans = mark(out.Spans, periodOf(x, most), x.Why, false)
+		// A holder's own doubts concern the resource at which the clients arrive.
+		if !x.Serves && cluster.NamedServiceOf(s, v.ID).Front() == v {
+			out.Spans = mark(out.Spans, periodOf(x, most), x.Why, false)
+		}
 	}
 	if !asOf.IsZero() {
 		out.Spans = mark(out.Spans, cluster.Gap{From: asOf}, noQuorum, v.Stateless)
@@ -55,11 +63,25 @@ func observed(s *cluster.State, r *cluster.Record, asOf time.Time, b bound) *clu
 	return &out
 }
 
-// doubtsAbout returns the statements by which the holder of a service's clients may have failed them. They
-// concern the resource at which the clients arrive.
+// withOutliving makes the part of an outage unobserved in which the lost node may still have served.
+func withOutliving(spans []Span, x cluster.Statement, b bound) []Span {
+	i := spanAt(spans, x.From)
+	if spans[i].State != cluster.SpanUnplanned || spans[i].Cause == "" {
+		return spans
+	}
+	end := x.To
+	if b == least {
+		end = x.Latest
+	}
+	spans = slices.Clone(spans)
+	spans[i].Uncertain = 0 // That was the doubt about its beginning.
+	return mark(spans, cluster.Gap{From: spans[i].From, To: end}, x.Why, true)
+}
+
+// doubtsAbout returns the statements that leave open whether the clients of a resource's service were served.
 func doubtsAbout(s *cluster.State, v *cluster.Service) (doubts []cluster.Statement) {
 	n := cluster.NamedServiceOf(s, v.ID)
-	if n == nil || n.Front() != v {
+	if n == nil {
 		return nil
 	}
 	for _, entry := range n.Resources() {
@@ -72,12 +94,20 @@ func doubtsAbout(s *cluster.State, v *cluster.Service) (doubts []cluster.Stateme
 	return doubts
 }
 
-// endedDoubts returns the times in which a holder may have failed its clients, each as an upper limit.
-func endedDoubts(r *cluster.Record) (ended []EndedOutage) {
+// withDoubts adds the times in which a holder may have failed its clients to the ended outages of a record. Each
+// is an upper limit, or the uncertain beginning of the outage that follows it.
+func withDoubts(ended []EndedOutage, r *cluster.Record) []EndedOutage {
 	for i, s := range r.Spans[:len(r.Spans)-1] {
-		if s.State == Unobserved && s.Why != noQuorum {
-			took := r.Spans[i+1].From.Sub(s.From)
+		if s.State != Unobserved || s.Why == noQuorum {
+			continue
+		}
+		next := r.Spans[i+1]
+		took := next.From.Sub(s.From)
+		if !next.Away() {
 			ended = append(ended, EndedOutage{Outage{Service: r.Name, Began: s.From, Took: took, Uncertain: took, Why: s.Why}})
+		} else if j := slices.IndexFunc(ended, func(o EndedOutage) bool { return o.Began.Equal(next.From) }); j >= 0 {
+			o := &ended[j]
+			o.Began, o.Took, o.Uncertain = s.From, o.Took+took, o.Uncertain+took
 		}
 	}
 	return ended
