@@ -36,6 +36,9 @@ func spareOf(state *cluster.State, service chosenService) (id, spare string, err
 	if len(volumes) == 0 {
 		return "", "", fmt.Errorf("%s is not on a mirrored volume, so it cannot be rehearsed; 'ha drill %[1]s' tests a real failover", service.name)
 	}
+	if named.Stopped { // The sandbox starts only what a failover would.
+		return "", "", fmt.Errorf("%s is stopped, so a rehearsal would not start it; run 'ha resource start %[1]s' first", service.name)
+	}
 	record := cluster.VolumeRecord(state, volumes[0].ID)
 	if record.Primary == "" {
 		return "", "", fmt.Errorf("%s has no primary; 'ha explain %[1]s' shows why", record.Resource)

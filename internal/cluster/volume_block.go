@@ -142,7 +142,7 @@ func (a *agreement) addressesOf(services []*Service) (addresses []VirtualIP) {
 // volumeObstacle is the part of State.obstacle that only a volume has.
 func (s *State) volumeObstacle(m *Member, id string) *Rejection {
 	switch {
-	case !managesVolume(s, m, id):
+	case !ManagesVolumeOn(s, m, id):
 		return reject(RefusedUnsafe, "%s or a service on it is unmanaged or in maintenance", id)
 	case m.WatchdogTimeout <= 0:
 		return reject(RefusedUnsafe, "%s has no armed watchdog", m.Name)

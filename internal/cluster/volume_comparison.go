@@ -28,7 +28,7 @@ type ComparisonProgress struct {
 // wrong clock has dated far after now.
 func LastComparison(s *State, id string, now time.Time) (last Comparison) {
 	for i := range s.Members {
-		if c := comparisonReport.Get(&s.Members[i], id); c.Time.After(last.Time) && c.Time.Sub(now) < 24*time.Hour {
+		if c := comparisonReport.Get(&s.Members[i], id); c.Time.After(last.Time) && !IsFromWrongClock(c.Time, now) {
 			last = c
 		}
 	}

@@ -46,9 +46,6 @@ func SetRehearsal(m *Member, id string, r *Rehearsal) []Command {
 // RehearsedVolumes returns the volumes of which m has a rehearsal.
 func RehearsedVolumes(m *Member) []string { return rehearsalReport.keys(m) }
 
-// ManagesVolumeOn reports whether neither a volume, its services nor a member is in maintenance.
-func ManagesVolumeOn(s *State, m *Member, id string) bool { return managesVolume(s, m, id) }
-
 func setsVolumeCare(c *Config) bool {
 	return setsVolumeParam(c, RehearseParam) || setsVolumeParam(c, CompareParam)
 }

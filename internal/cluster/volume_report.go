@@ -61,7 +61,7 @@ func HungVolumeOn(s *State, m *Member) (hung string) {
 			continue
 		}
 		_, peer := volume.CopiesOf(record, m.Name)
-		couldMove := copyCouldServe(s, id, peer) && managesVolume(s, m, id)
+		couldMove := copyCouldServe(s, id, peer) && ManagesVolumeOn(s, m, id)
 		peerWrites := VolumeReportOn(s.Member(peer.Node), id).DiskWrites // An idle disk may hang unnoticed.
 		switch hangs := volumeReport.Get(m, id).DiskHangs; {
 		case !hangs && !couldMove: // The fencing would stop a volume that works.
@@ -80,11 +80,11 @@ func copyCouldServe(s *State, id string, c volume.Copy) bool {
 	if !c.Current || m == nil || m.State != NodeOnline {
 		return false
 	}
-	return InstanceOn(s, m, id).Runs() && !volumeReport.Get(m, id).DiskIsSlow && managesVolume(s, m, id)
+	return InstanceOn(s, m, id).Runs() && !volumeReport.Get(m, id).DiskIsSlow && ManagesVolumeOn(s, m, id)
 }
 
-// managesVolume reports whether the cluster may start and stop a volume, and its services, on m.
-func managesVolume(s *State, m *Member, id string) bool {
+// ManagesVolumeOn reports whether the cluster may start and stop a volume, and its services, on m.
+func ManagesVolumeOn(s *State, m *Member, id string) bool {
 	isUnmanaged := func(id string) bool {
 		return !s.Agreed().resources[id].managed || s.RuledMaintenance.coversInstance(m.Name, id)
 	}

@@ -5,6 +5,7 @@ import (
 	"crypto/tls"
 	"encoding/json"
 	"errors"
+	"io"
 	"time"
 
 	"linuxha/client"
@@ -57,11 +58,26 @@ func (d *Daemon) serveHost(conn *tls.Conn, peer string) {
 	}
 	_, local := d.State()
 	d.moves.note(peer, q.MovedTo, local)
-	answer := d.answerHost(context.Background(), q.HostQuestion) // each part has its own time limit
+	ctx := context.Background() // Each part has its own time limit.
+	if q.Volume != nil && q.Volume.Do == client.VolumeRehearse {
+		ctx = untilClosed(conn) // It could keep its snapshot for hours after its command was interrupted.
+	}
+	answer := d.answerHost(ctx, q.HostQuestion)
 	conn.SetDeadline(time.Now().Add(checkTime))
 	if err := json.NewEncoder(conn).Encode(answer); err != nil {
 		d.log.Debug("cannot answer a query about this host", "from", peer, "error", err)
 	}
+}
+
+// untilClosed returns a context that ends when either side closes a connection on which nothing more is to arrive.
+func untilClosed(conn *tls.Conn) context.Context {
+	ctx, cancel := context.WithCancel(context.Background())
+	conn.SetReadDeadline(time.Time{})
+	go func() {
+		defer cancel()
+		_, _ = io.Copy(io.Discard, conn) // An error ends it too.
+	}()
+	return ctx
 }
 
 // readQuestion reads what a peer asks, and tells whether it is to be answered: only members are.

@@ -26,7 +26,10 @@ const (
 	monthlySlice = 128 << 10
 )
 
-var errSuperseded = errors.New("'ha volume verify' has taken over")
+var (
+	errSuperseded = errors.New("a command has taken over")
+	errNotDue     = errors.New("it was turned off, or a maintenance has begun")
+)
 
 // comparisons lets one comparison run at a time, and knows how far that is.
 type comparisons struct {
@@ -48,8 +51,8 @@ func (c *comparisons) lastProgress() (progress cluster.ComparisonProgress) {
 	return progress
 }
 
-// compareAtOnce is the comparison of 'ha volume verify', to which the monthly one gives way.
-func (in *instance) compareAtOnce(ctx context.Context, record volume.Record) (different int64, err error) {
+// excludeComparisons ends the monthly comparison, and permits no other until release is called.
+func (in *instance) excludeComparisons(ctx context.Context) (release func(), err error) {
 	in.comparisons.update(func(c *comparisons) {
 		if c.endMonthly != nil {
 			c.endMonthly(errSuperseded)
@@ -58,9 +61,18 @@ func (in *instance) compareAtOnce(ctx context.Context, record volume.Record) (di
 	waiting, cancel := context.WithTimeout(ctx, questionTime)
 	defer cancel()
 	if cadence.Poll(waiting, func() (bool, error) { return in.comparisons.running.TryLock(), nil }) != nil {
-		return 0, fmt.Errorf("the copies of %s are being compared already; 'ha status' shows the progress", in.id)
+		return nil, fmt.Errorf("the copies of %s are being compared already; 'ha status' shows the progress", in.id)
 	}
-	defer in.comparisons.running.Unlock()
+	return in.comparisons.running.Unlock, nil
+}
+
+// compareAtOnce is the comparison of 'ha volume verify'.
+func (in *instance) compareAtOnce(ctx context.Context, record volume.Record) (different int64, err error) {
+	release, err := in.excludeComparisons(ctx)
+	if err != nil {
+		return 0, err
+	}
+	defer release()
 	return in.compare(ctx, record, false)
 }
 
@@ -117,6 +129,9 @@ func (in *instance) markDifferences(ctx context.Context, record volume.Record, i
 		step = monthlySlice
 	}
 	for start := int64(0); start < size; start += step {
+		if isPaced && !in.isDue(comparisonIsDue) {
+			return errNotDue
+		}
 		began, length := time.Now(), min(step, size-start)
 		note := func(fraction float64) {
 			percent := int(100 * (float64(start) + fraction*float64(length)) / float64(size))

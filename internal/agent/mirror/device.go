@@ -339,7 +339,10 @@ func (d *drbd) attach(ctx context.Context, record volume.Record) error {
 	if err := d.checkCopyID(ctx, record.Minor, disk, own.ID); err != nil {
 		return err
 	}
-	d.addLayer(ctx, disk)
+	// Until the upgrade is complete, this node may return to a version that would never remove the layer.
+	if d.host.State().FormatInUse() >= cluster.FormatVolumeCare {
+		d.addLayer(ctx, disk)
+	}
 	if err := d.write(attachedSuffix, own.ID+" "+disk); err != nil {
 		return err
 	}

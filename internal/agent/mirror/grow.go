@@ -3,12 +3,15 @@ package mirror
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 
 	"github.com/moby/sys/mountinfo"
 
 	"linuxha/client"
+	"linuxha/internal/cluster"
 	"linuxha/internal/cluster/volume"
+	"linuxha/internal/host/blockstat"
 )
 
 // leastGrowth is the gain, in KiB, below which a resize is not worth its interruption of the mirror.
@@ -56,6 +59,9 @@ func (in *instance) canGrow(ctx context.Context, peer string, size int64) (grows
 
 // grow enlarges the mirror to the smaller of its disks, and then the mounted file system.
 func (in *instance) grow(ctx context.Context, dryRun bool) (*client.VolumeAnswer, error) {
+	if in.host.State().FormatInUse() < cluster.FormatVolumeCare {
+		return nil, errors.New("a volume cannot grow during an upgrade; upgrade all nodes first")
+	}
 	record, err := in.servedMirror(ctx)
 	if err != nil {
 		return nil, err
@@ -86,6 +92,15 @@ func (in *instance) grow(ctx context.Context, dryRun bool) (*client.VolumeAnswer
 }
 
 func (in *instance) growMirror(ctx context.Context, peer string) error {
+	// DRBD refuses a resize during a comparison.
+	release, err := in.excludeComparisons(ctx)
+	if err != nil {
+		return err
+	}
+	defer release()
+	if _, err := in.awaitSlice(ctx, func(float64) {}); err != nil {
+		return err
+	}
 	if _, err := ask(ctx, in.host, peer, question{Volume: in.id, About: aboutGrowth}); err != nil {
 		return err
 	}
@@ -108,9 +123,8 @@ func (in *instance) growFileSystem(ctx context.Context, minor int) error {
 // checkMounted keeps resize2fs from an unmounted file system. It would change that without the
 // journal, and a failover or a cancelled request would leave it damaged.
 func (in *instance) checkMounted(minor int) error {
-	const drbdMajor = 147
 	mounts, err := mountinfo.GetMounts(func(m *mountinfo.Info) (skip, stop bool) {
-		return m.Major != drbdMajor || m.Minor != minor, false
+		return m.Major != blockstat.DRBDMajor || m.Minor != minor, false
 	})
 	if err == nil && len(mounts) == 0 {
 		return fmt.Errorf("%s is not mounted; start it with 'ha resource start %[1]s-mounts', and repeat this command", in.id)

@@ -33,6 +33,8 @@ func SandboxMain() error { return sandbox.Main(trial.CarryOut) }
 const (
 	// rehearsalTime limits a whole rehearsal, whatever the timeouts of its units are.
 	rehearsalTime = 2 * time.Hour
+	// leastRehearsalStore is enough for the writes of a few minutes, so a large volume needs no large root disk.
+	leastRehearsalStore = 256 << 20
 	// rehearsalPause follows a weekly rehearsal, and failedPause one that has failed, so that a repair ends its alert.
 	rehearsalPause = 7 * 24 * time.Hour
 	failedPause    = 24 * time.Hour
@@ -73,6 +75,9 @@ func (in *instance) checkRehearsal(ctx context.Context, state *cluster.State) (r
 	if _, _, err := in.checkSnapshot(ctx); err != nil {
 		return plan, err
 	}
+	if err := in.checkSnapshotTools(ctx); err != nil {
+		return plan, err
+	}
 	for _, u := range plan.units {
 		needed, err := run(ctx, nil, "systemctl", "show", "--value", "--property=Requires,BindsTo,Wants", "--", systemd.Unit(u.Agent.Type))
 		if err != nil {
@@ -86,7 +91,7 @@ func (in *instance) checkRehearsal(ctx context.Context, state *cluster.State) (r
 }
 
 func (in *instance) runRehearsal(ctx context.Context, state *cluster.State, plan rehearsalPlan) (result trial.Result, err error) {
-	s, err := in.takeSnapshot(ctx, client.SnapshotOptions{Limit: rehearsalTime})
+	s, err := in.takeSnapshot(ctx, client.SnapshotOptions{Limit: rehearsalTime}, leastRehearsalStore)
 	if err != nil {
 		return result, err
 	}
@@ -127,9 +132,9 @@ func (in *instance) recordRehearsal(ctx context.Context, by string, r *cluster.R
 	return in.host.Daemon.Commit(ctx, append(cluster.SetRehearsal(self, in.id, r), cluster.Command{Event: &e})...)
 }
 
-// hasPassed reports whether a pause has passed since a time. A time far in the future comes from a wrong clock.
+// hasPassed reports whether a pause has passed since a time.
 func hasPassed(pause time.Duration, since, now time.Time) bool {
-	return now.Sub(since) >= pause || since.Sub(now) > 24*time.Hour
+	return now.Sub(since) >= pause || cluster.IsFromWrongClock(since, now)
 }
 
 // rehearsalIsDue reports whether the option rehearse asks for one on a node now.

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/netip"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -90,6 +91,12 @@ func (p rehearsalPlan) sandboxSpec(cfg *cluster.Config, id, device string, hostA
 	}
 }
 
+// resolved returns a path as the mount table has it. One that does not exist stays as it is.
+func resolved(path string) string {
+	target, _ := filepath.EvalSymlinks(path)
+	return cmp.Or(target, path)
+}
+
 // clusterMountPoints returns the directories on which any resource mounts a file system.
 func clusterMountPoints(cfg *cluster.Config) (directories []string) {
 	cfg.EachPath(func(path []*cluster.Resource) {
@@ -97,7 +104,7 @@ func clusterMountPoints(cfg *cluster.Config) (directories []string) {
 		switch agent, _ := cfg.ParamsOf(r); {
 		case cluster.MountsDirectly(agent):
 			if directory, err := cluster.CleanDirectory(cfg.Param(r, "directory")); err == nil {
-				directories = append(directories, directory)
+				directories = append(directories, resolved(directory))
 			}
 		case cluster.IsMountAgent(agent):
 			directories = append(directories, unit.UnitNamePathUnescape(strings.TrimSuffix(agent.Type, ".mount")))

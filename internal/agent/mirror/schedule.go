@@ -15,10 +15,18 @@ const (
 	postponement = 10 * time.Minute
 )
 
+// schedule reports whether a node has to do some work for a volume now.
+type schedule func(state *cluster.State, node string, params builtin.VolumeParams, id string, now time.Time) bool
+
+func (in *instance) isDue(by schedule) bool {
+	params, err := in.params()
+	return err == nil && in.view().CanCommit && by(in.host.State(), in.host.Node, params, in.id, time.Now())
+}
+
 // regularWork is something that a node does for a volume by itself, from time to time.
 type regularWork struct {
 	name  string
-	isDue func(state *cluster.State, node string, params builtin.VolumeParams, id string, now time.Time) bool
+	isDue schedule
 	do    func(context.Context) error
 }
 
@@ -30,8 +38,7 @@ func (in *instance) repeat(ctx context.Context, work regularWork) {
 			continue
 		}
 		next = time.Now().Add(schedulePause)
-		params, err := in.params()
-		if err != nil || !in.view().CanCommit || !work.isDue(in.host.State(), in.host.Node, params, in.id, time.Now()) {
+		if !in.isDue(work.isDue) {
 			continue
 		}
 		if err := work.do(ctx); err != nil && ctx.Err() == nil {

@@ -30,7 +30,7 @@ const (
 	chunkSectors = "32"
 	// snapshotTime is how long the creation or the removal of a snapshot may take.
 	snapshotTime = time.Minute
-	// claimTime is how long a new snapshot waits for its user to open it.
+	// claimTime is how long a snapshot waits for its user to open it, or to release it after closing it.
 	claimTime = 30 * time.Second
 	// defaultSnapshotLife bounds the time for which the primary's writes pay for a forgotten snapshot.
 	defaultSnapshotLife = 12 * time.Hour
@@ -104,7 +104,7 @@ func checkSpare(view volume.View, status kernelStatus) error {
 }
 
 // checkSnapshotTools loads the modules, because only that shows whether they can be loaded.
-func checkSnapshotTools(ctx context.Context) error {
+func (in *instance) checkSnapshotTools(ctx context.Context) error {
 	if _, err := exec.LookPath("dmsetup"); err != nil {
 		return errors.New("dmsetup is missing; install the package dmsetup")
 	}
@@ -112,6 +112,10 @@ func checkSnapshotTools(ctx context.Context) error {
 		if _, err := run(ctx, nil, "modprobe", module); err != nil {
 			return fmt.Errorf("a snapshot needs the kernel module %s: %w", module, err)
 		}
+	}
+	if in.layer().Path() == "" {
+		return fmt.Errorf("the copy of %s was started without device-mapper, as before the upgrade from 0.8. Restart it, during which the volume has one copy: "+
+			"ha node standby %s && ha node online %[2]s", in.id, in.host.Node)
 	}
 	return nil
 }
@@ -126,21 +130,25 @@ func (in *instance) checkSnapshot(ctx context.Context) (volume.View, kernelStatu
 	return view, status, checkSpare(view, status)
 }
 
-// takeSnapshot returns a snapshot that lasts at most until lifetime ends, or its user has closed it.
-func (in *instance) takeSnapshot(lifetime context.Context, options client.SnapshotOptions) (*snapshot, error) {
+// takeSnapshot returns a snapshot that lasts at most until lifetime ends, or its user has closed it. Its store
+// may shrink to leastSize for lack of room, unless that is 0.
+func (in *instance) takeSnapshot(lifetime context.Context, options client.SnapshotOptions, leastSize int64) (*snapshot, error) {
 	ctx, cancel := context.WithTimeout(lifetime, snapshotTime)
 	defer cancel()
 	view, status, err := in.checkSnapshot(ctx)
 	if err != nil {
 		return nil, err
 	}
-	if err := checkSnapshotTools(ctx); err != nil {
+	if err := in.checkSnapshotTools(ctx); err != nil {
 		return nil, err
 	}
-	if in.layer().Path() == "" {
-		return nil, fmt.Errorf("the copy of %s was started without device-mapper, as by version 0.8. Restart it, during which the volume has one copy: "+
-			"ha node standby %s && ha node online %[2]s", in.id, in.host.Node)
+	directory := cmp.Or(options.Store, defaultStoreDirectory)
+	if err := checkStoreDirectory(&in.host.State().Config, directory); err != nil {
+		return nil, err
 	}
+	size := status.size << 10
+	store := storeRequest{directory: directory, size: cmp.Or(options.Size, defaultStoreSize(size))}
+	store.least = min(store.size, cmp.Or(leastSize, store.size))
 	select {
 	case in.snapshots.slot <- struct{}{}:
 	default:
@@ -152,7 +160,7 @@ func (in *instance) takeSnapshot(lifetime context.Context, options client.Snapsh
 	in.snapshots.mu.Lock()
 	in.snapshots.newest = s
 	in.snapshots.mu.Unlock()
-	if err := in.createSnapshot(ctx, s.device, view, status.size<<10, options); err != nil {
+	if err := in.createSnapshot(ctx, s.device, view, size, store); err != nil {
 		s.end(err)
 		in.removeSnapshot(s)
 		return nil, err
@@ -166,9 +174,8 @@ func (in *instance) takeSnapshot(lifetime context.Context, options client.Snapsh
 
 // createSnapshot needs no suspension of its own. A snapshot that has saved nothing shows the disk as it is, so the
 // image is that of the moment at which the layer begins to save blocks. It omits DRBD's metadata, behind size.
-func (in *instance) createSnapshot(ctx context.Context, device devmapper.Device, before volume.View, size int64, options client.SnapshotOptions) error {
-	directory, storeSize := cmp.Or(options.Store, defaultStoreDirectory), cmp.Or(options.Size, defaultStoreSize(size))
-	err := withStore(ctx, directory, storeSize, func(store string) error {
+func (in *instance) createSnapshot(ctx context.Context, device devmapper.Device, before volume.View, size int64, wanted storeRequest) error {
+	err := withStore(ctx, wanted, func(store string) error {
 		const transient = "N"
 		args := []string{in.layer().Below(), store, transient, chunkSectors}
 		return device.CreateAndSettle(ctx, devmapper.Table{Sectors: size / devmapper.SectorSize, Target: "snapshot", Args: args})
@@ -200,7 +207,7 @@ func checkSerial(view volume.View, serial uint64) error {
 
 // watchSnapshot returns why a snapshot has to end.
 func (in *instance) watchSnapshot(s *snapshot, serial uint64, limit time.Duration) error {
-	taken, expired := time.Now(), time.After(limit)
+	used, expired := time.Now(), time.After(limit)
 	for {
 		changed := in.host.Daemon.Changed()
 		if err := checkSerial(in.view(), serial); err != nil {
@@ -216,14 +223,16 @@ func (in *instance) watchSnapshot(s *snapshot, serial uint64, limit time.Duratio
 			if err := s.checkIntact(s.ctx); errors.Is(err, errOverflow) {
 				return err
 			}
-			if time.Since(taken) > claimTime && s.isAbandoned() {
+			if !s.isClosed() {
+				used = time.Now()
+			} else if time.Since(used) > claimTime {
 				return errors.New("no process has it open")
 			}
 		}
 	}
 }
 
-func (s *snapshot) isAbandoned() bool {
+func (s *snapshot) isClosed() bool {
 	isOpen, err := s.device.IsOpen(s.ctx)
 	return err == nil && !isOpen
 }
@@ -315,7 +324,7 @@ func (in *instance) answerSnapshot(ctx, daemon context.Context, r client.VolumeR
 		if err := checkSnapshotOptions(r.Snapshot); err != nil {
 			return nil, err
 		}
-		s, err := in.takeSnapshot(daemon, r.Snapshot)
+		s, err := in.takeSnapshot(daemon, r.Snapshot, 0)
 		if err != nil {
 			return nil, err
 		}

@@ -11,6 +11,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"linuxha/internal/cluster"
 	"linuxha/internal/host/spawn"
 )
 
@@ -32,11 +33,28 @@ func defaultStoreSize(volumeSize int64) int64 {
 	return min(volumeSize+partialChunk, max(volumeSize/10, leastDefaultStore))
 }
 
-// checkStoreRoom takes the number of bytes that are free in the store's directory.
-func checkStoreRoom(directory string, size, free int64) error {
-	if size > free-storeReserve {
-		return fmt.Errorf("%s has %d MiB free, and the snapshot needs %d MiB beside a reserve of %d MiB; "+
-			"free some space, or give 'ha volume snapshot' another --store or a smaller --size", directory, free>>20, size>>20, storeReserve>>20)
+// storeRequest asks for a store of size bytes, or for all the room that there is if that is at least least.
+type storeRequest struct {
+	directory   string
+	size, least int64
+}
+
+// fit returns the size of the store if its directory has so many bytes free.
+func (r storeRequest) fit(free int64) (int64, error) {
+	room := (free - storeReserve) >> 20 << 20
+	if room < r.least {
+		return 0, fmt.Errorf("%s has %d MiB free, and the snapshot needs %d MiB beside a reserve of %d MiB; "+
+			"free some space, or give 'ha volume snapshot' another --store or a smaller --size", r.directory, free>>20, r.least>>20, storeReserve>>20)
+	}
+	return min(r.size, room), nil
+}
+
+// checkStoreDirectory refuses storage that the cluster moves. No stop could unmount that, because a store has no process.
+func checkStoreDirectory(cfg *cluster.Config, directory string) error {
+	for _, mountPoint := range clusterMountPoints(cfg) {
+		if cluster.PathWithin(resolved(directory), mountPoint) {
+			return fmt.Errorf("the snapshot cannot be kept in %s, because the cluster may have to unmount %s; choose a local disk", directory, mountPoint)
+		}
 	}
 	return nil
 }
@@ -49,8 +67,9 @@ type storeReply struct{ Device, Error string }
 
 // serveStore holds a new store until the daemon closes the socket.
 func serveStore(socket *os.File, args []string) {
-	size, _ := strconv.ParseInt(args[1], 10, 64) // The daemon has written it.
-	device, err := newStore(args[0], size)
+	r := storeRequest{directory: args[0]}
+	_, _ = fmt.Sscan(args[1], &r.size, &r.least) // The daemon has written them.
+	device, err := newStore(r)
 	if err != nil {
 		_ = json.NewEncoder(socket).Encode(storeReply{Error: err.Error()}) // The daemon notices a missing reply.
 		return
@@ -61,12 +80,14 @@ func serveStore(socket *os.File, args []string) {
 	}
 }
 
-func newStore(directory string, size int64) (*os.File, error) {
+func newStore(r storeRequest) (*os.File, error) {
+	directory := r.directory
 	var space unix.Statfs_t
 	if err := unix.Statfs(directory, &space); err != nil {
 		return nil, fmt.Errorf("cannot keep the snapshot in %s: %w", directory, err)
 	}
-	if err := checkStoreRoom(directory, size, int64(space.Bavail)*int64(space.Bsize)); err != nil {
+	size, err := r.fit(int64(space.Bavail) * int64(space.Bsize))
+	if err != nil {
 		return nil, err
 	}
 	file, err := os.CreateTemp(directory, "ha-snapshot-")
@@ -111,8 +132,8 @@ func attachLoop(file *os.File) (*os.File, error) {
 }
 
 // withStore calls use with the device of a new store, which lasts for as long as anything has it open.
-func withStore(ctx context.Context, directory string, size int64, use func(device string) error) error {
-	worker, err := storeWorker.Start(directory, strconv.FormatInt(size, 10))
+func withStore(ctx context.Context, wanted storeRequest, use func(device string) error) error {
+	worker, err := storeWorker.Start(wanted.directory, fmt.Sprint(wanted.size, wanted.least))
 	if err != nil {
 		return err
 	}
@@ -121,7 +142,7 @@ func withStore(ctx context.Context, directory string, size int64, use func(devic
 	defer stop()
 	var r storeReply
 	if err := json.NewDecoder(worker).Decode(&r); err != nil {
-		return fmt.Errorf("create the snapshot's store in %s: %w", directory, errors.Join(err, ctx.Err()))
+		return fmt.Errorf("create the snapshot's store in %s: %w", wanted.directory, errors.Join(err, ctx.Err()))
 	}
 	if r.Error != "" {
 		return errors.New(r.Error)

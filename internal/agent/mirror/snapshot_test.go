@@ -72,10 +72,17 @@ func TestTheStoreOfASnapshot(t *testing.T) {
 			t.Errorf("a volume of %d MiB gets %d MiB, want %d", volumeSize>>20, got>>20, want>>20)
 		}
 	}
-	if checkStoreRoom("/var/tmp", gib, 2*gib) != nil || checkStoreRoom("/var/tmp", gib+1, 2*gib) == nil {
-		t.Error("the reserve is not 1 GiB")
+	for r, want := range map[storeRequest]int64{
+		{size: gib, least: gib}:             gib,
+		{size: gib + 1, least: gib + 1}:     0,
+		{size: 50 * gib, least: 256 * mib}:  gib,
+		{size: 300 * mib, least: 256 * mib}: 300 * mib,
+	} {
+		if got, err := r.fit(2 * gib); got != want || (err != nil) != (want == 0) {
+			t.Errorf("with 2 GiB free, %+v gets %d bytes: %v", r, got, err)
+		}
 	}
-	if _, err := newStore(t.TempDir(), 1<<62); err == nil || !strings.Contains(err.Error(), "MiB free") {
+	if _, err := newStore(storeRequest{t.TempDir(), 1 << 62, 1 << 62}); err == nil || !strings.Contains(err.Error(), "MiB free") {
 		t.Errorf("a store that does not fit: %v", err)
 	}
 	for _, bad := range []client.SnapshotOptions{{Store: "tmp"}, {Size: 4096}, {Size: -1}, {Limit: -1}} {

@@ -11,12 +11,11 @@ import (
 
 	"github.com/moby/sys/mountinfo"
 	"golang.org/x/sys/unix"
+
+	"linuxha/internal/host/blockstat"
 )
 
-const (
-	blockSize = 4096
-	drbdMajor = 147
-)
+const blockSize = 4096
 
 // deviceTags are the ways in which fstab and the agents name a link in /dev/disk.
 var deviceTags = map[string]string{
@@ -116,7 +115,7 @@ func deviceBehind(m *mountinfo.Info) device {
 }
 
 // isDRBD reports whether opening the device could fail, or get in the way of a promotion.
-func (d device) isDRBD() bool { return unix.Major(uint64(d)) == drbdMajor }
+func (d device) isDRBD() bool { return unix.Major(uint64(d)) == blockstat.DRBDMajor }
 
 // stableName returns a name of a device that neither a reboot nor another host changes, if it has one.
 func stableName(source string) string {

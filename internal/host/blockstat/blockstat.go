@@ -12,6 +12,9 @@ import (
 	"golang.org/x/sys/unix"
 )
 
+// DRBDMajor is the major number of all devices of DRBD.
+const DRBDMajor = 147
+
 // Counters are those of one device at one moment.
 type Counters struct {
 	// Reads grows with each read.

@@ -16,6 +16,8 @@ import (
 	"github.com/moby/sys/mountinfo"
 	"github.com/vishvananda/netlink"
 	"golang.org/x/sys/unix"
+
+	"linuxha/internal/host/blockstat"
 )
 
 const (
@@ -24,7 +26,6 @@ const (
 	newRoot = staging + "/root"
 	// stagedDevice is where the device is mounted until its real mount point can be resolved within the new root.
 	stagedDevice = "/run/ha-sandbox-device"
-	drbdMajor    = 147
 )
 
 // localTypes are the file systems of a host's own disks.
@@ -88,7 +89,7 @@ func overlaidMounts(mounts []*mountinfo.Info, omitted []string) []string {
 	for _, mount := range mounts {
 		switch {
 		case mount.Mountpoint == "/":
-		case slices.Contains(localTypes, mount.FSType) && mount.Major != drbdMajor:
+		case slices.Contains(localTypes, mount.FSType) && mount.Major != blockstat.DRBDMajor:
 			local = append(local, mount.Mountpoint)
 		case mount.FSType != "autofs": // That one only stands in for the mount on top of it.
 			omitted = append(omitted, mount.Mountpoint)

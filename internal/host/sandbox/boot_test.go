@@ -19,7 +19,7 @@ func TestOnlyTheHostsOwnFileSystemsAreOverlaid(t *testing.T) {
 		{Mountpoint: "/run/media/disk", FSType: "ext4"},
 		{Mountpoint: "/home", FSType: "nfs4"},
 		{Mountpoint: "/home/local", FSType: "ext4"},
-		{Mountpoint: "/var/lib/redis", FSType: "ext4", Major: drbdMajor},
+		{Mountpoint: "/var/lib/redis", FSType: "ext4", Major: 147},
 		{Mountpoint: "/srv/san", FSType: "xfs"},
 		{Mountpoint: "/srv/sandy", FSType: "xfs"},
 	}
