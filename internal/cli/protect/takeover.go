@@ -53,6 +53,8 @@ func (d *draft) addSoftdog() error {
 		return err
 	}
 	switch {
+	case !d.Softdog && d.cfg.FenceDevices() != nil:
+		return errors.New("'ha ready' shows why the fence devices do not count; repair that and repeat this command, or add --softdog")
 	case !d.HasThirdVote:
 		return errors.New(waysToVote)
 	case d.cfg.Watchdog != nil:
