@@ -44,6 +44,8 @@ type ProjectMount struct {
 	// Beside is set while Docker keeps those files itself. It is where a VolumeMove without To puts them.
 	Beside string `json:"beside,omitempty"`
 	IsFile bool   `json:"is_file,omitempty"`
+	// IsAnonymous is set for a volume without a name, which each new container replaces.
+	IsAnonymous bool `json:"is_anonymous,omitempty"`
 	// Problem is why it cannot follow the project to another node.
 	Problem string `json:"problem,omitempty"`
 }

@@ -310,7 +310,7 @@ func (o *proposal) protect(r protect.Request, names, disks []string) error {
 	}
 	switch {
 	case p.Repeats && isProject:
-		err = p.ResumeProjectFiles(units[0], state, o.comparePaths)
+		err = p.ResumeProjectFiles(r, units[0], state, edited, o.comparePaths)
 	case p.Repeats: // a block that is missing later was removed on purpose
 	case isProject:
 		err = p.AddProjectFiles(r, units[0], &running.Config, o.comparePaths)

@@ -80,8 +80,11 @@ func parsePolicy(text string) restartPolicy {
 
 func (c container) service() string { return c.Config.Labels[serviceLabel] }
 
-// isOneOff reports whether 'docker compose run' has created the container.
-func (c container) isOneOff() bool { return c.Config.Labels[oneOffLabel] == "True" }
+// isOneOff reports whether the labels are those of 'docker compose run', or of a 'docker run' of an image that
+// Compose has built. Such an image has the labels of its project and service.
+func isOneOff(labels map[string]string) bool { return labels[oneOffLabel] != "False" }
+
+func (c container) isOneOff() bool { return isOneOff(c.Config.Labels) }
 
 func (c container) hasPolicy() bool { return parsePolicy(c.HostConfig.RestartPolicy.Name) != noRestart }
 

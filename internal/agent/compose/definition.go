@@ -56,6 +56,8 @@ type service struct {
 	Environment map[string]*string
 	EnvFile     []envFile `json:"env_file"` // only without interpolation
 	Ports       []json.RawMessage
+	VolumesFrom []string `json:"volumes_from"`
+	Healthcheck *struct{ Disable bool }
 	DependsOn   map[string]struct{ Condition string } `json:"depends_on"`
 	Deploy      struct {
 		Replicas      *int
@@ -98,14 +100,18 @@ func (d *definition) imageOf(project, name string) string {
 	return cmp.Or(d.Services[name].Image, project+"-"+name)
 }
 
-// rules returns what the supervision needs to know of each service.
-func (d *definition) rules() map[string]rule {
-	awaited := map[string]bool{}
+// isAwaited reports whether any service depends on another with a condition.
+func (d *definition) isAwaited(name, condition string) bool {
 	for _, s := range d.Services {
-		for name, dependency := range s.DependsOn {
-			awaited[name] = awaited[name] || dependency.Condition == "service_completed_successfully"
+		if s.DependsOn[name].Condition == condition {
+			return true
 		}
 	}
+	return false
+}
+
+// rules returns what the supervision needs to know of each service.
+func (d *definition) rules() map[string]rule {
 	rules := map[string]rule{}
 	for name, s := range d.Services {
 		if !s.hasContainers() {
@@ -113,9 +119,12 @@ func (d *definition) rules() map[string]rule {
 		}
 		policy := s.policy().Name
 		staysDown := policy == noRestart.Name || policy == "on-failure"
+		hasHealthCheck := s.Healthcheck != nil && !s.Healthcheck.Disable || d.isAwaited(name, "service_healthy")
+		isServer := len(s.Ports) > 0 || hasHealthCheck
+		isAwaited := d.isAwaited(name, "service_completed_successfully")
 		rules[name] = rule{
-			Awaited:   awaited[name],
-			MayFinish: awaited[name] || staysDown && len(s.Ports) == 0,
+			Awaited:   isAwaited,
+			MayFinish: isAwaited || staysDown && !isServer,
 			After:     slices.Sorted(maps.Keys(s.DependsOn)),
 		}
 	}

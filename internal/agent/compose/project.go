@@ -72,8 +72,9 @@ type run struct {
 	condition  cluster.ResourceCondition
 	obstacle   string
 
-	mounts   []client.ProjectMount
-	mountsOf string // the containers that have them
+	mounts     []client.ProjectMount
+	mountsOf   string // the containers that have them
+	definedFor string // the containers at the last look at the definition
 }
 
 func newRun(h holding) *run {

@@ -23,11 +23,7 @@ const proving = 10 * time.Second
 func (a *Agent) updateRecord(ctx context.Context, p *project, containers []container, provenAfter time.Duration) (isPending bool) {
 	state := a.host.State()
 	old := cluster.ProjectRecordOf(state, p.id)
-	d := a.followDefinition(ctx, p, state)
-	mounts, err := a.cachedMounts(ctx, p, containers)
-	if err != nil {
-		return true
-	}
+	d := a.followDefinition(ctx, p, state, containers)
 	if old.Images == nil { // Any record is better than none.
 		provenAfter = 0
 	}
@@ -38,6 +34,10 @@ func (a *Agent) updateRecord(ctx context.Context, p *project, containers []conta
 		hasWorkedSince := func(service string) bool { return r.supervision.hasWorkedFor(calm, service, members, time.Now()) }
 		next.Moved = slices.DeleteFunc(slices.Clone(old.Moved), hasWorkedSince)
 	})
+	mounts, err := a.cachedMounts(ctx, p, deployed(members))
+	if err != nil {
+		return true
+	}
 	self := state.Member(a.host.Node)
 	failsChecks := self != nil && cluster.InstanceOn(state, self, p.id).Checks == cluster.CheckFailed
 	isProven := func(m member) bool {
@@ -58,23 +58,36 @@ func (a *Agent) updateRecord(ctx context.Context, p *project, containers []conta
 	next.Accepted = old.Accepted && !isSettled
 	if d != nil {
 		obstacle := a.missingImage(old)
-		p.withRun(func(r *run) { r.obstacle = obstacle })
+		p.withRun(func(r *run) {
+			r.obstacle = obstacle
+			isUpdating := time.Now().Before(r.supervision.quietAt)
+			if drift := checkDrift(r.spec, d, members); drift != nil && !isUpdating {
+				r.obstacle = drift.Error()
+			}
+		})
 	}
 	return !a.commit(ctx, old, next) || !isSettled && versionOf(members) != old.Containers
 }
 
-// followDefinition returns nil for an invalid one. It starts no process while the files stay the same, unless a
-// spare objects: an upgrade of Compose may have changed the digest on both nodes.
-func (a *Agent) followDefinition(ctx context.Context, p *project, state *cluster.State) *definition {
+// followDefinition returns nil for an invalid one. It starts no process while the files and the containers stay the
+// same, unless a spare objects: an upgrade of Compose may have changed the digest on both nodes.
+func (a *Agent) followDefinition(ctx context.Context, p *project, state *cluster.State, containers []container) *definition {
 	var spec builtin.ComposeSpec
-	var isStopping bool
-	p.withRun(func(r *run) { spec, isStopping = r.spec, r.Phase == stopping })
+	var isStopping, isRecreated bool
+	ids := idsOf(slices.DeleteFunc(slices.Clone(containers), container.isOneOff))
+	p.withRun(func(r *run) {
+		spec, isStopping = r.spec, r.Phase == stopping
+		isRecreated, r.definedFor = r.definedFor != ids, ids
+	})
 	if isStopping { // A stop must not wait for the project's directory.
 		return nil
 	}
 	maxAge := anyReading
 	if slices.ContainsFunc(state.Members, func(m cluster.Member) bool { return m.IsUnprepared(p.id) }) {
 		maxAge = routineReading
+	}
+	if isRecreated { // The cause may be in an included file, which no stamp covers.
+		maxAge = 0
 	}
 	d, err := a.read(ctx, p, spec, maxAge)
 	p.withRun(func(r *run) {
@@ -87,12 +100,26 @@ func (a *Agent) followDefinition(ctx context.Context, p *project, state *cluster
 	return d
 }
 
-// cachedMounts asks the engine only when the containers have changed.
-func (a *Agent) cachedMounts(ctx context.Context, p *project, containers []container) (mounts []client.ProjectMount, err error) {
-	var ids string
+func idsOf(containers []container) (ids string) {
 	for _, c := range containers {
 		ids += c.ID
 	}
+	return ids
+}
+
+// deployed leaves out the orphans of removed services, whose data no start would use.
+func deployed(members []member) (containers []container) {
+	for _, m := range members {
+		if m.ID != "" {
+			containers = append(containers, m.container)
+		}
+	}
+	return containers
+}
+
+// cachedMounts asks the engine only when the containers have changed.
+func (a *Agent) cachedMounts(ctx context.Context, p *project, containers []container) (mounts []client.ProjectMount, err error) {
+	ids := idsOf(containers)
 	var isKnown bool
 	if p.withRun(func(r *run) { mounts, isKnown = r.mounts, r.mountsOf == ids }); isKnown {
 		return mounts, nil

@@ -30,7 +30,7 @@ func (a *Agent) serve(ctx context.Context, p *project) time.Duration {
 		pause = time.Second
 	}
 	p.withRun(func(r *run) {
-		if r.isMending() { // The status shows the end of that.
+		if r.isMending() || firstFault(r.members) != "" {
 			pause = r.supervision.pause(time.Now())
 		}
 		a.publish(r, nil)
@@ -73,7 +73,8 @@ func (a *Agent) supervise(ctx context.Context, p *project) ([]container, error) 
 // decide returns no repairs while this node may not start the project. The caller holds the lock.
 func (a *Agent) decide(r *run, isUpping bool) plan {
 	now := time.Now()
-	if firstFault(r.members) != "" {
+	// A container that restarts do not repair must not excuse the failed checks of the others for ever.
+	if firstFault(r.members) != "" && r.supervision.failing(now) == "" {
 		r.troubledAt = now
 	}
 	isGranted := r.Phase == starting || a.host.Granted != nil && a.host.Granted(r.Operation)

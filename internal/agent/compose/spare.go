@@ -120,7 +120,8 @@ func (a *Agent) inspect(ctx context.Context, p *project, spec builtin.ComposeSpe
 		return problems
 	}
 	if record.Running != "" && d.digest != record.Running && d.digest != record.Edited {
-		lacks("its Compose project differs from the one that last served; compare the files with 'ha files diff', and the versions of Compose")
+		lacks("its Compose project differs from the one that last served; compare the files with 'ha files diff', " +
+			"and the versions of Compose; for a new file, repeat 'ha protect " + spec.Directory + "'")
 	}
 	if err := a.checkPrerequisites(ctx, spec, d, record); err != nil {
 		lacks(err.Error())

@@ -15,7 +15,7 @@ import (
 	"linuxha/internal/host/cadence"
 )
 
-// start returns when all containers work, or when no other node would do better.
+// start returns when all containers have started, or when no other node would do better.
 func (a *Agent) start(ctx context.Context, p *project, op event.Operation, spec builtin.ComposeSpec) error {
 	release, err := p.seize(ctx)
 	if err != nil {
@@ -147,12 +147,12 @@ func (a *Agent) judgeStart(r *run) (isDone bool, err error) {
 		return false, nil
 	}
 	s, record := r.supervision, cluster.ProjectRecordOf(a.host.State(), r.Operation.Resource)
-	isDone = slices.ContainsFunc(r.members, member.works)
+	isDone = slices.ContainsFunc(r.members, s.hasStarted)
 	for _, m := range r.members {
 		f := s.failures[m.Name]
 		isKnownToFail := slices.Contains(record.Moved, m.service)
 		switch {
-		case m.works() || s.isBlocked(m, r.members):
+		case s.hasStarted(m) || s.isBlocked(m, r.members):
 		case m.State.Error != "" && !isKnownToFail && a.moveCanHelp(r, m.service): // as for a port that is in use
 			return false, errors.New(m.fault())
 		case f == nil || !isKnownToFail && !s.isExhausted(*f):

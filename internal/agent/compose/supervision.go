@@ -150,6 +150,12 @@ type member struct {
 
 func (m member) works() bool { return m.condition == well || m.condition == finished }
 
+// hasStarted does not wait for the first probe of a health check, which Docker may make only after a minute.
+func (s *supervision) hasStarted(m member) bool {
+	awaitsProbe := m.State.Status == "running" && m.condition == changing && !s.Rules[m.service].Awaited
+	return m.works() || awaitsProbe
+}
+
 // assess returns the members of the project, by service.
 func (s *supervision) assess(containers []container) (members []member) {
 	for _, name := range slices.Sorted(maps.Keys(s.Rules)) {

@@ -28,7 +28,7 @@ func newScene(t *testing.T) *scene {
 	s := &scene{supervision: newSupervision(memory{Rules: rules}), t: t, now: time.Unix(1e9, 0), containers: map[string]*container{}}
 	for name := range rules {
 		s.containers[name] = &container{ID: name, Name: name}
-		s.containers[name].Config.Labels = map[string]string{serviceLabel: name}
+		s.containers[name].Config.Labels = map[string]string{serviceLabel: name, oneOffLabel: "False"}
 		s.start(name)
 	}
 	s.exit("migrate", 0)

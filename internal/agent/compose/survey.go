@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"net/netip"
 	"os"
 	"path/filepath"
@@ -80,6 +79,7 @@ func (a *Agent) locate(ctx context.Context, directory string) (spec builtin.Comp
 		name, own := c.Labels[projectLabel], c.Labels[directoryLabel]
 		there, _ := os.Stat(own)
 		switch isHere := own == directory || here != nil && there != nil && os.SameFile(here, there); {
+		case isOneOff(c.Labels):
 		case !isHere:
 			others[name] = own
 		case spec.Project != "" && spec.Project != name:
@@ -147,13 +147,18 @@ func (a *Agent) surveyProject(ctx context.Context, spec builtin.ComposeSpec, isC
 			f.Unrestarted = append(f.Unrestarted, c.Name)
 		}
 	}
-	if f.Mounts, err = a.surveyMounts(ctx, spec, containers); err != nil {
+	rules := d.rules()
+	isOrphan := func(c container) bool {
+		_, isDefined := rules[c.service()]
+		return !isDefined
+	}
+	if f.Mounts, err = a.surveyMounts(ctx, spec, slices.DeleteFunc(slices.Clone(containers), isOrphan)); err != nil {
 		return err
 	}
 	if f.Files, err = a.filesOf(ctx, spec, d, containers); err != nil || isConfigured {
 		return err
 	}
-	s := newSupervision(memory{Rules: d.rules()})
+	s := newSupervision(memory{Rules: rules})
 	for name, r := range s.Rules {
 		s.Deployed[name], s.Finished[name] = true, r.Awaited
 	}
@@ -211,28 +216,14 @@ func listIn(c container, label string) []string {
 	return strings.FieldsFunc(c.Config.Labels[label], func(r rune) bool { return r == ',' })
 }
 
-// checkMembers fails unless the project runs as its files define it. A variable of the administrator's shell
-// would be missing in a failover.
+// checkMembers fails unless the project works, and runs as its files define it.
 func checkMembers(spec builtin.ComposeSpec, d *definition, members []member) error {
-	const remedy = "put the variables of your shell into .env, and run 'docker compose up -d'"
 	for _, m := range members {
 		if !m.works() && m.condition != changing {
 			return errors.New(m.fault() + "; repair that, and run 'docker compose up -d'")
 		}
-		if m.ID == "" {
-			continue
-		}
-		if defined := d.imageOf(spec.Project, m.service); m.Config.Image != defined {
-			return fmt.Errorf("the container %s has the image %s, but the project's files name %s; %s", m.Name, m.Config.Image, defined, remedy)
-		}
-		environment := d.Services[m.service].Environment
-		for _, name := range slices.Sorted(maps.Keys(environment)) {
-			if value := environment[name]; value != nil && !slices.Contains(m.Config.Env, name+"="+*value) {
-				return fmt.Errorf("the container %s has another value of %s than the project's files give it; %s", m.Name, name, remedy)
-			}
-		}
 	}
-	return nil
+	return checkDrift(spec, d, members)
 }
 
 // surveyMounts also finds the volumes that containers of other projects use.

@@ -95,7 +95,8 @@ func (e engine) describeMount(ctx context.Context, c container, m mount) (none c
 	case isAnonymous(m.Name):
 		return client.ProjectMount{
 			Name: c.service() + ":" + m.Destination, Path: filepath.Join(anonymousRoot, c.service(), m.Destination),
-			Problem: "it is an anonymous volume, which each new container replaces with an empty one; give it a name in the Compose file",
+			IsAnonymous: true,
+			Problem:     "it is an anonymous volume, which each new container replaces with an empty one; give it a name in the Compose file",
 		}, nil
 	}
 	v, err := e.volume(ctx, m.Name)

@@ -128,7 +128,7 @@ func (a *Agent) listen(ctx context.Context, projects map[string]*project) {
 // note leaves out what is no step of an administrator's update.
 func (r *run) note(x engineEvent) {
 	isOwn := (r.Phase == starting || r.up.isRunning()) && (x.Action == "create" || x.Action == "destroy")
-	if !isOwn && x.Actor.Attributes[oneOffLabel] != "True" {
+	if !isOwn && !isOneOff(x.Actor.Attributes) {
 		r.supervision.note(x, time.Now())
 	}
 }

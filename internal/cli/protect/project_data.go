@@ -102,7 +102,11 @@ func checkMount(m client.ProjectMount, all []client.ProjectMount, data []string)
 	if problem == "" {
 		return nil
 	}
-	return fmt.Errorf("%q cannot follow the project to another node: %s.\nIf each node can have its own, add: --leave-behind %s", m.Name, problem, settings.QuoteIfNeeded(m.Name))
+	condition := "each node can have its own"
+	if m.IsAnonymous {
+		condition = "every start may empty it"
+	}
+	return fmt.Errorf("%q cannot follow the project to another node: %s.\nIf %s, add: --leave-behind %s", m.Name, problem, condition, settings.QuoteIfNeeded(m.Name))
 }
 
 func refuseUnplaced(u Unit, volumes []string, isProtected bool) error {
@@ -184,6 +188,10 @@ func (d *draft) describeMounts(u Unit) {
 		if d.NoData || slices.ContainsFunc(d.LeftBehind, func(left string) bool { return cluster.PathWithin(m.Path, left) }) {
 			fate = "stays behind in a failover"
 		}
+		if m.IsAnonymous {
+			fate = "is emptied at every start, also on this node"
+			d.p.warn("what %s has in its anonymous volume %q is lost at the next restart, reboot or move", readiness.List(m.Services), m.Name)
+		}
 		d.p.say("  %q %s", m.Name, fate)
 	}
 	if d.volumeMove == nil || d.volumeMove.To == "" {
@@ -197,19 +205,28 @@ func (d *draft) describeMounts(u Unit) {
 	}
 }
 
-// AddProjectFiles adds a files block for the files of a project that are not among its data.
-func (p *Proposal) AddProjectFiles(r Request, u Unit, running *cluster.Config, compare func(paths []string) (*client.FilesPlan, error)) error {
+// uncoveredFiles returns the files of a project that are neither among its data nor in a files block.
+func (p *Proposal) uncoveredFiles(r Request, u Unit, running *cluster.Config) []string {
 	facts := u.project()
+	data := r.Data
+	if resource := running.FindResource(u.id()); resource != nil {
+		data = slices.Concat(data, cluster.DataWords(declaredData(resource)))
+	}
 	paths := slices.Clone(facts.Files)
 	for _, m := range facts.Mounts {
 		if m.IsFile && cluster.PathWithin(m.Path, facts.Directory) { // Docker would mount a directory in place of a missing one.
 			paths = append(paths, m.Path)
 		}
 	}
-	paths = slices.DeleteFunc(outermost(paths), func(name string) bool {
-		isInData := slices.ContainsFunc(r.Data, func(dir string) bool { return cluster.PathWithin(name, dir) })
+	return slices.DeleteFunc(outermost(paths), func(name string) bool {
+		isInData := slices.ContainsFunc(data, func(dir string) bool { return cluster.PathWithin(name, dir) })
 		return isInData || p.isOnMount(name) || slices.ContainsFunc(running.Files, func(set cluster.FileSet) bool { return set.Covers(name) })
 	})
+}
+
+// AddProjectFiles adds a files block for the files of a new project.
+func (p *Proposal) AddProjectFiles(r Request, u Unit, running *cluster.Config, compare func(paths []string) (*client.FilesPlan, error)) error {
+	facts, paths := u.project(), p.uncoveredFiles(r, u, running)
 	if len(paths) == 0 {
 		return nil
 	}
@@ -233,13 +250,20 @@ func (p *Proposal) AddProjectFiles(r Request, u Unit, running *cluster.Config, c
 	return nil
 }
 
-// ResumeProjectFiles plans the first push of a project's files, if an interrupted command has left that out.
-func (p *Proposal) ResumeProjectFiles(u Unit, state *cluster.State, compare func(paths []string) (*client.FilesPlan, error)) error {
-	set := state.Config.FileSet(u.id())
-	hasVersion := func(m cluster.Member) bool { return m.Files(set.ID).Version.Number > 0 }
-	if set == nil || slices.ContainsFunc(state.Members, hasVersion) {
+// ResumeProjectFiles adds the new files of a project to its block in edited. It plans their push, or the first one
+// if an interrupted command has left that out.
+func (p *Proposal) ResumeProjectFiles(r Request, u Unit, state *cluster.State, edited *cluster.Config, compare func(paths []string) (*client.FilesPlan, error)) error {
+	edited.Files = slices.Clone(edited.Files)
+	set := edited.FileSet(u.id())
+	if set == nil {
 		return nil
 	}
+	added := p.uncoveredFiles(r, u, &state.Config)
+	hasVersion := func(m cluster.Member) bool { return m.Files(set.ID).Version.Number > 0 }
+	if len(added) == 0 && slices.ContainsFunc(state.Members, hasVersion) {
+		return nil
+	}
+	set.Paths = slices.Concat(set.Paths, added)
 	plan, err := compare(set.Paths)
 	if err != nil {
 		return fmt.Errorf("cannot compare the files of the project: %w", err)

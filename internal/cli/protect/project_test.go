@@ -79,7 +79,7 @@ func TestARepeatedCommandPushesFilesThatWereNeverPushed(t *testing.T) {
 			return &client.FilesPlan{From: from, Nodes: []client.NodeFiles{{Node: "gamma", Changes: []client.FileChange{{Path: "/srv/shop/.env"}}}}}, nil
 		}
 		var p Proposal
-		if err := p.ResumeProjectFiles(u, state, compare); err != nil || p.Pushes != want {
+		if err := p.ResumeProjectFiles(Request{}, u, state, new(state.Config), compare); err != nil || p.Pushes != want {
 			t.Errorf("on %s, it pushes %q, want %q: %v", from, p.Pushes, want, err)
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"linuxha/internal/testbed/lab"
+	"linuxha/internal/testbed/shop"
 )
 
 // composeRow is a fault of a Compose project. play must repair it.
@@ -109,9 +110,9 @@ var composeFaults = []composeRow{
 			c.On(node, "cp -p .env /root; mkdir -p /srv/other; echo UPLOADS=/srv/other >>.env")
 		}
 		const refusals = "ha events --last 1000 | grep -c 'does not use the data in /srv/disk/uploads' || true"
-		for _, attempt := range []string{"ha resource start shop --wait 0", "ha resource cleanup shop"} {
+		for _, attempt := range []string{"ha resource start shop", "ha resource cleanup shop"} {
 			before := c.On(c.holder, refusals)
-			c.On(c.holder, attempt)
+			c.Try(c.holder, attempt)
 			c.Await(c.holder, "test $("+refusals+") -ge $(("+before+" + 2))")
 		}
 		for _, node := range c.Lab.Nodes() {
@@ -178,6 +179,20 @@ printf 'services: {job: {image: "${REGISTRY}/shop-app:1", command: [sh, -c, "ech
 docker compose up -d job`)
 		c.Await(c.holder, "ha resource logs shop | grep 'shop-job-1 | it is \\*'")
 		c.On(c.holder, "docker compose rm -sf job; rm compose.override.yaml; cp -p /root/.env .")
+	}},
+	{name: "variable-of-a-shell", play: func(c composeTrial) {
+		c.On(c.holder, "printf 'services: {proxy: {environment: {MODE: \"${MODE:-usual}\"}}}\\n' >compose.override.yaml; MODE=other docker compose up -d")
+		c.showsUnfitSpare("the container shop-proxy-1 has another value of MODE")
+		c.On(c.holder, "docker compose up -d; ha protect "+shop.Directory+" --yes")
+		c.Await(c.spare, "grep MODE compose.override.yaml")
+		c.move()
+	}},
+	{name: "orphan-with-data", play: func(c composeTrial) {
+		c.On(c.holder, `mkdir -p /srv/disk/old
+printf 'services: {old: {image: "${REGISTRY}/shop-app:1", command: [sh, /serve], volumes: ["/srv/disk/old:/old"]}}\n' >extra.yaml
+docker compose -f compose.yaml -f compose.override.yaml -f extra.yaml up -d old; rm extra.yaml
+docker run -d --label com.docker.compose.project=shop --label com.docker.compose.service=app localhost/ha-current:shop.app sh -c 'exit 0'`)
+		c.move()
 	}},
 	{name: "drill", play: func(c composeTrial) {
 		c.On(c.holder, "ha drill shop --yes; ha resource clear shop")

@@ -38,7 +38,7 @@ func findProjectObstacles(f *facts) []problem {
 			}}
 		}
 		return when(c.Project.Obstacle != "", problem{
-			text: fmt.Sprintf("%s runs on %s, but could not start there again: %s", id, node, c.Project.Obstacle),
+			text: fmt.Sprintf("%s runs on %s, but could not start again as it is: %s", id, node, c.Project.Obstacle),
 			hint: "repair that on " + node,
 		})
 	})
