@@ -44,6 +44,9 @@ func (w *watch) followLapse(began, now time.Time, o outcome) {
 			*l = Lapse{Key: w.recent.Key, Reason: o.reason, Passed: w.lastPassBefore(began), First: began}
 		}
 		l.Last, w.firstPass = cluster.Later(began, now.Add(-w.usualTime)), time.Time{}
+		if o.answered { // A late error may have waited for a back end that has served later requests.
+			l.Last = began
+		}
 		w.failsCheaply = now.Sub(began) < cheapFailure && o.symptom != tooManyRequests
 		l.Confirmed = l.Confirmed || o.isExcused || o.isExpected || w.finding.State == cluster.CheckFailed
 		l.Repeated = l.Repeated || w.fails > 1

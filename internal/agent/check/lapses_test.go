@@ -174,3 +174,13 @@ func TestOneProbeProvesAnOutageDuringARestart(t *testing.T) {
 		}
 	}
 }
+
+func TestALateErrorProvesNothingAboutLaterRequests(t *testing.T) {
+	at := func(ms int64) time.Time { return time.UnixMilli(100_000 + ms) }
+	w := &watch{tracker: newTracker(cluster.Check{Command: "true"}, cluster.Finding{}), lapse: &Lapse{}}
+	w.followLapse(at(0), at(10), outcome{verdict: passed})
+	w.followLapse(at(1000), at(3000), outcome{verdict: failed, answered: true})
+	if !w.lapse.Last.Equal(at(1000)) {
+		t.Errorf("a request at 1 s has got its error at 3 s, and proves a failure until %v", w.lapse.Last.Sub(at(0)))
+	}
+}
