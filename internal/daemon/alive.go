@@ -49,8 +49,17 @@ func (d *Daemon) markAlive(ctx context.Context) {
 	}
 }
 
-// watchSilence notes when peers fall silent. Without quorum nobody can commit that, and they
-// may have booted by the time that somebody can.
+// silenceOf returns the time since a peer's last heartbeat, or the dead time if that is less.
+func silenceOf(p event.PeerView, deadTime time.Duration) time.Duration {
+	silence := deadTime
+	for _, link := range p.Links {
+		silence = min(silence, link.Age)
+	}
+	return silence
+}
+
+// watchSilence notes when peers fall silent. They may have booted before anybody has committed that, for lack
+// of quorum or because the dead time is longer than a boot.
 func (d *Daemon) watchSilence(ctx context.Context) {
 	silent := map[cluster.Incarnation]time.Time{}
 	for {
@@ -59,10 +68,10 @@ func (d *Daemon) watchSilence(ctx context.Context) {
 		for _, p := range local.Peers {
 			switch m := state.Member(p.Node); {
 			case m == nil || m.Incarnation.Counter != p.Counter || m.State != cluster.NodeOnline:
-			case p.Heard || local.Unwatched(state, m):
+			case p.Heard && !p.Late || local.Unwatched(state, m):
 				delete(silent, m.Incarnation)
 			case silent[m.Incarnation].IsZero():
-				silent[m.Incarnation] = time.Now().Add(-state.Config.Detection.Resolve().DeadTime)
+				silent[m.Incarnation] = time.Now().Add(-silenceOf(p, state.Config.Detection.Resolve().DeadTime))
 			}
 		}
 		for peer, since := range silent {
@@ -94,7 +103,7 @@ func (d *Daemon) tellOfDeath(ctx context.Context, node, cause string, dead time.
 	}
 	e := &cluster.Event{
 		Kind: "node", Node: node, Cause: cause, Details: map[string]string{cluster.DeadBy: dead.Format(time.RFC3339Nano)},
-		Text: fmt.Sprintf("%s was unreachable since %s, which could not be recorded without quorum", node, dead.Format(time.RFC3339)),
+		Text: fmt.Sprintf("%s was unreachable since %s, which was not recorded at the time", node, dead.Format(time.RFC3339)),
 	}
 	if reply := d.request(ctx, event.Request{Commands: []cluster.Command{{Event: e}}}); reply.Err != nil {
 		d.log.Warn("the last outage is recorded as shorter than it was", "error", reply.Err)
