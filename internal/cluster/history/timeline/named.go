@@ -166,15 +166,24 @@ func EndedSiteOutages(s *cluster.State, n *cluster.NamedService) map[string][]En
 // Ended returns when the service was served again.
 func (o EndedOutage) Ended() time.Time { return o.Began.Add(o.Took) }
 
+// endedAfter includes an outage that has only turned into the next one, as a planned one does when a start fails.
+func endedAfter(all []EndedOutage, after time.Time) []EndedOutage {
+	first := slices.IndexFunc(all, func(o EndedOutage) bool { return o.Ended().After(after) })
+	if first < 0 {
+		return nil
+	}
+	for first > 0 && all[first-1].Planned && all[first-1].Ended().Equal(all[first].Began) {
+		first--
+	}
+	return all[first:]
+}
+
 // Total returns the outages that have ended after a moment as one, with the cause of the longest. It also
 // returns their number. Upper limits can overlap, and that time counts once.
 func Total(all []EndedOutage, after time.Time) (total EndedOutage, count int) {
 	var longest time.Duration
 	var counted time.Time // until then
-	for _, o := range all {
-		if !o.Ended().After(after) {
-			continue
-		}
+	for _, o := range endedAfter(all, after) {
 		count++
 		added := min(o.Took, max(0, o.Ended().Sub(counted)))
 		total.Took += added

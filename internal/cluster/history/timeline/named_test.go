@@ -86,3 +86,14 @@ func TestTheTotalOfOutages(t *testing.T) {
 		t.Errorf("got %+v of %d outages", total, count)
 	}
 }
+
+func TestATotalIncludesThePlannedBeginningOfAnOutage(t *testing.T) {
+	all := []EndedOutage{
+		{Outage{Began: second(1), Took: time.Second, Planned: true}},
+		{Outage{Began: second(10), Took: 2 * time.Second, Planned: true}},
+		{Outage{Began: second(12), Took: 10 * time.Second}},
+	}
+	if total, count := Total(all, second(12)); total.Took != 12*time.Second || count != 2 {
+		t.Errorf("got %v in %d outages", total.Took, count)
+	}
+}
