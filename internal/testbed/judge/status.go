@@ -77,10 +77,17 @@ func (v *verdict) judgeDown(service string) {
 }
 
 // showsLoss reports whether the node of the first status misses one of the holders, then or soon after.
-// A holder falls silent some time before it counts as lost.
+// A holder falls silent some time before it counts as lost, and one that boots at once never does. The judge's
+// own failure to reach it shows that loss.
 func (r *Record) showsLoss(statuses []Status, holders []string) bool {
 	first := statuses[0]
 	isHolder := func(node string) bool { return slices.Contains(holders, node) }
+	isUnanswered := func(holder string) bool {
+		return !slices.ContainsFunc(r.StatusesAt(first.At), func(status Status) bool { return status.Node == holder })
+	}
+	if slices.ContainsFunc(holders, isUnanswered) {
+		return true
+	}
 	for _, status := range statuses {
 		if status.At > first.At+r.Patience(first.At) {
 			break
