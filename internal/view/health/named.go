@@ -3,6 +3,7 @@ package health
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"linuxha/client"
 	"linuxha/internal/cluster"
@@ -331,11 +332,22 @@ func (r *Report) explainOutage(s *service, unserved *client.ServiceStatus) diagn
 			return diagnosis{reason: h.progress()}
 		case h.fix != nil:
 			return diagnosis{reason: h.detail, remedy: h.remedy, fix: h.fix, needsAction: true}
+		case h.unexplained && f.awaitsPromotion(x):
+			return diagnosis{reason: x.ID + " is about to be promoted"}
 		case h.unexplained && f.isNextToStart(s, x):
 			return diagnosis{reason: x.ID + " is about to start"}
 		}
 	}
 	return d
+}
+
+// awaitsPromotion reports whether a volume has no primary only moments after a node has come or gone. Its copies
+// first have to report on themselves.
+func (f *facts) awaitsPromotion(x *client.ServiceStatus) bool {
+	const reportTime = 10 * time.Second
+	hasJustChanged := func(m cluster.Member) bool { return f.Time.Sub(m.Since).Abs() < reportTime }
+	isVolume := slices.ContainsFunc(f.State.Agreed().ServiceOf(x.ID).Parts, func(id string) bool { return cluster.IsVolume(f.State, id) })
+	return isVolume && slices.ContainsFunc(f.State.Members, hasJustChanged)
 }
 
 // isNextToStart reports whether a resource follows one that has only just started. Its own start is planned
