@@ -32,6 +32,7 @@ var examples = []struct {
 	{client.Order{Do: "manage", Resource: "web"}, "by anna: web is managed again"},
 	{client.Order{Do: "cleanup"}, "anna cleans up all resources on all nodes"},
 	{client.Order{Do: "device-repaired", Resource: "power"}, "anna confirms the repair of fence device power"},
+	{client.Order{Do: "accept-project", Resource: "shop"}, "anna accepts other images and data for shop"},
 	{client.Order{Do: "probe", Resource: "dbs", Node: "b"}, "anna probes dbs on b"},
 	{client.Order{Do: "promote-drbd", Resource: "disk"}, "by anna: disk may be promoted without its last primary"},
 	{client.Order{Do: "forget-disks", Resource: "web"}, "anna deletes the record of the disks of web"},
@@ -103,6 +104,12 @@ func TestEveryOperation(t *testing.T) {
 				w.s.Member("b").State = cluster.NodeLost
 				w.refused(x.Order, cluster.RefusedUnsafe, "b is lost")
 				w.s.Member("b").State = cluster.NodeOnline
+			case "accept-project":
+				w = newWorld(t, cluster.Format, "resource \"shop\" {\n  agent = \"ha:compose\"\n  params = { directory = \"/srv/shop\", project = \"shop\" }\n}\n")
+				w.refused(client.Order{Do: x.Do, Resource: "web"}, client.RefusedInvalid, "not a Compose project")
+				w.result("a", "shop", "monitor", cluster.CodeOK)
+				w.refused(x.Order, client.RefusedConflict, "is running")
+				w.result("a", "shop", "stop", cluster.CodeOK)
 			case "promote-drbd":
 				w = newWorld(t, cluster.Format, drbdClone("disk", "r0")+drbdFence("b"))
 			case "forget-disks":

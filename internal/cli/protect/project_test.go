@@ -71,7 +71,7 @@ func TestWhichNodesCanHaveAProject(t *testing.T) {
 }
 
 func TestARepeatedCommandPushesFilesThatWereNeverPushed(t *testing.T) {
-	u := Unit{Name: "/srv/shop", Alias: "shop", Hosts: []Host{{Name: "alpha", UnitFacts: client.UnitFacts{Active: true}}}}
+	u := Unit{Name: "/srv/shop", Alias: "shop", Hosts: []Host{{Name: "alpha", UnitFacts: client.UnitFacts{Active: true, Project: &client.ProjectFacts{}}}}}
 	state := &cluster.State{}
 	state.Config.Files = []cluster.FileSet{{ID: "shop", FileScope: cluster.FileScope{Paths: []string{"/srv/shop/.env"}}}}
 	for from, want := range map[string]string{"alpha": "shop", "beta": ""} {
