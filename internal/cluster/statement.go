@@ -19,7 +19,7 @@ type Statement struct {
 	// ByHand is set if a database has served at all of its addresses, by a server that the cluster did not start.
 	ByHand bool `json:"by_hand,omitempty"`
 	// InDoubt is set if the node has failed only those clients that are behind its gateway, of which it knows nothing.
-	// With Serves, the node is a peer, and has only seen that a silent holder accepted connections.
+	// With Serves, the node is a peer, and has only seen that the address of a silent holder answered.
 	InDoubt bool   `json:"in_doubt,omitempty"`
 	Why     string `json:"why,omitempty"` // it has failed
 	// From and To enclose the time of which the node is certain. To is zero while a failure lasts.

@@ -193,7 +193,12 @@ func (s *supervision) conditionOf(c container) condition {
 			return unhealthy
 		}
 		return well
-	case "restarting", "removing":
+	case "removing":
+		if s.Finished[c.service()] { // A prune must not make a job run again.
+			return finished
+		}
+		return changing
+	case "restarting":
 		return changing
 	case "paused":
 		return halted

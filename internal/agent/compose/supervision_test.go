@@ -226,3 +226,12 @@ func TestDefinition(t *testing.T) {
 		t.Errorf("got %q", got)
 	}
 }
+
+func TestAJobThatIsSeenDuringItsRemovalStaysFinished(t *testing.T) {
+	s := newScene(t)
+	s.containers["migrate"].State.Status = "removing"
+	s.expect(0, "")
+	delete(s.containers, "migrate")
+	s.event("migrate", "destroy", "")
+	s.expect(2*grace, "")
+}

@@ -107,13 +107,8 @@ func (p *probing) scan(state *cluster.State) (rounds []portprobe.Round) {
 			continue
 		}
 		for _, x := range portprobe.Probes(state, e, p.prober.Node) {
-			target := syn.Target{From: p.sources[e], To: x.To, Via: x.Via, OneHop: e.Balanced}
-			targets = append(targets, target)
-			record = append(record, func(a portprobe.Answer) {
-				if r.Answers[x] = a; a == portprobe.Accepted {
-					p.noteHolder(e, x.Node, target)
-				}
-			})
+			targets = append(targets, syn.Target{From: p.sources[e], To: x.To, Via: x.Via, OneHop: e.Balanced})
+			record = append(record, func(a portprobe.Answer) { r.Answers[x] = a })
 		}
 	}
 	if len(targets) == 0 {

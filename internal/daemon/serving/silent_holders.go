@@ -1,48 +1,89 @@
 package serving
 
 import (
+	"cmp"
 	"fmt"
+	"net/netip"
 	"slices"
 	"time"
 
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/driver/syn"
+	"linuxha/internal/policy/portprobe"
 )
 
-// The log dates the loss of a node by its last heartbeat, but a service outlives a daemon that hangs. So a peer
-// keeps probing the address of a silent holder, and states for how long its clients may still have been served.
+// The log dates the loss of a node by its last heartbeat, but a service outlives a daemon that hangs. So the peers
+// probe the virtual IPs of a silent node, and state for how long its clients may still have been served.
 
-// holder is the peer that has last accepted a probe of a virtual IP.
+// holder is a silent peer with one of its virtual IPs.
 type holder struct {
-	node, service string
-	target        syn.Target
-	// The first and the last probe that it has accepted while it was silent.
-	first, last time.Time
-	wasLost     bool
+	node, address, service string
+	target                 syn.Target
+	hasPort                bool      // Otherwise a reset is a sign of life too.
+	first, last            time.Time // the probes that it has answered
+	wasLost, isOver        bool
 }
 
-// noteHolder follows a regular probe that was accepted. A backup takes a VRRP address over without the log.
-func (p *probing) noteHolder(e *cluster.Endpoint, node string, target syn.Target) {
-	hasOneHolder := target.To.Addr() == e.Address && !e.Balanced && !e.Own.VRRP
-	if known := p.holders[e.ID]; hasOneHolder && (known == nil || known.first.IsZero()) {
-		p.holders[e.ID] = &holder{node: node, service: e.Own.ID, target: target}
+func (h *holder) answers(reply syn.Reply) bool {
+	return reply == syn.Accepted || reply == syn.Reset && !h.hasPort
+}
+
+// followHolders sends nothing while all peers are heard.
+func (p *probing) followHolders() {
+	state, local := p.sv.Daemon.State()
+	isSilent := func(node string) bool {
+		return slices.ContainsFunc(local.Peers, func(peer event.PeerView) bool { return peer.Node == node && (peer.Late || !peer.Heard) })
+	}
+	for address, h := range p.holders {
+		hasMoved := h.isOver && state.GrantFor(address, h.node) == nil
+		if isSilent(h.node) && !hasMoved {
+			continue
+		}
+		if h.wasLost { // A shorter silence has begun no outage.
+			p.endHolder(h, time.Now())
+		}
+		delete(p.holders, address)
+	}
+	for _, peer := range local.Peers {
+		if isSilent(peer.Node) {
+			p.addHolders(state, peer.Node)
+		}
+	}
+	p.probeHolders()
+}
+
+// addHolders leaves out the addresses that change hands without the log, or that several nodes have.
+func (p *probing) addHolders(state *cluster.State, node string) {
+	if m := state.Member(node); m == nil || m.Off() {
+		return
+	}
+	for _, ip := range state.Config.VirtualIPs() {
+		isNew := p.holders[ip.ID] == nil && len(p.holders) < portprobe.MaxAddresses
+		if isNew && !ip.VRRP && ip.Balance == "" && state.GrantFor(ip.ID, node) != nil {
+			p.holders[ip.ID] = p.newHolder(state, node, ip)
+		}
 	}
 }
 
-// followHolders probes the holders that are silent.
-func (p *probing) followHolders() {
-	_, local := p.sv.Daemon.State()
-	var addresses []string
+func (p *probing) newHolder(state *cluster.State, node string, ip cluster.VirtualIP) *holder {
+	prefix, invalid := cluster.ParseAddress(ip.Address)
+	withoutPort := &cluster.Endpoint{Link: ip.Link, Address: prefix.Addr(), Ports: []uint16{cluster.DefaultLinkPort}}
+	e := cmp.Or(portprobe.EndpointOf(state, ip.ID), withoutPort)
+	source, err := p.sv.SourceFor(e)
+	return &holder{
+		node: node, address: ip.ID, service: state.Agreed().ServiceOf(ip.ID).ID, hasPort: e != withoutPort,
+		target: syn.Target{From: source, To: netip.AddrPortFrom(e.Address, e.Ports[0]), Via: e.Address},
+		isOver: invalid != nil || err != nil || !source.Address.IsValid(),
+	}
+}
+
+func (p *probing) probeHolders() {
+	var probed []*holder
 	var targets []syn.Target
-	for address, h := range p.holders {
-		isSilent := func(peer event.PeerView) bool { return peer.Node == h.node && (peer.Late || !peer.Heard) }
-		if slices.ContainsFunc(local.Peers, isSilent) {
-			addresses, targets = append(addresses, address), append(targets, h.target)
-		} else if h.wasLost {
-			p.endHolder(address, time.Now())
-		} else {
-			h.first = time.Time{} // Its silence was too short to begin an outage.
+	for _, h := range p.holders {
+		if !h.isOver {
+			probed, targets = append(probed, h), append(targets, h.target)
 		}
 	}
 	if targets == nil {
@@ -51,31 +92,26 @@ func (p *probing) followHolders() {
 	sent := time.Now()
 	replies, err := p.scanner.Scan(targets, scanTime)
 	state, _ := p.sv.Daemon.State()
-	for i, address := range addresses {
-		h := p.holders[address]
-		if m := state.Member(h.node); m != nil && m.State == cluster.NodeLost {
-			h.wasLost = true
-		}
-		hasSuccessor := slices.ContainsFunc(state.Grants, func(g cluster.Grant) bool { return g.Resource == address && !g.HeldBy(h.node) })
-		if err != nil || replies[i] != syn.Accepted || hasSuccessor {
-			p.endHolder(address, sent)
+	for i, h := range probed {
+		hasSuccessor := slices.ContainsFunc(state.Grants, func(g cluster.Grant) bool { return g.Resource == h.address && !g.HeldBy(h.node) })
+		if err != nil || !h.answers(replies[i]) || hasSuccessor {
+			p.endHolder(h, sent)
 			continue
 		}
-		if h.last = sent; h.first.IsZero() {
-			h.first = sent
+		h.first, h.last = cmp.Or(h.first, sent), sent
+		if m := state.Member(h.node); m != nil && m.State == cluster.NodeLost {
+			h.wasLost = true
 		}
 	}
 }
 
-// endHolder states what a holder has accepted during its silence.
-func (p *probing) endHolder(address string, end time.Time) {
-	h := p.holders[address]
-	delete(p.holders, address)
-	if h.first.IsZero() {
-		return
+// endHolder states for how long a holder has answered during its silence.
+func (p *probing) endHolder(h *holder, end time.Time) {
+	if !h.isOver && !h.first.IsZero() {
+		p.sv.journal.note(cluster.Statement{
+			ID: fmt.Sprint("outlived/", h.first.UnixMicro()), Node: p.sv.Node, Resource: h.service, Serves: true, InDoubt: true,
+			From: h.first, To: h.last, Latest: end, Why: h.node + " was silent, but its address still answered",
+		})
 	}
-	p.sv.journal.note(cluster.Statement{
-		ID: fmt.Sprint("outlived/", h.first.UnixMicro()), Node: p.sv.Node, Resource: h.service, Serves: true, InDoubt: true,
-		From: h.first, To: h.last, Latest: end, Why: h.node + " was lost, but still accepted connections",
-	})
+	h.isOver = true
 }
