@@ -110,7 +110,8 @@ func (r *recorder) failure(l check.Lapse) (cluster.Statement, bool) {
 		x.To, x.Latest = cluster.Later(l.Last, x.From), cluster.Later(l.Recovered, x.From)
 	}
 	hadEffect := leftDuringIt || l.Interrupted
-	return x, !endedBefore && (l.Confirmed || l.Repeated && hadEffect)
+	isLasting := l.Repeated || l.Last.Sub(l.First) >= shortestCondition // One probe may have hung for that long.
+	return x, !endedBefore && (l.Confirmed || isLasting && hadEffect)
 }
 
 // followRecoveries notes when the holder serves again. The log learns that only after the check's rise, and the

@@ -49,6 +49,9 @@ func TestWhatAHolderStates(t *testing.T) {
 		"nothing on a backup":  {[]sample{backup(0), backup(13, failed), backup(15, recovered(failed))}, ""},
 		"a blip has no effect": {[]sample{holding(0), holding(12, twice), holding(14, recovered(twice))}, ""},
 		"one probe at a move":  {[]sample{holding(0), holding(11, once), backup(12, once)}, ""},
+		"one probe hangs until a move": {
+			[]sample{holding(0), backup(15, check.Lapse{Passed: second(10), First: second(11), Last: second(14)})}, "fails 10 11 15 15",
+		},
 		"two probes and a move": {
 			[]sample{holding(0), holding(12, twice), backup(13, twice), backup(20, failed)}, "fails 10 11 13 13",
 		},
