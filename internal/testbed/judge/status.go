@@ -82,10 +82,11 @@ func (v *verdict) judgeDown(service string) {
 func (r *Record) showsLoss(statuses []Status, holders []string) bool {
 	first := statuses[0]
 	isHolder := func(node string) bool { return slices.Contains(holders, node) }
-	isUnanswered := func(holder string) bool {
-		return !slices.ContainsFunc(r.StatusesAt(first.At), func(status Status) bool { return status.Node == holder })
+	lately := Period{first.At - r.Patience(first.At), first.At}
+	isUnanswered := func(status Status) bool {
+		return isHolder(status.Node) && status.Headline == "" && lately.contains(status.At)
 	}
-	if slices.ContainsFunc(holders, isUnanswered) {
+	if slices.ContainsFunc(r.Statuses, isUnanswered) {
 		return true
 	}
 	for _, status := range statuses {
