@@ -161,6 +161,9 @@ func medianAndWorst(times []time.Duration) string {
 	if slices.Max(times) < time.Second {
 		unit, name = time.Millisecond, "ms"
 	}
+	if slices.Max(times) < time.Millisecond {
+		unit, name = time.Microsecond, "µs"
+	}
 	var values []float64
 	for _, t := range times {
 		values = append(values, float64(t)/float64(unit))

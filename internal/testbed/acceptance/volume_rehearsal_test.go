@@ -70,6 +70,9 @@ var rehearsalCases = []volumeCase{
 	{"the spare's daemon is killed", withoutRestart(duringRehearsal(func(v volumeLab, _, spare string) {
 		v.on(spare, "systemctl kill --kill-whom=main --signal=KILL ha")
 	}))},
+	{"the command is interrupted", withoutRestart(duringRehearsal(func(v volumeLab, _, _ string) {
+		v.on("host3", "kill $(cat /tmp/drill)")
+	}))},
 	{"the primary loses power", duringRehearsal(func(v volumeLab, primary, spare string) {
 		v.must(v.lab.Crash(primary))
 		v.awaitFailover(spare)
@@ -83,7 +86,7 @@ func duringRehearsal(step volumeStep) volumeStep {
 		const results = "ha events --last 1000 | grep -c 'the rehearsal of' || true"
 		before := v.on(spare, results)
 		defer v.withDropIn(spare, "redis-server", "[Service]\nTimeoutStartSec=1h\nExecPaths=/usr/bin\nExecStartPre=sh -c '! systemd-detect-virt -qc || sleep 3599'")()
-		v.on("host3", "ha drill cache --rehearse >/dev/null 2>&1 &")
+		v.on("host3", "ha drill cache --rehearse >/dev/null 2>&1 & echo $! >/tmp/drill")
 		v.eventually(spare, "pgrep -fx 'sleep 3599'")
 		step(v, primary, spare)
 		v.eventually(spare, noSandbox+"; ! pgrep -fx 'sleep 3599'")

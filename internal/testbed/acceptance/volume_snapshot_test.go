@@ -50,6 +50,8 @@ var snapshotCases = []volumeCase{
 		v.refuses(primary, "ha volume snapshot data -- true", "run this on the spare, "+spare)
 		v.on(primary, "ha volume snapshot data --if-spare -- false")
 		v.refuses(spare, "ha volume snapshot data --size 100000 -- true", "MiB free")
+		v.on(spare, "ln -s /var/lib/redis /srv/store")
+		v.refuses(spare, "ha volume snapshot data --store /srv/store -- true", "may have to unmount /var/lib/redis")
 		v.on(spare, "echo 'install dm-snapshot false' >/etc/modprobe.d/no.conf; modprobe --remove dm-snapshot")
 		v.refuses(spare, "ha volume snapshot data -- true", "needs the kernel module dm-snapshot")
 		v.on(spare, "rm /etc/modprobe.d/no.conf; "+noSnapshot)

@@ -82,7 +82,10 @@ project() { printf 'services:\n  a:\n    image: local:1\n    command: [sh, /serv
 	t.Log(h.On("host1", "ha protect /srv/shop --address 10.77.1.100 --no-data --yes; ha protect shop --yes; ha status"))
 	h.On("host2", "test $(systemctl is-enabled shop) = disabled; ! systemctl start shop")
 	h.On("host1", "test $(systemctl is-enabled shop) = disabled; ha resource logs shop | grep 'shop-app-1 | version one starts'")
+	const isLocked = "docker network ls -q --filter label=linux-ha.locked-project | grep ."
+	h.Await("host2", isLocked)
 	t.Log(h.On("host2", "ha unprotect shop --yes"))
+	h.Await("host2", "! "+isLocked)
 	h.On("host1", "systemctl is-enabled shop; docker inspect -f '{{.HostConfig.RestartPolicy.Name}}' shop-db-1 | grep -x always")
 	if after := h.On("host1", "pid db"); after != before {
 		t.Errorf("the database had the process %s, and now has %s", before, after)
