@@ -40,6 +40,11 @@ ExecStart=/usr/bin/docker compose up -d\nExecStop=/usr/bin/docker compose down\n
 systemctl enable -q shop
 `
 
+// movePlugins returns a script that changes the suffix of the directories in which Docker finds Compose.
+func movePlugins(from, to string) string {
+	return "for d in /usr/local/lib /usr/libexec; do d=$d/docker/cli-plugins; ! test -d $d" + from + " || mv $d" + from + " $d" + to + "; done"
+}
+
 func TestComposeRefusalsAndLeaving(t *testing.T) {
 	tier.Release(t)
 	h := shop.Up(t, "patient")
@@ -58,7 +63,7 @@ project() { printf 'services:\n  a:\n    image: local:1\n    command: [sh, /serv
 		{`project 'volumes: ["rows:/x"]\nvolumes: {rows: {name: shop_rows, external: true}}'`, protectOther, "it is shared with the container shop-db-1"},
 		{`export WORD=` + shop.Password + `; project 'environment: {A: "${WORD}"}'`, protectOther, "has another value of A"},
 		{`echo '` + shop.Password + `!=' >.env`, protectOther, "the Compose project is invalid"},
-		{"docker compose --env-file /dev/null down; rm .env; mv /usr/local/lib/docker/cli-plugins/docker-compose /root", protectOther, "Compose 1 (docker-compose) is not supported"},
+		{"docker compose --env-file /dev/null down; rm .env; " + movePlugins("", ".away"), protectOther, "Compose 1 (docker-compose) is not supported"},
 	} {
 		if c.prepare != "" {
 			h.On("host1", other+c.prepare)
@@ -68,7 +73,7 @@ project() { printf 'services:\n  a:\n    image: local:1\n    command: [sh, /serv
 			t.Errorf("after %s: %s\n%s\nwant a refusal with %q", c.prepare, c.command, output, c.want)
 		}
 	}
-	h.On("host1", "mv /root/docker-compose /usr/local/lib/docker/cli-plugins")
+	h.On("host1", movePlugins(".away", ""))
 	// An engine that leaves a swarm forgets the names of its running containers, so the spare joins it.
 	h.On("host2", "docker swarm init --advertise-addr 10.77.1.2")
 	if output, err := h.Try("host1", shop.Protect); err == nil || !strings.Contains(output, "on host2: the Docker engine is in Swarm mode") {
