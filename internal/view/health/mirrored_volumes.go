@@ -93,6 +93,9 @@ func (f *facts) volumeWithStaleCopy(v client.Volume, stale, other client.VolumeC
 	if f.isInconsistent(v, stale) {
 		return f.volumeProblem(v, text, f.toBringBackCopy(v, other)+"; the copy on "+stale.Node+" is unusable until its resync has ended")
 	}
+	if m := f.State.Member(other.Node); m != nil && m.State == cluster.NodeLost { // The log would refuse to accept the loss.
+		return f.volumeProblem(v, text, f.toBringBackCopy(v, other)+"; its writes can be given up only when it is fenced")
+	}
 	return f.volumeProblem(v, text, f.toBringBackCopy(v, other)+"; or, to lose those writes, run: "+acceptLoss(v, stale.Node))
 }
 
