@@ -162,9 +162,11 @@ func (a *Agent) surveyProject(ctx context.Context, spec builtin.ComposeSpec, isC
 	for name, r := range s.Rules {
 		s.Deployed[name], s.Finished[name] = true, r.Awaited
 	}
-	p := newProject(spec.Project)
-	p.addSecrets(a.engine.variables(ctx, spec))
-	p.hideInErrors(containers)
+	if slices.ContainsFunc(containers, func(c container) bool { return c.State.Error != "" }) {
+		p := newProject(spec.Project)
+		p.addSecrets(a.engine.variables(ctx, spec))
+		p.hideInErrors(containers)
+	}
 	members := s.assess(containers)
 	if err := checkMembers(spec, d, members); err != nil {
 		return err

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"linuxha/client"
 	"linuxha/internal/agent/systemd"
@@ -13,6 +14,9 @@ import (
 )
 
 // This file answers the questions about a Compose project, which takes the place of a unit.
+
+// projectTime bounds an inspection. That runs Compose several times, which takes seconds each on a small host.
+const projectTime = 2 * time.Minute
 
 // inspectProject describes a project as a unit that is installed on every node.
 func (u *Units) inspectProject(ctx context.Context, q *client.UnitQuestion) (systemd.State, *client.ProjectFacts, error) {

@@ -41,7 +41,11 @@ func (u *Units) answerUnit(ctx context.Context, by string, q *client.UnitQuestio
 	if q.Move != nil {
 		return u.moveVolumes(q)
 	}
-	ctx, cancel := context.WithTimeout(ctx, 2*plugin.QuestionTime)
+	limit := 2 * plugin.QuestionTime
+	if cluster.NamesProject(q.Name) {
+		limit = projectTime
+	}
+	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	s, project, err := u.inspect(ctx, q)
 	if err != nil {

@@ -32,6 +32,12 @@ volumes:
 END
 docker compose up -d`
 
+// slowOperations allows for one emulated CPU that runs Compose beside an encrypted resync.
+const slowOperations = `
+defaults {
+  operation = { timeout = "120s" }
+}`
+
 const buildImage = `mkdir -p /tmp/image/bin; cd /tmp/image; cp -L /usr/bin/redis-server $(command -v busybox) bin
 cp -L --parents $(ldd bin/redis-server | grep -o '/[^ ]*') .
 tar -c . | ssh vm1 docker import - shop:1
@@ -41,7 +47,7 @@ func TestComposeOnRealKernels(t *testing.T) {
 	tier.Release(t)
 	labtest.NeedPrograms(t, "busybox", "redis-server", shop.Compose)
 	c := newCluster(t, setup{})
-	c.apply(slowSoftdog)
+	c.apply(slowSoftdog + slowOperations)
 	for _, guest := range guests {
 		c.run(lab.Client, fmt.Sprintf("ssh %s install -D /dev/stdin /usr/local/lib/docker/cli-plugins/docker-compose <%s", guest, shop.Compose))
 	}
