@@ -51,3 +51,17 @@ func TestAContainerStartsOnlyWithItsFiles(t *testing.T) {
 		}
 	}
 }
+
+func TestTheNodeThatHasCopiedAProjectIsFitForIt(t *testing.T) {
+	data := t.TempDir()
+	for node, isFit := range map[string]bool{"here": true, "there": false} {
+		for _, inspect := range []func(*inspection){(*inspection).atStart, (*inspection).asSpare} {
+			in := &inspection{table: mountTable{{Mountpoint: data, FSType: "nfs4", Source: "filer:/a", Root: "/"}}}
+			in.Node, in.IsProject, in.Data = node, true, []string{data}
+			in.Record.FileSystems = map[string]string{data: localIdentity + "here"}
+			if inspect(in); (in.found.Obstacle == "") != isFit {
+				t.Errorf("%s: %+v", node, in.found)
+			}
+		}
+	}
+}

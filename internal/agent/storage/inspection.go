@@ -76,8 +76,11 @@ func (in *inspection) object(format string, args ...any) {
 
 // compare checks the identity of a data directory, or with the key "" that of the disk.
 func (in *inspection) compare(key, name, identity string) {
-	switch recorded := in.Record.FileSystems[key]; {
-	case recorded == "":
+	recorded := in.Record.FileSystems[key]
+	// 'ha protect --disk' declares a path of a project when it has copied this node's files.
+	wasCopied := in.IsProject && slices.Contains(in.Data, key) && recorded == localIdentity+in.Node
+	switch {
+	case recorded == "" || wasCopied:
 		in.found.Unverified = cmp.Or(in.found.Unverified, "no node has recorded the file system of "+name)
 	case identity != recorded:
 		in.found.Foreign = true
@@ -197,11 +200,9 @@ func managedIdentity(manager Mount, path string) string {
 }
 
 func (in *inspection) checkData(path string) {
-	// 'ha protect --disk' declares a path of a project when it has copied this node's files.
-	wasCopied := in.IsProject && slices.Contains(in.Data, path) && in.Record.FileSystems[path] == localIdentity+in.Node
 	if identity := in.dataIdentity(resolve(path)); identity == "" {
 		in.object("its data directory %s is not on shared storage; restore its mount or symbolic link", path)
-	} else if !wasCopied {
+	} else {
 		in.compare(path, path, identity)
 	}
 }
