@@ -18,11 +18,11 @@ import (
 
 // holder is a silent peer with one of its virtual IPs.
 type holder struct {
-	node, address, service string
-	target                 syn.Target
-	hasPort                bool      // Otherwise a reset is a sign of life too.
-	first, last            time.Time // the probes that it has answered
-	wasLost, isOver        bool
+	node, address, service       string
+	target                       syn.Target
+	hasPort                      bool      // Otherwise a reset is a sign of life too.
+	first, last                  time.Time // the probes that it has answered
+	wasLost, wasReplaced, isOver bool
 }
 
 func (h *holder) answers(reply syn.Reply) bool {
@@ -94,11 +94,13 @@ func (p *probing) probeHolders() {
 	state, _ := p.sv.Daemon.State()
 	for i, h := range probed {
 		hasSuccessor := slices.ContainsFunc(state.Grants, func(g cluster.Grant) bool { return g.Resource == h.address && !g.HeldBy(h.node) })
-		if err != nil || !h.answers(replies[i]) || hasSuccessor {
+		// A holder that has answered so far gets one more probe, because a revocation takes a moment.
+		mayBeSuccessor := h.wasReplaced || hasSuccessor && h.first.IsZero()
+		if err != nil || !h.answers(replies[i]) || mayBeSuccessor {
 			p.endHolder(h, sent)
 			continue
 		}
-		h.first, h.last = cmp.Or(h.first, sent), sent
+		h.first, h.last, h.wasReplaced = cmp.Or(h.first, sent), sent, hasSuccessor
 		if m := state.Member(h.node); m != nil && m.State == cluster.NodeLost {
 			h.wasLost = true
 		}
