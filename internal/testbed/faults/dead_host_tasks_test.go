@@ -171,6 +171,7 @@ var commonTasks = []faults.Task{
 	refusedAnyway("fence", "fencing is disabled|no fence device|watchdog", "ha fence $DEAD --yes"),
 	refusedAnyway("device-repaired", "fence device", "ha resource cleanup $SERVICE --repaired"),
 	refusedAnyway("forget-disks", "no record|not a", "ha resource forget-disks $SERVICE --yes"),
+	refusedAnyway("accept-project", "not a Compose project", "ha resource cleanup $SERVICE --accept-changes"),
 	refusedAnyway("promote-drbd", "no promotable clone", "ha resource promote $SERVICE --accept-loss --yes"),
 	refusedAnyway("forget-volume", "there is no resource", "ha volume forget data --yes"),
 	{ // These hosts have no DRBD, so the command would not get as far as its request.
