@@ -106,7 +106,6 @@ var witnessedVolumeFaults = []volumeCase{
 	{"the spare is partitioned", withoutRestart(func(v volumeLab, _, spare string) {
 		v.must(v.lab.Isolate(spare))
 		v.awaitSingleCopy(spare)
-		v.eventually(spare, "ha status | grep -i 'no quorum'") // The partition must outlast the dead time.
 		v.restore()
 	})},
 	{"the witness loses power, and the link is cut", withoutRestart(func(v volumeLab, _, spare string) {

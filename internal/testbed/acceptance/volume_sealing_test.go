@@ -54,7 +54,6 @@ func revoking(fault func(v volumeLab, primary string)) volumeStep {
 var revokingFaults = []volumeCase{
 	{"revoked after a power cut", revoking(func(v volumeLab, primary string) { v.must(v.lab.Crash(primary)) })},
 	{"revoked while DRBD is connected", revoking(func(v volumeLab, primary string) {
-		v.step.InDoubt = true // Only the frozen daemon could tell whether Redis still works.
 		v.on(primary, "systemctl kill --kill-whom=main --signal=STOP ha")
 	})},
 	{"revoked while the clients reach it", revoking(func(v volumeLab, primary string) {

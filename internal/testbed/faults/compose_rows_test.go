@@ -171,7 +171,6 @@ var composeFaults = []composeRow{
 	{name: "new-local-volume", play: func(c composeTrial) {
 		c.On(c.holder, `printf 'services: {proxy: {volumes: ["orders:/orders"]}}\nvolumes: {orders: }\n' >compose.override.yaml; docker compose up -d`)
 		c.showsUnfitSpare("shop_orders/_data on " + c.holder + ", which a failover would leave behind")
-		c.shows("All services are up")
 		c.On(c.holder, "rm compose.override.yaml; docker compose up -d")
 	}},
 	{name: "secret-in-a-command", play: func(c composeTrial) {

@@ -78,7 +78,6 @@ func TestNoFalseDown(t *testing.T) {
 		"unknown without cause":  {newStory().says(12, 30, unknown), "false-down/unknown"},
 		"unknown without quorum": {newStory().says(12, 30, unknown).lacksQuorum(12, 30), ""},
 		"holder is lost":         {newStory().says(12, 30, unknown, "b").statuses(13, 30, nil, misses("a")), ""},
-		"holder boots at once":   {newStory().says(12, 14, unknown, "b").isSilent(10, 15, "a"), ""},
 		"spare is lost":          {newStory().says(12, 30, unknown, "a").statuses(12, 30, nil, misses("b")), "false-down/unknown"},
 	}.judge(t, NoFalseDown)
 }

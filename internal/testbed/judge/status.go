@@ -77,18 +77,10 @@ func (v *verdict) judgeDown(service string) {
 }
 
 // showsLoss reports whether the node of the first status misses one of the holders, then or soon after.
-// A holder falls silent some time before it counts as lost, and one that boots at once never does. The judge's
-// own failure to reach it shows that loss.
+// A holder falls silent some time before it counts as lost.
 func (r *Record) showsLoss(statuses []Status, holders []string) bool {
 	first := statuses[0]
 	isHolder := func(node string) bool { return slices.Contains(holders, node) }
-	lately := Period{first.At - r.Patience(first.At), first.At}
-	isUnanswered := func(status Status) bool {
-		return isHolder(status.Node) && status.Headline == "" && lately.contains(status.At)
-	}
-	if slices.ContainsFunc(r.Statuses, isUnanswered) {
-		return true
-	}
 	for _, status := range statuses {
 		if status.At > first.At+r.Patience(first.At) {
 			break
