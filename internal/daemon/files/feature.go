@@ -4,6 +4,7 @@ import (
 	"context"
 	"log/slog"
 	"net"
+	"sync"
 	"time"
 
 	"linuxha/internal/agent/check"
@@ -115,11 +116,13 @@ func (f *Feature) serve(ctx context.Context, conn net.Conn, peer string) {
 // watch needs no timer in a cluster without files blocks.
 func (f *Feature) watch(ctx context.Context) {
 	f.host.Daemon.AwaitApplied(ctx, 0)
+	var scans sync.WaitGroup
+	defer scans.Wait()
 	var seen *cluster.State
 	for active := false; ctx.Err() == nil; {
 		changed := f.host.Daemon.Changed()
 		if state := f.state(); state != seen {
-			seen, active = state, f.keeper.Watch(ctx)
+			seen, active = state, f.keeper.Watch(ctx, &scans)
 		}
 		var tick <-chan time.Time
 		if active {

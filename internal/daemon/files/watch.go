@@ -99,9 +99,9 @@ func (w *watch) isDue(o outlook) bool {
 	return true
 }
 
-// Watch starts the scans and catch-ups that are due, and does not wait for them. Call it regularly,
+// Watch starts the scans and catch-ups that are due in a group, and does not wait for them. Call it regularly,
 // and when the state changes. It reports whether there is anything to watch.
-func (k *Keeper) Watch(ctx context.Context) (active bool) {
+func (k *Keeper) Watch(ctx context.Context, scans *sync.WaitGroup) (active bool) {
 	state := k.State()
 	for _, id := range k.names(state) {
 		s := k.set(id)
@@ -115,7 +115,7 @@ func (k *Keeper) Watch(ctx context.Context) (active bool) {
 		if active = true; !s.watch.running.TryLock() {
 			continue
 		}
-		go func() {
+		scans.Go(func() {
 			defer s.watch.running.Unlock()
 			o := k.outlook(state, block)
 			if !s.watch.isDue(o) {
@@ -126,7 +126,7 @@ func (k *Keeper) Watch(ctx context.Context) (active bool) {
 			} else if err := k.settle(ctx, s); err != nil {
 				k.Log.Error("cannot clean up after a push", "files", id, "error", headline(err))
 			}
-		}()
+		})
 	}
 	return active
 }
