@@ -79,7 +79,7 @@ type Node struct {
 	Revoked     []string  `json:"revoked,omitempty"`    // the databases that were taken from it without fencing
 	Suspect     bool      `json:"suspect,omitempty"`    // unclean, and its fencing has not begun: it may return with its services
 	Restarting  bool      `json:"restarting,omitempty"` // pending, because its daemon restarts; its services keep running
-	Silent      bool      `json:"silent,omitempty"`     // online, but its heartbeats have stopped; it is lost unless they return within the dead time
+	Silent      bool      `json:"silent,omitempty"`     // pending, because its heartbeats have stopped; it is lost unless they return within the dead time
 	Leaving     bool      `json:"leaving,omitempty"`    // online, and stopping its services because its daemon was asked to stop
 	Stale       bool      `json:"stale,omitempty"`      // offline is only its last known state: the node that answers has no quorum
 	Leader      bool      `json:"leader,omitempty"`

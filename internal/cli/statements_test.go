@@ -91,7 +91,8 @@ func TestUpNeedsTheHoldersStatement(t *testing.T) {
 			if got := w.named("front").Summary; !strings.HasPrefix(got, c.want) {
 				t.Errorf("got %q, want %q", got, c.want)
 			}
-			isSilent := health.Of(w.View(), w.Warnings()).Status().Nodes[1].Label.Word == "silent"
+			holder := health.Of(w.View(), w.Warnings()).Status().Nodes[1]
+			isSilent := holder.Label.Word == "silent" && holder.State == "pending"
 			if isSilent != strings.Contains(c.want, "stopped sending heartbeats") {
 				t.Errorf("the holder is shown as silent: %t", isSilent)
 			}

@@ -182,6 +182,8 @@ func (f *facts) toBringBack(n *client.Node) string {
 	m := f.State.Member(n.Name)
 	wasShutDown := m.Reason == cluster.HasLeft || m.Reason == cluster.StoppedWithAll
 	switch {
+	case n.Silent:
+		return "wait until " + n.Name + " is heard again, or is declared lost"
 	case n.Reachable:
 		return "wait until " + n.Name + " has joined"
 	case n.State == "unclean" || f.mayBeUp(m) && !wasShutDown:

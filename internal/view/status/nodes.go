@@ -139,8 +139,10 @@ func (v *View) node(m *cluster.Member) client.Node {
 		if m.State != cluster.NodeJoining {
 			n.Since = v.Time.Add(-silence(n.Links))
 		}
+	case n.State == "online" && p != nil && IsSilent(*p):
+		n.State, n.Silent, n.Reason = "pending", true, "it has stopped sending heartbeats"
+		n.Since = v.Time.Add(-silence(n.Links))
 	}
-	n.Silent = n.State == "online" && p != nil && IsSilent(*p)
 	return n
 }
 

@@ -48,12 +48,12 @@ func mainLabel(s *client.Status, n *client.Node) client.Label {
 		return label(n.State, client.LabelWarn)
 	case n.Restarting:
 		return label("restarting", client.LabelBusy)
+	case n.Silent:
+		return label("silent", client.LabelWarn)
 	case n.State == "pending":
 		return label(n.State, client.LabelBusy)
 	case n.State != "online":
 		return label(n.State, client.LabelOff)
-	case n.Silent:
-		return label("silent", client.LabelWarn)
 	case n.Leaving:
 		return label("shutting down", client.LabelBusy)
 	case n.Standby:
