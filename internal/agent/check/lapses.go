@@ -64,7 +64,9 @@ func (w *watch) followLapse(began, now time.Time, o outcome) {
 		}
 		w.firstPass = cmp.Or(w.firstPass, now)
 		w.lastPass = cluster.Later(began, resumed) // A fault may have begun while the answer was on its way.
-		if l.IsOpen() && w.finding.State != cluster.CheckFailed {
+		// A restart of a part is no flapping, so a failure after its first pass is another outage.
+		hasRecovered := w.finding.State != cluster.CheckFailed || o.isExpected
+		if l.IsOpen() && hasRecovered {
 			l.Recovered, l.Risen = w.firstPass, now
 		}
 	}

@@ -184,3 +184,17 @@ func TestALateErrorProvesNothingAboutLaterRequests(t *testing.T) {
 		t.Errorf("a request at 1 s has got its error at 3 s, and proves a failure until %v", w.lapse.Last.Sub(at(0)))
 	}
 }
+
+func TestTwoRestartsOfAPartAreTwoLapses(t *testing.T) {
+	at := func(ms int64) time.Time { return time.UnixMilli(100_000 + ms) }
+	w := &watch{tracker: newTracker(cluster.Check{Command: "true"}, cluster.Finding{State: cluster.CheckFailed}), lapse: &Lapse{}}
+	w.followLapse(at(0), at(10), outcome{verdict: failed, isExpected: true})
+	w.followLapse(at(1000), at(1010), outcome{verdict: passed, isExpected: true})
+	if !w.lapse.Recovered.Equal(at(1010)) {
+		t.Errorf("a pass at 1010 ms has not ended the lapse %+v", *w.lapse)
+	}
+	w.followLapse(at(2000), at(2010), outcome{verdict: failed, isExpected: true})
+	if !w.lapse.First.Equal(at(2000)) || !w.lapse.Confirmed {
+		t.Errorf("a failure at 2000 ms has not begun the lapse %+v", *w.lapse)
+	}
+}
