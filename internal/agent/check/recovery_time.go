@@ -30,7 +30,7 @@ func (s *Supervisor) timeRecovery(ctx context.Context, i *instance, w *watch, ne
 		return next
 	}
 	for time.Until(next) > pause && s.awaitsRecovery(i, w) && cadence.Sleep(ctx, pause) {
-		if s.passesAgain(ctx, w, next) {
+		if s.passesAgain(ctx, i, w, next) {
 			return time.Now()
 		}
 	}
@@ -38,11 +38,11 @@ func (s *Supervisor) timeRecovery(ctx context.Context, i *instance, w *watch, ne
 }
 
 // passesAgain makes one further probe.
-func (s *Supervisor) passesAgain(ctx context.Context, w *watch, deadline time.Time) (passes bool) {
+func (s *Supervisor) passesAgain(ctx context.Context, i *instance, w *watch, deadline time.Time) (passes bool) {
 	ctx, cancel := context.WithDeadline(ctx, deadline)
 	defer cancel()
 	began := time.Now()
-	s.o.probe(ctx, w.Check, func(o outcome) {
+	s.probe(ctx, i.resource, w.Check, func(o outcome) {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		if ctx.Err() == nil {

@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"context"
 	"log/slog"
+	"net/netip"
 	"slices"
 	"sync"
 	"time"
@@ -39,6 +40,8 @@ type Options struct {
 	YieldResyncs func(ctx context.Context, resource string) time.Time
 	// IsMending tells whether a part of a resource is being restarted, while the resource itself counts as running.
 	IsMending func(resource string) bool
+	// Forwarded returns where a proxy of a resource passes on the connections to an address, or the zero value.
+	Forwarded func(resource string, address netip.AddrPort) netip.AddrPort
 	// HasClients tells whether this node receives the clients of a resource.
 	HasClients func(resource string) bool
 	// Decide tells whether stopping an instance can help. It may run validate until ctx ends.
@@ -243,7 +246,7 @@ func (s *Supervisor) run(ctx context.Context, i *instance, w *watch) {
 		began := time.Now()
 		retried, paused := s.beginProbe(i, w)
 		if !paused {
-			s.o.probe(ctx, w.Check, func(o outcome) {
+			s.probe(ctx, i.resource, w.Check, func(o outcome) {
 				took := time.Since(began) // The excuse can take long.
 				o = s.excuse(ctx, i.resource, o)
 				s.relieve(ctx, i, w, o)

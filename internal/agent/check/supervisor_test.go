@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
+	"net/netip"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -54,6 +55,7 @@ func newSite(t *testing.T, c cluster.Check, reported cluster.Finding) *site {
 		},
 		Reported:   func(string, string) cluster.Finding { return reported },
 		HasClients: func(string) bool { return true },
+		Forwarded:  func(string, netip.AddrPort) netip.AddrPort { return netip.AddrPort{} },
 		IsMending:  func(string) bool { return false },
 		Vacated:    func(string) bool { return s.vacated.Load() },
 		StalledVolume: func(context.Context, string) string {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"net/netip"
 	"slices"
 	"strconv"
 	"strings"
@@ -55,7 +56,8 @@ type container struct {
 	}
 	Mounts          []mount
 	NetworkSettings struct {
-		Ports map[string][]struct{ HostIP, HostPort string } // by PORT/PROTOCOL
+		Ports    map[string][]struct{ HostIP, HostPort string } // by PORT/PROTOCOL
+		Networks map[string]struct{ IPAddress, Gateway netip.Addr }
 	}
 }
 
@@ -105,6 +107,8 @@ type listed struct {
 	Names  []string
 	Labels map[string]string
 }
+
+func (l listed) isCalled(name string) bool { return slices.Contains(l.Names, "/"+name) }
 
 // list returns the containers that match a filter, also those that are stopped.
 func (e engine) list(ctx context.Context, filter, value string) (found []listed, err error) {

@@ -50,6 +50,8 @@ type definition struct {
 
 type service struct {
 	Image       string
+	Container   string `json:"container_name"`
+	Networks    map[string]json.RawMessage
 	Restart     string
 	Profiles    []string
 	Scale       *int

@@ -128,6 +128,16 @@ func (p *project) withRun(do func(*run)) (mayRun bool) {
 	return mayRun
 }
 
+// withRunOf is withRun for any resource, of which it keeps no trace.
+func (a *Agent) withRunOf(id string, do func(*run)) {
+	a.mu.Lock()
+	p := a.projects[id]
+	a.mu.Unlock()
+	if p != nil {
+		p.withRun(do)
+	}
+}
+
 // take waits for the turn.
 func (p *project) take(ctx context.Context) (release func(), err error) {
 	select {

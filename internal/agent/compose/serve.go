@@ -176,11 +176,7 @@ func (a *Agent) publish(r *run, silence error) {
 // IsMending reports whether a container of a project does not work, or has only just been started. A failed
 // health check then has a cause that the agent or the administrator is dealing with.
 func (a *Agent) IsMending(id string) (isMending bool) {
-	for _, p := range a.allProjects() {
-		if p.id == id {
-			p.withRun(func(r *run) { isMending = r.isMending() })
-		}
-	}
+	a.withRunOf(id, func(r *run) { isMending = r.isMending() })
 	return isMending
 }
 

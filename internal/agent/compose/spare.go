@@ -20,7 +20,7 @@ import (
 
 // This file has the work of a node that does not run a project.
 
-// sweep removes the project's containers and locks its networks, unless a probe has yet to judge them or the
+// sweep removes the project's containers and locks it, unless a probe has yet to judge them or the
 // administrator has taken over. The caller holds the turn.
 func (a *Agent) sweep(ctx context.Context, p *project, spec builtin.ComposeSpec) {
 	containers, err := a.engine.containers(ctx, spec.Project)
@@ -33,7 +33,7 @@ func (a *Agent) sweep(ctx context.Context, p *project, spec builtin.ComposeSpec)
 		err = a.removeStrays(ctx, p, containers)
 		// A network that another container uses cannot be locked, which does not hinder a failover.
 		if failure := a.lock(ctx, p, spec); failure != nil {
-			a.host.Log.Debug("cannot lock the networks of a project", "resource", p.id, "error", failure)
+			a.host.Log.Debug("cannot lock a project", "resource", p.id, "error", failure)
 		}
 	case a.isLeftAlone(a.host.State(), p.id):
 		err = errors.Join(a.engine.resetPolicies(ctx, containers), a.engine.unlock(ctx, spec.Project))

@@ -52,7 +52,7 @@ func (a *Agent) create(ctx context.Context, p *project, op event.Operation, spec
 		return fmt.Errorf("remove its former containers: %w", err)
 	}
 	if err := a.engine.unlock(ctx, spec.Project); err != nil {
-		return fmt.Errorf("unlock its networks: %w", err)
+		return fmt.Errorf("unlock it: %w", err)
 	}
 	record := cluster.ProjectRecordOf(a.host.State(), p.id)
 	if err := a.pinImages(ctx, spec, d, record); err != nil {

@@ -9,7 +9,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
 
 	"linuxha/client"
@@ -51,7 +50,7 @@ func (a *Agent) survey(ctx context.Context, directory string, inFull bool, f *Fi
 	}
 	containers = slices.DeleteFunc(containers, container.isOneOff)
 	f.IsActive = slices.ContainsFunc(containers, isRunning)
-	f.addPorts(containers)
+	f.addPorts(ctx, containers)
 	if r := builtin.ProjectIn(&a.host.State().Config, spec.Directory); r != nil {
 		record := cluster.ProjectRecordOf(a.host.State(), r.ID)
 		f.Busy = record.Images == nil || a.isPulling(record)
@@ -91,19 +90,14 @@ func (a *Agent) locate(ctx context.Context, directory string) (spec builtin.Comp
 	return spec, false, others, err
 }
 
-func (f *Finding) addPorts(containers []container) {
+func (f *Finding) addPorts(ctx context.Context, containers []container) {
 	for _, c := range containers {
-		for port, bindings := range c.NetworkSettings.Ports {
-			list := &f.Listens
-			if !strings.HasSuffix(port, "/tcp") {
-				list = &f.ListensUDP
-			}
-			for _, b := range bindings {
-				address, badAddress := netip.ParseAddr(cmp.Or(b.HostIP, "0.0.0.0"))
-				number, badPort := strconv.ParseUint(b.HostPort, 10, 16)
-				if badAddress == nil && badPort == nil {
-					*list = append(*list, netip.AddrPortFrom(address, uint16(number)))
-				}
+		for _, port := range c.publishedPorts() {
+			switch {
+			case !port.isTCP:
+				f.ListensUDP = append(f.ListensUDP, port.outside)
+			case !port.leadsNowhere(ctx):
+				f.Listens = append(f.Listens, port.outside)
 			}
 		}
 		if isRunning(c) && c.HostConfig.NetworkMode == "host" {

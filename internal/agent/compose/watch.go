@@ -114,6 +114,8 @@ func (a *Agent) listen(ctx context.Context, projects map[string]*project) {
 		} else if p := projects[x.Actor.Attributes[projectLabel]]; p != nil {
 			p.withRun(func(r *run) { r.note(x) })
 			p.poke()
+		} else if p := projects[x.Actor.Attributes[lockLabel]]; p != nil {
+			p.poke()
 		}
 	}
 	for {

@@ -2,6 +2,7 @@ package serving
 
 import (
 	"context"
+	"net/netip"
 	"sync"
 	"time"
 
@@ -61,6 +62,9 @@ func (sv *Serving) newSupervisor() *check.Supervisor {
 		},
 		YieldResyncs: func(ctx context.Context, id string) time.Time {
 			return sv.runner.Volumes().YieldResyncs(ctx, id)
+		},
+		Forwarded: func(id string, address netip.AddrPort) netip.AddrPort {
+			return sv.runner.Projects().Forwarded(id, address)
 		},
 		IsMending:  func(id string) bool { return sv.runner.Projects().IsMending(id) },
 		HasClients: func(id string) bool { return (*sv.withClients.Load())[id] },

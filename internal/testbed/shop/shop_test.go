@@ -105,3 +105,48 @@ project() { printf 'services:\n  a:\n    image: local:1\n    command: [sh, /serv
 	h.On("host1", "findmnt /srv/disk; curl -sf --noproxy '*' 127.0.0.1:8080/cgi-bin/rows | grep early")
 	h.On("host1", "docker inspect -f '{{.HostConfig.RestartPolicy.Name}}' shop-db-1 | grep -x no")
 }
+
+// Docker's proxy accepts connections before the container does, and an external network cannot be locked.
+func TestComposeSlowServerOnAnExternalNetwork(t *testing.T) {
+	tier.Release(t)
+	h := shop.Up(t, "patient")
+	const inProject = "cd /srv/slow\n"
+	h.On("host2", "docker network create front")
+	h.On("host1", `docker compose down; docker network create front; mkdir /srv/slow; cd /srv/slow
+cat >compose.yaml <<END
+services:
+  db:
+    image: `+lab.Registry+`/shop-db:1
+    command: [sh, -c, "sleep 6; exec redis-server --protected-mode no"]
+    restart: always
+    ports: ["6379:6379", "5005:5005"]
+    networks: [front]
+networks: {front: {external: true}}
+END
+docker compose up -d`)
+	h.Await("host1", "redis-cli ping | grep PONG")
+	h.On("host1", "ha protect /srv/slow --address "+shop.Address+" --no-data --yes")
+	h.On("host1", "ha config show | grep -w 6379; test -z \"$(ha config show | grep -w 5005)\"")
+
+	t.Log("Compose starts nothing on the spare, also after a prune")
+	const isLocked = "docker ps -aq --filter label=linux-ha.locked-project | grep ."
+	h.Await("host2", isLocked)
+	h.On("host2", "docker container prune -f")
+	h.Await("host2", isLocked)
+	h.On("host2", inProject+`systemctl kill --kill-who main -s STOP ha; docker compose down
+docker compose up -d || true; started=$(docker ps -q); systemctl kill --kill-who main -s CONT ha; test -z "$started"`)
+
+	t.Log("a move ends only when the server answers")
+	h.Await("host1", "ha ready")
+	h.On("host1", "ha resource move slow host2; redis-cli -h "+shop.Address+" ping | grep PONG")
+
+	t.Log("a restarted container is down until it listens")
+	h.On("host2", "docker kill slow-db-1")
+	h.Await("host2", "ha status | grep 'slow is down'")
+	h.Await("host2", "ha status | grep 'All services are up'")
+	h.On("host2", "redis-cli ping | grep PONG")
+
+	h.Await("host1", isLocked)
+	h.On("host2", "ha unprotect slow --yes")
+	h.Await("host1", "! "+isLocked)
+}
