@@ -43,7 +43,7 @@ func newFilesDiff() *cobra.Command {
 		Use:   "diff [NAME]",
 		Short: "Show how the other nodes' files differ from those here",
 		Long: `Show what a push from this node would change, for one files block or for all. Changed lines are shown for
-small text files that every user may read, and never for private keys.
+small text files that every user may read, and never for private keys or env files.
 It exits with 3 if files differ, or a node could not be compared.`,
 		Example: "  ha files diff\n  ha files diff nginx",
 		Args:    cobra.MaximumNArgs(1), ValidArgsFunction: completeFileSets,

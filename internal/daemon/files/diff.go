@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -55,8 +56,8 @@ func (k *Keeper) Diff(ctx context.Context, r client.FilesRequest) (_ *client.Fil
 		unedited := current.Unseen.knownTo(k.Node, theirs.Tree.Overlay(current.Tree))
 		n := describe(m.node, changes, unedited.Unmask(own.Tree))
 		n.Warnings = differentACLs(theirs.Tree, own.Tree)
-		for i := range n.Changes {
-			if c := changes[i]; block.ID != "" && c.Old.Kind == tree.File && c.New.Kind == tree.File && c.Old.Sum != c.New.Sum && shown < maxShown {
+		for i, c := range changes[:len(n.Changes)] {
+			if shown < maxShown && hasOtherContent(c) && k.mayShow(block, c.Path()) {
 				addTexts(&n.Changes[i], c.New, m, g.self)
 				shown++
 			}
@@ -64,6 +65,18 @@ func (k *Keeper) Diff(ctx context.Context, r client.FilesRequest) (_ *client.Fil
 		plan.Nodes = append(plan.Nodes, n)
 	}
 	return plan, nil
+}
+
+func hasOtherContent(c tree.Change) bool {
+	return c.Old.Kind == tree.File && c.New.Kind == tree.File && c.Old.Sum != c.New.Sum
+}
+
+// mayShow allows only the YAML files of a Compose project, because its env files and secrets can have any name.
+func (k *Keeper) mayShow(block cluster.FileSet, name string) bool {
+	if r := k.State().Config.FindResource(block.Resource); r != nil && r.Agent == cluster.ComposeAgent {
+		return slices.Contains([]string{".yaml", ".yml"}, path.Ext(name))
+	}
+	return block.ID != ""
 }
 
 func addTexts(c *client.FileChange, e tree.Entry, from, to peer) {
@@ -89,11 +102,14 @@ func expiry(text string) string {
 	return ""
 }
 
-// publicText returns a small text file that every user of its host may read, unless it looks like a key.
+// secretName matches the files that hold secrets by convention.
+var secretName = regexp.MustCompile(`\.key$|passwd|\.env($|\.)`)
+
+// publicText returns a small text file that every user of its host may read, unless it looks like a secret.
 func publicText(d tree.Disk, t tree.Tree, name string) (string, error) {
 	private, notText := errors.New("private"), errors.New("large or binary")
 	e := t.Find(name)
-	if e.Kind != tree.File || e.Mode&0o004 == 0 || path.Ext(name) == ".key" || strings.Contains(path.Base(name), "passwd") {
+	if e.Kind != tree.File || e.Mode&0o004 == 0 || secretName.MatchString(path.Base(name)) {
 		return "", private
 	}
 	for dir := t.Find(path.Dir(name)); dir.Kind != ""; dir = t.Find(path.Dir(dir.Path)) {

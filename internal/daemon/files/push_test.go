@@ -306,12 +306,28 @@ func TestDiffShowsNoSecrets(t *testing.T) {
 	t.Parallel()
 	r, a, _, _ := newRig(t)
 	for _, h := range r.hosts {
-		h.sh(`n=$(cat local); echo public-$n >main; mkdir -m 700 closed; for f in closed/f mode x.key pem jwk; do echo hidden-$n >$f; done; chmod 640 mode
+		h.sh(`n=$(cat local); echo public-$n >main; mkdir -m 700 closed; for f in closed/f mode x.key pem jwk .env .env.local; do echo hidden-$n >$f; done; chmod 640 mode
 			echo '-----BEGIN EC PRIVATE KEY-----' >>pem; echo '"kty"' >>jwk; ln -s pem link`)
 	}
 	plan, err := a.Diff(t.Context(), client.FilesRequest{Set: "site"})
 	r.must(err)
-	if text := fmt.Sprint(plan); strings.Contains(text, "hidden") || !strings.Contains(text, "public-b\n public-a") || len(plan.Nodes[0].Changes) != 6 {
+	if text := fmt.Sprint(plan); strings.Contains(text, "hidden") || !strings.Contains(text, "public-b\n public-a") || len(plan.Nodes[0].Changes) != 8 {
+		t.Error(text)
+	}
+}
+
+func TestDiffShowsOnlyTheYAMLOfAComposeProject(t *testing.T) {
+	t.Parallel()
+	r, a, _, _ := newRig(t)
+	cfg := cluster.Config{Files: r.state.Config.Files, Resources: []cluster.Resource{{ID: "shop", Agent: cluster.ComposeAgent}}}
+	cfg.Files[0].Resource = "shop"
+	r.state.Config = cfg
+	for _, h := range r.hosts {
+		h.sh(`n=$(cat local); echo public-$n >compose.yaml; echo hidden-$n >settings`)
+	}
+	plan, err := a.Diff(t.Context(), client.FilesRequest{Set: "site"})
+	r.must(err)
+	if text := fmt.Sprint(plan); strings.Contains(text, "hidden") || !strings.Contains(text, "public-b\n public-a") {
 		t.Error(text)
 	}
 }
