@@ -136,7 +136,9 @@ func (a *Agent) refresh(state *cluster.State, _ *event.Local, routine bool) {
 
 func (a *Agent) collect(state *cluster.State, self *cluster.Member) []cluster.Command {
 	reports, packages := map[string]cluster.VolumeReport{}, map[string]map[string]string{}
+	upgrades := map[string]time.Time{}
 	for id, in := range a.running() {
+		upgrades[id] = in.packages.lastUpgrade()
 		report := in.report()
 		if own, _ := volume.CopiesOf(cluster.VolumeRecord(state, id), a.host.Node); own.Node != "" {
 			report.Utilities = a.utilities.get()
@@ -149,7 +151,7 @@ func (a *Agent) collect(state *cluster.State, self *cluster.Member) []cluster.Co
 		}
 	}
 	return slices.Concat(cluster.SetVolumeReports(self, reports), cluster.SetPackages(self, packages),
-		outdatedRehearsals(state, self), cluster.ForgetComparisons(state, self))
+		outdatedRehearsals(state, self, upgrades), cluster.ForgetComparisons(state, self))
 }
 
 // Repair restores the socket and the resource files, without which DRBD cannot call the daemon.
@@ -225,7 +227,7 @@ func (a *Agent) Run(ctx context.Context, op event.Operation) event.Result {
 	case op.Action == "stop" && a.lacksCopy(op.Resource):
 		return event.Result{}
 	case op.Action == "monitor":
-		return a.monitor(ctx, op.Resource)
+		return a.monitor(ctx, op)
 	case op.Action == "validate-all":
 		return event.Result{}
 	case op.Action == "reload" || op.Action == "reload-agent":
@@ -279,17 +281,42 @@ var monitorCodes = map[volume.Condition]int{
 }
 
 // monitor does not wait for the loop, which may be waiting for a commit.
-func (a *Agent) monitor(ctx context.Context, id string) event.Result {
-	status, err := newDRBD(a.host, id).status(ctx)
+func (a *Agent) monitor(ctx context.Context, op event.Operation) event.Result {
+	id := op.Resource
+	in := a.running()[id]
+	var status kernelStatus
+	var err error
+	if in != nil && op.Interval > 0 {
+		status, err = in.recentStatus(ctx, in.status, op.Timeout/2)
+	} else {
+		status, err = newDRBD(a.host, id).status(ctx)
+	}
 	if err != nil {
 		return resultOf(ctx, err)
 	}
 	condition, reason := volume.Monitor(cluster.VolumeRecord(a.host.State(), id), a.host.Node, status.Status)
-	in := a.running()[id]
 	if in != nil && status.Exists != in.lastSeen().Exists {
 		in.poke() // The loop gets no events for a resource that it has not seen.
 	}
 	return event.Result{Code: monitorCodes[condition], Reason: reason}
+}
+
+// lookup asks the kernel for the status of a volume.
+type lookup func(context.Context) (kernelStatus, error)
+
+// recentStatus returns a primary's last status if DRBD's tools take too long, as on a host that a resync saturates.
+// That is no reason to stop a service: the loop follows DRBD's events, and the disk has its own probe.
+func (in *instance) recentStatus(ctx context.Context, look lookup, patience time.Duration) (kernelStatus, error) {
+	if !in.lastSeen().Primary {
+		return look(ctx)
+	}
+	ctx, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	status, err := look(ctx)
+	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
+		return in.lastSeen(), nil
+	}
+	return status, err
 }
 
 // reload applies a new resync_rate. The encryptor follows the configuration by itself.

@@ -1,11 +1,13 @@
 package mirror
 
 import (
+	"context"
 	"errors"
 	"net/netip"
 	"os"
 	"path/filepath"
 	"testing"
+	"time"
 
 	"linuxha/internal/agent/plugin"
 	"linuxha/internal/cluster/volume"
@@ -60,5 +62,22 @@ func TestTheFaultOfAGateLastsThroughTheNextAttempt(t *testing.T) {
 	g.block(esp.Path{})
 	if duringAttempt != "no BPF" || g.lastFault() != "no BPF" {
 		t.Errorf("the fault was %q during the second attempt, and is %q", duringAttempt, g.lastFault())
+	}
+}
+
+func TestAPrimaryOutlastsASlowLookAtIt(t *testing.T) {
+	in := &instance{drbd: newDRBD(plugin.Host{}, "data")}
+	hangs := func(ctx context.Context) (kernelStatus, error) {
+		<-ctx.Done()
+		return kernelStatus{}, ctx.Err()
+	}
+	for _, isPrimary := range []bool{true, false} {
+		in.note(kernelStatus{Status: volume.Status{Exists: true, Primary: isPrimary}})
+		ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
+		status, err := in.recentStatus(ctx, hangs, time.Millisecond)
+		cancel()
+		if outlasts := err == nil && status.Primary; outlasts != isPrimary {
+			t.Errorf("primary %t: got %+v and %v", isPrimary, status, err)
+		}
 	}
 }

@@ -26,6 +26,7 @@ const (
 type packageVersions struct {
 	mu       sync.Mutex
 	versions map[string]string // nil before the first look
+	upgraded time.Time         // when dpkg has last changed one of them
 
 	// These belong to watchPackages. dpkg's search is slow, so it is repeated only when one of the first two changes.
 	programs  []string
@@ -37,6 +38,12 @@ func (p *packageVersions) get() map[string]string {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.versions
+}
+
+func (p *packageVersions) lastUpgrade() time.Time {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.upgraded
 }
 
 func (in *instance) watchPackages(ctx context.Context) {
@@ -70,6 +77,11 @@ func (in *instance) findPackages(ctx context.Context, installed time.Time) {
 	p.programs, p.installed, p.owners = programs, installed, owners
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	for name, former := range p.versions {
+		if version, isKnown := versions[name]; isKnown && version != former {
+			p.upgraded = installed
+		}
+	}
 	p.versions = versions
 }
 

@@ -165,12 +165,14 @@ func (in *instance) rehearseUnattended(ctx context.Context) error {
 }
 
 // outdatedRehearsals returns the commands that delete the results which no longer say anything. Those are the
-// results for a copy that the node has lost, and the failure of services that have since run there.
-func outdatedRehearsals(state *cluster.State, self *cluster.Member) (commands []cluster.Command) {
+// results for a copy that the node has lost, those from before an upgrade of its packages, and the failure of services
+// that have since run there.
+func outdatedRehearsals(state *cluster.State, self *cluster.Member, upgrades map[string]time.Time) (commands []cluster.Command) {
 	for _, id := range cluster.RehearsedVolumes(self) {
 		own, _ := volume.CopiesOf(cluster.VolumeRecord(state, id), self.Name)
 		last := cluster.RehearsalOn(self, id)
-		if own.Node == "" || last == nil || last.Error != "" && servesAllOn(state, self, id) {
+		isVoid := own.Node == "" || last == nil
+		if isVoid || last.Time.Before(upgrades[id]) || last.Error != "" && servesAllOn(state, self, id) {
 			commands = append(commands, cluster.SetRehearsal(self, id, nil)...)
 		}
 	}

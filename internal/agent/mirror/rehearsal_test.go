@@ -139,10 +139,13 @@ func TestAFailedRehearsalLastsAsLongAsItsCopy(t *testing.T) {
 	state := stateWith(t, shopOnVolume)
 	spare := state.Member("beta")
 	report(spare, cluster.SetRehearsal(spare, "data", &cluster.Rehearsal{Time: time.Now(), Error: "no"}))
-	if commands := outdatedRehearsals(state, spare); commands != nil {
+	if commands := outdatedRehearsals(state, spare, nil); commands != nil {
 		t.Errorf("the spare deletes it: %+v", commands[0].Attribute)
 	}
-	if state.Volumes = nil; len(outdatedRehearsals(state, spare)) != 1 {
+	if len(outdatedRehearsals(state, spare, map[string]time.Time{"data": time.Now().Add(time.Second)})) != 1 {
+		t.Error("it outlasts an upgrade of the packages")
+	}
+	if state.Volumes = nil; len(outdatedRehearsals(state, spare, nil)) != 1 {
 		t.Error("it outlasts the volume's record")
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -23,8 +24,8 @@ const (
 	defaultResyncLimit = 102400
 )
 
-// YieldResyncs slows down the resyncs that this node sends, if a resource is on one of its volumes. They may
-// all share a link or a disk. It returns when it has last slowed one down.
+// YieldResyncs slows down the resyncs and comparisons of this node, if a resource is on one of its volumes. They
+// may all share a link or a disk. It returns when it has last slowed one down.
 func (a *Agent) YieldResyncs(ctx context.Context, resource string) (last time.Time) {
 	if len(a.primariesBelow(resource)) == 0 {
 		return last
@@ -32,7 +33,7 @@ func (a *Agent) YieldResyncs(ctx context.Context, resource string) (last time.Ti
 	ctx, cancel := context.WithTimeout(ctx, questionTime)
 	defer cancel()
 	for _, in := range a.running() {
-		if in.lastSeen().replication != "SyncSource" {
+		if !slices.Contains([]string{"SyncSource", "VerifyS"}, in.lastSeen().replication) {
 			continue
 		}
 		if err := in.interrupt(ctx, func() error { return in.slowResync(ctx) }); err != nil {
