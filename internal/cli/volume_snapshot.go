@@ -9,6 +9,7 @@ import (
 	"os/signal"
 	"path/filepath"
 	"runtime"
+	"strconv"
 	"syscall"
 	"time"
 
@@ -65,6 +66,10 @@ failover or an overflow of its store; the command is then terminated, and its ou
 			fmt.Fprintf(cmd.ErrOrStderr(), "%s is the primary of %s, so it takes no snapshot\n", s.Node, v.ID)
 			return nil
 		}
+		if v.Different > 0 {
+			const warning = "warning: the copies of %s differ in %d KiB, so this one may be damaged; see 'ha status'\n"
+			fmt.Fprintf(cmd.ErrOrStderr(), warning, v.ID, v.Different>>10)
+		}
 		options.Size = int64(*mebibytes) << 20
 		user := snapshotUser{node: s.Node, request: client.VolumeRequest{ID: v.ID, Snapshot: options}}
 		return user.run(cmd.Context(), args[1:])
@@ -110,7 +115,7 @@ func (u *snapshotUser) run(ctx context.Context, args []string) error {
 	}()
 	command := exec.CommandContext(running, program, args[1:]...)
 	command.Stdin, command.Stdout, command.Stderr = os.Stdin, os.Stdout, os.Stderr
-	command.Cancel, command.WaitDelay = func() error { return command.Process.Signal(syscall.SIGTERM) }, snapshotGrace
+	command.WaitDelay = snapshotGrace
 	command.Dir = filepath.Join(snapshotRoot, u.request.ID)
 	command.Env = append(command.Environ(), "HA_SNAPSHOT_DEVICE="+snapshot.Device)
 	failure := runOnDevice(command, snapshot.Device)
@@ -165,5 +170,28 @@ func mountAndRun(command *exec.Cmd, device string) error {
 		return fmt.Errorf("mount the snapshot: %w", err)
 	}
 	defer unix.Unmount(command.Dir, unix.MNT_DETACH)
+	namespace, err := os.Readlink("/proc/thread-self/ns/mnt")
+	if err != nil {
+		return err
+	}
+	command.Cancel = func() error {
+		terminateIn(namespace)
+		return nil
+	}
 	return command.Run()
+}
+
+// terminateIn signals the other processes in a mount namespace, because a shell does not pass a signal on to its
+// command. A process group would take the terminal away from them.
+func terminateIn(namespace string) {
+	processes, _ := os.ReadDir("/proc") // The command is killed later in any case.
+	for _, entry := range processes {
+		pid, err := strconv.Atoi(entry.Name())
+		if err != nil || pid == os.Getpid() {
+			continue
+		}
+		if its, _ := os.Readlink("/proc/" + entry.Name() + "/ns/mnt"); its == namespace {
+			_ = syscall.Kill(pid, syscall.SIGTERM) // It may have ended.
+		}
+	}
 }

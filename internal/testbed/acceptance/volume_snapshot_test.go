@@ -11,7 +11,7 @@ import (
 // holdSnapshot returns a script that keeps a snapshot until endSnapshot, and then writes its exit code to /tmp/code.
 func holdSnapshot(flags string) string {
 	return `rm -f /tmp/held /tmp/end /tmp/code
-		(code=0; ha volume snapshot data ` + flags + ` -- sh -c 'touch /tmp/held; until test -e /tmp/end; do sleep 0.5; done' || code=$?
+		(code=0; ha volume snapshot data ` + flags + ` -- sh -c 'touch /tmp/held; (until test -e /tmp/end; do sleep 0.5; done) && true' || code=$?
 		echo $code >/tmp/code) >/tmp/output 2>&1 &
 		until test -e /tmp/held -o -e /tmp/code; do sleep 0.5; done; cat /tmp/output >&2; test -e /tmp/held`
 }
