@@ -71,6 +71,8 @@ var storageSituations = []situation{
 		grade: warning, problems: "container-engine", alerts: "container-engine", site: "degraded here", primary: true, unready: true},
 	{name: "a container keeps failing", cause: projectReports(cluster.ProjectCondition{Failing: "the container a-app-1 has exited with 3"}),
 		grade: critical, problems: "container-failing", alerts: "container-failing", site: "degraded here", primary: true, unready: true},
+	{name: "a job has failed", cause: projectReports(cluster.ProjectCondition{FailedJob: "the container a-seed-1 has exited with 1"}),
+		grade: warning, problems: "job-failed", alerts: "job-failed", site: "degraded here", primary: true},
 	{name: "a Compose file is invalid", cause: projectReports(cluster.ProjectCondition{Obstacle: "the Compose project is invalid"}),
 		grade: warning, problems: "compose-project", alerts: "compose-project", site: "degraded here", primary: true, unready: true},
 	{name: "a wrapper runs without a part", cause: storageOn("alpha", cluster.StorageReport{MissingPart: "a@main.service"}),

@@ -45,6 +45,8 @@ type ProjectCondition struct {
 	Containers []ProjectContainer `json:"containers,omitempty"`
 	// Failing is why a container does not work, once a restart has not repaired it.
 	Failing string `json:"failing,omitempty"`
+	// FailedJob is how a job has failed that has no restart policy, and that no service awaits.
+	FailedJob string `json:"failed_job,omitempty"`
 	// Mending is why the project may not serve while a container is being restarted or updated.
 	Mending string `json:"mending,omitempty"`
 	// Obstacle is why the project could not start on that node again.

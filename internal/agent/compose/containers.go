@@ -162,10 +162,19 @@ func (e engine) resetPolicies(ctx context.Context, containers []container) error
 	})
 }
 
+// isBeingRemoved reports whether the engine still carries out an earlier request, which may have been interrupted.
+func isBeingRemoved(err error) bool {
+	return hasStatus(err, http.StatusConflict) && strings.Contains(err.Error(), "already in progress")
+}
+
 // remove kills and removes containers. Their volumes stay.
 func (e engine) remove(ctx context.Context, containers []container) error {
 	return each(containers, func(c container) error {
-		if err := e.do(ctx, http.MethodDelete, "/containers/"+c.ID+"?force=1", nil); !isNotFound(err) {
+		err := e.do(ctx, http.MethodDelete, "/containers/"+c.ID+"?force=1", nil)
+		if isBeingRemoved(err) {
+			return e.tell(ctx, c, "wait?condition=removed", nil)
+		}
+		if !isNotFound(err) {
 			return err
 		}
 		return nil

@@ -45,6 +45,7 @@ type definition struct {
 	}
 	Secrets, Configs map[string]struct{ File string }
 
+	text   []byte // as Compose has printed it
 	digest string
 }
 
@@ -91,11 +92,8 @@ func (s service) policy() restartPolicy {
 	return parsePolicy(cmp.Or(map[string]string{"none": "no", "any": "always", "": "always"}[condition], condition))
 }
 
-// hasContainers is false for a service that is scaled to 0.
-func (s service) hasContainers() bool {
-	count := cmp.Or(s.Scale, s.Deploy.Replicas)
-	return count == nil || *count > 0
-}
+// replicas returns the number of its containers, which may be 0.
+func (s service) replicas() int { return *cmp.Or(s.Scale, s.Deploy.Replicas, new(1)) }
 
 // imageOf returns the name of a service's image. Compose names one that it builds after the service.
 func (d *definition) imageOf(project, name string) string {
@@ -116,7 +114,7 @@ func (d *definition) isAwaited(name, condition string) bool {
 func (d *definition) rules() map[string]rule {
 	rules := map[string]rule{}
 	for name, s := range d.Services {
-		if !s.hasContainers() {
+		if s.replicas() == 0 {
 			continue
 		}
 		policy := s.policy().Name
@@ -124,9 +122,11 @@ func (d *definition) rules() map[string]rule {
 		hasHealthCheck := s.Healthcheck != nil && !s.Healthcheck.Disable || d.isAwaited(name, "service_healthy")
 		isServer := len(s.Ports) > 0 || hasHealthCheck
 		isAwaited := d.isAwaited(name, "service_completed_successfully")
+		isJob := isAwaited || staysDown && !isServer
 		rules[name] = rule{
 			Awaited:   isAwaited,
-			MayFinish: isAwaited || staysDown && !isServer,
+			MayFinish: isJob,
+			RunsOnce:  isJob && policy == noRestart.Name,
 			After:     slices.Sorted(maps.Keys(s.DependsOn)),
 		}
 	}
@@ -177,8 +177,12 @@ func (e commandError) Error() string {
 
 // compose runs a command of Compose for a project.
 func (e engine) compose(ctx context.Context, spec builtin.ComposeSpec, args ...string) ([]byte, error) {
+	return e.docker(ctx, spec.Directory, nil, composeArgs(spec, args...)...)
+}
+
+func composeArgs(spec builtin.ComposeSpec, args ...string) []string {
 	common := []string{"compose", "--project-name=" + spec.Project, "--project-directory=" + spec.Directory}
-	return e.docker(ctx, spec.Directory, nil, slices.Concat(common, spec.Options, args)...)
+	return slices.Concat(common, spec.Options, args)
 }
 
 // checkCompose fails unless this host has a version of Compose that the agent can use.
@@ -213,14 +217,16 @@ func (e engine) define(ctx context.Context, spec builtin.ComposeSpec, options ..
 	return parseDefinition(text, options != nil)
 }
 
+var errUnknownFormat = errors.New("'docker compose config' prints an unknown format")
+
 // parseDefinition reads the output of 'docker compose config'. Without interpolation, an option of any type
 // may still be the text of a variable.
 func parseDefinition(text []byte, isUnresolved bool) (*definition, error) {
-	d := &definition{digest: digest(text)}
+	d := &definition{text: text, digest: digest(text)}
 	// Compose doubles each dollar sign, so that its output is a Compose file again.
 	err := json.Unmarshal(bytes.ReplaceAll(text, []byte("$$"), []byte("$")), d)
 	if _, isOtherType := errors.AsType[*json.UnmarshalTypeError](err); err != nil && !(isOtherType && isUnresolved) {
-		return nil, errors.New("'docker compose config' prints an unknown format")
+		return nil, errUnknownFormat
 	}
 	return d, nil
 }

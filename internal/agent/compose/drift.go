@@ -13,11 +13,14 @@ import (
 // This file compares the containers with the project's files, from which every start creates new ones. They differ
 // after a command with other files or with variables of a shell, and after an edit that was not followed by 'up'.
 
-// checkDrift fails if a start would give a member another image, other variables or other data.
+// checkDrift fails if the files give a member another image, other variables, other data or other siblings.
 func checkDrift(spec builtin.ComposeSpec, d *definition, members []member) error {
 	for _, m := range members {
 		if m.ID == "" {
 			continue
+		}
+		if count := countOf(members, m.service); count != d.Services[m.service].replicas() {
+			return fmt.Errorf("the service %s has %d containers, but the project's files give it another number; set 'scale' there", m.service, count)
 		}
 		drift := cmp.Or(d.imageDrift(spec.Project, m), d.environmentDrift(m), d.mountDrift(m))
 		if drift != "" {
@@ -25,6 +28,15 @@ func checkDrift(spec builtin.ComposeSpec, d *definition, members []member) error
 		}
 	}
 	return nil
+}
+
+func countOf(members []member, service string) (count int) {
+	for _, m := range members {
+		if m.service == service {
+			count++
+		}
+	}
+	return count
 }
 
 func (d *definition) imageDrift(project string, m member) string {

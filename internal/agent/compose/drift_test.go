@@ -39,6 +39,12 @@ func TestAContainerThatDiffersFromTheFilesIsNamed(t *testing.T) {
 			t.Errorf("got %v, want %q", err, want)
 		}
 	}
+	scaled := member{service: "app"}
+	scaled.ID = "1"
+	err = checkDrift(builtin.ComposeSpec{Project: "shop"}, d, []member{scaled, scaled})
+	if err == nil || !strings.Contains(err.Error(), "has 2 containers") {
+		t.Errorf("after --scale, got %v", err)
+	}
 }
 
 func TestOnlyAJobMayFinish(t *testing.T) {

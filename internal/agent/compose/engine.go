@@ -35,10 +35,12 @@ type refusal struct {
 
 func (r refusal) Error() string { return r.Message }
 
-func isNotFound(err error) bool {
+func hasStatus(err error, status int) bool {
 	r, isRefusal := errors.AsType[refusal](err)
-	return isRefusal && r.status == http.StatusNotFound
+	return isRefusal && r.status == status
 }
+
+func isNotFound(err error) bool { return hasStatus(err, http.StatusNotFound) }
 
 // engine is a client of the Engine API. Its paths name no version, because each engine refuses some of
 // those, and the fields that it reads are in all.

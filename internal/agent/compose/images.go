@@ -12,7 +12,6 @@ import (
 
 	"linuxha/internal/agent/images"
 	"linuxha/internal/cluster"
-	"linuxha/internal/cluster/builtin"
 	"linuxha/internal/cluster/settings"
 )
 
@@ -102,12 +101,17 @@ func (a *Agent) sourceOf(image cluster.ProjectImage) images.Source {
 	return images.Source{Image: pulled}
 }
 
+// tagOf returns the one that protects an image from a prune.
+func tagOf(project string, image cluster.ProjectImage) string {
+	return fmt.Sprintf("%.60s.%.60s", project, image.Service)
+}
+
 // keepImages has this node pull the recorded images of some projects, and returns how far that has come.
 func (a *Agent) keepImages(ctx context.Context, state *cluster.State, watched specs) []cluster.ImageReport {
 	var wanted []images.Want
 	for _, id := range slices.Sorted(maps.Keys(watched)) {
 		for _, image := range cluster.ProjectRecordOf(state, id).Images {
-			tag := fmt.Sprintf("%.60s.%.60s", watched[id].Project, image.Service)
+			tag := tagOf(watched[id].Project, image)
 			wanted = append(wanted, images.Want{Source: a.sourceOf(image), Resource: id, Tag: tag, Pull: true})
 		}
 	}
@@ -167,18 +171,33 @@ func (a *Agent) missingImage(record cluster.ProjectRecord) string {
 
 // pinImages makes each name in the project stand for the image that last served. Unlike an override of the
 // Compose file, that also keeps the administrator's next 'up -d' from returning to an older one.
-func (a *Agent) pinImages(ctx context.Context, spec builtin.ComposeSpec, d *definition, record cluster.ProjectRecord) error {
+func (a *Agent) pinImages(ctx context.Context, project string, d *definition, record cluster.ProjectRecord) error {
 	a.images.Refresh(ctx, 0)
 	for _, image := range record.Images {
-		isUsed := func(service string) bool { return d.imageOf(spec.Project, service) == image.Name }
-		if !slices.ContainsFunc(slices.Collect(maps.Keys(d.Services)), isUsed) {
+		if _, isDefined := d.Services[image.Service]; !isDefined {
 			continue
 		}
-		if err := a.pin(ctx, image); err != nil && !record.Accepted {
+		err := a.pin(ctx, image)
+		if record.Accepted {
+			a.substitute(ctx, d.imageOf(project, image.Service), tagOf(project, image))
+		} else if err != nil {
 			return fmt.Errorf("this node lacks the image %s that last served: %w%s", image.Name, err, acceptance(record.Resource))
 		}
 	}
 	return nil
+}
+
+// substitute gives a name that this node lacks to the newest image that it has kept for a service, as after a build
+// on a node that has died. Compose reports a name that stays missing.
+func (a *Agent) substitute(ctx context.Context, name, tag string) {
+	if _, err := a.engine.describeImage(ctx, "", name, name); !isNotFound(err) {
+		return
+	}
+	for _, kept := range images.KeptNames(tag) {
+		if (imageEngine{a.engine}).Rename(ctx, images.Naming{ID: kept, Names: []string{name}}) == nil {
+			return
+		}
+	}
 }
 
 func (a *Agent) pin(ctx context.Context, image cluster.ProjectImage) (err error) {

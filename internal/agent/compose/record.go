@@ -41,7 +41,7 @@ func (a *Agent) updateRecord(ctx context.Context, p *project, containers []conta
 	self := state.Member(a.host.Node)
 	failsChecks := self != nil && cluster.InstanceOn(state, self, p.id).Checks == cluster.CheckFailed
 	isProven := func(m member) bool {
-		hasLasted := m.condition == finished || time.Since(m.State.StartedAt) >= provenAfter
+		hasLasted := m.isOver() || time.Since(m.State.StartedAt) >= provenAfter
 		return m.works() && hasLasted && !failsChecks
 	}
 	next.Data = dataOf(state, old, mounts, members)

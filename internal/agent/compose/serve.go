@@ -157,7 +157,9 @@ func (a *Agent) noteSilence(r *run, cause error) {
 // publish brings the condition up to date. silence is why the engine has not answered. The caller holds the lock.
 func (a *Agent) publish(r *run, silence error) {
 	s := r.supervision
-	c := cluster.ResourceCondition{Project: &cluster.ProjectCondition{Containers: s.show(r.members), Failing: s.failing(time.Now()), Obstacle: r.obstacle}}
+	c := cluster.ResourceCondition{Project: &cluster.ProjectCondition{
+		Containers: s.show(r.members), Failing: s.failing(time.Now()), FailedJob: abandonedJob(r.members), Obstacle: r.obstacle,
+	}}
 	if r.isMending() && c.Project.Failing == "" {
 		c.Project.Mending = cmp.Or(firstFault(r.members), "its containers are being restarted")
 	}

@@ -119,7 +119,7 @@ func (a *Agent) inspect(ctx context.Context, p *project, spec builtin.ComposeSpe
 		lacks(err.Error())
 		return problems
 	}
-	if record.Running != "" && d.digest != record.Running && d.digest != record.Edited {
+	if isOutdated(d, record) {
 		lacks("its Compose project differs from the one that last served; compare the files with 'ha files diff', " +
 			"and the versions of Compose; for a new file, repeat 'ha protect " + spec.Directory + "'")
 	}
@@ -127,6 +127,11 @@ func (a *Agent) inspect(ctx context.Context, p *project, spec builtin.ComposeSpe
 		lacks(err.Error())
 	}
 	return append(problems, missingPaths(ctx, d)...)
+}
+
+// isOutdated reports whether a definition is neither the one that last served, nor an edit on that node.
+func isOutdated(d *definition, record cluster.ProjectRecord) bool {
+	return record.Running != "" && !slices.Contains([]string{record.Running, record.Edited}, d.digest)
 }
 
 // isOnMount reports whether a resource that starts earlier supplies a project's directory, which a spare then lacks.
@@ -144,7 +149,8 @@ func (a *Agent) checkPrerequisites(ctx context.Context, spec builtin.ComposeSpec
 	}
 	for _, service := range slices.Sorted(maps.Keys(d.rules())) {
 		name := d.imageOf(spec.Project, service)
-		if slices.ContainsFunc(record.Images, func(x cluster.ProjectImage) bool { return x.Name == name }) {
+		isRecorded := func(x cluster.ProjectImage) bool { return x.Name == name || x.Service == service }
+		if slices.ContainsFunc(record.Images, isRecorded) {
 			continue
 		}
 		if _, err := a.engine.describeImage(ctx, service, name, name); isNotFound(err) {

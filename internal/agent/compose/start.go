@@ -55,14 +55,17 @@ func (a *Agent) create(ctx context.Context, p *project, op event.Operation, spec
 		return fmt.Errorf("unlock it: %w", err)
 	}
 	record := cluster.ProjectRecordOf(a.host.State(), p.id)
-	if err := a.pinImages(ctx, spec, d, record); err != nil {
+	if err := a.pinImages(ctx, spec.Project, d, record); err != nil {
 		return err
 	}
 	if err := a.linkVolumes(ctx, spec, d, record); err != nil {
 		return err
 	}
-	if _, err := a.engine.compose(ctx, spec, slices.Concat(upCommand, []string{"--no-start"})...); err != nil {
-		return fmt.Errorf("'docker compose up' has failed: %s", p.hider(d.environment()).Replace(err.Error()))
+	if isOutdated(d, record) {
+		a.announce(p.id, "%s starts %s with files that differ from those with which it last served", a.host.Node, p.id)
+	}
+	if err := a.composeUp(ctx, p, spec, d, "--no-start"); err != nil {
+		return fmt.Errorf("'docker compose up' has failed: %w", err)
 	}
 	containers, err := a.engine.containers(ctx, spec.Project)
 	if err != nil {
@@ -160,67 +163,4 @@ func (a *Agent) judgeStart(r *run) (isDone bool, err error) {
 		}
 	}
 	return isDone, nil
-}
-
-// upCommand never waits for a registry or a build.
-var upCommand = []string{"up", "--pull=never", "--no-build", "--no-recreate"}
-
-// upping is a run of 'docker compose up'. It waits for migrations and health checks, so the supervision goes on beside it.
-type upping struct {
-	cancel func()
-	done   chan struct{}
-}
-
-func (u *upping) isRunning() bool {
-	if u == nil {
-		return false
-	}
-	select {
-	case <-u.done:
-		return false
-	default:
-		return true
-	}
-}
-
-// beginUp has Compose start the containers in their order, and create those that are missing.
-func (a *Agent) beginUp(p *project) error {
-	ctx, cancel := context.WithCancel(a.life)
-	u := &upping{cancel, make(chan struct{})}
-	var spec builtin.ComposeSpec
-	if err := a.change(p, func(r *run) { spec, r.IsAsking = r.spec, true }); err != nil {
-		cancel()
-		return err
-	}
-	p.withRun(func(r *run) { r.up = u })
-	go func() {
-		defer p.poke()
-		defer close(u.done)
-		defer cancel()
-		if err := a.up(ctx, p, spec); err != nil && ctx.Err() == nil {
-			a.host.Log.Warn("'docker compose up' has failed", "resource", p.id, "error", err)
-		}
-	}()
-	return nil
-}
-
-// up reads the definition first, because only the message about an invalid one may quote .env.
-func (a *Agent) up(ctx context.Context, p *project, spec builtin.ComposeSpec) error {
-	d, err := a.read(ctx, p, spec, routineReading)
-	if err != nil {
-		return err
-	}
-	if _, err := a.engine.compose(ctx, spec, slices.Concat(upCommand, []string{"--detach"})...); err != nil {
-		return errors.New(p.hider(d.environment()).Replace(err.Error()))
-	}
-	return nil
-}
-
-// endUp interrupts a run of 'up', and waits for its end.
-func (p *project) endUp() {
-	var u *upping
-	if p.withRun(func(r *run) { u = r.up }); u != nil {
-		u.cancel()
-		<-u.done
-	}
 }

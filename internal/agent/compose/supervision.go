@@ -32,6 +32,7 @@ const (
 type rule struct {
 	Awaited   bool     `json:",omitempty"` // another service waits for it to succeed
 	MayFinish bool     `json:",omitempty"` // its own exit with 0 is no failure
+	RunsOnce  bool     `json:",omitempty"` // it is a job without a restart policy
 	After     []string `json:",omitempty"` // the services that it depends on
 }
 
@@ -42,6 +43,8 @@ type memory struct {
 	Deployed map[string]bool
 	// Finished are the jobs that have succeeded. A prune removes their containers.
 	Finished map[string]bool
+	// ByHand has the IDs of the containers that a command of the administrator's has created.
+	ByHand map[string]bool
 	// Signalled has the first signal that Docker has sent to a container since its start, by ID.
 	Signalled map[string]string
 }
@@ -73,6 +76,7 @@ type failures struct {
 	first, last time.Time
 	repairAt    time.Time // zero once the last failure has had its repair
 	wellSince   time.Time
+	isAborted   bool // no restart was tried, and another node would only repeat the job
 }
 
 func newSupervision(m memory) *supervision {
@@ -82,7 +86,11 @@ func newSupervision(m memory) *supervision {
 }
 
 func (m memory) clone() memory {
-	c := memory{Rules: m.Rules, Deployed: map[string]bool{}, Finished: map[string]bool{}, Signalled: map[string]string{}}
+	c := memory{
+		Rules: m.Rules, Deployed: map[string]bool{}, Finished: map[string]bool{},
+		ByHand: map[string]bool{}, Signalled: map[string]string{},
+	}
+	maps.Copy(c.ByHand, m.ByHand)
 	maps.Copy(c.Deployed, m.Deployed)
 	maps.Copy(c.Finished, m.Finished)
 	maps.Copy(c.Signalled, m.Signalled)
@@ -109,8 +117,12 @@ func (s *supervision) note(x engineEvent, now time.Time) {
 		}
 	case "destroy":
 		delete(s.Signalled, id)
+		delete(s.ByHand, id)
 		s.makeWay(now)
-	case "create", "pause":
+	case "create":
+		s.ByHand[id] = true
+		s.makeWay(now)
+	case "pause":
 		s.makeWay(now)
 	}
 }
@@ -139,6 +151,8 @@ const (
 	halted              // a command has stopped or paused it
 	unstarted           // only Compose can start it, because it is missing or must wait for others
 	unhealthy
+	aborted   // an awaited job of the administrator's has failed, and may have done half its work
+	abandoned // a job that nothing awaits has failed, and stays so as it would under Docker
 )
 
 // member is a container of a deployed service, or the stand-in for a missing one.
@@ -148,7 +162,10 @@ type member struct {
 	condition condition
 }
 
-func (m member) works() bool { return m.condition == well || m.condition == finished }
+// works reports whether a member needs no repair.
+func (m member) works() bool { return m.condition == well || m.isOver() }
+
+func (m member) isOver() bool { return m.condition == finished || m.condition == abandoned }
 
 // hasStarted does not wait for the first probe of a health check, which Docker may make only after a minute.
 func (s *supervision) hasStarted(m member) bool {
@@ -166,7 +183,7 @@ func (s *supervision) assess(containers []container) (members []member) {
 					delete(s.Signalled, c.ID) // It has outlived the engine.
 				}
 				m := member{c, name, s.conditionOf(c)}
-				s.Deployed[name], s.Finished[name] = true, m.condition == finished
+				s.Deployed[name], s.Finished[name] = true, m.isOver()
 				members = append(members, m)
 			}
 		}
@@ -205,9 +222,14 @@ func (s *supervision) conditionOf(c container) condition {
 	case "created":
 		return unstarted
 	}
+	hasFailedOnce := r.RunsOnce && signal == ""
 	switch succeeded := c.State.ExitCode == 0 && c.State.Error == ""; {
 	case succeeded && r.MayFinish && signal == "":
 		return finished
+	case hasFailedOnce && !r.Awaited:
+		return abandoned
+	case hasFailedOnce && s.ByHand[c.ID]:
+		return aborted
 	case r.Awaited:
 		return unstarted
 	case signal == "" || signal == killSignal:
@@ -248,6 +270,14 @@ func firstFault(members []member) string {
 	return ""
 }
 
+// abandonedJob describes the first job that has failed and is not repeated, or returns "".
+func abandonedJob(members []member) string {
+	if i := slices.IndexFunc(members, func(m member) bool { return m.condition == abandoned }); i >= 0 {
+		return members[i].fault()
+	}
+	return ""
+}
+
 // plan is what one round of the supervision has to do.
 type plan struct {
 	start, restart []container
@@ -277,6 +307,8 @@ func (s *supervision) decide(members []member, isUpping bool, now time.Time) (p 
 			if isQuiet && !isUpping && !s.isBlocked(m, members) {
 				p.up = s.isDue(m, 0, now, &p) || p.up
 			}
+		case aborted: // It is only counted, because the former containers may still serve.
+			s.isDue(m, sickPause, now, &p)
 		case unhealthy:
 			if !s.isBlocked(m, members) {
 				s.treatUnhealthy(m, now, &p)
@@ -345,6 +377,7 @@ func (s *supervision) isDue(m member, leastPause time.Duration, now time.Time, p
 	}
 	if f.repairAt.IsZero() {
 		f.count, f.why, f.last = f.count+1, m.fault(), now
+		f.isAborted = m.condition == aborted
 		f.repairAt = now.Add(max(backoff(f.count), leastPause))
 		p.failed = append(p.failed, *f)
 	}
@@ -365,6 +398,9 @@ func backoff(count int) time.Duration {
 // isExhausted reports whether restarts do not repair a container. It may fail more often while it waits for
 // a service that has only just been started.
 func (s *supervision) isExhausted(f failures) bool {
+	if f.isAborted {
+		return false
+	}
 	for _, other := range s.failures {
 		if other.service != f.service && f.last.Sub(other.first) < settling {
 			return false

@@ -21,7 +21,7 @@ type scene struct {
 func newScene(t *testing.T) *scene {
 	rules := map[string]rule{
 		"db":      {},
-		"migrate": {Awaited: true, MayFinish: true, After: []string{"db"}},
+		"migrate": {Awaited: true, MayFinish: true, RunsOnce: true, After: []string{"db"}},
 		"app":     {After: []string{"db", "migrate"}},
 		"worker":  {MayFinish: true},
 	}
@@ -215,7 +215,7 @@ func TestDefinition(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	const want = "map[db:{false false []} job:{true true []} kept:{false false []} web:{false false [job]}]"
+	const want = "map[db:{false false false []} job:{true true false []} kept:{false false false []} web:{false false false [job]}]"
 	if got := fmt.Sprint(d.rules()); got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}
@@ -234,4 +234,29 @@ func TestAJobThatIsSeenDuringItsRemovalStaysFinished(t *testing.T) {
 	delete(s.containers, "migrate")
 	s.event("migrate", "destroy", "")
 	s.expect(2*grace, "")
+}
+
+func TestAMigrationThatFailsInAnUpdateIsNotRepeated(t *testing.T) {
+	s := newScene(t)
+	s.event("migrate", "create", "")
+	s.start("migrate")
+	s.exit("migrate", 1)
+	for range 2 * mostFailures {
+		s.expect(sickPause, "")
+	}
+	if s.failing(s.now) == "" || s.isLastExhausted() {
+		t.Errorf("the failure must be reported, and move nothing: %+v", s.latest)
+	}
+}
+
+func TestAFailedJobThatNothingAwaitsIsOnlyReported(t *testing.T) {
+	s := newScene(t)
+	s.Rules["worker"] = rule{MayFinish: true, RunsOnce: true}
+	s.exit("worker", 1)
+	s.expect(0, "")
+	s.expect(calm, "")
+	members := s.assess([]container{*s.containers["worker"]})
+	if got := abandonedJob(members); s.latest != nil || got != "the container worker has exited with 1" {
+		t.Errorf("it reports %q, and counts %v", got, s.latest)
+	}
 }

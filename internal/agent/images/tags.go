@@ -20,6 +20,9 @@ func IsProtectingName(name string) bool {
 	return slices.ContainsFunc([]string{currentImages, previousImages, goodImages}, isIn)
 }
 
+// KeptNames returns those under which a node keeps the images of a tag, the newest first.
+func KeptNames(tag string) []string { return []string{currentImages + tag, previousImages + tag} }
+
 // Naming gives names to a stored image, or removes them.
 type Naming struct {
 	ID     string

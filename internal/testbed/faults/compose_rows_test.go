@@ -168,6 +168,31 @@ var composeFaults = []composeRow{
 		c.On(c.spare, "docker tag $(docker images -q localhost/ha-current:shop.db) "+lab.Registry+"/shop-app:1")
 		c.move()
 	}},
+	{name: "pushed-tag-that-no-node-has", play: func(c composeTrial) {
+		c.On(c.holder, "sed -i s/shop-app:1/shop-app:2/ compose.yaml; ha files push shop --yes")
+		c.shows("files name " + lab.Registry + "/shop-app:2")
+		version := c.version()
+		c.On(c.holder, "ha node standby "+c.holder+" --wait 0")
+		c.serves(c.spare, version)
+		c.On(c.spare, "sed -i s/shop-app:2/shop-app:1/ compose.yaml; ha files push shop --yes; ha node online "+c.holder)
+	}},
+	{name: "job-that-fails-again", play: func(c composeTrial) {
+		c.On(c.holder, `printf 'services: {seed: {image: "${REGISTRY}/shop-app:1", command: [sh, -c, "exit 1"]}}\n' >compose.override.yaml`)
+		c.keeps("db", func() {
+			c.On(c.holder, "docker compose up -d seed")
+			c.shows("a job of shop has failed")
+		})
+		c.On(c.holder, "docker compose rm -f seed; rm compose.override.yaml")
+	}},
+	{name: "migration-that-fails-halfway", play: func(c composeTrial) {
+		c.On(c.holder, `printf 'services: {migrate: {command: [sh, -c, "ask INCR attempts; exit 1"]}}\n' >compose.override.yaml`)
+		c.keeps("db", func() {
+			c.Try(c.holder, "docker compose up -d migrate")
+			c.shows("keeps failing")
+			c.On(c.holder, "docker compose exec -T app ask INCR attempts | grep '^:2'")
+		})
+		c.On(c.holder, "rm compose.override.yaml; docker compose up -d")
+	}},
 	{name: "new-local-volume", play: func(c composeTrial) {
 		c.On(c.holder, `printf 'services: {proxy: {volumes: ["orders:/orders"]}}\nvolumes: {orders: }\n' >compose.override.yaml; docker compose up -d`)
 		c.showsUnfitSpare("shop_orders/_data on " + c.holder + ", which a failover would leave behind")

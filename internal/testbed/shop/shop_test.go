@@ -146,7 +146,17 @@ docker compose up -d || true; started=$(docker ps -q); systemctl kill --kill-who
 	h.Await("host2", "ha status | grep 'All services are up'")
 	h.On("host2", "redis-cli ping | grep PONG")
 
-	h.Await("host1", isLocked)
-	h.On("host2", "ha unprotect slow --yes")
-	h.Await("host1", "! "+isLocked)
+	t.Log("an accepted start substitutes the former image for one that only the other node has")
+	h.On("host2", inProject+"docker commit slow-db-1 built:1; sed -i 's/image:.*/image: built:1/' compose.yaml; docker compose up -d; ha files push slow --yes")
+	h.Await("host2", "ha status | grep 'lacks the image built:1'")
+	h.On("host2", "ha resource stop slow; ha node standby host2")
+	h.Try("host1", "timeout 10 ha resource start slow")
+	h.Await("host1", "ha events | grep -e --accept-changes")
+	h.On("host1", "ha resource cleanup slow --accept-changes")
+	h.Await("host1", "redis-cli ping | grep PONG")
+	h.On("host1", "ha node online host2")
+
+	h.Await("host2", isLocked)
+	h.On("host1", "ha unprotect slow --yes")
+	h.Await("host2", "! "+isLocked)
 }

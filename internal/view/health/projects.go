@@ -24,7 +24,16 @@ func findFailingContainers(f *facts) []problem {
 	return f.eachProject(func(id, node string, c cluster.ResourceCondition) []problem {
 		return when(c.Project.Failing != "", problem{
 			text: fmt.Sprintf("a container of %s keeps failing on %s: %s", id, node, c.Project.Failing),
-			hint: "the cluster keeps restarting it; for its output, run: ha resource logs " + id,
+			hint: "for its output, run: ha resource logs " + id,
+		})
+	})
+}
+
+func findFailedJobs(f *facts) []problem {
+	return f.eachProject(func(id, node string, c cluster.ResourceCondition) []problem {
+		return when(c.Project.FailedJob != "", problem{
+			text: fmt.Sprintf("a job of %s has failed on %s: %s", id, node, c.Project.FailedJob),
+			hint: "it has no restart policy; read 'ha resource logs " + id + "', and start or remove its container",
 		})
 	})
 }

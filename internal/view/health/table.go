@@ -237,6 +237,8 @@ var table = []kind{
 		meaning: "An exclusive unit has Docker or Podman run its service, so the cluster neither sees its volumes nor controls its starts.", action: "Protect the [Compose project](compose.md) by its directory, use [`ha:container`](containers.md), or declare that it has [no data](protect.md#containers)."},
 	{code: "container-failing", severity: critical, flags: unready | harmsClients, find: findFailingContainers,
 		meaning: "A container of a [Compose project](compose.md#when-a-container-fails) has failed three times, and a move has not helped or is not possible.", action: "Read `ha resource logs`, and repair the cause."},
+	{code: "job-failed", severity: warning, delay: failover, find: findFailedJobs,
+		meaning: "A container of a [Compose project](compose.md#when-a-container-fails) has failed that has no restart policy, and that no service awaits.", action: "Read `ha resource logs`, and start or remove the container."},
 	{code: "compose-project", severity: warning, delay: failover, flags: unready, find: findProjectObstacles,
 		meaning: "A [Compose project](compose.md) runs, but its node could not start it again: Docker does not answer, a file is invalid, or an image is missing.", action: "Repair the cause that it names."},
 	{code: "single-copy", severity: warning, delay: failover, flags: unready, find: findSingleCopies,
