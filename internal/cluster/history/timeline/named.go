@@ -166,13 +166,14 @@ func EndedSiteOutages(s *cluster.State, n *cluster.NamedService) map[string][]En
 // Ended returns when the service was served again.
 func (o EndedOutage) Ended() time.Time { return o.Began.Add(o.Took) }
 
-// endedAfter includes an outage that has only turned into the next one, as a planned one does when a start fails.
+// endedAfter includes an outage that has only turned into the next one, as when a planned start fails, or a failing
+// service is moved. No message has counted it, because the service was not served in between.
 func endedAfter(all []EndedOutage, after time.Time) []EndedOutage {
 	first := slices.IndexFunc(all, func(o EndedOutage) bool { return o.Ended().After(after) })
 	if first < 0 {
 		return nil
 	}
-	for first > 0 && all[first-1].Planned && all[first-1].Ended().Equal(all[first].Began) {
+	for first > 0 && all[first-1].Ended().Equal(all[first].Began) {
 		first--
 	}
 	return all[first:]

@@ -97,3 +97,13 @@ func TestATotalIncludesThePlannedBeginningOfAnOutage(t *testing.T) {
 		t.Errorf("got %v in %d outages", total.Took, count)
 	}
 }
+
+func TestATotalIncludesTheFailureBeforeAMove(t *testing.T) {
+	all := []EndedOutage{
+		{Outage{Began: second(1), Took: 7 * time.Second}},
+		{Outage{Began: second(8), Took: 19 * time.Second, Planned: true}},
+	}
+	if total, count := Total(all, second(9)); total.Took != 26*time.Second || count != 2 {
+		t.Errorf("got %v in %d outages", total.Took, count)
+	}
+}
