@@ -36,40 +36,59 @@ const stallDuringRestart = "its answers have waited for a restart"
 
 // followLapse applies the outcome of a probe, which the tracker has already taken.
 func (w *watch) followLapse(began, now time.Time, o outcome) {
-	l := w.lapse
 	switch {
 	case o.verdict == slow && !o.isExcused:
 	case o.verdict >= slow:
-		if !l.IsOpen() {
-			*l = Lapse{Key: w.recent.Key, Reason: o.reason, Passed: w.lastPassBefore(began), First: began}
-		}
-		l.Last, w.firstPass = cluster.Later(began, now.Add(-w.usualTime)), time.Time{}
-		if o.answered { // A late error may have waited for a back end that has served later requests.
-			l.Last = began
-		}
-		w.failsCheaply = now.Sub(began) < cheapFailure && o.symptom != tooManyRequests
-		l.Confirmed = l.Confirmed || o.isExcused || o.isExpected || w.finding.State == cluster.CheckFailed
-		l.Repeated = l.Repeated || w.fails > 1
+		w.followFailure(began, now, o)
 	default:
-		resumed := now.Add(-w.usualTime - longestAnswer)
-		hasStalled := resumed.Sub(began) >= longestAnswer
-		switch {
-		case !l.IsOpen() && o.isExpected && hasStalled:
-			*l = Lapse{Key: w.recent.Key, Reason: stallDuringRestart, Passed: w.lastPassBefore(began), First: began, Last: resumed, Confirmed: true}
-			w.firstPass = now
-		case !l.IsOpen():
-			w.learnUsualTime(now.Sub(began))
-		case w.firstPass.IsZero() && resumed.After(began):
-			l.Last = resumed // A probe that has hung until now has waited for the end of the fault.
-		}
-		w.firstPass = cmp.Or(w.firstPass, now)
-		w.lastPass = cluster.Later(began, resumed) // A fault may have begun while the answer was on its way.
-		// A restart of a part is no flapping, so a failure after its first pass is another outage.
-		hasRecovered := w.finding.State != cluster.CheckFailed || o.isExpected
-		if l.IsOpen() && hasRecovered {
-			l.Recovered, l.Risen = w.firstPass, now
-		}
+		w.followPass(began, now, o)
 	}
+}
+
+func (w *watch) followFailure(began, now time.Time, o outcome) {
+	l := w.lapse
+	if !l.IsOpen() {
+		*l = Lapse{Key: w.recent.Key, Reason: o.reason, Passed: w.lastPassBefore(began), First: began}
+	}
+	l.Last, w.firstPass = o.provesUntil(began, now.Add(-w.usualTime)), time.Time{}
+	w.failsCheaply = now.Sub(began) < cheapFailure && o.symptom != tooManyRequests
+	isCertain := o.isExcused || o.isExpected || w.finding.State == cluster.CheckFailed
+	l.Confirmed = l.Confirmed || isCertain
+	l.Repeated = l.Repeated || w.fails > 1
+}
+
+func (w *watch) followPass(began, now time.Time, o outcome) {
+	l := w.lapse
+	resumed := now.Add(-w.usualTime - longestAnswer)
+	hasStalled := resumed.Sub(began) >= longestAnswer
+	switch {
+	case !l.IsOpen() && o.isExpected && hasStalled:
+		*l = Lapse{Key: w.recent.Key, Reason: stallDuringRestart, Passed: w.lastPassBefore(began), First: began, Confirmed: true}
+		l.Last, w.firstPass = o.provesUntil(began, resumed), now
+	case !l.IsOpen():
+		w.learnUsualTime(now.Sub(began))
+	case w.firstPass.IsZero() && resumed.After(began):
+		l.Last = o.provesUntil(began, resumed) // A probe that has hung until now has waited for the end of the fault.
+	}
+	w.firstPass = cmp.Or(w.firstPass, now)
+	w.lastPass = cluster.Later(began, resumed) // A fault may have begun while the answer was on its way.
+	// A restart of a part is no flapping, so a failure after its first pass is another outage.
+	hasRecovered := w.finding.State != cluster.CheckFailed || o.isExpected
+	if l.IsOpen() && hasRecovered {
+		l.Recovered, l.Risen = w.firstPass, now
+	}
+}
+
+// provesUntil returns until when a probe that has waited shows a fault. It may have waited for a back end that has
+// served later requests: one that has sent an error, or that was replaced meanwhile.
+func (o outcome) provesUntil(began, waited time.Time) time.Time {
+	if o.answered {
+		return began
+	}
+	if o.restarted.After(began) {
+		waited = cluster.Earlier(waited, o.restarted)
+	}
+	return cluster.Later(began, waited)
 }
 
 // usualTimeGrowth is by how much one slow pass can raise the time that a probe usually takes.

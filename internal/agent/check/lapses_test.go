@@ -198,3 +198,12 @@ func TestTwoRestartsOfAPartAreTwoLapses(t *testing.T) {
 		t.Errorf("a failure at 2000 ms has not begun the lapse %+v", *w.lapse)
 	}
 }
+
+func TestAProbeThatHangsAcrossARestartProvesNothingAfterIt(t *testing.T) {
+	at := func(ms int64) time.Time { return time.UnixMilli(100_000 + ms) }
+	w := &watch{tracker: newTracker(cluster.Check{Command: "true"}, cluster.Finding{}), lapse: &Lapse{}}
+	w.followLapse(at(0), at(3000), outcome{verdict: failed, restarted: at(1500)})
+	if !w.lapse.Last.Equal(at(1500)) {
+		t.Errorf("a part was restarted at 1.5 s, and the probe proves a failure until %v", w.lapse.Last.Sub(at(0)))
+	}
+}

@@ -40,6 +40,8 @@ type Options struct {
 	YieldResyncs func(ctx context.Context, resource string) time.Time
 	// IsMending tells whether a part of a resource is being restarted, while the resource itself counts as running.
 	IsMending func(resource string) bool
+	// LastRestart returns when a part of a resource was last started, or the zero time.
+	LastRestart func(resource string) time.Time
 	// Forwarded returns where a proxy of a resource passes on the connections to an address, or the zero value.
 	Forwarded func(resource string, address netip.AddrPort) netip.AddrPort
 	// HasClients tells whether this node receives the clients of a resource.
@@ -287,6 +289,7 @@ func (s *Supervisor) beginProbe(i *instance, w *watch) (retried chan struct{}, p
 
 func (s *Supervisor) take(ctx context.Context, i *instance, w *watch, began time.Time, took time.Duration, o outcome) {
 	isMending := s.o.IsMending(i.resource)
+	o.restarted = s.o.LastRestart(i.resource)
 	s.mu.Lock()
 	if ctx.Err() != nil { // the probe was cut short
 		s.mu.Unlock()

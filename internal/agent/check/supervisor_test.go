@@ -53,11 +53,12 @@ func newSite(t *testing.T, c cluster.Check, reported cluster.Finding) *site {
 		NeedsLaterMember: func(_ string, symptom traffic.Symptom) bool {
 			return s.proxies.Load() && symptom == traffic.Status(503)
 		},
-		Reported:   func(string, string) cluster.Finding { return reported },
-		HasClients: func(string) bool { return true },
-		Forwarded:  func(string, netip.AddrPort) netip.AddrPort { return netip.AddrPort{} },
-		IsMending:  func(string) bool { return false },
-		Vacated:    func(string) bool { return s.vacated.Load() },
+		Reported:    func(string, string) cluster.Finding { return reported },
+		HasClients:  func(string) bool { return true },
+		Forwarded:   func(string, netip.AddrPort) netip.AddrPort { return netip.AddrPort{} },
+		LastRestart: func(string) time.Time { return time.Time{} },
+		IsMending:   func(string) bool { return false },
+		Vacated:     func(string) bool { return s.vacated.Load() },
 		StalledVolume: func(context.Context, string) string {
 			if s.frozen.Load() {
 				return "data"

@@ -28,6 +28,7 @@ type outcome struct {
 	symptom    traffic.Symptom
 	isExcused  bool      // It has failed, and counts only as slow because its volume is stalled.
 	isExpected bool      // A part of the instance is being restarted, so one failure or stall proves an outage.
+	restarted  time.Time // when a part of the instance was last started
 	answered   bool      // see Diagnosis
 	expires    time.Time // see cluster.Observation
 	body       Body

@@ -182,6 +182,16 @@ func (a *Agent) IsMending(id string) (isMending bool) {
 	return isMending
 }
 
+// LastRestart returns when a container of a project was last started.
+func (a *Agent) LastRestart(id string) (last time.Time) {
+	a.withRunOf(id, func(r *run) {
+		for _, m := range r.members {
+			last = cluster.Later(last, m.State.StartedAt)
+		}
+	})
+	return last
+}
+
 func (r *run) isMending() bool {
 	return time.Since(r.troubledAt) < grace || time.Now().Before(r.supervision.quietAt)
 }

@@ -66,13 +66,14 @@ func (sv *Serving) newSupervisor() *check.Supervisor {
 		Forwarded: func(id string, address netip.AddrPort) netip.AddrPort {
 			return sv.runner.Projects().Forwarded(id, address)
 		},
-		IsMending:  func(id string) bool { return sv.runner.Projects().IsMending(id) },
-		HasClients: func(id string) bool { return (*sv.withClients.Load())[id] },
-		Decide:     sv.decideRecovery,
-		Notices:    func(n event.ResourceNotice) { sv.Daemon.Notify(n) },
-		Changed:    sv.noteFinding,
-		Compare:    sv.comparing.askSoon,
-		Log:        sv.Log,
+		LastRestart: func(id string) time.Time { return sv.runner.Projects().LastRestart(id) },
+		IsMending:   func(id string) bool { return sv.runner.Projects().IsMending(id) },
+		HasClients:  func(id string) bool { return (*sv.withClients.Load())[id] },
+		Decide:      sv.decideRecovery,
+		Notices:     func(n event.ResourceNotice) { sv.Daemon.Notify(n) },
+		Changed:     sv.noteFinding,
+		Compare:     sv.comparing.askSoon,
+		Log:         sv.Log,
 	})
 }
 
