@@ -11,6 +11,7 @@ import (
 	"linuxha/internal/cluster"
 	"linuxha/internal/core/event"
 	"linuxha/internal/host/cadence"
+	"linuxha/internal/view/status"
 )
 
 // alivePause is how often a daemon leaves a sign of life on its disk. That is the time of a
@@ -68,7 +69,7 @@ func (d *Daemon) watchSilence(ctx context.Context) {
 		for _, p := range local.Peers {
 			switch m := state.Member(p.Node); {
 			case m == nil || m.Incarnation.Counter != p.Counter || m.State != cluster.NodeOnline:
-			case p.Heard && !p.Late || local.Unwatched(state, m):
+			case status.IsPunctual(p) || local.Unwatched(state, m):
 				delete(silent, m.Incarnation)
 			case silent[m.Incarnation].IsZero():
 				silent[m.Incarnation] = time.Now().Add(-silenceOf(p, state.Config.Detection.Resolve().DeadTime))

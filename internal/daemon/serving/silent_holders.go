@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"linuxha/internal/cluster"
-	"linuxha/internal/core/event"
 	"linuxha/internal/driver/syn"
 	"linuxha/internal/policy/portprobe"
+	"linuxha/internal/view/status"
 )
 
 // The log dates the loss of a node by its last heartbeat, but a service outlives a daemon that hangs. So the peers
@@ -32,12 +32,13 @@ func (h *holder) answers(reply syn.Reply) bool {
 // followHolders sends nothing while all peers are heard.
 func (p *probing) followHolders() {
 	state, local := p.sv.Daemon.State()
-	isSilent := func(node string) bool {
-		return slices.ContainsFunc(local.Peers, func(peer event.PeerView) bool { return peer.Node == node && (peer.Late || !peer.Heard) })
+	isSilent := map[string]bool{}
+	for _, peer := range local.Peers {
+		isSilent[peer.Node] = !status.IsPunctual(peer)
 	}
 	for address, h := range p.holders {
 		hasMoved := h.isOver && state.GrantFor(address, h.node) == nil
-		if isSilent(h.node) && !hasMoved {
+		if isSilent[h.node] && !hasMoved {
 			continue
 		}
 		if h.wasLost { // A shorter silence has begun no outage.
@@ -46,7 +47,7 @@ func (p *probing) followHolders() {
 		delete(p.holders, address)
 	}
 	for _, peer := range local.Peers {
-		if isSilent(peer.Node) {
+		if isSilent[peer.Node] {
 			p.addHolders(state, peer.Node)
 		}
 	}

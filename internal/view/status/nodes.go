@@ -146,6 +146,9 @@ func (v *View) node(m *cluster.Member) client.Node {
 	return n
 }
 
+// IsPunctual reports whether a peer's latest heartbeats have arrived.
+func IsPunctual(p event.PeerView) bool { return p.Heard && !p.Late }
+
 // IsSilent reports whether a peer that still counts as reachable has sent no heartbeat for a while. One that has
 // announced a restart keeps serving meanwhile.
 func IsSilent(p event.PeerView) bool {

@@ -117,8 +117,7 @@ func (d *resourceReader) handingOver(p *Primitive, holders []string) []string {
 
 func (v *View) mayHaveCrashed(node string) bool {
 	peer := v.Peer(node)
-	isHeard := peer.Heard && !peer.Late
-	return node != v.Node && !isHeard && !peer.Restarting
+	return node != v.Node && !IsPunctual(peer) && !peer.Restarting
 }
 
 // Elections returns the VRRP addresses whose speakers have a fit candidate, and no holder yet.
