@@ -49,8 +49,12 @@ func (w *watch) followFailure(began, now time.Time, o outcome) {
 	l := w.lapse
 	if !l.IsOpen() {
 		*l = Lapse{Key: w.recent.Key, Reason: o.reason, Passed: w.lastPassBefore(began), First: began}
+		if !o.answered { // A command may send its request only at its end.
+			l.First = cluster.Earlier(began.Add(w.usualTime), now)
+		}
 	}
-	l.Last, w.firstPass = o.provesUntil(began, now.Add(-w.usualTime)), time.Time{}
+	l.Last = cluster.Later(l.First, o.provesUntil(began, now.Add(-w.usualTime)))
+	w.firstPass = time.Time{}
 	w.failsCheaply = now.Sub(began) < cheapFailure && o.symptom != tooManyRequests
 	isCertain := o.isExcused || o.isExpected || w.finding.State == cluster.CheckFailed
 	l.Confirmed = l.Confirmed || isCertain

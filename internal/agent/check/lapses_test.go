@@ -83,6 +83,9 @@ func TestASlowCheckProlongsNoLapse(t *testing.T) {
 	w := &watch{tracker: newTracker(cluster.Check{Command: "slow"}, cluster.Finding{}), lapse: &Lapse{}}
 	w.followLapse(at(0), at(1), outcome{verdict: passed})
 	w.followLapse(at(2), at(5), outcome{verdict: failed})
+	if !w.lapse.First.Equal(at(3)) {
+		t.Errorf("a probe that needs 1 s has begun at 2 s, and proves a failure from %v", w.lapse.First.Sub(at(0)))
+	}
 	if !w.lapse.Last.Equal(at(4)) {
 		t.Errorf("a probe that needs 1 s has timed out at 5 s, and proves a failure until %v", w.lapse.Last.Sub(at(0)))
 	}
