@@ -123,10 +123,11 @@ func (d *definition) rules() map[string]rule {
 		isServer := len(s.Ports) > 0 || hasHealthCheck
 		isAwaited := d.isAwaited(name, "service_completed_successfully")
 		isJob := isAwaited || staysDown && !isServer
+		mayBeNeeded := !isAwaited && d.isAwaited(name, "service_started")
 		rules[name] = rule{
 			Awaited:   isAwaited,
 			MayFinish: isJob,
-			RunsOnce:  isJob && policy == noRestart.Name,
+			RunsOnce:  isJob && policy == noRestart.Name && !mayBeNeeded,
 			After:     slices.Sorted(maps.Keys(s.DependsOn)),
 		}
 	}

@@ -55,7 +55,7 @@ func TestOnlyAJobMayFinish(t *testing.T) {
 		t.Fatal(err)
 	}
 	for name, r := range d.rules() {
-		if r.MayFinish != (name == "job") {
+		if r.MayFinish != (name == "job") || r.RunsOnce { // The application may need its job as a server.
 			t.Errorf("%s: %+v", name, r)
 		}
 	}

@@ -32,7 +32,7 @@ const (
 type rule struct {
 	Awaited   bool     `json:",omitempty"` // another service waits for it to succeed
 	MayFinish bool     `json:",omitempty"` // its own exit with 0 is no failure
-	RunsOnce  bool     `json:",omitempty"` // it is a job without a restart policy
+	RunsOnce  bool     `json:",omitempty"` // it is a job without a restart policy, and no service needs it to keep running
 	After     []string `json:",omitempty"` // the services that it depends on
 }
 
@@ -43,7 +43,7 @@ type memory struct {
 	Deployed map[string]bool
 	// Finished are the jobs that have succeeded. A prune removes their containers.
 	Finished map[string]bool
-	// ByHand has the IDs of the containers that a command of the administrator's has created.
+	// ByHand has the IDs of the containers whose last start was not by the agent's own 'up'.
 	ByHand map[string]bool
 	// Signalled has the first signal that Docker has sent to a container since its start, by ID.
 	Signalled map[string]string
@@ -54,6 +54,9 @@ const (
 	killSignal    = "9"
 	unknownSignal = "?"
 )
+
+// firstSignalCode is the lowest exit code of a container that a signal has ended.
+const firstSignalCode = 129
 
 // reloadSignals are SIGHUP, SIGUSR1 and SIGUSR2, which stop no container.
 var reloadSignals = []string{"1", "10", "12"}
@@ -119,10 +122,7 @@ func (s *supervision) note(x engineEvent, now time.Time) {
 		delete(s.Signalled, id)
 		delete(s.ByHand, id)
 		s.makeWay(now)
-	case "create":
-		s.ByHand[id] = true
-		s.makeWay(now)
-	case "pause":
+	case "create", "pause":
 		s.makeWay(now)
 	}
 }
@@ -222,13 +222,13 @@ func (s *supervision) conditionOf(c container) condition {
 	case "created":
 		return unstarted
 	}
-	hasFailedOnce := r.RunsOnce && signal == ""
+	hasEndedByItself := signal == "" && c.State.ExitCode < firstSignalCode
 	switch succeeded := c.State.ExitCode == 0 && c.State.Error == ""; {
 	case succeeded && r.MayFinish && signal == "":
 		return finished
-	case hasFailedOnce && !r.Awaited:
+	case r.RunsOnce && !r.Awaited && hasEndedByItself:
 		return abandoned
-	case hasFailedOnce && s.ByHand[c.ID]:
+	case r.RunsOnce && r.Awaited && s.ByHand[c.ID]:
 		return aborted
 	case r.Awaited:
 		return unstarted

@@ -238,8 +238,8 @@ func TestAJobThatIsSeenDuringItsRemovalStaysFinished(t *testing.T) {
 
 func TestAMigrationThatFailsInAnUpdateIsNotRepeated(t *testing.T) {
 	s := newScene(t)
-	s.event("migrate", "create", "")
 	s.start("migrate")
+	s.ByHand["migrate"] = true
 	s.exit("migrate", 1)
 	for range 2 * mostFailures {
 		s.expect(sickPause, "")
@@ -252,6 +252,10 @@ func TestAMigrationThatFailsInAnUpdateIsNotRepeated(t *testing.T) {
 func TestAFailedJobThatNothingAwaitsIsOnlyReported(t *testing.T) {
 	s := newScene(t)
 	s.Rules["worker"] = rule{MayFinish: true, RunsOnce: true}
+	s.exit("worker", 137)
+	s.expect(0, "start worker") // It was killed.
+	s.start("worker")
+	s.latest = nil
 	s.exit("worker", 1)
 	s.expect(0, "")
 	s.expect(calm, "")

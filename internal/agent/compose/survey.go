@@ -215,7 +215,7 @@ func listIn(c container, label string) []string {
 // checkMembers fails unless the project works, and runs as its files define it.
 func checkMembers(spec builtin.ComposeSpec, d *definition, members []member) error {
 	for _, m := range members {
-		if !m.works() && m.condition != changing {
+		if !slices.Contains([]condition{well, finished, changing}, m.condition) {
 			return errors.New(m.fault() + "; repair that, and run 'docker compose up -d'")
 		}
 	}

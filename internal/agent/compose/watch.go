@@ -129,10 +129,15 @@ func (a *Agent) listen(ctx context.Context, projects map[string]*project) {
 
 // note leaves out what is no step of an administrator's update.
 func (r *run) note(x engineEvent) {
-	isOwn := (r.Phase == starting || r.up.isRunning()) && (x.Action == "create" || x.Action == "destroy")
-	if !isOwn && !isOneOff(x.Actor.Attributes) {
-		r.supervision.note(x, time.Now())
+	isUpping := r.Phase == starting || r.up.isRunning()
+	isOwn := isUpping && (x.Action == "create" || x.Action == "destroy")
+	if isOwn || isOneOff(x.Actor.Attributes) {
+		return
 	}
+	if x.Action == "start" {
+		r.supervision.ByHand[x.Actor.ID] = !isUpping
+	}
+	r.supervision.note(x, time.Now())
 }
 
 // tend runs the rounds of a project.
