@@ -26,7 +26,7 @@ import (
 )
 
 // readTime is how long Compose may take to read a project.
-const readTime = 20 * time.Second
+const readTime = 2 * time.Minute
 
 // mostOutput bounds what is kept of a command's output, in bytes.
 const mostOutput = 16 << 20

@@ -200,10 +200,21 @@ const (
 	anyReading     = 365 * 24 * time.Hour
 )
 
-// read returns the definition of a project. It asks Compose only if the files have changed, or if the last
-// answer is older than maxAge. The directory may be on storage that hangs.
+// readPatience is how long anything but a start waits for a reading.
+const readPatience = 20 * time.Second
+
+// read is awaitReading for the rounds and inspections, which can ask again.
 func (a *Agent) read(ctx context.Context, p *project, spec builtin.ComposeSpec, maxAge time.Duration) (*definition, error) {
-	ctx, cancel := context.WithTimeout(ctx, readTime+time.Second)
+	ctx, cancel := context.WithTimeout(ctx, readPatience)
+	defer cancel()
+	return a.awaitReading(ctx, p, spec, maxAge)
+}
+
+// awaitReading returns the definition of a project. It asks Compose only if the files have changed, or if the last
+// answer is older than maxAge. The directory may be on storage that hangs. A reading outlasts its caller, or a busy
+// host would begin it again and again.
+func (a *Agent) awaitReading(ctx context.Context, p *project, spec builtin.ComposeSpec, maxAge time.Duration) (*definition, error) {
+	ctx, cancel := context.WithTimeout(ctx, readTime)
 	defer cancel()
 	hangs := errors.New("the directory " + spec.Directory + " cannot be read in time")
 	select {
@@ -220,12 +231,11 @@ func (a *Agent) read(ctx context.Context, p *project, spec builtin.ComposeSpec, 
 			return r
 		}
 		if !isUnchanged || r.err != nil {
-			p.addSecrets(a.engine.variables(ctx, spec))
+			p.addSecrets(a.engine.variables(a.life, spec))
 		}
-		r = &reading{stamp: stamp, at: time.Now()}
-		if r.definition, r.err = a.engine.define(ctx, spec); ctx.Err() == nil {
-			p.locked(func() { p.reading = r })
-		}
+		d, err := a.engine.define(a.life, spec)
+		r = &reading{definition: d, err: err, stamp: stamp, at: time.Now()}
+		p.locked(func() { p.reading = r })
 		return r
 	})
 	if !answered {

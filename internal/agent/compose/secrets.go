@@ -38,6 +38,8 @@ func (e engine) variables(ctx context.Context, spec builtin.ComposeSpec) []strin
 	if paths == nil {
 		return nil
 	}
+	ctx, cancel := context.WithTimeout(ctx, readTime)
+	defer cancel()
 	services := map[string]any{"stand-in": map[string]any{"image": "none", "env_file": paths}}
 	standIn, _ := json.Marshal(map[string]any{"services": services}) // Strings always encode.
 	input := bytes.NewReader(bytes.ReplaceAll(standIn, []byte("$"), []byte("$$")))

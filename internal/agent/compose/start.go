@@ -39,7 +39,7 @@ func (a *Agent) create(ctx context.Context, p *project, op event.Operation, spec
 	if err != nil {
 		return err
 	}
-	d, err := a.read(ctx, p, spec, routineReading)
+	d, err := a.awaitReading(ctx, p, spec, routineReading)
 	if err != nil {
 		return err
 	}

@@ -54,7 +54,7 @@ func (a *Agent) beginUp(p *project) error {
 
 // up reads the definition first, because only the message about an invalid one may quote .env.
 func (a *Agent) up(ctx context.Context, p *project, spec builtin.ComposeSpec) error {
-	d, err := a.read(ctx, p, spec, routineReading)
+	d, err := a.awaitReading(ctx, p, spec, routineReading)
 	if err != nil {
 		return err
 	}
