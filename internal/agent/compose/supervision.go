@@ -353,7 +353,7 @@ func (s *supervision) treatUnhealthy(m member, now time.Time, p *plan) {
 	}
 }
 
-// forget drops the failures of the containers that are calm or gone.
+// forget drops the failures of the containers that are calm, finished or gone.
 func (s *supervision) forget(members []member, now time.Time) {
 	for name, f := range s.failures {
 		i := slices.IndexFunc(members, func(m member) bool { return m.Name == name })
@@ -362,7 +362,8 @@ func (s *supervision) forget(members []member, now time.Time) {
 			continue
 		}
 		f.repairAt, f.wellSince = time.Time{}, cmp.Or(f.wellSince, now)
-		if now.Sub(f.wellSince) >= calm {
+		hasSucceeded := i >= 0 && members[i].condition == finished
+		if hasSucceeded || now.Sub(f.wellSince) >= calm {
 			delete(s.failures, name)
 		}
 	}

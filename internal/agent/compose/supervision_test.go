@@ -247,6 +247,12 @@ func TestAMigrationThatFailsInAnUpdateIsNotRepeated(t *testing.T) {
 	if s.failing(s.now) == "" || s.isLastExhausted() {
 		t.Errorf("the failure must be reported, and move nothing: %+v", s.latest)
 	}
+	s.start("migrate")
+	s.exit("migrate", 0)
+	s.expect(0, "")
+	if why := s.failing(s.now); why != "" {
+		t.Errorf("it has succeeded, and still counts as failing: %s", why)
+	}
 }
 
 func TestAFailedJobThatNothingAwaitsIsOnlyReported(t *testing.T) {
