@@ -9,7 +9,11 @@ import (
 
 // probe runs a check of a resource once. Docker's proxy accepts a connection while nothing listens behind it, so
 // a forwarded port passes only if its target does too.
-func (s *Supervisor) probe(ctx context.Context, resource string, c cluster.Check, report func(outcome)) {
+func (s *Supervisor) probe(ctx context.Context, resource string, c cluster.Check, take func(outcome)) {
+	report := func(o outcome) {
+		o.restarted = s.o.LastRestart(resource)
+		take(o)
+	}
 	s.o.probe(ctx, c, func(o outcome) {
 		target := s.targetOf(resource, c)
 		if o.verdict != passed || !target.IsValid() {

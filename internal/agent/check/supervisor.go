@@ -289,7 +289,6 @@ func (s *Supervisor) beginProbe(i *instance, w *watch) (retried chan struct{}, p
 
 func (s *Supervisor) take(ctx context.Context, i *instance, w *watch, began time.Time, took time.Duration, o outcome) {
 	isMending := s.o.IsMending(i.resource)
-	o.restarted = s.o.LastRestart(i.resource)
 	s.mu.Lock()
 	if ctx.Err() != nil { // the probe was cut short
 		s.mu.Unlock()
