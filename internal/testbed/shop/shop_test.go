@@ -153,7 +153,7 @@ docker compose up -d || true; started=$(docker ps -q); systemctl kill --kill-who
 	h.Try("host1", "timeout 10 ha resource start slow")
 	h.Await("host1", "ha events | grep -e --accept-changes")
 	h.On("host1", "ha resource cleanup slow --accept-changes")
-	h.Await("host1", "redis-cli ping | grep PONG")
+	h.Await("host1", "redis-cli -h "+shop.Address+" ping | grep PONG; ha events | grep 'slow has been updated on host1'")
 	h.On("host1", "ha node online host2")
 
 	h.Await("host2", isLocked)
