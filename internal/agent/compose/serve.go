@@ -158,7 +158,10 @@ func (a *Agent) noteSilence(r *run, cause error) {
 func (a *Agent) publish(r *run, silence error) {
 	s := r.supervision
 	c := cluster.ResourceCondition{Project: &cluster.ProjectCondition{
-		Containers: s.show(r.members), Failing: s.failing(time.Now()), FailedJob: abandonedJob(r.members), Obstacle: r.obstacle,
+		Containers: s.show(r.members),
+		Failing:    s.failing(time.Now()),
+		FailedJob:  abandonedJob(r.members),
+		Obstacle:   r.obstacle,
 	}}
 	if r.isMending() && c.Project.Failing == "" {
 		c.Project.Mending = cmp.Or(firstFault(r.members), "its containers are being restarted")

@@ -170,13 +170,21 @@ func (in *instance) rehearseUnattended(ctx context.Context) error {
 func outdatedRehearsals(state *cluster.State, self *cluster.Member, upgrades map[string]time.Time) (commands []cluster.Command) {
 	for _, id := range cluster.RehearsedVolumes(self) {
 		own, _ := volume.CopiesOf(cluster.VolumeRecord(state, id), self.Name)
-		last := cluster.RehearsalOn(self, id)
-		isVoid := own.Node == "" || last == nil
-		if isVoid || last.Time.Before(upgrades[id]) || last.Error != "" && servesAllOn(state, self, id) {
+		hasCopy := own.Node != ""
+		if !hasCopy || rehearsalIsOutdated(state, self, id, upgrades[id]) {
 			commands = append(commands, cluster.SetRehearsal(self, id, nil)...)
 		}
 	}
 	return commands
+}
+
+func rehearsalIsOutdated(state *cluster.State, self *cluster.Member, id string, upgraded time.Time) bool {
+	last := cluster.RehearsalOn(self, id)
+	if last == nil || last.Time.Before(upgraded) {
+		return true
+	}
+	hasFailed := last.Error != ""
+	return hasFailed && servesAllOn(state, self, id)
 }
 
 func servesAllOn(state *cluster.State, self *cluster.Member, id string) bool {
